@@ -47,6 +47,8 @@ export async function openLockedRun(
   const { source, store, run, actor, named = null, pages = new Map() } = request;
   const { runId, clock } = run;
   const notifier = new Notifier(source.state.fleet, run);
+
+  // The pages are rendered at each write, and so see the complete state that is assigned below.
   let { state } = source;
   const recorder = await RunRecorder.open(store, {
     runId,
@@ -63,6 +65,7 @@ export async function openLockedRun(
           new Map([...renderBoardAndMetricsFiles({ ...source, state }, observedState, clock.now()), ...pages]),
       }),
   });
+
   const { observedState } = recorder;
   const { files } = source;
   const now = clock.now();

@@ -32,17 +32,17 @@ export function loadDesired(files: DesiredFiles): LoadedDesired {
 }
 
 export function validateDraft(draft: FleetDraft, omitted: readonly ValidationRule[] = []): LoadedDesired {
-  const exceeded = checkSizeLimits(draft);
-  const expansion = expandRoles(exceeded.length > 0 ? { ...draft, roles: [] } : draft);
-  const crowded = exceeded.length > 0 ? exceeded : checkResourceCounts(draft, expansion.variants);
-  const found = crowded.length > 0 ? crowded : checkRules(draft, expansion, omitted);
+  // The limits bound the work, so an oversized fleet is neither expanded nor checked further.
+  const sizeErrors = checkSizeLimits(draft);
+  const isOversized = sizeErrors.length > 0;
+  const expansion = expandRoles(isOversized ? { ...draft, roles: [] } : draft);
+  const limitErrors = isOversized ? sizeErrors : checkResourceCounts(draft, expansion.variants);
+  const findings = limitErrors.length > 0 ? limitErrors : checkRules(draft, expansion, omitted);
 
-  const ambiguous = new Map(expansion.ambiguousUses.map(({ warning }) => [JSON.stringify(warning), warning]));
-  const diagnostics = sortDiagnostics(
-    [...draft.diagnostics, ...found, ...ambiguous.values()].map((diagnostic) =>
-      withStoredPath(diagnostic, draft.files),
-    ),
-  );
+  const distinctWarnings = new Map(expansion.ambiguousUses.map(({ warning }) => [JSON.stringify(warning), warning]));
+  const unsorted = [...draft.diagnostics, ...findings, ...distinctWarnings.values()];
+  const diagnostics = sortDiagnostics(unsorted.map((diagnostic) => withStoredPath(diagnostic, draft.files)));
+
   const generation = draft.fleet?.value.generation ?? null;
   return { state: hasErrors(diagnostics) ? null : assembleDesiredState(draft, expansion), generation, diagnostics };
 }
@@ -53,10 +53,13 @@ export interface RenderedRole extends Pick<RoleExpansion, "emptySelections"> {
 
 /** Renders one role, and applies only the rules that concern it alone. Returns null if it or any file has an error. */
 export function renderRole(draft: FleetDraft, role: string): RenderedRole | null {
-  const own = { ...draft, roles: draft.roles.filter(({ stem }) => stem === role) };
   if (hasErrors([...draft.diagnostics, ...checkSizeLimits(draft)])) return null;
-  const expansion = expandRoles(own);
-  const state = hasErrors(checkRolesAlone(own, expansion)) ? null : assembleDesiredState(draft, expansion);
+
+  const roleDraft = { ...draft, roles: draft.roles.filter(({ stem }) => stem === role) };
+  const expansion = expandRoles(roleDraft);
+  if (hasErrors(checkRolesAlone(roleDraft, expansion))) return null;
+
+  const state = assembleDesiredState(draft, expansion);
   return state && { state, emptySelections: expansion.emptySelections };
 }
 
@@ -80,14 +83,13 @@ export function assembleDesiredState(draft: FleetDraft, expansion?: RoleExpansio
     secretFiles: new Map(
       files.paths.filter((path) => path.startsWith(SECRETS_DIRECTORY)).map((path) => [path, files.read(path)]),
     ),
-    // Only single words, so that calling a variable a password cannot hide a script from the plan.
-    exposedSecrets: [
-      ...new Set(findPlaintextSecrets(draft).flatMap(({ value }) => (/^\S{4,}$/.test(value) ? value : []))),
-    ],
+    exposedSecrets: listExposedSecrets(draft),
     nodes: nodes.map(({ value }) => {
       const known = nodeCache.get(value);
-      const node = known?.defaults === defaults ? known.node : toNode(value, fleet.value);
-      if (node !== known?.node) nodeCache.set(value, { defaults, node });
+      if (known?.defaults === defaults) return known.node;
+
+      const node = toNode(value, fleet.value);
+      nodeCache.set(value, { defaults, node });
       return node;
     }),
     profiles: new Map(profiles.map(({ stem, value }) => [stem, value])),
@@ -100,6 +102,12 @@ export function assembleDesiredState(draft: FleetDraft, expansion?: RoleExpansio
     ),
     parcels: new Map(parcels.map(({ stem, value }) => [stem, withRecurrence(value, draft)])),
   };
+}
+
+/** Lists only single words, so that calling a variable a password cannot hide a script from the plan. */
+function listExposedSecrets(draft: FleetDraft): string[] {
+  const values = findPlaintextSecrets(draft).map(({ value }) => value);
+  return [...new Set(values.filter((value) => /^\S{4,}$/.test(value)))];
 }
 
 /** People name a referenced certificate by its real path. */

@@ -76,6 +76,7 @@ export function readReferences(manifest: string, content: FileContent | undefine
   const known = cached(referenceCache, content, () => new Map<string, readonly SourceReference[]>());
   return cached(known, manifest, () => {
     if (!POSSIBLE_REFERENCE.test(new TextDecoder().decode(content.bytes()))) return [];
+
     const resources = readYaml(manifest, content).source?.value.resources;
     if (!Array.isArray(resources)) return [];
     return resources.map((entry, index) => parseReference(manifest, index, entry)).filter((found) => found !== null);
@@ -122,6 +123,7 @@ export function listedPathsOf(references: readonly SourceReference[], path: stri
 export function repositoryPathOf(references: readonly SourceReference[], path: string): string | undefined {
   for (const { source, shipped, listed } of references) {
     if (!isWithin(path, listed)) continue;
+
     const found = (source + path.slice(listed.length)).replace(/^\//, "");
     if (shipped.some((root) => isWithin(found, root))) return found;
   }

@@ -210,15 +210,8 @@ export function rolloutWords(action: RolloutCommand): readonly string[] {
   ];
 }
 
-export function rollbackWords({
-  unit,
-  to,
-  stage,
-  without = [],
-  allowsIrreversible,
-  withData,
-  dryRun,
-}: RollBackRoleCommand): readonly string[] {
+export function rollbackWords(action: RollBackRoleCommand): readonly string[] {
+  const { unit, to, stage, without = [], allowsIrreversible, withData, dryRun } = action;
   return [
     "rollback",
     unit,

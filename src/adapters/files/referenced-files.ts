@@ -41,6 +41,7 @@ function describeTrackedFile(top: string, path: string, mode: string): DesiredEn
 function findBlockingParent(top: string, path: string): string | null {
   const parent = dirname(path);
   if (parent === ".") return null;
+
   const higher = findBlockingParent(top, parent);
   if (higher !== null) return higher;
   return lstatSync(join(top, parent), { throwIfNoEntry: false })?.isDirectory() === false ? parent : null;

@@ -27,15 +27,21 @@ export async function openApplication(directory: string, fleetDirectory: string)
 
   const described = await gitLine(root, "rev-list", "--max-count=1", "--no-commit-header", "--format=%cI%n%s", commit);
   const [date = "", title = ""] = described.split("\n");
-  const name = posix.resolve("/", origin.names[0]).split("/").filter(Boolean).slice(-2).join("/").toLowerCase();
   return {
-    name: name.replace(/[^\w./-]/g, "-"),
+    name: nameApplication(origin.names[0]),
     commit,
     title,
     committedAt: new Date(date),
     orderOf: (other) => compareCommits(root, commit, other),
     readFiles: (path) => readFiles(root, commit, path),
   };
+}
+
+/** Returns the last two parts of a remote's path, in a form that is safe as the path of a file. */
+function nameApplication(remote: string): string {
+  const parts = posix.resolve("/", remote).split("/").filter(Boolean);
+  const name = parts.slice(-2).join("/").toLowerCase();
+  return name.replace(/[^\w./-]/g, "-");
 }
 
 async function refuseShallowClone(directory: string, owner: string): Promise<void> {

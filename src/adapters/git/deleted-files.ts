@@ -13,7 +13,8 @@ export async function listDeletedFiles(
   const deleted = new Map<string, string>();
   for (const entry of log?.split("\u0001") ?? []) {
     const [parents = "", ...paths] = entry.split(/\0\n?/).filter(Boolean);
-    for (const path of paths) deleted.set(path, parents.replace(/ .*/, ""));
+    const [firstParent = ""] = parents.split(" ");
+    for (const path of paths) deleted.set(path, firstParent);
   }
   return deleted;
 }

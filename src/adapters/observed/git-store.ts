@@ -176,7 +176,7 @@ async function tryToWrite(
   branchWrite: BranchWrite,
   known: RefTips | null,
 ): Promise<WriteResult | ConcurrentRefUpdate> {
-  const fetched = known === null ? await ports.refs.fetch() : { kind: "fetched" as const, tips: known };
+  const fetched = await fetchUnlessKnown(ports, known);
   if (fetched.kind === "failed") return fetched;
 
   const { tips } = fetched;
@@ -189,19 +189,25 @@ async function tryToWrite(
   if (change.kind === "failed") return change;
 
   const { files, writes } = change;
+  // Without a push, nothing would reveal that the cached tips are stale, so the attempt is repeated with a fetch.
   if (change.kind === "unchanged")
     return known === null ? { kind: "unchanged", files } : tryToWrite(ports, branchWrite, null);
 
   const lock = isLost ? null : withFormat(own, branchFormat(files, writes));
   const { ending } = branchWrite;
-  const live =
-    ending?.after === files.commit ? await prepareChange(ports, liveWrite(ending.edit, branchWrite.lock), tips) : null;
+  const canEndRun = ending?.after === files.commit;
+  const live = canEndRun ? await prepareChange(ports, liveWrite(ending.edit, branchWrite.lock), tips) : null;
   if (live?.kind === "changed") {
     const both = await pushChanges(ports, [change, live], lock && released(lock), tips);
     // A remote that refuses only the live branch must not lose the run's results.
     if (both.kind !== "failed" || both.code === "remote-unreachable") return both;
   }
+
   return pushChanges(ports, [change], lock && isLast ? released(lock) : lock, tips);
+}
+
+async function fetchUnlessKnown({ refs }: StorePorts, known: RefTips | null): ReturnType<ObservedRefs["fetch"]> {
+  return known === null ? refs.fetch() : { kind: "fetched", tips: known };
 }
 
 /** The writes to one branch, and the trusted files to which they apply. */
@@ -219,6 +225,7 @@ async function prepareChange(
 ): Promise<BranchChange | Extract<WriteResult, { kind: "failed" }>> {
   const files = await readTrustedFiles(ports, branchWrite.target, tips);
   const writes = writesOf(branchWrite, files);
+
   // A run rewrites the nodes' states with every wave, and need not validate its own again.
   const unknown = [...writes.keys()].filter(
     (path) => branchWrite.target === "live" || !ports.parts.observed.isOwn(path),
@@ -227,14 +234,14 @@ async function prepareChange(
   if (newer !== null) return { kind: "failed", code: "record-newer", message: newer, hint: UPDATE_HINT };
 
   const isDue =
-    isOutdone(files) ||
+    hasUntrustedCommits(files) ||
     (await ports.signed.wantsSignature(files.commit)) ||
     writes.size > 0 ||
     (await losesHistory(ports.directory, branchWrite, files.commit));
   return { kind: isDue ? "changed" : "unchanged", branchWrite, files, writes };
 }
 
-function isOutdone({ foreign = [] }: ObservedFiles): boolean {
+function hasUntrustedCommits({ foreign = [] }: ObservedFiles): boolean {
   return foreign.length > 0;
 }
 
@@ -249,7 +256,7 @@ async function pushChanges(
   const at = clock.now();
   const commits: NewCommit[] = [];
   for (const { branchWrite, files, writes } of changes) {
-    const parent = isOutdone(files) ? tips[branchWrite.target] : files.commit;
+    const parent = hasUntrustedCommits(files) ? tips[branchWrite.target] : files.commit;
     commits.push(await commitFor(ports, branchWrite, { files, parent }, writes, at));
   }
 
@@ -320,6 +327,7 @@ async function commitFor(
   const text = `${message}\n${await signed.trailers(lock)}`;
   const base = files.commit;
   if (!root && base === parent) return { message: text, at, parent, tree: "parent", writes };
+
   const tree = base === null ? undefined : (await objectReaderFor(directory).ask("info", `${base}^{tree}`))?.id;
   return { message: text, at, parent: root ? null : parent, tree: tree ?? "empty", writes };
 }
@@ -328,17 +336,17 @@ async function takeLock(ports: StorePorts, request: LockRequest): Promise<LockRe
   const objection = await ports.signed.objection();
   if (objection !== null) return { ...objection, kind: "refused" };
 
-  let meant: string | null = null;
+  let firstHolder: string | null = null;
   const answer = await retryOnConcurrentUpdate<LockResult | GitRefusal>(async (attempt) => {
     const known = attempt === 1 ? ports.refs.known() : null;
-    const fetched = known === null ? await ports.refs.fetch() : { kind: "fetched" as const, tips: known };
+    const fetched = await fetchUnlessKnown(ports, known);
     if (fetched.kind === "failed") return fetched;
 
     const seen = await readLock(ports.directory, fetched.tips.lock);
-    if (attempt === 1) meant = tokenOf(seen);
+    if (attempt === 1) firstHolder = tokenOf(seen);
 
     // A forced takeover applies only to the holder seen first, not to another run that took the lock meanwhile.
-    const takeOver = tokenOf(seen) === meant ? request.takeOver : null;
+    const takeOver = tokenOf(seen) === firstHolder ? request.takeOver : null;
     const locked = await lockFrom(ports, { ...request, takeOver }, fetched.tips, seen);
     // The refusal was based on cached tips, so fetch and retry in case the lock is free now.
     return known !== null && locked.kind === "refused" ? { kind: "raced", words: locked.message } : locked;
@@ -357,12 +365,12 @@ function tokenOf(seen: ObservedLock): string | null {
 async function lockFrom(ports: StorePorts, request: LockRequest, tips: RefTips, seen: ObservedLock) {
   const { directory, refs, clock } = ports;
   const now = clock.now();
-  const dead = seen.kind === "record" && isKnownDead(seen.record.process);
-  const freedom = checkLockAvailability(seen, request, now, dead);
-  if (freedom.kind === "refused") return freedom;
+  const isHolderDead = seen.kind === "record" && isKnownDead(seen.record.process);
+  const availability = checkLockAvailability(seen, request, now, isHolderDead);
+  if (availability.kind === "refused") return availability;
 
   const v = seen.kind === "record" ? seen.record.v : 1;
-  const record = { ...newLock(request, epochOf(seen) + 1, now, freedom.tookOver), v };
+  const record = { ...newLock(request, epochOf(seen) + 1, now, availability.tookOver), v };
   const built = await buildCommits(directory, [lockCommit(record, now)]);
   if (built.kind === "failed") return built;
 
@@ -374,7 +382,7 @@ async function lockFrom(ports: StorePorts, request: LockRequest, tips: RefTips, 
   const answer = await refs.swap([{ ref: "lock", from: tips.lock, to: commit }, ...unmoved]);
   if (answer.kind !== "swapped") return answer;
 
-  const takenFrom = seen.kind === "record" && freedom.tookOver !== null ? seen.record.run_id : undefined;
+  const takenFrom = seen.kind === "record" && availability.tookOver !== null ? seen.record.run_id : undefined;
   const lock = new GitHeldLock(ports, record, commit, request.leaseMs, takenFrom);
-  return { kind: "held", lock, tookOver: freedom.tookOver } as const;
+  return { kind: "held", lock, tookOver: availability.tookOver } as const;
 }

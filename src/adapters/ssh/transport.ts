@@ -131,7 +131,8 @@ async function observeWhenBack(
   const impatient: NodeTarget = { ...target, stepTimeoutMs, connectsOnce: true };
 
   const failures: NodeFailure[] = [];
-  for (let pauseMs = POLL_MS; ; ) {
+  let pauseMs = POLL_MS;
+  for (;;) {
     await setTimeout(Math.min(pauseMs, Math.max(POLL_MS, end - performance.now())));
     const observation = await observe(pool, impatient, NO_QUERIES);
     if (observation.kind === "observed") {
@@ -140,7 +141,8 @@ async function observeWhenBack(
     } else {
       // A host key error means that a different machine is answering, so waiting will not help.
       if (observation.outcome.startsWith("host-key-")) return observation;
-      pauseMs = failures.push(observation) === 1 ? FIRST_RECONNECT_MS : RECONNECT_MS;
+      failures.push(observation);
+      pauseMs = failures.length === 1 ? FIRST_RECONNECT_MS : RECONNECT_MS;
     }
     if (performance.now() >= end) return waitFailure(observation, failures, longestMs);
   }
@@ -174,8 +176,9 @@ async function observeAfterBoot(pool: ConnectionPool, target: NodeTarget, querie
   const end = performance.now() + BOOT_SECONDS * 1000;
   while (performance.now() < end) {
     const answer = await runWithoutSteps(pool, { ...target, connectsOnce: true }, NO_QUERIES, bootScript);
-    if (!("kind" in answer) && !answer.sections.has(BOOTING)) break;
-    await setTimeout("kind" in answer ? RECONNECT_MS : POLL_MS);
+    const hasFailed = "kind" in answer;
+    if (!hasFailed && !answer.sections.has(BOOTING)) break;
+    await setTimeout(hasFailed ? RECONNECT_MS : POLL_MS);
   }
   return observe(pool, target, queries);
 }
@@ -195,7 +198,8 @@ function pacedConfirmations(pool: ConnectionPool): Transport["confirm"] {
 
     // The run's main connection also counts towards the firewall's rate limit.
     const mayBeLimited = recent.length + 1 >= RATE_LIMIT.connections;
-    if (answer.kind !== "failure" || answer.outcome !== "unreachable" || !mayBeLimited) return answer;
+    const isUnreachable = answer.kind === "failure" && answer.outcome === "unreachable";
+    if (!isUnreachable || !mayBeLimited) return answer;
 
     await setTimeout(RATE_LIMIT.windowMs);
     return confirm(pool, target, visit);
@@ -240,12 +244,8 @@ async function withCauseOfDelay(failure: NodeFailure, pool: ConnectionPool, targ
   if (failure.outcome !== "in-work") return failure;
 
   const visitTimeoutMs = Math.min(CAUSE_OF_DELAY_MS, target.visitTimeoutMs);
-  const answer = await runWithoutSteps(
-    pool,
-    { ...target, visitTimeoutMs, connectsOnce: true },
-    NO_QUERIES,
-    slowStepScript,
-  );
+  const impatient: NodeTarget = { ...target, visitTimeoutMs, connectsOnce: true };
+  const answer = await runWithoutSteps(pool, impatient, NO_QUERIES, slowStepScript);
   const cause = "kind" in answer ? null : parseSlowStep(answer.sections);
   return cause === null ? failure : { ...failure, message: `it waits for ${cause}; ${failure.message}` };
 }
@@ -265,9 +265,12 @@ async function withUploads(
   run: () => Promise<ScriptReply | NodeFailure>,
 ): Promise<ScriptReply | NodeFailure> {
   if (contents.length === 0) return run();
+
+  // The first failure skips the remaining uploads and the script.
   let failure: NodeFailure | null = null;
   for (const content of contents) failure ??= await upload(pool, target, content);
   const reply = failure ?? (await run());
+
   const hasEnded = "kind" in reply ? reply.outcome === "failed" : reply.end === "complete";
   if (hasEnded) await runWithoutSteps(pool, target, NO_QUERIES, (setting) => removeUploadsScript(contents, setting));
   return reply;
@@ -304,11 +307,13 @@ async function ask(
   for (;;) {
     const lease = await (useNewConnection ? pool.leaseAgain(target) : pool.lease(target));
     if (isConnectFailure(lease)) return { kind: "failure", outcome: lease.outcome, message: lease.message };
+
     const reply = await runScript(lease.link, conversation);
     if (!("kind" in reply)) {
       lease.giveBack(reply.end === "complete" || reply.end === "exited" ? "fine" : "broken");
       return reply;
     }
+
     lease.giveBack("broken");
     if (!lease.reused || reply.why === "refused") return unopenedFailure(reply, target);
   }

@@ -58,7 +58,8 @@ export async function listOpenBuilds(ports: ReleasePorts, build: Build, main: st
   const pulls = await requireAnswer(ports.openForge().openPullRequests(main, MAX_OPEN), "Pull requests: write");
 
   const builds: OpenBuild[] = [];
-  for (const pull of pulls.filter(({ fromFork, headBranch }) => !fromFork && headBranch.startsWith(prefix))) {
+  const own = pulls.filter(({ fromFork, headBranch }) => !fromFork && headBranch.startsWith(prefix));
+  for (const pull of own) {
     const commit = /^[0-9a-f]{40,64}/.exec(pull.headBranch.slice(prefix.length))?.[0];
     if (commit !== undefined) builds.push({ pull, order: await ports.application.orderOf(commit) });
   }

@@ -70,7 +70,9 @@ export async function findEndedRun(
 ): Promise<EndedRun | null> {
   const runs = await requireAnswer(openForge().workflowRuns({ workflow: "reconcile.yml", branch }), "Actions: read");
   const isBusy = runs.some(({ conclusion }) => conclusion === null);
-  const last = runs.find(({ conclusion }) => conclusion !== null && !(isBusy && conclusion === "cancelled"));
+  // A canceled run does not count while another one can continue its work.
+  const isReplaced = (conclusion: string): boolean => isBusy && conclusion === "cancelled";
+  const last = runs.find(({ conclusion }) => conclusion !== null && !isReplaced(conclusion));
   if (last === undefined || !(await commits.fetch(last.commit))) return null;
 
   const { descends } = await repository.lineage(last.commit, commit);
@@ -83,7 +85,8 @@ function findHold({ board, observedState }: RecordedFleet, unit: string): Releas
 
   const status = board.units.find((row) => row.unit === unit)?.standing;
   const isUnreviewed = observedState.reconciled?.unreviewed?.units.includes(unit) === true;
-  return isUnreviewed || status === "paused" || status === "canceled" || status === "rolled-back" ? "stopped" : null;
+  const isStopped = status === "paused" || status === "canceled" || status === "rolled-back";
+  return isUnreviewed || isStopped ? "stopped" : null;
 }
 
 const NO_ANSWER: readonly string[] = ["unreachable", "never-reported", "stale", "down"];

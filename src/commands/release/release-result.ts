@@ -139,11 +139,15 @@ export function releaseFailure(error: unknown): ReleaseResult {
 function describeError(error: unknown): Refusal {
   if (error instanceof ReleaseError) return error;
 
-  const known = error instanceof RefusedError ? error.refusal : error instanceof ExpectedError ? error : null;
-  const code = known?.code ?? "internal-error";
+  const code = findErrorCode(error) ?? "internal-error";
   return {
     code,
     message: "the release has stopped, and the details are withheld because this log may be public",
     hint: `see ${formatCommand("explain", code)}, or repeat it in private with --dry-run and ROLLCALL_DEBUG=1`,
   };
+}
+
+function findErrorCode(error: unknown): string | undefined {
+  if (error instanceof RefusedError) return error.refusal.code;
+  return error instanceof ExpectedError ? error.code : undefined;
 }

@@ -165,8 +165,10 @@ class Release {
     const isGivenUp = earlier?.number === this.#pull?.number;
     const resumed = earlier === undefined || isGivenUp ? null : await this.#reproduce(earlier, main);
     const proposal = resumed ?? (await this.#commit(main));
-    this.#pull = (resumed && earlier) ?? (await openPullRequest(this.#ports, this.#build, proposal, main.branch));
+    const resumedPull = resumed === null ? undefined : earlier;
+    this.#pull = resumedPull ?? (await openPullRequest(this.#ports, this.#build, proposal, main.branch));
     this.#proposal = proposal;
+
     this.#ports.report(`${resumed === null ? "opened" : "resumed"} ${this.#pull.url}`);
     if (main.writes.length === 0)
       this.#ports.report("this build changes nothing in the role; a new image needs a new tag or digest");
@@ -179,13 +181,20 @@ class Release {
   /** Anyone with write access can open a pull request, so it is resumed only if this job would make the same commit. */
   async #reproduce({ headSha }: PullRequest, main: Main): Promise<Proposal | null> {
     const { commits, history, repository } = this.#ports;
-    const commit = (await commits.fetch(headSha)) ? (await history.commit(headSha))?.firstParent : null;
-    const isOnMain = commit && (await repository.lineage(main.commit, commit)).descends;
+    if (!(await commits.fetch(headSha))) return null;
+
+    const commit = (await history.commit(headSha))?.firstParent;
+    if (!commit) return null;
+
+    const { descends: isOnMain } = await repository.lineage(main.commit, commit);
     const files = isOnMain ? await repository.at(commit) : undefined;
-    if (!commit || files === undefined) return null;
+    if (files === undefined) return null;
 
     const proposal = await this.#commit(await readBuildBase(repository, this.#build, { commit, files }));
-    return proposal.head === headSha && (await this.#tryMerge(main, proposal)) !== null ? proposal : null;
+    if (proposal.head !== headSha) return null;
+
+    const hasConflict = (await this.#tryMerge(main, proposal)) === null;
+    return hasConflict ? null : proposal;
   }
 
   /** Returns the commit that a merge would give, or null after a conflict. */
@@ -206,13 +215,16 @@ class Release {
     if (conclusion === null) return null;
 
     const obstacle = conclusion === "success" ? await judgeMerge(this.#ports, this.#build, main, merge) : "plan-failed";
-    if (obstacle === "earlier-change" && !(await findEndedRun(this.#ports, main))?.hasFailed) return null;
+    const mayStillBeAdmitted = obstacle === "earlier-change" && !(await findEndedRun(this.#ports, main))?.hasFailed;
+    if (mayStillBeAdmitted) return null;
 
     // Written counters, and a rule that requires branches to be up to date, only need a newer base.
     const isBehind = proposal.base !== main.commit;
     if (obstacle !== null) return obstacle === "plan-failed" && isBehind ? this.#propose(main) : obstacle;
 
     if (await this.#requestMerge(pull)) return null;
+
+    // A required check may still be running, so a refusal counts only once all runs have ended.
     if (runs.every((run) => run.conclusion !== null)) this.#refusals += 1;
     if (this.#refusals < MAX_REFUSALS) return null;
 

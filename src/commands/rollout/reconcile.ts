@@ -17,6 +17,7 @@ export async function runReconcile(ports: ReconcilePorts, options: ReconcileOpti
 
   const before = await loadMergedState(ports.repository);
   if ("exitCode" in before) return before;
+
   const { observedBranch, rollout } = before.state.fleet;
   const copied = await refuseCopiedFleet(before.state.fleet, ports.repository);
   if (copied !== null) return refused(copied, EXIT.refused);
@@ -25,6 +26,7 @@ export async function runReconcile(ports: ReconcilePorts, options: ReconcileOpti
   const opened = ports.open(rollout.parallel);
   const run = ending === undefined ? opened : { ...opened, runId: ending.handed.run_id };
   const store = ports.store(observedBranch);
+
   // The job that ends a sharded run has no secrets.
   const notifyFailure = ending === undefined ? await notifyFreezes(before.state.fleet, store, run) : null;
   if (!takeOverLock && ending === undefined) {
@@ -51,12 +53,17 @@ export async function runReconcile(ports: ReconcilePorts, options: ReconcileOpti
   return withNotifyFailure(result, notifyFailure);
 }
 
-function missingReason({ takeOverLock, mainRewritten, stateLost, reason }: ReconcileOptions): Refusal | null {
-  const overrides = takeOverLock || mainRewritten || stateLost;
-  const hasReason = (reason ?? "").trim() !== "";
-  if (!overrides || hasReason) return null;
+function findOverrideFlag({ takeOverLock, mainRewritten, stateLost }: ReconcileOptions): string | null {
+  if (takeOverLock) return "--take-over-lock";
+  if (mainRewritten) return "--main-rewritten";
+  return stateLost ? "--state-lost" : null;
+}
 
-  const flag = takeOverLock ? "--take-over-lock" : mainRewritten ? "--main-rewritten" : "--state-lost";
+function missingReason(options: ReconcileOptions): Refusal | null {
+  const flag = findOverrideFlag(options);
+  const hasReason = (options.reason ?? "").trim() !== "";
+  if (flag === null || hasReason) return null;
+
   return { code: "reason-missing", message: `${flag} needs --reason`, hint: `give a reason: ${flag} --reason "…"` };
 }
 

@@ -31,6 +31,7 @@ export async function runSecretImport(
 ): Promise<CommandResult> {
   if (!SECRET_NAME.test(prefix))
     throw invalidInput("a prefix has only letters, digits, _ and -", "use the stack's name");
+
   const recipients = recipientsOf(await repository.workingTree());
   const variables = nameSecrets(readVariables(await readInput()), prefix);
 
@@ -70,6 +71,7 @@ const EXISTS = {
 function readVariables(text: string): ReadonlyMap<string, string> {
   if (SOPS_VALUE.test(text))
     throw invalidInput("the input is still encrypted with sops", "pipe in the output of sops -d FILE");
+
   const dotenv = parseDotenv(text);
   if (typeof dotenv === "number") throw unreadableLine(dotenv);
 
@@ -88,6 +90,7 @@ function readVariables(text: string): ReadonlyMap<string, string> {
         `line ${lineAt(start)} has a $ that names no variable of the lines before it`,
         "write the value that the container has now, in single quotes",
       );
+
     // Reading a secret strips its final line end, and would take a CR for part of that.
     if (new TextEncoder().encode(value).length > MAX_SECRET_BYTES || /\0|\r$/.test(value))
       throw invalidInput(

@@ -62,7 +62,8 @@ function selectStacks(files: DesiredFiles, { role, stack }: BuildContent): reado
       hint: `check the name, or merge ${roleManifestPath(role)} first`,
     });
 
-  const stacks = listWrittenStacks(entry.source.value.resources).filter(({ name }) => name === (stack ?? name));
+  const written = listWrittenStacks(entry.source.value.resources);
+  const stacks = written.filter(({ name }) => stack === null || name === stack);
   if (stack !== null && stacks.length === 0)
     refuseFiles(`the role ${role} has no stack ${stack}`, `use a name from ${roleManifestPath(role)}`);
   return stacks;
@@ -106,6 +107,7 @@ function copyFiles(
 
     return { path, text: content.bytes(), isExecutable: content.isExecutable === true };
   });
+
   const present = new Set(copies.map(({ path }) => path));
   const deleted = copiedBefore.filter((path) => isWithin(path, directory) && !present.has(path));
   return [...deleted.map((path) => ({ path, text: null })), ...copies];

@@ -34,6 +34,7 @@ export function followReferences(
   writes: readonly FileWrite[],
 ): DesiredFiles {
   if (!writes.some(({ path }) => isRoleManifest(path) || isShippedByRole(path))) return edited;
+
   const references = { before: referencesOf(files), after: referencesOf(edited) };
   if (references.before.length + references.after.length === 0) return edited;
 

@@ -59,6 +59,7 @@ function findUnusablePath(
   files: DesiredFiles,
 ): ProblemText | null {
   if (files.repository === undefined) return null;
+
   const { prefix } = files.repository;
   const found = [...(files.storedAs?.values() ?? []), ...(files.refused ?? []).map(({ path }) => path)];
 

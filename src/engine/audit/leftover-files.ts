@@ -45,21 +45,20 @@ export async function listLeftoverCandidates(works: readonly NodeWork[], commits
 
 function listStackSources(work: NodeWork): readonly StackSource[] {
   const applied = appliedRoles(work);
-  return work.roles
-    .filter(({ name }) => applied?.has(name))
-    .flatMap(({ name, resources }) =>
-      resources
-        .map(presentStack)
-        .filter((stack) => stack !== undefined)
-        .map((stack) => {
-          // Once a stack is expanded, only its files name their source.
-          const [main = ""] = modelOf(stack).files;
-          const part = resources.find((resource) => declaredPath(resource) === `${stack.directory}/${main}`);
-          const mainSource = part !== undefined && "source" in part.spec ? String(part.spec.source) : main;
-          const source = roleFilesDirectory(name) + mainSource.slice(0, -main.length);
-          return { resource: `compose:${stack.name}`, directory: stack.directory, source, used: usedPaths(stack) };
-        }),
-    );
+  const roles = work.roles.filter(({ name }) => applied?.has(name));
+
+  return roles.flatMap(({ name, resources }) => {
+    const stacks = resources.map(presentStack).filter((stack) => stack !== undefined);
+    return stacks.map((stack) => {
+      // Once a stack is expanded, only its files name their source.
+      const [main = ""] = modelOf(stack).files;
+      const part = resources.find((resource) => declaredPath(resource) === `${stack.directory}/${main}`);
+      const mainSource = part !== undefined && "source" in part.spec ? String(part.spec.source) : main;
+
+      const source = roleFilesDirectory(name) + mainSource.slice(0, -main.length);
+      return { resource: `compose:${stack.name}`, directory: stack.directory, source, used: usedPaths(stack) };
+    });
+  });
 }
 
 function selectCandidates(
@@ -68,18 +67,21 @@ function selectCandidates(
   deleted: readonly DeletedFile[],
 ): readonly Candidate[] {
   const declared = new Set(everyRole.flatMap(({ resources }) => resources.map(declaredPath)));
+  const isInUse = (path: string): boolean => declared.has(path) || stacks.some(({ used }) => used.has(path));
+  const hasControlCharacter = (path: string): boolean => /\p{Cc}/u.test(path);
+
   return deleted
-    .flatMap((file) =>
-      stacks
-        .filter(({ source }) => file.path.startsWith(source))
-        .map(({ resource, directory, source }) => ({
-          resource,
-          file,
-          path: `${directory}/${file.path.slice(source.length)}`,
-        })),
-    )
-    .filter(({ path }) => !declared.has(path) && !stacks.some(({ used }) => used.has(path)) && !/\p{Cc}/u.test(path))
+    .flatMap((file) => locateOnNode(file, stacks))
+    .filter(({ path }) => !isInUse(path) && !hasControlCharacter(path))
     .slice(-MAX_CANDIDATES);
+}
+
+function locateOnNode(file: DeletedFile, stacks: readonly StackSource[]): readonly Candidate[] {
+  const shipping = stacks.filter(({ source }) => file.path.startsWith(source));
+  return shipping.map(({ resource, directory, source }) => {
+    const name = file.path.slice(source.length);
+    return { resource, file, path: `${directory}/${name}` };
+  });
 }
 
 export function withLeftoverQueries(work: NodeWork, candidates: Candidates): NodeWork {

@@ -81,10 +81,9 @@ export async function observeNode(work: NodeWork, run: RunContext, known?: Repos
 async function observeAll(work: NodeWork, run: RunContext): Promise<Observation> {
   const first = validateObservation(work, await run.transport.observe(work.target, work.queries));
   if (first.kind === "failure" || releasedOn(work, first.facts).length === 0) return first;
-  return validateObservation(
-    work,
-    await run.transport.observe(work.target, roleAndReleasedResourceQueries(work, first.facts)),
-  );
+
+  const queries = roleAndReleasedResourceQueries(work, first.facts);
+  return validateObservation(work, await run.transport.observe(work.target, queries));
 }
 
 /**
@@ -129,7 +128,7 @@ export function roleAndReleasedResourceQueries(work: NodeWork, facts: NodeFacts)
   return released.length === 0 ? work.queries : mergeQueries([work.queries, releasedResourceQueries(released)]);
 }
 
-/** Other roles use the answer too, also that to a request which selects none, so this covers all of them. */
+/** Covers all roles, whichever the request selects, because other roles use its answer too. */
 function releasedOn(work: NodeWork, facts: NodeFacts): OwnedClassification["released"] {
   return classify(work, work.everyRole, withAdditionsRemoved(facts.owned, work.everyRole, facts), facts).released;
 }
@@ -158,12 +157,13 @@ export function compareWithFacts(
     answered.owned,
     (role) => manifests.get(role)?.onRelease ?? (work.removeOnRelease?.includes(role) ? "remove" : "keep"),
   );
-
   const owned = withAdditionsRemoved(resolved, work.roles, answered);
   const facts = withShowableOutput(work, owned === answered.owned ? answered : { ...answered, owned });
+
   const reading = classify(work, work.roles, facts.owned, facts);
   const scope = { host: node.name, roles: everyRole, manifests, only };
   const release = compareReleasedResources(reading.released, scope, facts, finishedAt);
+
   const read = { work, facts, reading, release, startedAt, finishedAt };
   return { ...read, entries: compareRoles(read, watched) };
 }

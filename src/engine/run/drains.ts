@@ -61,17 +61,20 @@ export async function drainNode(
   context: CommandContext,
 ): Promise<(FailedDrain & { readonly isUndone: boolean }) | null> {
   const sent: DrainCommand[] = [];
+
   for (const command of commands) {
     const failure = await runDrainCommand(command, "out", context);
     // A command that failed is undone too, because it may have had an effect.
     if (failure?.wasSent !== false) sent.push(command);
     if (failure === null) continue;
 
-    const results = await Promise.all(sent.map((command) => runDrainCommand(command, "in", context)));
-    const left = sent.filter((_one, index) => results[index] !== null).map(({ host }) => host);
-    const undo = results.find((drain) => drain !== null);
-    const rest = undo
-      ? `, but ${command.node.name} may still be drained on ${[...new Set(left)].join(", ")}: ${undo.message}`
+    const undoFailures = await Promise.all(sent.map((command) => runDrainCommand(command, "in", context)));
+    const left = sent.filter((_, index) => undoFailures[index] !== null).map(({ host }) => host);
+    const undoFailure = undoFailures.find((result) => result !== null);
+
+    const hosts = [...new Set(left)].join(", ");
+    const rest = undoFailure
+      ? `, but ${command.node.name} may still be drained on ${hosts}: ${undoFailure.message}`
       : "";
     return { ...failure, message: `${failure.message}; nothing was changed${rest}`, isUndone: left.length === 0 };
   }
@@ -85,9 +88,11 @@ export async function runDrainCommand(
 ): Promise<FailedDrain | null> {
   const text = `export NODE=${quote(node.name)} NODE_ADDRESS=${quote(node.address)}\n${role.drain?.[direction]}`;
   const failure = await visits.runOn(host, `drain ${direction} ${node.name}`, text, run);
+
   // Nothing else may contact a load balancer in this run, and the board has to know whether it answers.
-  const wasFailing = !recorder.mayAnswer([host]);
-  if (failure === null ? wasFailing : !failure.wasSent) recorder.recordCheck(visits.checks.latest(host, run));
+  const answersAgain = failure === null && !recorder.mayAnswer([host]);
+  const wasNotReached = failure !== null && !failure.wasSent;
+  if (answersAgain || wasNotReached) recorder.recordCheck(visits.checks.latest(host, run));
   if (failure === null) return null;
 
   const cause = { kind: "drain", direction, role: role.name, host } as const;

@@ -38,9 +38,12 @@ export async function putBackNode(name: string, context: DrainContext): Promise<
     const { role, idleHosts } = drained;
     const hasLeft = hasLeftRole(drained, availability.versions);
     const versions = hasLeft ? [] : versionsToTry(drained, availability.versions, context);
-    if (versions.length === 0 && drained.isOut && !hasLeft) attempts.push(withoutCommand(drained));
-    if (versions.length === 0) remaining.set(role, []);
-    if (versions.length === 0 || !(await isHealthy(node, drained.servedRole, context))) continue;
+    if (versions.length === 0) {
+      if (drained.isOut && !hasLeft) attempts.push(withoutCommand(drained));
+      remaining.set(role, []);
+      continue;
+    }
+    if (!(await isHealthy(node, drained.servedRole, context))) continue;
 
     const { failed, failure, hasRun } = await runFirstThatWorks(versions, { node, drained, availability }, context);
     const isLast = !canBeCorrected(drained, availability.versions);
@@ -88,14 +91,17 @@ function versionsToTry(
   versions: RoleVersions,
   { owner }: DrainContext,
 ): readonly Role[] {
+  const isDrainedByOwnChange = markers.some(({ unit }) => unit === unitOfOwner(role));
   const candidates = [
-    markers.some(({ unit }) => unit === unitOfOwner(role)) ? versions.attempted(role, node) : undefined,
+    isDrainedByOwnChange ? versions.attempted(role, node) : undefined,
     versions.running(role, node),
     versions.verified(role, node),
     versions.running(servedRole, node),
     owner.versionsAtStart.get(node)?.get(role),
-  ].flatMap((version) => (version?.drain === undefined ? [] : version));
-  return [...new Map(candidates.map((version) => [stableJson(version.drain), version])).values()];
+  ].filter((version): version is Role => version?.drain !== undefined);
+
+  const byDrain = new Map(candidates.map((version) => [stableJson(version.drain), version]));
+  return [...byDrain.values()];
 }
 
 /** A role that no longer drains gets one attempt, because no commit could correct its `in`. */
@@ -122,13 +128,16 @@ interface Attempt {
   readonly hasRun: boolean;
 }
 
+interface PutBackTarget {
+  readonly node: Node;
+  readonly drained: DrainedNode;
+  readonly availability: Availability;
+}
+
+/** Tries the `in` of each version until one works. If none does, it returns the first attempt. */
 async function runFirstThatWorks(
   versions: readonly Role[],
-  {
-    node,
-    drained,
-    availability,
-  }: { readonly node: Node; readonly drained: DrainedNode; readonly availability: Availability },
+  { node, drained, availability }: PutBackTarget,
   context: DrainContext,
 ): Promise<Attempt> {
   const recorded = drained.hosts.filter((host) => !drained.idleHosts.includes(host));
@@ -137,6 +146,7 @@ async function runFirstThatWorks(
     const declared = availability.hosts(role, node.name);
     const hosts = [...new Set([...declared, ...recorded])];
     const results = await Promise.all(hosts.map((host) => runDrainCommand({ role, host, node }, "in", context)));
+
     // A host that `drain.on` no longer selects is still told, but it must not keep the node out for good.
     const failures = results.map((result, index) => (index < declared.length ? result : null));
     const failure = failures.find((drain) => drain !== null) ?? null;
@@ -153,6 +163,7 @@ async function isHealthy(node: Node, role: string, context: DrainContext): Promi
   const marker = recorder.markerOn(node.name, unitOfOwner(role));
   const declared = assignmentsOf(node, state).find(({ name }) => name === role);
   const isWaiting = marker?.proved && marker.proved.digest !== declared?.digest;
+
   const judge = isWaiting ? await visitsOfDeployedVersion(node.name, marker, context) : null;
   const isExact = hasFailedReboot(recorder.observedState, node.name);
   return (judge ?? visits).isServing(node.name, { role, marker, isExact }, run);
@@ -192,9 +203,10 @@ export async function putBackReturnedNode(
 
   const hosts = availability.hosts(role, name);
   const results = await Promise.all(hosts.map((host) => runDrainCommand({ role, host, node }, "in", context)));
-  return results.flatMap((failure) => {
-    const message = `${failure?.message}; check that the load balancer sends requests to ${name}`;
-    return failure ? { unit, outcome: { node: name, outcome: "converged", message }, reports: [], isRepair: true } : [];
+  const failures = results.filter((failure) => failure !== null);
+  return failures.map((failure) => {
+    const message = `${failure.message}; check that the load balancer sends requests to ${name}`;
+    return { unit, outcome: { node: name, outcome: "converged", message }, reports: [], isRepair: true };
   });
 }
 

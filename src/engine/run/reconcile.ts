@@ -95,13 +95,17 @@ class Reconciliation {
       onNode: (visit) => void this.#history.visits.push(visit),
     });
 
-    await this.#checkNodes([...new Set(this.#plans.current().units.flatMap(({ unread }) => unread))]);
+    const unreadNodes = new Set(this.#plans.current().units.flatMap(({ unread }) => unread));
+    await this.#checkNodes([...unreadNodes]);
+
     for (;;) {
       await drains.putBackFinished();
       const isFinished = await this.#runRollouts(repairs, drains);
       const signalsBefore = this.#signalCount;
       await this.#recordEnd(isFinished);
-      if (!isFinished || this.#stopCheck.stop !== null || this.#signalCount === signalsBefore) return;
+
+      const hasNewSignal = this.#signalCount !== signalsBefore;
+      if (!isFinished || this.#stopCheck.stop !== null || !hasNewSignal) return;
     }
   }
 
@@ -110,6 +114,7 @@ class Reconciliation {
     const { state, visits } = this.#request;
     const { stop } = this.#stopCheck;
     logRunEnd(this.#request, this.#plans, this.#history.startedUnits, !isFinished || stop !== null);
+
     const place = this.#isLockNeeded ? "any" : "last";
     await Promise.all([
       // After the lock is lost, observed state belongs to another run.
@@ -222,6 +227,7 @@ class Reconciliation {
     const { commits, options } = this.#request;
     const plan = repairs.next(units);
     if (plan === undefined || commits === undefined) return false;
+
     const nodes = await runRepairWave(plan, commits, options, context);
     repairs.finish(plan, nodes);
     await this.#checkNodes(nodes);
@@ -237,20 +243,19 @@ class Reconciliation {
     if (first === undefined) return "ended";
 
     const units = this.#plans.onAllNodes().units;
-    const companions = companionsOf(units.find(({ unit }) => unit.id === first.unit.id) ?? first, units, {
+    const fleetWidePlan = units.find(({ unit }) => unit.id === first.unit.id) ?? first;
+    const companions = companionsOf(fleetWidePlan, units, {
       state: context.state,
       observedState: context.recorder.observedState,
     });
 
     // The jobs of a sharded wave apply one unit, so they cannot bring a related role along.
-    const isSharded =
-      shards !== undefined &&
-      !companions.some(({ isRelated }) => isRelated) &&
-      shouldShardWave(first, shards.size, context);
+    const hasRelatedRole = companions.some(({ isRelated }) => isRelated);
+    const isSharded = shards !== undefined && !hasRelatedRole && shouldShardWave(first, shards.size, context);
     if (!isSharded) {
-      const own = new WaveCompanions(first.unit.id, companions, readyUnitPlans(units), context);
-      const withCompanions = { ...context, ...own.hooks() };
-      return (await runPlans(plans, withCompanions)) ? "ended" : "unreachable";
+      const waveCompanions = new WaveCompanions(first.unit.id, companions, readyUnitPlans(units), context);
+      const hasAnswer = await runPlans(plans, { ...context, ...waveCompanions.hooks() });
+      return hasAnswer ? "ended" : "unreachable";
     }
 
     const wave = await startShardedWave(first, shards.size, context);
@@ -290,9 +295,9 @@ class Reconciliation {
   }
 
   #announceNodes(): void {
-    const nodes = this.#plans
-      .current()
-      .units.flatMap(({ next }) => (next.kind === "start" ? next.targets.map(({ node }) => node) : []));
+    const actions = this.#plans.current().units.map(({ next }) => next);
+    const targets = actions.filter((action) => action.kind === "start").flatMap((action) => action.targets);
+    const nodes = targets.map(({ node }) => node);
     if (nodes.length > 0) this.#run.progress.event({ kind: "begin", task: "reconcile", nodes });
   }
 }

@@ -81,7 +81,7 @@ interface OwnLog {
   /** All events that this run appended, in order. Those missing from its log segment have not been stored yet. */
   readonly events: NewRolloutEvent[];
   /** The number of events for which notifications were already sent. */
-  told: number;
+  notified: number;
 }
 
 /**
@@ -95,7 +95,7 @@ export class RunRecorder {
   #liveFiles: ObservedFiles;
   readonly #addresses: ReadonlyMap<string, string>;
   /** Caches parsed files, because each flush rereads observed state and little of it changes. */
-  readonly #before: ParseCache = new Map();
+  readonly #parseCache: ParseCache = new Map();
   readonly #logs = new Map<string, OwnLog>();
   /** The directories of the logs that this run deletes. */
   readonly #deletedLogs: string[] = [];
@@ -118,7 +118,7 @@ export class RunRecorder {
     this.#addresses = addressesOf(context.nodes);
     this.#live = new LiveBranchUpdates(context.isMain ? this.#addresses : ALL_NODES);
     this.#liveFiles = live;
-    this.#known = workingCopy(readObservedState(observed, live, this.#before));
+    this.#known = workingCopy(readObservedState(observed, live, this.#parseCache));
     this.#flushedAt = context.clock.now();
     if (context.isMain) for (const node of renamedNodes(this.#known, context.nodes)) this.#rename(node);
   }
@@ -126,6 +126,7 @@ export class RunRecorder {
   #rename(renamed: RenamedNode): void {
     const { node, report } = renamed;
     this.#change({ kind: "renamed", ...renamed });
+
     const heartbeat = report === null ? undefined : this.#known.heartbeats.get(report);
     if (heartbeat === undefined) return;
     this.#known.heartbeats.set(node, heartbeat);
@@ -163,15 +164,18 @@ export class RunRecorder {
       actor,
     };
 
-    // An earlier process of this run may have begun the log.
-    const own = this.#logs.has(id)
-      ? []
-      : (this.#known.rollouts.get(id) ?? []).filter((event) => event.run_id === runId);
-    const log = this.#logs.get(id) ?? { unit, digest, events: own, told: own.length };
+    const log = this.#logs.get(id) ?? this.#openLog(unit, digest);
     this.#logs.set(id, log);
     log.events.push(event);
     this.#revision += 1;
     placeEvent(this.#known, id, event);
+  }
+
+  /** An earlier process of this run may have begun the log. */
+  #openLog(unit: string, digest: string): OwnLog {
+    const stored = this.#known.rollouts.get(rolloutId(unit, digest)) ?? [];
+    const events = stored.filter((event) => event.run_id === this.#context.runId);
+    return { unit, digest, events, notified: events.length };
   }
 
   /** Deletes the log of a rollout that has ended. */
@@ -187,10 +191,10 @@ export class RunRecorder {
   mark(node: string, marker: Marker, machineId?: string | null): void {
     const change = { kind: "marker" as const, node, marker };
     this.#change(machineId === undefined ? change : { ...change, machineId });
-    if (marker.run_id === this.#context.runId) this.#castDoubt(node, marker);
+    if (marker.run_id === this.#context.runId) this.#noteUnreliableMarkers(node, marker);
   }
 
-  #castDoubt(visited: string, { unit, address }: Pick<Marker, "unit" | "address">): void {
+  #noteUnreliableMarkers(visited: string, { unit, address }: Pick<Marker, "unit" | "address">): void {
     const doubts = findUnreliableMarkers(this.#known, { visited, unit, address }, this.#addresses);
     for (const doubt of doubts) this.#change(doubt);
   }
@@ -209,9 +213,10 @@ export class RunRecorder {
     const markers = states.get(node)?.markers ?? [];
 
     const seen = mergedReport(before, held);
-    if (before !== undefined && isImpliedByMarkers(before, seen, markers, this.#context.runId))
+    const isImplied = before !== undefined && isImpliedByMarkers(before, seen, markers, this.#context.runId);
+    if (isImplied) {
       this.#postpone(seen, held.isCompared);
-    else {
+    } else {
       this.#found.push(...findDriftChanges(before, seen, markers, at));
       this.#queuePostponed([node]);
       this.#change({ kind: "looked", node, newReport: held });
@@ -219,7 +224,8 @@ export class RunRecorder {
     }
 
     const address = this.#addresses.get(node) ?? "";
-    for (const unit of new Set(newReport.report.items.map(unitOfItem))) this.#castDoubt(node, { unit, address });
+    for (const unit of new Set(newReport.report.items.map(unitOfItem)))
+      this.#noteUnreliableMarkers(node, { unit, address });
   }
 
   /** A report lists every due parcel, so storing it after each of them would take quadratic time. */
@@ -308,9 +314,10 @@ export class RunRecorder {
 
   /** Returns the nodes whose visits have finished but are not yet stored in git. */
   unrecorded(): readonly string[] {
-    const visited = this.#changes.flatMap((change) =>
-      change.kind === "marker" && change.machineId !== undefined ? change.node : [],
-    );
+    const visited = this.#changes
+      .filter((change) => change.kind === "marker")
+      .filter(({ machineId }) => machineId !== undefined)
+      .map(({ node }) => node);
     return [...new Set(visited)].sort();
   }
 
@@ -334,6 +341,7 @@ export class RunRecorder {
     const hasPages = place !== "interim" || nowMs - this.#pagesAtMs >= PAGES_EVERY_MS;
     if (hasPages) this.#queuePostponed();
 
+    // Visits add changes during the push, so the edit notes how many it has taken. A lost race repeats it.
     let taken = { changes: 0, found: 0 };
     let isKnown = false;
     const ending = { after: this.#known.commit, edit: (live: ObservedFiles) => this.#liveWrites(live) };
@@ -362,8 +370,8 @@ export class RunRecorder {
     const { notify, runId } = this.#context;
     if (notify === undefined) return;
     for (const [id, log] of this.#logs) {
-      const { notifications, own } = runNotifications(this.#known.rollouts.get(id) ?? [], runId, log.told);
-      log.told = own;
+      const { notifications, own } = runNotifications(this.#known.rollouts.get(id) ?? [], runId, log.notified);
+      log.notified = own;
       if (notifications.length > 0) notify(notifications);
     }
   }
@@ -402,34 +410,32 @@ export class RunRecorder {
       const states = new Map([...this.#known.states].filter(([node]) => nodes.has(node)));
       return { states, reports: new Map(), reconciled: null };
     }
+
     const affected = loadAffectedState(files, this.#changes);
     for (const change of this.#changes) applyChange(affected, change);
     return affected;
   }
 
   #writes(files: ObservedFiles, isKnown: boolean): ObservedWrites {
+    const { runId, actor, clock, isMain } = this.#context;
     const writes = new Map<string, string | null>(changedFiles(this.#affectedState(files, isKnown)));
+
     for (const { unit, digest, events } of this.#logs.values()) {
-      const missing = events.slice(linesIn(files, segmentPath(unit, digest, this.#context.runId)));
-      for (const [path, text] of appendEvents(files, unit, digest, this.#context.runId, missing))
-        writes.set(path, text);
+      const missing = events.slice(linesIn(files, segmentPath(unit, digest, runId)));
+      for (const [path, text] of appendEvents(files, unit, digest, runId, missing)) writes.set(path, text);
     }
 
     if (this.#found.length > 0) {
-      const { runId: run_id, actor, clock } = this.#context;
-      for (const [path, text] of driftEventWrites(
-        filesWithWrites(files, writes),
-        this.#found,
-        { run_id, actor },
-        clock.now(),
-      ))
-        writes.set(path, text);
+      const written = filesWithWrites(files, writes);
+      const driftWrites = driftEventWrites(written, this.#found, { run_id: runId, actor }, clock.now());
+      for (const [path, text] of driftWrites) writes.set(path, text);
     }
 
-    for (const path of pathsOfRemovedNodes(files, this.#context.isMain ? this.#addresses : ALL_NODES))
-      writes.set(path, null);
-    for (const directory of this.#deletedLogs)
-      for (const path of files.paths) if (path.startsWith(directory)) writes.set(path, null);
+    const ofRemovedNodes = pathsOfRemovedNodes(files, isMain ? this.#addresses : ALL_NODES);
+    const ofDeletedLogs = this.#deletedLogs.flatMap((directory) =>
+      files.paths.filter((path) => path.startsWith(directory)),
+    );
+    for (const path of [...ofRemovedNodes, ...ofDeletedLogs]) writes.set(path, null);
     return writes;
   }
 
@@ -438,10 +444,9 @@ export class RunRecorder {
     const hasChanges = [...writes].some(([path, text]) => (files.read(path) ?? null) !== text);
     // Render the pages only when something else changed, so that their timestamps alone cause no commit.
     if (pages === undefined || !(hasChanges || this.#arePagesOutdated)) return writes;
-    return new Map([
-      ...writes,
-      ...pages(readObservedState(filesWithWrites(files, writes), this.#liveFiles, this.#before)),
-    ]);
+
+    const observedState = readObservedState(filesWithWrites(files, writes), this.#liveFiles, this.#parseCache);
+    return new Map([...writes, ...pages(observedState)]);
   }
 
   #refresh(files: ObservedFiles, taken: { readonly changes: number; readonly found: number }, isKnown: boolean): void {
@@ -455,7 +460,7 @@ export class RunRecorder {
     if (files.commit !== null && files.commit === own.commit) return;
 
     this.#revision += 1;
-    this.#known = workingCopy(readObservedState(files, this.#liveFiles, this.#before));
+    this.#known = workingCopy(readObservedState(files, this.#liveFiles, this.#parseCache));
     for (const [node, heartbeat] of own.heartbeats) this.#known.heartbeats.set(node, heartbeat);
     this.#restoreOwnReports(own);
 

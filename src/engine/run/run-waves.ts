@@ -36,16 +36,20 @@ export async function runWaves(waves: readonly RunningWave[], context: WaveConte
   const begun = new Set<Part>();
   if (await progress.record("starts")) {
     const units = waves.map(({ unit }) => unit);
-    const turns = waves.some(({ isSimultaneous }) => isSimultaneous)
+    const isSimultaneous = waves.some((wave) => wave.isSimultaneous);
+    const turns = isSimultaneous
       ? ALL_AT_ONCE
       : waveConcurrency(units, run.parallel, (node) => visits.interrupts(units, node));
+
     await inParallelByGroup(byNode, turns, async ({ node, own }) => {
+      // Reading the signals may hold a wave, so the holds are checked again afterwards.
       if (own.some(({ wave }) => !wave.isHeld)) await progress.beforeNode();
       const due = own.filter(({ wave }) => !wave.isHeld);
       if (due.length === 0 || !(await stopCheck.mayContinue())) return;
+
       const isShared = waves.length > 1 && !due.some(({ wave }) => wave.drains(node));
-      for (const part of isShared ? await visitTogether(node, due, context) : await visitInTurn(due, context))
-        begun.add(part);
+      const visited = isShared ? await visitTogether(node, due, context) : await visitInTurn(due, context);
+      for (const part of visited) begun.add(part);
       await progress.afterNode();
     });
 
@@ -54,8 +58,11 @@ export async function runWaves(waves: readonly RunningWave[], context: WaveConte
     await visits.selfChecks.record(run);
   }
 
-  for (const wave of waves)
-    wave.close(parts.filter((part) => part.wave === wave && !begun.has(part)).map((part) => part.target));
+  for (const wave of waves) {
+    const postponed = parts.filter((part) => part.wave === wave && !begun.has(part));
+    wave.close(postponed.map(({ target }) => target));
+  }
+
   // Successes need no push of their own, because the run pushes again before it changes another node.
   if (waves.some(({ hasFailed }) => hasFailed)) await progress.record("ends");
   return parts.length > 0;
@@ -66,9 +73,10 @@ async function visitTogether(node: string, parts: readonly Part[], context: Wave
   const visit = parts.map(({ wave, target }) => ({ wave, target, unit: wave.unit, attempt: wave.attemptOn(target) }));
   const ended = await context.visits.applyTogether(visit, node, context.run);
   if (ended === null) return visitInTurn(parts, context);
-  for (const result of visit) {
-    const done = ended.get(result);
-    if (done !== undefined) result.wave.recordVisit(result.target, result.attempt, done);
+
+  for (const part of visit) {
+    const result = ended.get(part);
+    if (result !== undefined) part.wave.recordVisit(part.target, part.attempt, result);
   }
   return parts;
 }
@@ -76,7 +84,10 @@ async function visitTogether(node: string, parts: readonly Part[], context: Wave
 async function visitInTurn(parts: readonly Part[], { stopCheck }: WaveContext): Promise<readonly Part[]> {
   const visited: Part[] = [];
   for (const part of parts) {
-    if (visited.length > 0 && (part.wave.isHeld || !(await stopCheck.mayContinue()))) continue;
+    // The caller has already made these checks for the first part.
+    const mayStart = visited.length === 0 || (!part.wave.isHeld && (await stopCheck.mayContinue()));
+    if (!mayStart) continue;
+
     visited.push(part);
     await part.wave.visit(part.target);
   }
@@ -102,18 +113,19 @@ class WaveProgress {
   /** Returns false if the push failed, which stops the run. */
   async record(what: string): Promise<boolean> {
     const [first, ...others] = this.#waves;
-    const isRecorded = await first?.record(
-      what,
-      others.length === 0 ? "" : `, with ${plural(others.length, "other unit")},`,
-    );
-    if (isRecorded) for (const wave of this.#waves) wave.applySignals();
-    return isRecorded === true;
+    const otherUnits = others.length === 0 ? "" : `, with ${plural(others.length, "other unit")},`;
+    const isRecorded = await first?.record(what, otherUnits);
+    if (!isRecorded) return false;
+
+    for (const wave of this.#waves) wave.applySignals();
+    return true;
   }
 
   /** Reads signals if the node had to wait for another one. Nodes that start together share one read. */
   async beforeNode(): Promise<void> {
     const nowMs = this.#context.run.clock.now().getTime();
-    if (this.#hasFinishedNode && this.#poll === null && nowMs - this.#polledAtMs >= this.#pollEveryMs) {
+    const isPollDue = this.#hasFinishedNode && nowMs - this.#polledAtMs >= this.#pollEveryMs;
+    if (isPollDue && this.#poll === null) {
       this.#hasFinishedNode = false;
       this.#polledAtMs = nowMs;
       this.#poll = this.#readSignals().finally(() => {

@@ -83,12 +83,14 @@ export class RunningWave {
 
     const checks = await visits.checks.checkForUnit(this.unit, this.#announced.nodes, run);
     const nodeChecks = new Map(checks.map((check) => [check.node, this.#requireBackup(check)]));
-    const reachable = this.#targets()
-      .filter(({ node }) => !this.#failIfUnusable(nodeChecks.get(node)))
-      .filter(
-        (target) =>
-          !this.#postponeIfUntouched(target) && !this.#postponeIfAwaitingData(target, nodeChecks.get(target.node)),
-      );
+    const usable = this.#targets().filter(({ node }) => !this.#failIfUnusable(nodeChecks.get(node)));
+    const reachable = usable.filter((target) => {
+      const check = nodeChecks.get(target.node);
+      const isPostponed = this.#postponeIfUntouched(target) || this.#postponeIfAwaitingData(target, check);
+      return !isPostponed;
+    });
+
+    // Nodes that have to start together all wait if one of them is missing.
     if (this.#plan.next.together && reachable.length < checks.length) return [];
 
     const names = reachable.map(({ node }) => node);
@@ -98,10 +100,8 @@ export class RunningWave {
       visits.hasSteps(this.unit, target, recorder.markerOn(target.node, this.unit.id)),
     );
     const refused = new Set(changing.filter((target) => this.#failIfBelowData(target)));
-    this.#markBegun(
-      changing.filter((target) => !refused.has(target)),
-      ({ node }) => nodeChecks.get(node)?.machineId ?? null,
-    );
+    const starting = changing.filter((target) => !refused.has(target));
+    this.#markBegun(starting, ({ node }) => nodeChecks.get(node)?.machineId ?? null);
     return reachable.filter((target) => !refused.has(target));
   }
 
@@ -188,10 +188,8 @@ export class RunningWave {
     const { recorder, run, state, visits } = this.#context;
     const { unit } = this.#plan;
     const nodes = new Map(state.nodes.map((node) => [node.name, node]));
-    this.#drains?.plan(
-      targets.map(({ node }) => node),
-      nodes,
-    );
+    const names = targets.map(({ node }) => node);
+    this.#drains?.plan(names, nodes);
 
     for (const target of targets) {
       const node = nodes.get(target.node);
@@ -210,7 +208,8 @@ export class RunningWave {
         ...(record && { record }),
       };
 
-      const drained = [...new Set([...(marker.drained ?? []), ...(this.#drains?.markerEntries(target.node) ?? [])])];
+      const plannedDrains = this.#drains?.markerEntries(target.node) ?? [];
+      const drained = [...new Set([...(marker.drained ?? []), ...plannedDrains])];
       recorder.mark(target.node, drained.length === 0 ? marker : { ...marker, drained });
       this.#results.append(nodeStartedEvent(target.node, marker));
     }
@@ -220,9 +219,11 @@ export class RunningWave {
     const { visits, run } = this.#context;
     const { node } = target;
     const attempt = this.#attemptWithCompanions(target);
+
     const failure = await this.#prepareAndDrain(target, attempt);
     if (failure === null) this.recordVisit(target, attempt, await visits.apply(this.unit, target, attempt, run));
     else this.#results.record(node, failure);
+
     await this.#drains?.finish(node, attempt.earlier, failure === null);
   }
 
@@ -272,8 +273,9 @@ export class RunningWave {
       return null;
     }
 
-    const done =
-      (await this.#prepareAndDrain(target, attempt)) ?? (await visits.apply(this.unit, target, attempt, run));
+    const failure = await this.#prepareAndDrain(target, attempt);
+    const done = failure ?? (await visits.apply(this.unit, target, attempt, run));
+
     // Checks that failed before this role was applied say nothing against it, so only the first role counts as failed.
     const isBlameless = done.outcome.outcome === "rolled-back" && done.isHealthFailure === true;
     if (isBlameless) this.#results.recordRolledBackCompanion(node, done);
@@ -305,6 +307,7 @@ export class RunningWave {
 
   recordVisit(target: RolloutTarget, attempt: ApplyAttemptContext, done: VisitResult): void {
     if (!this.#results.recordIfConclusive(target.node, done)) return;
+
     const { node, action } = target;
     const isChanged = action === "converge" && this.#results.earlierMarkers.has(node);
     const hasSucceeded = !done.isUnhealthy && done.marker?.result === "converged";
@@ -346,10 +349,8 @@ export class RunningWave {
     for (const result of results) this.#results.record(result.outcome.node, result);
 
     const failed = new Set(results.map(({ outcome }) => outcome.node));
-    appliedVisits.set(
-      id,
-      applied.filter(({ target }) => !failed.has(target.node)),
-    );
+    const stillApplied = applied.filter(({ target }) => !failed.has(target.node));
+    appliedVisits.set(id, stillApplied);
   }
 
   /** Ends the wave. `postponed` are the nodes that were marked as `begun` and then not visited. */

@@ -82,21 +82,14 @@ export class WaveResults {
     recorder.heartbeat(outcome);
 
     const isApplied = marker?.result === "converged" || marker?.result === "released";
-    const rotated = isApplied ? rotatedSecrets(drift.flatMap(({ items }) => items)).slice(0, 5) : [];
-    // A new kind of event would increase the stored format on fleets that use no new feature.
-    if (rotated.length > 0)
-      this.append({
-        event: "drift-found",
-        node,
-        items: rotated.map((secret) => describeSecretChange(secret).slice(0, 200)),
-        more: 0,
-      });
+    if (isApplied) this.#logRotatedSecrets(node, drift);
 
     const copies = redactSecretsDeep(saved, (text) => run.secrets.redact(text));
     if (copies.length > 0) this.append(remarkEvent(node, describeCopies(copies)));
 
     const stopped = names.map((name) => run.secrets.redact(name));
     if (stopped.length > 0) this.append(remarkEvent(node, describeStopped(stopped)));
+
     if (isApplied) this.append({ event: "node-succeeded", node, grade: marker.proved?.grade ?? "already-true" });
     else this.append(nodeFailedEvent(outcome));
     this.hasFailed ||= !isApplied;
@@ -111,11 +104,21 @@ export class WaveResults {
     });
   }
 
+  #logRotatedSecrets(node: string, drift: VisitResult["drift"]): void {
+    const rotated = rotatedSecrets(drift.flatMap(({ items }) => items)).slice(0, 5);
+    if (rotated.length === 0) return;
+
+    // A new kind of event would increase the stored format on fleets that use no new feature.
+    const items = rotated.map((secret) => describeSecretChange(secret).slice(0, 200));
+    this.append({ event: "drift-found", node, items, more: 0 });
+  }
+
   /** Restores the marker of a node that was marked as `begun` and that no step has reached. */
   unmarkBegun(node: string): void {
     const { recorder, run } = this.#context;
     const marker = recorder.markerOn(node, this.#plan.unit.id);
     if (marker?.result !== "begun" || marker.run_id !== run.runId) return;
+
     const { drained, ...undrained } = marker;
     const restored = this.earlierMarkers.get(node) ?? { ...undrained, result: "released" };
     recorder.mark(node, drained && this.drainedNodes.has(node) ? { ...restored, drained } : restored);
@@ -126,23 +129,29 @@ export class WaveResults {
    * remaining nodes.
    */
   #countResult(node: string, isApplied: boolean, outcome: OutcomeCode): void {
-    const { unit, proved, processes = 1 } = this.#plan;
-    const kin = unit.targets.find((target) => target.node === node);
-    if (kin === undefined || this.#plan.rollout?.forced === true) return;
+    const { unit, rollout } = this.#plan;
+    const target = unit.targets.find((candidate) => candidate.node === node);
+    if (target === undefined || rollout?.forced === true) return;
 
-    if (isApplied) this.#succeeded.push(kin);
-    else if (isFinalOutcome(outcome)) this.#failed.push(kin);
+    if (isApplied) this.#succeeded.push(target);
+    else if (isFinalOutcome(outcome)) this.#failed.push(target);
 
+    const stopsAtOnce = stopsWholeRollout(outcome, unit) || (unit.action !== undefined && stopsAction(outcome));
+    this.stopsWave ||= stopsAtOnce || this.#hasReachedThreshold();
+  }
+
+  #hasReachedThreshold(): boolean {
+    if (this.#failed.length === 0) return false;
+
+    const { unit, proved, next, processes = 1 } = this.#plan;
     const { holds, byShare = false } = strategy(unit.strategy);
-    const isRemaining = (node: NodeTraits) =>
-      this.#plan.next.waves[0]?.includes(node.node) === true && !this.#failed.includes(node);
+    const isRemaining = (target: NodeTraits): boolean =>
+      next.waves[0]?.includes(target.node) === true && !this.#failed.includes(target);
+    const notFailed = byShare ? unit.targets.filter(isRemaining) : this.#succeeded;
 
-    const everywhere = (own: readonly NodeTraits[]) => Array.from({ length: processes }, () => own).flat();
-    const others = () => [...proved, ...everywhere(byShare ? unit.targets.filter(isRemaining) : this.#succeeded)];
-    this.stopsWave ||=
-      stopsWholeRollout(outcome, unit) ||
-      (unit.action !== undefined && stopsAction(outcome)) ||
-      (this.#failed.length > 0 && holds(everywhere(this.#failed), others(), unit.policy) === "threshold");
+    // The jobs of a sharded wave cannot see each other's results, so each assumes that the others have the same.
+    const inAllJobs = (nodes: readonly NodeTraits[]) => Array.from({ length: processes }, () => nodes).flat();
+    return holds(inAllJobs(this.#failed), [...proved, ...inAllJobs(notFailed)], unit.policy) === "threshold";
   }
 
   recordRolledBackCompanion(node: string, { marker, newReport, saved = [] }: VisitResult): void {

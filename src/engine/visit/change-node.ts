@@ -49,6 +49,7 @@ export class NodeChange {
   async run(): Promise<ChangedNode> {
     const undone = await this.#findRollbackByNode();
     if (undone !== null) return undone;
+
     const companions = findEarlyCompanions(this.#visit, this.#checks);
     const { sent, result } = await this.#send(companions);
     const { judged, isHealthFailure } = await this.#judgeHealth(result, companions);
@@ -81,12 +82,8 @@ export class NodeChange {
       if (steps.length > 0) withheld ??= whyWithheld(steps, facts, policy) ?? undefined;
       return [planRollback(steps, facts, policy)];
     };
-    const sent = await convergeNode(
-      withDeferredWait(before, companions),
-      run,
-      planOwnRollback,
-      new Map([[unit.id, record]]),
-    );
+    const records = new Map([[unit.id, record]]);
+    const sent = await convergeNode(withDeferredWait(before, companions), run, planOwnRollback, records);
 
     const resumed = await resumeInterruptedChange(before, sent, policy, run);
     const rebooted = await rebootIfNeeded(resumed, unit, digest, isUnfinishedAttempt(earlier, digest), run);
@@ -114,10 +111,13 @@ export class NodeChange {
   /** Confirms a good change. After any failure, it saves the logs, rolls back if it can, and judges what runs then. */
   async #settle(verdict: ConvergeResult, sent: ConvergeResult): Promise<ChangedNode> {
     const { unit, target, attempt, before, run } = this.#visit;
-    const ended = await withSavedLogs(await settleChange(before, verdict, unit, attempt.othersFollow, run), run);
+    const settled = await settleChange(before, verdict, unit, attempt.othersFollow, run);
+    const ended = await withSavedLogs(settled, run);
+
     // If the answer to the steps was lost, a later observation still lists the copies.
     const laterCopies = ended.after === null || !sent.acted ? [] : savedCopiesOfRun(ended.after.facts, run.runId);
     const saved = [...unreportedCopies(before.facts, attempt.earlier), ...(sent.saved ?? laterCopies)];
+
     const change = { unit, digest: target.digest, earlier: attempt.earlier };
     const outcome = withReplacedFiles(withOpening(ended.outcome, ended.after, change), before.facts, ended.after);
     const restored = await judgeRollback({ ...ended, outcome, saved }, this.#visit, run);

@@ -16,10 +16,8 @@ export function changedSettingsQueries(work: NodeWork, steps: readonly Step[]): 
 }
 
 export function describeIneffectiveSettings(work: NodeWork, probes: ProbeAnswers = new Map()): readonly string[] {
-  const checks = listChecks(
-    work.roles.flatMap(({ resources }) => resources),
-    work,
-  );
+  const resources = work.roles.flatMap((role) => role.resources);
+  const checks = listChecks(resources, work);
   return [...new Set(checks.flatMap(({ query, describe }) => describe(probeAnswerLines(query, { probes }))))];
 }
 

@@ -93,21 +93,17 @@ export async function convergeNode(
   records: BegunRecords = new Map(),
 ): Promise<ConvergeResult> {
   let round = await convergeOnce(before, run, () => true, { planRollbacks, records });
-  for (let more = 0; more < RELEASE_ROUNDS && round.after !== null && hasReleasesLeft(round); more++) {
-    const next = await convergeOnce(round.after, run, ({ release }) => release !== undefined, {
-      planRollbacks: () => [],
-      records: new Map(),
-    });
 
-    round = {
-      ...next,
-      acted: true,
-      rollbacks: round.rollbacks,
-      ...combinedEffects(round, next),
-    };
-    if (next.after === null) return round;
+  const noSafeguards: Safeguards = { planRollbacks: () => [], records: new Map() };
+  for (let more = 0; more < RELEASE_ROUNDS && round.after !== null && hasReleasesLeft(round); more++) {
+    const next = await convergeOnce(round.after, run, isReleased, noSafeguards);
+    round = { ...next, acted: true, rollbacks: round.rollbacks, ...combinedEffects(round, next) };
   }
   return round;
+}
+
+function isReleased({ release }: DriftEntry): boolean {
+  return release !== undefined;
 }
 
 type Effects = Pick<ConvergeResult, "ran" | "saved">;
@@ -118,7 +114,7 @@ function combinedEffects(...parts: readonly Effects[]): Effects {
 
 function hasReleasesLeft({ outcome, after }: ConvergeResult): boolean {
   if (outcome.outcome !== "not-converged" || after === null || after.facts.isWaitDeferred) return false;
-  return actionableEntries(after.entries, after.work.roles).some(({ release }) => release !== undefined);
+  return actionableEntries(after.entries, after.work.roles).some(isReleased);
 }
 
 /** What the node stores beside the steps. */
@@ -137,10 +133,11 @@ async function convergeOnce(
   rounds = STALE_ROUNDS,
 ): Promise<ConvergeResult> {
   const untouched = earlier === null ? NOTHING_DONE : { acted: true, rollbacks: earlier.rollbacks, undo: null };
-  let current = before;
-
   const token = new FencingToken(run);
   const redact = (text: string): string => run.secrets.redact(text);
+
+  // A further round is needed only if the request was stale.
+  let current = before;
   for (let round = 0; round < rounds; round++) {
     const pass = nextPass(current, isDue, earlier !== null && round > 0);
     const { steps: planned, lastOf, entries: due } = pass;
@@ -167,12 +164,8 @@ async function convergeOnce(
       changedSettingsQueries(current.work, passes.steps),
     ]);
 
-    const result = await sendSteps(
-      current,
-      { steps, owned, epoch, rollbacks, records, overwrites, queries, ...wait },
-      run,
-      earlier?.steps.length,
-    );
+    const change = { steps, owned, epoch, rollbacks, records, overwrites, queries, ...wait };
+    const result = await sendSteps(current, change, run, earlier?.steps.length);
     if (result.kind === "failure") return { outcome: outcomeOf(before.work, result), after: null, ...sent };
 
     // A stale request ran no step. Another fleet may have adopted the node meanwhile, so the new facts are checked
@@ -181,31 +174,19 @@ async function convergeOnce(
       result.kind === "stale" ? validateObservation(before.work, { kind: "observed", facts: result.facts }) : result;
     if (answer.kind === "failure") return { outcome: outcomeOf(before.work, answer), after: null, ...untouched };
 
-    const after = compareWithFacts(
-      before.work,
-      keepRestartFlags(before.facts, answer.facts),
-      startedAt,
-      run.clock.now(),
-      watched,
-    );
+    const facts = keepRestartFlags(before.facts, answer.facts);
+    const after = compareWithFacts(before.work, facts, startedAt, run.clock.now(), watched);
     if (result.kind !== "changed") {
       current = after;
       continue;
     }
 
     const saved = savedCopiesOfRun(result.facts, run.runId);
-    const ran = result.steps.flatMap(({ index, state, wasNotNeeded }) =>
-      state === "skipped" || wasNotNeeded ? [] : (steps[index]?.resource ?? []),
-    );
-    if (pass.deferred.length > 0 && result.steps.every(({ state }) => state === "done")) {
-      const rest = await convergeOnce(
-        after,
-        run,
-        (entry) => isDeferred(entry, pass.deferred, after.work),
-        safeguards,
-        passes,
-        rounds - round,
-      );
+    const ran = listResourcesThatRan(steps, result.steps);
+    const hasSucceeded = result.steps.every(({ state }) => state === "done");
+    if (hasSucceeded && pass.deferred.length > 0) {
+      const isDueNext = (entry: DriftEntry): boolean => isDeferred(entry, pass.deferred, after.work);
+      const rest = await convergeOnce(after, run, isDueNext, safeguards, passes, rounds - round);
       return { ...rest, ...combinedEffects({ ran, saved }, rest) };
     }
 
@@ -231,8 +212,15 @@ async function convergeOnce(
       done: { steps, results: result.steps, recorded, answers: result.facts.probes },
     };
   }
+
   const message = "another run keeps changing this node; wait for it to end, then apply again";
   return { outcome: { node: before.work.node.name, outcome: "busy", message }, after: current, ...untouched };
+}
+
+function listResourcesThatRan(steps: readonly Step[], results: readonly StepResult[]): readonly string[] {
+  return results
+    .filter(({ state, wasNotNeeded }) => state !== "skipped" && !wasNotNeeded)
+    .flatMap(({ index }) => steps[index]?.resource ?? []);
 }
 
 export type StepsResult =
@@ -267,6 +255,7 @@ export async function applySteps(
   if (result.kind === "stale") {
     // A stale request ran nothing, and these steps do not depend on the node's state, so it can be sent again.
     if (rounds <= 1) return { kind: "failure", message: "another run changed this node in the meantime" };
+
     const again =
       more.queries === undefined ? { observed: after } : await observeNode(current.work, run, current.facts.repository);
     if ("outcome" in again) return { kind: "failure", message: again.outcome.message };
@@ -294,9 +283,9 @@ function ownedOf({ facts, reading, release, work }: ObservedNode, lastOf: Planne
  */
 function needsNoRequest(current: ObservedNode, steps: readonly Step[], owned: OwnedChange): boolean {
   if (current.facts.unfinished?.has(FLUSH_DUE)) return false;
-  return (
-    steps.length === 0 && current.release.settled.length === 0 && listsAllOwned(owned, current) && !isTakeover(current)
-  );
+
+  const hasNothingToDo = steps.length === 0 && current.release.settled.length === 0;
+  return hasNothingToDo && listsAllOwned(owned, current) && !isTakeover(current);
 }
 
 /** Returns whether the node already lists every owned resource. A different order is no reason to write to it. */
@@ -356,16 +345,14 @@ function sendSteps(
 
   return run.transport.change(work.target, request, (index) => {
     const step = steps[index];
-    const of = {
+    const isLastStep = index === steps.length - 1;
+    const watchMs = isLastStep ? (more.healthWait?.ms ?? 0) : 0;
+
+    run.progress.event({
       kind: "acting",
       node: work.node.name,
       step: earlierSteps + index + 1,
       of: earlierSteps + steps.length,
-    } as const;
-
-    const watchMs = index === steps.length - 1 ? (more.healthWait?.ms ?? 0) : 0;
-    run.progress.event({
-      ...of,
       ...(watchMs > 0 && { watchMs }),
       what: step === undefined ? "" : stepName(step),
       phase: step?.phase ?? null,
@@ -378,10 +365,10 @@ function sendSteps(
  * directories does not watch them.
  */
 function keepRestartFlags(before: NodeFacts, after: NodeFacts): NodeFacts {
-  const dying = watchedProcesses(before)
+  const restarted = watchedProcesses(before)
     .filter(({ replaced }) => replaced)
     .map(({ key }) => key);
-  return dying.length === 0
-    ? after
-    : withReplacedProcesses(after, ({ key, replaced }) => replaced || dying.includes(key));
+  if (restarted.length === 0) return after;
+
+  return withReplacedProcesses(after, ({ key, replaced }) => replaced || restarted.includes(key));
 }

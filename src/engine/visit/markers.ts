@@ -95,9 +95,10 @@ export function begunMarker(before: Marker | undefined, visited: MarkerContext):
   const { result, digest, failures = 0 } = before ?? {};
   // The previous visit never finished although the node is reachable, so it counts as a failure.
   if (result === "begun") return marker(before, "begun", visited, failures + 1);
+
   // Retrying the change that failed last does not count as another failure.
   const isRetry = result === "differs" && digest === visited.target.digest;
-  return marker(before, "begun", visited, Math.max(0, failures - Number(isRetry)));
+  return marker(before, "begun", visited, Math.max(0, isRetry ? failures - 1 : failures));
 }
 
 /** Builds the `node-started` log event that accompanies a `begun` marker. */
@@ -209,6 +210,7 @@ function resourcesOf({ work, facts }: ObservedNode): Proof["resources"] {
     role.resources.flatMap((resource) => {
       const made = ownedResource(resource.shown ?? resource, role);
       if (made === null) return [];
+
       const { type, id, removal } = made;
       const [owned] = ownedByKey.get(`${role.name} ${type} ${id}`) ?? [];
       return [{ type, id, removal, on_release: owned?.on_release ?? null }];
@@ -261,6 +263,7 @@ function markerOfOutcome({ unit, target, attempt, grade, after, outcome, lost, r
     machineId: after.facts.identity.machineId,
     at: after.finishedAt,
   };
+
   if (outcome.outcome !== "converged")
     return { ...differingMarker(before, visited), ...noteLostResources(lost, before, target.digest) };
   if (target.action === "release") return releasedMarker(before, visited);

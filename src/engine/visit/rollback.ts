@@ -56,24 +56,25 @@ export async function settleChange(
   if (undo !== null) return { ...ended, outcome: withRollbackResult(outcome, undo, unit, run) };
   if (after === null) {
     const isLinkLost = outcome.outcome === "unknown" || outcome.outcome === "timed-out";
-    return isLinkLost && rollback?.guard?.until === "confirm"
-      ? awaitSelfRollback(ended, before, unit, run, ROLLBACK_TIME_MS)
-      : ended;
+    const rollsBackByItself = isLinkLost && rollback?.guard?.until === "confirm";
+    return rollsBackByItself ? awaitSelfRollback(ended, before, unit, run, ROLLBACK_TIME_MS) : ended;
   }
 
   const isArmed = after.facts.undone.get(id)?.state === "armed";
   if (outcome.outcome !== "converged") {
-    if (rollback?.onFailure === true && outcome.outcome !== "health-unknown")
+    const hasAutomaticRollback = rollback?.onFailure === true;
+    if (hasAutomaticRollback && outcome.outcome !== "health-unknown")
       return openUnlessAnswered(await runRollback(ended, after, unit, run));
-    const why =
-      outcome.outcome === "health-unknown" && rollback?.onFailure ? { withheld: "its health is unknown" } : {};
+
+    const why = hasAutomaticRollback ? { withheld: "its health is unknown" } : {};
     const stays = { ...ended, outcome: withMessage(outcome, describeKeptChange({ ...ended, ...why }, onFailure, run)) };
     // Keep the failed change, provided that an operator can still log in to fix it.
     return isArmed ? confirmChange(stays, after, unit, run) : stays;
   }
 
   // Continue to other nodes only after confirming that this one still accepts new connections.
-  return isArmed || (othersFollow && ended.acted) ? confirmChange(ended, after, unit, run) : ended;
+  const needsConfirmation = isArmed || (othersFollow && ended.acted);
+  return needsConfirmation ? confirmChange(ended, after, unit, run) : ended;
 }
 
 /** Leaves the visit open if the node may still have the failed change, so that the next run judges it and rolls it back. */
@@ -89,6 +90,8 @@ export async function withSavedLogs(ended: ConvergeResult, run: RunContext): Pro
 
   const saved = await applySteps(after, [], run, { savesLogs: true, queries: NO_QUERIES });
   if (saved.kind === "failure") return ended;
+
+  // This request read no resources. Only its fence and run are kept, so that the next request is not stale.
   const { fence, lastRun } = saved.after.facts;
   return { ...ended, after: { ...after, facts: { ...after.facts, fence, lastRun } } };
 }
@@ -142,21 +145,24 @@ async function confirmChange(
   return again.kind === "failure" ? { ...cutOff, after: null } : back;
 }
 
+interface AppliedChange {
+  readonly unit: Undoable;
+  readonly rollback: UnitRollback | null;
+  readonly withheld?: string | undefined;
+}
+
 /** Rolls back a change that succeeded at first but failed later, if the unit has automatic rollback. */
 export async function rollBackAfterLateFailure(
   outcome: NodeOutcome,
   after: ObservedNode,
-  {
-    unit,
-    rollback,
-    withheld,
-  }: { readonly unit: Undoable; readonly rollback: UnitRollback | null; readonly withheld?: string | undefined },
+  { unit, rollback, withheld }: AppliedChange,
   run: RunContext,
 ): Promise<Pick<ConvergeResult, "outcome" | "after">> {
   const ended = { outcome, after, acted: true, rollbacks: rollback === null ? [] : [rollback], undo: null };
   if (rollback?.onFailure === true) {
     return runRollback(ended, withNotedHealth(after, rollback.notes ?? []), unit, run);
   }
+
   const attempts = storedAttempts(after.facts, unit.id);
   const ran = rollback?.commands?.filter((id) => attempts.some((notes) => hasRunCommand(notes, id)));
   return { outcome: withMessage(outcome, whyNotRolledBack(ran, withheld) ?? ""), after };
@@ -221,8 +227,8 @@ export function unattendedRollbackOutcome(
 ): NodeOutcome | null {
   const { facts, work } = observed;
   const record = facts.undone.get(unit.id);
-  const isOfThis = earlier?.result === "begun" && earlier.digest === digest && earlier.run_id === record?.runId;
-  if (record === undefined || !isOfThis || record.state === "stays") return null;
+  const isOfThisChange = earlier?.result === "begun" && earlier.digest === digest && earlier.run_id === record?.runId;
+  if (record === undefined || !isOfThisChange || record.state === "stays") return null;
   if (unit.reversible && record.state !== "undo-failed") return null;
 
   const node = work.node.name;
@@ -234,8 +240,9 @@ export function unattendedRollbackOutcome(
     };
 
   const undo = resultOf(record);
-  const message = "the run that changed it ended or lost its connection, and the change was not confirmed";
   if (undo === null) return null;
+
+  const message = "the run that changed it ended or lost its connection, and the change was not confirmed";
   return withRollbackResult({ node, outcome: "failed", message }, undo, unit, run);
 }
 
@@ -256,8 +263,10 @@ function withRollbackResult(
   { secrets }: RunContext,
 ): NodeOutcome {
   if (result === "undone") return failed.outcome === "not-fetched" ? failed : { ...failed, outcome: "rolled-back" };
+
   const reason = secrets.redact(why);
   if (result === "stays") return withMessage({ ...failed, outcome: "failed" }, `not rolled back: ${reason}`);
+
   const words = [`its rollback failed: ${reason}`, ...(recovery === null ? [] : [recovery])].join("; ");
   return withMessage({ ...failed, outcome: "failed-rollback" }, words);
 }
@@ -271,6 +280,7 @@ function withRestoredHealth(
 ): NodeOutcome {
   const lost = outcome.outcome === "rolled-back" && after !== null ? describeLostHealth(after, run) : null;
   if (lost === null) return outcome;
+
   // This comes first, because long messages are cut.
   const words = [`restored, still unhealthy: ${lost}`, ...(recovery === null ? [] : [recovery])];
   const message = [...words, `the change had failed with: ${outcome.message}`].join("; ");

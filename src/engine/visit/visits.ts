@@ -96,6 +96,7 @@ export class Visits {
   hasBegun(unit: Unit, target: RolloutTarget, earlier: Marker | undefined): boolean {
     const observed = this.checks.observedFor(unit, target.node, visitKind(unit, target, false));
     if (observed === null) return false;
+
     // A later visit, such as a restore, may have left that rollback behind.
     const isLatest = earlier?.digest === target.digest;
     if (isLatest && attemptsAtChange(observed, { unit, digest: target.digest, earlier }).length > 0) return true;
@@ -136,28 +137,21 @@ export class Visits {
 
     const { earlier, neighbors } = attempt;
     const { digest } = target;
-    const expected = withHealthBeforeInterruption(withHealthExpectation(found, earlier, digest), {
-      unit,
-      digest,
-      earlier,
-    });
-
+    const change = { unit, digest, earlier };
+    const expected = withHealthBeforeInterruption(withHealthExpectation(found, earlier, digest), change);
     const checked = asCompanion(expected, attempt.asCompanion);
-    const mayBreak =
-      checked.entries.some(({ finding }) => finding.verb !== "noop") ||
-      earlier?.result === "begun" ||
-      isUnfinishedAttempt(earlier, digest);
 
+    // An earlier attempt may have broken another role, even if no step is left for this one.
+    const hasChanges = checked.entries.some(({ finding }) => finding.verb !== "noop");
+    const mayBreak = hasChanges || earlier?.result === "begun" || isUnfinishedAttempt(earlier, digest);
     const isolated = {
-      unit,
-      digest,
-      earlier,
+      ...change,
       neighbors,
       ...(unit.repeats && { followsStart: this.#started.precede(unit, target.node) }),
     };
-
     const isolation = mayBreak ? await this.checks.isolate(checked, isolated, run) : null;
     const before = isolation?.before ?? checked;
+
     const visit = { unit, target, attempt, before, isolation, check, run };
     const changed = await new NodeChange(visit, this.checks, this.#started).run();
     const { after, isUnreachable } = changed;
@@ -197,6 +191,7 @@ export class Visits {
   ): VisitResult["newReport"] {
     this.checks.forget([first.node]);
     if (after === null) return first.newReport;
+
     const last = this.checks.forAllUnits(after);
     if (!isUnreachable) this.checks.store(first.node, last, run);
     return buildNodeReport(last.observed, run.secrets);
@@ -212,8 +207,11 @@ export class Visits {
     const { node } = target;
     const isConverged = outcome.outcome === "converged";
     const isReleased = target.action === "release" && isConverged;
+
     this.#started.note(unit, node, before.facts, after.facts);
-    this.selfChecks.noteVisit(after, unit.id, isReleased ? (unit.repeats ? "released" : "restored") : null);
+    const kindOfRelease = unit.repeats ? "released" : "restored";
+    this.selfChecks.noteVisit(after, unit.id, isReleased ? kindOfRelease : null);
+
     if (isConverged && rollback !== null)
       this.#rollbacks.set(node, new Set([...(this.#rollbacks.get(node) ?? []), unit.id]));
   }
@@ -244,10 +242,11 @@ export class Visits {
     const others = rest.map(({ unit }) => unit);
     const isolated = { unit: first.unit, others, digest: first.target.digest, earlier, neighbors };
     const { after, ends } = await runJointVisit(await this.checks.isolate(before, isolated, run), parts, run);
+
     for (const { part, outcome } of ends)
       run.progress.event({ kind: "finished", node: name, outcome: outcome.outcome, unit: part.unit.id });
-    if (after !== null && ends.every(({ outcome }) => outcome.outcome === "converged"))
-      await keepValidations(after, run);
+    const isConverged = ends.every(({ outcome }) => outcome.outcome === "converged");
+    if (after !== null && isConverged) await keepValidations(after, run);
 
     const isUnreachable = ends.some((end) => end.isUnreachable);
     const newReport = this.#keepCheck(check, after, isUnreachable, run);
@@ -292,9 +291,8 @@ export class Visits {
 
   /** Runs a command that belongs to no resource, one at a time on each node. Returns why it failed, or null. */
   runOn(name: string, what: string, text: string, run: RunContext): Promise<CommandFailure | null> {
-    const result = Promise.resolve(this.#commands.get(name)).then(() =>
-      runNodeCommand(name, { what, text }, this.checks, run),
-    );
+    const previous = Promise.resolve(this.#commands.get(name));
+    const result = previous.then(() => runNodeCommand(name, { what, text }, this.checks, run));
     this.#commands.set(name, result);
     return result;
   }

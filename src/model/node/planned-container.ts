@@ -55,31 +55,31 @@ export function untouchedServices({ params: { untouched } }: Pick<Change, "param
 /** Shows the words of a command in a container as they were written: as text for its shell, or as a list. */
 export function commandText(words: readonly string[]): string {
   const [program, option, text, ...more] = words;
-  return program === "sh" && option === "-c" && text !== undefined && more.length === 0 ? text : JSON.stringify(words);
+  const isShellText = program === "sh" && option === "-c" && text !== undefined && more.length === 0;
+  return isShellText ? text : JSON.stringify(words);
+}
+
+interface PlannedCommand {
+  readonly step: "validate" | "apply";
+  readonly text: string;
+  readonly as: string;
 }
 
 /** Returns the commands that a change runs in containers. */
-export function containerCommands(
-  change: Pick<Change, "params">,
-): readonly { readonly step: "validate" | "apply"; readonly text: string; readonly as: string }[] {
-  return plannedContainers(change).flatMap(({ service, validate, run, dockerfile, callers, reloads = [] }) => {
+export function containerCommands(change: Pick<Change, "params">): readonly PlannedCommand[] {
+  const commands: PlannedCommand[] = [];
+  for (const { service, validate, run, dockerfile, callers, reloads = [] } of plannedContainers(change)) {
     const as = `the container ${service}`;
-    return [
-      ...(dockerfile === undefined
-        ? []
-        : [{ step: "apply", text: dockerfile, as: `the build of ${service}` } as const]),
-      ...(validate === undefined ? [] : [{ step: "validate", text: validate, as } as const]),
-      ...(run === undefined ? [] : [{ step: "apply", text: run, as } as const]),
-      ...(callers?.reloads ?? reloads).map(
-        (reload) =>
-          ({
-            step: "apply",
-            text: commandText(reload.run),
-            as: `the container ${reload.stack}/${reload.service}`,
-          }) as const,
-      ),
-    ];
-  });
+    if (dockerfile !== undefined) commands.push({ step: "apply", text: dockerfile, as: `the build of ${service}` });
+    if (validate !== undefined) commands.push({ step: "validate", text: validate, as });
+    if (run !== undefined) commands.push({ step: "apply", text: run, as });
+
+    for (const reload of callers?.reloads ?? reloads) {
+      const proxy = `${reload.stack}/${reload.service}`;
+      commands.push({ step: "apply", text: commandText(reload.run), as: `the container ${proxy}` });
+    }
+  }
+  return commands;
 }
 
 /**
@@ -151,21 +151,20 @@ function splitImage(image: string): readonly [name: string, version: string] {
 export function groupContainers(
   containers: readonly PlannedContainer[],
 ): readonly (readonly [names: string[], what: string])[] {
-  return Array.from(groupBy(containers, describeContainerChange), ([what, those]) => [
-    those.map(({ service }) => service),
-    what,
-  ]);
+  const groups = [...groupBy(containers, describeContainerChange)];
+  return groups.map(([what, group]) => [group.map(({ service }) => service), what]);
 }
 
 /** Describes the change of a stack in one line. */
 export function describeContainers(change: Change): string {
   const untouched = untouchedServices(change);
-  return [
+  const parts = [
     ...groupContainers(plannedContainers(change)).map(([names, what]) => `${names.join(", ")} ${what}`),
-    ...(untouched.length === 0 ? [] : [`${untouched.join(", ")} untouched`]),
-    ...[networkNote(change) ?? []].flat(),
-    ...(change.verb === "install" ? [ADOPTION_NOTE] : []),
-    ...(change.verb === "remove" ? ["its volumes stay"] : []),
-    ...[dataWarning(change) ?? []].flat(),
-  ].join("; ");
+    untouched.length > 0 ? `${untouched.join(", ")} untouched` : null,
+    networkNote(change),
+    change.verb === "install" ? ADOPTION_NOTE : null,
+    change.verb === "remove" ? "its volumes stay" : null,
+    dataWarning(change),
+  ];
+  return parts.filter((part) => part !== null).join("; ");
 }

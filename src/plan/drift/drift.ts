@@ -75,13 +75,12 @@ export function compareNode(
 ): { readonly entries: readonly DriftEntry[]; readonly changes: PendingChanges } {
   const everyResource = cached(resourcesOfRoles, everyRole, () => everyRole.flatMap(({ resources }) => resources));
   const isDeclared = (path: string): boolean => resourcesAt(path, { everyResource }).some(isDeclaredPresent);
+
+  // Few resources ask for this index, so it is built on first use.
   let declaredPaths: PathIndex<string> | undefined;
   const declaredPathsWithin = (directory: string): readonly string[] => {
     declaredPaths ??= indexByPath(
-      [
-        ...everyResource.flatMap(pathsOf),
-        ...everyRole.flatMap(({ keptPaths = [], spared = [] }) => [...keptPaths, ...spared.flatMap(pathsOf)]),
-      ],
+      [...everyResource.flatMap(pathsOf), ...everyRole.flatMap(keptPathsOf)],
       canonicalPath,
     );
     return declaredPaths(canonicalPath(directory));
@@ -91,8 +90,8 @@ export function compareNode(
   const entries: DriftEntry[] = [];
   const discovered = at.toISOString();
   const changing = new Set(before.changing);
-
   let { earlierDrift } = before;
+
   for (const role of roles) {
     const changingIds = new Set<string>();
     for (const resource of role.resources) {
@@ -110,24 +109,15 @@ export function compareNode(
         siblings: role.resources,
       };
 
-      const found =
-        missingSecretFinding(resource) ??
-        withSecretHistory(
-          refuseRemovalIfInUse(type.compare(resource, facts, context), resource, facts, context),
-          resource,
-          facts,
-        );
-      const finding = withheldFromRepair(found, resource, role, facts, context);
+      const finding = withheldFromRepair(compareResource(resource, facts, context), resource, role, facts, context);
       if (finding === null) continue;
 
       const observed = type.observe(resource, facts);
-      entries.push({
-        role,
-        resource,
-        finding,
-        item: driftItem({ host, role: role.name, resource, finding, observed, at: discovered }),
-      });
-      if (finding.verb === "noop" || role.mode === "observe" || unrepaired?.has(resource.spec.id)) continue;
+      const item = driftItem({ host, role: role.name, resource, finding, observed, at: discovered });
+      entries.push({ role, resource, finding, item });
+
+      const staysAsItIs = finding.verb === "noop" || role.mode === "observe" || unrepaired?.has(resource.spec.id);
+      if (staysAsItIs) continue;
 
       changingIds.add(resource.spec.id);
       for (const asset of changedAssets(resource)) changing.add(asset);
@@ -135,6 +125,22 @@ export function compareNode(
     }
   }
   return { entries, changes: { changing, earlierDrift } };
+}
+
+function compareResource(
+  resource: DeclaredResource,
+  facts: NodeFacts,
+  context: CompareContext,
+): ResourceFinding | null {
+  const missingSecret = missingSecretFinding(resource);
+  if (missingSecret) return missingSecret;
+
+  const finding = resourceType(resource.spec.type).compare(resource, facts, context);
+  return withSecretHistory(refuseRemovalIfInUse(finding, resource, facts, context), resource, facts);
+}
+
+function keptPathsOf({ keptPaths = [], spared = [] }: ApplicableUnit): readonly string[] {
+  return [...keptPaths, ...spared.flatMap(pathsOf)];
 }
 
 /** Returns the assets that removing a resource changes. Packages are ignored, since removing one installs no units. */

@@ -47,6 +47,7 @@ export function planSteps(
     current = own.flatMap(({ operations }) => operations).reduce(afterWriting, current);
     lastOf.set(entry, steps.length - 1);
   }
+
   return { steps: withDaemonReloads(withAccessConfigReloads(withPackageTransactions(steps)), facts), lastOf };
 }
 
@@ -81,13 +82,15 @@ function afterWriting(facts: NodeFacts, operation: NodeOperation): NodeFacts {
  * that applying many roles takes little longer than applying one.
  */
 function interleaveIndependent(entries: readonly DriftEntry[]): readonly DriftEntry[] {
-  const isLoose = ({ role, release }: DriftEntry) => role.independent === true && release === undefined;
-  const from = entries.findIndex(isLoose);
+  const isIndependent = ({ role, release }: DriftEntry) => role.independent === true && release === undefined;
+  const from = entries.findIndex(isIndependent);
   if (from === -1) return entries;
-  const length = entries.slice(from).findIndex((entry) => !isLoose(entry));
+
+  const length = entries.slice(from).findIndex((entry) => !isIndependent(entry));
   const to = length === -1 ? entries.length : from + length;
-  const loose = groupBy(entries.slice(from, to), turnOf);
-  const turns = [...loose.keys()].sort((a, b) => a - b).flatMap((turn) => loose.get(turn) ?? []);
+
+  const byTurn = groupBy(entries.slice(from, to), turnOf);
+  const turns = [...byTurn.keys()].sort((a, b) => a - b).flatMap((turn) => byTurn.get(turn) ?? []);
   return [...entries.slice(0, from), ...turns, ...entries.slice(to)];
 }
 
@@ -141,13 +144,14 @@ function stepsOf(
  */
 export function actionableEntries(entries: readonly DriftEntry[], roles: readonly ApplicableUnit[]): DriftEntry[] {
   const refused = new Set(findInapplicableEdits(entries).map(({ role }) => role.name));
-  const left = new Set([
+  const blocked = new Set([
     ...blockedRoles(roles, entries).map(({ role }) => role),
     ...entries.filter(isBlockingError).map(({ role }) => role.name),
   ]);
+
   return entries.filter(({ role, finding, release }) => {
     if (finding.verb === "noop" || role.mode !== "enforce" || refused.has(role.name)) return false;
-    return release === undefined ? !left.has(role.name) : release.ready;
+    return release === undefined ? !blocked.has(role.name) : release.ready;
   });
 }
 
@@ -159,14 +163,14 @@ class PendingNotes {
   readonly #triggers: readonly ((changed: DeclaredResource) => RestartTrigger | null)[];
 
   constructor(roles: readonly ApplicableUnit[], facts: NodeFacts) {
-    this.#triggers = roles.flatMap(({ mode, resources }) =>
-      mode !== "enforce"
-        ? []
-        : resources.flatMap((dependant) => {
-            const { trigger } = resourceType(dependant.spec.type);
-            return trigger === undefined ? [] : (changed) => trigger(dependant, changed, facts, resources);
-          }),
+    const enforced = roles.filter(({ mode }) => mode === "enforce");
+    this.#triggers = enforced.flatMap(({ resources }) =>
+      resources.flatMap((dependent) => {
+        const { trigger } = resourceType(dependent.spec.type);
+        return trigger === undefined ? [] : (changed) => trigger(dependent, changed, facts, resources);
+      }),
     );
+
     for (const [key, record] of facts.pending) {
       this.#because.set(key, new Set(record.because));
       if (record.how === "restart") this.#restart.add(key);
@@ -175,10 +179,10 @@ class PendingNotes {
 
   /** Returns the operations that record the restarts and reloads that this entry triggers, in any role. */
   before(entry: DriftEntry): NodeOperation[] {
-    return this.#triggers.flatMap((triggerOf) => {
-      const trigger = triggerOf(entry.resource);
-      return trigger === null ? [] : [this.#note(trigger.unit, trigger.how, entry.resource.spec.id)];
-    });
+    return this.#triggers
+      .map((triggerOf) => triggerOf(entry.resource))
+      .filter((trigger) => trigger !== null)
+      .map(({ unit, how }) => this.#note(unit, how, entry.resource.spec.id));
   }
 
   #note(unit: UnitName, how: "restart" | "reload", id: string): NodeOperation {

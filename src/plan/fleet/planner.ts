@@ -26,19 +26,18 @@ export function planFleet(
 ): FleetPlan {
   const context = planContext(desired, known, now, options);
   const units = [...context.units.values()];
-  const first = planUnits(units, context);
-  const heldRotations = findHeldRotations(first, context);
-  const planned =
-    heldRotations.blockers.size === 0 ? first : planUnits(units, { ...context, heldRotations: heldRotations.blockers });
 
-  const plans = inReverseOrder(
-    planned
-      // A stopped role may follow the one that now waits for it, and must still say what stopped it.
-      .map((plan, index) => (first[index]?.next.kind === "stopped" ? first[index] : plan))
-      .map((plan) => ({ ...plan, unread: [...plan.unread, ...(heldRotations.unread.get(plan.unit.id) ?? [])] }))
-      .map((plan) => narrowed(withNextRound(plan, context))),
-    context,
-  );
+  // Only the plans of all units show which rotations of secrets must wait, so those need a second pass.
+  const firstPass = planUnits(units, context);
+  const { blockers, unread } = findHeldRotations(firstPass, context);
+  const secondPass = blockers.size === 0 ? firstPass : planUnits(units, { ...context, heldRotations: blockers });
+
+  const completed = secondPass
+    // A stopped role may follow the one that now waits for it, and must still say what stopped it.
+    .map((plan, index) => (firstPass[index]?.next.kind === "stopped" ? firstPass[index] : plan))
+    .map((plan) => ({ ...plan, unread: [...plan.unread, ...(unread.get(plan.unit.id) ?? [])] }))
+    .map((plan) => narrowToSelectedNodes(withNextRound(plan, context)));
+  const plans = inReverseOrder(completed, context);
 
   const wanted = options.units;
   return {
@@ -72,15 +71,14 @@ function selectedPart(plan: UnitPlan, wanted: ReadonlySet<string>): readonly Uni
 
 /** Returns the finished parcel targets, for use as `PlanOptions.finished`. */
 export function finishedParcels({ units }: FleetPlan): ReadonlySet<string> {
-  const cells = units.flatMap((plan) => (plan.unit.repeats ? [] : plan.cells));
+  const cells = units.filter(({ unit }) => !unit.repeats).flatMap((plan) => plan.cells);
   const finished = cells.filter((cell) => cell.state !== "pending" || cell.reason === "proof-lost");
   return new Set(finished.map(({ unit, node }) => visitKey(unit, node)));
 }
 
 /** Turns a unit's plan into "nothing to do" if none of the selected nodes may be visited. */
-function narrowed(plan: UnitPlan): UnitPlan {
+function narrowToSelectedNodes(plan: UnitPlan): UnitPlan {
   const { asked, next } = plan;
-  return asked !== null && asked.attempt.length === 0 && next.kind === "start"
-    ? { ...plan, next: { kind: "nothing" } }
-    : plan;
+  const hasNoNodeToVisit = asked !== null && asked.attempt.length === 0;
+  return hasNoNodeToVisit && next.kind === "start" ? { ...plan, next: { kind: "nothing" } } : plan;
 }

@@ -61,8 +61,11 @@ function followsRollback(observedState: ObservedState, unit: string, { reviewedR
   if (reviewedRollback !== undefined) return reviewedRollback !== lastRollbackOf(observedState, unit);
 
   const pins = last.request.pins.map((pin) => ({ ...pin, now: verifiedProof(observedState, unit, pin.node)?.digest }));
-  const hasLaterRelease = pins.some(({ now, from, to }) => ![undefined, from?.digest, to.digest].includes(now));
-  return last.endedBy === "merge" && !hasLaterRelease && pins.some(({ now, to }) => now === to.digest);
+  const hasLaterRelease = pins.some(
+    ({ now, from, to }) => now !== undefined && now !== from?.digest && now !== to.digest,
+  );
+  const runsRestoredRelease = pins.some(({ now, to }) => now === to.digest);
+  return last.endedBy === "merge" && !hasLaterRelease && runsRestoredRelease;
 }
 
 function describeRolledBack({ unit, held, brings_back: restored = [] }: PlannedUnit): readonly string[] {

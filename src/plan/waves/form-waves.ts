@@ -68,24 +68,29 @@ export function formWavesByStage(request: WaveRequest, fleet: WaveFleet): NextUn
     (a, b) =>
       Number(b.candidate.halfway) - Number(a.candidate.halfway) || direction * (stageOfTarget(a) - stageOfTarget(b)),
   );
-  const nexts = [...groupBy(due, stageOfTarget)].map(([stage, own]) =>
-    formWaves({ ...request, due: own, proved: request.proved.filter(({ node }) => stages.get(node) === stage) }, fleet),
-  );
+  const actions = [...groupBy(due, stageOfTarget)].map(([stage, dueInStage]) => {
+    const proved = request.proved.filter(({ node }) => stages.get(node) === stage);
+    return formWaves({ ...request, due: dueInStage, proved }, fleet);
+  });
 
   // A stage that cannot be repaired says nothing about the next one.
-  const blocked = restoresVersion(request.purpose) ? -1 : nexts.findIndex(({ kind }) => kind !== "start");
-  const ready = (blocked === -1 ? nexts : nexts.slice(0, blocked)).filter((next) => next.kind === "start");
-  return joinStages(ready) ?? nexts[0] ?? { kind: "no-node", detail: "the remaining nodes did not answer" };
+  const firstBlocked = actions.findIndex(({ kind }) => kind !== "start");
+  const blocksLaterStages = firstBlocked !== -1 && !restoresVersion(request.purpose);
+  const unblocked = blocksLaterStages ? actions.slice(0, firstBlocked) : actions;
+  const ready = unblocked.filter((action) => action.kind === "start");
+  return joinStages(ready) ?? actions[0] ?? { kind: "no-node", detail: "the remaining nodes did not answer" };
 }
 
-export function joinStages([first, ...later]: readonly StartAction[]): StartAction | undefined {
+export function joinStages(stages: readonly StartAction[]): StartAction | undefined {
+  const [first] = stages;
   if (first === undefined) return undefined;
-  const onlyIfBegun = [first, ...later].flatMap(({ finishes }) => finishes?.onlyIfBegun ?? []);
+
+  const onlyIfBegun = stages.flatMap(({ finishes }) => finishes?.onlyIfBegun ?? []);
   return {
     ...first,
     ...(first.finishes && { finishes: { ...first.finishes, onlyIfBegun } }),
-    waves: [first, ...later].flatMap(({ waves }) => waves),
-    targets: [first, ...later].flatMap(({ targets }) => targets),
+    waves: stages.flatMap(({ waves }) => waves),
+    targets: stages.flatMap(({ targets }) => targets),
   };
 }
 
@@ -95,10 +100,11 @@ export function failureHold(
   { unit, proved, released = [], atOnce }: Pick<WaveRequest, "unit" | "proved" | "released" | "atOnce">,
 ): HoldReason | null {
   if (atOnce) return null;
+
   const { holds } = strategy(unit.strategy);
-  const of = (isLeaving: boolean): readonly NodeTraits[] =>
-    failed.filter(({ because }) => (because === "leaving") === isLeaving).map(({ candidate }) => candidate);
-  return holds(of(false), proved, unit.policy) ?? holds(of(true), released, unit.policy);
+  const failedApplies = failed.filter(({ because }) => because !== "leaving").map(({ candidate }) => candidate);
+  const failedReleases = failed.filter(({ because }) => because === "leaving").map(({ candidate }) => candidate);
+  return holds(failedApplies, proved, unit.policy) ?? holds(failedReleases, released, unit.policy);
 }
 
 function restoresVersion(purpose: Work["purpose"]): boolean {
@@ -116,15 +122,18 @@ function orderNodes(request: WaveRequest): StartAction {
   const leaving = due.filter(({ because }) => because === "leaving");
   const isLeaving = coming.every(({ candidate }) => candidate.unavailable);
   const now = isLeaving ? leaving : coming;
-  const name = rollout?.forced === true || request.atOnce || restoresVersion(purpose) ? "safe" : unit.strategy;
-  const { waves: first, reasons, concurrent } = wavesOf(request, now, { name, isLeaving });
+  const afterwards = isLeaving ? [] : leaving;
 
-  const last = isLeaving || leaving.length === 0 ? [] : wavesOf(request, leaving, { name, isLeaving: true }).waves;
+  const needsNoCanary = rollout?.forced === true || request.atOnce || restoresVersion(purpose);
+  const name = needsNoCanary ? "safe" : unit.strategy;
+  const { waves: first, reasons, concurrent } = wavesOf(request, now, { name, isLeaving });
+  const last = afterwards.length === 0 ? [] : wavesOf(request, afterwards, { name, isLeaving: true }).waves;
   const waves = [...openFirst(first, now, request), ...last].filter((wave) => wave.length > 0);
+
   const inWaves = new Set(waves.flat());
-  const targets = [...now, ...(isLeaving ? [] : leaving)].flatMap(({ candidate: { node, action, digest } }) =>
-    inWaves.has(node) ? { node, action, digest } : [],
-  );
+  const targets = [...now, ...afterwards]
+    .filter(({ candidate }) => inWaves.has(candidate.node))
+    .map(({ candidate: { node, action, digest } }) => ({ node, action, digest }));
 
   return {
     kind: "start",

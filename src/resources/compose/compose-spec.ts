@@ -52,10 +52,11 @@ export const SERVICE_NAME = /^[a-zA-Z0-9][a-zA-Z0-9._-]{0,99}$/;
 
 const OWNER = /^\w[\w.-]{0,31}\$?:\w[\w.-]{0,31}\$?$/;
 
-const names = z.array(z.string().regex(SERVICE_NAME, "must be a name from the Compose file")).optional();
+const serviceName = z.string().regex(SERVICE_NAME, "must be a name from the Compose file");
+const names = z.array(serviceName).optional();
 const command = z.union([text, z.array(text).min(1)], { error: "must be a command, as text or as a list of words" });
 const dump = z.strictObject({
-  service: z.string().regex(SERVICE_NAME, "must be a name from the Compose file"),
+  service: serviceName,
   dump: command,
   load: command,
 });
@@ -136,7 +137,7 @@ export const composeSchema = z
         "Volume or path, as the Compose file writes it → `include`, `external` (another tool saves it), `disposable`, or `{ service, dump, load }`: the commands with which that service prints and reads a [dump](../../guides/migrations.md#dumps). A subdirectory, such as `uploads/cache`, can be `external` or `disposable`. By default, a [backup](../../guides/backups.md) has the stack's local volumes and its mounts below `path`.",
       ),
     data_check: z
-      .record(z.string().regex(SERVICE_NAME, "must be a name from the Compose file"), command)
+      .record(serviceName, command)
       .optional()
       .describe(
         "Service → a command that reads its data. A drill runs it in an isolated copy, and it must fail on empty storage.",
@@ -156,10 +157,7 @@ export const composeSchema = z
       "Services whose image each node builds, from a context within source. Compose's `build` of any other service is ignored.",
     ),
     reload_with: z
-      .record(
-        z.string().regex(SERVICE_NAME, "must be a name from the Compose file"),
-        z.strictObject({ validate: command.optional(), run: command }),
-      )
+      .record(serviceName, z.strictObject({ validate: command.optional(), run: command }))
       .optional()
       .describe(
         "Service → `{ validate, run }`. If only files that it mounts change, these commands run in its container, which keeps running. Text runs in `sh`, and a list without a shell.",

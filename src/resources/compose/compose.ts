@@ -83,7 +83,8 @@ const stack: ResourceType<ComposeSpec> = {
   service: stackService,
   interrupts: ({ verb, params }) => {
     if (verb === "remove") return "stop";
-    return params.restart === true ? "restart" : params.reload === true ? "reload" : null;
+    if (params.restart === true) return "restart";
+    return params.reload === true ? "reload" : null;
   },
   trigger: ({ spec }, other) =>
     triggeredServices(spec, other).length === 0 ? null : { unit: stackService(spec).name, how: "restart" },
@@ -92,9 +93,11 @@ const stack: ResourceType<ComposeSpec> = {
   codeOf: codeOfStack,
   containers: (spec) =>
     modelOf(spec).services.map(({ name, image, build, privileges, mounts }) => {
-      const registries = (build === null ? [image] : imagesOfDockerfile(build))
-        .map((login) => registryOf(login, spec))
+      const images = build === null ? [image] : imagesOfDockerfile(build);
+      const registries = images
+        .map((pulled) => registryOf(pulled, spec))
         .map(({ host, login }) => ({ host, password: login?.password.secret_ref ?? null }));
+
       const joined = modelOf(spec).claims.find(({ service }) => service === name)?.networks ?? [];
       const networks = joined.map((network) => network.name);
       return { name, privileges, mounts, networks, registries };
@@ -119,13 +122,10 @@ function problems(
   if (spec.state === "absent") return [];
   if (spec.derived === undefined) return requiredWhenPresent(spec, "source");
 
-  const isUnrendered = siblings.some(
-    (resource) =>
-      "template" in resource.spec &&
-      resource.spec.template === true &&
-      spec.templates?.some((name) => resource.spec.id === `file:${spec.directory}/${name}`),
-  );
-  if (isUnrendered)
+  const templateIds = (spec.templates ?? []).map((name) => `file:${spec.directory}/${name}`);
+  const isUnrendered = ({ spec: file }: DeclaredResource): boolean =>
+    "template" in file && file.template === true && templateIds.includes(file.id);
+  if (siblings.some(isUnrendered))
     return [resourceError("invalid-value", "templates", "templates need Jinja", "Add syntax: jinja to the role.")];
 
   return [
@@ -151,12 +151,10 @@ function stackService(spec: ComposeSpec): Service {
     isStarted: spec.state === "present",
     runsCode: true,
     state: (facts) => stackState(spec, facts),
-    restart: (resources, parts, facts) =>
-      stackRestart(
-        spec,
-        services.filter(({ name }) => parts.includes(name)),
-        { resources, containers: facts.stacks?.containers ?? [] },
-      ),
+    restart: (resources, parts, facts) => {
+      const selected = services.filter(({ name }) => parts.includes(name));
+      return stackRestart(spec, selected, { resources, containers: facts.stacks?.containers ?? [] });
+    },
     validations: (role) => keptValidationsOf(spec, role),
     stack: {
       name: spec.name,
@@ -170,6 +168,8 @@ function stackService(spec: ComposeSpec): Service {
 function withFollowers(services: readonly ServiceModel[], isSelected: (service: string) => boolean): readonly string[] {
   const names = services.map(({ name }) => name);
   const restarted = new Set(names.filter(isSelected));
+
+  // The loop also visits the names that it adds, and so finds the followers of followers.
   for (const leader of restarted) {
     for (const { name, joins, restartsWith } of services) {
       if (joins.includes(leader) || restartsWith.includes(leader)) restarted.add(name);

@@ -36,11 +36,10 @@ export function expandStack(
   };
 
   const names = source === undefined ? [] : list(source);
-  if (spec.state === "absent")
-    return [
-      { ...stack, source },
-      ...[...new Set([...names, ".env"])].map((name) => absentFile(`${directory}/${name}`)),
-    ];
+  if (spec.state === "absent") {
+    const absentFiles = [...new Set([...names, ".env"])].map((name) => absentFile(`${directory}/${name}`));
+    return [{ ...stack, source }, ...absentFiles];
+  }
   if (names.length === 0) return source === undefined ? null : [];
 
   const parents = names.flatMap((name) => directoriesAbove(`/${name}`).filter((directory) => directory !== "/"));
@@ -93,27 +92,26 @@ export function completeStack(
   const problems = defaults?.problems.length ? defaults.problems : [...own, ...model.problems];
   const derived = { ...model, problems, ...(dotenv && { defaultsFile: dotenv.file }) };
 
+  const textOf = (path: string): string =>
+    new TextDecoder().decode(files.get(path)?.content.bytes() ?? new Uint8Array());
   const texts: ShippedFiles = [
-    ...paths.map(
-      (path) => [nameOf(path), new TextDecoder().decode(files.get(path)?.content.bytes() ?? new Uint8Array())] as const,
-    ),
-    [".env", composeEnvText(variables)] as const,
-  ].map(([name, text]) => ({
-    name,
-    content: textContent(
-      replaceMarks(
-        text,
-        () => "secret",
-        () => "secret",
-      ),
-    ),
-  }));
+    ...paths.map((path) => withDummySecrets(nameOf(path), textOf(path))),
+    withDummySecrets(".env", composeEnvText(variables)),
+  ];
+
   return parts.map((part) => {
     if (part === stack) return { ...stack, spec: { ...spec, derived }, files: texts, checksums: listChecksums(parts) };
-    const own = withAttributes(part, spec, model);
-    if (part.spec.type === "directory") return { ...own, isImplied: true };
-    return part.spec.type === "env" ? { ...own, writtenKeys: { vars: "env" } } : own;
+
+    const completed = withAttributes(part, spec, model);
+    if (part.spec.type === "directory") return { ...completed, isImplied: true };
+    return part.spec.type === "env" ? { ...completed, writtenKeys: { vars: "env" } } : completed;
   });
+}
+
+/** Returns the copy of a file that the node's Compose validates before the real one is in place. */
+function withDummySecrets(name: string, text: string): ShippedFiles[number] {
+  const dummy = (): string => "secret";
+  return { name, content: textContent(replaceMarks(text, dummy, dummy)) };
 }
 
 function listChecksums(parts: readonly DeclaredResource[]): Readonly<Record<string, string>> {

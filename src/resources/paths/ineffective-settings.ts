@@ -102,19 +102,21 @@ function containerLogCheck(resource: DeclaredResource): SettingsCheck | null {
   const options = Object.entries(defaults?.["log-opts"] ?? {});
   if (driver === undefined && options.length === 0) return null;
 
+  const differs = ({ Type, Config }: z.output<typeof containerSchema>[1]): boolean => {
+    const hasOtherDriver = driver !== undefined && driver !== Type;
+    return hasOtherDriver || options.some(([key, value]) => Config?.[key] !== value);
+  };
+
   const describe = (lines: readonly string[]): readonly string[] => {
     const containers = lines.map((line) => containerSchema.safeParse(parseJson(line)).data);
     const names = containers
       .filter((container) => container !== undefined)
-      .filter(
-        ([, { Type, Config }]) => (driver ?? Type) !== Type || options.some(([key, value]) => Config?.[key] !== value),
-      )
+      .filter(([, settings]) => differs(settings))
       .map(([name]) => name.slice(1));
+    if (names.length === 0) return [];
 
     const rule = "a container gets them only when it is created, and only if it has none of its own";
-    return names.length === 0
-      ? []
-      : [`the log settings of ${DOCKER_SETTINGS} are not in force for ${abbreviateList(names.sort())}: ${rule}`];
+    return [`the log settings of ${DOCKER_SETTINGS} are not in force for ${abbreviateList(names.sort())}: ${rule}`];
   };
   return { query: { probe: CONTAINER_LOGS, key: DOCKER_SETTINGS }, describe };
 }

@@ -26,8 +26,8 @@ export function activeTriggerQueries({ name, state, user }: DeclaredUnit): reado
 /** Names the sockets, timers and paths that can start a unit which is declared stopped. */
 export function describeActiveTriggers(spec: DeclaredUnit, facts: NodeFacts): readonly string[] {
   const triggers = activeTriggerQueries(spec).flatMap((query) => probeAnswerLines(query, facts));
-  const those = triggers.length === 1 ? "it" : "them";
-  return triggers.length === 0
-    ? []
-    : [`${abbreviateList(triggers)} can still start ${spec.name}, so stop ${those} too`];
+  if (triggers.length === 0) return [];
+
+  const pronoun = triggers.length === 1 ? "it" : "them";
+  return [`${abbreviateList(triggers)} can still start ${spec.name}, so stop ${pronoun} too`];
 }

@@ -86,9 +86,9 @@ export const createNetworks = defineOperation<NetworkCreation>("create-networks"
     inTurn([
       "rc_st_await_engine",
       ...networks.map(({ name, subnet, internal, ipv6 }) => {
-        const options = Object.entries({ subnet, internal, ipv6 }).flatMap(([key, value]) =>
-          value === undefined ? [] : `--${key}=${value}`,
-        );
+        const options = Object.entries({ subnet, internal, ipv6 })
+          .filter(([, value]) => value !== undefined)
+          .map(([key, value]) => `--${key}=${value}`);
         return `rc_st_ensure_network ${quoteWords(name, ...options)}`;
       }),
     ]),
@@ -145,22 +145,16 @@ export const removeStack = defineOperation<{ readonly name: string }>("remove-st
 export const restartStack = defineOperation<StackRestart>("restart-stack", {
   shell: ({ stack, services }) => {
     const plain = services.filter(({ switched }) => switched === undefined);
+    const hasSwitches = plain.length < services.length;
+    const dataHolders = services.filter(({ holdsData }) => holdsData).map(({ name }) => name);
+
     return inTurnOrRejoin([
       open(stack),
-      ...(plain.length === services.length ? [] : ["rc_sw_lock"]),
-      `rc_st_need_recorded_storage ${quoteWords(...services.filter(({ holdsData }) => holdsData).map(({ name }) => name))}`,
+      ...(hasSwitches ? ["rc_sw_lock"] : []),
+      `rc_st_need_recorded_storage ${quoteWords(...dataHolders)}`,
       ...checkRestarts(services, plain),
       ...(plain.length === 0 ? [] : restartGroup(plain)),
-      ...services.flatMap((service) =>
-        service.switched === undefined
-          ? []
-          : [
-              `{ rc_st_pin_image ${quote(service.name)} || :; }`,
-              cover(service.name, service.switched),
-              ...restartGroup([service]),
-              `rc_sw_uncover ${quote(service.name)}`,
-            ],
-      ),
+      ...services.flatMap(restartWithSwitch),
       "rc_st_rejoin_followers",
     ]);
   },
@@ -177,6 +171,18 @@ export const restartStack = defineOperation<StackRestart>("restart-stack", {
   runsProgram: true,
   mayStartServices: true,
 });
+
+function restartWithSwitch(service: StackRestart["services"][number]): readonly string[] {
+  const { name, switched } = service;
+  if (switched === undefined) return [];
+
+  return [
+    `{ rc_st_pin_image ${quote(name)} || :; }`,
+    cover(name, switched),
+    ...restartGroup([service]),
+    `rc_sw_uncover ${quote(name)}`,
+  ];
+}
 
 function restartGroup(services: StackRestart["services"]): readonly string[] {
   const names = quoteWords(...services.map(({ name }) => name));

@@ -29,6 +29,7 @@ export function simulateImagePull({ engine, freeBytes }: MemoryNode, { images }:
   for (const { image, policy, build } of images) {
     if (engine.tags.has(image) && policy !== "always") continue;
     if (build !== null) engine.builds.push(image);
+
     const served = engine.registry.get(image);
     if (served === null) return { code: "fetch-failed", detail: `${image}: manifest unknown` };
     if (freeBytes === 0) return { code: "disk-full", detail: `${image}: no space left on device` };
@@ -58,13 +59,15 @@ export function simulateStackChange(
 
   const note = (change: ServiceChange): void => {
     const { name: service, firstDigest, secrets, image } = change;
-    const [{ imageId = "", configuration = "" } = {}] = containersOf(node, name, service);
+    const { imageId = "", configuration = "" } = containersOf(node, name, service)[0] ?? {};
     lines.set(
       service,
       `service ${service} ${firstDigest} ${secrets} ${image} ${imageId} ${imageId} ${configuration} ${recordedDigests(change)}`,
     );
     if (!adopts) store();
   };
+
+  // A takeover stores its record only once it has succeeded.
   if (!adopts) store();
 
   const leaving = removals.flatMap(({ containers }) => containers);
@@ -94,6 +97,7 @@ function changeGroup(
 
   for (const service of created) createService(node, stack, service);
   for (const service of created) if (!service.isJob) note(service);
+
   for (const service of services) {
     const failure = activate(node, stack.name, service);
     if (failure !== null) return failure;
@@ -109,6 +113,7 @@ function activate(node: MemoryNode, stack: string, service: ServiceChange): Oper
     if (refusal === null) node.engine.reloads.push(`${stack}/${name}`);
     return refusal;
   }
+
   if (action === "restart") stop(node, stack, name);
   return isJob && !isRun ? null : start(node, stack, name, isJob);
 }
@@ -138,6 +143,7 @@ function createService(node: MemoryNode, stack: StackPlace, service: ServiceChan
 
 export function restoreStack(node: MemoryNode, { stack, services, wasClosed }: StackRollback): OperationResult {
   if (wasClosed) removeFile(node, dataFilePath(`compose:${stack.name}`, "request"));
+
   for (const { name, invocation, isJob, wasRunning, formerReplicas, found } of services) {
     const own = containersOf(node, stack.name, name);
     const recorded = found ? { ...found, configuration: "found" } : recordedService(node, stack.name, name);
@@ -147,10 +153,14 @@ export function restoreStack(node: MemoryNode, { stack, services, wasClosed }: S
     const isUntouched = own.some(
       (container) => container.isRunning && containerFact(node, container).invocation === invocation,
     );
-    if (formerReplicas !== undefined) create(node, stack, name, recorded, formerReplicas, own);
-    else if (isUntouched) continue;
-    else if (own.some(({ id }) => invocation?.startsWith(`${id}@`))) stop(node, stack.name, name);
-    else {
+    if (isUntouched && formerReplicas === undefined) continue;
+
+    const hasSameContainer = own.some(({ id }) => invocation?.startsWith(`${id}@`));
+    if (formerReplicas !== undefined) {
+      create(node, stack, name, recorded, formerReplicas, own);
+    } else if (hasSameContainer) {
+      stop(node, stack.name, name);
+    } else {
       node.engine.tags.set(recorded.image, recorded.imageId);
       create(node, stack, name, recorded, node.engine.configurations.get(recorded.configuration)?.replicas ?? 1, []);
     }
@@ -202,6 +212,7 @@ function create(
 ): void {
   const kept = matching.slice(0, replicas);
   remove(node, (container) => container.stack === stack && container.service === service && !kept.includes(container));
+
   const { engine } = node;
   const created = Array.from({ length: replicas - kept.length }, () => {
     const id = (++node.starts).toString(16).padStart(12, "0");

@@ -11,6 +11,7 @@ export function findEncryptedMounts({ resources, services, files }: NodeDeclarat
   return resources.flatMap((at) => {
     const { spec, content } = at.declared;
     if (!("source" in spec) || content === null) return [];
+
     const file = referencedPathOf(files, roleFilesDirectory(at.role.stem) + spec.source);
     if (file === undefined || content.size > MAX_TEXT_BYTES) return [];
 

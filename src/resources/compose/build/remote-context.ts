@@ -14,7 +14,10 @@ export function adviseOnRemoteContext(context: string, service: string, { direct
   if (first === undefined || !sourceSchema.safeParse(address).success) return BUILD_IN_CI;
 
   const [path, { file }] = first;
-  const source = file.slice(0, directory.length - path.length);
+  // Both paths end with the file's name within the stack.
+  const nameLength = path.length - directory.length;
+  const source = file.slice(0, -nameLength);
+
   const target = `vendor/${service}`;
   const options = [...(ref ? ["--ref", ref] : []), ...(subdirectory ? ["--path", subdirectory] : [])];
   const command = formatCommand("vendor add", address, ...options, "--into", `${source}/${target}`);

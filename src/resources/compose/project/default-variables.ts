@@ -25,6 +25,7 @@ export function readDefaultVariables(
     return refuse([
       resourceError("invalid-value", "templates", ".env cannot be a template", "Compute values under env."),
     ]);
+
   const unreadable = variableFileProblems(file);
   if (unreadable.length > 0)
     return refuse(unreadable.map(({ isErrorIfNew: _isErrorIfNew, ...problem }) => ({ ...problem, severity: "error" })));
@@ -37,7 +38,13 @@ export function readDefaultVariables(
     place: { file: file.file, line, column: 1 },
   });
   if (SOPS_VALUE.test(text)) return refuse([atLine(1, ENCRYPTED)]);
-  const dotenv = hasSecretTraces(text) ? text.split("\n").findIndex(hasSecretTraces) + 1 : parseDotenv(text);
+
+  if (hasSecretTraces(text)) {
+    const line = text.split("\n").findIndex(hasSecretTraces) + 1;
+    return refuse([atLine(line, UNREADABLE_LINE)]);
+  }
+
+  const dotenv = parseDotenv(text);
   if (typeof dotenv === "number") return refuse([atLine(dotenv, UNREADABLE_LINE)]);
 
   const assignments = evaluateAssignments(text, dotenv, (name) => stated.get(name));

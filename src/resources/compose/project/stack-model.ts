@@ -171,7 +171,10 @@ export const EMPTY_STACK: StackModel = {
 /** Returns these services and all that they depend on. */
 export function dependenciesOf(roots: readonly string[], services: readonly ServiceModel[]): ReadonlySet<string> {
   const names = new Set(roots);
-  for (const name of names)
-    for (const other of services.find((service) => service.name === name)?.dependsOn ?? []) names.add(other);
+  // The loop also visits the names that it adds.
+  for (const name of names) {
+    const service = services.find((candidate) => candidate.name === name);
+    for (const dependency of service?.dependsOn ?? []) names.add(dependency);
+  }
   return names;
 }

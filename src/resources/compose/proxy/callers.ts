@@ -45,7 +45,9 @@ function neighborsOf(own: Neighbor, resources: NodeResources): readonly Neighbor
   const mayCall = ({ stack, service }: Neighbor): boolean => {
     if (stack === own.stack && service.name === own.service.name) return false;
     if (reloadOf(stack, service) !== undefined) return true;
-    return !service.isJob && !service.isDatabase && !(stack === own.stack && needed.has(service.name));
+
+    const isDependency = stack === own.stack && needed.has(service.name);
+    return !service.isJob && !service.isDatabase && !isDependency;
   };
 
   return servicesOf(own.stack, resources)
@@ -65,8 +67,10 @@ function proxyOf(neighbor: Neighbor, around: Surroundings): RunningServer | null
   const { stack, service } = neighbor;
   const reported = containersOf(neighbor, around).find(({ server }) => server !== undefined)?.server;
   if (reported?.isProxy) return reported;
+
   const run = reloadOf(stack, service)?.run;
   if (reported !== undefined && run === undefined) return null;
+
   const image = service.build === null ? service.image : lastBaseImage(service.build);
   return guessServer([repositoryName(image), ...(run ?? [])].join(" "));
 }
@@ -111,17 +115,21 @@ export function neededReloads(
   service: ServiceModel,
   around: Surroundings,
 ): { readonly now: readonly CallerReload[]; readonly due: readonly CallerReload[] } {
-  const those = (areDue: boolean): readonly CallerReload[] =>
-    service.isJob ? [] : reloadsOf({ stack, service }, around, areDue).filter((reload) => reload.remembersAddresses);
-  return { now: those(false), due: those(true) };
+  if (service.isJob) return { now: [], due: [] };
+
+  const listReloads = (areDue: boolean): readonly CallerReload[] =>
+    reloadsOf({ stack, service }, around, areDue).filter((reload) => reload.remembersAddresses);
+  return { now: listReloads(false), due: listReloads(true) };
 }
 
 /** Returns what the node needs to switch a service. */
 export function switchOf(stack: ComposeSpec, service: ServiceModel, around: Surroundings): Switch {
   const { ports } = service;
   const own = { stack, service };
-  if (ports.length > 0 && !neighborsOf(own, around.resources).some((neighbor) => isProxy(neighbor, around)))
-    return { ports, callers: null };
+  const isReachedOnlyByPorts =
+    ports.length > 0 && !neighborsOf(own, around.resources).some((neighbor) => isProxy(neighbor, around));
+  if (isReachedOnlyByPorts) return { ports, callers: null };
+
   const claims = claimsOf(own);
   const networks = claims?.networks.map(({ key }) => key) ?? [];
   return { ports, callers: { networks, aliases: claims?.containerNames ?? [], reloads: reloadsOf(own, around) } };
@@ -135,10 +143,11 @@ export function whyCallersAreExposed(
 ): string | undefined {
   const neighbors = neighborsOf({ stack, service }, around.resources);
   if (service.ports.length === 0 && neighbors.length === 0) return "no stack of the node declares its proxy";
-  const stale = neighbors.find(
-    (neighbor) => isStaleProxy(neighbor, around) || (remembersAddresses(neighbor, around) && around.isDue?.(neighbor)),
-  );
+
+  const reloadsTooLate = (neighbor: Neighbor) => remembersAddresses(neighbor, around) && around.isDue?.(neighbor);
+  const stale = neighbors.find((neighbor) => isStaleProxy(neighbor, around) || reloadsTooLate(neighbor));
   if (stale !== undefined) return describeStaleProxy(stale);
+
   const unknown = neighbors.find((neighbor) => isUnreported(neighbor, around));
   return unknown && `the node has not reported what ${nameOf(unknown)} runs`;
 }
@@ -161,6 +170,7 @@ export function whyProxyMayLose(
 ): string | undefined {
   // Most databases are not behind a proxy, so only the audit warns of that.
   if (service.isDatabase) return undefined;
+
   const startsToo = (neighbor: Neighbor): boolean =>
     neighbor.stack === stack && starting.includes(neighbor.service.name);
   const stale = staleProxiesOf({ stack, service }, around).find((neighbor) => !startsToo(neighbor));
@@ -175,12 +185,14 @@ export function describeReportedProxy(stack: ComposeSpec, around: Surroundings):
     )?.server;
   if (!modelOf(stack).services.some(({ name }) => serverIn(name))) return null;
 
+  // A proxy rarely calls a database, so any other service makes a better example.
   const rank = ({ service }: Neighbor): number => Number(service.isDatabase);
   for (const called of servicesOf(stack, around.resources).toSorted((a, b) => rank(a) - rank(b))) {
     const proxy = staleProxiesOf(called, around).find(
       (neighbor) => neighbor.stack.name === stack.name && serverIn(neighbor.service.name),
     );
     if (proxy === undefined) continue;
+
     const { name } = proxy.service;
     return `${name} runs ${serverIn(name)?.name}; if it calls ${nameOf(called)}, give it reload_with, or a release can cut it off`;
   }

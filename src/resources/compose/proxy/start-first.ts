@@ -38,23 +38,18 @@ export function withStartFirst(
     if (!startsFirst(spec, service)) return withProxyWarning(change, whyProxyMayLose(spec, service, around, starting));
     if (!MAY_REPLACE.has(change.action)) return change;
 
-    const own = containers.filter((container) => container.service === service.name);
-    const holder = containers.find(
-      (container) =>
-        !own.includes(container) &&
-        container.status === "running" &&
-        container.ports.some((port) =>
-          service.ports.some(({ published }) => published === port.published && port.protocol === "tcp"),
-        ),
-    );
+    const holder = findPortHolder(service, containers);
     if (holder !== undefined) return { ...change, interruption: `it takes the port of ${holder.service}` };
 
-    if (!own.some(({ status }) => status === "running") && !leftovers.includes(service.name)) return change;
+    const own = containers.filter((container) => container.service === service.name);
+    const isServing = own.some(({ status }) => status === "running") || leftovers.includes(service.name);
+    if (!isServing) return change;
     if (own.some(({ ports }) => portsOnNode(ports) !== portsOnNode(service.ports)))
       return { ...change, interruption: "its published ports change" };
+
     // Traefik drops a route that two containers define differently.
-    if ((record?.services.get(service.name)?.routing ?? service.routing) !== service.routing)
-      return { ...change, interruption: "its Traefik labels change" };
+    const formerRouting = record?.services.get(service.name)?.routing ?? service.routing;
+    if (formerRouting !== service.routing) return { ...change, interruption: "its Traefik labels change" };
 
     const needed = dependenciesOf([service.name], services);
     const cause = stopping.find(({ name, holdsData }) => name !== service.name && (holdsData || needed.has(name)));
@@ -62,19 +57,29 @@ export function withStartFirst(
     const { callers } = switchOf(spec, service, around);
     return { ...change, start_first: true, ...(callers && { callers }), ...(interruption && { interruption }) };
   });
-  const displaced = displacedService({ planned: marked, services, containers });
 
-  const warned =
-    record === null ? marked.map((container) => withTakeoverWarning(spec, container, around, stopping)) : marked;
-  return warned.map((container) =>
-    withReloads(
-      spec,
-      container.start_first && displaced !== undefined
-        ? { interruption: `${displaced} stops too`, ...container }
-        : container,
-      around,
-    ),
-  );
+  const displaced = displacedService({ planned: marked, services, containers });
+  return marked
+    .map((change) => (record === null ? withTakeoverWarning(spec, change, around, stopping) : change))
+    .map((change) => withDisplacementWarning(change, displaced))
+    .map((change) => withReloads(spec, change, around));
+}
+
+type Container = StackOnNode["containers"][number];
+
+/** Returns a running container of another service that has one of this service's ports. */
+function findPortHolder({ name, ports }: ServiceModel, containers: readonly Container[]): Container | undefined {
+  const isNeeded = ({ protocol, published }: PublishedPort): boolean =>
+    protocol === "tcp" && ports.some((port) => port.published === published);
+
+  const others = containers.filter(({ service, status }) => service !== name && status === "running");
+  return others.find((container) => container.ports.some(isNeeded));
+}
+
+/** A reason that the change already has takes precedence. */
+function withDisplacementWarning(change: PlannedContainer, displaced: string | undefined): PlannedContainer {
+  if (!change.start_first || displaced === undefined) return change;
+  return { interruption: `${displaced} stops too`, ...change };
 }
 
 function withProxyWarning(change: PlannedContainer, interruption: string | undefined): PlannedContainer {
@@ -91,6 +96,7 @@ function withTakeoverWarning(
   const service = modelOf(spec).services.find(({ name }) => name === change.service);
   const mayBeTakenOver = change.action === "adopt" || change.action === "create";
   if (service === undefined || !mayBeTakenOver || change.interruption !== undefined) return change;
+
   const starting = stopping.map(({ name }) => name);
   const if_replaced = whyProxyMayLose(spec, service, around, starting);
   return if_replaced === undefined ? change : { ...change, if_replaced };
@@ -100,6 +106,7 @@ function withTakeoverWarning(
 export function withReloads(spec: ComposeSpec, change: PlannedContainer, around: Surroundings): PlannedContainer {
   const service = modelOf(spec).services.find(({ name }) => name === change.service);
   if (service === undefined || change.action === "reload") return change;
+
   const { now, due } = neededReloads(spec, service, around);
   return {
     ...change,
@@ -129,20 +136,14 @@ export function splitAtSwitches<Change extends { readonly change: PlannedContain
     .toSorted((a, b) => neededBy(a).size - neededBy(b).size);
   if (first === undefined) return [group];
 
-  const others = group.filter((change) => change !== first);
+  const holdsData = (name: string): boolean => services.some((service) => service.name === name && service.holdsData);
   const isEarlier = ({ change }: Change): boolean =>
-    !change.start_first &&
-    (neededBy(first).has(change.service) ||
-      services.some((service) => service.name === change.service && service.holdsData));
+    !change.start_first && (neededBy(first).has(change.service) || holdsData(change.service));
 
-  return [
-    others.filter(isEarlier),
-    [first],
-    ...splitAtSwitches(
-      others.filter((change) => !isEarlier(change)),
-      services,
-    ),
-  ];
+  const others = group.filter((change) => change !== first);
+  const earlier = others.filter(isEarlier);
+  const later = others.filter((change) => !isEarlier(change));
+  return [earlier, [first], ...splitAtSwitches(later, services)];
 }
 
 /** Returns what the node has to test before these services start first, or are installed with that key. */

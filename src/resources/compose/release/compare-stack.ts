@@ -80,11 +80,13 @@ export function compareStack(
   if ((stack.record?.version ?? 0) > STACK_RECORD_VERSION) return unsatisfiableFinding("newer-record");
 
   const isGone = spec.state === "absent" && stacks.engine === "missing";
+  if (isGone) return null;
+
   // A package above the stack would install a second engine.
-  if (stacks.engine === "missing" && stacks.hasSnap && !isGone) return unsatisfiableFinding("engine-missing", SNAP);
-  if (stacks.engine !== "running" && !mayChangeEngine(context) && !isGone)
+  if (stacks.engine === "missing" && stacks.hasSnap) return unsatisfiableFinding("engine-missing", SNAP);
+  if (stacks.engine !== "running" && !mayChangeEngine(context))
     return unsatisfiableFinding(ENGINE_REASONS[stacks.engine]);
-  if (spec.state === "absent") return isGone ? null : removalFinding(stack);
+  if (spec.state === "absent") return removalFinding(stack);
 
   const { everyResource = context.siblings } = context;
   const isKept = (name: string): boolean =>
@@ -110,11 +112,13 @@ export function compareStackInPlace(
   context: CompareContext,
 ): ResourceFinding | null {
   const { spec } = resource;
+  const stack = stackOnNode(spec.name, facts);
+
   // These repairs start containers, which must not happen on half a restore.
   if (isRestoreDue(resource, stackServiceName(spec.name), facts)) return null;
-  if (findRestoreThatHolds(stackOnNode(spec.name, facts).containers, facts) !== undefined) return null;
+  if (findRestoreThatHolds(stack.containers, facts) !== undefined) return null;
 
-  const repairs = facts.stacks?.engine === "running" ? planRepairsInPlace(spec, stackOnNode(spec.name, facts)) : [];
+  const repairs = facts.stacks?.engine === "running" ? planRepairsInPlace(spec, stack) : [];
   const containers = repairs.map((container) => withReloads(spec, container, surroundingsOf(facts, context)));
   if (containers.length === 0) return null;
 
@@ -164,26 +168,26 @@ function changeFinding(
   const isPending = facts.pending.has(stackServiceName(spec.name));
   if (containers.length === 0 && !isPending && !isUnverified) return unchangedFinding(spec, stack, facts, context);
 
-  const reasons = containers.length === 0 ? [isPending ? "restart-due" : "unverified"] : containers.flatMap(reasonsOf);
+  const reasonWithoutContainers = isPending ? "restart-due" : "unverified";
+  const reasons = containers.length === 0 ? [reasonWithoutContainers] : containers.flatMap(reasonsOf);
+  const allReasons = [...reasons, ...formerBuildReasons(spec, stack), ...namedOwnerReasons(spec, containers)];
+
   const because = [...new Set([...restarts.values()].flatMap((restart) => restart.because))];
   const followers = networkFollowers(spec, containers, surroundingsOf(facts, context).resources);
-  const absent = secretRefsOfStack(spec).filter((reference) => resource.secrets?.valueOf(reference) === null);
+  const missingSecrets = secretRefsOfStack(spec).filter((reference) => resource.secrets?.valueOf(reference) === null);
+  const needsRepair = reasons.includes("secret-rotated") && planRepairsInPlace(spec, stack).length > 0;
 
-  return driftFinding(
-    existsOnNode(stack) ? "start" : "install",
-    [...new Set([...reasons, ...formerBuildReasons(spec, stack), ...namedOwnerReasons(spec, containers)])],
-    {
-      service: spec.name,
-      ...containerParams(spec, containers, facts),
-      ...params,
-      followers: followers.length === 0 ? undefined : followers,
-      because: because.length === 0 ? undefined : because,
-      awaits_engine: mayChangeEngine(context) || undefined,
-      needs_repair: (reasons.includes("secret-rotated") && planRepairsInPlace(spec, stack).length > 0) || undefined,
-      awaits_files: awaitsFiles || undefined,
-      secrets: absent.length === 0 ? undefined : absent,
-    },
-  );
+  return driftFinding(existsOnNode(stack) ? "start" : "install", [...new Set(allReasons)], {
+    service: spec.name,
+    ...containerParams(spec, containers, facts),
+    ...params,
+    followers: followers.length === 0 ? undefined : followers,
+    because: because.length === 0 ? undefined : because,
+    awaits_engine: mayChangeEngine(context) || undefined,
+    needs_repair: needsRepair || undefined,
+    awaits_files: awaitsFiles || undefined,
+    secrets: missingSecrets.length === 0 ? undefined : missingSecrets,
+  });
 }
 
 /** A stopped engine lists no containers, and starts them again by itself. */
@@ -192,46 +196,64 @@ function asStoppedWithEngine(planned: PlannedContainer, { stacks }: NodeFacts): 
   return isStopped ? { ...planned, action: "start", reason: "stopped" } : planned;
 }
 
+/** The containers that a change affects, and the parameters that say what it does to their data. */
+interface DataDecision {
+  readonly containers: readonly PlannedContainer[];
+  readonly params: object;
+}
+
 /** A restore and a closed release replace all containers. Any other change keeps to those that differ. */
 function decideAboutData(
   resource: DeclaredResource<ComposeSpec>,
   planned: readonly PlannedContainer[],
   facts: NodeFacts,
   context: CompareContext,
-): { readonly containers: readonly PlannedContainer[]; readonly params: object } | ResourceFinding {
+): DataDecision | ResourceFinding {
   const { spec, returning } = resource;
   const stack = stackOnNode(spec.name, facts);
   const around = surroundingsOf(facts, context);
-  if (isRestoreDue(resource, stackServiceName(spec.name), facts))
-    return {
-      containers: withRestore(resource, planned, facts).map((container) => withReloads(spec, container, around)),
-      params: {},
-    };
 
-  const password = describeIgnoredPassword(spec, planned, stack);
-  if (!startsClosed(resource, planned, stack))
-    return (
-      refuseDataLoss(resource, planned, facts, context) ?? {
-        containers: withStartFirst(spec, stack, planned, around).map((container) =>
-          asStoppedWithEngine(container, facts),
-        ),
-        params: returning
-          ? {}
-          : { data_warning: describeDowngradeRisk(spec, planned) ?? password ?? describeUnsavedRestart(spec, planned) },
-      }
-    );
+  if (isRestoreDue(resource, stackServiceName(spec.name), facts)) {
+    const containers = withRestore(resource, planned, facts).map((container) => withReloads(spec, container, around));
+    return { containers, params: {} };
+  }
+  if (startsClosed(resource, planned, stack)) return decideClosedRelease(resource, planned, facts, context);
 
-  const all = withClosing(spec, planned);
+  const refusal = refuseDataLoss(resource, planned, facts, context);
+  if (refusal !== null) return refusal;
+
+  const switched = withStartFirst(spec, stack, planned, around);
+  const containers = switched.map((container) => asStoppedWithEngine(container, facts));
+  if (returning) return { containers, params: {} };
+
+  const warning =
+    describeDowngradeRisk(spec, planned) ??
+    describeIgnoredPassword(spec, planned, stack) ??
+    describeUnsavedRestart(spec, planned);
+  return { containers, params: { data_warning: warning } };
+}
+
+function decideClosedRelease(
+  resource: DeclaredResource<ComposeSpec>,
+  planned: readonly PlannedContainer[],
+  facts: NodeFacts,
+  context: CompareContext,
+): DataDecision | ResourceFinding {
+  const { spec } = resource;
   const obstacle = whyNotClosed(resource, planned, facts, context);
   if (obstacle !== null) return unsatisfiableFinding("rollback-data", obstacle);
 
+  const closing = withClosing(spec, planned);
+  const refusal = refuseDataLoss(resource, closing, facts, context);
+  if (refusal !== null) return refusal;
+
+  const stack = stackOnNode(spec.name, facts);
+  const password = describeIgnoredPassword(spec, planned, stack);
   const warnings = [describeClosing(spec, findCarried(resource, planned, stack)), password ?? []].flat();
-  return (
-    refuseDataLoss(resource, all, facts, context) ?? {
-      containers: all.map((container) => withReloads(spec, container, around)),
-      params: { closed: true, data_warning: warnings.join("; ") },
-    }
-  );
+
+  const around = surroundingsOf(facts, context);
+  const containers = closing.map((container) => withReloads(spec, container, around));
+  return { containers, params: { closed: true, data_warning: warnings.join("; ") } };
 }
 
 /** This reason keeps an automatic repair from rebuilding an image only because rollcall was upgraded. */
@@ -315,13 +337,16 @@ function proxyFinding(spec: ComposeSpec, facts: NodeFacts, context: CompareConte
 }
 
 function untouchedBy(containers: readonly PlannedContainer[], spec: ComposeSpec): readonly string[] {
-  return modelOf(spec).services.flatMap(({ name, isJob }) =>
-    isJob || containers.some((container) => container.service === name) ? [] : name,
-  );
+  const { services } = modelOf(spec);
+  const changed = new Set(containers.map(({ service }) => service));
+  return services.filter(({ name, isJob }) => !isJob && !changed.has(name)).map(({ name }) => name);
 }
 
 function stopsContainers({ action, replicas }: PlannedContainer): boolean {
-  return replicas === undefined ? action !== "start" && action !== "reload" : replicas[1] < replicas[0];
+  if (replicas === undefined) return action !== "start" && action !== "reload";
+
+  const [from, to] = replicas;
+  return to < from;
 }
 
 function reasonsOf({ service, reason }: PlannedContainer): readonly string[] {
@@ -334,10 +359,9 @@ function reasonsOf({ service, reason }: PlannedContainer): readonly string[] {
 
 /** Returns whether a service that seems to stay was recorded by version 0.4.0, whose digest misses some edits. */
 function hasFirstDigestOnly(spec: ComposeSpec, { record }: StackOnNode, planned: readonly PlannedContainer[]): boolean {
+  const created = planned.filter(isCreating).map(({ service }) => service);
   return modelOf(spec).services.some(
-    ({ name }) =>
-      record?.services.get(name)?.digest === null &&
-      !planned.some((container) => container.service === name && isCreating(container)),
+    ({ name }) => record?.services.get(name)?.digest === null && !created.includes(name),
   );
 }
 
@@ -397,6 +421,7 @@ function troubleFinding(spec: ComposeSpec, stack: StackOnNode): ResourceFinding 
     .services.filter(({ isJob }) => isJob)
     .map(({ name }) => name);
   const containers = all.filter(({ service }) => !jobs.includes(service));
+
   const looping = containers.find((container) => isContainerCrashLooping(container, stack));
   if (looping !== undefined) return driftFinding("noop", ["crash-loop", describeLoop(looping)]);
 

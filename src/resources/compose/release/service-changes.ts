@@ -34,6 +34,7 @@ export function secretsHash(
   const references = service.secrets.map(({ secret_ref }) => secret_ref);
   const values = references.map((reference) => secrets?.valueOf(reference) ?? null);
   if (values.length === 0 || values.includes(null)) return NO_SECRETS;
+
   const isSimulated = references.some((reference, index) => values[index] === secretPlaceholder(reference));
   const hash = sha256Hex(JSON.stringify([facts.identity.machineId, spec.name, values])).slice(0, 12);
   return `${isSimulated ? "r" : "v"}${hash}`;
@@ -52,22 +53,24 @@ export function planContainers(
   changing: ReadonlySet<string>,
 ): readonly PlannedContainer[] {
   const { services } = modelOf(resource.spec);
-  const { record, containers, leftovers = [] } = stack;
   const planned = new Map<string, PlannedContainer>();
+  const jobAction = resource.returning ? "recreate" : "run";
+
   const plan = (service: ServiceModel, change: Change | null): void => {
     if (change === null) return;
-    const action = !service.isJob ? change.action : resource.returning ? "recreate" : "run";
+
+    const action = service.isJob ? jobAction : change.action;
     const before = planned.get(service.name);
-    const deployed = record?.services.get(service.name);
-    planned.set(
-      service.name,
-      before?.reason === "adopted" ? { ...before, action } : withImages({ ...change, action }, service, deployed),
-    );
+    const deployed = stack.record?.services.get(service.name);
+    if (before?.reason === "adopted") planned.set(service.name, { ...before, action });
+    else planned.set(service.name, withImages({ ...change, action }, service, deployed));
   };
 
-  for (const service of isTakeover(stack) ? services : []) {
-    const adopted = planTakeover(service, services, stack, due.has(service.name), changing);
-    if (adopted !== null) planned.set(service.name, adopted);
+  if (isTakeover(stack)) {
+    for (const service of services) {
+      const adopted = planTakeover(service, services, stack, due.has(service.name), changing);
+      if (adopted !== null) planned.set(service.name, adopted);
+    }
   }
 
   for (const service of services.filter(({ name }) => !planned.has(name))) {
@@ -79,24 +82,21 @@ export function planContainers(
   for (let round = 0; round < services.length; round++)
     for (const service of services) plan(service, followingChange(service, planned));
 
-  const known = new Set([
-    ...(record?.services.keys() ?? []),
-    ...containers.map(({ service }) => service),
-    ...leftovers,
-  ]);
+  return [...services.flatMap(({ name }) => planned.get(name) ?? []), ...planRemovals(services, stack)];
+}
+
+/** Plans the removal of the services that the node has and the stack does not declare. */
+function planRemovals(services: readonly ServiceModel[], stack: StackOnNode): readonly PlannedContainer[] {
+  const { record, containers, leftovers = [] } = stack;
+  const recorded = record?.services.keys() ?? [];
+  const known = new Set([...recorded, ...containers.map(({ service }) => service), ...leftovers]);
   const removed = [...known].filter((name) => !services.some((service) => service.name === name));
 
-  return [
-    ...services.flatMap(({ name }) => planned.get(name) ?? []),
-    ...removed.sort().map((service): PlannedContainer => {
-      const from = record?.services.get(service)?.image;
-      return {
-        service,
-        action: "remove",
-        ...(from === undefined ? { reason: "extra" } : { reason: "service-removed", from }),
-      };
-    }),
-  ];
+  return removed.sort().map((service): PlannedContainer => {
+    const from = record?.services.get(service)?.image;
+    if (from === undefined) return { service, action: "remove", reason: "extra" };
+    return { service, action: "remove", reason: "service-removed", from };
+  });
 }
 
 /** Returns what a service needs for reasons of its own. */
@@ -110,7 +110,10 @@ function ownChange(
   const { record, containers } = stack;
   const own = containers.filter((container) => container.service === service.name);
   const deployed = record?.services.get(service.name);
-  const declared = declaredChange(service, deployed, hashOf(deployed?.digest === null ? service.first : service), own);
+
+  // A record of version 0.4.0 has only the first form of the digest.
+  const comparable = deployed?.digest === null ? service.first : service;
+  const declared = declaredChange(service, deployed, hashOf(comparable), own);
 
   const needed =
     (reread.includes(service.name) ? REREAD : null) ??
@@ -118,10 +121,12 @@ function ownChange(
     repair(service, deployed, own) ??
     rejoin(service, stack);
 
-  const rest = unfinishedChange(service, stack);
-  const isSteady = needed === null && rest === null && own.every(({ status }) => status === "running");
+  const unfinished = unfinishedChange(service, stack);
+  const isSteady = needed === null && unfinished === null && own.every(({ status }) => status === "running");
   if (isSteady && isReloadEnough(service, deployed, declared, how, hashOf)) return RELOAD;
-  return how === undefined ? (declared ?? needed ?? rest) : withRestart(declared ?? needed);
+
+  const change = declared ?? needed;
+  return how === undefined ? (change ?? unfinished) : withRestart(change);
 }
 
 /** Plans the repairs that deliver no secret: starting containers that exist, and creating those that have none. */
@@ -131,8 +136,9 @@ export function planRepairsInPlace(spec: ComposeSpec, stack: StackOnNode): reado
     const own = containers.filter((container) => container.service === service.name);
     const deployed = record?.services.get(service.name);
     const change = deployed === undefined ? null : repair(service, deployed, own);
-    const rest = unfinishedChange(service, stack);
-    if (change === null) return rest === null ? [] : { service: service.name, ...rest };
+    const unfinished = unfinishedChange(service, stack);
+    if (change === null) return unfinished === null ? [] : { service: service.name, ...unfinished };
+
     const exists = change.reason === "stopped" || change.reason === "unhealthy";
     const isAsRecorded = service.secrets.length === 0 && record?.reread?.includes(service.name) !== true;
     return exists || isAsRecorded ? { service: service.name, ...change } : [];
@@ -158,8 +164,9 @@ const DECLARED_REASONS = new Set(["new-service", "image", "definition", "secret-
 function withImages(change: Change, service: ServiceModel, deployed: DeployedService | undefined): PlannedContainer {
   const { name, image, pullPolicy } = service;
   const isPulled = pullPolicy === "always" && DECLARED_REASONS.has(change.reason);
-  const images = deployed?.image !== image || isPulled ? { ...(deployed && { from: deployed.image }), to: image } : {};
-  return { service: name, ...change, ...images };
+  const keepsImage = deployed?.image === image && !isPulled;
+  if (keepsImage) return { service: name, ...change };
+  return { service: name, ...change, ...(deployed && { from: deployed.image }), to: image };
 }
 
 function withRestart(change: Change | null): Change {
@@ -176,6 +183,7 @@ function declaredChange(
 ): Change | null {
   const action = own.length === 0 ? "create" : "recreate";
   if (deployed === undefined) return { action, reason: "new-service" };
+
   const isFirstSame = (): boolean =>
     deployed.firstDigest === service.first.digest ||
     (own.length !== service.replicas && service.firstDigestsAt(own.length).includes(deployed.firstDigest));
@@ -221,7 +229,6 @@ function rescale(
     : { action: "scale", reason: "scaled", replicas: [own.length, replicas] };
 }
 
-/** A database keeps an image that someone else has given it, because it may have converted its data. */
 function repair(
   { isJob, replicas, holdsData }: ServiceModel,
   deployed: DeployedService | undefined,
@@ -251,6 +258,7 @@ function rejoin({ name, joins, networkOwner, isJob }: ServiceModel, stack: Stack
     (container) => joins.includes(container.service) && !isContainerCrashLooping(container, stack),
   );
   const own = running.filter(({ service }) => service === name);
+
   const hasYoungerOwner = own.some((container) => owners.some(({ ageMs }) => ageMs < container.ageMs));
   const isCutOff = hasYoungerOwner || (networkOwner !== null && own.some((container) => container.isCutOff));
   return isCutOff && !isJob ? { action: "recreate", reason: "cut-off" } : null;
@@ -261,18 +269,22 @@ function followingChange(service: ServiceModel, planned: ReadonlyMap<string, Pla
   const own = planned.get(service.name);
   const changesOf = (names: readonly string[]): PlannedContainer[] =>
     names.flatMap((name) => planned.get(name) ?? []).filter(({ action }) => !KEEPS_RUNNING.has(action));
-  if (own?.action === "adopt" && !service.isJob && changesOf(service.sharesWith).some(isReplacing))
-    return { action: "recreate", reason: "adopted" };
+  const sharesWithReplaced = changesOf(service.sharesWith).some(isReplacing);
+
+  if (own?.action === "adopt" && !service.isJob && sharesWithReplaced) return { action: "recreate", reason: "adopted" };
   if (own !== undefined && DECLARED_REASONS.has(own.reason)) return null;
 
   // A tag that is pulled again must not leave a migration on the old image and the application on the new one.
   const isPulledAgain = [...planned.values()].some(({ from, to }) => to === service.image && from === to);
   if (isPulledAgain && service.pullPolicy === "always") return { action: "recreate", reason: "same-tag" };
+
   if (service.isJob || (own !== undefined && isReplacing(own))) return null;
-  if (changesOf(service.sharesWith).some(isReplacing)) return { action: "recreate", reason: "dependency" };
+  if (sharesWithReplaced) return { action: "recreate", reason: "dependency" };
 
   const isRestarted = changesOf([...service.sharesWith, ...service.restartsWith]).length > 0;
-  if (isRestarted && (own?.action === "scale" || own?.action === "reload"))
-    return { action: "recreate", reason: "dependency" };
-  return isRestarted && own?.action !== "restart" ? { action: "restart", reason: "dependency" } : null;
+  if (!isRestarted || own?.action === "restart") return null;
+
+  // A restart would replace the service's own change, so only new containers achieve both.
+  const hasChangeInPlace = own?.action === "scale" || own?.action === "reload";
+  return { action: hasChangeInPlace ? "recreate" : "restart", reason: "dependency" };
 }

@@ -1,7 +1,13 @@
 import type { NodeFacts } from "../../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../../model/node/node-operation.ts";
 import type { PlannedContainer } from "../../../model/node/planned-container.ts";
-import type { ImagePull, ServiceChange, StackChange } from "../../../model/node/stack-change.ts";
+import type {
+  ImagePull,
+  ServiceBefore,
+  ServiceChange,
+  StackChange,
+  SwitchCheck,
+} from "../../../model/node/stack-change.ts";
 import { RESTORES_DATA, TRANSFER_MS } from "../../../shell/backup/backup-operations.ts";
 import { closeStack, tryStack } from "../../../shell/compose/data/closed-release.ts";
 import { restoreStackData } from "../../../shell/compose/data/restore-data.ts";
@@ -46,90 +52,109 @@ interface Planned {
 
 export function stackActions(resource: Stack, finding: ResourceFinding, facts: NodeFacts): readonly Action[] {
   const { spec } = resource;
-  const action = (name: string, operations: readonly NodeOperation[]): Action => {
-    return { name, operations, timeoutMs: spec.timeout ?? null, undo: null };
-  };
-  if (finding.verb === "remove") return [action("remove", [removeStack({ name: spec.name })])];
+  if (finding.verb === "remove") return [buildAction(spec, "remove", [removeStack({ name: spec.name })])];
 
-  const { containers, closed, awaits_engine, awaits_files, secrets } = finding.params as unknown as StackParams;
+  const { containers, closed, secrets } = paramsOf(finding);
   // Without a secret nothing is changed, and the role waits for a run that has it.
-  if (secrets !== undefined) return [action("start", [])];
+  if (secrets !== undefined) return [buildAction(spec, "start", [])];
 
   const planned = modelOf(spec).services.flatMap((service) => {
     const change = containers.find((container) => container.service === service.name);
     return change === undefined ? [] : { service, change };
   });
-  const created = planned.filter(({ change }) => isCreating(change));
-  const onNode = stackOnNode(spec.name, facts);
-  const { record } = onNode;
-
-  const pulled = created.filter((service) => runningImageId(service, onNode) === undefined);
-  const readsFiles = created.length > 0 || finding.reasons.includes("unverified") || awaits_files;
-  const checked = planned.filter(
-    ({ service, change }) => change.start_first || (startsFirst(spec, service) && change.reason === "new-service"),
-  );
-  const servicesOf = (those: readonly Planned[]): readonly ServiceModel[] => those.map(({ service }) => service);
-  const switched = servicesOf(checked.filter(({ change }) => change.start_first));
-
-  // A proxy may be unable to reload just because a service of this stack is down, which the change may repair.
-  const isServing = stackState(spec, facts)?.isUp === true && stackState(spec, facts)?.failingParts?.length === 0;
-  const stopped = isServing ? containers.filter(({ action }) => action === "recreate" || action === "restart") : [];
-  const reloads = stopped.flatMap((container) => container.callers?.reloads ?? container.reloads ?? []);
-  const check = switchCheck(spec, servicesOf(checked), switched, reloads);
-  const preparations = [
-    ...(readsFiles ? [action("validate", [validation(resource, created)])] : []),
-    ...(pulled.length === 0
-      ? []
-      : [action("pull", [pullImages({ stack: spec.name, images: imagesOf(resource, pulled) })])]),
-    ...(checked.length + check.reloads.length === 0 ? [] : [action("check", [checkSwitches(check)])]),
-  ].map((action): Action => (awaits_engine ? action : { ...action, isPreparation: true }));
-
-  // This needs the old files and no engine, so it is a preparation in any case.
-  const noting: Action[] =
-    record === null
-      ? []
-      : [
-          {
-            ...action("read", [noteHashes({ stack: spec.name, sources: modelOf(spec).sources })]),
-            isPreparation: true,
-          },
-        ];
+  const preparations = planPreparations(resource, finding, planned, facts);
+  const buildChange = (): StackChange => changeOf(resource, finding, planned, facts);
 
   const networks = missingNetworks(spec, facts.stacks);
-  const unit = { name: stackServiceName(spec.name), user: null };
-  const mayBePending =
-    finding.reasons.includes("unverified") || finding.params.because !== undefined || facts.pending.has(unit.name);
   const creatingNetworks = containers.length === 0 || networks.length === 0 ? [] : [createNetworks({ networks })];
   const listing = isListOutdated(spec, facts) ? [listFiles(buildFileList(resource, facts))] : [];
 
-  // The node spares the listed files.
-  const restoring = isRestoring(finding)
-    ? [...creatingNetworks, ...listing, restoreStackData(changeOf(resource, finding, planned, facts))]
-    : [];
-
+  const unit = { name: stackServiceName(spec.name), user: null };
+  const mayBePending =
+    finding.reasons.includes("unverified") || finding.params.because !== undefined || facts.pending.has(unit.name);
   const clearing = mayBePending ? [{ do: "clear-pending", unit } as const] : [];
+
+  // The files are listed before data is moved, because the node spares the listed ones.
+  const buildTransfer = (name: string, operation: NodeOperation): Action => ({
+    ...buildAction(spec, name, [...creatingNetworks, ...listing, operation]),
+    timeoutMs: TRANSFER_MS,
+  });
+
   if (closed) {
-    const release = closedRelease(resource, changeOf(resource, finding, planned, facts), containers, onNode);
+    const release = closedRelease(resource, buildChange(), containers, stackOnNode(spec.name, facts));
     return [
-      ...noting,
       ...preparations,
-      { ...action("save", [...creatingNetworks, ...listing, closeStack(release)]), timeoutMs: TRANSFER_MS },
-      action("start closed", [tryStack(release)]),
-      { ...action("open", [changeStack(openingOf(release.change)), ...clearing]), undo: [] },
+      buildTransfer("save", closeStack(release)),
+      buildAction(spec, "start closed", [tryStack(release)]),
+      { ...buildAction(spec, "open", [changeStack(openingOf(release.change)), ...clearing]), undo: [] },
     ];
   }
 
-  return [
-    ...(readsFiles ? noting : []),
-    ...preparations,
-    ...(restoring.length === 0 ? [] : [{ ...action(RESTORE, restoring), timeoutMs: TRANSFER_MS }]),
-    action("start", [
-      ...creatingNetworks,
-      ...(containers.length === 0 ? [] : [changeStack(changeOf(resource, finding, planned, facts))]),
-      ...listing,
-      ...clearing,
-    ]),
-  ];
+  const restoring = isRestoring(finding) ? [buildTransfer(RESTORE, restoreStackData(buildChange()))] : [];
+  const changing = containers.length === 0 ? [] : [changeStack(buildChange())];
+  const start = buildAction(spec, "start", [...creatingNetworks, ...changing, ...listing, ...clearing]);
+  return [...preparations, ...restoring, start];
+}
+
+function paramsOf(finding: ResourceFinding): StackParams {
+  return finding.params as unknown as StackParams;
+}
+
+function buildAction({ timeout }: ComposeSpec, name: string, operations: readonly NodeOperation[]): Action {
+  return { name, operations, timeoutMs: timeout ?? null, undo: null };
+}
+
+/** Plans the actions that come before the change of any container. */
+function planPreparations(
+  resource: Stack,
+  finding: ResourceFinding,
+  planned: readonly Planned[],
+  facts: NodeFacts,
+): readonly Action[] {
+  const { spec } = resource;
+  const { containers, closed, awaits_engine, awaits_files } = paramsOf(finding);
+  const onNode = stackOnNode(spec.name, facts);
+  const created = planned.filter(({ change }) => isCreating(change));
+  const readsFiles = created.length > 0 || finding.reasons.includes("unverified") || awaits_files;
+
+  const actions: Action[] = [];
+  const add = (name: string, operation: NodeOperation, isPreparation = !awaits_engine): void => {
+    actions.push({ ...buildAction(spec, name, [operation]), ...(isPreparation && { isPreparation }) });
+  };
+
+  // This needs the old files and no engine, so it is a preparation in any case.
+  const notesHashes = onNode.record !== null && (readsFiles || closed);
+  if (notesHashes) add("read", noteHashes({ stack: spec.name, sources: modelOf(spec).sources }), true);
+
+  if (readsFiles) add("validate", validation(resource, created));
+
+  const pulled = created.filter((service) => runningImageId(service, onNode) === undefined);
+  if (pulled.length > 0) add("pull", pullImages({ stack: spec.name, images: imagesOf(resource, pulled) }));
+
+  const check = planSwitchCheck(spec, containers, planned, facts);
+  if (check.services.length > 0 || check.reloads.length > 0) add("check", checkSwitches(check));
+  return actions;
+}
+
+function planSwitchCheck(
+  spec: ComposeSpec,
+  containers: readonly PlannedContainer[],
+  planned: readonly Planned[],
+  facts: NodeFacts,
+): SwitchCheck {
+  const switched = planned.filter(({ change }) => change.start_first).map(({ service }) => service);
+  const checked = planned
+    .filter(
+      ({ service, change }) => change.start_first || (startsFirst(spec, service) && change.reason === "new-service"),
+    )
+    .map(({ service }) => service);
+
+  // A proxy may be unable to reload just because a service of this stack is down, which the change may repair.
+  const state = stackState(spec, facts);
+  const isServing = state?.isUp === true && state.failingParts?.length === 0;
+  const stopped = isServing ? containers.filter(({ action }) => action === "recreate" || action === "restart") : [];
+  const reloads = stopped.flatMap((container) => container.callers?.reloads ?? container.reloads ?? []);
+  return switchCheck(spec, checked, switched, reloads);
 }
 
 function validation({ spec, files = [] }: Stack, created: readonly Planned[]): NodeOperation {
@@ -140,7 +165,9 @@ function validation({ spec, files = [] }: Stack, created: readonly Planned[]): N
 
 function imagesOf(resource: Stack, created: readonly Planned[]): ImagePull["images"] {
   const images = created.map(({ service: { image, pullPolicy, platform, build }, change }) => {
-    const policy = pullPolicy === "always" && (change.to === undefined || resource.returning) ? "missing" : pullPolicy;
+    const needsKnownImage = change.to === undefined || resource.returning;
+    const policy = pullPolicy === "always" && needsKnownImage ? "missing" : pullPolicy;
+
     // Any registry of the stack may have the images that a Dockerfile starts from.
     const sources = build === null ? [image] : Object.keys(resource.spec.registries ?? {}).map((host) => `${host}/`);
     return { image, policy, platform, build, login: loginFor(sources, resource) };
@@ -167,70 +194,91 @@ function changeOf(
   facts: NodeFacts,
 ): StackChange {
   const { spec, role } = resource;
-  const { containers } = finding.params as unknown as StackParams;
+  const { services, sources } = modelOf(spec);
+  const { containers } = paramsOf(finding);
   const onNode = stackOnNode(spec.name, facts);
-  const { record } = onNode;
-  const containersOf = (name: string): StackOnNode["containers"] =>
-    onNode.containers.filter(({ service }) => service === name);
-  const removed = containers.filter(({ action }) => action === "remove");
   const adopts = isTakeover(onNode);
+  const previous = findPreviousPlace(spec, onNode);
 
-  const earlier =
-    record === null
-      ? foundPlace(spec.name, onNode)
-      : { name: spec.name, directory: record.directory, files: record.files };
-  const previous = earlier && { ...placeOf(spec), ...earlier };
-  const first = servicesOfJobs(planned, modelOf(spec).services);
-
-  const reloaded = planned.filter(({ change }) => change.action === "reload");
-  const others = planned.filter((container) => !reloaded.includes(container));
-  const groups = [
-    ...[true, false]
-      .map((isFirst) => others.filter(({ service }) => first.has(service.name) === isFirst))
-      .flatMap((group) => splitAtSwitches(group, modelOf(spec).services)),
-    // Reloads come last, because the new files may name a service that this change creates.
-    reloaded,
-  ].filter((group) => group.length > 0);
-
-  const commands = new Map(planned.map(({ service }) => [service.name, reloadOf(spec, service)]));
-  const whole = { planned: containers, services: modelOf(spec).services, containers: onNode.containers };
+  const groups = groupInOrder(planned, services);
   const lastSwitch = groups.findLastIndex((group) => group.some(({ change }) => change.start_first));
+  const whole = { planned: containers, services, containers: onNode.containers };
   const lingering = lingeringServices(whole);
+
+  const removals = containers
+    .filter(({ action }) => action === "remove")
+    .map(({ service }) => ({ service, containers: containersOf(service, onNode).map(({ id }) => id) }));
 
   return {
     stack: placeOf(spec),
-    sources: modelOf(spec).sources,
+    sources,
     role,
     adopts,
     ...(resource.data && { data: isRestoring(finding) ? "restored" : "kept" }),
     groups: groups.map((group) => group.map((container) => serviceChange(container, resource, facts))),
-    removals: removed.map(({ service }) => ({ service, containers: containersOf(service).map(({ id }) => id) })),
+    removals,
     groupsBeforeRemovals: displacedService(whole) === undefined ? lastSwitch + 1 : 0,
-    irreversible: isRestoring(finding)
-      ? RESTORES_DATA
-      : adopts && previous === null
-        ? "takes over containers whose Compose files are not on the node"
-        : whyIrreversible(spec, planned),
+    irreversible: whyIrreversible(spec, finding, planned, adopts && previous === null),
     previous,
     leftovers: onNode.leftovers ?? [],
-    before: containers.map(
-      ({ service: name, action, replicas, start_first, callers = null, reloads, reloads_in_rollback }) => ({
-        name,
-        isJob: planned.some(({ service }) => service.name === name && service.isJob),
-        holdsData: planned.some(({ service }) => service.name === name && service.holdsData),
-        invocation: containersOf(name)[0]?.invocation ?? null,
-        // An engine that is down lists no containers, and would have started them.
-        wasRunning: facts.stacks?.engine !== "running" || containersOf(name).some((container) => !isStopped(container)),
-        ...(start_first &&
-          containersOf(name)[0] && { switched: { ports: containersOf(name)[0]?.ports ?? [], callers } }),
-        ...(lingering.includes(name) && { outlastsSwitches: true }),
-        ...(action === "reload" ? { reload: commands.get(name) } : { validate: commands.get(name)?.validate }),
-        reloads,
-        lateReloads: reloads_in_rollback,
-        ...(replicas && { formerReplicas: replicas[0] }),
-        ...(action !== "remove" && { found: foundImage(name, onNode) }),
-      }),
-    ),
+    before: containers.map((change) => serviceBefore(change, spec, facts, lingering)),
+  };
+}
+
+function containersOf(name: string, { containers }: StackOnNode): StackOnNode["containers"] {
+  return containers.filter(({ service }) => service === name);
+}
+
+function findPreviousPlace(spec: ComposeSpec, onNode: StackOnNode): StackChange["previous"] {
+  const { record } = onNode;
+  if (record !== null) return { ...placeOf(spec), directory: record.directory, files: record.files };
+
+  const found = foundPlace(spec.name, onNode);
+  return found && { ...placeOf(spec), ...found };
+}
+
+/** Jobs come first. Reloads come last, because the new files may name a service that this change creates. */
+function groupInOrder(planned: readonly Planned[], services: readonly ServiceModel[]): readonly (readonly Planned[])[] {
+  const reloaded = planned.filter(({ change }) => change.action === "reload");
+  const others = planned.filter(({ change }) => change.action !== "reload");
+
+  const neededByJobs = servicesOfJobs(planned, services);
+  const first = others.filter(({ service }) => neededByJobs.has(service.name));
+  const later = others.filter(({ service }) => !neededByJobs.has(service.name));
+
+  const groups = [...splitAtSwitches(first, services), ...splitAtSwitches(later, services), reloaded];
+  return groups.filter((group) => group.length > 0);
+}
+
+/** Returns what a rollback must know about a service that changes. */
+function serviceBefore(
+  change: PlannedContainer,
+  spec: ComposeSpec,
+  facts: NodeFacts,
+  lingering: readonly string[],
+): ServiceBefore {
+  const { service: name, action, replicas, start_first, callers = null, reloads, reloads_in_rollback } = change;
+  const service = modelOf(spec).services.find((declared) => declared.name === name);
+  const reload = service && reloadOf(spec, service);
+
+  const onNode = stackOnNode(spec.name, facts);
+  const containers = containersOf(name, onNode);
+  const [first] = containers;
+
+  return {
+    name,
+    isJob: service?.isJob ?? false,
+    holdsData: service?.holdsData ?? false,
+    invocation: first?.invocation ?? null,
+    // An engine that is down lists no containers, and would have started them.
+    wasRunning: facts.stacks?.engine !== "running" || containers.some((container) => !isStopped(container)),
+    ...(start_first && first && { switched: { ports: first.ports, callers } }),
+    ...(lingering.includes(name) && { outlastsSwitches: true }),
+    ...(action === "reload" ? { reload } : { validate: reload?.validate }),
+    reloads,
+    lateReloads: reloads_in_rollback,
+    ...(replicas && { formerReplicas: replicas[0] }),
+    ...(action !== "remove" && { found: foundImage(name, onNode) }),
   };
 }
 
@@ -242,21 +290,28 @@ function servicesOfJobs(planned: readonly Planned[], services: readonly ServiceM
   return dependenciesOf(jobs, services);
 }
 
+function actionOnNode({ action }: PlannedContainer): ServiceChange["action"] {
+  // Compose keeps the containers that match, and adds or removes the others.
+  if (action === "scale" || action === "adopt") return "adopt";
+
+  const keepsContainers = action === "restart" || action === "reload" || action === "start";
+  return keepsContainers ? action : "create";
+}
+
 function serviceChange({ service, change }: Planned, resource: Stack, facts: NodeFacts): ServiceChange {
   const { name, isJob, image, digest, first, base, replicas, mounts, grants } = service;
-  const action = change.action === "scale" ? "adopt" : change.action;
+  const action = actionOnNode(change);
+  const reload = reloadOf(resource.spec, service);
+  const needed = dependenciesOf([name], modelOf(resource.spec).services);
   const onNode = stackOnNode(resource.spec.name, facts);
+
   return {
     name,
-    action: action === "restart" || action === "reload" || action === "start" || action === "adopt" ? action : "create",
-    dependencies: [...dependenciesOf([name], modelOf(resource.spec).services)].filter(
-      (dependency) => dependency !== name,
-    ),
-    reload: action === "reload" ? reloadOf(resource.spec, service) : undefined,
-    validate: reloadOf(resource.spec, service)?.validate,
-    joins: service.joins.filter((owner) =>
-      onNode.containers.some((container) => container.service === owner && !isStopped(container)),
-    ),
+    action,
+    dependencies: [...needed].filter((dependency) => dependency !== name),
+    reload: action === "reload" ? reload : undefined,
+    validate: reload?.validate,
+    joins: service.joins.filter((owner) => containersOf(owner, onNode).some((container) => !isStopped(container))),
     foundImageId: runningImageId({ service, change }, onNode),
     isJob,
     initializes: service.holdsData && !isJob && change.reason === "new-service",
@@ -290,16 +345,23 @@ function serviceChange({ service, change }: Planned, resource: Stack, facts: Nod
 /** Returns the image that a service keeps in a takeover. A job without a container shares it with the others. */
 function runningImageId({ service, change }: Planned, onNode: StackOnNode): string | undefined {
   if (change.reason !== "adopted" || change.to !== undefined) return undefined;
-  const found = [service.name, ...onNode.containers.map((container) => container.service)].map((name) =>
-    foundImage(name, onNode),
-  );
+
+  const names = [service.name, ...onNode.containers.map((container) => container.service)];
+  const found = names.map((name) => foundImage(name, onNode));
   return found.find((container) => container?.image === service.composeImage)?.imageId;
 }
 
-function whyIrreversible(spec: ComposeSpec, planned: readonly Planned[]): string | null {
-  const started = planned.filter(({ service, change }) => !service.isJob || change.action === "run");
-  return whyChangeIsIrreversible(
-    spec,
-    started.map(({ service, change }) => ({ service, replacesImage: change.from !== undefined })),
-  );
+function whyIrreversible(
+  spec: ComposeSpec,
+  finding: ResourceFinding,
+  planned: readonly Planned[],
+  adoptsWithoutFiles: boolean,
+): string | null {
+  if (isRestoring(finding)) return RESTORES_DATA;
+  if (adoptsWithoutFiles) return "takes over containers whose Compose files are not on the node";
+
+  const started = planned
+    .filter(({ service, change }) => !service.isJob || change.action === "run")
+    .map(({ service, change }) => ({ service, replacesImage: change.from !== undefined }));
+  return whyChangeIsIrreversible(spec, started);
 }

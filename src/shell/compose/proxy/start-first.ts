@@ -48,9 +48,11 @@ export const START_FIRST_FUNCTIONS: readonly string[] = [SWITCH, switchPorts, st
 export function cover(service: string, { ports, callers }: Switch, isRelease = false): string {
   const pairs = ports.map(({ published, target }) => `${published}:${target}`);
   const networks = callers?.networks.map((key) => [key, { aliases: callers.aliases }]);
+
   // The image is already on the node, and its tag points at the right one. Older versions of `run` have no --pull.
   const settings = { pull_policy: "never", networks: networks && Object.fromEntries(networks) };
   const override = JSON.stringify({ services: { [service]: settings } });
+
   const reloads = callers === null ? "" : [":", ...callers.reloads.map(renderReload)].join("\n");
   return `rc_sw_cover ${quoteWords(service, yesOrNo(isRelease), override, reloads, ...pairs)}`;
 }
@@ -71,12 +73,10 @@ export function reloadRestoredCallers(services: readonly ServiceBefore[]): strin
 
 /** Renders the tests of those reloads without which a change could take a site down. */
 export function checkReloads(reloads: readonly CallerReload[]): string[] {
-  const check = (callerReload: CallerReload): string => {
-    const reload = afterValidation(
-      callerReload,
-      `rc_st_try_reload ${quoteWords(callerReload.stack, callerReload.service, ...callerReload.run)}`,
-    );
-    return `rc_sw_check_reload ${quoteWords(callerReload.stack, callerReload.service, renderIsSettled(callerReload), reload)}`;
+  const check = (reload: CallerReload): string => {
+    const { stack, service, run } = reload;
+    const attempt = afterValidation(reload, `rc_st_try_reload ${quoteWords(stack, service, ...run)}`);
+    return `rc_sw_check_reload ${quoteWords(stack, service, renderIsSettled(reload), attempt)}`;
   };
   return [...new Set(reloads.filter(({ remembersAddresses }) => remembersAddresses).map(check))];
 }

@@ -46,62 +46,8 @@ export const CHANGE_FUNCTIONS: readonly string[] = [
   changeStackScript,
 ];
 
-/** Removed containers stop early, because a new one may need their port, and go last, when nothing has failed. */
 export const changeStack = defineOperation<StackChange>("change-stack", {
-  shell: ({ stack, sources, role, adopts, groups, removals, groupsBeforeRemovals, leftovers, data, irreversible }) => {
-    const dataName = `compose:${stack.name}`;
-    const leaving = quoteWords(...removals.flatMap(({ containers }) => containers));
-    const changed = new Set(groups.flat().map(({ name }) => name));
-    const switches = new Set([
-      ...leftovers,
-      ...groups
-        .flat()
-        .filter(({ switched }) => switched)
-        .map(({ name }) => name),
-    ]);
-    const serving = new Set(
-      groups
-        .flat()
-        .filter((change) => keepsRunning(change))
-        .map((change) => change.name),
-    );
-    const created = groups.flat().filter(isCreated);
-    const change = (group: readonly ServiceChange[]): string =>
-      inTurn(changeGroup(group, { sources, leftovers, adopts }, data === "restored"));
-    const steps = groups.map((group) => sparing(groups.flat(), changeValidated(group, change)));
-    const commands = [
-      open(stack),
-      ...(switches.size > 0 ? ["rc_sw_lock"] : []),
-      ...checkNeeds(groups.flat()),
-      ...created
-        .filter(({ image, isReturning, keepsImage }) => isReturning && !keepsImage && buildHashOf(image) === null)
-        .map(
-          ({ name, firstDigest, releaseDigest, image }) =>
-            `rc_st_return_image ${quoteWords(name, firstDigest, releaseDigest, image)}`,
-        ),
-      `rc_st_begin ${quote(stackRecordHeader({ ...stack, role }))} ${yesOrNo(adopts)}`,
-      ...created.flatMap(noteHiddenFiles),
-      "rc_st_ask_hashes",
-      ...steps.slice(0, groupsBeforeRemovals),
-      ...(leaving === "" ? [] : [`rc_timed docker stop ${leaving} >/dev/null`]),
-      ...steps.slice(groupsBeforeRemovals),
-      ...[...switches].filter((name) => !serving.has(name)).map((name) => `rc_sw_abandon ${quote(name)}`),
-      ...(leaving === "" ? [] : [`rc_st_remove_containers ${leaving}`]),
-      ...removals
-        .filter(({ service }) => !changed.has(service))
-        .map(({ service }) => `rc_st_set_line ${quote(service)}`),
-      "rc_st_commit",
-      ...(data === "restored" ? [`rc_my_backup finish-restore ${quote(dataName)}`] : []),
-      ...(data === undefined
-        ? []
-        : [`rm -f -- ${renderDataFile(dataName, "accepted")}`, "rc_st_remove_closed_networks"]),
-      "rc_st_rejoin_followers",
-    ];
-    if (data !== "restored") return irreversible === null ? inTurn(commands) : inTurnOrRejoin(commands);
-
-    // The data is complete, so the writers of other stacks need not wait for this one to be healthy.
-    return inTurnOrRejoin([`{ ${inTurn(commands)} || { rc_my_backup resume-others ${quote(dataName)}; false; }; }`]);
-  },
+  shell: renderStackChange,
   functions: [...CHANGE_FUNCTIONS, BACKUP_STEPS],
   simulate: simulateStackChange,
   inverse: (change) => rollbackOfChange(change, false),
@@ -109,6 +55,86 @@ export const changeStack = defineOperation<StackChange>("change-stack", {
   mayStartServices: true,
   onlyReloads,
 });
+
+function renderStackChange(change: StackChange): string {
+  const { stack, data, irreversible } = change;
+  const commands = [...beginChange(change), ...changeContainers(change), ...finishChange(change)];
+  if (data !== "restored") return irreversible === null ? inTurn(commands) : inTurnOrRejoin(commands);
+
+  // The data is complete, so the writers of other stacks need not wait for this one to be healthy.
+  const resumeOthers = `rc_my_backup resume-others ${quote(`compose:${stack.name}`)}`;
+  return inTurnOrRejoin([`{ ${inTurn(commands)} || { ${resumeOthers}; false; }; }`]);
+}
+
+/** Checks what the services need, and opens the stack's record. */
+function beginChange(change: StackChange): readonly string[] {
+  const { stack, role, adopts, groups } = change;
+  const services = groups.flat();
+  const created = services.filter(isCreated);
+
+  return [
+    open(stack),
+    ...(listSwitches(change).length > 0 ? ["rc_sw_lock"] : []),
+    ...checkNeeds(services),
+    ...created.filter(needsEarlierImage).map(returnImage),
+    `rc_st_begin ${quote(stackRecordHeader({ ...stack, role }))} ${yesOrNo(adopts)}`,
+    ...created.flatMap(noteHiddenFiles),
+    "rc_st_ask_hashes",
+  ];
+}
+
+/** Removed containers stop early, because a new one may need their port, and go last, when nothing has failed. */
+function changeContainers(change: StackChange): readonly string[] {
+  const { groups, removals, groupsBeforeRemovals } = change;
+  const services = groups.flat();
+  const renderGroup = (group: readonly ServiceChange[]): string => inTurn(changeGroup(group, change));
+  const steps = groups.map((group) => sparing(services, changeValidated(group, renderGroup)));
+
+  // A service that keeps running ends its switch in its own group.
+  const serving = namesOf(services.filter(keepsRunning));
+  const abandoned = listSwitches(change).filter((name) => !serving.includes(name));
+
+  const leaving = quoteWords(...removals.flatMap(({ containers }) => containers));
+  return [
+    ...steps.slice(0, groupsBeforeRemovals),
+    ...(leaving === "" ? [] : [`rc_timed docker stop ${leaving} >/dev/null`]),
+    ...steps.slice(groupsBeforeRemovals),
+    ...abandoned.map((name) => `rc_sw_abandon ${quote(name)}`),
+    ...(leaving === "" ? [] : [`rc_st_remove_containers ${leaving}`]),
+  ];
+}
+
+/** Commits the record without the removed services, and clears what a restore or a closed start has left. */
+function finishChange({ stack, groups, removals, data }: StackChange): readonly string[] {
+  const dataName = `compose:${stack.name}`;
+  const changed = namesOf(groups.flat());
+  const removed = removals.filter(({ service }) => !changed.includes(service));
+
+  const commands = [...removed.map(({ service }) => `rc_st_set_line ${quote(service)}`), "rc_st_commit"];
+  if (data === "restored") commands.push(`rc_my_backup finish-restore ${quote(dataName)}`);
+  if (data !== undefined)
+    commands.push(`rm -f -- ${renderDataFile(dataName, "accepted")}`, "rc_st_remove_closed_networks");
+  return [...commands, "rc_st_rejoin_followers"];
+}
+
+/** Lists the services that get a temporary container, or still have one from an earlier run. */
+function listSwitches({ groups, leftovers }: StackChange): readonly string[] {
+  const switched = groups.flat().filter((service) => service.switched);
+  return [...new Set([...leftovers, ...namesOf(switched)])];
+}
+
+function namesOf(services: readonly ServiceChange[]): readonly string[] {
+  return services.map(({ name }) => name);
+}
+
+/** A tag may have moved since the release to which a rollback returns. That of a build names its content. */
+function needsEarlierImage({ image, isReturning, keepsImage }: ServiceChange): boolean {
+  return isReturning === true && !keepsImage && buildHashOf(image) === null;
+}
+
+function returnImage({ name, firstDigest, releaseDigest, image }: ServiceChange): string {
+  return `rc_st_return_image ${quoteWords(name, firstDigest, releaseDigest, image)}`;
+}
 
 function onlyReloads({ stack, groups, removals }: StackChange, facts: NodeFacts): readonly Reload[] | null {
   const services = groups.flat();
@@ -149,14 +175,8 @@ function needStorage({ name, neededStorage }: ServiceChange): readonly string[] 
   );
 }
 
-export function noteHiddenFiles({
-  name,
-  image,
-  action,
-  isJob,
-  keepsImage,
-  hasVolumes,
-}: ServiceChange): readonly string[] {
+export function noteHiddenFiles(service: ServiceChange): readonly string[] {
+  const { name, image, action, isJob, keepsImage, hasVolumes } = service;
   const mayHide = action === "create" && hasVolumes && !isJob && !keepsImage;
   return mayHide ? [`rc_st_note_hidden ${quoteWords(name, image)}`] : [];
 }
@@ -168,10 +188,9 @@ function noteStorage({ name, storage }: ServiceChange): readonly string[] {
 
 /** A failure is reported, and so rolled back, only when the new databases have had time to initialize. */
 export function sparing(services: readonly ServiceChange[], commands: string): string {
-  const names = services.filter(({ initializes }) => initializes).map(({ name }) => name);
-  return names.length === 0
-    ? commands
-    : `{ ${commands} || { rc_st_await_first_start ${quoteWords(...names)}; false; }; }`;
+  const names = namesOf(services.filter(({ initializes }) => initializes));
+  if (names.length === 0) return commands;
+  return `{ ${commands} || { rc_st_await_first_start ${quoteWords(...names)}; false; }; }`;
 }
 
 /**
@@ -182,15 +201,16 @@ function changeValidated(
   services: readonly ServiceChange[],
   change: (group: readonly ServiceChange[]) => string,
 ): string {
-  const validated = services.filter(({ action, validate }) => validate && (action === "create" || action === "adopt"));
+  const validated = services.filter((service) => service.validate && isCreated(service));
   if (validated.length === 0) return change(services);
 
+  const waiting = new Set(validated.flatMap(({ name, joins }) => [name, ...joins]));
+  const mustWait = ({ name, dependencies }: ServiceChange): boolean =>
+    waiting.has(name) || dependencies.some((dependency) => waiting.has(dependency));
+  const first = services.filter((service) => !mustWait(service));
+  const last = services.filter(mustWait);
+
   const check = inTurn(validated.flatMap(checkRecreation));
-  const waiting = validated.flatMap(({ name, joins }) => [name, ...joins]);
-  const last = services.filter((change) =>
-    waiting.some((name) => [change.name, ...change.dependencies].includes(name)),
-  );
-  const first = services.filter((change) => !last.includes(change));
   if (first.length === 0) return inTurn([check, change(services)]);
 
   const inOrder = inTurn(["rc_st_forget_failure", change(first), check, change(last)]);
@@ -212,55 +232,74 @@ function pinImage({ name, keepsImage }: ServiceChange): readonly string[] {
 }
 
 /** Compose is always given the services by name and `--no-deps`, because it would otherwise start finished jobs again. */
-function changeGroup(
-  services: readonly ServiceChange[],
-  { sources, leftovers, adopts }: Pick<StackChange, "sources" | "leftovers" | "adopts">,
-  isRestored: boolean,
-): readonly string[] {
-  const having = (...actions: ServiceChange["action"][]): readonly ServiceChange[] =>
-    services.filter(({ action }) => actions.includes(action));
-  const note = (those: readonly ServiceChange[]): readonly string[] => noteCreated(those, sources);
-  const created = having("create", "adopt");
-  const jobs = services.filter(({ isJob }) => isJob);
-  const started = services.filter(({ isJob, isRun, action }) => (isJob ? isRun : action !== "reload"));
-  const reloaded = having("reload");
+function changeGroup(services: readonly ServiceChange[], change: StackChange): readonly string[] {
+  return [...createGroup(services, change), ...startGroup(services, change), ...finishGroup(services, change)];
+}
+
+/** Starts the temporary containers, and creates the new ones. */
+function createGroup(services: readonly ServiceChange[], { sources, adopts, data }: StackChange): readonly string[] {
+  const created = services.filter(isCreated);
+  const needingImage = services.filter((service) => isCreated(service) || service.switched);
+  const longRunning = created.filter(({ isJob }) => !isJob);
+  const prepare = (service: ServiceChange): readonly string[] =>
+    adopts && service.action === "adopt" ? prepareAdoption(service) : startSwitch(service);
 
   return [
-    ...services.flatMap((change) => (created.includes(change) || change.switched ? pinImage(change) : [])),
-    ...services.flatMap((change) =>
-      adopts && change.action === "adopt" ? prepareAdoption(change) : startSwitch(change),
-    ),
+    ...needingImage.flatMap(pinImage),
+    ...services.flatMap(prepare),
     ...claimNames(created),
-    ...(isRestored ? createIfOutdated(created) : createAll(created, adopts)),
-    ...note(created.filter(({ isJob }) => !isJob)),
-    ...checkRestarts(
-      having("restart"),
-      started.filter(({ isJob, action }) => !isJob && action !== "restart"),
-    ),
-    ...call("rc_st_compose stop", having("restart"), " || rc_st_refused"),
-    ...call("rc_st_note_restarts", having("adopt", "start")),
+    ...(data === "restored" ? createIfOutdated(created) : createAll(created, adopts)),
+    ...noteCreated(longRunning, sources),
+  ];
+}
+
+/** Starts or restarts the containers, and waits for them. */
+function startGroup(services: readonly ServiceChange[], { adopts }: StackChange): readonly string[] {
+  const restarted = filterByAction(services, "restart");
+  const started = services.filter(({ isJob, isRun, action }) => (isJob ? isRun : action !== "reload"));
+  const otherStarted = started.filter(({ isJob, action }) => !isJob && action !== "restart");
+  const jobs = namesOf(services.filter(({ isJob }) => isJob));
+
+  return [
+    ...checkRestarts(restarted, otherStarted),
+    ...call("rc_st_compose stop", restarted, " || rc_st_refused"),
+    ...call("rc_st_note_restarts", filterByAction(services, "adopt", "start")),
     ...startServices(started, adopts),
     ...services.flatMap(noteStorage),
-    ...call(`rc_st_settle ${graceOf(services)} ${quote(jobs.map(({ name }) => name).join(" "))}`, started),
+    ...call(`rc_st_settle ${graceOf(services)} ${quote(jobs.join(" "))}`, started),
+  ];
+}
+
+/** Runs the reloads, and ends the switches. */
+function finishGroup(services: readonly ServiceChange[], { sources, leftovers }: StackChange): readonly string[] {
+  const reloaded = filterByAction(services, "reload");
+  const jobs = services.filter(({ isJob }) => isJob);
+  const covered = services.filter(keepsRunning).filter(({ name, switched }) => switched || leftovers.includes(name));
+
+  return [
     ...reloaded.flatMap(validateFiles),
     ...reloaded.flatMap(reload),
-    ...note([...jobs, ...reloaded]),
-    ...call(
-      "rc_sw_uncover",
-      services.filter((change) => keepsRunning(change) && (change.switched || leftovers.includes(change.name))),
-    ),
+    // Jobs and reloads are recorded only after their success, so that a failed one stays due.
+    ...noteCreated([...jobs, ...reloaded], sources),
+    ...call("rc_sw_uncover", covered),
   ];
+}
+
+function filterByAction(
+  services: readonly ServiceChange[],
+  ...actions: readonly ServiceChange["action"][]
+): readonly ServiceChange[] {
+  return services.filter(({ action }) => actions.includes(action));
 }
 
 export function noteCreated(services: readonly ServiceChange[], sources: readonly string[]): readonly string[] {
   if (services.length === 0) return [];
-  return [
-    `rc_st_note_hashes ${quoteWords(services.map(({ name }) => name).join(" "), ...sources)}`,
-    ...services.map(
-      (change) =>
-        `rc_st_note ${quoteWords(change.name, change.firstDigest, change.secrets, change.image, recordedDigests(change))}`,
-    ),
-  ];
+  return [`rc_st_note_hashes ${quoteWords(namesOf(services).join(" "), ...sources)}`, ...services.map(noteService)];
+}
+
+function noteService(service: ServiceChange): string {
+  const { name, firstDigest, secrets, image } = service;
+  return `rc_st_note ${quoteWords(name, firstDigest, secrets, image, recordedDigests(service))}`;
 }
 
 /** Gives every service containers that have never run, and keeps those of removed services from starting at a boot. */
@@ -290,9 +329,8 @@ function startSwitch(service: ServiceChange): readonly string[] {
 function prepareAdoption(service: ServiceChange): readonly string[] {
   const { name, switched, reloads = [] } = service;
   const precautions = [...checkReloads(switched?.callers?.reloads ?? reloads), ...startSwitch(service)];
-  return precautions.length === 0
-    ? []
-    : [...pointTag(service), `{ ! rc_st_would_replace ${quote(name)} || { ${inTurn(precautions)}; }; }`];
+  if (precautions.length === 0) return [];
+  return [...pointTag(service), `{ ! rc_st_would_replace ${quote(name)} || { ${inTurn(precautions)}; }; }`];
 }
 
 function validateFiles({ name, reload }: ServiceChange): readonly string[] {
@@ -307,8 +345,9 @@ function reload({ name, reload }: ServiceChange): readonly string[] {
   return reload === undefined ? [] : [`rc_st_load_files ${quoteWords(name, ...reload.run)}`];
 }
 
+/** Renders nothing without services, because Compose would take an empty list for all of them. */
 function call(command: string, services: readonly ServiceChange[], rest = ""): readonly string[] {
-  return services.length === 0 ? [] : [`{ ${command} ${quoteWords(...services.map(({ name }) => name))}${rest}; }`];
+  return services.length === 0 ? [] : [`{ ${command} ${quoteWords(...namesOf(services))}${rest}; }`];
 }
 
 function pointTag({ image, foundImageId }: ServiceChange): readonly string[] {
@@ -322,18 +361,15 @@ function createIfOutdated(services: readonly ServiceChange[]): readonly string[]
 }
 
 function createAll(services: readonly ServiceChange[], adopts: boolean): readonly string[] {
-  return roundsOf(services).flatMap((round) => [
-    ...round.flatMap(pointTag),
-    ...call(
-      "rc_st_create --force-recreate",
-      round.filter(({ action }) => action === "create"),
-    ),
-    ...(adopts ? replaceDependencies(round.filter(({ action }) => action === "adopt")) : []),
-    ...call(
-      "rc_st_create",
-      round.filter(({ action }) => action === "adopt"),
-    ),
-  ]);
+  return roundsOf(services).flatMap((round) => {
+    const adopted = filterByAction(round, "adopt");
+    return [
+      ...round.flatMap(pointTag),
+      ...call("rc_st_create --force-recreate", filterByAction(round, "create")),
+      ...(adopts ? replaceDependencies(adopted) : []),
+      ...call("rc_st_create", adopted),
+    ];
+  });
 }
 
 /** Older versions of Compose recreate a service together with one that it depends on, if they are given both. */
@@ -346,9 +382,10 @@ function replaceDependencies(services: readonly ServiceChange[]): readonly strin
 
 /** A tag names one image at a time, so services that run different images under one tag are handled in turn. */
 function roundsOf(services: readonly ServiceChange[]): readonly (readonly ServiceChange[])[] {
-  const roundOf = ({ image, foundImageId }: ServiceChange): number =>
-    [...new Set(services.filter((change) => change.image === image).map((change) => change.foundImageId))].indexOf(
-      foundImageId,
-    );
+  const roundOf = ({ image, foundImageId }: ServiceChange): number => {
+    const withSameTag = services.filter((service) => service.image === image);
+    const imageIds = new Set(withSameTag.map((service) => service.foundImageId));
+    return [...imageIds].indexOf(foundImageId);
+  };
   return [...groupBy(services, roundOf).values()];
 }

@@ -17,57 +17,23 @@ export function rollbackOfChange(
 ): OperationRollback {
   if (irreversible !== null) return irreversible;
 
-  const movesNames = groups.flat().some(({ containerName }) => containerName !== null);
-  return [
-    restoreFile(stackRecordPath(stack.name)),
-    restoreFile(`${stackRecordPath(stack.name)}.earlier`),
-    previous === null
-      ? { phase: "stop", operation: withdrawStack({ name: stack.name }) }
-      : {
-          phase: "service",
-          operation: restoreStack({
-            stack: previous,
-            services: before,
-            movesNames,
-            wasAdopted: adopts,
-            leftovers,
-            ...(wasClosed && { wasClosed }),
-          }),
-        },
-  ];
+  const recordPath = stackRecordPath(stack.name);
+  const records = [restoreFile(recordPath), restoreFile(`${recordPath}.earlier`)];
+  if (previous === null) return [...records, { phase: "stop", operation: withdrawStack({ name: stack.name }) }];
+
+  const operation = restoreStack({
+    stack: previous,
+    services: before,
+    movesNames: groups.flat().some(({ containerName }) => containerName !== null),
+    wasAdopted: adopts,
+    leftovers,
+    ...(wasClosed && { wasClosed }),
+  });
+  return [...records, { phase: "service", operation }];
 }
 
 const restoreStack = defineOperation<StackRollback>("restore-stack", {
-  shell: ({ stack, services, movesNames, wasAdopted, wasClosed, leftovers }) => {
-    const switched = services.filter((service) => service.switched !== undefined);
-    const covered = [...new Set([...switched.map(({ name }) => name), ...leftovers])];
-    const last = services.filter(({ outlastsSwitches }) => outlastsSwitches);
-
-    const reloaded = services.filter(({ reload }) => reload !== undefined);
-    const first = services.filter((service) => ![...switched, ...last, ...reloaded].includes(service));
-    const restoreAll = [
-      "rc_st_lost='' rc_st_postponed=''",
-      ...[first, ...switched.map((service) => [service]), last, reloaded]
-        .filter((group) => group.length !== 0)
-        .map((group) => `{ ${inTurn(restoreGroup(group, movesNames))} || rc_st_defer_failure; }`),
-      ...services.flatMap((service) => restorePostponed(service, movesNames)),
-    ];
-
-    return inTurn([
-      open(stack),
-      ...(covered.length === 0 ? [] : ["rc_sw_lock"]),
-      ...(wasAdopted ? [`rc_st_assume_record ${quote(foundLines(services))}`] : []),
-      ...(wasClosed ? restoreWithData(services, restoreAll) : restoreAll),
-      // A service that went last may have held a port, name or address that an earlier one needs back.
-      ...(last.length === 0 ? [] : [`{ [ -z "$rc_st_lost" ] || { ${inTurn(restoreAll)}; }; }`]),
-      ...reloadCallers(services),
-      ...(covered.length === 0 ? [] : [`rc_sw_uncover_ready ${quoteWords(...covered)}`, "exec 5>&-"]),
-      ...reloadRestoredCallers(services),
-      ...(wasAdopted ? ['rm -f -- "$rc_st_record"'] : []),
-      "rc_st_rejoin_followers",
-      "rc_st_report_failure",
-    ]);
-  },
+  shell: renderStackRollback,
   functions: [
     ...COMPOSE,
     ...STORAGE,
@@ -84,6 +50,54 @@ const restoreStack = defineOperation<StackRollback>("restore-stack", {
   mayStartServices: true,
 });
 
+function renderStackRollback(rollback: StackRollback): string {
+  const { stack, services, movesNames, wasAdopted, wasClosed, leftovers } = rollback;
+  const switched = services.filter((service) => service.switched !== undefined).map(({ name }) => name);
+  const covered = [...new Set([...switched, ...leftovers])];
+  const hasSwitches = covered.length > 0;
+
+  const commands = [open(stack)];
+  if (hasSwitches) commands.push("rc_sw_lock");
+  // A project that was taken over had no record, so it gets one until the rollback ends.
+  if (wasAdopted) commands.push(`rc_st_assume_record ${quote(foundLines(services))}`);
+
+  const restoreAll = restoreServices(services, movesNames);
+  commands.push(...(wasClosed ? restoreWithData(services, restoreAll) : restoreAll));
+
+  // A service that went last may have held a port, name or address that an earlier one needs back.
+  const retriesAfterFailure = services.some(({ outlastsSwitches }) => outlastsSwitches);
+  if (retriesAfterFailure) commands.push(`{ [ -z "$rc_st_lost" ] || { ${inTurn(restoreAll)}; }; }`);
+
+  commands.push(...reloadCallers(services));
+  // Closing descriptor 5 releases the lock of `rc_sw_lock`.
+  if (hasSwitches) commands.push(`rc_sw_uncover_ready ${quoteWords(...covered)}`, "exec 5>&-");
+  commands.push(...reloadRestoredCallers(services));
+
+  if (wasAdopted) commands.push('rm -f -- "$rc_st_record"');
+  return inTurn([...commands, "rc_st_rejoin_followers", "rc_st_report_failure"]);
+}
+
+/** A failure is reported only at the end, so that it keeps no other group from being restored. */
+function restoreServices(services: readonly ServiceBefore[], movesNames: boolean): readonly string[] {
+  return [
+    "rc_st_lost='' rc_st_postponed=''",
+    ...groupInOrder(services).map((group) => `{ ${inTurn(restoreGroup(group, movesNames))} || rc_st_defer_failure; }`),
+    ...services.flatMap((service) => restorePostponed(service, movesNames)),
+  ];
+}
+
+/** As in the change, each switch is a group of its own, and the reloads come last. */
+function groupInOrder(services: readonly ServiceBefore[]): readonly (readonly ServiceBefore[])[] {
+  const switched = services.filter((service) => service.switched !== undefined);
+  const outlasting = services.filter(({ outlastsSwitches }) => outlastsSwitches);
+  const reloaded = services.filter(({ reload }) => reload !== undefined);
+
+  const later = new Set([...switched, ...outlasting, ...reloaded]);
+  const first = services.filter((service) => !later.has(service));
+  const groups = [first, ...switched.map((service) => [service]), outlasting, reloaded];
+  return groups.filter((group) => group.length > 0);
+}
+
 /** Until the node has the request, the new version has not started, and the data is as it was. */
 function restoreWithData(services: readonly ServiceBefore[], withoutData: readonly string[]): readonly string[] {
   const started = services.filter(({ isJob, wasRunning }) => wasRunning && !isJob).map(({ name }) => name);
@@ -96,27 +110,33 @@ function restoreWithData(services: readonly ServiceBefore[], withoutData: readon
   ];
 }
 
-/** If the earlier version cannot run in a temporary container, it is restored with an interruption. */
+/** Reviewing a service adds it to these lists, on which `rc_st_restore` then acts. */
+const CLEAR_LISTS = "rc_st_stops='' rc_st_creates='' rc_st_starts=''";
+
 function restoreGroup(services: readonly ServiceBefore[], movesNames: boolean): readonly string[] {
+  const postpone = ({ name }: ServiceBefore): string => `rc_st_postponed="$rc_st_postponed "${quote(`${name} `)}`;
   return [
-    "rc_st_stops='' rc_st_creates='' rc_st_starts=''",
-    ...services.map((service) =>
-      reviewUnlessRefused(service, `rc_st_postponed="$rc_st_postponed "${quote(`${service.name} `)}`),
-    ),
-    ...services.flatMap(({ name, switched }) =>
-      switched === undefined
-        ? []
-        : `{ [ -z "$rc_st_starts" ] || { rc_st_pin_image ${quote(name)} && ${cover(name, switched)}; } || rc_st_forget_failure; }`,
-    ),
+    CLEAR_LISTS,
+    ...services.map((service) => reviewUnlessRefused(service, postpone(service))),
+    ...services.flatMap(tryToCover),
     `rc_st_restore ${yesOrNo(movesNames)}`,
   ];
+}
+
+/** If the earlier version cannot run in a temporary container, it is restored with an interruption. */
+function tryToCover({ name, switched }: ServiceBefore): readonly string[] {
+  if (switched === undefined) return [];
+
+  const startTemporary = `rc_st_pin_image ${quote(name)} && ${cover(name, switched)}`;
+  return [`{ [ -z "$rc_st_starts" ] || { ${startTemporary}; } || rc_st_forget_failure; }`];
 }
 
 /** Restored files may name a service that was not back yet when they were first refused. */
 function restorePostponed(service: ServiceBefore, movesNames: boolean): readonly string[] {
   if (!service.validate) return [];
+
   const restore = inTurn([
-    "rc_st_stops='' rc_st_creates='' rc_st_starts=''",
+    CLEAR_LISTS,
     reviewUnlessRefused(service, `rc_st_defer_refusal ${quote(service.name)} "$rc_st_refusal"`),
     `rc_st_restore ${yesOrNo(movesNames)}`,
   ]);
@@ -126,6 +146,7 @@ function restorePostponed(service: ServiceBefore, movesNames: boolean): readonly
 function reviewUnlessRefused(service: ServiceBefore, onRefusal: string): string {
   const { name, validate } = service;
   if (!validate) return review(service);
+
   const validated = `rc_st_review_validated ${quoteWords(name, review(service), ...validate)}`;
   return `{ ${validated} || { [ -n "$rc_st_refusal" ] && ${onRefusal}; }; }`;
 }
@@ -136,12 +157,10 @@ function review({ name, invocation, isJob, wasRunning, holdsData, formerReplicas
   const plain = `rc_st_review ${quoteWords(name, invocation ?? "", ...[isJob, wasRunning, holdsData].map(yesOrNo))}`;
   if (reload === undefined) return plain;
 
-  const reloading = inTurn([
-    ...(reload.validate === null
-      ? []
-      : [`rc_st_check_restored rc_st_validate_files ${quoteWords(name, ...reload.validate)}`]),
-    `rc_st_reload ${quoteWords(name, ...reload.run)}`,
-  ]);
+  const { validate, run } = reload;
+  const checks =
+    validate === null ? [] : [`rc_st_check_restored rc_st_validate_files ${quoteWords(name, ...validate)}`];
+  const reloading = inTurn([...checks, `rc_st_reload ${quoteWords(name, ...run)}`]);
   return `if rc_st_was_reloaded ${quote(name)}; then rc_st_reload_restored ${quoteWords(name, reloading)}; else ${plain}; fi`;
 }
 

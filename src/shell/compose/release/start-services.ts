@@ -19,9 +19,9 @@ export function startServices(services: readonly StartedService[], isTakeover: b
     isTakeover
       ? `{ rc_st_has_kept_running ${quote(name)} || rc_st_begin_move ${quote(name)}; }`
       : `rc_st_begin_move ${quote(name)}`;
-
   const reloadIfMoving = (service: StartedService): readonly string[] =>
     reloadCallers([service]).map((reload) => `{ ! rc_st_is_moving ${quote(service.name)} || ${reload}; }`);
+
   return [
     ...moving.map(beginMove),
     `{ rc_st_start ${quoteWords(...services.map(({ name }) => name))}; }`,

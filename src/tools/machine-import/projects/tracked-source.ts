@@ -90,15 +90,14 @@ function selectFiles(
   const { sources, mounts, builds } = project;
   const contexts = builds.filter(({ files }) => !("reason" in files)).map(({ path }) => path);
   const contextFiles = [...contextFilesOf(project)].map(([path]) => path);
+  const topLevelNames = names.map((name) => name.replace(/\/.*/s, ""));
   const used = [...sources.keys(), ...mounts.copied.keys(), ...mounts.left.keys(), ...contexts, ...contextFiles]
     .filter((path) => isWithin(path, directory))
-    .flatMap((path) =>
-      path === directory ? names.map((name) => name.replace(/\/.*/s, "")) : nameWithin(path, directory),
-    )
+    .flatMap((path) => (path === directory ? topLevelNames : nameWithin(path, directory)))
     .filter((name) => name !== ".env" && hasContent(name));
-  const roots = [
-    ...new Set([...used, ...(hasSameDotenv(project, node, tracked.get(`${prefix}.env`)) ? [".env"] : [])]),
-  ];
+
+  const roots = [...new Set(used)];
+  if (hasSameDotenv(project, node, tracked.get(`${prefix}.env`))) roots.push(".env");
   const ship = roots.filter((root) => !roots.some((other) => other !== root && isWithin(root, other))).sort();
 
   const shipped = names.filter((name) => ship.some((root) => isWithin(name, root)));
@@ -108,9 +107,12 @@ function selectFiles(
     if (content === undefined) return `/${prefix}${name} is no regular file as git stores it`;
     files.set(name, content);
   }
+
+  // The repository's root always needs a list.
+  const shipsWholeDirectory = prefix !== "" && shipped.length === names.length;
   return {
     source: toSource(prefix),
-    ship: prefix !== "" && shipped.length === names.length ? [] : ship,
+    ship: shipsWholeDirectory ? [] : ship,
     files,
     omitsDotenv: names.includes(".env") && !files.has(".env"),
   };
@@ -124,6 +126,7 @@ function hasSameDotenv(
 ): boolean {
   const read = node.read(`${directory}/.env`, directory);
   if (typeof read === "string" || content?.sha256 !== sha256Hex(read.text)) return false;
+
   const dotenv = parseDotenv(read.text);
   if (typeof dotenv === "number") return false;
   return evaluateAssignments(read.text, dotenv, () => undefined).every(({ missing }) => missing.length === 0);
