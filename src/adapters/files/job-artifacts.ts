@@ -11,7 +11,7 @@ export async function readJobArtifact(directory: string, name: string): Promise<
   const message = `${name}.json in ${directory} is ${text === null ? "missing" : "not what an earlier job left there"}`;
   throw new ExpectedError(message, {
     code: "not-handed-over",
-    hint: "start the workflow again: it reads the nodes and goes on",
+    hint: "start a new run of the workflow, which checks the nodes and resumes the rollout",
   });
 }
 

@@ -37,7 +37,7 @@ function describeTrackedFile(top: string, path: string, mode: string): DesiredEn
   return stats.isFile() ? { kind: "file" } : { kind: "other", what: "not a regular file or directory" };
 }
 
-/** Returns the first parent of a repository path that exists and is no directory. A link could lead anywhere. */
+/** Returns the first parent of a repository path that exists and is not a directory. A link could lead anywhere. */
 function findBlockingParent(top: string, path: string): string | null {
   const parent = dirname(path);
   if (parent === ".") return null;
@@ -52,11 +52,11 @@ export async function refuseOccupiedPath(root: string, { path, text }: FileWrite
   const top = workTreeOf(root);
   const file = join(root, path);
   const parent = findBlockingParent(top, relative(top, file));
-  if (parent !== null) throw occupiedPathError(`${relative(root, join(top, parent))} is no directory`);
+  if (parent !== null) throw occupiedPathError(`${relative(root, join(top, parent))} is not a directory`);
 
   const stats = lstatSync(file, { throwIfNoEntry: false });
   if (stats === undefined) return;
-  if (!stats.isFile()) throw occupiedPathError(`${path} is no regular file`);
+  if (!stats.isFile()) throw occupiedPathError(`${path} is not a regular file`);
   if (readFileSync(file).equals(Buffer.from(text ?? ""))) return;
 
   const status = await gitLine(root, ...GIT_OPTIONS, "status", "--porcelain", "--ignored", "-uall", "--", path);

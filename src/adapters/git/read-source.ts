@@ -71,7 +71,7 @@ async function fetchCommit(
     };
   const notFound = {
     code: "vendor-not-found",
-    message: `it has no tag or branch ${ref}, and no such commit on one`,
+    message: `the repository has no tag or branch ${ref}, and no reachable commit with that hash`,
     hint: "Name another one with --ref.",
   };
   if (name === undefined && !/^[0-9a-f]{7,64}$/.test(ref)) return notFound;

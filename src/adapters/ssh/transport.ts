@@ -358,7 +358,7 @@ function newBoundary(): string {
   return randomBytes(16).toString("hex");
 }
 
-const IN_WORKFLOWS = `in a workflow it is the secret ROLLCALL_SSH_KEY; ${formatCommand("doctor", "--repo")} tells whether it is there`;
+const IN_WORKFLOWS = `workflows read the key from the secret ROLLCALL_SSH_KEY; ${formatCommand("doctor", "--repo")} checks that it is set`;
 
 function withoutKeys(message: string): Transport {
   const end = () => Promise.reject(new ExpectedError(message, { code: "ssh-key-unusable", hint: IN_WORKFLOWS }));

@@ -90,7 +90,7 @@ function findSlots(files: DesiredFiles, { name, type, perNode }: GenerateOptions
 
   return {
     code: "invalid-value",
-    message: `${name} is a key pair, because ${publicVariable(name)} is set`,
+    message: `${name} must be generated as a key pair, because ${publicVariable(name)} holds its public key`,
     hint: "Add --type ssh or --type wireguard.",
   };
 }

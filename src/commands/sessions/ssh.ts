@@ -28,7 +28,7 @@ async function openSession(
 ): Promise<CommandResult> {
   if (paint === null) {
     const hint = [{ ...recommendCommand("exec"), before: "for results as JSON, use " }];
-    return refused({ code: "usage", message: "ssh prints only the command's own output", hint }, EXIT.usage);
+    return refused({ code: "usage", message: "ssh does not support --json", hint }, EXIT.usage);
   }
 
   const state = loadState(await repository.workingTree(), loadRoster);

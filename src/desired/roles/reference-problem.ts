@@ -83,7 +83,7 @@ function findUnusablePath(
 
   if (isFile === (files.read(listed) !== undefined)) return null;
   return isFile
-    ? { code: "source-missing", message: `/${source} is no regular file`, hint: "Name a file." }
+    ? { code: "source-missing", message: `/${source} is not a regular file`, hint: "Name a file." }
     : { code: "source-missing", message: `/${source} is a file`, hint: "Name its directory." };
 }
 

@@ -183,7 +183,7 @@ async function runRollback(
     return { ...ended, outcome, isUnreachable: true };
   }
 
-  const undo = taken.undo ?? { result: "undo-failed", why: "the node did not say what became of it" };
+  const undo = taken.undo ?? { result: "undo-failed", why: "the node reported no result" };
   return { ...ended, outcome: withRollbackResult(ended.outcome, undo, unit, run), after: taken.after, undo };
 }
 

@@ -44,7 +44,7 @@ export function removablePathProblems({ path, state }: RemovablePath): readonly 
       severity: "warning",
       key: "path",
       message: `wildcards are not expanded, so only a path that is literally named ${path} is removed`,
-      hint: "name each path, give their directory purge: true, or use a command",
+      hint: "declare each path separately, or set purge: true on their directory, or use a command",
     },
   ];
 }

@@ -80,7 +80,7 @@ it("an acceptance covers no later commit, and no plan that was posted after the 
   expect((await accept("hubot")).reply).toContain("but main is at");
   trial.nowMs += 60_000;
   expect((await runAccepted("hubot")).text).toContain("main has moved");
-  expect((await accept("hubot", { atMs })).reply).toContain("not there yet");
+  expect((await accept("hubot", { atMs })).reply).toContain("had not been posted");
   expect([plans().length, trial.comments(later)]).toEqual([
     1,
     expect.arrayContaining(["A later comment has the current plan."]),

@@ -42,7 +42,7 @@ export async function acceptPlan(
   if (!(Date.parse(offer.at) < Date.parse(writtenAt ?? "") + 1000))
     return refusedOutcome({
       code: "not-seen",
-      message: "the current plan was not there yet when you commented",
+      message: "the current plan had not been posted when you commented",
       hint: "read that plan, then comment again",
     });
 

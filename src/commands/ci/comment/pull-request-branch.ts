@@ -41,7 +41,7 @@ export async function refuseUnseenCommit(
     return failedCommentResult(plans.code, plans.message, `${plans.hint}; then comment again`);
   const asked = Date.parse(writtenAt ?? "");
   if (plans.value.some(({ at }) => Date.parse(at) <= asked)) return null;
-  const message = `the plan of ${head.slice(0, 7)}, the newest commit, was not there yet when you commented`;
+  const message = `the plan for the latest commit (${head.slice(0, 7)}) had not been posted when you commented`;
   return failedCommentResult("not-seen", message, "read that plan, then comment again");
 }
 

@@ -76,7 +76,7 @@ function findAssignmentProblem(spec: ComposeSpec, assignment: DotenvValue, isSta
   if (changesCompose(spec, name, text))
     return {
       code: "compose-unsupported",
-      message: `${name} would make Compose run otherwise than the role says`,
+      message: `${name} would override the role's settings for Compose`,
       hint: `Give the stack the same name, files and profiles, delete ${name}, or leave .env out with ship.`,
     };
   if (isStated) return null;

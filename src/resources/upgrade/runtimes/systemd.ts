@@ -185,7 +185,10 @@ function addressProblem(url: string): ArtifactProblem | null {
     return { message: `${url} is not an http or https address`, hint };
   }
   if (host.includes("@"))
-    return { message: "the address holds a login, which everybody could read here", hint: "Use one without it." };
+    return {
+      message: "the URL contains credentials, which every reader of the repository could see",
+      hint: "Use a URL without credentials.",
+    };
 
   const archive = ARCHIVE.exec(path)?.[0];
   if (archive === undefined || isArchive(url)) return null;

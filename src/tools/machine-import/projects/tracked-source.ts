@@ -104,7 +104,7 @@ function selectFiles(
   const files = new Map<string, FileContent>();
   for (const name of shipped) {
     const content = tracked.get(prefix + name);
-    if (content === undefined) return `/${prefix}${name} is no regular file as git stores it`;
+    if (content === undefined) return `/${prefix}${name} is not a regular file as git stores it`;
     files.set(name, content);
   }
 

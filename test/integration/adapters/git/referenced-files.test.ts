@@ -210,7 +210,7 @@ it("a revert neither replaces an untracked file nor writes through a link", asyn
   const outside = temporaryDirectory();
   renameSync(file("stacks/wiki/conf"), file("conf"));
   symlinkSync(outside, file("stacks/wiki/conf"));
-  await expect(revert(bad)).rejects.toThrow("../stacks/wiki/conf is no directory");
+  await expect(revert(bad)).rejects.toThrow("../stacks/wiki/conf is not a directory");
   expect(existsSync(join(outside, "app.ini"))).toBe(false);
 });
 

@@ -210,7 +210,7 @@ describe("ci comment --live", () => {
   it("refuses to plan a commit that was pushed after the comment", async () => {
     const { result, asked, answers } = await scene({ writtenAt: "2026-11-30T09:59:59Z" });
     expect([result.exitCode, asked]).toEqual([1, []]);
-    expect(answers).toEqual([expect.stringContaining("not there yet when you commented")]);
+    expect(answers).toEqual([expect.stringContaining("had not been posted when you commented")]);
   });
 
   it("ignores every command except plan --live", async () => {
