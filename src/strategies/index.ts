@@ -6,9 +6,7 @@ import { rolling } from "./rolling.ts";
 import { safe } from "./safe.ts";
 import { waves } from "./waves.ts";
 
-/**
- * The catalogue of strategies. A new one needs a file, a line here, and its name in `model/observed/rollout-event.ts`.
- */
+/** The catalogue of strategies. `.github/CONTRIBUTING.md` has the steps for a new one. */
 const BY_NAME = { waves, safe, rolling, canary: canaryFirst, all_at_once: allAtOnce } as const satisfies Record<
   StrategyName,
   Strategy

@@ -9,14 +9,14 @@
  *     last              id of the last run that changed the node
  *     runs/<id>/outcome the result of each step, one per line (outcome-file.ts)
  *     runs/<id>/log     output of the current step
- *     staged            private directories next to files that are being written (functions/folders.ts)
+ *     staged            private directories next to files that are being written (functions/directories.ts)
  *     uploads/<sha256>  large files that are being uploaded (upload.ts)
  *     owned             the resources that rollcall created, one per line (owned-record.ts)
  *     owned.unreadable  earlier contents of `owned` that had corrupt lines
  *     release-<role>    the release that the role has, and the code that wrote its data (release-record.ts)
  *     written           checksums of the files that rollcall wrote (functions/written-files.sh)
  *     saved/<run>/      copies of manual edits that a run overwrote, under their own paths
- *     undo/<unit>/      the rollback of a unit's last visit (undo/undo-folder.ts)
+ *     undo/<unit>/      the rollback of a unit's last visit (undo/undo-directory.ts)
  *     ansible/<role>/   the last version of an Ansible role, and what its last run left (resources/ansible-role/runner.py)
  *     pending/<unit>    restarts and reloads that are due (pending-record.ts)
  */
