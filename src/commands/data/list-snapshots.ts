@@ -25,7 +25,8 @@ export async function runListSnapshots(
   const listed: ListedData[] = [];
   for (const node of subject.nodes) {
     const repository = new NodeRepository(nodeTarget(state, node), main.run);
-    for (const { set } of dataOf([assignmentIn(state, unit, node.name) ?? []].flat())) {
+    const role = assignmentIn(state, unit, node.name);
+    for (const { set } of dataOf(role ? [role] : [])) {
       const place = { node: node.name, name: set.name };
       try {
         const { snapshots } = await repository.listSnapshots(set.name);

@@ -79,6 +79,7 @@ function checkOptions(
       `${snapshot} is in the future; it is now ${formatTimestamp(now.toISOString())}`,
       "correct the date, add your zone as in 14:30+01:00, or write --snapshot latest",
     );
+
   if (dryRun) return null;
   return reason === null ? usage("restore needs --reason", 'add --reason "…"') : checkReason(reason);
 }
@@ -109,9 +110,8 @@ async function runOpened(
 
   try {
     const releases = await earlierReleases(ports, order, state, opened);
-    return notifier.withDeliveryResult(
-      resultOf(order, await new NodeRestore(order, { ...fleet, ...releases }, run).run()),
-    );
+    const result = await new NodeRestore(order, { ...fleet, ...releases }, run).run();
+    return notifier.withDeliveryResult(resultOf(order, result));
   } catch (error) {
     if (!(error instanceof ExpectedError)) throw error;
     const hint = error instanceof RestoreRefusal ? error.advice : error.hint;
@@ -142,7 +142,6 @@ async function earlierReleases(
       without: [],
       dryRun: false,
     };
-
     const allowed = { allowsIrreversible: true, allowsSeveral: true, comment: null, pullRequest: null };
     const recorded = await recordRollback(ports, merged, target, {
       ...asked,
@@ -163,18 +162,14 @@ async function earlierReleases(
 
 function resultOf(order: RestoreOrder, { data, visits, notes, lacksBackup }: RestoreResult): CommandResult {
   const failures = visits.filter(({ outcome }) => !OUTCOMES[outcome].good);
-  const isDone = order.dryRun || (data.every((data) => data.isDone) && failures.length === 0);
+  const isDone = order.dryRun || (data.every((restored) => restored.isDone) && failures.length === 0);
+  const hasArrived = data.every((restored) => restored.hasArrived);
+  const afterFailure = [...(lacksBackup ? [INSTALL_BACKUP] : []), stepAfterFailure(order, hasArrived)];
+
+  const plainOrder = { ...order, from: null, to: null, keepsImages: false, allowsMissing: false };
   const undo = data.flatMap(({ unit, name, replaced }) => {
-    const back = {
-      ...order,
-      unit,
-      from: null,
-      to: null,
-      keepsImages: false,
-      allowsMissing: false,
-      snapshot: replaced && shortSnapshotId(replaced),
-    };
-    return replaced === null ? [] : stepOf(back, `brings back what ${name} had`);
+    if (replaced === null) return [];
+    return stepOf({ ...plainOrder, unit, snapshot: shortSnapshotId(replaced) }, `brings back what ${name} had`);
   });
 
   const view: RestoreView = {
@@ -186,15 +181,7 @@ function resultOf(order: RestoreOrder, { data, visits, notes, lacksBackup }: Res
     visits,
     notes,
     undo,
-    next: isDone
-      ? []
-      : [
-          ...(lacksBackup ? [INSTALL_BACKUP] : []),
-          stepAfterFailure(
-            order,
-            data.every(({ hasArrived }) => hasArrived),
-          ),
-        ],
+    next: isDone ? [] : afterFailure,
   };
 
   return {

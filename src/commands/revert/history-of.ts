@@ -17,7 +17,9 @@ export async function historyOf(
 ): Promise<FleetHistory | null> {
   const { state } = loadDesired(files);
   if (state === null) return null;
-  const commit = ((await repository.main()) ?? { commit: (await history.commit("HEAD"))?.id ?? null }).commit;
+
+  const main = await repository.main();
+  const commit = main ? main.commit : ((await history.commit("HEAD"))?.id ?? null);
   // The time only matters for signatures, which are not read.
   const commits = createAncestorReader(repository, { commit, files }, null, new Date(0));
   return { state, observedState: withCurrentNodeNames(known, state.nodes), commits };

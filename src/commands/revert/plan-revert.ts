@@ -84,8 +84,8 @@ export async function planMergeRevert(
     range.after,
     range.before,
   );
-  if ("code" in others && (others.code !== NOTHING_TO_REVERT || added.length === 0))
-    return complete(ports, now, others);
+  const onlyAddsParcels = "code" in others && others.code === NOTHING_TO_REVERT && added.length > 0;
+  if ("code" in others && !onlyAddsParcels) return complete(ports, now, others);
 
   let writes = "code" in others ? [] : others.writes;
   for (const id of added.filter((parcel) => !withdrawn.has(parcel))) {
@@ -122,17 +122,14 @@ async function complete(
     if (!(error instanceof ExpectedError)) throw error;
     return null;
   });
+
   // A commit can be reverted while the remote is down.
-  const why = `${prepared.from.why}; what it added stays on the nodes, because observed state cannot be read`;
-  if (known === null)
-    return {
-      ...prepared,
-      from: { ...prepared.from, why },
-      removed: [],
-      staying: [],
-      remarks: describeEditedHeirs(prepared),
-      now,
-    };
+  if (known === null) {
+    const why = `${prepared.from.why}; what it added stays on the nodes, because observed state cannot be read`;
+    const remarks = describeEditedHeirs(prepared);
+    return { ...prepared, from: { ...prepared.from, why }, removed: [], staying: [], remarks, now };
+  }
+
   try {
     const guarded = await guardRevert(ports, now, prepared, await historyOf(ports, now, known));
     const whole = { ...guarded, ...withRemovedAdditions(now, guarded.writes, known), now };

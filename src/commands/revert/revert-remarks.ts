@@ -84,7 +84,10 @@ export async function describeHoldsAfter(
   const edited = changedPaths(now, overlayWrites(now, writes));
   const remarks: RevertRemark[] = [];
   for (const [unit, history] of held) {
-    if (!named.includes(unit) && renderAlike([loadDesired(now).state, fleet.state], unit, fleet.state.nodes)) continue;
+    const isConcerned =
+      named.includes(unit) || !renderAlike([loadDesired(now).state, fleet.state], unit, fleet.state.nodes);
+    if (!isConcerned) continue;
+
     const check: Partial<HoldCheck> = (await checkHold(history, fleet)) ?? {};
     const { heirs = [] } = check;
     const changes = history[0]?.span.changes ?? [];
@@ -135,6 +138,7 @@ function describeHold(
   const cause = causes.length === 0 ? [] : phrase`, because ${difference}`;
   const condition = isUncompared ? "If main is correct" : "If that is intended";
   const before = hasWrites ? `${condition}, merge it, and then use ` : `${condition}, use `;
+
   // The release may lie outside the role's files and variables, as the members of a group do.
   const reverts =
     hasWrites || isUncompared ? [] : changes.toReversed().map(({ commit }) => redirectToRevert(commit.slice(0, 12)));

@@ -46,6 +46,8 @@ export async function recordRollback(
 
   const { observed, live } = await store.read();
   const observedState = withCurrentNodeNames(readObservedState(observed, live), state.nodes);
+
+  // A comment is recorded once, even if its workflow runs again.
   const repeated = [...rollbacksByUnit(observedState).values()]
     .flat()
     .filter(({ request }) => request.comment === comment);
@@ -93,6 +95,7 @@ function findUnknownRole(
   const ids: readonly string[] = [...roles.keys()].map(unitOfOwner);
   const unit = units.find((candidate) => !ids.includes(candidate));
   if (unit === undefined) return null;
+
   const kind = parseUnit(unit)?.kind;
   const near = didYouMeanHint(kind ? unit : unitOfOwner(unit), ids, [
     { do: "show-board", before: "write role:NAME; ", after: " lists the roles" },

@@ -37,13 +37,10 @@ interface ResultOptions {
 export function isRepetition(plans: readonly UnitPlan[], ran: ReconcileResult, { states }: ObservedState): boolean {
   const isUnvisited = (unit: string, [node, { from, visit }]: readonly [string, RollbackPin]): boolean =>
     from === null || states.get(node)?.markers.find((marker) => marker.unit === unit)?.run_id === visit;
-  return (
-    ran.outcomes.length === 0 &&
-    plans.every(
-      ({ unit, rollback, deployed }) =>
-        !deployed.some(isReturning) && [...(rollback?.pins ?? [])].every((pin) => isUnvisited(unit.id, pin)),
-    )
-  );
+  const hadReturned = ({ unit, rollback, deployed }: UnitPlan): boolean =>
+    !deployed.some(isReturning) && [...(rollback?.pins ?? [])].every((pin) => isUnvisited(unit.id, pin));
+
+  return ran.outcomes.length === 0 && plans.every(hadReturned);
 }
 
 /** Builds the result of `rollback`. It exits with 4 if only nodes that do not answer, or are left out, are missing. */
@@ -61,7 +58,8 @@ export function rollbackResult(
     states.has("failed") ||
     states.has("waiting") ||
     !states.has("restored");
-  const exitCode = hasFailed ? EXIT.failed : states.has("unreachable") ? EXIT.notObserved : EXIT.ok;
+  const codeWithoutFailure = states.has("unreachable") ? EXIT.notObserved : EXIT.ok;
+  const exitCode = hasFailed ? EXIT.failed : codeWithoutFailure;
 
   const adviceOf = (plan: UnitPlan): Advice =>
     preparesRevert && plan.rollback?.isHolding ? plan.rollback.advice : unitStatus(plan).advice;
@@ -134,14 +132,18 @@ function stateOf(node: string, plan: UnitPlan, ran: ReconcileResult): Pick<Rolle
   const isIdle = cell?.state === "pending" && (cell.reason === "down" || cell.reason === "disabled");
   const version = plan.deployed.find((candidate) => candidate.node === node);
   const isMissing = version === undefined ? isIdle : isReturning(version) || version.isInstall;
-  const drained = plan.drained.find((cause) => cause.node === node);
+  if (isMissing) {
+    const isLeftOut = isIdle || ran.silent.includes(node) || plan.rollback?.request.without.includes(node);
+    return isLeftOut
+      ? { state: "unreachable", message: "it follows when it returns" }
+      : { state: "waiting", message: "" };
+  }
 
-  const remarks = outcomes.length === 0 ? NOT_READ : outcomes.flatMap(({ message }) => message || []).join("; ");
-  if (!isMissing)
-    return drained ? { state: "failed", message: drained.detail } : { state: "restored", message: remarks };
-  if (isIdle || ran.silent.includes(node) || plan.rollback?.request.without.includes(node))
-    return { state: "unreachable", message: "it follows when it returns" };
-  return { state: "waiting", message: "" };
+  const drained = plan.drained.find((cause) => cause.node === node);
+  if (drained !== undefined) return { state: "failed", message: drained.detail };
+
+  const remarks = outcomes.map(({ message }) => message).filter(Boolean);
+  return { state: "restored", message: outcomes.length === 0 ? NOT_READ : remarks.join("; ") };
 }
 
 /** Reports a request that is recorded although this command could not carry it out. */

@@ -56,11 +56,8 @@ export async function rollBackData(
     const visits: RestoreResult["visits"][number][] = [];
     const releases = { findRelease: async () => null, requestRollback: record };
     for (const [index, returningData] of planned.entries()) {
-      const result = await new NodeRestore(
-        { ...orderOf(unit, returningData), reason },
-        { ...fleet, ...releases },
-        run,
-      ).run();
+      const order = { ...orderOf(unit, returningData), reason };
+      const result = await new NodeRestore(order, { ...fleet, ...releases }, run).run();
       visits.push(...result.visits);
       data[index] = returnedData(unit, returningData, result);
       if (!data[index].isDone) break;

@@ -13,21 +13,26 @@ import { NodeRepository } from "./node-repository.ts";
 import { type RestoreOrder, refusal } from "./restore-order.ts";
 
 /** The node from which data moves. */
-export type DataSource = {
+export type DataSource = AnsweringSource | UnavailableSource;
+
+interface AnsweringSource {
   readonly names: readonly string[];
-} /** `obstacle` says why it can take no last backup. */ & (
-  | { readonly isAnswering: false; readonly obstacle: string }
-  | {
-      readonly isAnswering: true;
-      readonly repository: NodeRepository;
-      /** The services that its other roles declare, which have to run again after the last backup. */
-      readonly sharedUnits: readonly string[];
-      /** Whether it has already stopped all this data for a move, so that its last backup has nothing new. */
-      readonly hasHandedOver: boolean;
-      /** Returns the images that a stack runs there. */
-      imagesOf(data: string): ReadonlyMap<string, string>;
-    }
-);
+  readonly isAnswering: true;
+  readonly repository: NodeRepository;
+  /** The services that its other roles declare, which have to run again after the last backup. */
+  readonly sharedUnits: readonly string[];
+  /** Whether it has already stopped all this data for a move, so that its last backup has nothing new. */
+  readonly hasHandedOver: boolean;
+  /** Returns the images that a stack runs there. */
+  imagesOf(data: string): ReadonlyMap<string, string>;
+}
+
+interface UnavailableSource {
+  readonly names: readonly string[];
+  readonly isAnswering: false;
+  /** Why it can take no last backup. */
+  readonly obstacle: string;
+}
 
 /** Only git and observed state decide which node may be stopped and read. Nothing that a node says does. */
 export async function openDataSource(
@@ -37,6 +42,7 @@ export async function openDataSource(
   run: RunContext,
 ): Promise<DataSource> {
   const stage = stageNameOf(node, state);
+  // All selected data is checked. Its entries name the same node, so the first one serves.
   const [holder] = selected.map(({ set: { name }, role }) => {
     const found = holders.find(
       (holder) =>
@@ -74,8 +80,8 @@ export async function openDataSource(
   if (read.kind === "failure") return without("does not answer");
 
   const { facts } = read;
-  if ((holder?.machine_id ?? facts.identity.machineId) !== facts.identity.machineId)
-    return without("is another machine now");
+  const knownMachine = holder?.machine_id ?? null;
+  if (knownMachine !== null && knownMachine !== facts.identity.machineId) return without("is another machine now");
 
   // Only containers say where a stack's data is.
   const removed = stacks.find(

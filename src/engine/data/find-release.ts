@@ -33,7 +33,9 @@ export async function findReleaseWithImages(
     ({ nodes }) => nodes.length === 1 && nodes[0]?.name === node.name,
   );
   const running = stage && runningRelease(stage);
-  const earlier = stage && running ? stage.releases.slice(stage.releases.indexOf(running) + 1) : [];
+  if (stage === undefined || running === undefined) return null;
+
+  const earlier = stage.releases.slice(stage.releases.indexOf(running) + 1);
   for (const { commit } of earlier.filter(({ state }) => state === "verified")) {
     const state = await fleet.commits.load(commit, unit, TODAY);
     if (hasImages(state && assignmentIn(state, unit, node.name), set.name, images)) return commit.slice(0, 12);
@@ -95,12 +97,15 @@ async function loadUnverifiedReleases(
   const marker = markerOf(unit, name, fleet);
   const visits = marker === undefined ? [] : listUnverifiedVisits(namesOf(name, observedState), marker, observedState);
   const { present } = releaseOn(name, unit, observedState);
-  const isPresent = ({ release }: LoggedVisit): number => Number(release.digest === present?.digest);
+  const isPresent = ({ release }: LoggedVisit): boolean => release.digest === present?.digest;
+  const newestFirst = visits.toReversed();
+  const ordered = [...newestFirst.filter(isPresent), ...newestFirst.filter((visit) => !isPresent(visit))];
 
   const loaded: LoadedRelease[] = [];
-  for (const { node, release, generation } of visits.toReversed().sort((a, b) => isPresent(b) - isPresent(a))) {
+  for (const { node, release, generation } of ordered) {
     const { commit } = release;
     if (commit === null) continue;
+
     const state = await commits.load(commit, unit);
     const declared = state && unitsOf(state, EMPTY_OBSERVED_STATE).find(({ id }) => id === unit);
     if (!declared) throw unreadableVersion(unit, commit);

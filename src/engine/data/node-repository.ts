@@ -59,8 +59,10 @@ export class NodeRepository {
     const target = { ...this.#target, visitTimeoutMs: TRANSFER_MS };
     const read = await this.#run.transport.observe(target, NO_QUERIES);
     if (read.kind === "failure") throw this.#failure(read.message, read.outcome);
+
     const results = await applyUnrecordedSteps(target, read.facts, { steps: [backupStep(operations)] }, this.#run);
     if ("kind" in results) throw this.#failure(results.message, results.outcome);
+
     const [result] = results;
     if (result?.state !== "done") throw this.#failure(result?.detail || "the step did not finish");
   }
@@ -70,6 +72,7 @@ export class NodeRepository {
     const queries = { ...NO_QUERIES, probes: [query] };
     const read = await this.#run.transport.observe({ ...this.#target, stepTimeoutMs: READING_MS }, queries);
     if (read.kind === "failure") throw this.#failure(read.message, read.outcome);
+
     const lines = probeAnswerLines(query, read.facts);
     if (lines.at(-1) !== "done") throw this.#failure(lines.at(-1) ?? "it gave no answer");
     return lines.slice(0, -1);

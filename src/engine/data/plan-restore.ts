@@ -45,52 +45,58 @@ export interface RestoreSetting {
   findRelease(data: RoleData, images: ReadonlyMap<string, string>): Promise<string | null>;
 }
 
+interface DataWithSnapshots {
+  readonly data: RoleData;
+  readonly list: SnapshotList;
+}
+
 /** Chooses a snapshot for each selected data. It refuses the whole order if any has none, or has two readings. */
 export async function planRestore(
   order: RestoreOrder,
   selected: readonly RoleData[],
   setting: RestoreSetting,
 ): Promise<readonly PlannedRestore[]> {
-  const choice = order.snapshot === null ? null : parseSnapshotChoice(order.snapshot);
-  const listed: (readonly [RoleData, SnapshotList])[] = [];
+  const { observed, repository, source } = setting;
+  const listed: DataWithSnapshots[] = [];
   for (const data of selected)
-    listed.push([data, await setting.repository.listSnapshots(data.set.name, setting.source?.names)]);
+    listed.push({ data, list: await repository.listSnapshots(data.set.name, source?.names) });
+
   // An id belongs to one stack or directory.
-  const named = listed.filter(
-    ([, { snapshots }]) => choice !== null && "id" in choice && chooseSnapshot(snapshots, choice),
-  );
+  const choice = order.snapshot === null ? null : parseSnapshotChoice(order.snapshot);
+  const namesId = choice !== null && "id" in choice;
+  const named = listed.filter(({ list }) => namesId && chooseSnapshot(list.snapshots, choice));
   const holding = listed.filter(
-    ([data, { snapshots }]) =>
-      setting.source?.isAnswering || needsSnapshot(data, setting.observed) || chooseSnapshot(snapshots, null),
+    ({ data, list }) => source?.isAnswering || needsSnapshot(data, observed) || chooseSnapshot(list.snapshots, null),
   );
   const due = named.length > 0 ? named : holding;
   if (due.length === 0) throw refuseEmptySelection(order);
 
   // The other refusals offer commands that a hold would stop. A repeated move must first say that its data has arrived.
-  const chosen = due.map(([data]) => data);
-  const isRepeatedMove = setting.source?.isAnswering === true && setting.source.hasHandedOver;
+  const chosen = due.map(({ data }) => data);
+  const isRepeatedMove = source?.isAnswering === true && source.hasHandedOver;
   if (!isRepeatedMove) setting.refuseHeldRoles(chosen);
 
-  const missing = due.filter(
-    ([{ set }, { snapshots }]) =>
-      !setting.source?.isAnswering &&
-      !snapshots.some(
-        ({ id, state }) =>
-          state === "complete" || id === requestedSnapshot(dataStatusOf(set.name, setting.observed.facts)),
-      ),
-  );
-  const unsaved = due.flatMap(([data]) => listUnsavedStorage(data, setting.observed));
-  if (named.length === 0 && missing.length > 0 && !order.allowsMissing)
-    throw refuseMissing(order, missing, due.length, unsaved);
+  // A source that answers still takes a last backup.
+  const needsBackups = named.length === 0 && !source?.isAnswering;
+  const missing = due.filter((entry) => needsBackups && !hasBackup(entry, observed));
+  const unsaved = chosen.flatMap((data) => listUnsavedStorage(data, observed));
+  if (missing.length > 0 && !order.allowsMissing) throw refuseMissing(order, missing, due.length, unsaved);
   if (unsaved.length > 0 && !order.allowsMissing) throw refuseUnsaved(order, unsaved);
 
   const planned: PlannedRestore[] = [];
   for (const entry of due) {
-    const isMissing = named.length === 0 && missing.includes(entry);
-    planned.push(isMissing ? { ...withoutSnapshot(entry[0]), isMissing } : await planOne(order, ...entry, setting));
+    if (missing.includes(entry)) planned.push({ ...withoutSnapshot(entry.data), isMissing: true });
+    else planned.push(await planOne(order, entry.data, entry.list, setting));
   }
+
   if (isRepeatedMove) setting.refuseHeldRoles(chosen);
   return planned;
+}
+
+/** A snapshot that the node has already been asked for counts in any state. */
+function hasBackup({ data, list }: DataWithSnapshots, { facts }: ObservedNode): boolean {
+  const requested = requestedSnapshot(dataStatusOf(data.set.name, facts));
+  return list.snapshots.some(({ id, state }) => state === "complete" || id === requested);
 }
 
 /** Names the storage that would start empty, because no backup covers it. */
@@ -128,9 +134,8 @@ async function planOne(
   const choice = order.snapshot === null ? null : parseSnapshotChoice(order.snapshot);
   const snapshot = chooseSnapshot(list.snapshots, choice) ?? null;
   const requested = requestedSnapshot(status);
-  const base = { data, repository: list.repository, snapshot, isRequested: false };
-  if (requested !== undefined && (choice === null || snapshot?.id === requested))
-    return planRequested(order, data, list, setting);
+  const continuesRequest = requested !== undefined && (choice === null || snapshot?.id === requested);
+  if (continuesRequest) return planRequested(order, data, list, setting);
 
   const overwrites = hasData(data, observed);
   const own = { ...order, unit: data.role.unit };
@@ -140,14 +145,20 @@ async function planOne(
 
   const hasOthers = dataOf([data.role]).length > 1;
   if (choice === null) refuseUnnamed(own, { name, list, overwrites, hasOthers }, source);
-  if (takesLastBackup) await refuseOtherImages(order, data, source.imagesOf(name), setting);
-  else if (snapshot !== null) {
+
+  const planned = { data, repository: list.repository, snapshot, isRequested: false, overwrites };
+  if (takesLastBackup) {
+    await refuseOtherImages(order, data, source.imagesOf(name), setting);
+    return { ...planned, snapshot: null };
+  }
+
+  if (snapshot !== null) {
     const { images, records, storage } = await setting.repository.readContents(name, list.repository, snapshot.id);
     if (!overwrites) refuseLackingStorage(order, data, storage);
     await refuseOtherImages(order, data, images, setting);
     await refuseLaterWriter(order, data, records, setting);
   }
-  return { ...base, snapshot: takesLastBackup ? null : snapshot, overwrites };
+  return planned;
 }
 
 /** Finishes what the node has been asked for. The rollback that has left such a request may have been given up since. */
@@ -164,8 +175,11 @@ async function planRequested(
     const { images } = await setting.repository.readContents(data.set.name, repository, snapshot.id);
     await refuseOtherImages(order, data, images, setting);
   }
+
   const overwrites = status.request?.includes("overwrites yes") === true;
-  return { data, repository, snapshot, overwrites, isRequested: !(isRollback && order.keepsImages) };
+  // With the present images, an ordinary request replaces the rollback's, so that their jobs run.
+  const needsNewRequest = isRollback && order.keepsImages;
+  return { data, repository, snapshot, overwrites, isRequested: !needsNewRequest };
 }
 
 /** Storage may have been added since the backup, or may have had no container then. */
@@ -175,6 +189,7 @@ function refuseLackingStorage(order: RestoreOrder, { set }: RoleData, saved: rea
       !saved.some((storage) => places.includes(storage) || (source !== null && isWithin(source, storage))),
   );
   if (lacking.length === 0 || order.allowsMissing) return;
+
   const keys = abbreviateList(lacking.map(({ key }) => key));
   const rest = stepOf({ ...order, allowsMissing: true }, `restores the rest, and starts without ${keys}`);
   throw refusal("no-backup", `the snapshot of ${set.name} lacks ${keys}`, [rest]);
@@ -185,6 +200,7 @@ function hasData({ resource, set }: RoleData, { facts }: ObservedNode): boolean 
   const status = dataStatusOf(set.name, facts);
   if (status["handed-over"] !== undefined) return false;
   if (status.request !== undefined) return status.request.includes("overwrites yes");
+
   const { data } = resourceType(resource.spec.type);
   const covered = storageOf(set, "covered");
   const isDeployed = data?.isDeployed(resource, facts) === true;
@@ -210,7 +226,6 @@ async function refuseOtherImages(
     { ...order, to: null, keepsImages: true },
     "keeps the present images, which must be able to read that data, and runs their jobs",
   );
-
   const back =
     release && stepOf({ ...order, unit: data.role.unit, to: release }, "returns to those images, and holds the role");
   throw refusal(
@@ -317,10 +332,10 @@ function refuseUnnamed(
       ? [stepOf({ ...order, snapshot: LATEST }, "the newest backups of all its data; a time selects earlier ones")]
       : offerBackups(order, list, count);
 
-  const newest = chooseSnapshot(list.snapshots, null);
   if (overwrites) {
     const message = `${order.node.name} has data in ${name}, so the snapshot that replaces it must be named`;
     if (!source?.isAnswering) throw refusal("data-exists", message, offer(OFFERED));
+
     const last = (effect: string): Advice[number] => stepOf({ ...order, snapshot: LATEST }, effect);
     const again = [stepAfterFailure(order, true), last(`discards what was written since ${order.from} stopped`)];
     throw refusal(
@@ -330,6 +345,7 @@ function refuseUnnamed(
     );
   }
 
+  const newest = chooseSnapshot(list.snapshots, null);
   if (newest === undefined || source?.isAnswering) return;
   if (source !== null) {
     const message = `${order.from} ${source.obstacle}, so what it has written since its ${describeSnapshot(newest)} would be missing`;
@@ -347,18 +363,18 @@ function refuseUnnamed(
 /** `--empty` is offered only if it leaves no backup unused. */
 function refuseMissing(
   order: RestoreOrder,
-  missing: readonly (readonly [RoleData, SnapshotList])[],
+  missing: readonly DataWithSnapshots[],
   count: number,
   unsaved: readonly string[],
 ): Error {
-  const names = abbreviateList(missing.map(([{ set }]) => set.name));
+  const names = abbreviateList(missing.map(({ data }) => data.set.name));
   const way =
     missing.length < count
       ? stepOf({ ...order, allowsMissing: true }, `restores the rest, and starts ${names} without data`)
       : stepOf({ ...order, from: null, snapshot: null, isEmpty: true }, "starts without the data");
 
   const text = "check the repository's address, or name the node that had it with --from";
-  const message = `the repository of ${missing[0]?.[1].repository} has no backup of ${names}`;
+  const message = `the repository of ${missing[0]?.list.repository} has no backup of ${names}`;
   return unsaved.length === 0
     ? refusal("no-backup", message, [{ do: "follow", text }, way])
     : refusal("no-backup", `${message}; ${describeUnsaved(unsaved)}`, [FILL_STORAGE, way]);

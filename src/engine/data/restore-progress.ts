@@ -19,9 +19,8 @@ export async function withRestoreProgress<Result>(
       const [, name, written, total] = /^([\w:%.@+-]{1,220}) (\d{1,15}) (\d{1,15})$/.exec(line) ?? [];
       if (name === undefined) continue;
 
-      const [done, all] = [Math.min(Number(written), Number(total)), Number(total)].map((kilobytes) =>
-        Math.round(kilobytes / 1024),
-      );
+      const all = Math.round(Number(total) / 1024);
+      const done = Math.min(Math.round(Number(written) / 1024), all);
       run.progress.event({
         kind: "transferring",
         node: target.name,

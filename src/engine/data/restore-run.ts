@@ -87,7 +87,7 @@ export class RestoreRun {
     const { state, secrets } = this.#fleet;
     const planner: Planner = (...input) => {
       const plan = planFleet(...input);
-      return { ...plan, units: plan.units.map((plan) => this.#withoutOthers(plan, units)) };
+      return { ...plan, units: plan.units.map((unitPlan) => this.#withoutOthers(unitPlan, units)) };
     };
 
     // A reading from before the request for data would lack that request.
@@ -124,6 +124,7 @@ export class RestoreRun {
     const { state, recorder } = this.#fleet;
     const observedState = withoutWaiting(recorder.observedState, this.#node);
     const plans = planFleet(state, observedState, this.#run.clock.now(), this.#options(units, new Set())).units;
+
     return plans.flatMap((plan) => {
       const { unit, next, repairs } = plan;
       const visited = [...attemptedWaves(plan).flat(), ...repairs.map(({ node }) => node)];
@@ -135,17 +136,11 @@ export class RestoreRun {
         waitsWithinStage && (!isPrepared || blockerNames(next.on, "unit").some((id) => units.has(id)));
       if (waitsForRestore) return [];
 
-      if (this.#runsUnmergedRelease(unit.id))
-        return {
-          unit: unit.id,
-          cause: `${this.#node} runs an unmerged release of ${unit.id}, which a restore cannot install`,
-          advice: [
-            {
-              do: "follow",
-              text: "merge that release (without it, a run installs main's), reconcile, and repeat the restore",
-            },
-          ],
-        };
+      if (this.#runsUnmergedRelease(unit.id)) {
+        const cause = `${this.#node} runs an unmerged release of ${unit.id}, which a restore cannot install`;
+        const text = "merge that release (without it, a run installs main's), reconcile, and repeat the restore";
+        return { unit: unit.id, cause, advice: [{ do: "follow", text }] };
+      }
 
       const { standing, detail, advice } = rolloutStatus(plan);
       const cause = `${unit.id} cannot start on ${this.#node}: ${detail || `its status is ${standing}`}`;

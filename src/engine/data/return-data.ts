@@ -58,6 +58,7 @@ export async function planDataRollback(
     for (const { set } of dataIn(later, unit, name)) {
       const target = dataIn(earlier, unit, name).find((data) => data.set.name === set.name);
       if (target === undefined || !isSavedBefore(target.set, set)) continue;
+
       hasUnfinishedRelease ||= markerOf(unit, name, fleet.recorder)?.result === "begun";
       planned.push(...(await planOne(node, target, since, fleet, run)));
     }
@@ -92,18 +93,22 @@ async function planOne(
   const status = dataStatusOf(set.name, facts);
   const oldestUndone = parseSavedReleases(status.releases).findLast(({ generation }) => generation >= since);
   // A release that is still closed has its snapshot only in its request.
-  const wanted =
-    oldestUndone?.snapshotId ?? (status.request?.includes(IS_CLOSED) ? requestedSnapshot(status) : undefined);
+  const ofClosedRelease = status.request?.includes(IS_CLOSED) ? requestedSnapshot(status) : undefined;
+  const wanted = oldestUndone?.snapshotId ?? ofClosedRelease;
+
   const listing = {
     ...recommendCommand("backup", role.unit, node.name, "--list"),
     effect: "lists what restore can bring",
   };
   if (wanted === undefined) {
     const images = deployedImages(set, facts);
-    if (status.request === undefined && describeOtherImages(images, set.images).length === 0) return [];
+    const isBack = status.request === undefined && describeOtherImages(images, set.images).length === 0;
+    if (isBack) return [];
+
     const message = `${node.name} knows no snapshot of ${set.name} from before the release`;
     throw refusal("unknown-snapshot", message, status.request ? [restoreStep([node.name])] : [listing]);
   }
+
   const repository = new NodeRepository(work.target, run);
   const list = await repository.listSnapshots(set.name);
   const snapshot = list.snapshots.find(({ id }) => id === wanted);
@@ -123,6 +128,7 @@ async function planOne(
       `the snapshot of ${set.name} on ${node.name} does not fit the earlier release: ${misfit}`,
       [listing],
     );
+
   const request = requestRestore({
     name: set.name,
     snapshot: wanted,
@@ -147,12 +153,13 @@ function parseSavedReleases(lines: readonly string[] = []): readonly { snapshotI
 function describeMisfit(set: DataSet, { images, storage }: SnapshotContents): string | null {
   const changes = describeOtherImages(images, set.images);
   if (changes.length > 0) return changes.join(", ");
+
   const saved = storageOf(set, "covered", "possible").filter(({ source, places }) =>
-    storage.some((storage) => storage === source || places.includes(storage)),
+    storage.some((name) => name === source || places.includes(name)),
   );
-  const lacking = storageOf(set, "covered").find(
-    (storage) => !saved.some((other) => other === storage || isWithin(storage.source ?? "-", other.source ?? "+")),
-  );
+  const isInsideSaved = (path: string | null): boolean =>
+    path !== null && saved.some(({ source }) => source !== null && isWithin(path, source));
+  const lacking = storageOf(set, "covered").find((needed) => !saved.includes(needed) && !isInsideSaved(needed.source));
   return lacking === undefined ? null : `it lacks ${lacking.key}`;
 }
 

@@ -110,13 +110,14 @@ export async function auditDeployedVersions(input: DeployedAuditInput, run: RunC
       drift.push(...found.map((item) => ({ node: version.node, unit: version.unit, item })));
       unchecked.push(...items.flatMap((item) => uncheckedResource(item, version)));
       outdatedGrants.push(...findOutdatedGrants(observation.observed.work.node, assignment, items, state));
+
       const isOwn = describesNode(version);
       if (isOwn && (found.length > 0 || hadDrift(version, observedState))) recorded.add(version.unit);
     }
 
-    const isCompared = (unit: string): boolean => recorded.has(unit) && report.digests[unit] !== undefined;
     if (newest === undefined || recorded.size === 0) continue;
 
+    const isCompared = (unit: string): boolean => recorded.has(unit) && report.digests[unit] !== undefined;
     const before = mergedReport(observedState.reports.get(report.node), {
       report: withSecretChanges(report, newest),
       isCompared: () => true,
@@ -144,11 +145,13 @@ export async function recordDeployedDrift(
   run: RunContext,
 ): Promise<readonly UncheckedResource[]> {
   for (const check of checks) if (check.outcome === null) recorder.recordCheck(check);
+
   const { observedState } = recorder;
   const names = new Set(checks.filter(({ outcome }) => outcome === null).map(({ node }) => node));
   const reports = new Map([...observedState.reports].filter(([node]) => names.has(node)));
   const only = units === null ? null : new Set([...units].map(ownerOf));
   const compared = await auditDeployedVersions({ ...input, observedState, only, reports }, run);
+
   for (const [node, report] of compared.reports)
     if (report !== reports.get(node)) recorder.report(node, { report, isCompared: () => true });
   return compared.unchecked.filter(({ resource }) => resource === null);

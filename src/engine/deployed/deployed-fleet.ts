@@ -90,19 +90,21 @@ interface LoadContext {
 async function loadVersions(versions: readonly DeployedVersion[], context: LoadContext): Promise<ReadVersion[]> {
   const { waiting, nodes } = context;
   const [first] = versions;
-  const source = first === undefined ? null : await loadCommit(first, context);
-  const declared = source && unitsOf(source, EMPTY_OBSERVED_STATE).find(({ id }) => id === first?.unit);
-  if (first === undefined || source === null || !declared || declared.refusal !== null) return [];
+  if (first === undefined) return [];
+
+  const source = await loadCommit(first, context);
+  const declared = source && unitsOf(source, EMPTY_OBSERVED_STATE).find(({ id }) => id === first.unit);
+  if (source === null || !declared || declared.refusal !== null) return [];
 
   const { unit_digest: digest, spec, version: number } = first.proof;
   const then = new AssignmentIndex(source, first.unit, nodes);
   // A rollback also brings a node to a commit that describes it differently, or not at all.
-  const isRenderedAnew = (version: DeployedVersion): boolean =>
+  const isRenderedAgain = (version: DeployedVersion): boolean =>
     version.isInstall ||
     isReturning(version) ||
     (version.surroundings !== undefined && then.of(version.node)?.digest !== version.proof.digest);
 
-  const changed = versions.filter((version) => isRenderedAnew(version) && !then.describesSameMachine(version.node));
+  const changed = versions.filter((version) => isRenderedAgain(version) && !then.describesSameMachine(version.node));
   const names = new Set(changed.map(({ node }) => node));
   const combined = names.size === 0 ? null : await loadCommit(first, context, names);
   const now = combined && new AssignmentIndex(combined, first.unit, nodes);
@@ -110,8 +112,11 @@ async function loadVersions(versions: readonly DeployedVersion[], context: LoadC
   const newest = new Map(waiting.targets.map((target) => [target.node, target.digest]));
   const assignmentOf = (version: DeployedVersion): Assignment | undefined => {
     const { node, proof, verifiedOn } = version;
-    if (!names.has(node))
-      return [then.of(node)].find((assignment) => isRenderedAnew(version) || assignment?.digest === proof.digest);
+    if (!names.has(node)) {
+      const earlier = then.of(node);
+      return isRenderedAgain(version) || earlier?.digest === proof.digest ? earlier : undefined;
+    }
+
     const own = now?.of(node);
     // If the waiting change is in the node's own file, only another node that main declares alike shows what came before.
     const hasWaitingChange = own?.digest === newest.get(node) && own?.digest !== proof.digest;
@@ -126,8 +131,10 @@ async function loadVersions(versions: readonly DeployedVersion[], context: LoadC
     const rendered = assignmentOf(version);
     const node = nodes.get(version.node);
     if (rendered?.mode !== "enforce" || node === undefined) return [];
+
     const spared = hasOtherPeers ? findSparedResources(rendered, node, original) : [];
     if (spared === null) return [];
+
     const assignment = spared.length === 0 ? rendered : { ...rendered, spared };
     return { version, assignment, target: unitTarget(node, "converge", assignment.digest) };
   });
@@ -139,10 +146,10 @@ async function loadVersions(versions: readonly DeployedVersion[], context: LoadC
   if (first.returnsFrom === undefined) return read;
 
   const release = await context.commits.load(first.returnsFrom, first.unit, first.surroundings);
-  const later = release && new AssignmentIndex(release, first.unit, nodes);
-  return read.flatMap((loaded) =>
-    later === null ? [] : returningFrom(later.of(loaded.version.node) ?? later.any(), loaded),
-  );
+  if (release === null) return [];
+
+  const later = new AssignmentIndex(release, first.unit, nodes);
+  return read.map((loaded) => returningFrom(later.of(loaded.version.node) ?? later.any(), loaded));
 }
 
 function returningFrom(later: Assignment | undefined, read: ReadVersion): ReadVersion {
@@ -185,6 +192,7 @@ function secretsInUse(
   const former = source.exposedSecrets.filter((value) => !main.exposedSecrets.includes(value));
   const isRequested = isReturning(version) || (main.restoring === version.node && !version.isInstall);
   if (!isRequested && version.surroundings?.peers === undefined) return { formerPasswords: former };
+
   const deployed = later?.resources ?? [];
   const references = new Set(deployed.flatMap(secretRefsOf));
   return {
@@ -203,9 +211,9 @@ function pinVersions(
   const current = assignmentsOf(node, main);
   const resources = indexResources(current.flatMap((assignment) => assignment.resources));
   const others = current.filter(({ unit }) => !loaded.some(({ waiting }) => waiting === unit));
-  const enforced = others.flatMap((assignment) =>
-    assignment.registeredAt === null && assignment.mode === "enforce" ? assignment.resources : [],
-  );
+  const enforced = others
+    .filter(({ registeredAt, mode }) => registeredAt === null && mode === "enforce")
+    .flatMap((assignment) => assignment.resources);
 
   const pinned = loaded.map((read) => {
     const { assignment, source, version } = read;

@@ -31,15 +31,18 @@ export async function withEarlierRoles<State extends DesiredState>(
   if (known.rulesBaseline === undefined && ![...state.roles.values()].some(hasRules)) return state;
 
   const baseline = known.rulesBaseline ?? known.reconciled?.commit ?? "";
-  const earlierRoles = new Map<string, Role | null>();
-  for (const version of [
+  const versions = [
     ...rollbackTargets(state, known),
     ...versionsInUse(state, withCurrentNodeNames(known, state.nodes)),
-  ]) {
+  ];
+
+  const earlierRoles = new Map<string, Role | null>();
+  for (const version of versions) {
     const main = state.roles.get(version.role);
     const commit = await commitOfRules(version, baseline, commits);
     const rules = await commits.rulesOf(commit, version.role);
     if (rules !== null && haveSameRules(rules, main)) continue;
+
     const role = (await commits.load(commit, unitOfOwner(version.role)))?.roles.get(version.role);
     if (role === undefined) {
       if (main?.drain !== undefined && !isVerifiedAnywhere(version, state)) earlierRoles.set(version.digest, null);
@@ -93,9 +96,11 @@ function versionsInUse({ nodes, roles }: DesiredState, observedState: ObservedSt
 async function commitOfRules(version: VersionInUse, baseline: string, commits: EarlierCommits): Promise<string> {
   const { role, commit } = version;
   if (baseline === "" || baseline === commit) return commit;
+
   const own = await commits.rulesOf(commit, role);
   const later = await commits.rulesOf(baseline, role);
   if (own === null || later === null || haveSameRules(own, later)) return commit;
+
   const then = (await commits.isAncestor(commit, baseline)) ? await commits.load(baseline, unitOfOwner(role)) : null;
   return then !== null && isVerifiedAnywhere(version, then) ? baseline : commit;
 }

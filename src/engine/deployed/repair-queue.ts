@@ -41,17 +41,18 @@ export class RepairQueue {
     const coming = new Set<string>();
     for (const plan of withBackupsFirst(plans)) {
       const follows = plan.unit.policy.after?.some((unit) => coming.has(unit)) === true;
-      const repairs = plan.repairs.filter(
-        (version) =>
-          !isReturning(version) &&
-          !this.#finished.has(visitKey(plan.unit.id, version.node)) &&
-          !(version.isInstall && (follows || busy.has(version.node))),
-      );
+      const repairs = plan.repairs.filter((version) => {
+        const wasTried = this.#finished.has(visitKey(plan.unit.id, version.node));
+        const waitsForEarlierUnit = version.isInstall && (follows || busy.has(version.node));
+        return !isReturning(version) && !wasTried && !waitsForEarlierUnit;
+      });
       if (repairs.length > 0) return { ...plan, repairs };
 
       const waves = attemptedWaves(plan);
-      if (waves.length > 0) coming.add(plan.unit.id);
-      for (const node of waves.length === 0 ? [] : (plan.asked?.attempt ?? waves.flat())) busy.add(node);
+      if (waves.length === 0) continue;
+
+      coming.add(plan.unit.id);
+      for (const node of plan.asked?.attempt ?? waves.flat()) busy.add(node);
     }
     return undefined;
   }

@@ -44,12 +44,14 @@ export async function runRepairWave(
 ): Promise<readonly string[]> {
   const { unit: waiting, repairs } = due;
   const { recorder, run, drains } = context;
+
   // Units that were not selected also have to be compared at their deployed versions.
   const plans = [due, ...drains.allPlans().filter(({ unit }) => unit.id !== waiting.id)];
   const [versions = []] = groupBy(mostUrgentFirst(repairs, context), versionKey).values();
   const names = new Set(versions.map(({ node }) => node));
   const fleet = await loadDeployedFleet(context.state, plans, names, commits, !options?.isExplicit);
   const own = fleet.loaded.filter(({ version }) => versions.includes(version));
+
   const refused = [
     ...fleet.unreadable
       .filter((version) => versions.includes(version))
@@ -73,6 +75,7 @@ export async function runRepairWave(
     availability: new Availability(context.state, observedState, now),
   });
   if (next.kind !== "start") return [...names];
+
   const plan = { ...planned, next };
   const state = { ...fleet.state, fleet: { ...fleet.state.fleet, generation: source.fleet.generation } };
   const visits = await visitsForDeployedFleet({ state, loaded: fleet.loaded }, context);
@@ -81,6 +84,7 @@ export async function runRepairWave(
     : [];
   for (const visit of lacking) context.onNode(visit);
   if (lacking.length > 0) return lacking.map(({ outcome }) => outcome.node);
+
   const outcomes: OutcomeCode[] = [];
   const repair: RolloutRun = {
     ...context,
@@ -99,12 +103,15 @@ export async function runRepairWave(
       context.onNode(options?.onlyRollsBack ? { ...visit, isRepair: true } : asRepairOf(waiting, version, visit));
     },
   };
+
   const wave = await announceWave(plan, repair);
   if (wave === null) return [...names];
+
   const running = new RunningWave(plan, wave, repair);
   await runWaves([running], repair);
   await visits.forgetRollbacks(run);
   context.visits.checks.forget(wave.nodes);
+
   // A node that does not answer must not keep a bad release on the others.
   const hasFailed = unit.isReturning ? outcomes.some(isFinalFailure) : running.hasFailed;
   return hasFailed ? [...names] : wave.nodes.filter((node) => repair.visited.has(visitKey(unit.id, node)));
@@ -159,7 +166,7 @@ function incompleteReturn({ version, assignment }: LoadedVersion, secrets: Secre
   const withheld = changed
     .filter((resource) => resource.isWithheld && !concernsAccess(resource))
     .map((resource) => resource.spec.id);
-  const needed = changed.flatMap((resource) => (resource.isWithheld ? [] : secretRefsOf(resource)));
+  const needed = changed.filter(({ isWithheld }) => !isWithheld).flatMap(secretRefsOf);
   const missing = [...new Set(needed)].filter((reference) => secrets.valueOf(reference) === null);
   if (withheld.length + missing.length === 0) return null;
 

@@ -18,9 +18,11 @@ export function findSparedResources(
 ): readonly DeclaredResource[] | null {
   const role = original?.roles.get(assignment.name);
   if (!original || role === undefined || !isRendered(role)) return null;
+
   const own = [node.name, ...node.aliases].map((name) => assignmentIn(original, assignment.unit, name)).find(Boolean);
+  const earlier = own?.mode === "enforce" ? own.resources : role.resources;
   const assets = declaredAssets([assignment]);
-  return (own?.mode === "enforce" ? own.resources : role.resources).filter(
+  return earlier.filter(
     (resource) =>
       isDeclaredPresent(resource) && assetsOf(resource).length > 0 && assets.declaredBy(resource) === undefined,
   );

@@ -49,6 +49,7 @@ export async function checkHold(history: readonly LoggedRollback[], fleet: Fleet
     const roster = { peers: request.span?.main ?? span.releases.at(-1) ?? span.target };
     const main = await commits.load(TODAY.peers, unit, roster);
     const then = main && (await compareWith(main, roster, [last, ...before], commits));
+
     // An earlier version of rollcall may have rolled back what no longer counts as a release, such as a peer's variable.
     const isVisible = then?.compared.some(({ versions }) =>
       versions.releases.some(({ key }) => key !== versions.earlier.key),
@@ -57,8 +58,9 @@ export async function checkHold(history: readonly LoggedRollback[], fleet: Fleet
   }
 
   // Upgrading rollcall alone must not end a hold that the earlier version has kept.
-  const isJudged = request.span === undefined && state.fleet.generation <= (observedState.reconciled?.generation ?? 0);
-  const isCorrected = compared !== null && remains.length + heirs.length === 0 && !isJudged;
+  const isReconciled = state.fleet.generation <= (observedState.reconciled?.generation ?? 0);
+  const wasKeptByOlderVersion = request.span === undefined && isReconciled;
+  const isCorrected = compared !== null && remains.length === 0 && heirs.length === 0 && !wasKeptByOlderVersion;
   return { number: request.number, isCorrected, remains, heirs, isUncompared: compared === null };
 }
 
@@ -110,6 +112,7 @@ function compareNodes(unit: string, nodes: readonly Node[], states: States): rea
     const main = on(states.main);
     const earlier = on(states.earlier);
     if (main === undefined || states.releases.includes(null)) return null;
+
     const releases = states.releases.flatMap((state) => on(state) ?? []);
     if (earlier !== undefined)
       compared.push({ node, main, versions: { earlier, releases, stays: staysTest(earlier, releases) } });
@@ -184,6 +187,8 @@ function findHeirs(unit: string, compared: readonly Compared[], { state, observe
 
 function movedAssets({ main, versions }: Compared): readonly string[] {
   const gone = versions.releases.flatMap(({ resources }) => [...resources].filter(([id]) => !main.resources.has(id)));
-  const changed = new Set(gone.length === 0 ? [] : changedBy(versions));
-  return gone.flatMap(([id, { resource }]) => (changed.has(id) ? assetsOf(resource) : []));
+  if (gone.length === 0) return [];
+
+  const changed = new Set(changedBy(versions));
+  return gone.filter(([id]) => changed.has(id)).flatMap(([, { resource }]) => assetsOf(resource));
 }

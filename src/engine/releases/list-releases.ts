@@ -128,11 +128,14 @@ class ReleaseReader {
   async read(depth: number): Promise<readonly Release[]> {
     const stage = this.#stage;
     const read: RecordedCommit[] = [];
-
     let joined: readonly Commits[] = [];
     const verified = () => joined.filter((release) => this.#stateOf(release) === "verified");
+
     for await (const commit of this.#record.commitsOf(stage.name, stage.running)) {
-      if (read.unshift(commit) % (depth + 1) !== 0) continue;
+      read.unshift(commit);
+      const isBatchComplete = read.length % (depth + 1) === 0;
+      if (!isBatchComplete) continue;
+
       joined = await this.#join(read, stage.nodes);
       // The oldest one may have begun at a commit that has not been read.
       if (verified().length > depth) break;
@@ -141,6 +144,7 @@ class ReleaseReader {
     joined = await this.#join(read, stage.nodes);
     const last = verified().at(-depth);
     const listed = joined.slice(last === undefined ? 0 : joined.indexOf(last)).toReversed();
+
     const places = await this.#placeNodes(listed);
     const nodesOf = (commits: Commits) => stage.running.filter((version) => places.get(version) === commits);
     return (await Promise.all(listed.map((release) => this.#describe(release, nodesOf(release))))).flat();

@@ -126,9 +126,11 @@ export class MergeHistory {
   async #mayChange(units: readonly string[], { id, firstParent }: FleetCommit): Promise<boolean> {
     const { repository } = this.#ports;
     if (firstParent === null || units.some((unit) => parseUnit(unit)?.kind !== "role")) return true;
+
     const before = await repository.at(firstParent);
     const after = await repository.at(id);
     if (before === undefined || after === undefined) return true;
+
     const old = roleInputDigests(before);
     const now = roleInputDigests(after);
     return units.map(ownerOf).some((role) => old.get(role) !== now.get(role));
@@ -138,9 +140,11 @@ export class MergeHistory {
   async pullRequestOf(commit: string): Promise<PullRequest | null> {
     const known = this.#pullRequests.get(commit);
     if (known !== undefined) return known;
+
     const answer = await this.#ports.forge.pullRequestsOf(commit);
     if (answer.kind === "failed")
       throw new ExpectedError(`the merged pull requests cannot be read: ${answer.message}`, answer);
+
     const branch = this.#main.branch.replace(/^origin\//, "");
     const found = answer.value.find(({ state, baseBranch }) => state === "merged" && baseBranch === branch) ?? null;
     this.#pullRequests.set(commit, found);
@@ -153,9 +157,15 @@ export class MergeHistory {
     let before: string | null = null;
     let count = 0;
     for await (const { id, firstParent, subject } of this.commits()) {
-      if (after === null && count++ >= MAX_EXAMINED && pullRequestInSubject(subject) !== number) continue;
-      if ((await this.pullRequestOf(id))?.number === number) [after, before] = [after ?? id, firstParent];
-      else if (after !== null) break;
+      // Far back, GitHub is asked only about a commit whose subject has the number.
+      count += 1;
+      if (after === null && count > MAX_EXAMINED && pullRequestInSubject(subject) !== number) continue;
+
+      const belongsToIt = (await this.pullRequestOf(id))?.number === number;
+      if (belongsToIt) {
+        after ??= id;
+        before = firstParent;
+      } else if (after !== null) break;
     }
     return after === null ? null : { before, after };
   }
@@ -195,6 +205,7 @@ export class MergeHistory {
       if (count++ === MAX_EXAMINED) break;
       const merge = { before: firstParent, after: id };
       if (!(await this.unitsOf(merge)).includes(unit)) continue;
+
       origins.push(id);
       const retargeted = await this.retargetedNodes(unit, merge);
       for (const node of retargeted ?? []) unexplained.delete(node);
@@ -211,11 +222,17 @@ export class MergeHistory {
   async replacements(units: readonly string[], until?: string): Promise<ReadonlyMap<string, Replacement>> {
     const found = new Map<string, Replacement>();
     const wanted = new Set(units);
-    for await (const { id, firstParent } of wanted.size === 0 ? [] : this.commits({ until, units })) {
+    if (wanted.size === 0) return found;
+
+    for await (const { id, firstParent } of this.commits({ until, units })) {
       const merge = { before: firstParent, after: id };
-      for (const unit of await this.unitsOf(merge))
-        if (wanted.has(unit) && (await this.retargetedNodes(unit, merge)) === null && wanted.delete(unit))
-          found.set(unit, await this.changeOf(id));
+      for (const unit of await this.unitsOf(merge)) {
+        const isRevised = wanted.has(unit) && (await this.retargetedNodes(unit, merge)) === null;
+        if (!isRevised) continue;
+
+        wanted.delete(unit);
+        found.set(unit, await this.changeOf(id));
+      }
       if (wanted.size === 0) break;
     }
     return found;
@@ -228,6 +245,8 @@ export class MergeHistory {
       const files = await this.#ports.repository.at(commit);
       state = files === undefined ? null : loadDesired(files).state;
     }
+
+    // A map keeps the order of insertion, so the least recently used states come first.
     this.#states.delete(commit);
     this.#states.set(commit, state);
     for (const old of [...this.#states.keys()].slice(0, -MAX_CACHED_STATES)) this.#states.delete(old);

@@ -37,6 +37,7 @@ export async function changesOf(
 ): Promise<readonly RoleChange[]> {
   const before = await predecessorOf(unit, stage, release, commits);
   const isAlike = (one: string, other: string) => declareAlike(unit, stage.nodes, [one, other], commits);
+
   const found: string[] = [];
   for await (const { id, firstParent } of main.changes(unit, release.commit, before?.commit)) {
     if (firstParent !== null && (await isAlike(id, firstParent))) continue;
@@ -58,8 +59,8 @@ async function predecessorOf(
   commits: EarlierCommits,
 ): Promise<Release | undefined> {
   for (const entry of stage.releases.slice(stage.releases.indexOf(release) + 1)) {
-    const base =
-      entry.rolledBackBy && entry.rolledBackBy !== release.rolledBackBy ? releaseBefore(stage, entry) : undefined;
+    const hasOtherRollback = entry.rolledBackBy !== undefined && entry.rolledBackBy !== release.rolledBackBy;
+    const base = hasOtherRollback ? releaseBefore(stage, entry) : undefined;
     if (base === undefined) return entry;
     // The stage has verified its revert since.
     if (entry.generation < base.latest.generation && base.latest.generation < release.generation) return base;

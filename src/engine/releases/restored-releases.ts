@@ -26,8 +26,8 @@ export async function findRestoredReleases(
     const isRendered = changed.nodes.some((node) => renderingOf(changed, unit, node));
     if (!isRendered || renderAlike([main, changed], unit, changed.nodes)) continue;
     for (const stage of await listReleases(unit, fleet))
-      for (const release of await findInStage(unit, stage, [main, changed], fleet))
-        found.set(`${unit} ${release.release.commit}`, release);
+      for (const restored of await findInStage(unit, stage, [main, changed], fleet))
+        found.set(`${unit} ${restored.release.commit}`, restored);
   }
   return [...found.values()];
 }
@@ -45,9 +45,9 @@ async function findInStage(
     if (rollback === undefined || before === undefined) continue;
 
     // A release that has been verified again since is as good as any other.
-    const since = stage.releases.slice(0, index).filter((release) => release.state === "verified");
+    const since = stage.releases.slice(0, index).filter(({ state }) => state === "verified");
     const loaded = await Promise.all(
-      [before, release, ...since].map((release) => commits.load(release.commit, unit, TODAY)),
+      [before, release, ...since].map(({ commit }) => commits.load(commit, unit, TODAY)),
     );
 
     const isRestored = stage.nodes.some((node) => {

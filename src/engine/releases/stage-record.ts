@@ -74,6 +74,7 @@ export class StageRecord {
   /** Returns the generation of the first commit that each node verified. */
   installs(): ReadonlyMap<string, number> {
     const verified = [...this.#attempts.values()].flat().filter(({ result }) => result === "verified");
+    // The map keeps the last entry of each node, which is then its oldest.
     verified.sort((a, b) => b.generation - a.generation);
     return new Map(verified.map(({ node, generation }) => [this.nameOf(node), generation]));
   }
@@ -126,9 +127,12 @@ export class StageRecord {
     for (const rollback of this.#rollbacks) {
       const end = this.#endOf(rollback);
       for (const pin of rollback.request.pins) {
-        if (!(await this.#covers(pin, commit, end)) || !(await this.#wasIn(stage, pin.node, rosterOf(pin)))) continue;
+        const isUndone = (await this.#covers(pin, commit, end)) && (await this.#wasIn(stage, pin.node, rosterOf(pin)));
+        if (!isUndone) continue;
+
         const wasStarted = end?.endedBy === "operator";
-        return { rolledBackBy: wasStarted && this.#hasRunAgain(attempts, end) ? undefined : rollback, wasStarted };
+        const isBack = wasStarted && this.#hasRunAgain(attempts, end);
+        return { rolledBackBy: isBack ? undefined : rollback, wasStarted };
       }
     }
     return { rolledBackBy: undefined, wasStarted: false };
@@ -177,9 +181,12 @@ export class StageRecord {
   /** A commit that cannot be read counts for every stage, so that a rollback stops at it and does not skip it. */
   async #wasIn(stage: string | null, logged: string, commit: string): Promise<boolean> {
     const then = await this.#fleet.commits.stagesAt(commit);
+    if (then === null) return true;
+
     const node = this.#nodes.get(logged);
-    const name = [logged, ...(node ? [node.name, ...node.aliases] : [])].find((alias) => then?.hasNode(alias));
-    return then === null || (name !== undefined && then.includes(stage, name));
+    const names = node ? [logged, node.name, ...node.aliases] : [logged];
+    const name = names.find((alias) => then.hasNode(alias));
+    return name !== undefined && then.includes(stage, name);
   }
 
   async #isBefore(one: string, other: string): Promise<boolean> {

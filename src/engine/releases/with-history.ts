@@ -41,14 +41,17 @@ export async function withHistory<State extends DesiredState>(
 function rolesThatMayWait({ state, observedState }: FleetHistory): readonly string[] {
   const mayBeFrozen = observedState.freezes?.at(-1)?.event === "freeze";
   const roles = [...state.roles.values()].filter((role) => !role.nodeDigests && (mayBeFrozen || role.rollout.after));
+  const hasWaitingChange = (unit: string, node: string): boolean => {
+    const verified = observedState.states.get(node)?.markers.find((marker) => marker.unit === unit)?.proved;
+    if (!verified) return false;
+
+    const declared = assignmentIn(state, unit, node);
+    return declared !== undefined && declared.digest !== verified.digest;
+  };
+
   return roles
     .map(({ name }) => unitOfOwner(name))
-    .filter((unit) =>
-      state.nodes.some(({ name }) => {
-        const digest = observedState.states.get(name)?.markers.find((marker) => marker.unit === unit)?.proved?.digest;
-        return digest !== undefined && digest !== (assignmentIn(state, unit, name)?.digest ?? digest);
-      }),
-    );
+    .filter((unit) => state.nodes.some(({ name }) => hasWaitingChange(unit, name)));
 }
 
 /** Returns the nodes to which main gives the release that their stage ran before. */
@@ -58,6 +61,7 @@ async function findRevertedNodes(unit: string, fleet: FleetHistory): Promise<Rea
     const running = runningRelease(stage);
     const before = running && releaseBefore(stage, running);
     if (running === undefined || before === undefined) continue;
+
     const loaded = await Promise.all([before, running].map(({ commit }) => fleet.commits.load(commit, unit, TODAY)));
     for (const { node } of running.nodes) {
       const [earlier, release, main] = [...loaded, fleet.state].map((state) => state && renderingOf(state, unit, node));

@@ -27,6 +27,7 @@ export async function describeReplacedMachines(
 ): Promise<readonly string[]> {
   const attempts = attemptsOf(fleet.observedState.rollouts, unit).filter(({ machine }) => machine !== undefined);
   const byName = groupBy(attempts, ({ node }) => node);
+
   const found: string[] = [];
   for (const { node, target } of returning) {
     const own = [...node.aliases, node.name].flatMap((name) => byName.get(name) ?? []);
@@ -65,6 +66,7 @@ async function changesOwnValues(
   { commits }: FleetHistory,
 ): Promise<boolean> {
   if (await declareAlike(unit, [node], [last.commit, next.commit], commits)) return false;
+
   const valuesAt = async (attempt: Attempt): Promise<string> => {
     const state = await commits.load(attempt.commit, unit);
     return ownValuesOf(state && nodeIn(state, attempt.node));
@@ -81,7 +83,9 @@ export async function describeNewSecrets(
   const names = new Set<string>();
   for (const { node, commit, assignment } of returned) {
     const references = new Set(assignment.resources.flatMap(secretRefsOf));
-    const state = references.size === 0 ? null : await commits.load(commit, unit);
+    if (references.size === 0) continue;
+
+    const state = await commits.load(commit, unit);
     const earlier = (state && assignmentIn(state, unit, node)?.resources.flatMap(secretRefsOf)) ?? [];
     const used = new Set([...references].map(withoutRevision));
     for (const reference of earlier)

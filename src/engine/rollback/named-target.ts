@@ -16,14 +16,20 @@ export async function resolveRelease(
   fleet: MergedFleet,
 ): Promise<string | RollbackRefusal> {
   const [, version, pull] = /^(?:v(\d+)|(?:pr:|#)(\d+))$/.exec(written) ?? [];
-  const [role, other] = roles;
-  if (version !== undefined && role !== undefined && other === undefined) return commitOfVersion(Number(version), role);
-  if (version !== undefined) return unknown(`${written} is another release in each role`);
-  if (pull === undefined && !/^[0-9a-f]{7,64}$/.test(written))
-    return unknown(`--to takes a version such as v3, a commit, or a pull request such as pr:5`);
-  const commit = await (pull === undefined ? fleet.main.resolve(written) : commitOfPull(Number(pull), roles, fleet));
-  const units = roles.map(({ unit }) => unit).join(", ");
-  return commit ?? unknown(pull === undefined ? `${written} is no commit of main` : notListed(`#${pull}`, units));
+  if (version !== undefined) {
+    const [role] = roles;
+    if (role === undefined || roles.length > 1) return unknown(`${written} is another release in each role`);
+    return commitOfVersion(Number(version), role);
+  }
+
+  if (pull !== undefined) {
+    const units = roles.map(({ unit }) => unit).join(", ");
+    return (await commitOfPull(Number(pull), roles, fleet)) ?? unknown(notListed(`#${pull}`, units));
+  }
+
+  if (!/^[0-9a-f]{7,64}$/.test(written))
+    return unknown("--to takes a version such as v3, a commit, or a pull request such as pr:5");
+  return (await fleet.main.resolve(written)) ?? unknown(`${written} is no commit of main`);
 }
 
 /** Returns the release that declares the same as a commit, for each stage. Each of them must have verified it. */
@@ -36,6 +42,7 @@ export async function targetsAt(
   for (const stage of role.stages) {
     const running = runningRelease(stage);
     if (running === undefined) continue;
+
     const earlier = stage.releases.slice(stage.releases.indexOf(running)).filter(({ isVerified }) => isVerified);
     const target = await findAlike(role, stage, earlier, commit);
     if (target === undefined) return refuseMissing(role, stage, commit, written);
@@ -85,9 +92,8 @@ async function commitOfVersion(version: number, role: RoleReleases): Promise<str
       if (!(await findAlike(role, stage, found, release.commit))) found.push(release);
     }
 
-  const [first, other] = found;
-  if (other === undefined) return first?.commit ?? unknown(notListed(`v${version}`, role.unit));
-  return ambiguous(`${found.length} releases of ${role.unit} have version ${version}`);
+  if (found.length > 1) return ambiguous(`${found.length} releases of ${role.unit} have version ${version}`);
+  return found[0]?.commit ?? unknown(notListed(`v${version}`, role.unit));
 }
 
 async function commitOfPull(
@@ -98,9 +104,8 @@ async function commitOfPull(
   for (const { unit, stages } of roles)
     for (const stage of stages)
       for (const release of stage.releases) {
-        const change = (await changesOf(unit, stage, release, fleet)).findLast(
-          (candidate) => candidate.pull_request === number,
-        );
+        const changes = await changesOf(unit, stage, release, fleet);
+        const change = changes.findLast(({ pull_request }) => pull_request === number);
         if (change !== undefined) return change.commit;
       }
   return null;

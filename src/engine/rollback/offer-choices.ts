@@ -25,7 +25,7 @@ export async function offerChoices(
   const choices = await findChoices(roles, asked, trial);
   const last = roles[0]?.fleet.state.fleet.stages.at(-1)?.name;
   const isForAllStages = asked.pullRequest !== null && asked.to === null && asked.stage === null;
-  const leavesLastStage = (step: NextStep): boolean => (stageOf(step) ?? last) !== last;
+  const leavesLastStage = (step: NextStep): boolean => stageOf(step) !== undefined && stageOf(step) !== last;
   if (last === undefined || !isForAllStages || !choices.some(leavesLastStage)) return choices;
 
   const lastAlone = await findChoices(roles, { ...asked, stage: last }, trial);
@@ -41,6 +41,7 @@ async function findChoices(roles: readonly RoleReleases[], asked: RollbackAsked,
   const own = { ...asked, units: roles.map(({ unit }) => unit) };
   const scope = roles.map((role) => inStage(role, asked.stage));
   const commits = await candidateCommits(scope, pull, pull === null ? MAX_STEPS : 1);
+
   const { steps, tooFar } = await tryChoices(roles, commits, { asked: own, trial, pull: pull?.number });
   if (steps.length > 0 && (pull === null || roles.length > 1)) return steps;
   if (roles.length > 1) return (await Promise.all(roles.map((role) => findChoices([role], asked, trial)))).flat();
@@ -48,11 +49,8 @@ async function findChoices(roles: readonly RoleReleases[], asked: RollbackAsked,
 
   // Only a stage that needs several steps is offered the first, so that no other goes back for nothing.
   const stage = tooFar.length === 1 ? (tooFar[0] ?? null) : asked.stage;
-  const nearest = await candidateCommits(
-    roles.map((role) => inStage(role, stage)),
-    null,
-    1,
-  );
+  const inThatStage = roles.map((role) => inStage(role, stage));
+  const nearest = await candidateCommits(inThatStage, null, 1);
   const first = await tryChoices(roles, nearest, { asked: { ...own, stage }, trial });
   return [...steps, ...first.steps.map((step) => ({ ...step, effect: `${step.effect}; then repeat your comment` }))];
 }
@@ -75,13 +73,12 @@ async function tryChoices(
   commits: readonly string[],
   { asked, trial, pull }: Question,
 ): Promise<Choices> {
-  const names = [
-    ...new Set(roles.flatMap((role) => inStage(role, asked.stage).stages.flatMap(({ name }) => name ?? []))),
-  ];
+  const stages = roles.flatMap((role) => inStage(role, asked.stage).stages);
+  const names = [...new Set(stages.map(({ name }) => name).filter((name) => name !== null))];
   const single = names.length > 1 ? names : [asked.stage];
+
   const steps = new Map<string, NextStep>();
   const served = new Set<string | null>();
-
   const refused = new Set<string | null>();
   for (const commit of commits)
     for (const stage of new Set([asked.stage, ...single])) {
@@ -158,12 +155,14 @@ async function changesOfChoice(
 
 /** Returns a name such as `v3` if `--to` reads that as this commit. */
 async function nameRelease([role, ...others]: readonly RoleReleases[], commit: string): Promise<string> {
-  const releases = role?.stages.flatMap((stage) => stage.releases) ?? [];
+  const shortCommit = commit.slice(0, 12);
+  if (role === undefined || others.length > 0) return shortCommit;
+
+  const releases = role.stages.flatMap((stage) => stage.releases);
   const name = `v${releases.find((release) => release.commit === commit)?.version}`;
-  const named = role && others.length === 0 ? await resolveRelease(name, [role], role.fleet) : null;
-  const isSame =
-    role &&
-    typeof named === "string" &&
-    (await declareAlike(role.unit, role.fleet.state.nodes, [named, commit], role.fleet.commits));
-  return isSame ? name : commit.slice(0, 12);
+  const named = await resolveRelease(name, [role], role.fleet);
+  if (typeof named !== "string") return shortCommit;
+
+  const isSame = await declareAlike(role.unit, role.fleet.state.nodes, [named, commit], role.fleet.commits);
+  return isSame ? name : shortCommit;
 }

@@ -76,9 +76,10 @@ export async function findHandover(unit: string, fleet: MergedFleet): Promise<Ha
   const edits = (role: string) => (change: LoadedChange) =>
     change.before.roles.get(role)?.digest !== change.after.roles.get(role)?.digest;
   const change = await findChange(unit, [fleet.main.head], edits(ownerOf(unit)), fleet);
-  const move =
-    change && findMoves([change.before, change.after]).find((candidate) => rolesOf(candidate).includes(ownerOf(unit)));
-  if (change === undefined || move === undefined) return undefined;
+  if (change === undefined) return undefined;
+
+  const move = findMoves([change.before, change.after]).find((candidate) => rolesOf(candidate).includes(ownerOf(unit)));
+  if (move === undefined) return undefined;
 
   const from = unitOfOwner(move.from);
   const to = unitOfOwner(move.to);
@@ -118,11 +119,13 @@ export async function crossesHandover(
     // One run may apply several commits, and the first of them may have dropped what the last adds.
     const before = await commits.load((await findRunBefore(from, fleet)) ?? to.commit, unit);
     const after = await commits.load(from.commit, unit);
+    if (before === null || after === null) continue;
+
     const goesBack = (role: string): boolean =>
       asked.includes(unitOfOwner(role)) &&
-      before?.roles.has(role) === true &&
+      before.roles.has(role) &&
       state.nodes.some(({ name }) => assignmentIn(state, unitOfOwner(role), name) !== undefined);
-    const moves = before && after ? findMoves([before, after]).map(rolesOf) : [];
+    const moves = findMoves([before, after]).map(rolesOf);
     if (moves.some((roles) => roles.includes(ownerOf(unit)) && !roles.every(goesBack))) return true;
   }
   return false;
@@ -141,6 +144,7 @@ async function findRunBefore(release: Release, { observedState, commits }: Merge
     )
     .filter(({ commit, generation }) => commit !== release.commit && generation <= release.generation);
 
+  // Git orders the commits that share a generation.
   let found: (typeof earlier)[number] | undefined;
   for (const run of earlier.sort((a, b) => b.generation - a.generation)) {
     if (found !== undefined && run.generation < found.generation) break;

@@ -120,10 +120,12 @@ async function prepareRoles(
     }
 
   const blocking = refusals.find(({ code }) => code !== NOTHING_TO_ROLL_BACK);
-  const [first, ...others] = prepared;
   if (blocking !== undefined) return blocking;
+
+  const [first, ...others] = prepared;
   if (first === undefined) return (await selectRefusal(refusals, asked, fleet)) ?? [];
 
+  // The first request also names the roles that had nothing to roll back.
   const left = [...(first.event.left ?? []), ...refusals.map(({ message }) => message.slice(0, 4000))];
   return [{ ...first, event: { ...first.event, left } }, ...others];
 }

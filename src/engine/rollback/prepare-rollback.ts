@@ -39,9 +39,9 @@ export async function prepareRollback(
   const kept = keptPins(role);
   const moves = await selectMoves(unit.id, targets, kept, fleet);
   const reviewed = await reviewMoves(unit, moves, fleet);
-  const pins = [...new Map([...kept, ...reviewed.pins.map((pin) => [pin.node, pin] as const)]).values()];
-  pins.sort((a, b) => compareText(a.node, b.node));
 
+  const pinsByNode = new Map([...kept, ...reviewed.pins.map((pin) => [pin.node, pin] as const)]);
+  const pins = [...pinsByNode.values()].sort((a, b) => compareText(a.node, b.node));
   const log = pins.find(({ from }) => from !== null)?.from?.unit_digest;
   if (log === undefined || targets.size === 0) return nothingToRollBack(unit.id, asked);
 
@@ -49,8 +49,8 @@ export async function prepareRollback(
   // During the hold, a script may repeat its command until that succeeds. Afterwards it can only be a new request.
   if (!isHeld && isFinished(role, moves, kept)) return alreadyReturned(unit.id, targets);
 
-  const undone = [...targets].map(([stage, target]) => releasesAfter(stage, target));
-  const isNew = undone.flat().some(({ state }) => state !== "rolled-back");
+  const undone = [...targets].flatMap(([stage, target]) => releasesAfter(stage, target));
+  const isNew = undone.some(({ state }) => state !== "rolled-back");
   const extendsLast = kept.size > 0 && (isHeld || !isNew);
   const earlier = extendsLast ? last : undefined;
   const isContinued = earlier !== undefined && !isNew;
@@ -67,8 +67,9 @@ export async function prepareRollback(
       message: `resources have moved between ${unit.id} and another role since its earlier version`,
     };
 
+  const included = kept.size > 0 ? last?.request : undefined;
   const withEarlier = (key: "changed" | "stays" | "kept" | "irreversible" | "without", more: readonly string[]) => [
-    ...new Set([...(kept.size > 0 ? (last?.request[key] ?? []) : []), ...more]),
+    ...new Set([...(included?.[key] ?? []), ...more]),
   ];
   return {
     unit: unit.id,
@@ -80,9 +81,7 @@ export async function prepareRollback(
       number: (last?.request.number ?? 0) + 1,
       reason: asked.reason,
       comment: asked.comment,
-      pull_request: isContinued
-        ? earlier.request.pull_request
-        : ((asked.to === null ? asked.pullRequest?.number : null) ?? span.changes.at(-1)?.pull_request ?? null),
+      pull_request: isContinued ? earlier.request.pull_request : undonePullRequest(asked, span),
       pins,
       span: { ...span, main: (isContinued ? earlier.request.span?.main : undefined) ?? fleet.main.head },
       left: await describeLeftStages(role, targets),
@@ -93,6 +92,12 @@ export async function prepareRollback(
       irreversible: withEarlier("irreversible", irreversibleSteps(asked, reviewed)),
     },
   };
+}
+
+/** With `--to`, the comment may be on another pull request than the one that is undone. */
+function undonePullRequest({ to, pullRequest }: RollbackAsked, { changes }: Span): number | null {
+  if (to === null && pullRequest !== null) return pullRequest.number;
+  return changes.at(-1)?.pull_request ?? null;
 }
 
 /** Returns the releases that a stage leaves for a target, oldest first. */
@@ -107,11 +112,11 @@ export async function undoneChanges(
   targets: Targets,
   fleet: MergedFleet,
 ): Promise<readonly RoleChange[]> {
+  const isStillToUndo = ({ state, nodes }: Release): boolean => state !== "rolled-back" || nodes.length > 0;
+
   const changes = new Map<string, RoleChange>();
   for (const [stage, target] of targets)
-    for (const release of releasesAfter(stage, target).filter(
-      (candidate) => candidate.state !== "rolled-back" || candidate.nodes[0],
-    ))
+    for (const release of releasesAfter(stage, target).filter(isStillToUndo))
       for (const change of await changesOf(unit, stage, release, fleet)) changes.set(change.commit, change);
   return [...changes.values()].sort((a, b) => (a.pull_request ?? 0) - (b.pull_request ?? 0));
 }
@@ -136,13 +141,14 @@ function hasReturned({ marker, commit }: RunningVersion, pin: RollbackPin | unde
 
 /** Returns the pins of the stages that have returned. They name the latest visits, so that failed nodes are tried again. */
 function keptPins({ stages, last }: RoleReleases): ReadonlyMap<string, RollbackPin> {
-  const running = stages.flatMap((stage) => (returnedTo(stage, last) === undefined ? [] : stage.running));
-  return new Map(
-    running.flatMap(({ node: { name }, marker }) => {
-      const pin = last?.pins.get(name);
-      return pin === undefined ? [] : [[name, { ...pin, node: name, visit: marker.run_id }] as const];
-    }),
-  );
+  const returned = stages.filter((stage) => returnedTo(stage, last) !== undefined);
+
+  const kept = new Map<string, RollbackPin>();
+  for (const { node, marker } of returned.flatMap((stage) => stage.running)) {
+    const pin = last?.pins.get(node.name);
+    if (pin !== undefined) kept.set(node.name, { ...pin, node: node.name, visit: marker.run_id });
+  }
+  return kept;
 }
 
 /** A node goes back if it has a later release, and that has changed something for it. */
@@ -201,13 +207,14 @@ function joinSpans(earlier: Span | undefined, added: Span, stages: readonly Stag
 
 /** Names the stages that keep a later release than the one to which the others return. */
 async function describeLeftStages({ unit, stages, last, fleet }: RoleReleases, targets: Targets): Promise<string[]> {
+  const [target] = targets.values();
+  if (target === undefined) return [];
+
+  const staying = stages.filter((stage) => !targets.has(stage) && returnedTo(stage, last) === undefined);
   const left: string[] = [];
-  for (const stage of stages.filter(
-    (candidate) => !targets.has(candidate) && returnedTo(candidate, last) === undefined,
-  )) {
+  for (const stage of staying) {
     const release = runningRelease(stage);
-    const [target] = targets.values();
-    if (release === undefined || target === undefined || release.generation <= target.generation) continue;
+    if (release === undefined || release.generation <= target.generation) continue;
     if (!(await declareAlike(unit, stage.nodes, [release.commit, target.commit], fleet.commits)))
       left.push(`${describeStage(stage)} still runs ${describeRelease(release)}`);
   }
@@ -234,13 +241,16 @@ function alreadyReturned(unit: string, targets: Targets): RollbackRefusal {
 /** Later releases of which nothing can go back, such as a removed account, do not count, because they are no step of their own. */
 async function goesTooFar(unit: Unit, targets: Targets, asked: RollbackAsked, fleet: MergedFleet): Promise<boolean> {
   if (asked.allowsSeveral) return false;
+
   const shorter = new Map<StageReleases, Release>();
   for (const [stage, target] of targets) {
     const [oldest, next] = releasesAfter(stage, target).filter(({ state }) => state === "verified");
     if (oldest !== undefined && next !== undefined) shorter.set(stage, oldest);
   }
   if (shorter.size === 0) return false;
-  return !leavesEverything(await reviewMoves(unit, await selectMoves(unit.id, shorter, new Map(), fleet), fleet));
+
+  const laterMoves = await selectMoves(unit.id, shorter, new Map(), fleet);
+  return !leavesEverything(await reviewMoves(unit, laterMoves, fleet));
 }
 
 function leavesEverything({ restoresAny, stays }: ReviewedMoves): boolean {

@@ -69,7 +69,8 @@ export async function reviewMoves(unit: Unit, moves: readonly Move[], fleet: Mer
   const unfit = unreadable[0] ?? (await findUnfitVersion(deployed, fleet));
   if (unfit !== undefined) {
     const { commit } = unfit.proof;
-    throw ((await fleet.commits.load(commit, unit.id)) ? unfitVersion : unreadableVersion)(unit.id, commit);
+    const isReadable = (await fleet.commits.load(commit, unit.id)) !== null;
+    throw isReadable ? unfitVersion(unit.id, commit) : unreadableVersion(unit.id, commit);
   }
 
   const byNode = new Map(loaded.map((version) => [version.version.node, version]));
@@ -77,7 +78,6 @@ export async function reviewMoves(unit: Unit, moves: readonly Move[], fleet: Mer
     pairResources(assignment, later).filter(({ id }) => !assignment.spared?.some(({ spec }) => spec.id === id)),
   );
   const changed = pairs.filter(({ isChanged }) => isChanged);
-  const distinct = (texts: readonly (string | null)[]): string[] => [...new Set(texts.flatMap((text) => text ?? []))];
   const pins = moves.flatMap((move) => pinOf(move, byNode.get(move.running.node.name)));
 
   const purged = purgedDirectories([...(state.pinned?.values() ?? [])].flat());
@@ -114,15 +114,18 @@ export async function reviewMoves(unit: Unit, moves: readonly Move[], fleet: Mer
   };
 }
 
+function distinct(texts: readonly (string | null)[]): string[] {
+  return [...new Set(texts.filter((text) => text !== null))];
+}
+
 async function findUnfitVersion(
   versions: readonly DeployedVersion[],
   { commits }: MergedFleet,
 ): Promise<DeployedVersion | undefined> {
-  for (const version of versions)
-    if (
-      (await commits.load(version.proof.commit, version.unit, { ...version.surroundings, needsPeers: true })) === null
-    )
-      return version;
+  for (const version of versions) {
+    const state = await commits.load(version.proof.commit, version.unit, { ...version.surroundings, needsPeers: true });
+    if (state === null) return version;
+  }
   return undefined;
 }
 
@@ -201,10 +204,12 @@ async function pairsInBetween(
 ): Promise<readonly ResourcePair[]> {
   const nodes = new Map(state.nodes.map((node) => [node.name, node]));
   const indexes = new Map<DesiredState, AssignmentIndex>();
+
   const pairs: ResourcePair[] = [];
   for (const { running, step } of moves) {
     const own = loaded.get(running.node.name);
     if (own === undefined || step === null) continue;
+
     for (const { commit } of step.undone.slice(0, step.undone.indexOf(step.from))) {
       const then = await commits.load(commit, own.unit.id, own.version.surroundings);
       if (then === null) throw unreadableVersion(own.unit.id, commit);
@@ -217,6 +222,7 @@ async function pairsInBetween(
 
 function whyUnrestorable({ id, earlier, later }: ResourcePair, { state }: MergedFleet): string | null {
   if (!earlier?.isWithheld || concernsAccess(earlier)) return null;
+
   const deployed = later ? secretRefsOf(later) : [];
   const gone = secretRefsOf(earlier).filter(
     (reference) => !deployed.includes(reference) && !hasSecret(state, reference),
@@ -236,21 +242,24 @@ function whatStays({ id, earlier, later }: ResourcePair): string | null {
 
 function describeSpared({ marker }: RunningVersion, loaded: LoadedVersion | undefined): readonly string[] {
   const present = new Set(marker.proved?.resources.map(({ id }) => id));
-  return (loaded?.assignment.spared ?? []).flatMap(({ spec: { id } }) =>
-    present.has(id)
-      ? `${id} is not removed and stays as it is, because the earlier commit declared it for the nodes of its time`
-      : [],
-  );
+  const spared = loaded?.assignment.spared?.map(({ spec }) => spec.id) ?? [];
+  return spared
+    .filter((id) => present.has(id))
+    .map(
+      (id) =>
+        `${id} is not removed and stays as it is, because the earlier commit declared it for the nodes of its time`,
+    );
 }
 
 /** rollcall removes only what it has created. */
 function describePreexisting({ id, earlier, later }: ResourcePair, moves: readonly Move[]): string | null {
   if (earlier !== undefined || later === undefined || isHealthCheck(later.spec)) return null;
-  const nodes = moves.flatMap(({ step, running: { node, marker } }) =>
-    step !== null && marker.proved?.resources.some((resource) => resource.id === id && resource.on_release === null)
-      ? node.name
-      : [],
-  );
+
+  const hadIt = ({ marker }: RunningVersion): boolean =>
+    marker.proved?.resources.some((resource) => resource.id === id && resource.on_release === null) === true;
+  const nodes = moves
+    .filter(({ step, running }) => step !== null && hadIt(running))
+    .map(({ running }) => running.node.name);
   return nodes.length === 0 ? null : `${id} existed on ${abbreviateList(nodes)} before the release, and is not undone`;
 }
 
@@ -266,18 +275,16 @@ async function judgeReturns(
   const objections = judgeCrossing(moves, crossed, { ...named, state });
 
   const saved = new Set(crossed.filter(savesData).map(({ later }) => later && codeOfResource(later)?.data));
-  const textsOf = (those: readonly Objection[]): readonly string[] => [...new Set(those.map(({ text }) => text))];
+  const isSaved = ({ data, pair }: Objection): boolean => (pair ? savesData(pair) : saved.has(data ?? ""));
+  const unsaved = objections.filter((objection) => !isSaved(objection));
   return {
-    irreversible: textsOf(objections),
-    irreversibleWithData: textsOf(
-      objections.filter(({ data, pair }) => !(pair ? savesData(pair) : saved.has(data ?? ""))),
-    ),
+    irreversible: distinct(objections.map(({ text }) => text)),
+    irreversibleWithData: distinct(unsaved.map(({ text }) => text)),
   };
 }
 
 function savesData({ earlier, later }: ResourcePair): boolean {
-  const [before, after] = [earlier, later].map(
-    (resource) => resource && resourceType(resource.spec.type).data?.setOf(resource),
-  );
+  const before = earlier && resourceType(earlier.spec.type).data?.setOf(earlier);
+  const after = later && resourceType(later.spec.type).data?.setOf(later);
   return after != null && isSavedBefore(before, after);
 }

@@ -18,7 +18,7 @@ export type Targets = ReadonlyMap<StageReleases, Release>;
 
 /** Returns the role with only the stage of this name, or with all of them for null. */
 export function inStage(role: RoleReleases, stage: string | null): RoleReleases {
-  return { ...role, stages: role.stages.filter(({ name }) => (stage ?? name) === name) };
+  return { ...role, stages: role.stages.filter(({ name }) => stage === null || name === stage) };
 }
 
 export function describeStage({ name }: StageReleases): string {

@@ -26,9 +26,10 @@ export async function selectTargets(role: RoleReleases, pull: PullRequest | null
   const targets = await (pull === null ? undoLastChange(role, running) : undoPullRequest(role, running, pull));
   if ("code" in targets) return targets;
 
-  const [stage, target] = [...targets].find(([, release]) => release.isDoubtful) ?? [];
-  if (stage === undefined || target === undefined) return targets;
+  const doubtful = [...targets].find(([, release]) => release.isDoubtful);
+  if (doubtful === undefined) return targets;
 
+  const [stage, target] = doubtful;
   return ambiguous(
     `the record cannot tell whether ${describeStage(stage)} verified ${describeRelease(target)} of ${role.unit}`,
   );
@@ -37,11 +38,13 @@ export async function selectTargets(role: RoleReleases, pull: PullRequest | null
 async function undoLastChange(role: RoleReleases, running: readonly Running[]): Promise<Targets | RollbackRefusal> {
   const failed = running.find(hasFailedSince);
   if (failed !== undefined) return refuseAfterFailure(role, failed);
-  const returned = running.flatMap(([stage]) => {
+
+  const returned = new Map<StageReleases, Release>();
+  for (const [stage] of running) {
     const target = returnedTo(stage, role.last);
-    return target === undefined ? [] : [[stage, target] as const];
-  });
-  return returned.length > 0 ? followReturned(role, running, new Map(returned)) : undoNewest(role, running);
+    if (target !== undefined) returned.set(stage, target);
+  }
+  return returned.size > 0 ? followReturned(role, running, returned) : undoNewest(role, running);
 }
 
 /** The other stages follow if they run what was rolled back. Once that is over, a later release in one of them leaves a choice. */
@@ -53,6 +56,7 @@ async function followReturned(
   const targets = new Map(returned);
   const isOver =
     role.last?.endedBy !== null && [...returned].every(([stage, release]) => runningRelease(stage) === release);
+
   for (const [stage, release] of running.filter(([stage]) => !returned.has(stage)))
     for (const [leader, target] of returned) {
       if (await isAlike(role, stage, release.commit, target.commit)) continue;
@@ -130,8 +134,9 @@ async function releaseWithout(
 ): Promise<Release | RollbackRefusal | undefined> {
   const { number, before, after } = pull;
   const returned = returnedTo(stage, role.last);
-  const target = releaseBefore(stage, release);
   if (returned !== undefined && !(await contains(role, returned, pull))) return returned;
+
+  const target = releaseBefore(stage, release);
   if (target === undefined || !(await contains(role, release, pull))) return undefined;
   if (await reverts(role, stage, [before ?? after, after, release.commit])) return undefined;
 
@@ -150,7 +155,8 @@ function hasFailedSince([{ releases }, release]: Running): boolean {
 
 /** The failed release may have been a bad one, or the fix for a bad one. */
 function refuseAfterFailure({ unit }: RoleReleases, [stage, release]: Running): RollbackRefusal {
-  const [failed, running] = [stage.releases[0] ?? release, release].map(describeRelease);
+  const failed = describeRelease(stage.releases[0] ?? release);
+  const running = describeRelease(release);
   return ambiguous(`${failed} of ${unit} failed, and ${describeStage(stage)} still runs ${running}`);
 }
 

@@ -9,6 +9,7 @@ export function withBackupsFirst(plans: readonly UnitPlan[]): readonly UnitPlan[
     plans.findIndex(({ unit, next, repairs }) => unit.id === id && (next.kind === "start" || repairs.length > 0));
 
   const placed = plans.map((plan, index) => {
+    // Half a place puts a role between its backup and the next unit.
     const behindBackups = (plan.unit.followsBackups ?? []).map((id) => placeIfDue(id) + 0.5);
     return { plan, place: Math.max(index, ...behindBackups) };
   });

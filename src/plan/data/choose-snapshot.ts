@@ -36,7 +36,9 @@ export function dayResembling(id: string): string | null {
 /** Returns the first and the last second that a text covers. A time without a zone is in UTC, as rollcall prints it. */
 function parsePeriod(text: string): { readonly first: number; readonly last: number } | null {
   const [, day, minute, second, zoneHours = "+00", zoneMinutes = "00"] = TIME.exec(text) ?? [];
-  if (day === undefined || !new Date(`${day}T00:00Z`).toJSON()?.startsWith(day)) return null;
+  // `Date` turns February 30 into a day of March.
+  const isRealDay = day !== undefined && new Date(`${day}T00:00Z`).toJSON()?.startsWith(day);
+  if (!isRealDay) return null;
 
   const zone = `${zoneHours}:${zoneMinutes}`;
   const first = Date.parse(`${day}T${minute ?? "00:00"}:${second ?? "00"}${zone}`);
@@ -74,6 +76,6 @@ export function describeOtherImages(
   now: ReadonlyMap<string, string>,
 ): readonly string[] {
   return [...then]
-    .filter(([service, image]) => (now.get(service) ?? image) !== image)
+    .filter(([service, image]) => now.has(service) && now.get(service) !== image)
     .map(([service, image]) => `${service} ${image} → ${now.get(service)}`);
 }

@@ -3,7 +3,13 @@ import { groupBy } from "../../kit/group-by.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { affectedNodes } from "../../model/document/affected-nodes.ts";
 import type { PlanDecision, PlannedUnit } from "../../model/document/plan-document.ts";
-import { type DataSet, type DeclaredStorage, findLoadedStorage, storageOf } from "../../resources/data/data-set.ts";
+import {
+  type DataSet,
+  type DeclaredStorage,
+  findLoadedStorage,
+  hasRepository,
+  storageOf,
+} from "../../resources/data/data-set.ts";
 import { assignmentsOf } from "../../units/index.ts";
 import { backupOf, dataOf } from "../../units/node-data.ts";
 
@@ -20,10 +26,12 @@ type Statement = readonly [code: PlanDecision["code"], text: string];
 export function dataDecisions(units: readonly PlannedUnit[], change: DataChange): readonly PlanDecision[] {
   const reached = new Set(units.flatMap(affectedNodes));
   const former = new Map(change.baseState?.nodes.map((node) => [node.name, node]));
-  const found = change.state.nodes.flatMap((node) => {
-    const before = [node.name, ...node.aliases].flatMap((name) => former.get(name) ?? [])[0];
-    return reached.has(node.name) ? decisionsOn(node, before, change) : [];
-  });
+  const found = change.state.nodes
+    .filter(({ name }) => reached.has(name))
+    .flatMap((node) => {
+      const before = [node.name, ...node.aliases].map((name) => former.get(name)).find(Boolean);
+      return decisionsOn(node, before, change);
+    });
 
   const alike = groupBy(found, ({ code, unit, subject, text }) => JSON.stringify([code, unit, subject, text]));
   return [...alike.values()].flatMap((those) =>
@@ -37,11 +45,11 @@ function decisionsOn(node: Node, before: Node | undefined, change: DataChange): 
 
   const formerRoles = before && change.baseState ? assignmentsOf(before, change.baseState) : [];
   const backup = backupOf(roles);
-  const formerBackup = backupOf(formerRoles);
+  const isSaved = hasRepository(backup);
+  const wasSaved = hasRepository(backupOf(formerRoles));
+
   return dataOf(roles).flatMap(({ role, set }) => {
     const former = dataOf(formerRoles).find((data) => data.set.name === set.name)?.set;
-    const isSaved = backup !== null && !("external" in backup);
-    const wasSaved = formerBackup !== null && !("external" in formerBackup);
     const statements = [
       ...(former ? describeOtherStorage(former, set) : []),
       ...describeMissingData(node.name, set, backup !== null, change),
@@ -55,24 +63,23 @@ function decisionsOn(node: Node, before: Node | undefined, change: DataChange): 
 function describeOtherStorage(former: DataSet, set: DataSet): readonly Statement[] {
   const isKept = (storage: DeclaredStorage, place: string): boolean =>
     set.storage.some(({ source, places }) => source === storage.source && (source !== null || places.includes(place)));
+
   return storageOf(former, "covered", "uncovered", "external").flatMap((storage) =>
     storage.places.flatMap((place): Statement[] => {
       const now = set.storage.find(({ places }) => places.includes(place));
-      if (now === undefined ? isKept(storage, place) : now.source === storage.source) return [];
+      const isUnchanged = now === undefined ? isKept(storage, place) : now.source === storage.source;
+      if (isUnchanged) return [];
 
       const from = storage.source ?? storage.key;
-      const to = now?.source ?? now?.key;
-
       const service = place.replace(/:.*/s, "");
       const loaded = findLoadedStorage(former, set).find(({ dump }) => dump?.service === service);
-      if (loaded !== undefined && (now ?? loaded) === loaded)
-        return [
-          [
-            "other-storage",
-            `${service} gets ${loaded.source ?? loaded.key}, loaded from a dump of ${from}, which stays on the node`,
-          ],
-        ];
+      const isReplacedByLoaded = loaded !== undefined && (now === undefined || now === loaded);
+      if (isReplacedByLoaded) {
+        const text = `${service} gets ${loaded.source ?? loaded.key}, loaded from a dump of ${from}, which stays on the node`;
+        return [["other-storage", text]];
+      }
 
+      const to = now?.source ?? now?.key;
       const change = to === undefined ? `no longer gets ${from}` : `gets ${to} instead of ${from}`;
       return [["other-storage", `${place} ${change}, whose data stays on the node, and is not copied`]];
     }),
@@ -81,21 +88,19 @@ function describeOtherStorage(former: DataSet, set: DataSet): readonly Statement
 
 function describeMissingData(node: string, set: DataSet, hasBackup: boolean, change: DataChange): readonly Statement[] {
   const expected = change.state.expectedData?.get(node)?.get(set.name);
-  const keys = abbreviateList(storageOf(set, "covered").map(({ key }) => key));
-  if (!hasBackup && expected === undefined)
-    return change.replaced.has(node) && keys !== ""
-      ? [["data-missing", `a new machine starts with empty ${keys}, because the node has no backup`]]
-      : [];
-  if (expected === undefined || (expected.from === null && !change.replaced.has(node))) return [];
+  const isNewMachine = change.replaced.has(node);
+  if (expected === undefined) {
+    const keys = abbreviateList(storageOf(set, "covered").map(({ key }) => key));
+    const startsEmpty = isNewMachine && !hasBackup && keys !== "";
+    if (!startsEmpty) return [];
+    return [["data-missing", `a new machine starts with empty ${keys}, because the node has no backup`]];
+  }
+  if (expected.from === null && !isNewMachine) return [];
 
   const source = expected.from === null ? "" : ` from ${expected.from.node}`;
   const need = hasBackup ? "" : "; the node has no backup to restore with";
-  return [
-    [
-      "data-missing",
-      `with empty storage, it waits until a restore brings its data${source}, or starts it empty${need}`,
-    ],
-  ];
+  const text = `with empty storage, it waits until a restore brings its data${source}, or starts it empty${need}`;
+  return [["data-missing", text]];
 }
 
 function describeCoverage(former: DataSet | undefined, set: DataSet): readonly Statement[] {
@@ -104,24 +109,25 @@ function describeCoverage(former: DataSet | undefined, set: DataSet): readonly S
       ({ key, use, dump }) => key === storage.key && use === storage.use && dump?.service === storage.dump?.service,
     );
 
-  const keysOf = (...uses: readonly DeclaredStorage["use"][]): string =>
-    abbreviateList(
-      storageOf(set, ...uses)
-        .filter((storage) => isNew(storage))
-        .map((storage) => storage.key),
-    );
+  const describeNew = (
+    code: PlanDecision["code"],
+    storage: readonly DeclaredStorage[],
+    remark: string,
+  ): readonly Statement[] => {
+    const keys = abbreviateList(storage.filter(isNew).map(({ key }) => key));
+    return keys === "" ? [] : [[code, `${keys}${remark}`]];
+  };
 
-  const covered = storageOf(set, "covered").filter(isNew);
-  const dumped = abbreviateList(covered.filter(({ dump }) => dump).map(({ key }) => key));
+  const files = storageOf(set, "covered").filter(({ dump }) => !dump);
+  const dumps = storageOf(set, "covered").filter(({ dump }) => dump);
   const stall = set.writers.length === 0 ? "" : `; each backup stalls ${abbreviateList(set.writers)} for a moment`;
-  const statements: readonly (readonly [...Statement, keys: string])[] = [
-    ["backed-up", stall, abbreviateList(covered.filter(({ dump }) => !dump).map(({ key }) => key))],
-    ["backed-up", ", as a dump without a stall; it and the other files do not show one moment", dumped],
-    ["backed-up", `, if it gets files that git does not have${stall}`, keysOf("possible")],
-    ["not-backed-up", "; to decide that, name it under data", keysOf("uncovered")],
-    ["not-backed-up", ", as data declares", keysOf("disposable", "external")],
+  return [
+    ...describeNew("backed-up", files, stall),
+    ...describeNew("backed-up", dumps, ", as a dump without a stall; it and the other files do not show one moment"),
+    ...describeNew("backed-up", storageOf(set, "possible"), `, if it gets files that git does not have${stall}`),
+    ...describeNew("not-backed-up", storageOf(set, "uncovered"), "; to decide that, name it under data"),
+    ...describeNew("not-backed-up", storageOf(set, "disposable", "external"), ", as data declares"),
   ];
-  return statements.flatMap(([code, rest, keys]): Statement[] => (keys === "" ? [] : [[code, `${keys}${rest}`]]));
 }
 
 function describeEndOfBackups(former: DataSet): readonly Statement[] {

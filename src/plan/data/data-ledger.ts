@@ -40,6 +40,7 @@ export function listDataHolders(
 ): readonly DataHolder[] {
   const roles = new Map(state.nodes.map((node) => [node, assignmentsOf(node, state)]));
   if (known.dataLedger === undefined && ![...roles.values()].some(backupOf)) return [];
+
   const nodes = new Map(state.nodes.flatMap((node) => [...node.aliases, node.name].map((name) => [name, node])));
   const placeOf = (name: string, before?: Entry): Pick<Entry, "node" | "aliases" | "stage"> => {
     const node = nodes.get(name);
@@ -49,6 +50,7 @@ export function listDataHolders(
   const entries = new Map<string, Entry>();
   const put = (entry: Entry): void => void entries.set(keyOf(entry), entry);
 
+  // Start from the stored entries, under the names that their nodes have today.
   const sets = [...roles].flatMap(([node, own]) => dataOf(own).map(({ set }) => ({ node, set })));
   const lasting = new Set(sets.filter(({ node, set }) => isLasting(node, set, known)).map(({ set }) => set.name));
   const isDisposable = (data: string): boolean => imageVolumes.get(data) === false && !lasting.has(data);
@@ -60,6 +62,7 @@ export function listDataHolders(
   const declared = sets
     .filter(({ set }) => isListed(set.name) || imageVolumes.get(set.name))
     .map(({ node, set }) => ({ data: set.name, ...placeOf(node.name) }));
+
   // An image's volume shows only after the first node of its rollout.
   const firstRollouts = listFirstRollouts(earlier);
   const revealed = declared.filter((entry) => !isListed(entry.data) && firstRollouts.has(keyOf(entry)));
@@ -68,22 +71,30 @@ export function listDataHolders(
   const names = new Set([...stored, ...declared.map(({ data }) => data)]);
   const wanted = new Set(declared.map(keyOf));
   listAbandonedMoves([...entries.values()], wanted).forEach(put);
+
+  // A node holds what it has verified.
   const arrived: Entry[] = [];
   for (const { data, node, machine_id } of listVerified(known).filter((holder) => names.has(holder.data))) {
     const before = entries.get(keyOf({ data, node }));
-    if (before?.state === "succeeded" && !wanted.has(keyOf(before))) continue;
+    const isWanted = wanted.has(keyOf({ data, node }));
+    if (before?.state === "succeeded" && !isWanted) continue;
+
     // A node keeps its marker until its role is released, which may be after the role has come back.
-    const state = hasHandedOver(node, data, known) && wanted.has(keyOf({ data, node })) ? "awaited" : "held";
+    const state = isWanted && hasHandedOver(node, data, known) ? "awaited" : "held";
     if (before?.state === "awaited" && state === "held") arrived.push(before);
     const from = state === "awaited" && before?.from !== undefined && { from: before.from };
     put({ data, ...placeOf(node, before), state, machine_id, ...from });
   }
+
+  // A move ends when its data has arrived.
   const listed = (): readonly DataHolder[] =>
     [...entries.values()].map((entry) => ({ ...entry, isDeclared: wanted.has(keyOf(entry)) }));
   for (const holder of arrived) {
     const source = findPredecessor(holder, listed());
     if (source !== undefined) put({ ...source, state: "succeeded" });
   }
+
+  // Every other node that declares the data either waits for it, or is new.
   const kept = listed().filter(({ state, isDeclared }) => state === "held" || (state === "succeeded" && !isDeclared));
   const holders = groupBy(
     kept.filter(({ state }) => state === "held"),
@@ -92,11 +103,13 @@ export function listDataHolders(
   const coming = declared.flatMap((holder): DataHolder | [] => {
     const { state: before, from } = entries.get(keyOf(holder)) ?? {};
     if (before === "held") return [];
+
     const others = holders.get(holder.data)?.filter((other) => sharesStage(holder, other)) ?? [];
     const state = isAwaited(before, others) ? "awaited" : "new";
     return { ...holder, state, machine_id: null, ...(from !== undefined && { from }), isDeclared: true };
   });
 
+  // The remaining entries are notes: on backups, on the volumes of images, and on stacks without storage.
   const withBackup = [...roles].filter(([, own]) => backupOf(own) !== null);
   const backups = listBackups(
     withBackup.map(([node]) => placeOf(node.name)),
@@ -217,7 +230,9 @@ function listBackups(
 /** The target of a move may have started, and taken writes, without ever being verified. Its source's copy is then outdated. */
 function listAbandonedMoves(entries: readonly Entry[], wanted: ReadonlySet<string>): readonly Entry[] {
   return entries.flatMap(({ from, ...target }): readonly Entry[] => {
-    if (from === undefined || target.state !== "awaited" || wanted.has(keyOf(target))) return [];
+    const isAbandoned = from !== undefined && target.state === "awaited" && !wanted.has(keyOf(target));
+    if (!isAbandoned) return [];
+
     const sources = entries.filter(
       (entry) =>
         entry.data === target.data && [entry.node, ...entry.aliases].includes(from) && !wanted.has(keyOf(entry)),
@@ -234,13 +249,14 @@ function isAwaited(before: Entry["state"] | undefined, holders: readonly DataHol
 
 /** Each node that has waited takes the place of one that has left: the one that its restore named, or else the one that was offered. */
 function findPredecessor(arrived: Entry, all: readonly DataHolder[]): DataHolder | undefined {
-  return all
-    .filter(
-      (holder) =>
-        holder.data === arrived.data && holder.state === "held" && !holder.isDeclared && sharesStage(arrived, holder),
-    )
-    .sort((a, b) => compareText(a.node, b.node))
-    .find(({ node, aliases }) => [node, ...aliases].includes(arrived.from ?? node));
+  const departed = all
+    .filter(({ state, isDeclared }) => state === "held" && !isDeclared)
+    .filter((holder) => holder.data === arrived.data && sharesStage(arrived, holder))
+    .sort((a, b) => compareText(a.node, b.node));
+
+  const { from } = arrived;
+  if (from === undefined) return departed[0];
+  return departed.find(({ node, aliases }) => [node, ...aliases].includes(from));
 }
 
 /** Without a known stage, as after the stages were introduced, a holder counts for all. */
@@ -269,18 +285,15 @@ function hasHandedOver(node: string, data: string, { reports }: Known): boolean 
 
 function listVerified({ states }: Known): readonly Pick<Entry, "data" | "node" | "machine_id">[] {
   return [...states.values()].flatMap(({ node, markers }) =>
-    markers.flatMap(({ result, proved, machine_id }) =>
-      (result === "released" ? [] : (proved?.resources ?? [])).flatMap(({ type, removal }) =>
+    markers
+      .filter(({ result }) => result !== "released")
+      .flatMap(({ result, proved, machine_id }) => {
         // An unfinished visit may be the first on another machine.
-        removal
-          ? {
-              data: `${type}:${removal.name ?? removal.path}`,
-              node,
-              machine_id: result === "converged" ? machine_id : null,
-            }
-          : [],
-      ),
-    ),
+        const machine = result === "converged" ? machine_id : null;
+        return (proved?.resources ?? []).flatMap(({ type, removal }) =>
+          removal ? { data: `${type}:${removal.name ?? removal.path}`, node, machine_id: machine } : [],
+        );
+      }),
   );
 }
 
@@ -300,6 +313,7 @@ export function expectedDataOf(holders: readonly DataHolder[]): ReadonlyMap<stri
       { machineId: holder.machine_id, from: holder.state === "held" ? null : other, other, hasImageVolumes },
     ];
   };
+
   const byNode = groupBy(
     holders.filter(({ state, isDeclared }) => state !== "new" && isDeclared),
     ({ node }) => node,

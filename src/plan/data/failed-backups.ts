@@ -16,8 +16,9 @@ export function failedBackupDecisions(
   return units.flatMap((planned) =>
     affectedNodes(planned).flatMap((node): readonly PlanDecision[] => {
       const failed = observedState.reports.get(node)?.backups?.filter(({ failure }) => failure !== null) ?? [];
-      const role = failed.length === 0 ? undefined : assignmentIn(state, planned.unit, node);
+      if (failed.length === 0) return [];
 
+      const role = assignmentIn(state, planned.unit, node);
       return dataOf(role ? [role] : [])
         .filter(({ set }) => set.returnsWithRelease && failed.some(({ name }) => name === set.name))
         .map(({ set }) => ({

@@ -55,14 +55,14 @@ export function deployedVersions({ unit, cells, proofs }: UnitState, context: De
   const versions = unit.targets.flatMap((target, index) => {
     const seen = context.seen.get(target.node);
     const cell = cells[index];
-    const state = cell?.state;
-    if (seen === undefined || seen.node.inactive !== undefined || state === "claimed" || state === "not-for-me")
-      return [];
+    if (seen === undefined || seen.node.inactive !== undefined || isExempt(cell)) return [];
 
     const pinned = pinnedOn(target.node);
     const isRestored = target.node === context.restored && unit.repeats && target.action === "converge";
     const own = pinned ?? (isRestored ? lastRunVersion(lastOn(target.node), seen, context) : null);
-    if (own !== null || cell?.state !== "pending" || cell.reason === "data-missing") return own ?? [];
+    if (own !== null) return own;
+
+    if (cell?.state !== "pending" || cell.reason === "data-missing") return [];
     // A restore passes a freeze only with what its node has run. The stage's version would be a change there.
     if (isRestored && context.isInstallHeld) return [];
     if ((target.action === "release" && !unit.repeats) || target.after !== undefined) return [];
@@ -74,6 +74,10 @@ export function deployedVersions({ unit, cells, proofs }: UnitState, context: De
   return versions.map((version) => withKeptPaths(version, context.rollback));
 }
 
+function isExempt(cell: BoardCell | undefined): boolean {
+  return cell?.state === "claimed" || cell?.state === "not-for-me";
+}
+
 /** Returns what a node last verified, on whatever machine. A begun marker of that version may be an unfinished install. */
 function lastRunVersion(
   last: Marker | undefined,
@@ -82,9 +86,11 @@ function lastRunVersion(
 ): DeployedVersion | null {
   const version = verifiedVersion(seen.node.name, last, context);
   if (last === undefined || version === null) return null;
+
   const isUnfinished = last.result !== "converged" && last.digest === version.proof.digest;
   const isInstall = last.machine_id !== seen.machine || isUnfinished;
   const condition = isInstall ? "missing" : "intact";
+
   const later = last.result === "converged" ? undefined : context.unverified;
   const ran = later ? { ...version, proof: { ...version.proof, ...later }, surroundings: undefined } : version;
   return { ...ran, node: seen.node.name, isInstall, condition, drift: [], isAdopted: false, adopted: [] };
@@ -103,6 +109,7 @@ function waitingVersionOf(
 ): DeployedVersion | null {
   const { unit, target, seen, context } = facts;
   if (last === undefined || last.machine_id !== seen.machine) return null;
+
   const isNewest = last.unit === unit.id && last.proved?.digest === target.digest;
   const waits = !isNewest || proof?.kind === "secret-changed" || hasOtherRules(context.state, last.proved);
   return waits ? ownVersionOf(last, facts) : null;
@@ -167,12 +174,16 @@ function stageInstallOf(
 
   // The targets of a parcel are fixed, so a new node never gets an earlier one.
   const isTarget = target.action === "converge" && (waiting.repeats || waiting.reversible || last !== undefined);
-  const version = isTarget && (isNewMachine || last.result !== "converged") ? stages.of(target, last) : null;
+  const mayNeedInstall = isTarget && (isNewMachine || last.result !== "converged");
+  if (!mayNeedInstall) return null;
+
+  const version = stages.of(target, last);
   if (version === null || !(isNewMachine || wasInstallBegun(version, facts))) return null;
   if (waiting.reversible && !mayInstallUpgrade(version.unit, last?.unit, facts.context)) return null;
 
   const isRepair = ({ unit }: Marker): boolean => unit === version.unit && wasInstallBegun(version, facts);
   const condition = unfinishedCondition(isRepair, facts) ?? "missing";
+
   const { unit, proof, verifiedOn, surroundings } = version;
   return {
     unit,
@@ -193,6 +204,7 @@ function wasInstallBegun({ unit, proof }: VerifiedVersion, { target, seen, conte
   const marker = seen.state?.markers.find((candidate) => candidate.unit === unit);
   const events = context.observedState.rollouts.get(rolloutId(unit, proof.unit_digest)) ?? [];
   if (marker === undefined || marker.result === "converged" || marker.digest === target.digest) return false;
+
   const isStart = events.some(
     (event) => event.event === "node-started" && event.node === target.node && event.run_id === marker.run_id,
   );
@@ -204,15 +216,14 @@ function unfinishedCondition(
   isRepair: (marker: Marker) => boolean,
   { seen, line, context }: TargetFacts,
 ): DeployedVersion["condition"] | null {
-  const unfinished = (seen.state?.markers ?? []).filter(
-    ({ unit, result, machine_id }) =>
-      line.has(unit) && (result === "begun" || result === "differs") && (machine_id ?? seen.machine) === seen.machine,
-  );
-  if (
-    unfinished.some((marker) => !isRepair(marker) && !isBackAtVerified(seen.node.name, marker, context.observedState))
-  )
-    return "partial";
+  const unfinished = (seen.state?.markers ?? [])
+    .filter(({ unit, result }) => line.has(unit) && (result === "begun" || result === "differs"))
+    .filter(({ machine_id }) => machine_id === null || machine_id === seen.machine);
+  const hasLeftChanges = (marker: Marker): boolean =>
+    !isRepair(marker) && !isBackAtVerified(seen.node.name, marker, context.observedState);
+  if (unfinished.some(hasLeftChanges)) return "partial";
 
   const repair = unfinished.find(isRepair);
-  return repair === undefined ? null : repair.result === "begun" ? "interrupted" : "failed";
+  if (repair === undefined) return null;
+  return repair.result === "begun" ? "interrupted" : "failed";
 }

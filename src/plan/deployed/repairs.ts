@@ -33,13 +33,14 @@ export function dueRepairs(candidates: readonly DeployedVersion[], rules: Repair
   const { unit, deployed, options, isAutomatic } = rules;
   const failures = deployed.filter(({ condition }) => condition === "failed").length;
   const isUnasked = isAutomatic && failures <= unit.policy.failureThreshold;
-
   const isExplicit = options.isExplicit === true;
+
   const isDue = (version: DeployedVersion): boolean => {
     const { condition, drift, isInstall, ignored = [] } = version;
     if (condition === "newer") return failures <= unit.policy.failureThreshold || isExplicit;
     if (condition === "interrupted") return isAutomatic || isExplicit;
     if (condition === "missing") return isUnasked || isExplicit;
+
     // Like the newest parcel, an earlier one is repeated only if the operator selects it.
     const isSelected = unit.repeats || [unit.id, version.unit].some((id) => options.units?.has(id));
     if (condition === "failed") return isExplicit && (isSelected || isInstall);
@@ -63,6 +64,7 @@ function isHeld(version: DeployedVersion, rules: RepairRules): boolean {
   const purpose = rules.options.restores === undefined ? purposeOfRepair(version) : "restore";
   const work = { purpose, trigger, unit, isInstall, rolloutId: rolloutId(id, proof.unit_digest) } as const;
   if (lacksSecret && holds.obeys("missing-secret", work)) return true;
+
   const hold = holds.find({ ...work, isUnitNamed: isNamedByOperator(unit, rules) });
   // A repair that an earlier run left unfinished is completed at any hour.
   return hold !== null && !(hold.kind === "hours" && condition === "interrupted");
@@ -103,9 +105,9 @@ export function withVersionConditions(
   deployed: readonly DeployedVersion[],
 ): readonly BoardCell[] {
   const drifted = new Map(
-    deployed.flatMap((version) =>
-      version.condition === "drifted" || isReturning(version) ? [[version.node, version] as const] : [],
-    ),
+    deployed
+      .filter((version) => version.condition === "drifted" || isReturning(version))
+      .map((version) => [version.node, version]),
   );
   if (drifted.size === 0) return cells;
 

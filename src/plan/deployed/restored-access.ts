@@ -19,8 +19,8 @@ export function findRestoredAccess(current: DesiredState, reverted: DesiredState
     const then = assignmentsOf(node, reverted);
     const key = [...now, ...then].map(({ digest }) => digest).join();
     if (seen.has(key)) return [];
-
     seen.add(key);
+
     const index = indexResources(resourcesOf(now));
     const kept = new Set(resourcesOf(then).map(({ spec }) => spec.id));
     const granted = resourcesOf(then).filter((resource) => restoresAccess(resource, index));
@@ -31,7 +31,7 @@ export function findRestoredAccess(current: DesiredState, reverted: DesiredState
 }
 
 function resourcesOf(assignments: readonly Assignment[]): readonly DeclaredResource[] {
-  return assignments.flatMap(({ registeredAt, resources }) => (registeredAt === null ? resources : []));
+  return assignments.filter(({ registeredAt }) => registeredAt === null).flatMap(({ resources }) => resources);
 }
 
 function isRevocation(resource: DeclaredResource): boolean {

@@ -42,13 +42,15 @@ export function withoutRevokedAccess(
   if (successors.some((other) => isSameDeclaration(other, resource))) return resource;
 
   const withheld = { ...resource, isWithheld: true } as const;
-  if (assets.some((asset) => current.takenAssets.has(asset)) || hasFormerSecret(resource, successors, current))
-    return withheld;
+  const isTaken = assets.some((asset) => current.takenAssets.has(asset));
+  if (isTaken || hasFormerSecret(resource, successors, current)) return withheld;
   if (isSetuid(resource) && !successors.some(isSetuid)) return withheld;
 
   const type = resourceType(resource.spec.type);
-  if (type.provides !== "account" && type.provides !== "group")
-    return grantsAccess(resource) && !successors.some((other) => hasEveryLine(other, resource)) ? withheld : resource;
+  if (type.provides !== "account" && type.provides !== "group") {
+    const isRevoked = grantsAccess(resource) && !successors.some((other) => hasEveryLine(other, resource));
+    return isRevoked ? withheld : resource;
+  }
   if (type.removal(resource.spec) === null) return resource;
 
   const present = successors.filter(({ spec }) => spec.type === type.type && type.removal(spec) !== null);
@@ -71,12 +73,15 @@ export function filesThatServicesLack(
   drains: boolean,
 ): readonly string[] {
   const types = resources.map(({ spec }) => resourceType(spec.type));
-  if (!drains && !types.some(({ service, hasUnknownEffects }) => service !== undefined || hasUnknownEffects)) return [];
-  return resources.flatMap((resource) => {
-    const path = resource.isWithheld ? declaredPath(resource) : null;
-    const isProvided = assetsOf(resource).some((asset) => takenAssets.has(asset));
-    return path === null || isProvided || trustCodeOf(path) !== null ? [] : path;
-  });
+  const mayStartService = types.some(({ service, hasUnknownEffects }) => service !== undefined || hasUnknownEffects);
+  if (!drains && !mayStartService) return [];
+
+  const isProvided = (resource: DeclaredResource): boolean =>
+    assetsOf(resource).some((asset) => takenAssets.has(asset));
+  return resources
+    .filter((resource) => resource.isWithheld && !isProvided(resource))
+    .flatMap((resource) => declaredPath(resource) ?? [])
+    .filter((path) => trustCodeOf(path) === null);
 }
 
 /**

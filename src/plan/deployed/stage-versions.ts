@@ -107,9 +107,14 @@ function takesPart(cell: BoardCell | undefined): boolean {
 function reachedEveryTarget(log: readonly RolloutEvent[], nodes: ReadonlySet<string>): boolean {
   const open = new Set<string>();
   for (const event of log) {
-    if (event.event === "created") for (const { node } of event.targets) if (nodes.has(node)) open.add(node);
-    if (event.event === "node-succeeded" && open.delete(event.node) && open.size === 0) return true;
+    const targets = event.event === "created" ? event.targets : [];
+    for (const { node } of targets) if (nodes.has(node)) open.add(node);
+    if (event.event !== "node-succeeded") continue;
+
+    const wasOpen = open.delete(event.node);
+    if (wasOpen && open.size === 0) return true;
   }
+
   // Only the logs of finished rollouts are ever deleted.
   return open.size === 0;
 }

@@ -28,7 +28,9 @@ type Planned = Omit<Attempt, "runId" | "at" | "result">;
 
 /** Returns what the logs of a unit have tried, by generation. The attempts of one commit are in the order of their log. */
 export function attemptsOf(rollouts: ObservedState["rollouts"], unit: string): readonly Attempt[] {
-  const attempts = [...rollouts].flatMap(([id, events]) => (id.startsWith(`${unit}@`) ? attemptsIn(events) : []));
+  const attempts = [...rollouts]
+    .filter(([id]) => id.startsWith(`${unit}@`))
+    .flatMap(([, events]) => attemptsIn(events));
   return attempts.sort((a, b) => a.generation - b.generation);
 }
 
@@ -36,20 +38,15 @@ function attemptsIn(events: readonly RolloutEvent[]): readonly Attempt[] {
   const planned = new Map<string, Planned>();
   let waiting = new Set<string>();
   const found = new Map<string, Attempt>();
-
   const machines = new Map<string, string | undefined>();
+
   const note = (node: string, result: Attempt["result"], event: RolloutEvent): void => {
     const { run_id: runId, at } = event;
     const version = planned.get(node);
+    if (version === undefined) return;
+
     // A version can still fail on a node after its wave, so the last event of a visit decides.
-    if (version !== undefined)
-      found.set(`${node} ${runId} ${version.commit}`, {
-        ...version,
-        runId,
-        at,
-        result,
-        machine: machines.get(node),
-      });
+    found.set(`${node} ${runId} ${version.commit}`, { ...version, runId, at, result, machine: machines.get(node) });
   };
 
   for (const event of events) {

@@ -19,7 +19,7 @@ export interface ReleaseVersions {
 export function changedBy({ earlier, releases, stays = () => false }: ReleaseVersions): readonly string[] {
   const all = new Map([earlier, ...releases].flatMap(({ resources }) => [...resources]));
   // A health check has no id of its own, and changes nothing on a node.
-  const judged = [...all].flatMap(([id, { resource }]) => (isHealthCheck(resource.spec) || stays(id) ? [] : id));
+  const judged = [...all].filter(([id, { resource }]) => !isHealthCheck(resource.spec) && !stays(id)).map(([id]) => id);
   return [...judged, RULES].filter((id) =>
     releases.some((rendering) => !isSame(textOf(id, earlier), textOf(id, rendering))),
   );
@@ -97,15 +97,13 @@ function linesOf(text: ResourceText | undefined): ReadonlySet<string> {
 /** An addition may have been renamed and edited, so every new resource of its type may be what is left of it. */
 function findAddition(id: string, later: Rendering, { earlier, releases, stays }: ReleaseVersions): readonly string[] {
   const added = releases.flatMap(({ resources }) => resources.get(id) ?? []);
-  const mayBeAddition = (other: string, resource: RenderedResource): boolean =>
-    added.some((addition) =>
-      isRemoval(resource.resource)
-        ? isSame(addition, resource)
-        : resource.resource.spec.type === addition.resource.spec.type,
-    ) && stays?.(other) !== true;
+  const mayBeAddition = (candidate: RenderedResource): boolean => {
+    if (isRemoval(candidate.resource)) return added.some((addition) => isSame(addition, candidate));
+    return added.some(({ resource }) => resource.spec.type === candidate.resource.spec.type);
+  };
 
   return [...later.resources]
-    .filter(([other, resource]) => !earlier.resources.has(other) && mayBeAddition(other, resource))
+    .filter(([other, resource]) => !earlier.resources.has(other) && mayBeAddition(resource) && !stays?.(other))
     .map(([other]) => other);
 }
 

@@ -25,13 +25,11 @@ export function revertMovedLines(
     const own = place && files.get(place.path);
     if (!place || !own) return null;
 
-    // The context of the next hunk may reach into this one.
-    for (const [all, start] of [
-      [own, place.start],
-      [lines, hunk.start],
-    ] as const)
-      all.splice(start, hunk.length, ...hunk.restored);
+    own.splice(place.start, hunk.length, ...hunk.restored);
     edited.set(place.path, own.join("\n"));
+
+    // The context of the next hunk may reach into this one.
+    lines.splice(hunk.start, hunk.length, ...hunk.restored);
   }
   return edited;
 }
@@ -66,12 +64,14 @@ function locate(
     const first = Math.max(0, start - above);
     const wanted = lines.slice(first, start + length + below);
     if (wanted.every((line) => line.trim() === "")) continue;
+
     const found = [...files].flatMap(([path, own]) =>
       own.flatMap((_, index) =>
         wanted.every((line, offset) => own[index + offset] === line) ? { path, start: index + start - first } : [],
       ),
     );
-    if (found.length > 0) return found.length === 1 ? (found[0] ?? null) : null;
+    if (found.length > 1) return null;
+    if (found[0] !== undefined) return found[0];
   }
   return null;
 }

@@ -20,7 +20,8 @@ export function findMoves([earlier, later]: States): readonly AssetMove[] {
     return [...old].flatMap(([asset, had]) => {
       const has = now.get(asset) ?? [];
       const gainers = has.filter((role) => !had.includes(role));
-      return had.flatMap((from) => (has.includes(from) ? [] : gainers.map((to) => ({ asset, from, to }))));
+      const losers = had.filter((role) => !has.includes(role));
+      return losers.flatMap((from) => gainers.map((to) => ({ asset, from, to })));
     });
   });
   return [...new Map(moves.map((move) => [JSON.stringify(move), move])).values()];
@@ -59,9 +60,10 @@ export function findChangedAssets(states: States, roles: readonly string[]): Rea
 
 function differingAssets(earlier: Rendering, later: Rendering): readonly string[] {
   return [...earlier.resources, ...later.resources].flatMap(([id, { resource }]) => {
-    const one = earlier.resources.get(id);
-    const other = later.resources.get(id);
-    if (one?.text === other?.text && one?.binary === other?.binary) return [];
+    const before = earlier.resources.get(id);
+    const after = later.resources.get(id);
+    if (before?.text === after?.text && before?.binary === after?.binary) return [];
+
     const assets = assetsOf(resource);
     return assets.length > 0 ? assets : [id];
   });

@@ -19,15 +19,13 @@ export function hasOnlyOtherValues(main: ResourceText, { earlier, releases, reje
 
   const released = releases.map(({ text }) => text.split(WORD));
   const shaped = released.filter((parts) => haveSameShape(before, parts));
-  const isRejected = [...released, ...rejected.map(({ text }) => text.split(WORD))].map((parts) =>
-    valueTest(before, parts),
-  );
+  const isChangedPlace = (index: number): boolean => shaped.some((parts) => parts[index] !== before[index]);
 
-  return now.every(
-    (word, index) =>
-      word === before[index] ||
-      (shaped.some((parts) => parts[index] !== before[index]) && !isRejected.some((test) => test(word, index))),
-  );
+  const badVersions = [...released, ...rejected.map(({ text }) => text.split(WORD))];
+  const tests = badVersions.map((parts) => valueTest(before, parts));
+  const isRejected = (word: string, index: number): boolean => tests.some((test) => test(word, index));
+
+  return now.every((word, index) => word === before[index] || (isChangedPlace(index) && !isRejected(word, index)));
 }
 
 function haveSameShape(one: readonly string[], other: readonly string[]): boolean {

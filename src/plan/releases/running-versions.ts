@@ -36,7 +36,7 @@ export function runningVersions(
     const { commit, digest, unit_digest: unitDigest } = version;
     const surroundings = surroundingsOf(version, rollbacks) ?? { secrets: commit };
     const machine = observedState.reports.get(node.name)?.machine_id ?? marker.machine_id;
-    const isSameMachine = (marker.machine_id ?? machine) === machine;
+    const isSameMachine = marker.machine_id === null || marker.machine_id === machine;
     const isCertain = isSameMachine && extent === "whole" && present?.digest === digest;
     return { node, marker, commit, unitDigest, digest, surroundings, isCertain };
   });

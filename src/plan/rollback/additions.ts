@@ -25,7 +25,8 @@ export function isRemovedByRollback(resource: DeclaredResource): boolean {
 export function hasMoved(earlier: DeclaredResource, later: DeclaredResource): boolean {
   const before = assetsOf(earlier);
   const after = assetsOf(later);
-  const isRemovable = typeof (resourceType(later.spec.type).removal(later.spec) ?? "stays") !== "string";
+  const removal = resourceType(later.spec.type).removal(later.spec);
+  const isRemovable = removal !== null && removal !== "stays";
   return isRemovable && after.length > 0 && !after.some((asset) => before.includes(asset));
 }
 
@@ -58,11 +59,9 @@ function triggersOf(
   siblings: readonly DeclaredResource[],
   facts: NodeFacts,
 ): Readonly<Record<string, string>> {
-  const triggers = siblings.flatMap((resource) =>
-    resourceType(resource.spec.type).containers
-      ? []
-      : (resourceType(resource.spec.type).trigger?.(resource, added, facts, siblings) ?? []),
-  );
+  const triggers = siblings
+    .filter(({ spec }) => !resourceType(spec.type).containers)
+    .flatMap((resource) => resourceType(resource.spec.type).trigger?.(resource, added, facts, siblings) ?? []);
 
   const entries = (["restart", "reload"] as const).flatMap((how) => {
     const watching = triggers

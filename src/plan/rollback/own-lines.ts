@@ -18,6 +18,8 @@ export function findOwnLines(
     for (const { resource, content, example } of items) {
       const node = nodeIn(base, example?.name ?? nodes[0] ?? "");
       const known = linesOf(node && renderingOf(base, unit, node)?.resources.get(resource));
+
+      // The first two lines of a diff are its header.
       const changed = content?.status === "text" ? content.diff.split("\n").slice(2) : [];
       const own = changed.filter((line) => line[0] === (known.has(line.slice(1)) ? "-" : "+"));
       if (own.length > 0) found.set(resource, new Set([...(found.get(resource) ?? []), ...own]));

@@ -23,7 +23,7 @@ export function pinnedVersion(
   // After the hold, a node still goes back unless a newer version has reached it first.
   if (!rollback.isHolding && !isAttempt && marker.run_id !== pin.visit) return null;
 
-  const isInstall = (marker.machine_id ?? seen.machine) !== seen.machine;
+  const isInstall = marker.machine_id !== null && marker.machine_id !== seen.machine;
   // After the hold, a later visit that fails on a node with the version is an ordinary repair.
   const isRepair = !rollback.isHolding && marker.result === "differs" && marker.run_id !== pin.visit;
   const isFinished = marker.result === "converged" || isRepair || isBackAtVerified(node, marker, observedState);
@@ -32,7 +32,7 @@ export function pinnedVersion(
   const version = { ...versionOf(pin, node, rollback), node, isInstall, drift: [], isAdopted: false, adopted: [] };
   if (isInstall) return { ...version, condition: "missing" };
 
-  const from = pin.from ?? rollback.request.pins.find((pin) => pin.from !== null)?.from ?? pin.to;
+  const from = pin.from ?? rollback.request.pins.find((other) => other.from !== null)?.from ?? pin.to;
   return { ...version, condition: isAttempt ? conditionOfAttempt(marker, pin) : "newer", returnsFrom: from.commit };
 }
 

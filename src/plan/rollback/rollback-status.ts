@@ -20,6 +20,7 @@ const KEPT_REASONS: ReadonlySet<PendingReason> = new Set([
 /** A node that still runs the rolled-back version does not count as applied, although main declares that version. */
 export function withRolledBackCells(cells: readonly BoardCell[], rollback?: RoleRollback): readonly BoardCell[] {
   if (rollback?.isHolding !== true) return cells;
+
   const { advice } = rollbackHold(rollback);
   const detail = describeHold(rollback);
   return cells.map((cell): BoardCell => {
@@ -39,6 +40,7 @@ export function nodesThatReturnFirst(
   rollback: RoleRollback | undefined,
 ): ReadonlySet<string> {
   if (rollback === undefined) return new Set();
+
   const declared = new Map(unit.targets.map(({ node, digest }) => [node, digest]));
   const returning = deployed.filter(isReturning);
   const hasFailed = returning.some(({ condition }) => condition === "failed");
@@ -54,9 +56,9 @@ export function continueRollbackAdvice(
   { request, isHolding }: RoleRollback,
   { facts, availability }: PlanContext,
 ): Advice {
-  const isSilent = (node: string): boolean => facts.get(node)?.missedLastContact === true;
+  const isUnreachable = (node: string): boolean => facts.get(node)?.missedLastContact === true;
   const waiting = deployed.filter(
-    (version) => isReturning(version) && !isSilent(version.node) && facts.get(version.node)?.down === false,
+    (version) => isReturning(version) && !isUnreachable(version.node) && facts.get(version.node)?.down === false,
   );
   if (waiting.length === 0) return [];
 
@@ -64,9 +66,10 @@ export function continueRollbackAdvice(
     unit,
     waiting.map(({ node }) => node),
   );
-  const without = peers.filter((node) => isSilent(node) && !request.without.includes(node));
+  const without = peers.filter((node) => isUnreachable(node) && !request.without.includes(node));
   const again = adviseRestOfRollback(unit.id, without);
-  if (!isHolding || !waiting.some(({ condition }) => condition === "failed")) return [again];
+  const mayGiveUp = isHolding && waiting.some(({ condition }) => condition === "failed");
+  if (!mayGiveUp) return [again];
   return [again, { do: "start", unit: unit.id, effect: "gives up the rollback, and releases main as it is" }];
 }
 
@@ -91,6 +94,7 @@ export function returnsToPins({ rollback, unit }: Pick<UnitPlan, "rollback" | "u
 /** Says in a plan that the change ends the hold. A change that does not is shown as stopped. */
 export function rollbackNotes({ rollback, unit }: Pick<UnitPlan, "rollback" | "unit">): readonly string[] {
   if (rollback === undefined || rollback.endedBy !== null || rollback.isHolding) return [];
+
   const changed = abbreviateList(rollback.request.changed);
   const name = `${nameChanges(rollback.span.changes)} (${rollback.request.reason})`;
   if (returnsToPins({ rollback, unit }))
@@ -107,6 +111,7 @@ export function inReverseOrder(plans: readonly UnitPlan[], { facts, holds }: Pla
     deployed.some((version) => isReturning(version) && answers(version.node));
   return plans.map((plan, index) => {
     if (!plan.repairs.some(isReturning)) return plan;
+
     const later = plans
       .slice(index + 1)
       .filter((other) => other.rollback?.request.run_id === plan.rollback?.request.run_id);

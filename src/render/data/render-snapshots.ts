@@ -22,8 +22,11 @@ const STATE_WORDS: Readonly<Record<Snapshot["state"], string>> = {
 export function renderSnapshots(unit: string, listed: readonly ListedData[], paint: Paint): string {
   const lines = listed.flatMap(({ node, name, snapshots, error }) => {
     const backups = countingBackups(snapshots);
-    const remark = (snapshot: Snapshot): string =>
-      snapshot === backups[0] ? "newest" : backups.includes(snapshot) ? "" : STATE_WORDS[snapshot.state];
+    const remark = (snapshot: Snapshot): string => {
+      if (snapshot === backups[0]) return "newest";
+      return backups.includes(snapshot) ? "" : STATE_WORDS[snapshot.state];
+    };
+
     const rows = snapshots.map((snapshot) =>
       `  ${shortSnapshotId(snapshot.id)}  ${formatTimestamp(snapshot.at)}  ${formatSize(snapshot.bytes).padStart(9)}  ${remark(snapshot)}`.trimEnd(),
     );

@@ -79,6 +79,7 @@ function compare({ spec }: Backup, facts: NodeFacts, { changing }: CompareContex
   if (spec.state === "absent" || spec.external !== undefined)
     return installed === null ? null : driftFinding("remove", ["present"]);
   if (installed === null) return driftFinding("install", ["missing"]);
+
   const isSame =
     installed.isCurrent && installed.settings === settingsOf(spec) && !changing.has(`path:${BACKUP_ENV_FILE}`);
   return isSame ? systemDiskFinding(spec, facts) : driftFinding("install", ["content"]);
@@ -87,18 +88,21 @@ function compare({ spec }: Backup, facts: NodeFacts, { changing }: CompareContex
 /** The node keeps covering a stack or directory that no role declares any more, so its failures must show somewhere, until its files are gone. */
 function undeclaredFacts({ spec, data }: Backup, facts: NodeFacts): readonly StatedFact[] {
   if (data === undefined || spec.external !== undefined) return [];
-  return [...dataStatuses(facts)].flatMap(([name, status]) => {
-    const isCovered = name.startsWith("compose:")
-      ? facts.stacks?.records.has(name.slice(8)) !== false
-      : status.declared;
-    return data.declared.has(name) || status["handed-over"] || status.empty || !isCovered
-      ? []
-      : backupFacts({ name, storage: [], holders: [] }, data.backup, facts);
-  });
+
+  return [...dataStatuses(facts)]
+    .filter(([name, status]) => {
+      const isCovered = name.startsWith("compose:")
+        ? facts.stacks?.records.has(name.replace("compose:", "")) !== false
+        : status.declared;
+      const isGone = status["handed-over"] || status.empty;
+      return isCovered && !isGone && !data.declared.has(name);
+    })
+    .flatMap(([name]) => backupFacts({ name, storage: [], holders: [] }, data.backup, facts));
 }
 
 function problems({ spec }: Backup, siblings: readonly DeclaredResource[]): readonly ResourceProblem[] {
   if (spec.state === "absent") return [];
+
   const stated = (["repository", "password", "env", "schedule", "retention", "max_stall"] as const).filter(
     (key) => spec[key] !== undefined,
   );
@@ -106,6 +110,7 @@ function problems({ spec }: Backup, siblings: readonly DeclaredResource[]): read
     return stated.map((key) =>
       resourceError("invalid-value", key, `${key} does not go with external`, "Remove one of them."),
     );
+
   const hasSecrets =
     spec.password !== undefined || siblings.some((resource) => declaredPath(resource) === BACKUP_ENV_FILE);
   if (spec.repository === undefined || !hasSecrets) {
@@ -114,6 +119,7 @@ function problems({ spec }: Backup, siblings: readonly DeclaredResource[]): read
       resourceError("missing-key", key, `a backup needs a ${key}`, "Add it, or name another tool under external."),
     ];
   }
+
   if (spec.retention !== undefined && spec.retention < DAY_MS)
     return [resourceError("invalid-value", "retention", "retention must be at least a day", RETENTION_HINT)];
   if (spec.max_stall !== undefined && spec.max_stall < 1000)

@@ -45,6 +45,7 @@ export function backupFacts(
     };
     return fact(details, overdueAt(details, backup.intervalMs, facts));
   }
+
   if (uncovered.length > 0) return fact({ ...NO_BACKUP, state: "not-backed-up", uncovered });
   return has("external") ? claim("another tool") : [];
 }
@@ -67,10 +68,13 @@ function describeEmptyHolder(holders: readonly string[], listed: readonly string
 }
 
 function recordedDetails(status: DataStatus): Omit<BackupDetails, "note" | "uncovered"> {
-  const [saved, drilled] = [status.saved, status.drilled].map(parseTimedLine);
-  const [failed, failedDrill] = [status.failure, status["drill-failure"]].map(parseTimedLine);
+  const failed = parseTimedLine(status.failure);
+  const failedDrill = parseTimedLine(status["drill-failure"]);
   const drillFailure = failedDrill ? `its drill failed: ${failedDrill.text}` : null;
   const failure = failed ? `the last backup failed: ${failed.text}` : drillFailure;
+
+  const saved = parseTimedLine(status.saved);
+  const drilled = parseTimedLine(status.drilled);
   const proof = drilled?.text.split(" ")[1] === "checked" ? "checked" : "drilled";
   const isProven = saved && drilled && !failedDrill;
   const unproven = saved ? "backed-up" : "not-backed-up";

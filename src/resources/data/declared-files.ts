@@ -39,9 +39,8 @@ function pathsIn(
 ): readonly string[] {
   return resources.flatMap((resource) => {
     const path = declaredPath(resource);
-    return path !== null && directories.some((directory) => isWithin(path, directory)) && isWanted(resource)
-      ? path
-      : [];
+    const isInside = path !== null && directories.some((directory) => isWithin(path, directory));
+    return isInside && isWanted(resource) ? path : [];
   });
 }
 

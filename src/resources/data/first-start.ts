@@ -42,7 +42,8 @@ export class FirstStart<Resource extends DeclaredResource> {
 
   /** The ledger can only add reasons. It comes first, because it knows from where the data moves. */
   findObjection(): Objection | null {
-    return this.isUndecided && !this.#isKnownHere ? (this.#askLedger() ?? this.#askRepository()) : null;
+    if (!this.isUndecided || this.#isKnownHere) return null;
+    return this.#askLedger() ?? this.#askRepository();
   }
 
   /** Returns the storage without any file, except those that roles declare. */
@@ -60,15 +61,16 @@ export class FirstStart<Resource extends DeclaredResource> {
     const exists = required.some(({ source }) => source !== null && this.#fillingOf(source) !== "missing");
     if (this.#isSameMachine && (required.length === 0 || exists)) return null;
 
+    // Nothing fills storage that holds only settings, so that counts only if there is no other.
+    const lasting = lastingStorageOf(this.#set);
+    const certain = lasting.filter(({ use }) => use !== "possible");
+    const declared = this.#describeRisk(certain.length > 0 ? certain : lasting);
+
     // Any package may have put a file there, so files end the wait only where no restore could bring others.
     const isOtherMachine = expected.from !== null || (expected.machineId !== null && !this.#isSameMachine);
     const backup = this.#resource.data?.backup;
     const isExternal = backup !== undefined && !hasRepository(backup);
     const isRestorable = !isExternal && (this.#saved.length > 0 || expected.hasImageVolumes);
-    const lasting = lastingStorageOf(this.#set);
-    // Nothing fills storage that holds only settings, so that counts only if there is no other.
-    const certain = lasting.filter(({ use }) => use !== "possible");
-    const declared = this.#describeRisk(certain.length > 0 ? certain : lasting);
     if (declared.hasFiles && !(isOtherMachine && isRestorable)) return null;
 
     const { risk, hasFiles } = declared.hasFiles && covered.length === 0 ? this.#describeRisk(this.#saved) : declared;

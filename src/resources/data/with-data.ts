@@ -27,9 +27,12 @@ export function withData<R extends ResourceSpec>(
   const dueDeclaration = (resource: DeclaredResource<R>, facts: NodeFacts): string | null => {
     const text = data.setOf(resource)?.declaration ?? "";
     if (resource.isDataUndeclared || (text === "" && resource.data === undefined)) return null;
+
     const [found] = dataStatusOf(data.nameOf(resource), facts).declared ?? [];
-    return found === (text === "" ? undefined : sha256Hex(text)) ? null : text;
+    const wanted = text === "" ? undefined : sha256Hex(text);
+    return found === wanted ? null : text;
   };
+
   return {
     ...type,
     data,
@@ -48,6 +51,7 @@ export function withData<R extends ResourceSpec>(
       const text = dueDeclaration(resource, facts);
       const own = finding.reasons[0] === DATA_LIST ? [] : type.actions(resource, finding, facts);
       if (text === null) return own;
+
       const operations = [declareData({ name: data.nameOf(resource), text })];
       const declare: Action = { name: "declare", operations, timeoutMs: null, undo: null };
       // The preparations of a restore already need it.

@@ -19,6 +19,7 @@ const CLOSED_RELEASE = "closed-release";
 export function startsClosed(resource: Stack, planned: readonly PlannedContainer[], stack: StackOnNode): boolean {
   const { spec, returning } = resource;
   if (returning || !stack.record?.services.size) return false;
+
   const mayMigrate = planned.some(({ action, to }) => action === "run" || to !== undefined);
   return (spec.rollback_data === true && mayMigrate) || findCarried(resource, planned, stack).length > 0;
 }
@@ -32,10 +33,12 @@ export function findCarried(
   const { storage, services } = modelOf(spec);
   return storage.flatMap(({ dump, source, nodeKey }) => {
     const service = services.find(({ name }) => name === dump?.service);
-    const target = service?.mounts.find((mount) => mount.source === nodeKey)?.target;
-    const container = containers.find((candidate) => candidate.service === service?.name);
-    const getsImage = planned.some((container) => container.service === service?.name && container.from !== undefined);
-    if (returning || !getsImage || !service || !container || source === null || target === undefined) return [];
+    if (returning || service === undefined || source === null) return [];
+
+    const target = service.mounts.find((mount) => mount.source === nodeKey)?.target;
+    const container = containers.find((candidate) => candidate.service === service.name);
+    const getsImage = planned.some((change) => change.service === service.name && change.from !== undefined);
+    if (!getsImage || container === undefined || target === undefined) return [];
 
     const had = dataMounts(container);
     if (had.some((mount) => mount.source === nodeKey)) return [];
@@ -94,6 +97,7 @@ export function whyNotClosed(
 function mayStartClosed(spec: ComposeSpec, facts: NodeFacts): boolean {
   const deployed = stackOnNode(spec.name, facts).record?.services;
   if (spec.state === "absent" || !deployed?.size) return false;
+
   const { services, storage } = modelOf(spec);
   const upgraded = services.filter(({ name, image }) => deployed.get(name)?.image !== image);
   return spec.rollback_data === true || upgraded.some(({ name }) => storage.some(({ dump }) => dump?.service === name));
@@ -139,9 +143,9 @@ export function describeClosing(spec: ComposeSpec, carried: readonly CarriedStor
     ...carried.map(({ from, source }) => `${from} is dumped and loaded into ${source}, and stays as it is`),
     ...(saved.length === 0 ? [] : [`saved first, and restored by a rollback: ${abbreviateList(saved)}`]),
     `not restored: ${abbreviateList(outside)}, and anything once it has opened`,
-    ...(!spec.rollback_data
-      ? []
-      : ["a database outside the stack does not go back: for one, use holds_data without rollback_data"]),
+    ...(spec.rollback_data
+      ? ["a database outside the stack does not go back: for one, use holds_data without rollback_data"]
+      : []),
   ].join("; ");
 }
 

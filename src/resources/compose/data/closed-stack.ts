@@ -42,6 +42,7 @@ function closeService(definition: ComposeMap): readonly string[] {
   ];
 }
 
+/** Compose reads `$$` as one dollar sign, and so does `replaceAll`. */
 function asYaml(value: unknown): string {
   return JSON.stringify(value).replaceAll("$", "$$$$");
 }
@@ -69,32 +70,28 @@ export function rollbackDataProblems(
       `${way}, or remove the key.`,
     );
 
+  const problems: ResourceProblem[] = [];
   const hasData = storage.some(({ use }) => use === "covered" || use === "possible");
+  if (obstacle !== null) problems.push(refuse(obstacle, "Reach it by a published port or a proxy in another stack"));
+  if (spec.start_first?.length) problems.push(refuse("start_first would keep taking writes", "Remove start_first"));
+  if (!hasData) problems.push(refuse("no backup covers any storage of the stack", "Name it under data"));
+
+  for (const service of services) {
+    const key = findUnsavedData(service, storage)?.key;
+    const way = "Include it under data. If it need not go back, mount it read-only or mark it external";
+    if (key) problems.push(refuse(`${service.name} writes to ${key}, which no backup covers`, way));
+  }
+
   const usesData = ({ name, dependsOn }: ServiceModel): boolean =>
     services.some(
       (service) => [name, ...dependsOn].includes(service.name) && (service.isJob || service.storage.length > 0),
     );
-
-  const unchecked = services.filter(({ isJob, hasHealthCheck }) => !isJob && !hasHealthCheck);
-  return [
-    ...(obstacle === null ? [] : [refuse(obstacle, "Reach it by a published port or a proxy in another stack")]),
-    ...(spec.start_first?.length ? [refuse("start_first would keep taking writes", "Remove start_first")] : []),
-    ...(hasData ? [] : [refuse("no backup covers any storage of the stack", "Name it under data")]),
-    ...services.flatMap((service) => {
-      const key = findUnsavedData(service, storage)?.key;
-      return key
-        ? refuse(
-            `${service.name} writes to ${key}, which no backup covers`,
-            "Include it under data. If it need not go back, mount it read-only or mark it external",
-          )
-        : [];
-    }),
-    ...unchecked.map((service) => ({
-      ...refuse(`no health check would judge a new image of ${service.name}`, "Give its healthcheck a test"),
-      // Only a release of such a service is refused, because some images have no program for a test.
-      ...(usesData(service) ? {} : { severity: "warning" as const }),
-    })),
-  ];
+  for (const service of services.filter(({ isJob, hasHealthCheck }) => !isJob && !hasHealthCheck)) {
+    const problem = refuse(`no health check would judge a new image of ${service.name}`, "Give its healthcheck a test");
+    // Some images have no program for a test. If such a service uses no data, only its own release is refused.
+    problems.push(usesData(service) ? problem : { ...problem, severity: "warning" });
+  }
+  return problems;
 }
 
 /** The old version would start on what the new one has left there. External storage beside covered one may be media or dumps. */

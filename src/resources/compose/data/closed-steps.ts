@@ -14,16 +14,12 @@ export function closedRelease(
   stack: StackOnNode,
 ): ClosedRelease {
   const model = modelOf(resource.spec);
-  const startsFirst = ({ name }: ServiceChange): boolean =>
-    model.services.some(
-      (service) =>
-        service.name === name &&
-        service.isDatabase &&
-        service.hasHealthCheck &&
-        !service.isJob &&
-        service.dependsOn.length === 0,
-    );
-  const rest = change.groups.map((group) => group.filter((change) => !startsFirst(change)));
+  const databases = model.services.filter(
+    ({ isDatabase, hasHealthCheck, isJob, dependsOn }) =>
+      isDatabase && hasHealthCheck && !isJob && dependsOn.length === 0,
+  );
+  const startsFirst = ({ name }: ServiceChange): boolean => databases.some((database) => database.name === name);
+  const rest = change.groups.map((group) => group.filter((service) => !startsFirst(service)));
   const groups = [change.groups.flat().filter(startsFirst), ...rest].filter((group) => group.length > 0);
 
   const owned = new Set(stack.containers.flatMap(({ ports }) => ports.map(({ published }) => published)));

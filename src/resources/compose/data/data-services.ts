@@ -23,8 +23,9 @@ export function isDatabase(image: string, mounts: readonly Mount[]): boolean {
 
 /** Without `holds_data`, every mount that a service can write may hold its data. */
 export function describeUnknownData({ holds_data }: ComposeSpec, { mounts }: ServiceModel): readonly string[] {
-  const writable =
-    holds_data === undefined ? mounts.filter(({ kind, isWritable }) => isWritable && kind !== "shipped") : [];
+  if (holds_data !== undefined) return [];
+
+  const writable = mounts.filter(({ kind, isWritable }) => isWritable && kind !== "shipped");
   return writable.map(({ target }) => `may hold data in ${target}; set holds_data`);
 }
 
@@ -32,28 +33,29 @@ const SUGGESTION = "with rollback_data: true, a failed release would go back tog
 
 /** Warns that a failure would return a service to its older image, although the new one may have converted its data. */
 export function describeDowngradeRisk(spec: ComposeSpec, planned: readonly PlannedContainer[]): string | undefined {
-  const { services } = modelOf(spec);
+  const { services, storage } = modelOf(spec);
   const getsImage = (name: string): boolean =>
     planned.some((container) => container.service === name && container.from && container.to);
+
   const unknown = services.filter(
     (service) =>
       !service.holdsData && !service.isJob && getsImage(service.name) && describeUnknownData(spec, service).length > 0,
   );
+  if (unknown.length > 0) {
+    const known = services.filter(({ holdsData }) => holdsData);
+    const names = (those: readonly ServiceModel[]): string => those.map(({ name }) => name).join(", ");
+    return `a rollback would downgrade ${names(unknown)}, which may have migrated its data by then: set holds_data: [${names([...known, ...unknown])}] to prevent that, or holds_data: [${names(known)}] if it is safe; ${SUGGESTION}`;
+  }
 
-  const converts = services.some(({ name, holdsData, isJob }) =>
-    isJob
-      ? !spec.rollback_after_jobs && planned.some((container) => container.service === name && container.from)
-      : holdsData && getsImage(name),
-  );
-
-  const dumped = modelOf(spec).storage.find(({ dump }) => dump && getsImage(dump.service));
-  if (unknown.length === 0 && dumped)
+  const dumped = storage.find(({ dump }) => dump && getsImage(dump.service));
+  if (dumped)
     return `${dumped.key} stays in use, and a new major version may need a new volume in its place; ${SUGGESTION}`;
-  if (unknown.length === 0) return converts && modelOf(spec).storage.length > 0 ? SUGGESTION : undefined;
 
-  const known = services.filter(({ holdsData }) => holdsData);
-  const names = (those: readonly ServiceModel[]): string => those.map(({ name }) => name).join(", ");
-  return `a rollback would downgrade ${names(unknown)}, which may have migrated its data by then: set holds_data: [${names([...known, ...unknown])}] to prevent that, or holds_data: [${names(known)}] if it is safe; ${SUGGESTION}`;
+  const mayConvert = ({ name, holdsData, isJob }: ServiceModel): boolean => {
+    if (!isJob) return holdsData && getsImage(name);
+    return !spec.rollback_after_jobs && planned.some((container) => container.service === name && container.from);
+  };
+  return storage.length > 0 && services.some(mayConvert) ? SUGGESTION : undefined;
 }
 
 /** The images that take their password from a variable only while their data directory is empty. */

@@ -16,10 +16,10 @@ export function whyChangeIsIrreversible(spec: ComposeSpec, changed: readonly Cha
     .filter(({ service, replacesImage }) => service.holdsData && replacesImage)
     .map(({ service }) => service.name);
   if (databases.length > 0) return `gives ${abbreviateList(databases)} a new image, which may convert its data`;
-  const jobs = spec.rollback_after_jobs
-    ? []
-    : changed.filter(({ service }) => service.isJob).map(({ service }) => service.name);
-  return jobs.length === 0 ? null : `runs the ${jobs.length === 1 ? "job" : "jobs"} ${abbreviateList(jobs)}`;
+
+  const jobs = changed.filter(({ service }) => service.isJob).map(({ service }) => service.name);
+  if (jobs.length === 0 || spec.rollback_after_jobs) return null;
+  return `runs the ${jobs.length === 1 ? "job" : "jobs"} ${abbreviateList(jobs)}`;
 }
 
 /** Judges the change from one declaration of a stack to a later one, without knowing the node. */
@@ -38,18 +38,19 @@ export function whyReleaseIsIrreversible(spec: ComposeSpec, earlier: ComposeSpec
   const pulledAgain = new Set(edited.filter(({ pullPolicy }) => pullPolicy === "always").map(({ image }) => image));
   const isPulledAgain = ({ image, pullPolicy }: ServiceModel): boolean =>
     pullPolicy === "always" && pulledAgain.has(image);
-  const changed = services.flatMap((service) => {
-    if (!edited.includes(service) && !isPulledAgain(service)) return [];
-    const image = before.get(service.name)?.image;
-    return { service, replacesImage: image !== undefined && (image !== service.image || isPulledAgain(service)) };
-  });
+  const changed = services
+    .filter((service) => edited.includes(service) || isPulledAgain(service))
+    .map((service) => {
+      const image = before.get(service.name)?.image;
+      return { service, replacesImage: image !== undefined && (image !== service.image || isPulledAgain(service)) };
+    });
 
-  const [doubt = null] = changed.flatMap(({ service, replacesImage }) =>
-    replacesImage
-      ? describeUnknownData(spec, service).map((text) => `gives ${service.name} a new image, and it ${text}`)
-      : [],
-  );
-  return whyChangeIsIrreversible(spec, changed) ?? doubt;
+  const doubts = changed
+    .filter(({ replacesImage }) => replacesImage)
+    .flatMap(({ service }) =>
+      describeUnknownData(spec, service).map((text) => `gives ${service.name} a new image, and it ${text}`),
+    );
+  return whyChangeIsIrreversible(spec, changed) ?? doubts[0] ?? null;
 }
 
 export function codeOfStack(spec: ComposeSpec): Code | null {

@@ -30,11 +30,10 @@ export function missingMountProblems(
 ): readonly ResourceProblem[] {
   const { services } = modelOf(spec);
   // Besides `path`, keys such as `creates` and `webroot` name what a resource provides.
-  const declared = siblings.flatMap((resource) =>
-    resource.isImplied
-      ? []
-      : Object.values(resource.spec).filter((value) => typeof value === "string" && value.startsWith("/")),
-  );
+  const declared = siblings
+    .filter(({ isImplied }) => !isImplied)
+    .flatMap(({ spec }) => Object.values(spec))
+    .filter((value) => typeof value === "string" && value.startsWith("/"));
 
   const written = services.flatMap(({ mounts }) =>
     mounts.filter((mount) => mount.isWritable && !isUnshippedFile(mount)),

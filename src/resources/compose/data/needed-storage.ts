@@ -63,7 +63,8 @@ export function neededStorage(
       const isCarried = carried.some(({ from }) => from === former.source);
       const source = isCarried ? former.source : presentSource(former, all, service, stack);
       const hasMoved = source !== former.source;
-      if (hasMoved && found?.state === "empty" && found.identity === former.identity) return [];
+      const leavesNothingBehind = found?.state === "empty" && found.identity === former.identity;
+      if (hasMoved && leavesNothingBehind) return [];
 
       // An override for a lost disk lapses once new storage is recorded. One for an edit suits all nodes.
       const event = hasMoved ? [source] : [former.identity, facts.identity.machineId];
@@ -115,10 +116,10 @@ function formerStorage(
   const model = modelOf(spec);
   const isNew = stack.record?.services.has(service.name) !== true;
   const hasDump = model.storage.some(({ dump }) => dump?.service === service.name);
+  const isDropped = ({ source }: MountFact): boolean =>
+    !isAnonymousVolume(source) && !model.storage.some((declared) => declared.source === source);
   const isInherited = (mount: MountFact): boolean =>
     service.storage.some((own) => own.source === mount.source || (hasDump && isDropped(mount) && overlap(own, mount)));
-  const isDropped = ({ source }: MountFact): boolean =>
-    !isAnonymousVolume(source) && !model.storage.some((storage) => storage.source === source);
 
   const recorded = (stack.record?.storage ?? []).filter((storage) =>
     isNew ? isInherited(storage) : storage.service === service.name,
@@ -173,7 +174,7 @@ function presentSource(
   if (replacement !== undefined) return replacement.source;
   if (isAnonymousVolume(source)) {
     // Compose hands an anonymous volume on to the next container, but only from one that still exists.
-    const held = containers.flatMap((container) => (container.service === name ? container.writableMounts : []));
+    const held = containers.filter(({ service }) => service === name).flatMap(({ writableMounts }) => writableMounts);
     return held.find((mount) => mount.target === target)?.source ?? null;
   }
 

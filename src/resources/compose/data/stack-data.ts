@@ -23,6 +23,7 @@ export const STACK_DATA: DataCapability<Stack> = {
 
     const { storage, services } = modelOf(spec);
     const saved = storage.filter(({ use }) => use === "covered" || use === "possible");
+    const stalledPlaces = saved.filter(({ dump }) => !dump).flatMap(({ places }) => places);
     // A database without a volume of its own is usually a cache.
     const isMeantToLast = (service: string): boolean =>
       spec.holds_data?.includes(service) === true ||
@@ -31,9 +32,7 @@ export const STACK_DATA: DataCapability<Stack> = {
     return {
       name: stackServiceName(spec.name),
       storage,
-      writers: [
-        ...new Set(saved.flatMap(({ places, dump }) => (dump ? [] : places.map((place) => place.replace(/:.*/s, ""))))),
-      ],
+      writers: [...new Set(stalledPlaces.map((place) => place.replace(/:.*/s, "")))],
       holders: services
         .filter(({ name, holdsData, isJob }) => holdsData && !isJob && isMeantToLast(name))
         .map(({ name }) => name),
@@ -45,6 +44,7 @@ export const STACK_DATA: DataCapability<Stack> = {
   // The node knows the shipped files. Without a backup, it must get no declaration that the stack does not state.
   withSiblings: (resource, siblings) => {
     if (resource.data === undefined) return resource;
+
     const { storage, shipped, sources } = modelOf(resource.spec);
     const paths = storage.flatMap(({ source }) => (source?.startsWith("/") ? source : []));
     const files = declaredFilesIn(paths, siblings).filter((path) => !shipped.includes(path) && !sources.includes(path));
@@ -93,15 +93,16 @@ function declarationOf(spec: ComposeSpec, excluded: readonly string[]): string {
   const { storage, services } = modelOf(spec);
   const checks = Object.entries(spec.data_check ?? {});
   const needed = dependenciesOf(Object.keys(spec.data_check ?? {}), services);
+  // A service has more dependencies than any service that it needs, so those start first.
   const depth = ({ name }: ServiceModel): number => dependenciesOf([name], services).size;
   const started = services
     .filter(({ name, isJob }) => needed.has(name) && !isJob)
     .toSorted((a, b) => depth(a) - depth(b));
 
   return [
-    ...storage.flatMap(({ nodeKey, stated }) =>
-      stated ? `${stated === "include" ? "include" : "skip"} ${nodeKey}\n` : [],
-    ),
+    ...storage
+      .filter(({ stated }) => stated)
+      .map(({ nodeKey, stated }) => `${stated === "include" ? "include" : "skip"} ${nodeKey}\n`),
     ...storage.flatMap(({ nodeKey, dump }) =>
       dump ? `dump ${dump.service} ${encodePipe(dump.dump)} ${encodePipe(dump.load)} ${nodeKey}\n` : [],
     ),

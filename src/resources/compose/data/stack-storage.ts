@@ -31,19 +31,21 @@ export function readStackStorage(
       { key, use },
     ]),
   );
+
   const found = new Map<string, StackStorage>();
-  const add = (place: string, attribute: Unstated): void => {
-    const written = stated.get(attribute.nodeKey)?.use;
+  const add = (place: string, unstated: Unstated): void => {
+    const written = stated.get(unstated.nodeKey)?.use;
     const use = typeof written === "object" ? "include" : written;
-    const places = [...new Set([...(found.get(attribute.nodeKey)?.places ?? []), place])];
-    found.set(attribute.nodeKey, {
-      ...attribute,
-      use: use === "include" ? "covered" : (use ?? attribute.use),
+    const places = [...new Set([...(found.get(unstated.nodeKey)?.places ?? []), place])];
+    found.set(unstated.nodeKey, {
+      ...unstated,
+      use: use === "include" ? "covered" : (use ?? unstated.use),
       stated: use,
       ...(typeof written === "object" && { dump: written }),
       places,
     });
   };
+
   for (const service of services)
     for (const mount of service.mounts.filter((candidate) => mayHoldData(candidate, stated.has(candidate.source)))) {
       const key = volumes.get(mount.source);
@@ -53,16 +55,20 @@ export function readStackStorage(
         mount.kind === "volume" ? ofVolume(mount, key, definition) : ofPath(mount, service, spec),
       );
     }
+
+  // Only `data` can name the volume of an image.
   for (const [nodeKey, { key }] of stated) {
     const service = TARGET_KEY.exec(key)?.[1];
     if (service !== undefined && services.some(({ name }) => name === service))
       add(key, { key, nodeKey, source: null, use: "covered" });
   }
 
+  // It can also leave a subdirectory out of the backup.
   const mounted = [...found.values()];
   for (const [nodeKey, { key, use }] of stated) {
     const parent = findParent(nodeKey, mounted);
-    if (found.has(nodeKey) || parent === undefined || !isSavedAsFiles(parent) || NO_PLAIN_PATH.test(nodeKey)) continue;
+    const isSubdirectory = parent !== undefined && isSavedAsFiles(parent) && !NO_PLAIN_PATH.test(nodeKey);
+    if (found.has(nodeKey) || !isSubdirectory) continue;
     if (use === "disposable" || use === "external")
       found.set(nodeKey, { key, nodeKey, source: null, use, stated: use, places: [] });
   }
@@ -188,7 +194,9 @@ const SYSTEM_DIRECTORY = /^\/(s?bin|boot|etc|lib\w*|usr|var(\/lib(\/(docker|roll
 
 function shareProblems({ key, nodeKey, source, stated }: StackStorage): readonly ResourceProblem[] {
   const isShare = source === null && !TARGET_KEY.test(nodeKey);
-  if (stated !== "include" || !(isShare || SYSTEM_DIRECTORY.test(source ?? "-"))) return [];
+  const isSystem = source !== null && SYSTEM_DIRECTORY.test(source);
+  if (stated !== "include" || !(isShare || isSystem)) return [];
+
   const message = `${key} cannot be included, because ${isShare ? "it is no directory of the node" : "a restore would replace the system"}`;
   return [resourceError("invalid-value", "data", message, "Mark it as external or disposable.")];
 }
