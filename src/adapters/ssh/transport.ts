@@ -7,7 +7,7 @@ import { formatCommand } from "../../model/next-step.ts";
 import type { NodeTarget } from "../../model/node/node.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { ChangeRequest } from "../../model/node/node-operation.ts";
-import { CHECK_TIMEOUT_SECONDS, NO_QUERIES, type NodeQueries } from "../../model/node/node-query.ts";
+import { NO_QUERIES, type NodeQueries } from "../../model/node/node-query.ts";
 import type { ConfirmedVisit } from "../../model/node/rollback-state.ts";
 import type {
   ChangeResult,
@@ -29,6 +29,7 @@ import { isConnectFailure } from "./connect-failure.ts";
 import type { ConnectionPool } from "./connection-pool.ts";
 import { type ConnectionOptions, openConnections } from "./connections.ts";
 import type { UnopenedSession } from "./link.ts";
+import { readingLimits } from "./reading-limits.ts";
 import { runScript, type ScriptRequest } from "./run-script.ts";
 
 /**
@@ -89,11 +90,7 @@ async function runWithoutSteps(
   useNewConnection = false,
 ): Promise<{ readonly sections: ReadonlyMap<string, string> } | NodeFailure> {
   const boundary = newBoundary();
-  const limits = {
-    idleTimeoutMs: target.stepTimeoutMs,
-    longestMs: Math.min(longestCheckMs(queries), target.visitTimeoutMs),
-    maxBytes: maxReplyBytes(queries),
-  };
+  const limits = { ...readingLimits(queries, target), maxBytes: maxReplyBytes(queries) };
 
   const exchange = { boundary, script: scriptOf({ boundary }), ...limits, onStep: () => {} };
   const reply = await withUploads(pool, target, uploadsOf(queries.payloads, exchange.script), () =>
@@ -337,12 +334,6 @@ function unopenedFailure(unopened: UnopenedSession, target: NodeTarget): NodeFai
       return { kind: "failure", outcome: "unsupported-node", message };
     }
   }
-}
-
-/** Returns the time limit for checking a node. Custom checks extend it, and payload uploads remove it. */
-function longestCheckMs({ checks, payloads }: NodeQueries): number {
-  const seconds = checks.reduce((sum, { timeoutSeconds = CHECK_TIMEOUT_SECONDS }) => sum + timeoutSeconds, 60);
-  return payloads.length > 0 ? Number.POSITIVE_INFINITY : 1000 * seconds;
 }
 
 /**

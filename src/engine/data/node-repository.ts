@@ -68,9 +68,9 @@ export class NodeRepository {
   }
 
   async #read(...words: readonly string[]): Promise<readonly string[]> {
-    const query = { probe: REPOSITORY_READING, key: words.join(" ") };
+    const query = { probe: REPOSITORY_READING, key: words.join(" "), timeoutMs: READING_MS };
     const queries = { ...NO_QUERIES, probes: [query] };
-    const read = await this.#run.transport.observe({ ...this.#target, stepTimeoutMs: READING_MS }, queries);
+    const read = await this.#run.transport.observe(this.#target, queries);
     if (read.kind === "failure") throw this.#failure(read.message, read.outcome);
 
     const lines = probeAnswerLines(query, read.facts);

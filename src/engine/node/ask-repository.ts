@@ -13,10 +13,9 @@ import type { RunContext } from "./run-context.ts";
 // Before data first starts on a machine, the node's repository is asked whether it has a backup. That takes a request of its
 // own, so that a slow repository delays no change or rollback.
 
-const BACKED_UP = { probe: REPOSITORY_READING, key: "backed-up" };
-
 /** Longer than the limit that the script sets. */
 const ASKING_MS = 300_000;
+const BACKED_UP = { probe: REPOSITORY_READING, key: "backed-up", timeoutMs: ASKING_MS };
 
 /** Returns whether the repository can be asked, and some data depends on its answer. */
 export function needsRepositoryAnswer({ everyRole }: NodeWork, facts: NodeFacts): boolean {
@@ -33,8 +32,7 @@ export function withKnownAnswer(facts: NodeFacts, known: RepositoryAnswer | unde
 export async function withRepositoryAnswer(work: NodeWork, facts: NodeFacts, run: RunContext): Promise<NodeFacts> {
   if (!needsRepositoryAnswer(work, facts)) return facts;
 
-  const target = { ...work.target, stepTimeoutMs: ASKING_MS };
-  const read = await run.transport.observe(target, { ...NO_QUERIES, probes: [BACKED_UP] });
+  const read = await run.transport.observe(work.target, { ...NO_QUERIES, probes: [BACKED_UP] });
   const lines = read.kind === "failure" ? [read.message] : probeAnswerLines(BACKED_UP, read.facts);
   const last = lines.at(-1) ?? "it gave no answer";
   if (last !== "done") return withProblem(facts, run.secrets.redact(last).slice(0, 300));

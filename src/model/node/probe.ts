@@ -15,6 +15,8 @@ export interface ProbeQuery {
   readonly probe: Probe;
   /** The key passed to the probe, which must not contain control characters. */
   readonly key: string;
+  /** How long the answer may take without any output, if it depends on another machine. */
+  readonly timeoutMs?: number;
 }
 
 export function probeKey({ probe, key }: ProbeQuery): string {
