@@ -96,26 +96,20 @@ async function readWritersOf(
   own: readonly { readonly node: string; readonly writer: Writer }[],
   fleet: FleetHistory,
 ): Promise<CodeHistory> {
+  const nodes = own.map(({ node }) => node);
   const writers = new Map<string, CommitCode | null>();
   const read = async (commit: string | null): Promise<CommitCode | null> => {
     if (commit === null) return null;
 
-    if (!writers.has(commit))
-      writers.set(
-        commit,
-        await readCommitOfWriter(
-          commit,
-          unit,
-          own.map(({ node }) => node),
-          fleet,
-        ),
-      );
+    if (!writers.has(commit)) writers.set(commit, await readCommitOfWriter(commit, unit, nodes, fleet));
     return writers.get(commit) ?? null;
   };
 
   const placed = new Map<string, CommitCode>();
   for (const { node, writer } of own) {
-    if ((await read(writer.commit)) !== null) continue;
+    const isOnMain = (await read(writer.commit)) !== null;
+    if (isOnMain) continue;
+
     const found = await read(await findCommitOfWriter(node, writer, fleet));
     if (found !== null) placed.set(placementKey(node, writer), found);
   }

@@ -47,7 +47,8 @@ export function judgeMove(move: Move, fleet: RecordedFleet, facts?: NodeFacts): 
   if (unrecorded.length > 0) return { verdict: "refused", objections: unrecorded };
 
   const record = releaseOn(node, unit, fleet.observedState, facts);
-  if (record.extent === "whole" && record.present !== null && record.present.digest === digest) return ALLOWED;
+  const runsAlready = record.extent === "whole" && record.present !== null && record.present.digest === digest;
+  if (runsAlready) return ALLOWED;
 
   const conflicts = listConflicts(move, fleet, facts).filter((conflict) => isBelow(move, conflict, fleet.state));
   const objections = conflicts.map(describeConflict);
@@ -124,6 +125,7 @@ function findReplacedParts(move: Move, writer: Writer, state: DesiredState): rea
   const wanted = partsFor(data, move.code);
   if (data !== COMMANDS && wanted.length === 0) return [];
 
+  // The recorded code contains the peers of its time, so a difference may be theirs alone.
   const withTodaysPeers = commitOfWriter(writer, state)?.byNode.get(move.node);
   if (withTodaysPeers && convertAlike(partsFor(data, withTodaysPeers), wanted)) return [];
 
@@ -175,6 +177,7 @@ function hasMergeChangedCode(move: Move, { writer, replaced }: Conflict, state: 
   const since = generationOnMain(writer, state);
   if (since !== null) return move.generation >= since || commitOfWriter(writer, state) !== undefined;
 
+  // Main never had the writer, so the move is compared with what main had at its visit.
   const before = state.codeHistories
     ?.get(move.unit)
     ?.earlier.findLast(({ generation }) => generation <= writer.generation);

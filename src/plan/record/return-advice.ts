@@ -146,7 +146,8 @@ function hasOnlyFailedBefore(unit: string, { state, observedState }: RecordedFle
   const earlier = attemptsOf(observedState.rollouts, unit).filter(({ unitDigest }) => unitDigest !== role.digest);
   const previous = earlier.filter(({ unitDigest }) => unitDigest === earlier.at(-1)?.unitDigest);
   const results = new Set(previous.map(({ result }) => result));
-  if (!results.has("failed") || results.has("verified")) return false;
+  const hasOnlyFailed = results.has("failed") && !results.has("verified");
+  if (!hasOnlyFailed) return false;
 
   const nodes = state.nodes.filter(({ name }) => assignmentIn(state, unit, name) !== undefined);
   const byStage = groupBy(nodes, (node) => stageOf(node, state.fleet.stages, state.roles));

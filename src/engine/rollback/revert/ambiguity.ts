@@ -27,8 +27,10 @@ interface Change {
 }
 
 async function* changesOf(search: Search, ports: GitPorts): AsyncGenerator<Change> {
+  if (search.paths?.length === 0) return;
+
   const merges = new MergeHistory({ ...ports, forge: WITHOUT_GITHUB }, { branch: "", commit: "HEAD" });
-  for await (const { id, firstParent } of search.paths?.length === 0 ? [] : merges.commits(search)) {
+  for await (const { id, firstParent } of merges.commits(search)) {
     const before = firstParent && (await ports.repository.at(firstParent));
     const after = await ports.repository.at(id);
     if (!before || !after) return;
@@ -64,6 +66,7 @@ export async function findChangeOutsideRoleFiles(
     if (isGiven && nodesIn(had).length === 0 && nodesIn(has).length > 0)
       return { why: `a group gave ${unit} to its nodes`, commits: [commit] };
     if (earlier.content(name, before) !== earlier.content(name, after)) return null;
+
     // A new peer or a rotated secret is no release.
     const states = [loadWithPeers(before, after, name)?.state ?? had, has] as const;
     const isAssignedInBoth = states.every((state) => nodesIn(state).length > 0);
@@ -118,16 +121,16 @@ export async function findDoubtfulVersion(
 
   const paths = earlier.files(name, now);
   const newest = (await ports.history.newestChange(paths)) ?? commit;
-  let count = 0;
-
   const rollout = foldRollout(observedState.rollouts.get(rolloutId(unit, digest)) ?? []);
+  const hasOnlyFailed = rollout !== null && rollout.failures.size > 0 && rollout.succeeded.size === 0;
+
+  let count = 0;
   for await (const change of changesOf({ paths, head: commit }, ports)) {
     const previous = earlier.content(name, change.before);
     if (previous === restored) continue;
 
     const commits = [newest, change.commit];
-    if (rollout !== null && rollout.failures.size > 0 && rollout.succeeded.size === 0)
-      return { why: `the previous version of ${unit} failed too`, commits };
+    if (hasOnlyFailed) return { why: `the previous version of ${unit} failed too`, commits };
 
     if (previous === current)
       return {
@@ -160,11 +163,14 @@ export async function findDoubtfulReplacement(
     for (const node of [...open].filter((name) => !hadUnit.has(name))) {
       const lost = without(had.get(node), has.get(node));
       const gained = without(has.get(node), had.get(node)).filter((role) => unitId("role", role) !== unit);
+
       const brought = broughtBy.get(node);
       const why =
         brought === undefined ? unclearSwap(lost, gained) : earlierRemoval(without(lost, restored.get(node)), gained);
       if (why !== null)
         return { why: `${node} got ${unit} ${why}`, commits: [...new Set([brought ?? commit, commit])] };
+
+      // If this commit changed no other role, an earlier one may have removed what the unit replaces.
       if (lost.length + gained.length > 0) open.delete(node);
       broughtBy.set(node, brought ?? commit);
     }

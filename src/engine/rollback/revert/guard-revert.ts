@@ -46,8 +46,8 @@ export async function guardRevert<Revert extends RevertWrites & { readonly isExa
 
   const access = abbreviateList(findRestoredAccess(fleet.state, stateAfter(extended.writes) ?? first), 10);
   const restoresAccess = access !== "" && revert.isExact && spans.length === 0;
-  const writes =
-    access === "" || restoresAccess ? extended.writes : withoutRestoredAccess(now, fleet.state, extended.writes);
+  const mustOmitAccess = access !== "" && !restoresAccess;
+  const writes = mustOmitAccess ? withoutRestoredAccess(now, fleet.state, extended.writes) : extended.writes;
   if (writes === null)
     throw new ExpectedError(`the revert would restore access that main has revoked: ${access}`, {
       code: "revert-conflict",

@@ -21,26 +21,31 @@ export function withoutRestoredAccess(
   current: DesiredState,
   given: readonly FileWrite[],
 ): readonly FileWrite[] | null {
-  const count = (writes: readonly FileWrite[] | null): number => {
+  // A revert that cannot be written or loaded is never an improvement.
+  const countRestored = (writes: readonly FileWrite[] | null): number => {
     const state = writes && loadDesired(overlayWrites(now, writes)).state;
     return state ? findRestoredAccess(current, state).length : Number.POSITIVE_INFINITY;
   };
 
-  let writes = given;
-  let restored = count(given);
-  const whole = given.map(
-    ({ path }): Omission =>
-      (all) =>
-        all.filter((write) => write.path !== path),
-  );
+  const omissions = [...given.flatMap((write) => partsOf(write, now)), ...given.map(omissionOfFile)];
 
-  for (const omit of [...given.flatMap((write) => partsOf(write, now)), ...whole]) {
+  let writes = given;
+  let restored = countRestored(given);
+  for (const omit of omissions) {
     if (restored === 0) break;
+
     const fewer = omit(writes);
-    const left = count(fewer);
-    if (fewer !== null && left < restored) [writes, restored] = [fewer, left];
+    const left = countRestored(fewer);
+    if (fewer === null || left >= restored) continue;
+
+    writes = fewer;
+    restored = left;
   }
   return restored === 0 ? writes : null;
+}
+
+function omissionOfFile({ path }: FileWrite): Omission {
+  return (writes) => writes.filter((write) => write.path !== path);
 }
 
 function partsOf(write: FileWrite, now: DesiredFiles): readonly Omission[] {
@@ -54,8 +59,10 @@ function partsOf(write: FileWrite, now: DesiredFiles): readonly Omission[] {
   const edit =
     (change: (bytes: Uint8Array) => string | null): Omission =>
     (writes) => {
-      const text = change(bytesOf(writes.find((write) => write.path === path) ?? write) ?? written);
-      return text === null ? null : writes.map((write) => (write.path === path ? { ...write, text } : write));
+      // An earlier omission may have edited the same file.
+      const latest = writes.find((other) => other.path === path) ?? write;
+      const text = change(bytesOf(latest) ?? written);
+      return text === null ? null : writes.map((other) => (other === latest ? { ...other, text } : other));
     };
 
   const variables = changedVariables({ theirs: main, base: written }).map((name) =>

@@ -3,6 +3,7 @@ import type { RangeFiles } from "../../../desired/edit/revert-commit.ts";
 import { changedPaths } from "../../../desired/generation-fence.ts";
 import { fileKind, roleFilesDirectory, roleOfFile } from "../../../desired/layout.ts";
 import { decodeUtf8 } from "../../../kit/text.ts";
+import type { FileContent } from "../../../model/file-content.ts";
 import { revertMovedLines } from "../../../plan/releases/moved-lines.ts";
 import type { FileWrite } from "../../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
@@ -23,6 +24,7 @@ export function revertMovedFiles(
   for (const path of paths) {
     const heirs = successions.find(({ role }) => role === roleOfFile(path))?.heirs ?? [];
     if (heirs.length === 0) return null;
+
     const moved = editedSince.filter((file) => heirs.includes(roleOfFile(file) ?? ""));
     const own = revertMovedFile(path, { before, after }, overlayWrites(now, [...writes.values()]), { heirs, moved });
     if (own === null) return null;
@@ -45,6 +47,8 @@ function revertMovedFile(
   const changed = after.read(path);
   const restored = (to: string): FileWrite => ({ path: to, text: old?.bytes() ?? null, ...executableBitOf(old) });
   const isManifest = fileKind(path).kind === "role";
+
+  // A file that has only been moved is recognized by its content.
   const [copy, otherCopy] = moved.filter((file) => changed !== undefined && now.read(file)?.sha256 === changed.sha256);
   if (copy !== undefined && otherCopy === undefined) return [restored(copy)];
 
@@ -57,10 +61,12 @@ function revertMovedFile(
   }
 
   // Counters only rise, so a manifest's `version` is no part of the change.
-  const [earlier, later] = [old, changed].map((content) => {
+  const textOf = (content: FileContent | undefined): string | undefined => {
     const text = content && decodeUtf8(content.bytes());
     return isManifest ? text?.replace(/^version:.*$/m, "version:") : text;
-  });
+  };
+  const earlier = textOf(old);
+  const later = textOf(changed);
   if (earlier === undefined || later === undefined) return null;
 
   const candidates = [path, ...moved].flatMap((file) => {

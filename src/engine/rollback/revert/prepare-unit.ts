@@ -47,7 +47,7 @@ export async function prepareUnitRevert(
 
   const observedState = await ports.readObserved();
   const rollbacks = findHoldingRollbacks(unit, observedState);
-  if (rollbacks.length > 0) return ofRollbacks(ports, now, rollbacks);
+  if (rollbacks.length > 0) return prepareHeldRevert(ports, now, rollbacks);
 
   const reverted = { unit, name, earlier, observedState };
   const source = await (merge === null ? sourceOf(ports, now, reverted) : sourceBefore(ports, merge, reverted));
@@ -68,7 +68,9 @@ export async function prepareUnitRevert(
   const losing = new Set(having(now).filter((node) => !staying.has(node)));
 
   const roles = new Map(
-    readDraft(after).nodes.flatMap(({ stem, value }) => (losing.has(stem) ? [[stem, value.roles] as const] : [])),
+    readDraft(after)
+      .nodes.filter(({ stem }) => losing.has(stem))
+      .map(({ stem, value }) => [stem, value.roles]),
   );
   const doubt =
     (merge === null ? await findDoubtfulVersion(reverted, { now, then, commit: source.commit }, ports) : null) ??
@@ -86,10 +88,14 @@ async function undoesOneChange(
   { now, then }: { readonly now: DesiredFiles; readonly then: DesiredFiles },
   merge: CommitRange | null,
 ): Promise<boolean> {
-  const newest = merge === null ? await history.newestChange(earlier.files(name, now)) : null;
-  const commit = merge?.after ?? (newest && (await history.commit(newest))?.firstParent);
-  const between = commit ? await repository.at(commit) : undefined;
-  return between !== undefined && earlier.content(name, between) === earlier.content(name, merge ? now : then);
+  const hasContentOf = async (commit: string | null | undefined, files: DesiredFiles): Promise<boolean> => {
+    const atCommit = commit ? await repository.at(commit) : undefined;
+    return atCommit !== undefined && earlier.content(name, atCommit) === earlier.content(name, files);
+  };
+  if (merge !== null) return hasContentOf(merge.after, now);
+
+  const newest = await history.newestChange(earlier.files(name, now));
+  return newest !== null && hasContentOf((await history.commit(newest))?.firstParent, then);
 }
 
 /** Finds the commit to restore: that of the last verified release, or else the one before the unit's latest change. */
@@ -149,16 +155,16 @@ function backTo(unit: string, commit: string): string {
 
 /** Returns the rollback that holds a role, and those that hold other roles for the same changes. */
 function findHoldingRollbacks(unit: string, observedState: ObservedState): readonly LoggedRollback[] {
-  const holding = [...rollbacksByUnit(observedState).values()].flatMap(([last]) =>
-    last?.endedBy === null ? last : [],
-  );
+  const latest = [...rollbacksByUnit(observedState).values()].flatMap((history) => history.slice(0, 1));
+  const holding = latest.filter(({ endedBy }) => endedBy === null);
+
   const keysOf = (rollback: LoggedRollback | undefined) =>
     rollback?.span.changes.map((change) => change.pull_request ?? change.commit) ?? [];
   const own = keysOf(holding.find((rollback) => rollback.unit === unit));
   return holding.filter((rollback) => keysOf(rollback).some((key) => own.includes(key)));
 }
 
-async function ofRollbacks(
+async function prepareHeldRevert(
   ports: GitPorts,
   now: DesiredFiles,
   rollbacks: readonly LoggedRollback[],

@@ -52,20 +52,25 @@ export function withRemovedAdditions(
   const additions = findAdditions(states, observedState);
   const removed = new Set(additions.filter((addition) => !staysOnNode(addition)));
   const foreign = additions.filter(({ fate }) => fate === null);
+  const takesForeignFile = (stack: Addition): boolean => foreign.some((file) => goesWith(file, stack));
   const removable = additions.filter(
-    (addition) =>
-      !removed.has(addition) && mayRemove(addition, states) && !foreign.some((other) => goesWith(other, addition)),
+    (addition) => !removed.has(addition) && mayRemove(addition, states) && !takesForeignFile(addition),
   );
 
+  // All roles that leave their nodes share one new role of removals.
+  const byRole = groupBy(removable, (addition) => (keepsRole(addition, states) ? addition.unit : ""));
+
   let writes = given;
-  for (const those of groupBy(removable, (addition) => (keepsRole(addition, states) ? addition.unit : "")).values()) {
-    const added = declareAbsent(overlayWrites(now, writes), those, states);
+  for (const group of byRole.values()) {
+    const added = declareAbsent(overlayWrites(now, writes), group, states);
     if (added === null) continue;
+
     const all = [...writes.filter(({ path }) => !added.some((write) => write.path === path)), ...added];
     // A vendored role, for example, must not be edited. Its additions then stay, and are named.
     if (loadDesired(overlayWrites(now, all)).state === null) continue;
+
     writes = all;
-    for (const addition of those) removed.add(addition);
+    for (const addition of group) removed.add(addition);
   }
 
   return {
@@ -135,11 +140,13 @@ function declareAbsent(
 ): readonly FileWrite[] | null {
   const [first] = additions;
   if (first === undefined) return null;
+
   const role = ownerOf(first.unit);
   if (keepsRole(first, states)) {
     const targets = states.reverted.nodes.filter(({ name }) => assignmentIn(states.reverted, first.unit, name));
     return prependRemovals(files, role, removalEntries(additions, targets.length, states));
   }
+
   const nodes = [...new Set(additions.map(({ node }) => node))];
   return createRemovalRole(files, `remove-${role}`, removalEntries(additions, nodes.length, states), nodes);
 }
@@ -151,9 +158,11 @@ function removalEntries(additions: readonly Addition[], targets: number, states:
     .filter((addition) => !stacks.some((stack) => goesWith(addition, stack)))
     .toSorted((a, b) => b.position - a.position)
     .map((addition) => ({ node: addition.node, entry: removalEntry(addition, states) }));
-  return [...groupBy(entries, ({ entry }) => JSON.stringify(entry)).values()].map((those) => {
-    const nodes = [...new Set(those.map(({ node }) => node))].sort();
-    return { ...those[0]?.entry, only: nodes.length === targets ? [] : nodes };
+
+  const byContent = groupBy(entries, ({ entry }) => JSON.stringify(entry));
+  return [...byContent.values()].map((alike) => {
+    const nodes = [...new Set(alike.map(({ node }) => node))].sort();
+    return { ...alike[0]?.entry, only: nodes.length === targets ? [] : nodes };
   });
 }
 
@@ -166,23 +175,20 @@ function removalEntry({ resource, node }: Addition, { current, reverted }: State
     const type = resourceType(entry.spec.type);
     if (type.trigger === undefined || type.containers) return [];
 
-    const trigger = type.trigger(
-      entry,
-      resource,
-      NO_FACTS,
-      all.filter(({ role }) => role === entry.role),
-    );
-    return trigger?.unit.user === null
-      ? { ...trigger, remains: remaining.some((other) => other.spec.id === entry.spec.id) }
-      : [];
+    const ofSameRole = all.filter(({ role }) => role === entry.role);
+    const trigger = type.trigger(entry, resource, NO_FACTS, ofSameRole);
+    const isSystemUnit = trigger?.unit.user === null;
+    const remains = remaining.some((other) => other.spec.id === entry.spec.id);
+    return isSystemUnit ? { ...trigger, remains } : [];
   });
 
+  const isRemovedToo = (name: string): boolean => triggers.some(({ unit, remains }) => unit.name === name && !remains);
   const unitsTo = (how: "restart" | "reload"): readonly string[] => {
     const names = [
       ...(spec[`${how}s`] ?? []),
       ...triggers.filter((trigger) => trigger.how === how).map((trigger) => trigger.unit.name),
     ];
-    return [...new Set(names)].filter((name) => !triggers.some(({ unit, remains }) => unit.name === name && !remains));
+    return [...new Set(names)].filter((name) => !isRemovedToo(name));
   };
 
   const directory = stackDirectory(resource);

@@ -3,14 +3,15 @@ import { overlayWrites } from "../../../desired/edit/overlay.ts";
 import { type RolesToRestore, withRestoredRoles } from "../../../desired/edit/revert-role.ts";
 import { currentNamesByAlias } from "../../../desired/former-names.ts";
 import { BASE_ROLE } from "../../../desired/roles/roles-of.ts";
-import { parseUnit } from "../../../model/unit.ts";
+import type { Marker } from "../../../model/observed/marker.ts";
+import { ownerOf, parseUnit } from "../../../model/unit.ts";
 import { type ObservedState, withCurrentNodeNames } from "../../../observed/observed-state.ts";
 import type { FileWrite } from "../../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import type { GitPorts } from "./git-ports.ts";
 
 /** The maximum number of commits to inspect. Anything older is treated as a single change. */
-const MAX = 100;
+const MAX_COMMITS = 100;
 
 interface RevertContext {
   readonly now: DesiredFiles;
@@ -28,14 +29,14 @@ interface RevertContext {
  * Extends a revert so that nodes that lose the unit get back the roles it replaced: those removed by the commit that
  * added it, and those still applied there.
  */
-export async function withReplacedRoles(revertContext: RevertContext, ports: GitPorts) {
+export async function withReplacedRoles(revertContext: RevertContext, ports: GitPorts): Promise<readonly FileWrite[]> {
   const { now, writes, having, observedState, before } = revertContext;
   const after = overlayWrites(now, writes);
   const staying = new Set(having(after));
   const losing = new Set(having(now).filter((node) => !staying.has(node)));
   if (losing.size === 0) return writes;
 
-  const replaced = await leftWith(losing, revertContext, ports);
+  const replaced = await findReplacedRoles(losing, revertContext, ports);
   const { nodes, names } = readDraft(after);
   const { states } = withCurrentNodeNames(
     observedState,
@@ -45,20 +46,24 @@ export async function withReplacedRoles(revertContext: RevertContext, ports: Git
   const earlier = readDraft(before).names.roles;
   const isKnown = (role: string) => names.roles.has(role) || earlier.has(role);
   for (const { stem, value } of nodes.filter((node) => losing.has(node.stem))) {
-    const there = (states.get(stem)?.markers ?? []).flatMap(({ unit, proved, result }) => {
-      const parsed = parseUnit(unit);
-      const isThere = parsed?.kind === "role" && parsed.name !== BASE_ROLE && proved !== null && result !== "released";
-      return isThere && !value.roles.includes(parsed.name) && isKnown(parsed.name) ? parsed.name : [];
-    });
+    const applied = listAppliedRoles(states.get(stem)?.markers ?? []);
+    const undeclared = applied.filter((role) => role !== BASE_ROLE && !value.roles.includes(role) && isKnown(role));
+
     const known = replaced.get(stem);
-    const roles = new Set([...(known?.roles ?? []), ...there]);
+    const roles = new Set([...(known?.roles ?? []), ...undeclared]);
     if (roles.size > 0) replaced.set(stem, { roles: [...roles], had: known?.had ?? before });
   }
   return withRestoredRoles(writes, replaced, now);
 }
 
+function listAppliedRoles(markers: readonly Marker[]): readonly string[] {
+  return markers
+    .filter(({ unit, proved, result }) => parseUnit(unit)?.kind === "role" && proved !== null && result !== "released")
+    .map(({ unit }) => ownerOf(unit));
+}
+
 /** Returns, for each node, the roles that it lost in the commit that gave it the unit. */
-async function leftWith(
+async function findReplacedRoles(
   losing: ReadonlySet<string>,
   { now, having, since }: RevertContext,
   { repository, history }: GitPorts,
@@ -72,7 +77,7 @@ async function leftWith(
   const open = new Set(losing);
 
   let after = current;
-  for (const commit of [...(await history.changes(since, "HEAD", MAX)), since]) {
+  for (const commit of [...(await history.changes(since, "HEAD", MAX_COMMITS)), since]) {
     const then = await repository.at(commit);
     if (then === undefined) break;
 

@@ -17,8 +17,11 @@ export function revertParts(
   { before, after }: RangeFiles,
   commit: string,
 ): RevertWrites | null {
-  const [theirs, base, ours] = [before, after, now].map((files) => files.read(path)?.bytes());
+  const theirs = before.read(path)?.bytes();
+  const base = after.read(path)?.bytes();
+  const ours = now.read(path)?.bytes();
   if (ours === undefined) return null;
+
   if (fileKind(path).kind !== "role")
     return { writes: [{ path, text: theirs ?? null }], overwritten: [{ path, key: null, commit, valueIn: decode }] };
   if (theirs === undefined || base === undefined) return null;

@@ -49,20 +49,20 @@ export async function revertRange(
   const { before, after } = range;
   const plain = await revertInPlace(history, now, range, null);
   const conflicts = plain !== null && "conflicts" in plain ? plain.conflicts.map(({ path }) => path) : [];
+  const plainWrites = plain !== null && "writes" in plain ? plain.writes : null;
+
   const gone = rolesIn(after).filter((role) => rolesIn(before).includes(role) && !rolesIn(now).includes(role));
   const isGone = (path: string): boolean => gone.includes(roleOfFile(path) ?? "");
   const successions = findSuccessions(range, now);
-  const plainWrites = plain !== null && "writes" in plain ? plain.writes : null;
 
   // Lines can merge cleanly in a role that no longer has their resource.
   const missed = successions.filter(
     (succession) => plainWrites !== null && missesMovedResource(succession, now, plainWrites),
   );
+  const isMissed = (path: string): boolean => missed.some(({ role }) => role === roleOfFile(path));
+  const conflictsInRole = (path: string): boolean => roleOfFile(path) !== null && conflicts.includes(path);
   const displaced = changedPaths(before, after).filter(
-    (path) =>
-      isGone(path) ||
-      missed.some(({ role }) => role === roleOfFile(path)) ||
-      (roleOfFile(path) !== null && conflicts.includes(path)),
+    (path) => isGone(path) || isMissed(path) || conflictsInRole(path),
   );
   if (displaced.length === 0 && conflicts.length === 0) return plain;
 
@@ -126,7 +126,9 @@ async function revertInPlace(
   const overwritten: OverwrittenPart[] = [];
   for (const { path, ...texts } of merges) {
     const lines = await history.merge(texts);
-    const values = lines === null && returnTo !== null && hasSettings(path) ? revertValues(texts) : null;
+    const returnsKeys = lines === null && returnTo !== null && hasSettings(path);
+    const values = returnsKeys ? revertValues(texts) : null;
+
     const text = lines ?? values?.text;
     if (text === undefined) clashes.push({ path, why: "the same lines have been changed since" });
     else merged.push({ path, text });
@@ -137,7 +139,8 @@ async function revertInPlace(
   if (clashes.length === 0) return { writes: clean, overwritten };
 
   const roles = clashes.flatMap(({ path }) => roleOfFile(path) ?? []);
-  if (returnTo === null || roles.length < clashes.length) return { conflicts: clashes };
+  const areAllInRoles = roles.length === clashes.length;
+  if (returnTo === null || !areAllInRoles) return { conflicts: clashes };
 
   const names = [...new Set(roles)];
   const rest = clean.filter(({ path }) => !names.includes(roleOfFile(path) ?? ""));

@@ -27,15 +27,19 @@ export function findSuccessions(
   const paths = changedPaths(before, after);
   const editedSince = new Set(changedPaths(whole, now).map(roleOfFile));
   const roles = [...new Set(paths.flatMap((path) => roleOfFile(path) ?? []))].filter((role) => editedSince.has(role));
-  const [then, current] = roles.length === 0 ? [] : [loadDesired(whole).state, loadDesired(now).state];
-  if (!then || !current) return [];
+  if (roles.length === 0) return [];
 
-  const losses = roles.flatMap((role) => {
-    const taken = [...findTakenAssets([then, current], role)];
-    return taken.length === 0 ? [] : { role, taken };
-  });
+  const then = loadDesired(whole).state;
+  const current = loadDesired(now).state;
+  if (then === null || current === null) return [];
+
+  const losses = roles
+    .map((role) => ({ role, taken: [...findTakenAssets([then, current], role)] }))
+    .filter(({ taken }) => taken.length > 0);
+  if (losses.length === 0) return [];
+
   const undone = paths.map((path) => ({ path, text: before.read(path)?.bytes() ?? null }));
-  const earlier = losses.length === 0 ? null : loadDesired(overlayWrites(whole, undone)).state;
+  const earlier = loadDesired(overlayWrites(whole, undone)).state;
   if (earlier === null) return [];
 
   return losses.map(({ role, taken }) => {

@@ -23,11 +23,13 @@ export function findUndeclaredResources(
   return state.nodes.flatMap((node) =>
     (states.get(node.name)?.markers ?? []).flatMap(({ unit, result, proved }) => {
       if (!roles.has(unit) || result === "released" || proved === null) return [];
+
       const fates = new Map(proved.resources.map(({ id, on_release }) => [id, on_release]));
       // What rollcall has neither created nor can remove, such as a health check, leaves nothing behind.
       const owned = proved.resources
         .filter(({ removal, on_release }) => removal !== null || on_release !== null)
         .map((resource) => ({ ...resource, role: ownerOf(unit), on_release: resource.on_release ?? "keep" }));
+
       const { released } = classifyOwnedResources(owned, assignmentsOf(node, state));
       return released.map((entry) => ({ ...entry, node: node.name, unit, fate: fates.get(entry.owned.id) ?? null }));
     }),

@@ -82,8 +82,10 @@ async function keysChangedBy(
     const before = parent && (await repository.at(parent));
     const after = await repository.at(commit);
     if (!before || !after) continue;
+
     for (const path of changedPaths(before, after).filter(hasSettings)) {
-      const [theirs, base] = [before, after].map((files) => files.read(path)?.bytes());
+      const theirs = before.read(path)?.bytes();
+      const base = after.read(path)?.bytes();
       if (theirs && base) for (const name of changedVariables({ theirs, base })) keys.add(`${path} ${name}`);
     }
   }
@@ -134,13 +136,16 @@ function revertVariables(
 ): RevertWrites {
   const paths = changedPaths(before, after).filter(hasSettings);
   const textsOf = (path: string) => {
-    const [theirs, base, ours] = [before, after, now].map((files) => files.read(path)?.bytes());
+    const theirs = before.read(path)?.bytes();
+    const base = after.read(path)?.bytes();
+    const ours = now.read(path)?.bytes();
     return theirs && base && ours && { theirs, base, ours };
   };
 
   // A group that came or went counts as one variable, with its path as the name.
   const isWhole = (path: string): boolean =>
     fileKind(path).kind === "group" && !textsOf(path) && now.read(path)?.sha256 === after.read(path)?.sha256;
+
   const revert = (names: ReadonlySet<string>): RevertWrites => {
     const writes: FileWrite[] = [];
     const overwritten: OverwrittenPart[] = [];
@@ -150,6 +155,7 @@ function revertVariables(
       if (names.has(path)) writes.push({ path, text: before.read(path)?.bytes() ?? null });
       if (!values || values.text === new TextDecoder().decode(texts.ours)) continue;
       writes.push({ path, text: values.text });
+
       const others = changedVariables(texts).filter((name) => names.has(name) && !named.has(`${path} ${name}`));
       for (const key of [...values.overwritten, ...others.map((name) => `vars.${name}`)])
         overwritten.push(overwrittenKey(path, key, target));
@@ -159,16 +165,19 @@ function revertVariables(
 
   const changed = paths.flatMap((path) => {
     const texts = textsOf(path);
-    return texts ? changedVariables(texts) : isWhole(path) ? path : [];
+    if (isWhole(path)) return [path];
+    return texts ? changedVariables(texts) : [];
   });
   const names = new Set(changed);
   if (names.size === 0) return { writes: [] };
 
+  // Leaving each variable out in turn shows whether the role reads it.
   const stateWith = (those: ReadonlySet<string>) => loadDesired(overlayWrites(now, revert(those).writes)).state;
   const whole = stateWith(names);
   for (const name of [...names]) {
     const state = stateWith(new Set([...names].filter((other) => other !== name)));
-    if (state !== null && (whole === null || renderAlike([whole, state], unit, state.nodes))) names.delete(name);
+    const isUnneeded = state !== null && (whole === null || renderAlike([whole, state], unit, state.nodes));
+    if (isUnneeded) names.delete(name);
   }
   return revert(names);
 }
