@@ -5,6 +5,7 @@ import { parse, stringify } from "yaml";
 import { commandLine } from "../../../src/cli/program.ts";
 import { CODE_GROUPS } from "../../../src/commands/explain/explain.ts";
 import type { ValueSchema } from "../../../src/desired/vars-schema/value-schema.ts";
+import { groupBy } from "../../../src/kit/group-by.ts";
 import { HOLDS, SCOPES } from "../../../src/plan/waves/hold-table.ts";
 import { PURPOSES } from "../../../src/plan/waves/purpose.ts";
 import { inlineCode, markdownTable } from "../../../src/render/repository/docs-table.ts";
@@ -17,36 +18,65 @@ function prose(text: string): string {
   return text.replace(/`[^`]*`|</g, (match) => (match === "<" ? "&lt;" : match));
 }
 
-function sections(command: Command, parents: readonly string[]): string[] {
+function childrenOf(command: Command): Command[] {
+  return help.visibleCommands(command).filter((child) => command.commands.includes(child));
+}
+
+function optionRows({ options }: Command): string[][] {
+  return options
+    .filter(({ hidden }) => !hidden)
+    .map((option) => [
+      inlineCode(option.flags),
+      prose(help.optionDescription(option).replace(/ ?\(default: (false|\[\])\)/, "")),
+    ]);
+}
+
+/** An option that means the same in this many commands is described once. */
+const MIN_USES = 8;
+
+function commonOptionRows(program: Command): string[][] {
+  const rowsBelow = (command: Command): string[][] => [
+    ...optionRows(command),
+    ...childrenOf(command).flatMap(rowsBelow),
+  ];
+  const groups = [...groupBy(rowsBelow(program), String).values()];
+  return groups.filter((uses) => uses.length >= MIN_USES).map(([row]) => row);
+}
+
+function sections(command: Command, parents: readonly string[], common: readonly string[][]): string[] {
   const names = [...parents, command.name()];
+  const isCommon = (row: string[]) => common.map(String).includes(String(row));
+  const commonFlags = optionRows(command)
+    .filter(isCommon)
+    .map(([flags]) => flags.replace(/ <.*>/, ""));
   const rows = [
     ...command.registeredArguments.map((argument) => {
       const name = `${argument.name().toUpperCase()}${argument.variadic ? "…" : ""}`;
       return [inlineCode(argument.required ? name : `[${name}]`), prose(help.argumentDescription(argument))];
     }),
-    ...command.options
-      .filter(({ hidden }) => !hidden)
-      .map((option) => [
-        inlineCode(option.flags),
-        prose(help.optionDescription(option).replace(/ ?\(default: (false|\[\])\)/, "")),
-      ]),
+    ...optionRows(command).filter((row) => !isCommon(row)),
   ];
-  const children = help.visibleCommands(command).filter((child) => command.commands.includes(child));
+
   return [
     `${parents.length < 2 ? "##" : "###"} ${names.join(" ")}`,
     prose(command.description()),
     ...(rows.length === 0 ? [] : [markdownTable(["Argument", "Description"], rows)]),
-    ...children.flatMap((child) => sections(child, names)),
+    ...(commonFlags.length === 0 ? [] : [`[Common options](#common-options): ${commonFlags.join(", ")}`]),
+    ...childrenOf(command).flatMap((child) => sections(child, names, common)),
   ];
 }
 
 it("docs/reference/options.md lists every command and option; `npm run docs` regenerates it", async () => {
   const program = commandLine("0", () => async () => {});
+  const common = commonOptionRows(program);
   const page = [
     GENERATED,
     "# Command reference",
     "[Commands](commands.md) has an overview and the exit codes.",
-    ...sections(program, []),
+    "## Common options",
+    "Each command lists those that it takes.",
+    markdownTable(["Option", "Description"], common),
+    ...sections(program, [], common),
   ];
   await expect(`${page.join("\n\n")}\n`).toMatchFileSnapshot("../../../docs/reference/options.md");
 });
