@@ -119,6 +119,7 @@ export class NodeRestore {
 
     const lacksList = isEmpty || installedBackup(found.facts) === null;
     if (lacksList) this.#refuseHeldRoles(selected, found, false);
+    if (isEmpty && dryRun) await this.#refuseHalfRollbacks(selected, found);
     if (lacksList && dryRun) return this.#previewWithoutList(this.#withUnasked(selected, found));
 
     const prepared = dryRun ? found : await this.#installPrerequisites(selected, found);
@@ -309,8 +310,7 @@ export class NodeRestore {
 
   async #startEmpty({ selected, observed, repository }: PreparedNode): Promise<RestoreResult> {
     this.#refuseHeldRoles(selected, observed, true);
-    const history = { ...this.#fleet, observedState: this.#fleet.recorder.observedState };
-    for (const data of selected) await refuseHalfRollback(this.#order, data, { observed, history });
+    await this.#refuseHalfRollbacks(selected, observed);
 
     await this.#logRequest();
     await repository.send(selected.map(({ set }) => runBackupCommand({ command: "accept", names: [set.name] })));
@@ -324,6 +324,11 @@ export class NodeRestore {
     if (backup === undefined || result.data.some(({ isDone }) => !isDone)) return result;
     const visits = result.visits.filter((visit) => visit !== backup);
     return { ...result, visits, notes: [...result.notes, `${backup.unit} is not applied yet: ${backup.message}`] };
+  }
+
+  async #refuseHalfRollbacks(selected: readonly RoleData[], observed: ObservedNode): Promise<void> {
+    const history = { ...this.#fleet, observedState: this.#fleet.recorder.observedState };
+    for (const data of selected) await refuseHalfRollback(this.#order, data, { observed, history });
   }
 
   #openSource(selected: readonly RoleData[]): Promise<DataSource> | null {
@@ -347,30 +352,29 @@ export class NodeRestore {
     for (const restore of planned) {
       // The other node may have run again since an earlier attempt.
       const wantsLast = restore.isRequested ? (this.#order.snapshot ?? LATEST) === LATEST : restore.snapshot === null;
-      const list = wantsLast ? await repository.listSnapshots(restore.data.set.name, source.names) : null;
-      const last = list && chooseSnapshot(list.snapshots, null);
-
-      // The two nodes may see different storage at one address, as with a directory of their own.
-      const own =
-        list && chooseSnapshot((await source.repository.listSnapshots(restore.data.set.name)).snapshots, null);
-      const hasNoData = last === undefined && own === undefined && storageOf(restore.data.set, "covered").length === 0;
-      if (hasNoData) {
-        due.push({ ...withoutSnapshot(restore.data), isMissing: true });
-        continue;
-      }
-
-      if (last === undefined || last?.id !== own?.id) {
-        const message = `${this.#order.from} has stopped ${restore.data.set.name}, but ${this.#order.node.name} does not see its last backup`;
-        throw refusal("no-backup", message, "give both nodes the same repository, and repeat the command");
-      }
-
-      due.push(
-        last === null || last.id === restore.snapshot?.id
-          ? restore
-          : { ...restore, snapshot: last, isRequested: false },
-      );
+      due.push(wantsLast ? await this.#withLastSnapshot(restore, source, repository) : restore);
     }
     return due;
+  }
+
+  async #withLastSnapshot(
+    restore: PlannedRestore,
+    source: DataSource & { readonly isAnswering: true },
+    repository: NodeRepository,
+  ): Promise<PlannedRestore> {
+    const { set } = restore.data;
+    const last = chooseSnapshot((await repository.listSnapshots(set.name, source.names)).snapshots, null);
+    // The two nodes may see different storage at one address, as with a directory of their own.
+    const lastOnSource = chooseSnapshot((await source.repository.listSnapshots(set.name)).snapshots, null);
+
+    const hasNoData = last === undefined && lastOnSource === undefined && storageOf(set, "covered").length === 0;
+    if (hasNoData) return { ...withoutSnapshot(restore.data), isMissing: true };
+
+    if (last === undefined || last.id !== lastOnSource?.id) {
+      const message = `${this.#order.from} has stopped ${set.name}, but ${this.#order.node.name} does not see its last backup`;
+      throw refusal("no-backup", message, "give both nodes the same repository, and repeat the command");
+    }
+    return last.id === restore.snapshot?.id ? restore : { ...restore, snapshot: last, isRequested: false };
   }
 
   async #stopSource(
@@ -463,9 +467,11 @@ export class NodeRestore {
   /** The repository learns of the new ID only from a snapshot. Until then, those of an old machine would count as the newest. */
   async #backUp(data: readonly RestoredData[], repository: NodeRepository): Promise<readonly string[]> {
     const names = data.filter(({ isDone, snapshot }) => isDone && snapshot !== null).map(({ name }) => name);
+    if (names.length === 0) return [];
+
     try {
-      if (names.length > 0) await repository.send([runBackupCommand({ command: "save", names })]);
-      if (names.length > 0) await this.#visits.observe();
+      await repository.send([runBackupCommand({ command: "save", names })]);
+      await this.#visits.observe();
       return [];
     } catch (error) {
       if (!(error instanceof ExpectedError)) throw error;
@@ -492,12 +498,13 @@ export class NodeRestore {
     const hasKnownCause = this.#causes.size > 0 || visits.some(({ outcome }) => !OUTCOMES[outcome].good);
     if (after === null || hasKnownCause) return { data, visits, notes: [...this.#causes] };
 
-    const notes = data.flatMap(({ name, unit, isDone }) => {
-      if (isDone) return [];
-      return lastVisits.has(unit)
-        ? `${unit} was applied, but ${name} was not restored`
-        : `the run did not visit ${unit}; the board says what it waits for`;
-    });
+    const notes = data
+      .filter(({ isDone }) => !isDone)
+      .map(({ name, unit }) =>
+        lastVisits.has(unit)
+          ? `${unit} was applied, but ${name} was not restored`
+          : `the run did not visit ${unit}; the board says what it waits for`,
+      );
     return { data, visits, notes };
   }
 

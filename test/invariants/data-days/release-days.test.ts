@@ -74,6 +74,8 @@ it("the restore of an interrupted rollback can be canceled only together with th
   for (const event of ["good release", "script dies at step 1", "rollback --with-data"]) await EVENTS[event](days);
   const keepData = () => days.run(days.desk.restore("n1", { unit: "role:shop", isEmpty: true }));
 
+  const dryRun = await days.run(days.desk.restore("n1", { unit: "role:shop", isEmpty: true, dryRun: true }));
+  expect(dryRun).toContain("gives up the rollback");
   expect(await keepData()).toContain("gives up the rollback");
   await days.desk.signal("start", "role:shop", { reason: "it is correct" });
   await keepData();
