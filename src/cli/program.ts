@@ -3,6 +3,7 @@ import { Command, CommanderError } from "commander";
 import { resetCommandState } from "../adapters/system/command-state.ts";
 import { isolateEnvironment } from "../adapters/system/environment.ts";
 import { EXIT, refused } from "../commands/result.ts";
+import type { Hint } from "../model/next-step.ts";
 import { addActionCommands } from "./actions.ts";
 import { addAgentCommands } from "./agents.ts";
 import { addCiCommands } from "./ci.ts";
@@ -68,7 +69,8 @@ export async function runProgram(argv: readonly string[], version: string): Prom
     // Commander's spelling suggestion is dropped when there is a specific hint for the unknown command.
     const message = error.message.replace(known === undefined ? /^error: / : /^error: |\n\(Did you mean .*/g, "");
     const shown = error.code === "commander.help" ? "a command is missing" : message;
-    const hint = known ?? `${["rollcall", ...commandPath(program, argv.slice(2))].join(" ")} --help shows how`;
+    const help = ["rollcall", ...commandPath(program, argv.slice(2)), "--help"].join(" ");
+    const hint: Hint = known ?? [{ do: "run", command: help, after: " shows how" }];
     printResult(refused({ code: "usage", message: shown, hint }, EXIT.usage), json);
   }
 }

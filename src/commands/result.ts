@@ -1,5 +1,5 @@
 import { findClosestName } from "../desired/schema/nearest.ts";
-import { type Advice, adviceOf, formatAdvice, type Hint } from "../model/next-step.ts";
+import { type Advice, adviceOf, formatAdvice, type Hint, leadOf, type NextStep } from "../model/next-step.ts";
 import type { Paint } from "../render/text/colour.ts";
 import { adviceText } from "../render/text/next-steps.ts";
 import { escapeUnprintable } from "../render/text/printable.ts";
@@ -43,14 +43,19 @@ export function didYouMeanHint<Other extends Hint>(
   return near === undefined ? otherwise : `did you mean ${near}?`;
 }
 
+const STEPS_IN_WORDS: ReadonlySet<NextStep["do"]> = new Set(["follow", "bump", "accept"]);
+
 /** Formats a hint, prefixing it with "next:" if it is a rollcall command. */
 function nextWords(hint: Hint, paint: Paint): string {
   const choices = adviceOf(hint);
   // Commands that each say what they do are read side by side.
   if (choices.length > 1 && choices.every((step) => step.do === "roll-back-role" && step.effect !== undefined))
     return ["next: one of", ...choices.map((step) => `    ${shown(adviceText([step], paint))}`)].join("\n");
+
+  const [first] = choices;
+  const isCommand = first !== undefined && leadOf(first) === "" && !STEPS_IN_WORDS.has(first.do);
   const text = shown(adviceText(hint, paint));
-  return formatAdvice(hint).startsWith("rollcall ") ? `next: ${text}` : text;
+  return isCommand ? `next: ${text}` : text;
 }
 
 /** Escapes control characters except newlines, because a refusal can quote untrusted text from a remote. */

@@ -2,7 +2,7 @@ import type { Diagnostic, RefusalIfNew } from "../kit/diagnostic.ts";
 import type { YamlPath } from "../model/yaml/place.ts";
 import type { YamlSource } from "../model/yaml/read-yaml.ts";
 
-export interface ProblemText extends RefusalIfNew {
+export interface ProblemText extends RefusalIfNew, Pick<Diagnostic, "variable"> {
   readonly code: string;
   /** The severity, which defaults to `error`. */
   readonly severity?: Diagnostic["severity"];

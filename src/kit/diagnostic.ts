@@ -27,6 +27,8 @@ export interface Diagnostic extends RefusalIfNew {
   readonly message: string;
   /** The suggested fix. */
   readonly hint: string;
+  /** For `undefined-variable`, the expression that has no value, such as `peer.vars.key`. */
+  readonly variable?: string;
 }
 
 export function hasErrors(diagnostics: readonly Diagnostic[]): boolean {

@@ -17,3 +17,8 @@ export function decodeUtf8(bytes: Uint8Array): string | undefined {
     return undefined;
   }
 }
+
+/** Adds a period, unless the text ends with punctuation or with code. */
+export function endSentence(text: string): string {
+  return /[.!?`]$/.test(text) ? text : `${text}.`;
+}

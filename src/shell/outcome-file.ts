@@ -45,6 +45,7 @@ export interface RunOutcome {
 export function parseOutcome(latin1: string): RunOutcome {
   const steps = new Map<number, StepResult>();
   const words = new Map<number, string[]>();
+  const statuses = new Map<number, number>();
   let run: NodeFence | null = null;
   let fencedBy: NodeFence | null = null;
   let fenced = false;
@@ -62,11 +63,14 @@ export function parseOutcome(latin1: string): RunOutcome {
     else if (kind === "start" && index !== null) steps.set(index, { index, state: "cut-off", code: null, detail: "" });
     else if (kind === "end" && index !== null) {
       steps.set(index, stepResult(index, result));
+      statuses.set(index, Number(result[1]));
       last = index;
     } else if (kind === "log" && last !== null) addToGroup(words, last, line.slice(4));
   }
 
-  const complete = [...steps.values()].map((step) => withLogLines(step, words.get(step.index) ?? []));
+  const complete = [...steps.values()].map((step) =>
+    withLogLines(step, words.get(step.index) ?? [], statuses.get(step.index) ?? 0),
+  );
   const saved = run === null ? [] : savedCopies(latin1, run.runId);
   return {
     run,
@@ -153,16 +157,20 @@ function failureCode(code: string): OperationFailure {
 
 /** Describes an exit status or the signal that ended a step. */
 function ending(status: number): string {
-  return status > 128 && status <= 192 ? `ended by signal ${status - 128}` : `exit status ${status}`;
+  return isSignal(status) ? `ended by signal ${status - 128}` : `exit status ${status}`;
 }
 
-function withLogLines(step: StepResult, lines: readonly string[]): StepResult {
+function isSignal(status: number): boolean {
+  return status > 128 && status <= 192;
+}
+
+function withLogLines(step: StepResult, lines: readonly string[], status: number): StepResult {
   if (step.state !== "failed") return step;
   const logText = printable(latin1ToText(lines.join("\n")))
     .trim()
     .slice(-2000);
   if (logText === "") return step;
-  const signalled = step.code === "command-failed" && step.detail.startsWith("ended by signal");
+  const signalled = step.code === "command-failed" && isSignal(status);
   return { ...step, detail: signalled ? `${logText}\n${step.detail}` : logText };
 }
 

@@ -20,6 +20,8 @@ export interface TemplateProblem {
   readonly line: number;
   readonly column: number;
   readonly message: string;
+  /** The name that is undefined. */
+  readonly variable?: string;
   /** Advice on how to fix the problem. */
   readonly hint: string;
 }

@@ -37,7 +37,7 @@ export function renderTemplate(content: string | Uint8Array, scope: TemplateScop
 
 function undefinedVariable({ name, line, column }: TemplateVariable, scope: TemplateScope): TemplateProblem {
   const message = `the variable ${name} is not defined`;
-  return { code: "undefined-variable", line, column, message, hint: hintFor(name, scope) };
+  return { code: "undefined-variable", line, column, message, variable: name, hint: hintFor(name, scope) };
 }
 
 /** Returns a hint that lists the known variables with the same prefix, or all variables if there are none. */

@@ -16,6 +16,7 @@ import { checkDraftDependencies, checkParcelReferences } from "../../desired/par
 import { listParcelFiles } from "../../desired/parcels/read-parcel.ts";
 import { type ProblemText, problemAt } from "../../desired/problem-at.ts";
 import { type Diagnostic, hasErrors, sortDiagnostics } from "../../kit/diagnostic.ts";
+import { endSentence } from "../../kit/text.ts";
 import { readYaml, type YamlSource } from "../../model/yaml/read-yaml.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
@@ -124,5 +125,5 @@ function proofWarnings(source: YamlSource, steps: readonly StepFacts[]): readonl
 }
 
 function sentence(text: string): string {
-  return `${text.charAt(0).toUpperCase()}${text.slice(1)}${/[.!?`]$/.test(text) ? "" : "."}`;
+  return endSentence(text.charAt(0).toUpperCase() + text.slice(1));
 }

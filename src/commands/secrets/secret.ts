@@ -163,7 +163,7 @@ export function recipientsOf(files: DesiredFiles): readonly string[] {
     throw new RefusedError({
       code: "no-key",
       message: `${RECIPIENTS_FILE} has no public key`,
-      hint: formatCommand("secret keygen"),
+      hint: `run ${formatCommand("secret keygen")}`,
     });
   return recipients;
 }

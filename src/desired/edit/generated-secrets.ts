@@ -115,7 +115,7 @@ function setFleetVariable(files: DesiredFiles, name: string, value: string): Edi
  */
 export function isMissingNodeSecret(error: Diagnostic, files: DesiredFiles): boolean {
   if (!isUndefinedVariable(error)) return false;
-  const words = new Set(error.message.match(/\w+/g));
+  const words = new Set(error.variable?.match(/\w+/g));
   return readDraft(files).nodes.some(({ value: { vars } }) =>
     Object.entries(vars).some(
       ([name, value]) => managedSecretName(value) !== null && (words.has(name) || words.has(publicVariable(name))),

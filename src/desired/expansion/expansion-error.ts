@@ -38,10 +38,16 @@ export class ExpansionError extends Error {
  */
 export function expansionErrorAt(
   { source, path }: SourceOrigin,
-  { code, message, hint, severity = "error" }: ProblemText,
+  { code, message, hint, variable, severity = "error" }: ProblemText,
   place?: TemplatePlace,
 ): ExpansionError {
-  const found = problemAt(source, path, "value", { code, message, hint, severity });
+  const found = problemAt(source, path, "value", {
+    code,
+    message,
+    hint,
+    severity,
+    ...(variable !== undefined && { variable }),
+  });
   if (place === undefined) return new ExpansionError([found]);
   if (place.file !== "") return new ExpansionError([{ ...found, ...place, column: 1 }]);
   const isBlock = source.text.split("\n")[found.line - 1]?.[found.column - 1] === "|";

@@ -320,7 +320,7 @@ export class VariableScope {
             this.#fleetLayers.map(({ value }) => value.vars),
           ) ?? didYouMean(name, cause === undefined ? this.names.filter((other) => other !== name) : [], error.hint))
         : `The facts are ${FACT_NAMES.join(", ")}.`;
-    return expansionErrorAt(origin, { code, message, hint }, place);
+    return expansionErrorAt(origin, { code, message, hint, variable: subject }, place);
   }
 }
 

@@ -1,6 +1,7 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { nodeTemplateScope } from "../../templates/node-scope.ts";
+import type { TemplateProblem } from "../../templates/parse-template.ts";
 import { renderTemplate } from "../../templates/render-template.ts";
 import type { DraftEntry } from "../draft.ts";
 import { roleFilesDirectory } from "../layout.ts";
@@ -26,12 +27,7 @@ function isTemplate(spec: { readonly template?: unknown } | object): boolean {
   return "template" in spec && spec.template === true;
 }
 
-interface Finding {
-  readonly code: string;
-  readonly line: number;
-  readonly column: number;
-  readonly message: string;
-  readonly hint: string;
+interface Finding extends TemplateProblem {
   readonly nodes: string[];
 }
 
@@ -67,10 +63,10 @@ function placed(
   source: string | null,
   finding: Finding,
 ): Diagnostic {
-  const { code, line, column, hint, nodes } = finding;
+  const { code, line, column, hint, variable, nodes } = finding;
   const message = code === "undefined-variable" ? `${finding.message} for ${abbreviateList(nodes)}` : finding.message;
   const key = ["resources", resource.index, source === null ? "content" : "source"];
-  const where = diagnosticAtEntry(role, key, { code, message, hint });
+  const where = diagnosticAtEntry(role, key, { code, message, hint, ...(variable !== undefined && { variable }) });
   if (source !== null) return { ...where, file: roleFilesDirectory(role.stem) + source, line, column };
   return { ...where, message: `line ${line}, column ${column} of the text: ${message}` };
 }

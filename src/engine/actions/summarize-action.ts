@@ -88,8 +88,8 @@ function resultOn(
     : result("failed", earlier.outcome, earlier.message, earlier.cause);
 }
 
-function obstacleOf(next: UnitPlan["next"]): Pick<ActionSummary, "detail" | "advice"> {
-  if (next.kind === "stopped") return { detail: next.detail, advice: next.advice };
+function obstacleOf(next: UnitPlan["next"]): Pick<ActionSummary, "detail" | "quotedNodes" | "advice"> {
+  if (next.kind === "stopped") return { detail: next.detail, quotedNodes: next.quotedNodes, advice: next.advice };
   return { detail: next.kind === "waiting" ? `waits for ${blockerTexts(next.on).join(", ")}` : "", advice: [] };
 }
 

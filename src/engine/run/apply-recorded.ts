@@ -234,7 +234,7 @@ function outcomeOf(name: string, summary: ApplySummary): NodeOutcome {
 
   // The message of the failed unit already describes its own copies.
   const others = describeCopies(own.flatMap((outcome) => (outcome === failed ? [] : (outcome.saved ?? []))));
-  const cause = failed.message.startsWith(`${failed.unit} `) ? failed.message : `${failed.unit}: ${failed.message}`;
+  const cause = failed.unhealthyUnit === failed.unit ? failed.message : `${failed.unit}: ${failed.message}`;
   const stopped = describeStopped(stoppedOn(own.filter((outcome) => outcome !== failed)));
   const message = [cause, ...waits, stopped, others].filter(Boolean).join("; ");
   return { node: name, outcome: failed.outcome, message, ...(saved.length === 0 ? {} : { saved }) };

@@ -90,8 +90,10 @@ class Submissions {
     return this.#nodes.get(node) ?? { node, marker, look: null, outcome: null, ends: [] };
   }
 
-  end(outcome: NodeOutcome): void {
-    this.#set(outcome.node, { outcome: withRedactedText(outcome, this.#secrets) });
+  /** A submission with any other field would be rejected. */
+  end({ node, outcome, message, cause }: NodeOutcome): void {
+    const submitted = { node, outcome, message, ...(cause !== undefined && { cause }) };
+    this.#set(node, { outcome: withRedactedText(submitted, this.#secrets) });
   }
 
   #set(node: string, news: Partial<NodeSubmission>): void {

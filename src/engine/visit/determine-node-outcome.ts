@@ -92,12 +92,16 @@ export function determineNodeOutcome(given: AppliedStepResults): NodeOutcome {
 
   const { earlier, before, redact } = done;
   const ran = [...(earlier?.steps ?? []), ...results.flatMap(({ index }) => steps[index] ?? [])];
-  const unhealthy = describeFailedHealthCheck(after, redact);
   const broken =
     describeLostDaemon((earlier ?? before).facts, after) ??
-    describeBrokenDependent(ran, (earlier ?? before).facts, after, redact) ??
-    (unhealthy && [describeEndedWait(after, redact) ?? [], unhealthy].flat().join("; "));
+    describeBrokenDependent(ran, (earlier ?? before).facts, after, redact);
   if (broken !== null) return outcome(after, "not-converged", broken, blocked);
+
+  const unhealthy = describeFailedHealthCheck(after, redact);
+  if (unhealthy !== null) {
+    const message = [describeEndedWait(after, redact), unhealthy.message].filter(Boolean).join("; ");
+    return { ...outcome(after, "not-converged", message, blocked), unhealthyUnit: unhealthy.unit };
+  }
 
   if (!done.recorded) {
     const message = `${STATE_DIRECTORY}/owned could not be written; is its disk full or read-only?`;

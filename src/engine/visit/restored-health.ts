@@ -20,10 +20,8 @@ export function describeLostHealth(after: ObservedNode, { secrets }: RunContext)
   }
 
   // No role has changed any more, so only the checks that passed before have to pass.
-  return describeFailedHealthCheck(
-    { ...after, work: { ...work, roles: [], health: { passed, tolerated: new Set() } } },
-    redact,
-  );
+  const unchanged = { ...work, roles: [], health: { passed, tolerated: new Set<string>() } };
+  return describeFailedHealthCheck({ ...after, work: unchanged }, redact)?.message ?? null;
 }
 
 /**

@@ -66,7 +66,10 @@ export function lastMessage(lines: readonly string[]): string {
 }
 
 /** Describes the first required health check that fails, or returns null if all pass. */
-export function describeFailedHealthCheck({ work, facts }: ObservedNode, redact: Redact): string | null {
+export function describeFailedHealthCheck(
+  { work, facts }: ObservedNode,
+  redact: Redact,
+): { readonly unit: string; readonly message: string } | null {
   const halted = readHaltedServices(work.baseline, facts);
   for (const role of work.everyRole) {
     const isChanged = work.roles.some(({ name }) => name === role.name);
@@ -82,7 +85,7 @@ export function describeFailedHealthCheck({ work, facts }: ObservedNode, redact:
     const result = facts.checks.get(id);
     const cause =
       result?.kind === "ran" ? errorSummary([result.output], redact) || `exit status ${result.exit}` : "it was not run";
-    return `${role.unit} is unhealthy: ${id} failed: ${cause}`;
+    return { unit: role.unit, message: `${role.unit} is unhealthy: ${id} failed: ${cause}` };
   }
   return null;
 }

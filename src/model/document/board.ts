@@ -156,7 +156,10 @@ export type BoardDocument = z.output<typeof boardSchema>;
 type UnitDocument = BoardDocument["units"][number];
 type WithAdvice<Entry> = Omit<Entry, "hint"> & { readonly advice: Advice };
 
-export type PendingNode = WithAdvice<UnitDocument["pending"][number]>;
+export type PendingNode = WithAdvice<UnitDocument["pending"][number]> & {
+  /** Set if `detail` begins with the reason. It has the rest. */
+  readonly shortDetail?: string | undefined;
+};
 
 export interface BoardUnit extends Omit<UnitDocument, "pending" | "next"> {
   readonly pending: readonly PendingNode[];

@@ -75,6 +75,8 @@ export interface NodeOutcome {
   readonly outcome: OutcomeCode;
   /** One line that says what happened and what to do next. Empty if there is nothing to add. */
   readonly message: string;
+  /** The unit that `message` names as unhealthy. */
+  readonly unhealthyUnit?: string;
   /** Absent if nothing special caused the failure. */
   readonly cause?: FailureCause | undefined;
   /**

@@ -18,6 +18,8 @@ export interface ActionSummary {
   readonly leftOut: readonly { readonly node: string; readonly reason: string }[];
   /** What keeps the remaining nodes waiting, or an empty string. */
   readonly detail: string;
+  /** The nodes whose failures `detail` quotes. */
+  readonly quotedNodes?: readonly string[] | undefined;
   /** The command that removes that obstacle, if there is one. */
   readonly advice: Advice;
   /** The node whose recovery `max_unavailable` waits for, or null. */

@@ -113,7 +113,8 @@ function findFailure(
     ...(retries ? [] : (rollout?.failures.values() ?? [])),
   ];
   const [first] = failures;
-  return first === undefined ? null : { kind: "stopped", state: "failed", detail: describeFailure(first), advice: [] };
+  if (first === undefined) return null;
+  return { kind: "stopped", state: "failed", detail: describeFailure(first), advice: [], quotedNodes: [first.node] };
 }
 
 /** Returns the nodes that failed, or whose result is unknown. */

@@ -1,3 +1,4 @@
+import type { Node } from "../../desired/desired-state.ts";
 import type { Advice } from "../../model/next-step.ts";
 import type { NodeReport } from "../../model/observed/node-record.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
@@ -5,6 +6,8 @@ import { type RecordedItem, unitOfItem } from "../../observed/recorded-items.ts"
 import { isAwaiting } from "../../resources/data/awaited-data.ts";
 import type { UnitPlan } from "../fleet/fleet-plan.ts";
 import { restoreStep } from "../record/return-advice.ts";
+import { isStillReturning } from "../rollback/pinned-versions.ts";
+import { pinsByCurrentName } from "../rollback/role-rollback.ts";
 import { rollbacksByUnit } from "../rollback/rollback-log.ts";
 import type { PendingCause } from "../status/pending-target-context.ts";
 
@@ -29,7 +32,7 @@ export function awaitsData({ next, cells }: Pick<UnitPlan, "next" | "cells">): b
 
 export function awaitingCause(
   unit: string,
-  node: string,
+  node: Node,
   item: RecordedItem,
   observedState: ObservedState,
 ): PendingCause {
@@ -45,22 +48,20 @@ export function awaitingCause(
     detail: `waits for the data of ${name}${why}`,
     advice: awaitingAdvice(
       unit,
-      node,
+      node.name,
       { ...params, ...(mustFinish && { is_unfinished: true }) },
       typeof from === "string" ? from : null,
     ),
   };
 }
 
-function isReturning(unit: string, node: string, observedState: ObservedState): boolean {
+function isReturning(unit: string, node: Node, observedState: ObservedState): boolean {
   const [last] = rollbacksByUnit(observedState).get(unit) ?? [];
-  const pin =
-    last?.endedBy === "operator" ? undefined : last?.request.pins.find((candidate) => candidate.node === node);
-  const marker = observedState.states.get(node)?.markers.find((candidate) => candidate.unit === unit);
+  const pin = last && pinsByCurrentName(last, [node]).get(node.name);
+  const marker = observedState.states.get(node.name)?.markers.find((candidate) => candidate.unit === unit);
   if (!pin?.from || marker === undefined) return false;
 
-  const isUnfinished = marker.digest === pin.to.digest && marker.result !== "converged";
-  return marker.run_id === pin.visit || isUnfinished;
+  return isStillReturning(pin, marker);
 }
 
 function awaitingAdvice(
@@ -78,10 +79,12 @@ function awaitingAdvice(
   const empty = hasFiles
     ? restoreStep([unit, node, "--as-is"], "keeps the data that is there")
     : restoreStep([unit, node, "--empty"], "starts without the data");
+
   if (isUnknown) return [{ do: "reconcile", before: "get the backup to work, then " }, empty];
   if (lacksBackup && from !== null)
     return [{ do: "follow", text: `give ${node} the same backup as ${from}, and merge` }, empty];
   if (restorable !== true) return [empty];
+
   const restore = from === null ? restoreStep([node]) : restoreStep([unit, node, "--from", from]);
   return isUnfinished ? [restore] : [restore, empty];
 }

@@ -7,6 +7,7 @@ import type { PlanOptions, UnitPlan } from "../fleet/fleet-plan.ts";
 import { isNamedByOperator } from "../fleet/plan-context.ts";
 import type { BoardCell } from "../status/cell.ts";
 import { describeIgnoredResources } from "../status/ignored-drift.ts";
+import { withNotes } from "../status/pending-details.ts";
 import { mayHeal } from "../status/proof-status.ts";
 import { isUnfixableByApply, summarizeDriftItems } from "../status/summarize-drift-items.ts";
 import type { Holds } from "../waves/holds.ts";
@@ -115,9 +116,9 @@ export function withVersionConditions(
     const version = drifted.get(cell.node);
     if (version === undefined || cell.state !== "pending") return cell;
     if (isReturning(version) && cell.reason !== "rolled-back") return cell;
-    const detail = [describeCondition(version), cell.detail].filter(Boolean).join("; ");
+    const details = withNotes(cell, describeCondition(version));
     // Programs match on the reason, so a node that may still run the release must not count as rolled back.
-    return { ...cell, detail, ...(isReturning(version) && { reason: "unfinished" as const }) };
+    return { ...cell, ...details, ...(isReturning(version) && { reason: "unfinished" as const }) };
   });
 }
 

@@ -12,7 +12,7 @@ import { currentWarnings } from "../rollout/summarize-rollout.ts";
 import { describeSchedule } from "../rounds/describe-schedule.ts";
 import { type AgingStatus, agingStatuses } from "../status/aging-status.ts";
 import type { BoardCell } from "../status/cell.ts";
-import { describeStoppedRollout } from "../status/rollout-cause.ts";
+import { withNotes } from "../status/pending-details.ts";
 import { blockerTexts } from "./blocker.ts";
 import { type NextUnitAction, overridesOf, type UnitPlan } from "./fleet-plan.ts";
 import { currentPlan, rolloutStatus, unitStatus } from "./unit-status.ts";
@@ -139,7 +139,7 @@ function behindGate(cell: PendingCell, next: UnitPlan["next"]): PendingCell {
 
 /** Builds a pending node's board entry, omitting reasons and advice that are already shown for the whole unit. */
 function pendingOf(
-  { node, reason, since, detail, advice }: PendingCell,
+  { node, reason, since, detail, ownDetail, shortDetail, advice }: PendingCell,
   { next, rollout }: Pick<UnitPlan, "next" | "rollout">,
   why: string,
   wave: number | undefined,
@@ -149,19 +149,16 @@ function pendingOf(
     // Other nodes have failed, but this node does not depend on their success.
     const isDue = reason === "paused" || reason === "due";
     const isLater = wave > 0 && rollout?.state === "running";
-    const words = [
-      ...(isDue || detail === "" ? [] : [detail]),
-      ...(isLater ? [`waits for wave ${wave + 1} of ${next.waves.length}`] : []),
-    ];
+    const wait = isLater ? `waits for wave ${wave + 1} of ${next.waves.length}` : "";
+    const details = isDue ? { detail: wait } : withNotes({ detail, shortDetail }, "", wait);
     const shownReason = isDue ? (isLater ? "waiting" : "due") : reason;
-    return { node, reason: shownReason, since, detail: words.join("; "), advice: [RECONCILE] };
+    return { node, reason: shownReason, since, ...details, advice: [RECONCILE] };
   }
-  if (next.kind !== "stopped" || rollout === null) return { node, reason, since, detail, advice };
+  if (next.kind !== "stopped" || rollout === null) return { node, reason, since, detail, shortDetail, advice };
 
-  const own = detail.replace(describeStoppedRollout(rollout), "").replace(/^; |; $/, "");
   // Without an operator's hold, a paused node is only waiting for other nodes to be verified.
   const isLater = reason === "paused" && rollout.hold === null;
-  return { node, reason: isLater ? "waiting" : reason, since, detail: own, advice: [] };
+  return { node, reason: isLater ? "waiting" : reason, since, detail: ownDetail ?? detail, shortDetail, advice: [] };
 }
 
 function only<State extends BoardCell["state"]>(

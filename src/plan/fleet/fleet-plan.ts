@@ -207,6 +207,8 @@ export type NextUnitAction =
       readonly state: RolloutState;
       readonly detail: string;
       readonly advice: Advice;
+      /** The nodes whose failures `detail` quotes. */
+      readonly quotedNodes?: readonly string[];
       /** Set if the cause is a hold, and not the result of a visit. */
       readonly hold?: HoldCode;
     }

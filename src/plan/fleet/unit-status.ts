@@ -19,6 +19,10 @@ export interface UnitStatus {
   /** One line with the reason and the affected nodes, or an empty string. */
   readonly detail: string;
   readonly advice: Advice;
+  /** The nodes whose own details or failures `detail` quotes. */
+  readonly quotedNodes?: readonly string[] | undefined;
+  /** Whether `detail` includes the schedule of a recurring parcel. */
+  readonly hasSchedule?: boolean;
 }
 
 type Pending = Extract<BoardCell, { state: "pending" }>;
@@ -51,10 +55,14 @@ export function unitStatus(
     | "rollback"
   >,
 ): UnitStatus {
-  const status = withDrainedNodes(withScheduleStatus(rolloutStatus(plan), plan), plan);
+  const ofRollout = rolloutStatus(plan);
+  const scheduled = scheduleStatus(ofRollout, plan);
+  const status = withDrainedNodes(scheduled === null ? ofRollout : { ...scheduled, hasSchedule: true }, plan);
+
   const repair = repairAdvice(plan);
   if (repair === null) return status;
   return {
+    ...status,
     standing: repair.hasFailed && plan.next.kind !== "stopped" ? "failed" : status.standing,
     detail: [status.detail, repair.detail].filter(Boolean).join("; "),
     advice: firstAdvice(plan.rollback?.advice ?? [], adviceWithRepair(plan.next, status.advice, repair)),
@@ -66,10 +74,11 @@ function withDrainedNodes(status: UnitStatus, { next, drained }: Pick<UnitPlan, 
   const [first] = drained;
   if (first === undefined || next.kind === "start") return status;
 
-  const detail = status.detail.includes(first.detail)
-    ? ""
-    : `${abbreviateList(drained.map(({ node }) => node))}: ${first.detail}`;
+  // The failure that has stopped a rollout does not say that its node is still drained.
+  const isDescribed = next.kind !== "stopped" && status.quotedNodes?.includes(first.node) === true;
+  const detail = isDescribed ? "" : `${abbreviateList(drained.map(({ node }) => node))}: ${first.detail}`;
   return {
+    ...status,
     standing: next.kind === "stopped" ? status.standing : "failed",
     detail: [detail, status.detail].filter(Boolean).join("; "),
     // The waiting change may be the correction.
@@ -77,10 +86,10 @@ function withDrainedNodes(status: UnitStatus, { next, drained }: Pick<UnitPlan, 
   };
 }
 
-/** Adds the schedule to the status of a recurring parcel's current round. Other units keep their status. */
-function withScheduleStatus(status: UnitStatus, plan: Pick<UnitPlan, "unit" | "held" | "nextRound">): UnitStatus {
+/** Adds the schedule to the status of a recurring parcel's current round. Returns null if the schedule does not matter. */
+function scheduleStatus(status: UnitStatus, plan: Pick<UnitPlan, "unit" | "held" | "nextRound">): UnitStatus | null {
   const { unit, held, nextRound } = plan;
-  if (nextRound === undefined) return status;
+  if (nextRound === undefined) return null;
 
   const { isDue, starts, obstacle, isAfterFinishedRound } = nextRound;
   const schedule = describeSchedule(plan);
@@ -98,7 +107,7 @@ function withScheduleStatus(status: UnitStatus, plan: Pick<UnitPlan, "unit" | "h
 
   const hasRound = (unit.recurrence?.round?.number ?? 0) > 0 && unit.targets.length > 0;
   if (!hasRound) return { standing: "scheduled", detail: schedule, advice: [] };
-  return isDue ? { ...status, detail: [status.detail, schedule].filter(Boolean).join("; ") } : status;
+  return isDue ? { ...status, detail: [status.detail, schedule].filter(Boolean).join("; ") } : null;
 }
 
 /** What stops a rollout or closes a stage matters to more nodes than one repair does, unless that repair has failed. */
@@ -130,7 +139,12 @@ export function rolloutStatus({ unit, cells, next }: Pick<UnitPlan, "unit" | "ce
       return { standing: "due", detail, advice: [RECONCILE] };
     }
     case "stopped":
-      return { standing: stoppedAs(next.state), detail: next.detail, advice: next.advice };
+      return {
+        standing: stoppedAs(next.state),
+        detail: next.detail,
+        advice: next.advice,
+        quotedNodes: next.quotedNodes,
+      };
     case "out-of-hours":
       return {
         standing: next.kind,
@@ -242,7 +256,8 @@ function settled(unit: string, cells: readonly BoardCell[]): UnitStatus {
   if (first !== undefined) {
     const more = others.map(({ standing, own }) => `${own.length} ${standing}`);
     const detail = [detailOf(first), ...more].join("; ");
-    return { standing: first.standing, detail, advice: sharedAdvice(unit, first.own) };
+    const quotedNodes = sharedDetail(first.own) === "" ? undefined : first.own.map(({ node }) => node);
+    return { standing: first.standing, detail, advice: sharedAdvice(unit, first.own), quotedNodes };
   }
 
   const claimed = cells.filter(({ state }) => state === "claimed").map(({ node }) => node);
@@ -285,11 +300,18 @@ const LEFT_BY: Partial<Record<PendingReason, (typeof LEFT)[number]>> = {
 
 function detailOf({ standing, own }: { readonly standing: UnitStatusCode; readonly own: readonly Pending[] }): string {
   const names = abbreviateList(own.map(({ node }) => node));
-  const [only = "", ...others] = new Set(own.map(({ detail }) => detail));
-  if (others.length > 0 && own.every(({ reason }) => reason === "data-missing")) return `${names}: they wait for data`;
-  if (others.length > 0 || only === "") return names;
+  const shared = sharedDetail(own);
+  if (shared === "")
+    return own.every(({ reason }) => reason === "data-missing") ? `${names}: they wait for data` : names;
+
   // Match the format of run output, as in `n1 unreachable: no route to host`.
-  return standing === "silent" ? `${names} ${only}` : `${names}: ${only}`;
+  return standing === "silent" ? `${names} ${shared}` : `${names}: ${shared}`;
+}
+
+/** Returns the detail that all cells have, or an empty string. */
+function sharedDetail(cells: readonly Pending[]): string {
+  const [first = "", ...others] = new Set(cells.map(({ detail }) => detail));
+  return others.length === 0 ? first : "";
 }
 
 /** Returns the advice of the first node, with one command for all nodes that need the same. */

@@ -19,9 +19,9 @@ export function pinnedVersion(
   if (pin === undefined || marker === undefined || marker.result === "released") return null;
 
   const node = seen.node.name;
-  const isAttempt = marker.digest === pin.to.digest && marker.result !== "converged";
+  const isAttempt = isUnfinishedReturn(pin, marker);
   // After the hold, a node still goes back unless a newer version has reached it first.
-  if (!rollback.isHolding && !isAttempt && marker.run_id !== pin.visit) return null;
+  if (!rollback.isHolding && !isStillReturning(pin, marker)) return null;
 
   const isInstall = marker.machine_id !== null && marker.machine_id !== seen.machine;
   // After the hold, a later visit that fails on a node with the version is an ordinary repair.
@@ -34,6 +34,15 @@ export function pinnedVersion(
 
   const from = pin.from ?? rollback.request.pins.find((other) => other.from !== null)?.from ?? pin.to;
   return { ...version, condition: isAttempt ? conditionOfAttempt(marker, pin) : "newer", returnsFrom: from.commit };
+}
+
+/** Returns whether a node has had no visit since the request, or only one that did not finish its return. */
+export function isStillReturning(pin: RollbackPin, marker: Marker): boolean {
+  return marker.run_id === pin.visit || isUnfinishedReturn(pin, marker);
+}
+
+function isUnfinishedReturn(pin: RollbackPin, marker: Marker): boolean {
+  return marker.digest === pin.to.digest && marker.result !== "converged";
 }
 
 /** The digest differs from the pinned one if the node got another name or address before it went back. */

@@ -25,7 +25,7 @@ export function roleRollbacks(state: DesiredState, observedState: ObservedState)
 
 function evaluate(logged: LoggedRollback, state: DesiredState): Omit<RoleRollback, "history"> {
   const { unit, request, endedBy } = logged;
-  const pins = byCurrentName(endedBy === "operator" ? [] : request.pins, state.nodes);
+  const pins = pinsByCurrentName(logged, state.nodes);
 
   // A request that arrives during a run has not been compared with main, and holds.
   const lastCheck = state.holdChecks?.get(unit);
@@ -34,7 +34,11 @@ function evaluate(logged: LoggedRollback, state: DesiredState): Omit<RoleRollbac
   return { ...logged, pins, remains, heirs, isUncompared, isHolding: endedBy === null && check?.isCorrected !== true };
 }
 
-function byCurrentName(pins: readonly RollbackPin[], nodes: readonly Node[]): ReadonlyMap<string, RollbackPin> {
+export function pinsByCurrentName(
+  { request, endedBy }: LoggedRollback,
+  nodes: readonly Node[],
+): ReadonlyMap<string, RollbackPin> {
+  const pins = endedBy === "operator" ? [] : request.pins;
   const byName = new Map(pins.map((pin) => [pin.node, pin]));
   return new Map(
     nodes.flatMap(({ name, aliases }) => {

@@ -23,6 +23,10 @@ export type BoardCell = { readonly node: string; readonly unit: string } & (
       readonly since: string | null;
       /** A human-readable line about what happened, or an empty string. */
       readonly detail: string;
+      /** Set if `detail` describes the stopped rollout. It has only what concerns this node. */
+      readonly ownDetail?: string | undefined;
+      /** Set if `detail` begins with the reason. It has the rest. */
+      readonly shortDetail?: string | undefined;
       /** The next command or action for the operator. */
       readonly advice: Advice;
     }

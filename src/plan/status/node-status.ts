@@ -1,5 +1,5 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
-import type { Board, BoardUnit } from "../../model/document/board.ts";
+import type { Board, BoardUnit, PendingNode } from "../../model/document/board.ts";
 import type { Advice } from "../../model/next-step.ts";
 import type { NodeReport } from "../../model/observed/node-record.ts";
 import { type ObservedState, withCurrentNodeNames } from "../../observed/observed-state.ts";
@@ -7,7 +7,7 @@ import { downStatus } from "./down-verdict.ts";
 import { unreachabilityOf } from "./reachability.ts";
 
 /** The status of one node, as printed by `node list` and `node show`. */
-export interface NodeStatus {
+export interface NodeStatus extends Pick<PendingNode, "shortDetail"> {
   readonly node: string;
   readonly class: string;
   readonly os: string;
@@ -28,7 +28,7 @@ export interface NodeStatus {
   readonly items: NodeReport["items"];
 }
 
-export interface UnitOnNodeStatus {
+export interface UnitOnNodeStatus extends Pick<PendingNode, "shortDetail"> {
   readonly unit: string;
   readonly state: "applied" | "claimed" | "pending" | "not-for-me" | "observed";
   /** The board's reason code if the unit is pending, or null. */
@@ -80,10 +80,13 @@ function contactOf(node: Node, { heartbeats }: ObservedState, { fleet }: Desired
   if (downStatus(node.down, heartbeat, now).standing === "down")
     return { contact: "down" as const, detail: node.down?.reason ?? "", last_answer };
   const unreachability = unreachabilityOf(heartbeat, now, fleet.rollout.heartbeatStaleMs);
-  return { contact: unreachability?.reason ?? ("ok" as const), detail: unreachability?.detail ?? "", last_answer };
+  if (unreachability === null) return { contact: "ok" as const, detail: "", last_answer };
+
+  const { reason, detail, shortDetail } = unreachability;
+  return { contact: reason, detail, shortDetail, last_answer };
 }
 
-interface Cell extends Pick<UnitOnNodeStatus, "state" | "reason" | "detail" | "advice"> {
+interface Cell extends Pick<UnitOnNodeStatus, "state" | "reason" | "detail" | "shortDetail" | "advice"> {
   readonly node: string;
 }
 
@@ -93,7 +96,14 @@ function cellsOf({ enforced, applied, claims, pending, not_for_me }: BoardUnit):
     ...claims.map(({ node, note, by }) => {
       return { node, state: "claimed" as const, reason: null, detail: `${note} (${by})`, advice: [] };
     }),
-    ...pending.map(({ node, reason, detail, advice }) => ({ node, state: "pending" as const, reason, detail, advice })),
+    ...pending.map(({ node, reason, detail, shortDetail, advice }) => ({
+      node,
+      state: "pending" as const,
+      reason,
+      detail,
+      shortDetail,
+      advice,
+    })),
     ...not_for_me.map(({ node, reason, by }) => {
       return { node, state: "not-for-me" as const, reason: null, detail: `${reason} (${by})`, advice: [] };
     }),

@@ -10,6 +10,7 @@ import { auditAdvice, unreachableAdvice } from "./authority.ts";
 import type { PendingReason } from "./cell.ts";
 import { describeIgnoredResources } from "./ignored-drift.ts";
 import { missingSecretsText } from "./missing-secrets.ts";
+import { describeOutcome, joinNotes, withNotes } from "./pending-details.ts";
 import type { PendingCause, PendingTargetContext } from "./pending-target-context.ts";
 import { mayHeal, type UnitDrift } from "./proof-status.ts";
 import { unreachabilityOf } from "./reachability.ts";
@@ -39,7 +40,7 @@ export function pendingCause(pendingTarget: PendingTargetContext): PendingCause 
   const claim = claimNote(pendingTarget);
   const verdict = downMarkNote(pendingTarget);
   const isAlone = before === "" && claim === "" && verdict === "";
-  return isAlone ? cause : { ...cause, detail: joined(before, cause.detail, claim, verdict) };
+  return isAlone ? cause : { ...cause, ...withNotes(cause, before, joinNotes(claim, verdict)) };
 }
 
 function unreadableStateNote({ illegible }: PendingTargetContext): string {
@@ -126,14 +127,23 @@ function failed({ unit, target, node, rollout, damage, proof }: PendingTargetCon
   if (failure === undefined || failure.digest !== target.digest || damage !== null) return null;
 
   const { outcome, message, at } = failure;
-  const detail = message === "" ? outcome : `${outcome}: ${message}`;
   if (outcome === "inconclusive")
     return { reason: "inconclusive", since: at, detail: message, advice: [acceptAlreadyTrueStep(unit.id)] };
   if (outcome === "conflict" || (unit.yieldsToRoles && proof.kind === "unfinished" && hasLostResources(proof.marker)))
-    return { reason: "failed", since: at, detail, advice: conflictRemedy(unit, [node.name]) };
+    return {
+      reason: "failed",
+      since: at,
+      ...describeOutcome("failed", outcome, message),
+      advice: conflictRemedy(unit, [node.name]),
+    };
 
   const reason = outcome === "health-unknown" ? outcome : "failed";
-  return { reason, since: at, detail, advice: [{ do: "retry", unit: unit.id, nodes: [failure.node] }] };
+  return {
+    reason,
+    since: at,
+    ...describeOutcome(reason, outcome, message),
+    advice: [{ do: "retry", unit: unit.id, nodes: [failure.node] }],
+  };
 }
 
 /** Returns the command that helps after a one-time change has undone a resource of another unit on these nodes. */
@@ -162,18 +172,18 @@ function unreachable({
   const unreachability = unreachabilityOf(heartbeat, now, staleMs);
   if (unreachability === null) return null;
 
-  const { reason, since, detail } = unreachability;
+  const { reason, since, detail, shortDetail } = unreachability;
   const named = open.get(node.name);
   // No run contacts the node before the next round, so it may long be back.
   if (named === undefined && reason === "unreachable" && proof.kind === "missed-round") {
     const apply = `missed the round; once it is back: ${formatAdvice(applyByName(unit, node))}`;
-    return { reason, since, detail: joined(detail, apply), advice: auditAdvice(unreachableVia) };
+    return { reason, since, ...withNotes(unreachability, "", apply), advice: auditAdvice(unreachableVia) };
   }
 
   if (named === undefined || reason !== "unreachable") {
     const advice =
       unreachableVia === node.name ? unreachableAdvice(node, heartbeat, { now, staleMs }) : auditAdvice(unreachableVia);
-    return { reason, since, detail, advice };
+    return { reason, since, detail, shortDetail, advice };
   }
 
   const advice: Advice = [{ do: "retry", unit: unit.id, nodes: [named] }];
@@ -195,7 +205,7 @@ function unproved(pendingTarget: PendingTargetContext): PendingCause | null {
   const of = (reason: PendingReason, since: string | null, what: string): PendingCause => ({
     reason,
     since,
-    detail: joined(what, next.detail),
+    ...withNotes(next, what),
     advice: next.advice,
   });
 
@@ -261,7 +271,7 @@ function lost(
   const since = earliestDiscovery(items);
   const what = summarizeDriftItems(items);
   if (contested && !unit.repeats) {
-    const cause = of("proof-lost", since, joined("a later change undid it", what));
+    const cause = of("proof-lost", since, joinNotes("a later change undid it", what));
     return { ...cause, advice: [{ do: "withdraw", unit: unit.id }] };
   }
 
@@ -277,7 +287,7 @@ function lost(
   const isAsked = startsWithCommand(advice, "apply") && unit.secrets.length > 0;
   const needs = isAsked ? `the apply needs ${unit.secrets.join(", ")}` : "";
   const alsoResets = isFixable ? describeIgnoredResources(ignored) : "";
-  return { ...of("proof-lost", since, joined(what, alsoResets, needs)), advice };
+  return { ...of("proof-lost", since, joinNotes(what, alsoResets, needs)), advice };
 }
 
 function applyByName({ id }: Pick<Unit, "id">, { name }: PendingTargetContext["node"]): Advice {
@@ -313,10 +323,6 @@ function downMarkNote({ node, down }: PendingTargetContext): string {
   return down.until === null
     ? `marked down with an invalid date, ignored: ${since}`
     : `marked down on ${since}, expired on ${day(down.until)}`;
-}
-
-function joined(...parts: readonly string[]): string {
-  return parts.filter((part) => part !== "").join("; ");
 }
 
 /** Formats a time as its UTC date, such as 2026-11-30. */

@@ -10,7 +10,7 @@ import type { DownStatus } from "./down-verdict.ts";
 import type { OpenVisits } from "./open-visits.ts";
 import type { ProofStatus } from "./proof-status.ts";
 
-export type PendingCause = Pick<Extract<BoardCell, { state: "pending" }>, "reason" | "since" | "detail" | "advice">;
+export type PendingCause = Omit<Extract<BoardCell, { state: "pending" }>, "node" | "unit" | "state">;
 
 /** Everything known about a pending target, used to explain why it is pending. */
 export interface PendingTargetContext {

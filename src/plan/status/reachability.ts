@@ -3,6 +3,7 @@ import type { Heartbeat } from "../../model/observed/node-record.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { READ_FIRST_PLACEHOLDER } from "../../strategies/reachability.ts";
 import { downStatus } from "./down-verdict.ts";
+import { describeOutcome } from "./pending-details.ts";
 
 /** The reason why a node's current state is unknown. */
 export interface Unreachability {
@@ -11,6 +12,8 @@ export interface Unreachability {
   readonly since: string | null;
   /** A human-readable description in one line. */
   readonly detail: string;
+  /** Set if `detail` begins with the reason. It has the rest. */
+  readonly shortDetail?: string | undefined;
 }
 
 /** Returns why a node counts as unreachable, or null if it answered its last attempt within `staleMs`. */
@@ -18,7 +21,7 @@ export function unreachabilityOf(heartbeat: Heartbeat | undefined, now: Date, st
   if (heartbeat === undefined) return { reason: "never-reported", since: null, detail: "" };
   const { observed_at, failing_since, message, outcome } = heartbeat;
   if (failing_since !== null)
-    return { reason: "unreachable", since: failing_since, detail: message === "" ? outcome : `${outcome}: ${message}` };
+    return { reason: "unreachable", since: failing_since, ...describeOutcome("unreachable", outcome, message) };
   if (observed_at === null) return { reason: "never-reported", since: null, detail: "" };
   // Use the absolute difference, so that a timestamp from a fast clock cannot keep a node fresh forever.
   const fresh = Math.abs(now.getTime() - Date.parse(observed_at)) <= staleMs;

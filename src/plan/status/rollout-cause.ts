@@ -14,7 +14,13 @@ export function rolloutCause(behind: PendingTargetContext): PendingCause {
   if (damage !== null) return { reason: "paused", since: rollout?.lastAt ?? null, ...damage };
   if (held !== null) {
     const reason = held.hold.signal === "cancel" ? "canceled" : "paused";
-    return { reason, since: held.lastAt, detail: describeStoppedRollout(held), advice: unblockAdvice(held) };
+    return {
+      reason,
+      since: held.lastAt,
+      detail: describeStoppedRollout(held),
+      ownDetail: "",
+      advice: unblockAdvice(held),
+    };
   }
 
   const begin: PendingCause = { reason: idle, since: null, detail: "", advice: [RECONCILE] };
@@ -27,12 +33,13 @@ export function rolloutCause(behind: PendingTargetContext): PendingCause {
     reason: "paused",
     since: rollout.lastAt,
     detail: describeStoppedRollout(rollout),
+    ownDetail: "",
     advice: unblockAdvice(rollout),
   };
 }
 
 /** Describes a stopped rollout, in the same words for all of its nodes. */
-export function describeStoppedRollout({ state, reason }: Pick<Rollout, "state" | "reason">): string {
+function describeStoppedRollout({ state, reason }: Pick<Rollout, "state" | "reason">): string {
   return `the rollout is ${state}${reason === null ? "" : `: ${reason.detail}`}`;
 }
 

@@ -8,6 +8,7 @@ import { downStatus } from "./down-verdict.ts";
 import type { DrainCause } from "./drain-cause.ts";
 import type { DriftIgnoreMatcher } from "./ignored-drift.ts";
 import { pendingCause } from "./pending-cause.ts";
+import { withNotes } from "./pending-details.ts";
 import type { PendingTargetContext } from "./pending-target-context.ts";
 import {
   comparedItems,
@@ -51,7 +52,7 @@ function orDrained(cell: BoardCell, { drained }: StatusContext): BoardCell {
   const cause = drained.find((candidate) => candidate.node === node);
   if (cause === undefined) return cell;
   const { since, detail, advice } = cause;
-  if (cell.state === "pending") return { ...cell, detail: `${cell.detail}; drained: ${detail}` };
+  if (cell.state === "pending") return { ...cell, ...withNotes(cell, "", `drained: ${detail}`) };
   return { node, unit, state: "pending", reason: "drained", since, detail, advice };
 }
 
@@ -146,8 +147,8 @@ function pendingCell(
 
   // Avoid object spread here, because this runs for every node of every unit and spreading would dominate the cost.
   const awaiting = target.action === "converge" && findAwaitingItem(unit.id, observedState.reports.get(node.name));
-  const { reason, since, detail, advice } = awaiting
-    ? awaitingCause(unit.id, node.name, awaiting, observedState)
+  const { reason, since, detail, ownDetail, shortDetail, advice } = awaiting
+    ? awaitingCause(unit.id, node, awaiting, observedState)
     : withUnrepairableCause(pendingCause(known), proof, node.name);
-  return { node: node.name, unit: unit.id, state: "pending", reason, since, detail, advice };
+  return { node: node.name, unit: unit.id, state: "pending", reason, since, detail, ownDetail, shortDetail, advice };
 }

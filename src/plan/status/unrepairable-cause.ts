@@ -13,7 +13,7 @@ export function withUnrepairableCause(cause: PendingCause, proof: ProofStatus, n
   const stale = proof.items.filter(isStaleSecret);
   if (stale.length > 0)
     return {
-      ...cause,
+      since: cause.since,
       reason: "stale-secret",
       detail: staleSecretAdvice(rotatedSecrets(stale)),
       advice: [RECONCILE],
@@ -23,7 +23,7 @@ export function withUnrepairableCause(cause: PendingCause, proof: ProofStatus, n
   if (!resources.every(isHealthCheck)) return cause;
 
   return {
-    ...cause,
+    since: cause.since,
     reason: "unhealthy",
     detail: `${abbreviateList(resources.map(({ id }) => id))} failed`,
     advice: [{ do: "audit", nodes: [node] }],

@@ -76,10 +76,12 @@ function planDueTargets(situation: ChangeInput, due: readonly DueTarget[], fleet
   if (able.length > 0) return claimedCanary(situation) ?? start(situation, due, able, fleet);
 
   if (rollout !== null && failures.size > 0) {
-    const words = [...failures.values()].slice(0, 3).map(describeFailure).join("; ");
+    const quoted = [...failures.values()].slice(0, 3);
+    const words = quoted.map(describeFailure).join("; ");
     const detail =
       hold === "threshold" ? `${failures.size} nodes failed, more than failure_threshold: ${words}` : words;
-    return stopped(rollout, detail, situation.remedies([...failures.keys()]));
+    const advice = situation.remedies([...failures.keys()]);
+    return { kind: "stopped", state: rollout.state, detail, advice, quotedNodes: quoted.map(({ node }) => node) };
   }
 
   if (rollout !== null && hold !== null) {
@@ -88,7 +90,7 @@ function planDueTargets(situation: ChangeInput, due: readonly DueTarget[], fleet
     if (cutOff.length === 0) return waitingForUnreachable(situation, due, unreachable);
     const names = cutOff.map(({ candidate: { node } }) => node).join(", ");
     const detail = `${names} has not answered since the change started, which may have cut it off`;
-    return stopped(rollout, detail, situation.remedies(unreachable));
+    return { kind: "stopped", state: rollout.state, detail, advice: situation.remedies(unreachable) };
   }
   return settled(situation);
 }
@@ -210,8 +212,4 @@ function settled({ unit, cells }: ChangeInput): NextUnitAction {
     .map(([word, count]) => `${count} ${word === "proof-lost" ? "changed since it was applied" : word}`)
     .sort();
   return { kind: "no-node", detail: `no node can take it now: ${words.join(", ")}` };
-}
-
-function stopped({ state }: Rollout, detail: string, advice: Advice): NextUnitAction {
-  return { kind: "stopped", state, detail, advice };
 }

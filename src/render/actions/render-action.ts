@@ -20,9 +20,7 @@ export interface ActionView extends ActionSummary {
 export function renderAction(view: ActionView, paint: Paint): string {
   const { action, role, nodes, waves, leftOut, continues, detail, stopped, isDryRun } = view;
   const done = `${nodes.filter(isNodeDone).length} of ${plural(nodes.length, "node")} ${OPERATOR_ACTIONS[action].done}`;
-  const isShown = nodes.some(
-    ({ node, message }) => message !== "" && detail.startsWith(`${node} `) && detail.endsWith(message),
-  );
+  const isShown = nodes.some(({ node, message }) => message !== "" && view.quotedNodes?.includes(node));
 
   const lines = [
     paint.bold(role === null ? action : `${action} ${unitOfOwner(role)}`),

@@ -164,12 +164,12 @@ const UNIT_WIDE_REASONS = new Set(["paused", "canceled"]);
 const OBSERVED = "";
 
 function pendingWords({ next, enforced }: BoardUnit, stableOnly: boolean): (pending: PendingNode) => NodeMessage {
-  return ({ node, reason, since, detail, advice }) => {
+  return ({ node, reason, since, detail, shortDetail = detail, advice }) => {
     if (!enforced && reason === "due") return { node, kind: OBSERVED, since, what: detail, advice };
     if (next.kind === "stopped" && UNIT_WIDE_REASONS.has(reason))
       return { node, kind: reason, since, what: "", advice: [] };
-    const detailText = stableOnly && VOLATILE_REASONS.has(reason) ? "" : detail;
-    return { node, kind: reason, since, what: stripReasonPrefix(reason, detailText), advice };
+    const what = stableOnly && VOLATILE_REASONS.has(reason) ? "" : shortDetail;
+    return { node, kind: reason, since, what, advice };
   };
 }
 
@@ -262,11 +262,10 @@ export function pendingReasonLabel(code: string): string {
 }
 
 /** Describes in one line why a unit is pending on a node. */
-export function describePending({ reason, detail }: Pick<PendingNode, "reason" | "detail">): string {
-  return [pendingReasonLabel(reason), stripReasonPrefix(reason, detail)].filter((part) => part !== "").join(": ");
-}
-
-/** Removes a leading `reason: ` from a detail message, so that the reason is not shown twice. */
-export function stripReasonPrefix(reason: string, detail: string): string {
-  return detail.startsWith(`${reason}: `) ? detail.slice(reason.length + 2) : detail;
+export function describePending({
+  reason,
+  detail,
+  shortDetail = detail,
+}: Pick<PendingNode, "reason" | "detail" | "shortDetail">): string {
+  return [pendingReasonLabel(reason), shortDetail].filter((part) => part !== "").join(": ");
 }

@@ -5,7 +5,7 @@ import type { Paint } from "../text/colour.ts";
 import { alignColumns } from "../text/columns.ts";
 import { nextLines } from "../text/next-steps.ts";
 import { escapeUnprintable } from "../text/printable.ts";
-import { describePending, stripReasonPrefix } from "./board-view.ts";
+import { describePending } from "./board-view.ts";
 
 export const CONTACT_LABELS: Readonly<Record<NodeStatus["contact"], string>> = {
   ok: "answers",
@@ -45,7 +45,7 @@ export function renderNode(node: NodeStatus, paint: Paint): string {
   const labels = Object.entries(node.labels).map(([key, value]) => `${key}=${value}`);
   const contactParts = [
     CONTACT_LABELS[contact],
-    stripReasonPrefix(contact, detail),
+    node.shortDetail ?? detail,
     last_answer === null ? "" : `last answer ${formatTimestamp(last_answer)}`,
   ];
 
@@ -81,12 +81,12 @@ export function renderNode(node: NodeStatus, paint: Paint): string {
 }
 
 function unitRow(
-  { unit, state, reason, detail, advice, last_applied }: UnitOnNodeStatus,
+  { unit, state, reason, detail, shortDetail, advice, last_applied }: UnitOnNodeStatus,
   paint: Paint,
 ): readonly string[] {
   const last = last_applied === null ? "" : lastWords(last_applied);
   const words = [
-    reason === null ? detail : describePending({ reason, detail }),
+    reason === null ? detail : describePending({ reason, detail, shortDetail }),
     state === "applied" ? last : last === "" ? "" : `before: ${last}`,
     ...nextLines(advice, paint),
   ];

@@ -284,8 +284,14 @@ function problemLines(rows: readonly MergeStatusRow[]): readonly string[] {
   ];
 }
 
-function unitProblemLines({ unit, detail, failed, schedule = "" }: MergeStatusRow): readonly string[] {
-  const repeatsFailure = failed.some(({ message }) => message !== "" && detail.includes(message));
+function unitProblemLines({
+  unit,
+  detail,
+  failed,
+  quotedNodes = [],
+  schedule = "",
+}: MergeStatusRow): readonly string[] {
+  const repeatsFailure = failed.some(({ node, message }) => message !== "" && quotedNodes.includes(node));
   return [
     `- ${markdownCode(unit)}: ${repeatsFailure ? "failed on" : markdownText(truncateText(detail, 400))}`,
     ...failed.slice(0, MAX_FAILURES).map((failure) => `  ${failureLine(failure)}`),

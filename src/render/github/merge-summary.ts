@@ -23,6 +23,8 @@ export interface MergeRow {
   readonly failed: readonly { readonly node: string; readonly outcome: string; readonly message: string }[];
   readonly detail: string;
   readonly advice: Advice;
+  /** The nodes whose failures `detail` quotes. */
+  readonly quotedNodes?: readonly string[];
   /** For a recurring parcel, when its next round is due. `detail` includes it. */
   readonly schedule?: string;
   /** Everything that a person can do, which includes `advice`. */

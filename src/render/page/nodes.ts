@@ -44,8 +44,8 @@ function unitWords(units: readonly UnitOnNodeStatus[], causes: readonly TodoItem
   const applied = units.filter(({ state }) => state === "applied").length;
   const others = units.filter(({ state }) => state !== "applied");
   return html`${formatCount(applied)} applied${others.map(
-    ({ unit, state, reason, detail }) =>
-      html`<br>${unit} <b>${STATES[state]}</b> ${reason === null ? detail : stripRepeatedErrors(describePending({ reason, detail }), causes)}`,
+    ({ unit, state, reason, detail, shortDetail }) =>
+      html`<br>${unit} <b>${STATES[state]}</b> ${reason === null ? detail : stripRepeatedErrors(describePending({ reason, detail, shortDetail }), causes)}`,
   )}`;
 }
 

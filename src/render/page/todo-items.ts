@@ -3,7 +3,7 @@ import { plural } from "../../kit/text.ts";
 import { adviceForNodes, isLeftToNextRun, isSameAdvice, MAX_NAMED_NODES } from "../../model/combine-advice.ts";
 import type { Board, BoardUnit, PendingNode } from "../../model/document/board.ts";
 import { type Advice, formatAdvice } from "../../model/next-step.ts";
-import { boardBlock, describeNodesBehind, pendingReasonLabel, stripReasonPrefix } from "../board/board-view.ts";
+import { boardBlock, describeNodesBehind, pendingReasonLabel } from "../board/board-view.ts";
 import { STATUS_LABELS } from "../board/status-labels.ts";
 import { groupNodeMessages, type NodeGroupMessage } from "../text/node-groups.ts";
 import { formatNodeNames } from "../text/node-names.ts";
@@ -60,12 +60,12 @@ export function unitsDueNextRun({ units }: Board): readonly BoardUnit[] {
 
 function causesOfUnit(unit: BoardUnit): readonly TodoItem[] {
   const stuck = unit.pending.filter((node) => pendingSymbolOf(node) === "you");
-  const words = stuck.map(({ node, reason, since, detail, advice }) => ({
+  const words = stuck.map(({ node, reason, since, detail, shortDetail, advice }) => ({
     node,
     kind: reason,
     since,
     advice,
-    what: stripReasonPrefix(reason, detail),
+    what: shortDetail ?? detail,
   }));
 
   const groups = groupNodeMessages(words, true);

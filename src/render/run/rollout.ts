@@ -32,9 +32,10 @@ export function renderRolloutStatus(rollout: Rollout, aspects: RolloutStatusDeta
     ...currentWarnings(rollout),
   ];
 
+  const needsSchedule = status !== null && schedule !== "" && status.hasSchedule !== true;
   const lines = [
     ...(status === null ? [`${paint.bold(id)}  ${rollout.state}`] : headLines(id, status, paint)),
-    ...(status === null || status.detail.includes(schedule) ? [] : [`  ${escapeUnprintable(schedule)}`]),
+    ...(needsSchedule ? [`  ${escapeUnprintable(schedule)}`] : []),
     paint.dim(
       `  generation ${generation}, ${commit === null ? "never merged" : `commit ${commit.slice(0, 12)}`}, created by ${escapeUnprintable(createdBy)} ${formatTimestamp(createdAt)}, last event ${formatTimestamp(lastAt)}`,
     ),

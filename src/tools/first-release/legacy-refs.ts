@@ -145,7 +145,7 @@ async function move({ refs, tips }: RefSet, to: RefTips): Promise<void> {
     throw new RefusedError({
       code: "race-lost",
       message: "another run wrote observed state during the migration",
-      hint: formatCommand("migrate"),
+      hint: `run ${formatCommand("migrate")} again`,
     });
 }
 

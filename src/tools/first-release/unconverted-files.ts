@@ -7,6 +7,7 @@ import { readFleet } from "../../desired/draft.ts";
 import { FLEET_FILE } from "../../desired/layout.ts";
 import { loadDesired } from "../../desired/load-desired.ts";
 import type { Diagnostic } from "../../kit/diagnostic.ts";
+import { endSentence } from "../../kit/text.ts";
 import { formatCommand } from "../../model/next-step.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { convertFiles, yamlSourceOf } from "./convert-files.ts";
@@ -66,7 +67,7 @@ export async function withMigrationAdvice(
     generation,
     diagnostics.map((diagnostic) =>
       isFixed(diagnostic)
-        ? { ...diagnostic, severity: "warning", hint: `${diagnostic.hint.replace(/\.?$/, ".")} ${ADVICE}` }
+        ? { ...diagnostic, severity: "warning", hint: `${endSentence(diagnostic.hint)} ${ADVICE}` }
         : diagnostic,
     ),
   );

@@ -27,23 +27,7 @@ const FOREIGN = [
   "src/tools/rehearsal/engine/other-causes.ts",
 ];
 
-/** The number of lines that may match in each file. Do not add to this list. */
-const KNOWN = {
-  // It decodes the stored format.
-  "src/model/observed/failure-messages.ts": 3,
-  // The others only lay out text, or avoid printing it twice.
-  "src/commands/result.ts": 1,
-  "src/desired/edit/generated-secrets.ts": 1,
-  "src/engine/run/apply-recorded.ts": 1,
-  "src/tools/first-release/unconverted-files.ts": 1,
-  "src/plan/fleet/board.ts": 1,
-  "src/plan/fleet/unit-status.ts": 1,
-  "src/render/board/board-view.ts": 1,
-  "src/render/github/merge-status.ts": 1,
-  "src/render/actions/render-action.ts": 1,
-  "src/render/run/rollout.ts": 1,
-  "src/shell/outcome-file.ts": 1,
-};
+const READER_OF_OLD_LOGS = "src/model/observed/failure-messages.ts";
 
 const COMMENT = /^\s*(\/\/|\/?\*)/;
 
@@ -51,10 +35,11 @@ const COMMENT = /^\s*(\/\/|\/?\*)/;
 export function messageMatches(files) {
   return files
     .filter(({ path }) => /^src\/.*\.ts$/.test(path) && !FOREIGN.some((start) => path.startsWith(start)))
+    .filter(({ path }) => path !== READER_OF_OLD_LOGS)
     .flatMap(({ path, text }) => {
       const patterns = ADVISING_LAYERS.test(path) ? [...MATCHES, WRITTEN_ADVICE] : MATCHES;
       const lines = text.split("\n").filter((line) => !COMMENT.test(line) && patterns.some((one) => one.test(line)));
       const found = lines.map((line) => line.trim()).join(" | ");
-      return lines.length > (KNOWN[path] ?? 0) ? `${path}: ${found} (use a code, a FailureCause or a NextStep)` : [];
+      return lines.length > 0 ? `${path}: ${found} (use a code, a FailureCause or a NextStep)` : [];
     });
 }

@@ -61,6 +61,7 @@ describe("renderTemplate", () => {
           line,
           column,
           message: `the variable ${name} is not defined`,
+          variable: name,
           hint: expect.stringContaining(hint),
         },
       ],

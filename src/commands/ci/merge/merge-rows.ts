@@ -5,6 +5,7 @@ import { allowedSignals } from "../../../plan/fleet/allowed-signals.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
 import { unitAdvice } from "../../../plan/fleet/unit-advice.ts";
 import { summarizeUnitAfterRun } from "../../../plan/fleet/unit-after.ts";
+import { unitStatus } from "../../../plan/fleet/unit-status.ts";
 import type { Rollout } from "../../../plan/rollout/rollout.ts";
 import { describeSchedule } from "../../../plan/rounds/describe-schedule.ts";
 import type { RolloutIssueView } from "../../../render/github/merge-issues.ts";
@@ -14,17 +15,18 @@ import type { MergeRow } from "../../../render/github/merge-summary.ts";
 export function mergeSummaryRow(plan: UnitPlan): MergeRow {
   const { unit, standing, applied, targets, detail: status, advice, escapes } = summarizeUnitAfterRun(plan);
   const waves = plan.rollout === null ? { wave: null, waves: 0, failed: [] } : wavesOf(plan.rollout);
+  const { quotedNodes = [] } = unitStatus(plan);
+
   // The row names changed secrets, because they can start a rollout that no commit explains.
-  const causes = new Set(
-    plan.cells.flatMap((cell) => (cell.state === "pending" && cell.reason === "secret-changed" ? cell.detail : [])),
-  );
+  const causes = plan.cells
+    .filter((cell) => cell.state === "pending")
+    .filter(({ node, reason }) => reason === "secret-changed" && !quotedNodes.includes(node))
+    .map((cell) => cell.detail);
 
   const stopped = [...groupBy([...(plan.rollout?.stopped ?? [])], ([, text]) => text)].map(
     ([text, own]) => `on ${abbreviateList(own.map(([node]) => node))}, ${text}`,
   );
-  const detail = [status, ...[...causes].filter((cause) => !status.includes(cause)), ...stopped]
-    .filter(Boolean)
-    .join("; ");
+  const detail = [status, ...new Set(causes), ...stopped].filter(Boolean).join("; ");
 
   return {
     unit,
@@ -33,6 +35,7 @@ export function mergeSummaryRow(plan: UnitPlan): MergeRow {
     targets,
     detail,
     advice,
+    quotedNodes,
     schedule: describeSchedule(plan),
     steps: unitAdvice(plan).steps,
     escapes,

@@ -6,6 +6,7 @@ import type { DesiredState } from "../../../../src/desired/desired-state.ts";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
 import { reconcile } from "../../../../src/engine/run/reconcile.ts";
 import { RunRecorder } from "../../../../src/engine/run/run-recorder.ts";
+import { WaveResults } from "../../../../src/engine/run/wave-results.ts";
 import { applyShard } from "../../../../src/engine/shards/apply-shard.ts";
 import {
   type CollectedShardResults,
@@ -148,6 +149,17 @@ describe("a wave that is split into shard jobs", () => {
     const requests = change.mock.calls.filter(([{ name }]) => sharded.includes(name));
     expect(requests.length).toBeGreaterThan(3);
     for (const [, request] of requests) expect(JSON.stringify(request.steps)).toContain('"tested":"app=2"');
+  });
+
+  it("submits only the fields of an outcome that the collecting job accepts", async () => {
+    const { record } = WaveResults.prototype;
+    const spy = vi.spyOn(WaveResults.prototype, "record").mockImplementation(function (name, result) {
+      record.call(this, name, { ...result, outcome: { ...result.outcome, unhealthyUnit: "role:site" } });
+    });
+    onTestFinished(() => spy.mockRestore());
+
+    const { wave, collected } = await inShards(new World(NAMES), fleetOf());
+    expect(collected.visits).toHaveLength(wave.shards.flatMap(({ nodes }) => nodes).length);
   });
 
   it("is still dispatched after a pause and resume during the canary wave", async () => {

@@ -125,7 +125,7 @@ describe("the status of a unit on a node", () => {
           applied: ["at", "grade", "lastRead", "state"],
           "not-for-me": ["by", "reason", "state"],
           claimed: ["at", "by", "note", "state"],
-          pending: ["detail", "hint", "reason", "since", "state"],
+          pending: ["detail", "hint", "ownDetail", "reason", "shortDetail", "since", "state"],
         }[cell.state];
         expect(Object.keys(cell).sort()).toEqual(keys);
         if (cell.state === "pending") expect(PENDING_REASONS).toContain(cell.reason);
