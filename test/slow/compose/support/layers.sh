@@ -1,13 +1,12 @@
 #!/usr/bin/env bash
-# layers.sh [stores]: builds the layers of the test images from Debian 13's busybox and PostgreSQL, and prints their cached
-# directory. It holds NAME.tar.gz, and the digest of the uncompressed archive in NAME.id. `stores` adds a layer with
-# MariaDB, Redis and SQLite.
+# layers.sh: builds the layers of the test images from Debian 13's busybox, PostgreSQL, MariaDB, Redis and SQLite, and prints their
+# cached directory. It holds NAME.tar.gz, and the digest of the uncompressed archive in NAME.id.
 set -euo pipefail
 umask 022
 self=$(readlink -f "$0")
 here=$(dirname "$self")
 
-# Runs in a mount namespace of its own, where $root is a node image with PostgreSQL.
+# Runs in a mount namespace of its own, where $root is a node image with those packages.
 build() {
   local lower=$1 work=$2 root=$2/root bin=/usr/lib/postgresql/17/bin lib=/usr/lib/postgresql/17/lib applet layer
   mkdir -p "$root" "$work"/{out,base/{bin,etc,tmp},app/www/cgi-bin,postgres/var/lib/postgresql/data}
@@ -34,17 +33,15 @@ build() {
   install -D "$here/image-postgres.sh" "$work/postgres/bin/start-postgres"
   ln -s "$bin/pg_dumpall" "$work/postgres/bin/"
 
-  if [[ -n $3 ]]; then
-    mkdir "$work/stores"
-    copy stores "$bin"/{postgres,initdb,pg_dump,pg_dumpall,pg_amcheck} "$lib"/{plpgsql,dict_snowball,amcheck}.so \
-      /usr/share/postgresql/17 /usr/share/zoneinfo/{UTC,Etc} /usr/sbin/mariadbd /usr/share/mariadb \
-      /usr/bin/{mariadb,mariadb-dump,mariadb-install-db,my_print_defaults,redis-server,redis-cli,sqlite3}
-    install -D "$here/image-stores.sh" "$work/stores/bin/shop"
-    mkdir -p "$work/stores/www/cgi-bin"
-    ln -s /bin/shop "$work/stores/www/cgi-bin/index.cgi"
-  fi
+  mkdir "$work/stores"
+  copy stores "$bin"/{postgres,initdb,pg_dump,pg_dumpall,pg_amcheck} "$lib"/{plpgsql,dict_snowball,amcheck}.so \
+    /usr/share/postgresql/17 /usr/share/zoneinfo/{UTC,Etc} /usr/sbin/mariadbd /usr/share/mariadb \
+    /usr/bin/{mariadb,mariadb-dump,mariadb-install-db,my_print_defaults,redis-server,redis-cli,sqlite3}
+  install -D "$here/image-stores.sh" "$work/stores/bin/shop"
+  mkdir -p "$work/stores/www/cgi-bin"
+  ln -s /bin/shop "$work/stores/www/cgi-bin/index.cgi"
 
-  for layer in base app postgres $3; do
+  for layer in base app postgres stores; do
     tar -C "$work/$layer" --sort=name --mtime=@0 --owner=0 --group=0 -cf "$work/$layer.tar" .
     sha256sum <"$work/$layer.tar" | cut -c1-64 >"$work/out/$layer.id"
     gzip -1n <"$work/$layer.tar" >"$work/out/$layer.tar.gz"
@@ -55,7 +52,7 @@ if [[ ${1:-} == __build ]]; then
   exit
 fi
 
-packages=postgresql-17${1:+/mariadb-server,redis-server,sqlite3}
+packages=postgresql-17/mariadb-server,redis-server,sqlite3
 image=$(ROLLCALL_FLEET_SUITE=trixie ROLLCALL_FLEET_EXTRA_PACKAGES=$packages "$here/../../../fleet/node/image.sh")
 eval "$image"
 layers=$(dirname "${lower%%:*}")/layers-$({ cat "$self" "$here"/image-*.sh; echo "$lower"; } | sha256sum | cut -c1-12)
@@ -64,7 +61,7 @@ flock 9
 if [[ ! -d $layers ]]; then
   work=$(mktemp -d "$layers.XXXXXX")
   trap 'rm -rf "$work"' EXIT
-  unshare --mount "$self" __build "$lower" "$work" "${1:-}" >&2
+  unshare --mount "$self" __build "$lower" "$work" >&2
   mv "$work/out" "$layers"
 fi
 echo "$layers"

@@ -45,9 +45,9 @@ export interface PushedImage {
 }
 
 /** Returns the directory of the cached layers, and builds them if they are missing. */
-export async function buildLayers(...extra: readonly "stores"[]): Promise<string> {
+export async function buildLayers(): Promise<string> {
   const script = fileURLToPath(new URL("layers.sh", import.meta.url));
-  const { code, stdout, stderr } = await runProcess(script, extra, { timeoutMs: 1_200_000 });
+  const { code, stdout, stderr } = await runProcess(script, [], { timeoutMs: 1_200_000 });
   if (code !== 0) throw new Error(`could not build the image layers: ${stderr}`);
   return stdout.trim();
 }
@@ -67,6 +67,7 @@ export class Registry {
   readonly #origin: string;
   readonly #layers: string;
   readonly #isForContainerd: boolean;
+  readonly #layerUploads = new Map<string, Promise<object[]>>();
 
   /** `address` is where this machine reaches the registry's node. The containerd store identifies an image by its manifest. */
   constructor(address: string, layers: string, isForContainerd = false) {
@@ -91,7 +92,7 @@ export class Registry {
     return this.#push("postgres", tag, { Cmd: ["start-postgres"], Env, Volumes: { [data]: {} }, StopSignal: "SIGINT" });
   }
 
-  /** Pushes the shop of image-stores.sh with all of its stores as `stores:TAG`. It needs the layers with `stores`. */
+  /** Pushes the shop of image-stores.sh with all of its stores as `stores:TAG`. */
   pushStores(tag: string): Promise<PushedImage> {
     const Env = ["PATH=/bin:/usr/bin:/usr/sbin:/usr/lib/postgresql/17/bin", `VERSION=${tag}`];
     return this.#push("stores", tag, { Entrypoint: ["shop"], Env });
@@ -99,10 +100,7 @@ export class Registry {
 
   async #push(name: string, tag: string, settings: object): Promise<PushedImage> {
     const files = ["base", name].map((layer) => `${this.#layers}/${layer}`);
-    const layerType = "application/vnd.docker.image.rootfs.diff.tar.gzip";
-    const layers = await Promise.all(
-      files.map((file) => this.#upload(name, layerType, readFileSync(`${file}.tar.gz`))),
-    );
+    const layers = await this.#uploadLayers(name, files);
     const image = {
       architecture: process.arch === "x64" ? "amd64" : process.arch,
       os: "linux",
@@ -115,6 +113,15 @@ export class Registry {
     await this.#request("PUT", `/v2/${name}/manifests/${tag}`, manifest, mediaType);
     const digest = digestOf(manifest);
     return { reference: `${REGISTRY}/${name}:${tag}`, id: this.#isForContainerd ? digest : config.digest, digest };
+  }
+
+  /** All tags of an image share one upload. The registry can lose a layer that two pushes upload at once. */
+  #uploadLayers(name: string, files: readonly string[]): Promise<object[]> {
+    const type = "application/vnd.docker.image.rootfs.diff.tar.gzip";
+    const upload = (file: string) => this.#upload(name, type, readFileSync(`${file}.tar.gz`));
+
+    if (!this.#layerUploads.has(name)) this.#layerUploads.set(name, Promise.all(files.map(upload)));
+    return this.#layerUploads.get(name);
   }
 
   async #upload(name: string, mediaType: string, bytes: Buffer) {

@@ -3,14 +3,9 @@ import { expect } from "vitest";
 import { FleetRepository } from "../../../fleet/command-line.ts";
 import type { FleetOptions } from "../../../fleet/fleet.ts";
 import type { FleetNode } from "../../../fleet/fleet-node.ts";
-import {
-  type ComposeFleet,
-  IMAGE_STORE,
-  startComposeFleet,
-  trustRegistry,
-} from "../../compose/support/compose-fleet.ts";
+import { type ComposeFleet, startComposeFleet, trustRegistry } from "../../compose/support/compose-fleet.ts";
 import { sh } from "../../compose/support/docker-node.ts";
-import { buildLayers, logIn, REGISTRY, Registry } from "../../compose/support/registry.ts";
+import { logIn, REGISTRY, type Registry } from "../../compose/support/registry.ts";
 import { useCheapKey } from "./cheap-key.ts";
 import { Writer } from "./writer.ts";
 
@@ -73,7 +68,6 @@ export class DataFleet {
   readonly repository: FleetRepository;
   readonly nodes: readonly FleetNode[];
   readonly vault: FleetNode;
-  /** It has the layers of the stores. */
   readonly registry: Registry;
   /** Everything that rollcall has printed. */
   printed = "";
@@ -81,11 +75,11 @@ export class DataFleet {
   password = PASSWORD;
   readonly #cheapened = new Set<string>();
 
-  private constructor(fleet: ComposeFleet, layers: string, environment: Readonly<Record<string, string>>) {
+  private constructor(fleet: ComposeFleet, environment: Readonly<Record<string, string>>) {
     this.fleet = fleet;
     this.nodes = fleet.nodes;
     this.vault = fleet.registryNode;
-    this.registry = new Registry(this.vault.address, layers, IMAGE_STORE === "containerd");
+    this.registry = fleet.registry;
     this.repository = new FleetRepository(fleet, {
       BACKUP_KEY: PASSWORD,
       NEXT_KEY: `${PASSWORD}-staple`,
@@ -94,9 +88,7 @@ export class DataFleet {
   }
 
   static async start(id: string, count: number, disk?: FleetOptions["disk"], environment = {}): Promise<DataFleet> {
-    const layers = await buildLayers("stores");
-    const started = new DataFleet(await startComposeFleet(id, count, [], disk), layers, environment);
-    // The registry can lose a layer that two pushes upload at once.
+    const started = new DataFleet(await startComposeFleet(id, count, [], disk), environment);
     for (const tag of ["1", "2"]) await started.registry.pushStores(tag);
     await Promise.all(started.nodes.map((node) => started.#connect(node)));
     started.repository.writeFleet({ backup: backupRole() });

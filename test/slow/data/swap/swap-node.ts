@@ -38,9 +38,7 @@ export class SwapNode {
   }
 
   static async start(id: string, suite: string): Promise<SwapNode> {
-    const site = new SwapNode(
-      await startFleet({ id, nodes: 1, suite, disk: "ext4", extraPackages: ["restic", "e2fsprogs"] }),
-    );
+    const site = new SwapNode(await startFleet({ id, nodes: 1, suite, disk: "ext4", extraPackages: ["restic"] }));
     writeFileSync(`${site.node.root}/root/site.sh`, readFileSync(new URL("site.sh", import.meta.url)));
     await site.sh(`mkdir -p /var/lib/rollcall/backup; ${WRAPPERS}`);
     writeFileSync(`${site.node.root}/var/lib/rollcall/backup/backup`, BACKUP_SCRIPT);
