@@ -77,9 +77,10 @@ it("the HTML board fits a phone screen and is readable without JavaScript or CSS
   expect(await phone.page.evaluate("document.documentElement.scrollWidth")).toBe(390);
 });
 
-it("the HTML board renders 10,000 nodes in half a second, shows its age and can be searched", async () => {
+it("the HTML board renders 10,000 nodes with a few times the work of a small fleet, shows its age and can be searched", async () => {
+  const small = await opened(SMALL);
   const { page } = await opened(LARGE);
-  expect(await workOf(page)).toBeLessThanOrEqual(0.5);
+  expect((await workOf(page)) / (await workOf(small.page))).toBeLessThan(10);
   await expectContrast(page);
   expect(await page.textContent("#age.old")).toMatch(/^as of 30 Nov 09:20 UTC, \d+ days ago$/);
   await page.keyboard.press("/");

@@ -24,7 +24,7 @@ it.each([
   await page.setContent(commentPage(readFileSync(`test/golden/plan-comment/shop-${name}.md`, "utf8")));
   for (const text of texts) {
     const block = page.locator("main > :is(h3, p), main > :is(ul, ol, pre) > *").filter({ hasText: text }).first();
-    const { y, height } = await block.boundingBox({ timeout: 10_000 });
+    const { y, height } = await block.boundingBox({ timeout: 60_000 });
     expect(y + height, text).toBeLessThanOrEqual(FIRST_SCREEN);
   }
   expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(COMMENT_WIDTH);

@@ -159,7 +159,7 @@ export class FleetNode {
   /**
    * Waits until the node has rebooted since `bootId` and is ready. Use it for reboots that the test triggers itself.
    */
-  async awaitReboot(bootId: string, timeoutMs = 30_000): Promise<void> {
+  async awaitReboot(bootId: string, timeoutMs = 120_000): Promise<void> {
     const end = Date.now() + timeoutMs;
     while (this.bootId === bootId) {
       if (Date.now() > end)

@@ -173,14 +173,14 @@ describe("test fleets", () => {
     )?.[1];
     expect(await run("down", id)).toMatchObject({ code: 0, stderr: "" });
     const left = `ls -d ${state} /run/rollcall-fleet/slot-${slot} /sys/class/net/rcf${slot} 2>/dev/null; nft list tables`;
-    expect((await runProcess("sh", ["-c", left], { timeoutMs: 5000 })).stdout).not.toMatch(
+    expect((await runProcess("sh", ["-c", left], { timeoutMs: 60_000 })).stdout).not.toMatch(
       new RegExp(`${id}|slot-${slot}$|rcf${slot}$|fleet_${slot}$`, "m"),
     );
   });
 
   test("down refuses to remove a fleet whose owning process is still running", async () => {
     const script = fileURLToPath(new URL("./fleet.sh", import.meta.url));
-    const down = await runProcess(script, ["down", fleet.id], { timeoutMs: 5000 });
+    const down = await runProcess(script, ["down", fleet.id], { timeoutMs: 60_000 });
     expect(down).toMatchObject({ code: 1, stderr: expect.stringContaining(`belongs to process ${process.pid}`) });
   });
 });

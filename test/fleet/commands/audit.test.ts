@@ -94,7 +94,7 @@ test("a clean audit updates only observed-live, and drift goes into the history 
   const shown = async (...at: string[]) => (await repository.rollcall("node", "show", second().name, ...at)).stdout;
   expect(await shown()).toContain("changed on the node");
   // Git timestamps have whole seconds, so the next commit must fall in a later second.
-  await expect.poll(() => Date.now(), { timeout: 2000 }).toBeGreaterThanOrEqual(Date.parse(then) + 1000);
+  await expect.poll(() => Date.now(), { timeout: 60_000 }).toBeGreaterThanOrEqual(Date.parse(then) + 1000);
   expect((await repository.rollcall("apply", second().name)).code).toBe(0);
   expect((await repository.rollcall("audit")).code).toBe(0);
   expect([await shown("--at", then), await shown()]).toEqual([

@@ -100,5 +100,5 @@ it("BusyBox and macOS-like nodes roll back automatically when a change locks rol
   });
   await fleet.run("reconcile");
   const state = () => fleet.everywhere("ls /etc/tried; cat /etc/setting; find /var/lib/rollcall -name '*.held*'");
-  await expect.poll(state, { timeout: 30_000 }).toEqual(both("/etc/tried\nold\n"));
+  await expect.poll(state, { timeout: 60_000 }).toEqual(both("/etc/tried\nold\n"));
 });

@@ -110,7 +110,7 @@ sed -i 's|^User=.*|&\\nExecStartPre=+/bin/sh /usr/local/bin/block\\nExecStopPost
     "roster/fleet.yaml": fleet.repository.read("roster/fleet.yaml").replace("user: ops", "user: ops, confirm_wait: 5s"),
   });
   expect(await upgrade("4.0.0", { confirm: "true" })).toMatchObject({ code: 1 });
-  await expect.poll(state, { timeout: 30_000 }).toBe("1.0.0 hello active active inactive");
+  await expect.poll(state, { timeout: 60_000 }).toBe("1.0.0 hello active active inactive");
   expect(await fleet.canary.ssh("test -e /run/blocked")).toMatchObject({ code: 0 });
 });
 

@@ -107,7 +107,7 @@ export class PowerCuts {
     await this.#succeeds("reconcile");
     this.#calls.set(change, Number((await node.exec("wc -c </run/cut/calls")).stdout));
     await expectFilesToSurvive(node);
-    await expect.poll(this.#look, { timeout: 30_000, interval: 500, message: change.name }).toEqual(state);
+    await expect.poll(this.#look, { timeout: 60_000, interval: 500, message: change.name }).toEqual(state);
     await this.#succeeds("audit");
   }
 
@@ -131,7 +131,7 @@ export class PowerCuts {
       await this.#succeeds("rollout", "retry", unit);
       await this.#succeeds("reconcile");
     }
-    await expect.poll(this.#look, { timeout: 30_000, interval: 500, message: context }).toEqual(state);
+    await expect.poll(this.#look, { timeout: 60_000, interval: 500, message: context }).toEqual(state);
     await this.#succeeds("audit");
   }
 

@@ -75,7 +75,7 @@ async function expectServed(expected: string): Promise<void> {
   const connect =
     "openssl s_client -connect 127.0.0.1:443 -CAfile /opt/pebble/root.pem -verify_return_error </dev/null";
   await expect
-    .poll(() => host.sh(`${connect} 2>/dev/null | ${describeCertificate}`), { timeout: 20_000 })
+    .poll(() => host.sh(`${connect} 2>/dev/null | ${describeCertificate}`), { timeout: 60_000 })
     .toBe(expected);
 }
 

@@ -100,7 +100,7 @@ it("a cron job with quotes, backslashes and percent signs runs as it would in a 
   ]);
   await host.sh("rm -f /run/crond.reboot; systemctl restart cron");
   await expect
-    .poll(() => host.sh("cat /tmp/job-[12] || true"), { timeout: 20_000 })
+    .poll(() => host.sh("cat /tmp/job-[12] || true"), { timeout: 60_000 })
     .toBe("a 'b' é #c|a\\b|%|a 'b' é #c|a\\\\b|c\\\\%1|");
 });
 

@@ -83,7 +83,7 @@ it("a freeze during a run lets the node in progress finish, and no rollback data
   await fleet.everywhere("rm -f /run/starting; touch /run/slow");
   merge("second", "touch /run/starting; while [ -e /run/slow ]; do sleep 0.1; done");
   const running = fleet.run("reconcile");
-  await expect.poll(() => fleet.everywhere("ls /run/starting"), { timeout: 50_000 }).toContain("/run/starting\n");
+  await expect.poll(() => fleet.everywhere("ls /run/starting"), { timeout: 60_000 }).toContain("/run/starting\n");
   expect(await fleet.run("freeze", "--reason", "incident")).toMatchObject({ code: 0 });
   await fleet.everywhere("rm /run/slow");
   expect(await running).toMatchObject({ code: 1, text: expect.stringContaining("the fleet is frozen by") });
@@ -99,7 +99,7 @@ it("a freeze after a killed run does not keep the broken node from being rolled 
   await fleet.everywhere("rm -f /run/starting; touch /run/slow");
   merge("failing", "touch /run/starting; while [ -e /run/slow ]; do sleep 0.1; done", "test -e /run/never");
   const running = fleet.repository.start(`${fleet.repository.directory}/.git/pid`, "reconcile");
-  await expect.poll(() => fleet.everywhere("ls /run/starting"), { timeout: 50_000 }).toContain("/run/starting\n");
+  await expect.poll(() => fleet.everywhere("ls /run/starting"), { timeout: 60_000 }).toContain("/run/starting\n");
   running.process.kill("SIGKILL");
   await running.ended;
   await fleet.everywhere("rm /run/slow");

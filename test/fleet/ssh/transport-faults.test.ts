@@ -93,7 +93,7 @@ describe("the SSH transport", () => {
   test("reports unreachable for a closed port or a dead network, even with an open connection", async () => {
     const own = await openTransport(fleet);
     const target = targetOf(node, { connectTimeoutMs: 1000 });
-    await factsOf(own, target);
+    await factsOf(own, targetOf(node));
     const nobody = targetOf(node, { port: 2, connectTimeoutMs: 5000 });
     const refused = { outcome: "unreachable", message: expect.stringContaining("ECONNREFUSED") };
     expect(await transport.observe(nobody, NO_QUERIES)).toMatchObject(refused);
@@ -113,14 +113,14 @@ describe("the SSH transport", () => {
     const result = await fresh.observe(target, NO_QUERIES);
     await node.thaw();
     expect(result).toMatchObject({ outcome: "timed-out", message: expect.stringContaining("SSH banner") });
-    expect(await fresh.observe(target, NO_QUERIES)).toMatchObject({ kind: "observed" });
+    expect(await fresh.observe(targetOf(node), NO_QUERIES)).toMatchObject({ kind: "observed" });
     await fresh.close();
   });
 
   test("reports timed-out when the node freezes during a query", async () => {
     const own = await openTransport(fleet);
     const target = targetOf(node, { stepTimeoutMs: 1000, connectTimeoutMs: 2000 });
-    await factsOf(own, target);
+    await factsOf(own, targetOf(node));
     // The login shell blocks on a FIFO, so the query is in flight when the node freezes.
     await node.exec(
       "mkfifo /tmp/asked; chmod 666 /tmp/asked; echo 'echo x >/tmp/asked; read -r _ </tmp/never' >/tmp/rc; mkfifo /tmp/never; chmod 666 /tmp/never; cp /home/ops/.bashrc /tmp/keep; cat /tmp/rc /tmp/keep >/home/ops/.bashrc",

@@ -192,11 +192,11 @@ describe("steps run over SSH", () => {
     const steps = [
       commandStep("exit 255", "a"),
       commandStep("kill -9 $$", "b"),
-      commandStep("sleep 60", "c"),
+      { ...commandStep("sleep 60", "c"), timeoutMs: 1000 },
       commandStep("echo reached >>/root/out", "d"),
     ];
     const facts = await factsOf(transport, targetOf(node));
-    const request = { ...requestFor("run-ends", facts, steps), stepTimeoutMs: 1000 };
+    const request = requestFor("run-ends", facts, steps);
     const result = await transport.change(targetOf(node), request, () => {});
     expect(result).toMatchObject({
       kind: "changed",

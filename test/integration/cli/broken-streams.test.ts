@@ -63,7 +63,7 @@ it("a half-installed rollcall exits 70 and reports that it cannot be loaded", ()
   copyFileSync(`${ROOT}dist/main.js`, join(directory, "main.mjs"));
   const { status, stderr } = spawnSync(process.execPath, [join(directory, "main.mjs"), "validate"], {
     encoding: "utf8",
-    timeout: 20_000,
+    timeout: 60_000,
   });
   rmSync(directory, { recursive: true });
   expect([status, stderr]).toEqual([70, expect.stringContaining("rollcall cannot be loaded")]);

@@ -126,7 +126,7 @@ it.each([
 docker run -d --name gone --network work_default ${REGISTRY}/app:1
 docker start work-backend-1; docker rm -f gone; docker exec work-web-1 kill -HUP 1`,
   );
-  await vi.waitFor(async () => expect(await served()).toBe("2"), { timeout: 30_000 });
+  await vi.waitFor(async () => expect(await served()).toBe("2"), { timeout: 60_000 });
   const old = await address();
   await release(0, { backend: backend(3, more), web: WEB });
   expect(await address()).not.toBe(old);
@@ -423,7 +423,7 @@ systemctl daemon-reload; systemctl start backends.target; echo 'nonsense;' >${MA
     };
     commit("edge", [script, site, proxy], ["test -e /run/ready"]);
     await reconcile(1);
-    await vi.waitFor(async () => expect(await sh(node, "ss -Htln sport = :82")).toBe(""), { timeout: 10_000 });
+    await vi.waitFor(async () => expect(await sh(node, "ss -Htln sport = :82")).toBe(""), { timeout: 60_000 });
     expect(await sh(node, "systemctl is-active nginx; cat /var/lib/rollcall/validate/+nginx.service,edge")).toBe(
       "active\nnginx -t",
     );

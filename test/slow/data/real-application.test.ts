@@ -35,7 +35,7 @@ for tag in ${OLD} ${NEW} ${NEW}-faulty; do
   docker push -q ${IMAGE}:$tag
 done`;
 
-/** The faulty image fails this health check, but would accept issues. */
+/** The faulty image fails this health check, but would accept issues. The first probe waits for the start, however slow that is. */
 function giteaFiles(tag: string): Record<string, string> {
   return {
     "host-roles/gitea.yaml": `role: gitea
@@ -51,10 +51,10 @@ resources: [{ type: compose, name: gitea, source: gitea, rollback_data: true }]
     ports: ["3000:3000"]
     volumes: ["./gitea:/data"]
     healthcheck:
-      test: wget -qO- 127.0.0.1:3000/api/healthz && test -z "$$MIGRATION"
+      test: until [ -e /tmp/started ]; do sleep 0.2; done; wget -qO- 127.0.0.1:3000/api/healthz && test -z "$$MIGRATION"
       interval: 1s
-      start_period: 15s
-      start_interval: 500ms
+      timeout: 3m
+      retries: 10
 `,
   };
 }
@@ -71,7 +71,7 @@ async function askGitea(path: string, body?: object) {
     method: body === undefined ? "GET" : "POST",
     body: JSON.stringify(body),
     headers: { authorization: `token ${token}`, "content-type": "application/json", connection: "close" },
-    signal: AbortSignal.timeout(20_000),
+    signal: AbortSignal.timeout(60_000),
   });
   if (!response.ok) throw new Error(`${path}: status ${response.status}`);
   return JSON.parse(await response.text());

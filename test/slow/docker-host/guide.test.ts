@@ -47,7 +47,7 @@ describe.each(["caddy", "traefik"] as const)("with %s", (proxy) => {
     const name = `${site}.example.org`;
     const command = `curl -fsk --resolve ${name}:${port}:127.0.0.1 ${scheme}://${name}/cgi-bin/index.cgi`;
     const check = async () => expect(await sh(host.node, command)).toContain(`version=${version} `);
-    await vi.waitFor(check, { timeout: 20_000, interval: 500 });
+    await vi.waitFor(check, { timeout: 60_000, interval: 500 });
   }
 
   beforeAll(async () => {

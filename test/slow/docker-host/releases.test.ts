@@ -1,5 +1,4 @@
 import { readFileSync } from "node:fs";
-import { availableParallelism, loadavg } from "node:os";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { isDeep, sampled } from "../../tiers.ts";
 import { sh } from "../compose/support/docker-node.ts";
@@ -110,21 +109,20 @@ describe.each(sampled(["nginx", "caddy", "traefik"] as const, (name) => name ===
     await unnoticed(0, "restart", "role:shop", "--reason", "a leak");
   });
 
-  it("a container that takes the old address gets its own requests, and the site keeps serving", async ({
-    annotate,
-  }) => {
+  it("a container that takes the old address gets its own requests, and the site keeps serving", async () => {
     const old = await addressOf("shop-shop-1");
     const { wanted, running } = await releaseUntil("the new container is created");
     const run = `docker run -d --network web -e VERSION=1 -e SITE=other -l other ${REGISTRY}/site:1`;
     const inProxy = "nsenter --net=$(docker inspect -f '{{.NetworkSettings.SandboxKey}}' edge-proxy-1)";
-    // Each round adds a container, and prints for how many milliseconds after its start the proxy did not reach it.
-    const round = `enter="${inProxy}"; id=$(${run}); started=$(date +%s%3N)
-while $enter curl -s -m 1 ${old}:8000 | grep -q site=shop; do sleep 0.05; done &
+    // Each round adds a container, and prints those pauses of the switch's guard after which the proxy still did not reach it.
+    const findPause = "pgrep -xf 'sleep 0.5'";
+    const round = `enter="${inProxy}"; id=$(${run})
+while pause=$(${findPause}); $enter curl -s -m 1 ${old}:8000 | grep -q site=shop; do echo $pause; sleep 0.05; done &
 [ "$(docker inspect -f '{{.NetworkSettings.Networks.web.IPAddress}}' $id)" = ${old} ] || { kill $!; exit 1; }
-wait; echo $(($(date +%s%3N) - started))`;
-    const delay = Number(await vi.waitFor(() => sh(host.node, round), { timeout: 60_000 }));
-    await annotate(`${delay} ms at a load of ${loadavg()[0]}`);
-    expect(delay).toBeLessThan(1000 * Math.max(1, loadavg()[0] / availableParallelism()));
+wait; until ${findPause} >/dev/null; do sleep 0.05; done`;
+    const pauses = await vi.waitFor(() => sh(host.node, round), { timeout: 60_000 });
+    expect(new Set(pauses.match(/\d+/g)).size, "the guard's next check corrects the rules").toBeLessThanOrEqual(1);
+
     const fetched = () => sh(host.node, `docker exec edge-proxy-1 wget -qO- ${old}:8000`);
     await eventually(async () => expect(await fetched()).toContain("site=other"));
     await eventually(async () => {

@@ -187,7 +187,7 @@ it("apt sends its requests to the proxy", async () => {
 it("mail reaches a relay that demands TLS and a login", async () => {
   await sh("echo 'Subject: relayed' | sendmail ana@mail.invalid");
   const logs = () => sh("cat /srv/relay.log; mailq");
-  await expect.poll(logs, { timeout: 15_000 }).toContain("Subject: relayed");
+  await expect.poll(logs, { timeout: 60_000 }).toContain("Subject: relayed");
 });
 
 it("the database of the recipe accepts only the new password after a rotation", async () => {

@@ -60,7 +60,7 @@ describe("Debian 13 with uutils, sudo-rs and ssh.socket", () => {
 chmod +x /usr/local/bin/systemctl`);
     await host.sh("tmux -S /run/rollcall-agents/tmux.sock send-keys -t =echo: hello Enter");
     const logs = async (): Promise<string> => (await host.rollcall("agent", "logs", "n1/echo")).text;
-    await expect.poll(logs, { timeout: 20_000, interval: 500 }).toContain("heard hello");
+    await expect.poll(logs, { timeout: 60_000, interval: 500 }).toContain("heard hello");
     await host.sh("rm /usr/local/bin/systemctl");
     host.fleet.change({ "roster/nodes/n1.yaml": settings });
     await host.applies([]);

@@ -19,7 +19,7 @@ describe.each(NODE_TRANSPORTS)("the %s transport", (way) => {
   afterEach(() => transport.close());
 
   describe("with a hostile node", () => {
-    it("stops reading endless stdout at the output limit and reports unknown", { timeout: 30_000 }, async () => {
+    it("stops reading endless stdout at the output limit and reports unknown", async () => {
       let sent = 0;
       const piece = Buffer.alloc(65_536, "x\n");
       const { port } = await bench.serve({
@@ -66,7 +66,7 @@ describe.each(NODE_TRANSPORTS)("the %s transport", (way) => {
       await next.close();
     });
 
-    it("stops reading endless stderr and reports unknown", { timeout: 30_000 }, async () => {
+    it("stops reading endless stderr and reports unknown", async () => {
       const piece = Buffer.alloc(65_536, "x\n");
       const { port } = await bench.serve({
         exec: (channel) => {

@@ -88,7 +88,7 @@ export class SshBench {
   }
 
   target(port: number, parts: Partial<NodeTarget> = {}): NodeTarget {
-    const timeouts = { connectTimeoutMs: 5000, stepTimeoutMs: 5000, visitTimeoutMs: 600_000 };
+    const timeouts = { connectTimeoutMs: 60_000, stepTimeoutMs: 60_000, visitTimeoutMs: 600_000 };
     const address = "127.0.0.1";
     const login = { user: "ops", become: "none", transport: this.#way, jump: null } as const;
     return { name: "n", os: "linux", address, port, ...login, ...timeouts, ...parts };

@@ -6,6 +6,16 @@ import type { Transport } from "../../../../src/ports/transport.ts";
 import { relay } from "../../../support/embedded/relay.ts";
 import { acceptCommands, type Behaviour, NO_STEPS, realShell, SshBench } from "./local-sshd.ts";
 
+/** One limit covers the phase that hangs and those before it, so a busy machine needs a longer one to get that far. */
+async function withGrowingLimit(limitMs: number, check: (limitMs: number) => Promise<void>): Promise<void> {
+  try {
+    await check(limitMs);
+  } catch (error) {
+    if (limitMs > 10_000) throw error;
+    await withGrowingLimit(limitMs * 4, check);
+  }
+}
+
 describe.each(NODE_TRANSPORTS)("the %s transport", (way) => {
   const isProgram = way === "openssh";
   let bench: SshBench;
@@ -95,9 +105,14 @@ describe.each(NODE_TRANSPORTS)("the %s transport", (way) => {
     it.each(never)(
       "times out when the server never responds, and reports that nothing was changed",
       async (behaviour) => {
-        const { port } = await bench.serve(behaviour);
-        const result = await transport.change(bench.target(port, { connectTimeoutMs: 1000 }), NO_STEPS, () => {});
-        expect(result).toMatchObject({ outcome: "timed-out", message: expect.stringContaining("nothing was changed") });
+        await withGrowingLimit(1000, async (connectTimeoutMs) => {
+          const { port } = await bench.serve(behaviour);
+          const result = await transport.change(bench.target(port, { connectTimeoutMs }), NO_STEPS, () => {});
+          expect(result).toMatchObject({
+            outcome: "timed-out",
+            message: expect.stringContaining("nothing was changed"),
+          });
+        });
       },
     );
 
@@ -121,16 +136,18 @@ describe.each(NODE_TRANSPORTS)("the %s transport", (way) => {
     });
 
     it("reconnects when the open connection no longer responds", async () => {
-      let sessions = 0;
-      const { port, connections } = await bench.serve({
-        session: (open) => {
-          if (++sessions !== 2) acceptCommands(open(), realShell);
-        },
+      await withGrowingLimit(1000, async (connectTimeoutMs) => {
+        let sessions = 0;
+        const { port, connections } = await bench.serve({
+          session: (open) => {
+            if (++sessions !== 2) acceptCommands(open(), realShell);
+          },
+        });
+        const target = bench.target(port, { connectTimeoutMs });
+        await transport.observe(target, NO_QUERIES);
+        expect(await transport.observe(target, NO_QUERIES)).toMatchObject({ kind: "observed" });
+        expect(connections()).toBe(2);
       });
-      const target = bench.target(port, { connectTimeoutMs: 1000 });
-      await transport.observe(target, NO_QUERIES);
-      expect(await transport.observe(target, NO_QUERIES)).toMatchObject({ kind: "observed" });
-      expect(connections()).toBe(2);
     });
   });
 
@@ -158,25 +175,29 @@ describe.each(NODE_TRANSPORTS)("the %s transport", (way) => {
     });
 
     it("times out without a retry when the server sends no banner", async () => {
-      let calls = 0;
-      const port = await bench.serveTcp(() => void calls++);
-      const result = await transport.observe(bench.target(port, { connectTimeoutMs: 300 }), NO_QUERIES);
-      expect(result).toMatchObject({ outcome: "timed-out", message: expect.stringContaining("SSH banner") });
-      expect(calls).toBe(1);
+      await withGrowingLimit(300, async (connectTimeoutMs) => {
+        let calls = 0;
+        const port = await bench.serveTcp(() => void calls++);
+        const result = await transport.observe(bench.target(port, { connectTimeoutMs }), NO_QUERIES);
+        expect(result).toMatchObject({ outcome: "timed-out", message: expect.stringContaining("SSH banner") });
+        expect(calls).toBe(1);
+      });
     });
 
     it("names the phase when it times out in key exchange or authentication", async () => {
-      const exchange = await bench.serveTcp((socket) => void socket.write("SSH-2.0-Quiet\r\n"));
-      expect(await transport.observe(bench.target(exchange, { connectTimeoutMs: 300 }), NO_QUERIES)).toMatchObject({
-        outcome: "timed-out",
-        message: expect.stringContaining("key exchange"),
-      });
-      const { port } = await bench.serve({
-        authentication: (connection) => void connection.on("authentication", () => {}),
-      });
-      expect(await transport.observe(bench.target(port, { connectTimeoutMs: 500 }), NO_QUERIES)).toMatchObject({
-        outcome: "timed-out",
-        message: expect.stringContaining("authentication"),
+      await withGrowingLimit(500, async (connectTimeoutMs) => {
+        const exchange = await bench.serveTcp((socket) => void socket.write("SSH-2.0-Quiet\r\n"));
+        expect(await transport.observe(bench.target(exchange, { connectTimeoutMs }), NO_QUERIES)).toMatchObject({
+          outcome: "timed-out",
+          message: expect.stringContaining("key exchange"),
+        });
+        const { port } = await bench.serve({
+          authentication: (connection) => void connection.on("authentication", () => {}),
+        });
+        expect(await transport.observe(bench.target(port, { connectTimeoutMs }), NO_QUERIES)).toMatchObject({
+          outcome: "timed-out",
+          message: expect.stringContaining("authentication"),
+        });
       });
     });
 

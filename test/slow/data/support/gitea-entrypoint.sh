@@ -24,10 +24,10 @@ ENABLED = false
 LEVEL = Warn
 END
 
-if [ -n "$MIGRATION" ]; then
-  {
-    until wget -qO /dev/null 127.0.0.1:3000/api/healthz 2>/dev/null; do sleep 0.2; done
-    sqlite3 -cmd '.timeout 10000' /data/gitea.db "$MIGRATION"
-  } &
-fi
+rm -f /tmp/started
+{
+  until wget -qO /dev/null 127.0.0.1:3000/api/healthz 2>/dev/null; do sleep 0.2; done
+  [ -z "$MIGRATION" ] || sqlite3 -cmd '.timeout 60000' /data/gitea.db "$MIGRATION"
+  touch /tmp/started
+} &
 exec gitea web

@@ -41,9 +41,12 @@ fi
 set -e
 trap 'exit 1' TERM
 if [ "$1" != serve ]; then
+  # The health check waits while this file exists, so that a busy machine does not use up its retries.
+  touch /tmp/migrating
   echo "$VERSION" >>/data/migrations
   migrate pg "$(pg "select attname from pg_attribute where attrelid = to_regclass('orders') and attname like 'note%'")"
   migrate lite "$(lite "select name from pragma_table_info('orders') where name like 'note%'")"
+  rm /tmp/migrating
   while [ "$fault" = hang ] || [ -e /gate/migration ]; do sleep 0.234; done
 fi
 if [ "$1" = migrate ]; then

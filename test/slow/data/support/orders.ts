@@ -53,7 +53,7 @@ services:
     command: [${migrates === "job" ? "serve" : "migrate-and-serve"}]
     ports: ["80:8000"]
     networks: { default: {}, edge: { aliases: [orders] } }
-    healthcheck: { test: "wget -qO- 127.0.0.1:8000/cgi-bin/index.cgi?health", interval: 1s, retries: 3 }
+    healthcheck: { test: "while [ -e /tmp/migrating ]; do sleep 0.1; done; wget -qO- 127.0.0.1:8000/cgi-bin/index.cgi?health", interval: 1s, retries: 3 }
     depends_on: { db: { condition: service_healthy }${migrates === "job" ? ", migrate: { condition: service_completed_successfully }" : ""} }
 volumes: { ${volume}: {} }
 networks: { edge: { external: true } }
