@@ -38,6 +38,8 @@ export interface DesiredState {
   readonly codeHistories?: ReadonlyMap<string, CodeHistory>;
   /** The data that must not start empty, by node and name. Commands add it once they know observed state. */
   readonly expectedData?: ReadonlyMap<string, ReadonlyMap<string, ExpectedData>>;
+  /** The generation that main has while this unmerged state is applied. */
+  readonly mainGeneration?: number | undefined;
   /** The node on which this run, a `restore`, may begin to replace data. */
   readonly restoring?: string;
   /** Set if that restore reads the node's own repository, which must therefore exist. */

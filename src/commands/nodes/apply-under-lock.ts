@@ -1,4 +1,5 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
+import { generationOf } from "../../desired/generation-fence.ts";
 import type { NodeWork } from "../../engine/node/node-work.ts";
 import type { RecordedApplyRequest } from "../../engine/run/apply-recorded.ts";
 import { applyRecorded, type RecordedApply } from "../../engine/run/apply-recorded.ts";
@@ -59,7 +60,12 @@ interface Current {
 }
 
 async function unmerged({ fleet, repository }: LockedApply): Promise<Current> {
-  return { fleet, source: { state: fleet.state, files: await repository.workingTree(), branch: null, commit: null } };
+  // The node's record needs to tell the merges before this change from those that may correct it.
+  const main = await repository.main();
+  const mainFiles = main === null ? undefined : await repository.at(main.commit);
+  const state = { ...fleet.state, mainGeneration: mainFiles && generationOf(mainFiles)?.generation };
+
+  return { fleet, source: { state, files: await repository.workingTree(), branch: null, commit: null } };
 }
 
 async function fleetOfMain({ repository, open, signatures, selection }: LockedApply): Promise<Current | CommandResult> {

@@ -71,11 +71,9 @@ export class WaveMoves {
     return { state: this.#context.state, observedState: this.#context.recorder.observedState };
   }
 
-  /** An unmerged change may have incremented the generation. */
   get #generationOfMain(): number {
-    const { commit, state, recorder } = this.#context;
-    const { generation } = state.fleet;
-    return commit === null ? Math.max(generation - 1, recorder.observedState.reconciled?.generation ?? 0) : generation;
+    const { mainGeneration, fleet } = this.#context.state;
+    return mainGeneration ?? fleet.generation;
   }
 
   #roleFor({ node, action }: RolloutTarget): Assignment | undefined {

@@ -189,7 +189,12 @@ function hasMergeChangedCode(move: Move, { writer, replaced }: Conflict, state: 
   const wanted = partsFor(writer.code.data, move.code);
   const changed = [...withoutParts(earlier, wanted), ...withoutParts(wanted, earlier)];
   const isNewRole = !before.byNode.has(move.node);
-  return isNewRole || replaced.every(({ name }) => changed.some((part) => part.name === name));
+  return isNewRole || replaced.every((part) => changed.some((other) => isSamePlace(part, other)));
+}
+
+/** A job has two parts under one name: its image, and the step that runs it. */
+function isSamePlace(part: CodePart, other: CodePart): boolean {
+  return part.name === other.name && (part.kind === "step") === (other.kind === "step");
 }
 
 function earlierCommits({ unit, node }: Move, { codeHistories }: DesiredState): readonly CommitCode[] {

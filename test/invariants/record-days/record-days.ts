@@ -150,19 +150,11 @@ export class RecordDays {
   }
 
   async applyUnmerged(): Promise<void> {
-    const { desk } = this;
-    const { files } = desk;
     const release = { ...this.head, ...this.newCode("good") };
+    // Not everyone increments the generation for a trial.
+    const generation = this.#generation + (this.#generation % 2);
 
-    await this.#run(() => {
-      Object.assign(desk, {
-        isMerged: false,
-        files: filesOf(release, this.#converter, this.#history[0], this.#generation + 1),
-      });
-      return desk
-        .apply({ allowUnmerged: true, reason: "a hotfix" })
-        .finally(() => Object.assign(desk, { isMerged: true, files }));
-    });
+    await this.#run(() => this.desk.applyUnmerged(filesOf(release, this.#converter, this.#history[0], generation)));
   }
 
   async dropLastCommit(): Promise<void> {

@@ -118,6 +118,7 @@ export class FleetDesk {
   /** The files of earlier commits. */
   #history: ReadonlyMap<string, Files> = new Map();
   #runs = 0;
+  #unmergedFiles: Files | null = null;
 
   constructor(names: readonly string[], files: Files) {
     this.nodes = new Map(names.map((name) => [name, debianNode({ name })]));
@@ -142,6 +143,18 @@ export class FleetDesk {
     copy.#history = this.#history;
     copy.#runs = this.#runs;
     return copy;
+  }
+
+  /** Applies a working tree with these files, while main stays as it is. */
+  async applyUnmerged(files: Files) {
+    this.#unmergedFiles = files;
+    this.isMerged = false;
+    try {
+      return await this.apply({ allowUnmerged: true, reason: "a hotfix" });
+    } finally {
+      this.#unmergedFiles = null;
+      this.isMerged = true;
+    }
   }
 
   merge(files: Files): void {
@@ -416,7 +429,7 @@ export class FleetDesk {
     const files = parsedOnce(this.files, this.isReferenced);
     const main = { branch: "origin/main", commit };
     return {
-      workingTree: async () => files,
+      workingTree: async () => (this.#unmergedFiles ? parsedOnce(this.#unmergedFiles, this.isReferenced) : files),
       at: async (ref) =>
         ref === commit ? files : parsedOnce(this.earlier ?? this.#history.get(ref) ?? this.files, this.isReferenced),
       status: async () => ({

@@ -50,12 +50,8 @@ export class Shop {
     return this.desk.reconcile();
   }
 
-  async applyUnmerged(change: Partial<Declaration>): Promise<void> {
-    const { desk } = this;
-    const { files } = desk;
-    Object.assign(desk, { isMerged: false, files: this.#filesOf({ ...this.#main, ...change }, this.generation + 1) });
-    await desk.apply({ allowUnmerged: true, reason: "a trial" });
-    Object.assign(desk, { isMerged: true, files });
+  async applyUnmerged(change: Partial<Declaration>, generation = this.generation + 1): Promise<void> {
+    await this.desk.applyUnmerged(this.#filesOf({ ...this.#main, ...change }, generation));
   }
 
   /** Replaces the history with one commit that has the same files. */

@@ -280,6 +280,32 @@ describe("old code does not start", () => {
     expect(shop.inspect(), text).toMatchObject({ code: 2, schema: 2 });
   });
 
+  it("after an unmerged release that passed a waiting merge, without a new generation", async () => {
+    const shop = new Shop();
+    await shop.ship();
+    shop.merge({ code: 2 });
+    await shop.applyUnmerged({ code: 3 }, shop.generation);
+
+    const { text } = await shop.desk.reconcile();
+    expect(shop.inspect(), text).toMatchObject({ code: 3, schema: 3 });
+    expect(text).toContain("--allow-irreversible");
+  });
+
+  it("after an unmerged image of a job, if a merge only changes that job's settings", async () => {
+    const fleet = new MigratingFleet();
+    const { desk } = fleet;
+    const app = { image: "web:1" };
+    fleet.merge({ services: { app } });
+    await desk.reconcile();
+
+    const { files } = desk;
+    const path = "host-roles/shop/files/shop/compose.yaml";
+    await desk.applyUnmerged({ ...files, [path]: files[path].replace("app:1", "app:2") });
+
+    fleet.merge({ services: { app, migrate: { environment: ["LOG=1"] } } });
+    expect((await desk.reconcile()).text).toContain("nothing was changed, because this release may be older");
+  });
+
   it("after an unmerged release, if a merge only changes another image", async () => {
     const fleet = new MigratingFleet();
     const { desk } = fleet;
