@@ -2,6 +2,7 @@ import { randomBytes } from "node:crypto";
 import { setTimeout } from "node:timers/promises";
 import { ExpectedError } from "../../kit/expected-error.ts";
 import { haveCommonHostKey, lookUpHostIdentity } from "../../kit/ssh/known-hosts.ts";
+import { plural } from "../../kit/text.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import { formatCommand } from "../../model/next-step.ts";
 import type { NodeTarget } from "../../model/node/node.ts";
@@ -159,7 +160,7 @@ function waitFailure(last: Observation, failures: readonly NodeFailure[], waited
     return {
       kind: "failure",
       outcome: "timed-out",
-      message: `not back within ${Math.ceil(waitedMs / 60_000)} minutes`,
+      message: `not back within ${plural(Math.ceil(waitedMs / 60_000), "minute")}`,
     };
   if (last.outcome !== "unreachable") return last;
   return failures.findLast(({ outcome }) => outcome === "auth-failed") ?? last;
