@@ -142,8 +142,16 @@ ${markdownTable(["severity", "reason", "when"], own.map(reasonRow))}
 ${further}`;
 }
 
-function verbRow({ verb, does, params }: ResourceVerbDoc): readonly string[] {
-  const list = Object.entries(params).map(([name, meaning]) => `${inlineCode(name)}: ${meaning}`);
+/** A parameter is explained in the first row that has it. */
+function verbRow(
+  { verb, does, params }: ResourceVerbDoc,
+  index: number,
+  all: readonly ResourceVerbDoc[],
+): readonly string[] {
+  const list = Object.entries(params).map(([name, meaning]) => {
+    const isExplained = all.slice(0, index).some((earlier) => earlier.params[name] === meaning);
+    return isExplained ? inlineCode(name) : `${inlineCode(name)}: ${meaning}`;
+  });
   return [inlineCode(verb), does, list.join("<br>") || "–"];
 }
 
