@@ -5,6 +5,7 @@ import { orderOf, planDataRollback, type ReturningData } from "../../engine/data
 import type { FleetWithHistory } from "../../engine/data/rotated-secrets.ts";
 import type { RunContext } from "../../engine/node/run-context.ts";
 import { ExpectedError } from "../../kit/expected-error.ts";
+import { groupBy } from "../../kit/group-by.ts";
 import { shortSnapshotId } from "../../model/data/snapshot.ts";
 import { NO_SWAP } from "../../model/data/swap-result.ts";
 import { withCurrentNodeNames } from "../../observed/observed-state.ts";
@@ -35,7 +36,7 @@ export function checkDataOptions({ units, without }: Pick<RollbackOrder, "units"
  * request, records the rollback, and restores the nodes in turn. So no earlier release meets later data.
  */
 export async function rollBackData(
-  { units: [unit = ""], reason }: Pick<RollbackOrder, "units" | "reason">,
+  { units: [unit = ""], reason, stage }: Pick<RollbackOrder, "units" | "reason" | "stage">,
   { trial, record }: { readonly trial: ObservedStore; readonly record: (() => Promise<void>) | null },
   fleet: FleetWithHistory,
   run: RunContext,
@@ -46,7 +47,7 @@ export async function rollBackData(
   if (rollback === undefined) throw new Error(`the rollback of ${unit} was not recorded`);
 
   try {
-    const planned = await planDataRollback(rollback, fleet, run);
+    const planned = await planDataRollback(rollback, stage, fleet, run);
     const data = planned.map((data) => pendingData(unit, data));
     if (record === null) return { data, visits: [] };
 
@@ -55,12 +56,12 @@ export async function rollBackData(
 
     const visits: RestoreResult["visits"][number][] = [];
     const releases = { findRelease: async () => null, requestRollback: record };
-    for (const [index, returningData] of planned.entries()) {
-      const order = { ...orderOf(unit, returningData), reason };
-      const result = await new NodeRestore(order, { ...fleet, ...releases }, run).run();
+    for (const [node, stacks] of groupBy(planned, (stack) => stack.node)) {
+      // One visit of the role restores all that the node has been asked for.
+      const result = await new NodeRestore({ ...orderOf(unit, node), reason }, { ...fleet, ...releases }, run).run();
       visits.push(...result.visits);
-      data[index] = returnedData(unit, returningData, result);
-      if (!data[index].isDone) break;
+      for (const stack of stacks) data[planned.indexOf(stack)] = returnedData(unit, stack, result);
+      if (data.some((returned) => returned.node === node.name && !returned.isDone)) break;
     }
     return { data, visits };
   } catch (error) {
@@ -83,7 +84,7 @@ export function crossesSavedData({ unit, pins, request }: RoleRollback, state: D
 
 function pendingData(unit: string, data: ReturningData): ReturnedData {
   const { node, name, snapshot } = data;
-  const finish = stepAfterFailure(orderOf(unit, data), false);
+  const finish = stepAfterFailure(orderOf(unit, node, snapshot), false);
   return {
     node: node.name,
     name,
@@ -114,6 +115,6 @@ function returnedData(unit: string, returningData: ReturningData, { data, notes 
     undo,
     swap,
     notes,
-    finish: stepAfterFailure(orderOf(unit, returningData), hasArrived),
+    finish: stepAfterFailure(orderOf(unit, returningData.node, returningData.snapshot), hasArrived),
   };
 }

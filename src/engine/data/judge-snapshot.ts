@@ -51,15 +51,12 @@ export function declaredRole(role: RoleData["role"], { work }: ObservedNode): Ro
   return work.everyRole.find(({ unit }) => unit === role.unit) ?? role;
 }
 
-/** Asks the judge whether the earlier release that a node is to get may start on the data that it has now. */
+/** Asks the judge whether an earlier release, as declared, may start on the data that a node has now. */
 export async function judgePresentData(
   role: RoleData["role"],
   observed: ObservedNode,
   fleet: FleetHistory,
 ): Promise<Judgment> {
-  const move = {
-    ...moveTo(declaredRole(role, observed), observed.work.node.name, "return", fleet.state),
-    generation: 0,
-  };
+  const move = { ...moveTo(role, observed.work.node.name, "return", fleet.state), generation: 0 };
   return judgeMove(move, await withHistoryOfMove(move, fleet), observed.facts);
 }

@@ -13,6 +13,7 @@ import {
   parseSnapshotChoice,
 } from "../../plan/data/choose-snapshot.ts";
 import { describeObjections } from "../../plan/record/judge-move.ts";
+import { roleRollbacks } from "../../plan/rollback/role-rollback.ts";
 import { storageOf, unsavedStorageOf } from "../../resources/data/data-set.ts";
 import { dataStatusOf, requestedSnapshot } from "../../resources/data/node-records.ts";
 import { resourceType } from "../../resources/index.ts";
@@ -262,6 +263,8 @@ export async function refuseLaterCommands(
   { observed, history }: Pick<RestoreSetting, "observed" | "history">,
 ): Promise<void> {
   if (order.keepsImages || order.to !== null) return;
+  // `rollback` has asked the judge already.
+  if (role.returnsFrom !== undefined) return;
 
   const judgment = await judgeCommands(role, observed, history);
   if (judgment.verdict === "allowed") return;
@@ -279,19 +282,17 @@ export async function refuseHalfRollback(
   { role, set }: RoleData,
   { observed, history }: Pick<RestoreSetting, "observed" | "history">,
 ): Promise<void> {
-  if (!dataStatusOf(set.name, observed.facts).request?.includes(IS_ROLLBACK)) return;
+  const cancelsRestore = dataStatusOf(set.name, observed.facts).request !== undefined;
+  if (!cancelsRestore || role.returnsFrom === undefined) return;
 
-  const judgment = await judgePresentData(role, observed, history);
+  const judgment = await judgePresentData(declaredRole(role, observed), observed, history);
   if (judgment.verdict === "allowed") return;
 
-  throw refusal(
-    "other-images",
-    `${role.unit} is returning to an earlier release, but ${describeObjections(judgment)}`,
-    [
-      stepOf({ ...order, isEmpty: false }, "finishes the rollback with its data"),
-      { do: "start", unit: role.unit, effect: "gives up the rollback; then repeat your command" },
-    ],
-  );
+  const finish = stepOf({ ...order, isEmpty: false }, "finishes the rollback with its data");
+  const giveUp = { do: "start", unit: role.unit, effect: "gives up the rollback; then repeat your command" } as const;
+  const isHeld = roleRollbacks(history.state, history.observedState).get(role.unit)?.isHolding === true;
+  const message = `${role.unit} is returning to an earlier release, but ${describeObjections(judgment)}`;
+  throw refusal("other-images", message, isHeld ? [finish, giveUp] : [finish]);
 }
 
 function refuseUnknownSnapshot(order: RestoreOrder, { role, set }: RoleData, { repository }: SnapshotList): Error {

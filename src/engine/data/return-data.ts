@@ -1,4 +1,5 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
+import { stageNameOf } from "../../desired/stage-of.ts";
 import { isWithin } from "../../kit/paths.ts";
 import { IS_CLOSED } from "../../model/data/data-status.ts";
 import { type Snapshot, shortSnapshotId } from "../../model/data/snapshot.ts";
@@ -17,7 +18,7 @@ import { dataOf, type RoleData, sparedPathsOf } from "../../units/node-data.ts";
 import { TODAY } from "../deployed/earlier-commits.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { unreadableVersion } from "../rollback/rollback-request.ts";
-import { judgeSnapshot } from "./judge-snapshot.ts";
+import { judgePresentData, judgeSnapshot } from "./judge-snapshot.ts";
 import { NodeRepository, type SnapshotContents } from "./node-repository.ts";
 import { type RestoreOrder, refusal } from "./restore-order.ts";
 import { type RestoreFleet, RestoreRun } from "./restore-run.ts";
@@ -35,6 +36,7 @@ export interface ReturningData {
 /** Finds the snapshot to which each node of a rollback returns. It refuses all if one has none, and changes nothing. */
 export async function planDataRollback(
   { unit, pins, span }: RoleRollback,
+  stage: string | null,
   fleet: RestoreFleet,
   run: RunContext,
 ): Promise<readonly ReturningData[]> {
@@ -48,7 +50,9 @@ export async function planDataRollback(
   let hasUnfinishedRelease = false;
   for (const [name, { from, to }] of pins) {
     const node = nodeIn(fleet.state, name);
-    if (from === null || node === undefined) continue;
+    // The request also has the pins of stages that went back earlier, and may have kept their data on purpose.
+    const isAsked = node !== undefined && (stage === null || stageNameOf(node, fleet.state) === stage);
+    if (from === null || !isAsked) continue;
 
     const later = await load(from.commit);
     const earlier = await load(to.commit);
@@ -89,7 +93,10 @@ async function planOne(
   fleet: RestoreFleet,
   run: RunContext,
 ): Promise<readonly ReturningData[]> {
-  const { work, facts } = await new RestoreRun(node.name, fleet, run).observe();
+  const observed = await new RestoreRun(node.name, fleet, run).observe();
+  const { work, facts } = observed;
+  const history = { ...fleet, observedState: fleet.recorder.observedState };
+
   const status = dataStatusOf(set.name, facts);
   const oldestUndone = parseSavedReleases(status.releases).findLast(({ generation }) => generation >= since);
   // A release that is still closed has its snapshot only in its request.
@@ -101,8 +108,11 @@ async function planOne(
     effect: "lists what restore can bring",
   };
   if (wanted === undefined) {
-    const images = deployedImages(set, facts);
-    const isBack = status.request === undefined && describeOtherImages(images, set.images).length === 0;
+    // A job can convert data without a new image.
+    const { objections } = await judgePresentData(role, observed, history);
+    const hasLaterWriter = objections.some(({ data }) => data === set.name);
+    const hasOtherImages = describeOtherImages(deployedImages(set, facts), set.images).length > 0;
+    const isBack = status.request === undefined && !hasLaterWriter && !hasOtherImages;
     if (isBack) return [];
 
     const message = `${node.name} knows no snapshot of ${set.name} from before the release`;
@@ -118,7 +128,6 @@ async function planOne(
   }
 
   const contents = await repository.readContents(set.name, list.repository, wanted);
-  const history = { ...fleet, observedState: fleet.recorder.observedState };
   const judgment = await judgeSnapshot(node.name, { role, set }, contents.records, history);
   const isBelowSnapshot = judgment !== null && judgment.verdict !== "allowed";
   const misfit = describeMisfit(set, contents) ?? (isBelowSnapshot ? describeObjections(judgment) : null);
@@ -163,12 +172,12 @@ function describeMisfit(set: DataSet, { images, storage }: SnapshotContents): st
   return lacking === undefined ? null : `it lacks ${lacking.key}`;
 }
 
-/** Returns the order that carries a request out, once the rollback is recorded. */
-export function orderOf(unit: string, { node, snapshot }: Pick<ReturningData, "node" | "snapshot">): RestoreOrder {
+/** Returns the order that restores one snapshot of a recorded rollback, or else all that the node has been asked for. */
+export function orderOf(unit: string, node: Node, snapshot?: Snapshot): RestoreOrder {
   return {
     node,
     unit,
-    snapshot: shortSnapshotId(snapshot.id),
+    snapshot: snapshot === undefined ? null : shortSnapshotId(snapshot.id),
     from: null,
     to: null,
     isEmpty: false,
