@@ -4,6 +4,7 @@ import { parseUnit, rolloutId } from "../../model/unit.ts";
 import { appendEvents } from "../../observed/append-events.ts";
 import { IRREVERSIBLE_GATE } from "../../plan/record/accepted-return.ts";
 import { redirectToRevert } from "../../plan/record/return-advice.ts";
+import { blocksCorrection } from "../../plan/rollback/rollback-status.ts";
 import { checkSignal } from "../../plan/rollout/fold-rollout.ts";
 import { namesToRetry, needsReason } from "../../plan/rollout/fold-rollout-signal.ts";
 import { findPausedOrCancelledRollout } from "../../plan/rollout/holder.ts";
@@ -96,6 +97,11 @@ export async function runRolloutSignal(
     },
     { message: `chore(rollout): ${operatorSignal.say} ${named.unit}`, lock: null },
   );
+
+  // With nothing else to start, `start` gives up a rollback whose hold has already ended.
+  const startsNothing = say === "start" && verdict.kind === "refused";
+  if (startsNothing && plan?.rollback !== undefined && blocksCorrection(plan))
+    return endRollback(view.store, plan.rollback, request, ports.clock.now());
   return answerOf(loggedSignal, verdict, record, view);
 }
 

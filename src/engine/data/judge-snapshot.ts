@@ -3,6 +3,7 @@ import { moveTo } from "../../plan/record/fleet-moves.ts";
 import { type Judgment, judgeMove, type Move } from "../../plan/record/judge-move.ts";
 import { writersInSnapshot } from "../../plan/record/release-on.ts";
 import { codeOfRole } from "../../plan/record/role-code.ts";
+import { assignmentIn } from "../../units/assignment-in.ts";
 import type { RoleData } from "../../units/node-data.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
 import { withHistoryOfMove } from "../releases/code-history.ts";
@@ -49,6 +50,15 @@ export async function judgeCommands(
 /** Returns a role as it was before its secrets were filled in. */
 export function declaredRole(role: RoleData["role"], { work }: ObservedNode): RoleData["role"] {
   return work.everyRole.find(({ unit }) => unit === role.unit) ?? role;
+}
+
+/** Asks the judge whether main's release may start on the data that a node has now. */
+export async function mayStartMain(unit: string, { work, facts }: ObservedNode, fleet: FleetHistory): Promise<boolean> {
+  const role = assignmentIn(fleet.state, unit, work.node.name);
+  if (role === undefined) return true;
+
+  const move = moveTo(role, work.node.name, "rollout", fleet.state);
+  return judgeMove(move, await withHistoryOfMove(move, fleet), facts).verdict === "allowed";
 }
 
 /** Asks the judge whether an earlier release, as declared, may start on the data that a node has now. */

@@ -13,7 +13,6 @@ import {
   parseSnapshotChoice,
 } from "../../plan/data/choose-snapshot.ts";
 import { describeObjections } from "../../plan/record/judge-move.ts";
-import { roleRollbacks } from "../../plan/rollback/role-rollback.ts";
 import { storageOf, unsavedStorageOf } from "../../resources/data/data-set.ts";
 import { dataStatusOf, requestedSnapshot } from "../../resources/data/node-records.ts";
 import { resourceType } from "../../resources/index.ts";
@@ -21,7 +20,7 @@ import { dataOf, firstStartOf, type RoleData } from "../../units/node-data.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
 import type { FleetHistory } from "../releases/fleet-history.ts";
 import type { DataSource } from "./data-source.ts";
-import { declaredRole, judgeCommands, judgePresentData, judgeSnapshot } from "./judge-snapshot.ts";
+import { declaredRole, judgeCommands, judgePresentData, judgeSnapshot, mayStartMain } from "./judge-snapshot.ts";
 import type { NodeRepository } from "./node-repository.ts";
 import { type PlannedRestore, type RestoreOrder, refusal, stepAfterFailure, stepOf } from "./restore-order.ts";
 import { needsSnapshot, refuseEmptySelection } from "./select-data.ts";
@@ -290,9 +289,9 @@ export async function refuseHalfRollback(
 
   const finish = stepOf({ ...order, isEmpty: false }, "finishes the rollback with its data");
   const giveUp = { do: "start", unit: role.unit, effect: "gives up the rollback; then repeat your command" } as const;
-  const isHeld = roleRollbacks(history.state, history.observedState).get(role.unit)?.isHolding === true;
+  const advice = (await mayStartMain(role.unit, observed, history)) ? [finish, giveUp] : [finish];
   const message = `${role.unit} is returning to an earlier release, but ${describeObjections(judgment)}`;
-  throw refusal("other-images", message, isHeld ? [finish, giveUp] : [finish]);
+  throw refusal("other-images", message, advice);
 }
 
 function refuseUnknownSnapshot(order: RestoreOrder, { role, set }: RoleData, { repository }: SnapshotList): Error {

@@ -73,6 +73,15 @@ export function continueRollbackAdvice(
   return [again, { do: "start", unit: unit.id, effect: "gives up the rollback, and releases main as it is" }];
 }
 
+/** Returns whether a node is stuck in its return, although main has a correction for it. */
+export function blocksCorrection({ unit, deployed }: Pick<UnitPlan, "unit" | "deployed">): boolean {
+  const declared = new Map(unit.targets.map(({ node, digest }) => [node, digest]));
+  return deployed
+    .filter(isReturning)
+    .filter(({ condition }) => condition === "interrupted" || condition === "failed")
+    .some(({ node, proof }) => declared.get(node) !== proof.digest);
+}
+
 export function rollbackFields({
   heldBy,
   rollback,

@@ -102,11 +102,26 @@ it("--as-is does not start the earlier release after another restore has replace
   expect(fleet.tagOn("n1"), text).toBe("2");
 });
 
-it("--as-is does not offer to give up a rollback whose hold a merge has ended", async () => {
+it("--as-is does not offer to give up a rollback whose revert is merged", async () => {
   const fleet = await afterReleases([{}, { tag: "2" }]);
   await interrupt(fleet, () => rollBack(fleet));
   fleet.merge({ tag: "1" });
   await fleet.desk.reconcile();
 
   expect(advisedCommands((await keepData(fleet)).text)).toEqual(['rollcall restore role:shop n1 --reason "…"']);
+});
+
+it("an interrupted rollback can be given up for a merged correction, which keeps the data", async () => {
+  const fleet = await afterReleases([{}, { tag: "2" }]);
+  await interrupt(fleet, () => rollBack(fleet));
+  fleet.merge({ tag: "3" });
+  await fleet.desk.reconcile();
+
+  expect((await keepData(fleet)).text).toContain("rollcall rollout start role:shop");
+  expect((await fleet.desk.signal("start", UNIT)).exit).toBe(0);
+  await keepData(fleet);
+  expect(fleet.tagOn("n1")).toBe("2");
+
+  const { exit, text } = await fleet.desk.reconcile();
+  expect([exit, fleet.tagOn("n1"), restoredStacks(fleet, "n1")], text).toEqual([0, "3", []]);
 });
