@@ -24,6 +24,9 @@ export const CORE = [
   "unit/resources/compose/data/",
   "invariants/data-days/",
   "invariants/record-days/",
+  // The rules by which a node replaces and deletes data.
+  "integration/shell/backup-files",
+  "integration/shell/retention",
   // Checks that an edit of any page, script or test can fail.
   "unit/runner/",
   "unit/docs/",

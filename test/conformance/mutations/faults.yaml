@@ -1,5 +1,6 @@
 # Each entry brings back a fault that was once in the code, or that no test noticed. See run.ts.
 # `search` names a generated search of test/invariants/laws/stage.ts that must find it. `test` and `title` name a unit test instead.
+# A name that starts with `core-` needs a test of the core or the quick tier, which runs without its deep cases.
 
 # Availability
 - name: failed-put-back-stops-nothing
@@ -382,3 +383,227 @@
   file: src/engine/visit/rollback.ts
   find: "{ rollBack: unit.id, savesLogs: true }"
   replace: "{ rollBack: unit.id }"
+
+# The core: older code on newer data
+- name: core-rollback-counts-as-verified-release
+  test: test/unit/resources/compose/data/closed-release.test.ts
+  title: undoes a release that has opened, after version 3
+  file: src/plan/releases/running-versions.ts
+  find: "isUnverified ? present : marker.proved"
+  replace: marker.proved
+- name: core-repair-ignores-unrecorded-image
+  test: test/unit/resources/compose/data/closed-release.test.ts
+  title: record stops a downgrade that no marker knows of
+  file: src/plan/record/judge-move.ts
+  find: unrecorded.length > 0
+  replace: "false"
+- name: core-migration-is-not-recorded
+  test: test/invariants/record-days/record-days.test.ts
+  title: with a command and directory, the law holds after two failures in a row
+  file: src/plan/record/next-record.ts
+  find: "writers: [...undeclared, ...declared]"
+  replace: writers
+- name: core-unmerged-migration-only-warns
+  test: test/unit/engine/rollback/record-rules.test.ts
+  title: after an unmerged migration, if a merge only adds another command
+  file: src/plan/record/judge-move.ts
+  find: '? "warned" : "needs-flag"'
+  replace: '? "warned" : "warned"'
+- name: core-renamed-role-forgets-its-writers
+  test: test/unit/engine/rollback/record-rules.test.ts
+  title: in a role that is renamed with it
+  file: src/plan/record/writers.ts
+  find: "[...inherited, ...own]"
+  replace: own
+- name: core-downgrade-is-advised
+  test: test/unit/resources/compose/data/closed-release.test.ts
+  title: no repair or advice downgrades a failed release that has run a job
+  file: src/plan/record/return-advice.ts
+  find: judgeMove(move, fleet).verdict === "allowed"
+  replace: "true"
+- name: core-force-push-hides-second-attempt
+  test: test/invariants/record-days/record-days.test.ts
+  title: with a job, the law holds after a force-push that drops a second attempt
+  file: src/engine/releases/place-writer.ts
+  find: "!applied.has(commit)"
+  replace: "true"
+- name: core-half-a-rollback-is-canceled
+  test: test/invariants/data-days/release-days.test.ts
+  title: canceled only
+  file: src/engine/data/restore-node.ts
+  find: await refuseHalfRollback(
+  replace: void (
+- name: core-restore-ignores-later-job
+  test: test/unit/engine/rollback/below-data.test.ts
+  title: a snapshot that a later job has converted
+  file: src/engine/data/plan-restore.ts
+  find: await refuseLaterWriter(
+  replace: void (
+- name: core-restore-replaces-stayed-release
+  test: test/unit/resources/compose/data/closed-release.test.ts
+  title: restore --as-is keeps a failed release that has opened
+  file: src/engine/data/restore-node.ts
+  find: this.#visits.unverified.set(
+  replace: void (
+
+# The core: empty starts and lost writes
+- name: core-move-without-backup-starts-empty
+  test: test/unit/engine/data/first-start.test.ts
+  title: a node without a backup keeps waiting
+  file: src/plan/data/data-ledger.ts
+  find: withBackup.has(from?.node ?? node)
+  replace: "false"
+- name: core-lost-observed-state-starts-empty
+  test: test/unit/engine/data/first-start.test.ts
+  title: git, before any audit one restore is enough without observed state
+  file: src/engine/node/ask-repository.ts
+  find: new Set(names)
+  replace: new Set()
+- name: core-abandoned-move-loses-writes
+  test: test/unit/engine/data/restore.test.ts
+  title: goes on to a third node is offered the later data
+  file: src/plan/data/data-ledger.ts
+  find: target.state
+  replace: '""'
+- name: core-emptied-snapshot-is-newest-backup
+  test: test/unit/plan/data/choose-snapshot.test.ts
+  title: selects
+  file: src/plan/data/choose-snapshot.ts
+  find: state === "complete"
+  replace: state !== "unfinished"
+- name: core-uncovered-storage-starts-empty
+  test: test/unit/engine/data/first-start.test.ts
+  title: a path that no backup covers waits until it is filled
+  file: src/engine/data/plan-restore.ts
+  find: start.selectEmpty(unsavedStorageOf(data.set))
+  replace: "[]"
+- name: core-move-back-takes-outdated-backup
+  test: test/unit/engine/data/restore.test.ts
+  title: a move back before any other run
+  file: src/engine/data/plan-restore.ts
+  find: throw refuseOutdated(
+  replace: void (
+- name: core-held-move-stops-old-node
+  test: test/unit/engine/data/restore.test.ts
+  title: a move during a freeze is refused
+  file: src/engine/data/plan-restore.ts
+  find: if (!isRepeatedMove)
+  replace: if (false)
+- name: core-data-goes-back-too-far
+  test: test/unit/resources/compose/data/closed-release.test.ts
+  title: never goes back to the snapshot of a release that a plain rollback has left
+  file: src/engine/data/return-data.ts
+  find: Math.min(...generations)
+  replace: "0"
+- name: core-renamed-volume-starts-empty
+  test: test/unit/resources/compose/data/needed-storage.test.ts
+  title: whose volume is renamed
+  file: src/resources/compose/data/needed-storage.ts
+  find: return replacement.source;
+  replace: return source;
+- name: core-release-begins-on-damaged-backup
+  test: test/unit/engine/data/damaged-backup.test.ts
+  title: a release waits after a drill has found damage
+  file: src/resources/compose/data/closed-release.ts
+  find: ".damaged !== undefined"
+  replace: ".damaged === null"
+- name: core-data-is-edited-before-it-is-saved
+  test: test/unit/resources/compose/data/closed-release.test.ts
+  title: in the data does not change together with a closed release
+  file: src/resources/compose/data/closed-release.ts
+  find: edited.length > 0
+  replace: "false"
+- name: core-database-is-downgraded
+  test: test/unit/resources/compose/data/closed-release.test.ts
+  title: a failed release keeps its database
+  file: src/resources/compose/data/irreversible-release.ts
+  find: databases.length > 0
+  replace: "false"
+
+# The core: rollbacks and holds
+- name: core-departed-node-breaks-jinja-rollback
+  test: test/unit/engine/rollback/changing-roster.test.ts
+  title: a rollback restores a Jinja role
+  file: src/desired/expansion/expand-roles.ts
+  find: const roles = isReadable
+  replace: const roles = isReadable && draft.nodes.length === draft.names.nodes.size
+- name: core-rollback-crosses-dropped-migration
+  test: test/unit/engine/rollback/releases.test.ts
+  title: refuses to cross a step without rollback
+  file: src/engine/rollback/review-moves.ts
+  find: step.undone.indexOf(step.from)
+  replace: "0"
+- name: core-rollback-purges-added-data
+  test: test/unit/engine/rollback/role-rollback.test.ts
+  title: leaves data that the release added to its own
+  file: src/engine/rollback/review-moves.ts
+  find: purged.has(directory)
+  replace: "false"
+- name: core-rollback-deletes-file-of-other-role
+  test: test/unit/engine/rollback/roster-edits.test.ts
+  title: is not removed by a rollback
+  file: src/engine/rollback/prepare-rollback.ts
+  find: reviewed.hasOtherResources
+  replace: "false"
+- name: core-rollback-restores-old-machine
+  test: test/unit/engine/rollback/roster-edits.test.ts
+  title: never gets the variables of the earlier one
+  file: src/engine/rollback/review-moves.ts
+  find: await describeReplacedMachines(unit.id, returning, fleet)
+  replace: "[]"
+- name: core-last-node-ends-hold
+  test: test/unit/engine/rollback/holds.test.ts
+  title: the role leaves its last node
+  file: src/engine/releases/check-hold.ts
+  find: "isCorrected: false"
+  replace: "isCorrected: true"
+- name: core-missing-label-ends-hold
+  test: test/unit/engine/rollback/roster-edits.test.ts
+  title: while no node has the label
+  file: src/engine/releases/check-hold.ts
+  find: withoutTrace(request.changed, compared)
+  replace: "[]"
+- name: core-unrelated-edit-ends-hold
+  test: test/unit/engine/rollback/holds.test.ts
+  title: the hold stays if another line changes
+  file: src/plan/releases/compare-release.ts
+  find: hasOnlyOtherValues(now, texts)
+  replace: "true"
+- name: core-moved-node-approves-release
+  test: test/unit/engine/rollback/changing-roster.test.ts
+  title: verifies nothing for production by going back in staging
+  file: src/plan/releases/attempts.ts
+  find: new Set(created.moved)
+  replace: new Set()
+
+# The core: the node's backup script
+- name: core-restore-deletes-replaced-files
+  test: test/integration/shell/backup-files.test.ts
+  title: keeps what it replaces
+  file: src/shell/backup/swap.sh
+  find: move_entries '' "$directory/old"
+  replace: decode_paths | xargs -0 -r rm -f --
+- name: core-failed-fetch-replaces-data
+  test: test/integration/shell/backup-files.test.ts
+  title: changes nothing if the fetch fails
+  file: src/shell/backup/stage.sh
+  find: else extract "$wanted"; fi || return
+  replace: else extract "$wanted"; fi
+- name: core-listed-snapshot-counts-as-readable
+  test: test/integration/shell/backup-files.test.ts
+  title: deleted only once their snapshot has been read back
+  file: src/shell/backup/retire.sh
+  find: read_back "
+  replace: true "
+- name: core-wiped-volume-is-backed-up
+  test: test/integration/shell/backup-files.test.ts
+  title: was created again
+  file: src/shell/backup/lost-storage.sh
+  find: "$(find_recreated |"
+  replace: "$(true |"
+- name: core-new-machine-expires-good-backups
+  test: test/integration/shell/retention.test.ts
+  title: an earlier ID stays
+  file: src/shell/backup/retention.sh
+  find: has_drill && has_lasted
+  replace: "1"

@@ -16,6 +16,11 @@ export type Fault = Mutation & { readonly name: string } & (
     | { readonly test: string; readonly title: string }
   );
 
+/** Returns whether every run of CI must catch a fault, which rules out the other parts and all deep cases. */
+export function isCoreFault({ name }: Fault): boolean {
+  return name.startsWith("core-");
+}
+
 export function readRuleMutations(): readonly RuleMutation[] {
   return parse(readFileSync("test/conformance/mutations/rollout-model.yaml", "utf8"));
 }

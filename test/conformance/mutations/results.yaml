@@ -65,6 +65,114 @@ faults/copy-is-not-logged:
 faults/copy-of-removed-role-is-not-reported:
   detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'manual edits'"
   outcome: caught
+faults/core-abandoned-move-loses-writes:
+  detail: such a move that goes on to a third node is offered the later data
+  outcome: caught
+faults/core-data-goes-back-too-far:
+  detail: rollback --with-data never goes back to the snapshot of a release that a plain rollback has left
+  outcome: caught
+faults/core-data-is-edited-before-it-is-saved:
+  detail: a 'line' in the data does not change together with a closed release
+  outcome: caught
+faults/core-database-is-downgraded:
+  detail: without rollback_data, a failed release keeps its database's new image
+  outcome: caught
+faults/core-departed-node-breaks-jinja-rollback:
+  detail: after a node has left the roster a rollback restores a Jinja role
+  outcome: caught
+faults/core-downgrade-is-advised:
+  detail: no repair or advice downgrades a failed release that has run a job, after its correction was rolled back
+  outcome: caught
+faults/core-emptied-snapshot-is-newest-backup:
+  detail: --snapshot null selects c
+  outcome: caught
+faults/core-failed-fetch-replaces-data:
+  detail: a swap changes nothing if the fetch fails halfway
+  outcome: caught
+faults/core-force-push-hides-second-attempt:
+  detail: with a job, the law holds after a force-push that drops a second attempt
+  outcome: caught
+faults/core-half-a-rollback-is-canceled:
+  detail: the restore of an interrupted rollback can be canceled only together with that rollback
+  outcome: caught
+faults/core-held-move-stops-old-node:
+  detail: a move during a freeze is refused before the old node stops
+  outcome: caught
+faults/core-last-node-ends-hold:
+  detail: the hold stays if the role leaves its last node, and comes back
+  outcome: caught
+faults/core-listed-snapshot-counts-as-readable:
+  detail: replaced files are deleted only once their snapshot has been read back
+  outcome: caught
+faults/core-lost-observed-state-starts-empty:
+  detail: "with a mount with a file from git, before any audit one restore is enough without observed state (a run comes first: true)"
+  outcome: caught
+faults/core-migration-is-not-recorded:
+  detail: with a command and directory, the law holds after two failures in a row
+  outcome: caught
+faults/core-missing-label-ends-hold:
+  detail: a hold continues while no node has the label of a resource that was rolled back, although the rest is reverted
+  outcome: caught
+faults/core-move-back-takes-outdated-backup:
+  detail: a move back before any other run gets the later data, and not the node's own backup
+  outcome: caught
+faults/core-move-without-backup-starts-empty:
+  detail: a node without a backup keeps waiting after the old one has left the roster, until it is started empty
+  outcome: caught
+faults/core-moved-node-approves-release:
+  detail: a node that changes its stage verifies nothing for production by going back in staging
+  outcome: caught
+faults/core-new-machine-expires-good-backups:
+  detail: an earlier ID stays until the new one has been drilled, and has lasted for the retention
+  outcome: caught
+faults/core-release-begins-on-damaged-backup:
+  detail: a release waits after a drill has found damage, its plan warns, and a drill that passes lets it go on
+  outcome: caught
+faults/core-renamed-role-forgets-its-writers:
+  detail: "the plan warns of a return in a role that is renamed with it (has a record: true)"
+  outcome: caught
+faults/core-renamed-volume-starts-empty:
+  detail: "a database whose volume is renamed has lost its storage: true"
+  outcome: caught
+faults/core-repair-ignores-unrecorded-image:
+  detail: the node's record stops a downgrade that no marker knows of
+  outcome: caught
+faults/core-restore-deletes-replaced-files:
+  detail: a swap keeps what it replaces, including a file that was written during the fetch
+  outcome: caught
+faults/core-restore-ignores-later-job:
+  detail: a snapshot that a later job has converted needs the operator's word, and an earlier one does not
+  outcome: caught
+faults/core-restore-replaces-stayed-release:
+  detail: restore --as-is keeps a failed release that has opened
+  outcome: caught
+faults/core-rollback-counts-as-verified-release:
+  detail: rollback --with-data undoes a release that has opened, after version 3 has failed closed
+  outcome: caught
+faults/core-rollback-crosses-dropped-migration:
+  detail: --to refuses to cross a step without rollback that a later release no longer declares
+  outcome: caught
+faults/core-rollback-deletes-file-of-other-role:
+  detail: a file that another role had is not removed by a rollback, if that role left the nodes
+  outcome: caught
+faults/core-rollback-purges-added-data:
+  detail: a rollback leaves data that the release added to its own purged directory
+  outcome: caught
+faults/core-rollback-restores-old-machine:
+  detail: "a node that gets another machine never gets the variables of the earlier one; it left in between: true"
+  outcome: caught
+faults/core-uncovered-storage-starts-empty:
+  detail: a path that no backup covers waits until it is filled (moved from null)
+  outcome: caught
+faults/core-unmerged-migration-only-warns:
+  detail: old code does not start after an unmerged migration, if a merge only adds another command
+  outcome: caught
+faults/core-unrelated-edit-ends-hold:
+  detail: the hold stays if another line changes
+  outcome: caught
+faults/core-wiped-volume-is-backed-up:
+  detail: a backup knows whether data is lost if its storage was created again
+  outcome: caught
 faults/crash-loop-gets-its-whole-time:
   detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'a service that keeps crashing'"
   outcome: caught

@@ -8,10 +8,10 @@ import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, wr
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { type NamedRow, namedRows } from "../named-rows.ts";
-import { type Fault, type Mutation, readFaults, readRuleMutations } from "./mutations.ts";
+import { type Fault, isCoreFault, type Mutation, readFaults, readRuleMutations } from "./mutations.ts";
 import { type MutationResult, saveResult } from "./results.ts";
 
-type Test = Pick<NamedRow, "file" | "title">;
+type Test = Pick<NamedRow, "file" | "title"> & { readonly isCore?: boolean };
 
 interface TestResult {
   readonly fullName: string;
@@ -32,26 +32,35 @@ const CRASH = /\b(Reference|Type|Syntax)Error\b|timed out/;
 
 const copy = mkdtempSync(join(tmpdir(), "rollcall-mutations-"));
 const named = namedRows().filter(({ file }) => !NEEDS_NODES.test(file));
+const wanted = new RegExp(process.argv[2] ?? "");
+const faults = readFaults().filter(({ name }) => wanted.test(`faults/${name}`));
 const baselines = new Map<string, readonly TestResult[]>();
 
-function runTests({ file, title }: Test): readonly TestResult[] {
+function runTests({ file, title, isCore }: Test, titles = [title]): readonly TestResult[] {
   const runner = Object.entries(CASE_RUNNERS).find(([directory]) => file.startsWith(directory))?.[1] ?? file;
   // Vitest shortens the names of data cases.
-  const pattern = (runner === file ? title : title.slice(0, 34)).replace(/%\w|\$\w+|[^\w ]/g, ".*");
+  const names = runner === file ? titles : titles.map((text) => text.slice(0, 34));
+  const pattern = names.map((name) => name.replace(/%\w|\$\w+|[^\w ]/g, ".*")).join("|");
+
   const report = join(copy, "report.json");
   writeFileSync(report, '{"testResults":[]}');
   const options = [`--testNamePattern=${pattern}`, "--reporter=json", `--outputFile=${report}`];
   const vitest = [process.execPath, "node_modules/vitest/vitest.mjs", "run", runner, ...options];
+  const env = { ...process.env, ROLLCALL_TEST_TIER: isCore ? "ci" : "deep" };
   // A mutation can loop forever, and `timeout` also ends Vitest's workers.
-  const env = { ...process.env, ROLLCALL_TEST_TIER: "deep" };
-  spawnSync("timeout", ["-s", "KILL", "180", ...vitest], { cwd: copy, env, stdio: "ignore" });
+  spawnSync("timeout", ["-s", "KILL", "600", ...vitest], { cwd: copy, env, stdio: "ignore" });
+
   const files: { assertionResults: TestResult[] }[] = JSON.parse(readFileSync(report, "utf8")).testResults;
   return files.flatMap(({ assertionResults }) => assertionResults);
 }
 
 function passesUnmutated(test: Test, name: string): boolean {
-  const key = `${test.file} ${test.title}`;
-  const results = baselines.get(key) ?? runTests(test);
+  // Loading the source costs more than a case of the core, so those of one file share a run.
+  const coreTests = faults.map(testOf).filter(({ file, isCore }) => isCore && file === test.file);
+  const titles = test.isCore ? coreTests.map(({ title }) => title) : [test.title];
+
+  const key = JSON.stringify([test.file, test.isCore, titles]);
+  const results = baselines.get(key) ?? runTests(test, titles);
   baselines.set(key, results);
   return results.some(({ fullName, status }) => fullName === name && status === "passed");
 }
@@ -59,7 +68,7 @@ function passesUnmutated(test: Test, name: string): boolean {
 /** Tests on real nodes run the built program. */
 function writeSource(path: string, text: string, { file }: Test): void {
   writeFileSync(path, text);
-  if (file.startsWith("test/fleet/")) spawnSync(process.execPath, ["build.mjs"], { cwd: copy, stdio: "ignore" });
+  if (/^test\/(fleet|slow)\//.test(file)) spawnSync(process.execPath, ["build.mjs"], { cwd: copy, stdio: "ignore" });
 }
 
 function check(tests: readonly Test[], { file, find, replace }: Mutation): MutationResult {
@@ -84,7 +93,7 @@ function check(tests: readonly Test[], { file, find, replace }: Mutation): Mutat
 function testOf(fault: Fault): Test {
   return "search" in fault
     ? { file: "test/invariants/laws/laws.test.ts", title: `no sequence breaks an invariant: '${fault.search}'` }
-    : { file: fault.test, title: fault.title };
+    : { file: fault.test, title: fault.title, isCore: isCoreFault(fault) };
 }
 
 function report(id: string, result: MutationResult): void {
@@ -98,7 +107,7 @@ try {
     if (name === "node_modules") symlinkSync(resolve(name), join(copy, name));
     else if (name !== ".git") cpSync(name, join(copy, name), { recursive: true });
   }
-  const wanted = new RegExp(process.argv[2] ?? "");
+
   for (const mutation of readRuleMutations()) {
     for (const row of mutation.rows.filter((one) => wanted.test(one))) {
       const id = `rollout-model/${row}`;
@@ -111,8 +120,7 @@ try {
       );
     }
   }
-  for (const fault of readFaults())
-    if (wanted.test(`faults/${fault.name}`)) report(`faults/${fault.name}`, check([testOf(fault)], fault));
+  for (const fault of faults) report(`faults/${fault.name}`, check([testOf(fault)], fault));
 } finally {
   rmSync(copy, { recursive: true });
 }

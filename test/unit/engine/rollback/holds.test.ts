@@ -69,6 +69,12 @@ describe("the hold stays if", () => {
     await expectRelease(fleet, fleet.role(peers("good"), JINJA), "good 4");
   });
 
+  it("the role leaves its last node, and comes back", async () => {
+    const fleet = await rolledBack([site("good"), site("bad")]);
+    for (const roles of [[], ["web"]]) await fleet.stage(fleet.nodeFiles({ roles }, ["s", "p1", "p2"]));
+    expect(texts(fleet)).toEqual(["good", "good", "good"]);
+  });
+
   it("the file is renamed", async () => {
     const fleet = await rolledBack([site("good"), site("bad")]);
     await expectHold(fleet, fleet.role([file("/etc/site2", "bad")]));

@@ -421,6 +421,15 @@ it.each(["rollback", "print"])(
   },
 );
 
+it("without rollback_data, a failed release keeps its database's new image", async () => {
+  const fleet = await started({ stack: {} });
+  fleet.desk.nodes.get("n1").program = () =>
+    composeFileOn(fleet).includes("postgres:17.2") ? { exitCode: 1, output: "500" } : undefined;
+
+  await ship(fleet, { databaseTag: "17.2" }, 1);
+  expect(composeFileOn(fleet)).toContain("postgres:17.2");
+});
+
 it("a restore brings the release that has stayed, and not a rolled-back one with its images", async () => {
   const fleet = await started();
   fleet.crashes("2");
