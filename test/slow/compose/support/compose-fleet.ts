@@ -6,7 +6,7 @@ import { buildLayers, REGISTRY, Registry, serveRegistry } from "./registry.ts";
 const PODMAN = ["podman", "crun", "netavark", "aardvark-dns"];
 
 /** `ROLLCALL_TEST_IMAGE_STORE=containerd` runs every test of these fleets in the default store of new Docker installations. */
-export const IMAGE_STORE = process.env.ROLLCALL_TEST_IMAGE_STORE ?? "classic";
+const IMAGE_STORE = process.env.ROLLCALL_TEST_IMAGE_STORE ?? "classic";
 
 export interface ComposeFleet extends Fleet {
   readonly registry: Registry;
