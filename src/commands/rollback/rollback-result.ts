@@ -63,6 +63,8 @@ export function rollbackResult(
 
   const adviceOf = (plan: UnitPlan): Advice =>
     preparesRevert && plan.rollback?.isHolding ? plan.rollback.advice : unitStatus(plan).advice;
+  // One restore finishes all of a node's stacks, and a second would discard what they have written since.
+  const firstOfEachNode = unfinished.filter((stack) => stack === unfinished.find(({ node }) => node === stack.node));
   const view = {
     roles,
     isDryRun: preview !== null,
@@ -71,7 +73,7 @@ export function rollbackResult(
     isUnchanged: further !== null && exitCode === EXIT.ok,
     data,
     next: [
-      ...unfinished.map(({ finish }) => [finish]),
+      ...firstOfEachNode.map(({ finish }) => [finish]),
       ...(further?.length ? [further] : []),
       ...(preview !== null && !hasFailed ? [] : plans.map(adviceOf)),
       ...offersData.map((unit) => [adviseRollbackWithData(unit)]),
