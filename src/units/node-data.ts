@@ -81,7 +81,8 @@ export function withDataContext(roles: readonly Assignment[], node: Node, state:
     backup,
     names: [node.name, ...node.aliases],
     declared: new Set(all.map(({ set }) => set.name)),
-    generation: state.fleet.generation,
+    // A branch can be ahead of later merges, whose rollback must not return to the snapshot from before its trial.
+    generation: state.mainGeneration === undefined ? state.fleet.generation : state.mainGeneration + 1,
     isRestoring: state.restoring === node.name,
     readsOwnRepository: state.restoring === node.name && state.readsOwnRepository === true,
   };

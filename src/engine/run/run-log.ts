@@ -10,6 +10,7 @@ import { upgradesByProfile } from "../../units/earlier-upgrades.ts";
 import { assignmentsOf } from "../../units/index.ts";
 import { dataOf } from "../../units/node-data.ts";
 import { endExpiredActions } from "../actions/end-actions.ts";
+import { logMergedTrials } from "./merged-trials.ts";
 import type { ReconcileRequest } from "./reconcile-request.ts";
 import type { RolloutRun } from "./rollout-run.ts";
 import type { RunPlans } from "./run-plans.ts";
@@ -90,6 +91,8 @@ export function logRunEnd(
 
   logDataHolders(request);
   if (!marksReconciled) return;
+
+  for (const plan of units) logMergedTrials(plan, request);
 
   const isOpenRound = ({ unit, cells }: UnitPlan): boolean =>
     unit.recurrence !== undefined &&

@@ -47,13 +47,45 @@ it("a rollback of one stage leaves the data of another that has returned without
   expect([exit, restoredStacks(fleet, "n1"), restoredStacks(fleet, "n2")], text).toEqual([0, ["shop"], []]);
 });
 
-it("a rollback restores each of two stacks once", async () => {
-  const withTags = (shop: string, wiki: string) => ({
-    services: { app: { ports: [], image: "app:$TAG" }, migrate: { image: "app:$TAG" } },
-    role: {
-      resources: Object.entries({ shop, wiki }).map(([name, TAG]) => ({ ...STACK, name, env: { ...STACK.env, TAG } })),
-    },
+const withTags = (shop: string, wiki: string) => ({
+  services: { app: { ports: [], image: "app:$TAG" }, migrate: { image: "app:$TAG" } },
+  role: {
+    resources: Object.entries({ shop, wiki }).map(([name, TAG]) => ({ ...STACK, name, env: { ...STACK.env, TAG } })),
+  },
+});
+
+it("the advice after an interrupted rollback of two stacks restores each once", async () => {
+  const fleet = await afterReleases([withTags("1", "1"), withTags("2", "1"), withTags("2", "2")]);
+  let text = "";
+  await interrupt(fleet, async () => ({ text } = await rollBack(fleet, { to: "v1" })));
+
+  const restores = advisedCommands(text).filter((command) => command.startsWith("rollcall restore"));
+  for (const command of restores) await typeCommand(fleet.desk, command);
+  expect(restoredStacks(fleet, "n1"), text).toEqual(["shop", "wiki"]);
+});
+
+it.each([
+  ["that release", [], "1"],
+  ["the next release", ["3"], "2"],
+])("after a hotfix from a long branch was merged, a rollback of %s goes back by one", async (_name, later, tag) => {
+  const fleet = await afterReleases([{}]);
+  const { desk } = fleet;
+  const path = "host-roles/shop/files/shop/compose.yaml";
+  await desk.applyUnmerged({
+    ...desk.files,
+    [path]: desk.files[path].replaceAll("app:1", "app:2"),
+    "roster/fleet.yaml": desk.files["roster/fleet.yaml"].replace(/(?<=generation\W+)\d+/, "9"),
   });
+  for (const next of ["2", ...later]) {
+    fleet.merge({ tag: next });
+    await desk.reconcile();
+  }
+
+  const { exit, text } = await rollBack(fleet);
+  expect([exit, fleet.tagOn("n1")], text).toEqual([0, tag]);
+});
+
+it("a rollback restores each of two stacks once", async () => {
   const fleet = await afterReleases([withTags("1", "1"), withTags("2", "1"), withTags("2", "2")]);
 
   const { exit, text, document } = await rollBack(fleet, { to: "v1" });

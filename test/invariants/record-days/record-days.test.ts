@@ -35,6 +35,7 @@ describe.each(["command and directory", "job"])("with a %s, the law holds after"
     ["two failures under a new name", "unhealthy setting", "renamed role", "unhealthy setting"],
     ["an unmerged release", "unmerged release", "good setting"],
     ["an unmerged release that passes a merge", "release that waits", "unmerged release", "good setting"],
+    ["a rollback of a merged trial", "merged trial", "rollback", "accepted rollback"],
     ["a force-push", "good release", "force-push"],
     ["a force-push that drops a second attempt", "good release", "earlier code", "newest code", "force-push"],
     ["the restore of a release that has stayed", "unhealthy release", "restore"],

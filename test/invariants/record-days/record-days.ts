@@ -22,6 +22,7 @@ export const EVENTS = {
   "newest code": (days) => days.shipNewestCode(),
   "renamed role": (days) => days.ship({ role: `${days.head.role}x` }),
   "unmerged release": (days) => days.applyUnmerged(),
+  "merged trial": async (days) => days.ship(await days.applyUnmerged()),
   "force-push": (days) => days.dropLastCommit(),
   "controller is killed": (days) => days.interrupt("end", "finishes"),
   "controller is killed at once": (days) => days.interrupt("begin", "dies"),
@@ -149,12 +150,13 @@ export class RecordDays {
     if ([...this.running.values()].every((running) => running === code)) this.accepted.clear();
   }
 
-  async applyUnmerged(): Promise<void> {
+  async applyUnmerged(): Promise<Release> {
     const release = { ...this.head, ...this.newCode("good") };
     // Not everyone increments the generation for a trial.
     const generation = this.#generation + (this.#generation % 2);
 
     await this.#run(() => this.desk.applyUnmerged(filesOf(release, this.#converter, this.#history[0], generation)));
+    return release;
   }
 
   async dropLastCommit(): Promise<void> {

@@ -146,11 +146,11 @@ export class FleetDesk {
   }
 
   /** Applies a working tree with these files, while main stays as it is. */
-  async applyUnmerged(files: Files) {
+  async applyUnmerged(files: Files, nodes: readonly string[] = []) {
     this.#unmergedFiles = files;
     this.isMerged = false;
     try {
-      return await this.apply({ allowUnmerged: true, reason: "a hotfix" });
+      return await this.apply({ nodes, allowUnmerged: true, reason: "a hotfix" });
     } finally {
       this.#unmergedFiles = null;
       this.isMerged = true;
