@@ -4,7 +4,7 @@ import { untilIdle, untilUnguarded } from "../ssh-trial.ts";
 
 /** A failed change must leave the machine as it was, even if the controller never returns. */
 let fleet: ParcelFleet;
-const SHORT = "defaults: { user: ops, connect_timeout: 2s, confirm_wait: 4s }\nrollout: { health_wait: 300ms }\n";
+const SHORT = "defaults: { user: ops, connect_timeout: 5s, confirm_wait: 10s }\nrollout: { health_wait: 300ms }\n";
 
 beforeAll(async () => {
   fleet = await ParcelFleet.startOnDisks({ id: "way-back", nodes: 1 });

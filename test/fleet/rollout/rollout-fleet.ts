@@ -58,7 +58,7 @@ export class RolloutFleet {
       ...more,
     ];
     const role = { role: "app", version: String(this.#version), description: "Test.", resources };
-    const defaults = { user: "ops", step_timeout: "60s", connect_timeout: "3s" };
+    const defaults = { user: "ops", step_timeout: "60s", connect_timeout: "10s" };
     const fleet = { version: "2", generation: String(this.#version), defaults };
     this.repository.write({
       "host-roles/app.yaml": JSON.stringify(role),

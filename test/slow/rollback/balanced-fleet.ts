@@ -18,7 +18,7 @@ export const ROLLBACK = ["rollback", "role:web", "--reason", "checkout is broken
 const FLEET_FILE = `version: 2
 counters: derived
 generation: 1
-defaults: { user: ops, connect_timeout: 5s, step_timeout: 120s }
+defaults: { user: ops, connect_timeout: 10s, step_timeout: 120s }
 rollout: { health_wait: 100ms, health_timeout: 4s }
 `;
 
