@@ -1,6 +1,8 @@
+import { stageOf } from "../../desired/stage-of.ts";
 import type { Marker, Proof } from "../../model/observed/marker.ts";
 import type { RolloutEventBody, WaveReasons } from "../../model/observed/rollout-event.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
+import { nodeIn } from "../../units/assignment-in.ts";
 import type { ReconcileRequest } from "./reconcile-request.ts";
 
 /** A node that got main's release before it was merged. */
@@ -18,15 +20,15 @@ const NO_CANARY: WaveReasons = {
 
 /**
  * Gives the nodes that verified a role before its merge the commit that now has it. No visit would, so a rollback would skip that
- * release and those nodes.
+ * release and those nodes. Returns whether there were any.
  */
-export function logMergedTrials(plan: UnitPlan, { recorder, state, commit, actor }: ReconcileRequest): void {
+export function logMergedTrials(plan: UnitPlan, request: ReconcileRequest): boolean {
+  const { recorder, state, commit, actor, marksReconciled } = request;
   const { unit, next, rollout } = plan;
-  // Until the rollout has ended, a trial must not make its stage look as if it had passed its gate.
-  if (commit === null || unit.kind !== "role" || next.kind !== "nothing") return;
+  if (!marksReconciled || commit === null || unit.kind !== "role") return false;
 
-  const trials = listTrials(plan, recorder);
-  if (trials.length === 0) return;
+  const trials = listTrials(plan, recorder).filter(({ node }) => hasReachedStageOf(node, plan, state));
+  if (trials.length === 0 || !mayAddRound(plan)) return false;
 
   const append = (event: RolloutEventBody): void => recorder.append(unit.id, unit.digest, event);
   append({
@@ -49,7 +51,27 @@ export function logMergedTrials(plan: UnitPlan, { recorder, state, commit, actor
     recorder.mark(node, { ...marker, proved: { ...proof, commit, unit_digest: unit.digest, version: unit.version } });
     append({ event: "node-succeeded", node, grade: proof.grade });
   }
-  append({ event: "completed" });
+  if (next.kind === "nothing") append({ event: "completed" });
+  return true;
+}
+
+/** A new round would hide the failed and unfinished visits of the present one. */
+function mayAddRound({ unit, next, rollout, heldBy }: UnitPlan): boolean {
+  if (next.kind === "nothing") return true;
+  if (!unit.enforced || heldBy !== undefined) return false;
+
+  const visits = [...(rollout?.nodes.values() ?? [])];
+  return visits.every(({ state }) => state === "succeeded" || state === "pending");
+}
+
+/** A trial must not make its stage look as if it had passed its gate. */
+function hasReachedStageOf(name: string, { next, stages }: UnitPlan, state: ReconcileRequest["state"]): boolean {
+  const current = stages.findIndex(({ nodes }) => nodes.length > 0);
+  if (next.kind === "nothing" || current === -1) return true;
+
+  const lastReached = stages[current]?.state === "open" ? current : current - 1;
+  const node = nodeIn(state, name);
+  return node !== undefined && stageOf(node, state.fleet.stages, state.roles) <= lastReached;
 }
 
 function listTrials({ unit, cells }: UnitPlan, recorder: ReconcileRequest["recorder"]): readonly Trial[] {

@@ -14,6 +14,7 @@ import { shouldShardWave, startShardedWave } from "../shards/sharded-wave.ts";
 import type { NodeCheckResult } from "../visit/node-check.ts";
 import { deleteAbandonedRollbacks } from "./abandoned-rollbacks.ts";
 import { runPlans, selectJointPlans } from "./joint-waves.ts";
+import { logMergedTrials } from "./merged-trials.ts";
 import type { ReconcileRequest } from "./reconcile-request.ts";
 import type { ReconcileResult, RunHistory } from "./reconcile-result.ts";
 import { reconcileResult } from "./reconcile-result.ts";
@@ -175,7 +176,8 @@ class Reconciliation {
     for (;;) {
       await this.#followUpgradePaths();
       const { units } = this.#plans.current();
-      if (this.#rollBackGroups(units)) continue;
+      const isPlanOutdated = this.#rollBackGroups(units) || units.some((plan) => logMergedTrials(plan, this.#request));
+      if (isPlanOutdated) continue;
 
       const rolloutRun = {
         ...context,

@@ -1,4 +1,5 @@
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
+import { contentText } from "../../../../src/model/text-content.ts";
 import { FleetDesk, fleetFiles } from "../../../support/commands/rollout/fleet-desk.ts";
 
 it("an unmerged apply advises the merge, and not the run that would undo it", async () => {
@@ -28,3 +29,62 @@ it.each([[["n1"]], [["n1", "n2"]]])(
     expect(text).toContain("2 of 2 nodes rolled back");
   },
 );
+
+describe("a merged hotfix whose rollout has not ended", () => {
+  const names = ["n1", "n2", "n3"];
+  const sites = (desk: FleetDesk) =>
+    names.map((name) => contentText(desk.nodes.get(name).files.get("/etc/site").content));
+
+  /** n1 is staging, and the others need an approval. */
+  function release(version: number) {
+    const stages = [
+      { name: "staging", match: ["label:env=staging"] },
+      { name: "production", approval: "manual" },
+    ];
+    const fleet = JSON.stringify({ version: "2", generation: String(version), stages });
+    const files = fleetFiles(names, version, `v${version}`);
+    const n1 = JSON.stringify({ ...JSON.parse(files["roster/nodes/n1.yaml"]), labels: { env: "staging" } });
+    return { ...files, "roster/fleet.yaml": fleet, "roster/nodes/n1.yaml": n1 };
+  }
+
+  async function promote(desk: FleetDesk): Promise<void> {
+    await desk.reconcile();
+    await desk.signal("promote" as never, "role:web");
+    await desk.reconcile();
+  }
+
+  async function mergeTrialOn(node: string): Promise<FleetDesk> {
+    const desk = new FleetDesk(names, release(1));
+    await promote(desk);
+    await desk.applyUnmerged(release(2), [node]);
+    desk.merge(release(2));
+    await desk.reconcile();
+    return desk;
+  }
+
+  it("is rolled back in staging while production waits", async () => {
+    const desk = await mergeTrialOn("n1");
+
+    const { text } = await desk.rollBack("role:web", { stage: "staging" });
+    expect(sites(desk), text).toEqual(["v1", "v1", "v1"]);
+  });
+
+  it("is rolled back in production although a node has missed it", async () => {
+    const desk = await mergeTrialOn("n2");
+    desk.faults = [{ node: "n3", fault: "unreachable" }];
+    await promote(desk);
+    desk.faults = [];
+
+    const { text } = await desk.rollBack("role:web", { stage: "production" });
+    expect(sites(desk), text).toEqual(["v2", "v1", "v1"]);
+  });
+
+  it("is no release to return to in a stage that never approved it", async () => {
+    const desk = await mergeTrialOn("n2");
+    desk.merge(release(3));
+    await promote(desk);
+
+    const { text } = await desk.rollBack("role:web", { stage: "production" });
+    expect(sites(desk), text).toEqual(["v3", "v1", "v1"]);
+  });
+});
