@@ -1,5 +1,6 @@
 import type { PreviewLog } from "../../engine/preview/preview-visits.ts";
 import type { ReconcileResult } from "../../engine/run/reconcile-result.ts";
+import { abbreviateList } from "../../kit/text.ts";
 import { type Advice, formatCommand } from "../../model/next-step.ts";
 import type { DriftItem } from "../../model/node/drift-item.ts";
 import { OUTCOMES } from "../../model/node/node-outcome.ts";
@@ -11,6 +12,7 @@ import { unitOfItem } from "../../observed/recorded-items.ts";
 import { isReturning } from "../../plan/deployed/deployed-version.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { unitStatus } from "../../plan/fleet/unit-status.ts";
+import { releaseOn } from "../../plan/record/release-on.ts";
 import { adviseRollbackWithData } from "../../plan/record/return-advice.ts";
 import { describeHold } from "../../plan/rollback/role-rollback.ts";
 import {
@@ -31,6 +33,7 @@ interface ResultOptions {
   readonly data: readonly ReturnedData[];
   /** The roles whose data could go back too. */
   readonly offersData: readonly string[];
+  readonly observedState: ObservedState;
 }
 
 /** Returns whether every node had returned before the request was recorded. */
@@ -47,9 +50,9 @@ export function isRepetition(plans: readonly UnitPlan[], ran: ReconcileResult, {
 export function rollbackResult(
   plans: readonly UnitPlan[],
   ran: ReconcileResult,
-  { preview, preparesRevert, further, data, offersData }: ResultOptions,
+  { preview, preparesRevert, further, data, offersData, observedState }: ResultOptions,
 ): CommandResult {
-  const roles = plans.flatMap((plan) => summarizeRole(plan, ran, preview) ?? []);
+  const roles = plans.flatMap((plan) => summarizeRole(plan, ran, preview, observedState) ?? []);
   const states = new Set(roles.flatMap(({ nodes }) => nodes.map(({ state }) => state)));
   const unfinished = preview === null ? data.filter(({ isDone }) => !isDone) : [];
   const hasFailed =
@@ -82,7 +85,12 @@ export function rollbackResult(
   return { exitCode, document: rollbackJson(view), text: (paint) => renderRollback(view, paint) };
 }
 
-function summarizeRole(plan: UnitPlan, ran: ReconcileResult, preview: PreviewLog | null): RolledBackRole | null {
+function summarizeRole(
+  plan: UnitPlan,
+  ran: ReconcileResult,
+  preview: PreviewLog | null,
+  observedState: ObservedState,
+): RolledBackRole | null {
   const { unit, rollback } = plan;
   if (rollback === undefined) return null;
 
@@ -98,9 +106,18 @@ function summarizeRole(plan: UnitPlan, ran: ReconcileResult, preview: PreviewLog
     return { node, from, to, changes: [...new Set(changes)], ...stateOf(node, plan, ran) };
   });
 
-  const { stays, left = [], irreversible } = rollback.request;
+  // No release has these nodes, so the rollback does not know where they would return from.
+  const unmerged = [...targets].filter(
+    (node) => !rollback.pins.get(node)?.from && releaseOn(node, unit.id, observedState).present?.commit === null,
+  );
+
+  const { left = [], irreversible } = rollback.request;
+  const stays = [...left, ...rollback.request.stays];
+  if (unmerged.length > 0)
+    stays.push(`what was applied unmerged on ${abbreviateList(unmerged)}, until a revert or a correction is merged`);
+
   const hold = rollback.isHolding ? describeHold(rollback) : null;
-  return { unit: unit.id, nodes, undoes: rollback.span.changes, stays: [...left, ...stays], irreversible, hold };
+  return { unit: unit.id, nodes, undoes: rollback.span.changes, stays, irreversible, hold };
 }
 
 /** Returns one line for a resource that changes, and for a stack one for each service. */

@@ -157,7 +157,14 @@ async function runOpened(
   const offersData = rollbacks
     .filter((rollback) => leavesData && rollback.request.irreversible.length > 0 && crossesSavedData(rollback, state))
     .map(({ unit }) => unit);
-  const result = rollbackResult(own, ran, { preview, preparesRevert, further, data: returned.data, offersData });
+  const result = rollbackResult(own, ran, {
+    preview,
+    preparesRevert,
+    further,
+    data: returned.data,
+    offersData,
+    observedState: recorder.observedState,
+  });
   if (result.exitCode === EXIT.ok) notify("completed");
   return notifier.withDeliveryResult(result);
 }

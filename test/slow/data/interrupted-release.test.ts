@@ -123,7 +123,7 @@ it.each([
   await orders.whileOrdering(async () => {
     const printed = await obstruct(step, obstacle);
     await awaitRest();
-    expect(await sh(orders.node, "docker ps -q -f name=orders-")).toBe("");
+    expect(await sh(orders.node, "docker ps --format {{.Image}} -f name=orders-"), printed).toBe("");
     await orders.data.runPrinted(0, printed, /^restore n1/);
   });
   await orders.expectRunning(running);

@@ -30,6 +30,17 @@ it.each([[["n1"]], [["n1", "n2"]]])(
   },
 );
 
+it("a rollback names the node that keeps an unmerged change", async () => {
+  const names = ["n1", "n2"];
+  const desk = new FleetDesk(names, fleetFiles(names, 1, "first\n"));
+  await desk.reconcile();
+  desk.merge(fleetFiles(names, 2, "second\n"));
+  await desk.reconcile();
+  await desk.applyUnmerged(fleetFiles(names, 3, "hotfix\n"), ["n2"]);
+
+  expect((await desk.rollBack("role:web")).text).toContain("stays: what was applied unmerged on n2,");
+});
+
 describe("a merged hotfix whose rollout has not ended", () => {
   const names = ["n1", "n2", "n3"];
   const sites = (desk: FleetDesk) =>
