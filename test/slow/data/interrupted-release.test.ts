@@ -100,12 +100,12 @@ const OBSTACLES = {
   "the node's disk is full": () => fillDisk(orders.node),
 };
 
-async function obstruct(step: Step, obstacle: string): Promise<string> {
+async function obstruct(step: Step, obstacle: string, beforeRepair = async () => {}): Promise<string> {
   let repair = async (): Promise<unknown> => null;
   const { code, stdout } = await interrupt(step, async () => {
     repair = await OBSTACLES[obstacle]();
   });
-  await repair();
+  await beforeRepair().finally(repair);
   expect(code, stdout).not.toBe(0);
   return stdout;
 }
@@ -119,11 +119,18 @@ it.each([
   ["the repository cannot be reached", "the restore"],
   ["the repository's disk is full", "the saving of the failed state"],
   ["the node's disk is full", "the saving of the failed state"],
-] as const)("if %s in %s, the stack stays stopped until the printed command has run", async (obstacle, step) => {
+] as const)("if %s in %s, the stack stays stopped until its data is back", async (obstacle, step) => {
+  const expectStopped = async () => expect(await sh(orders.node, "docker ps -q -f name=orders-")).toBe("");
+
   await orders.whileOrdering(async () => {
-    const printed = await obstruct(step, obstacle);
+    const printed = await obstruct(step, obstacle, expectStopped);
     await awaitRest();
-    expect(await sh(orders.node, "docker ps --format {{.Image}} -f name=orders-"), printed).toBe("");
+
+    // On a full disk, a failed rollback may be unable to disarm its guard, which then finishes it once there is room.
+    const guardState = await sh(orders.node, "cat /var/lib/rollcall/undo/role:orders/state || true");
+    if (obstacle === "the node's disk is full" && guardState.startsWith("undone ")) return;
+
+    await expectStopped();
     await orders.data.runPrinted(0, printed, /^restore n1/);
   });
   await orders.expectRunning(running);
