@@ -2,6 +2,7 @@ import { gitObservedStore } from "../../../src/adapters/observed/git-store.ts";
 import { systemClock } from "../../../src/adapters/system/system-clock.ts";
 import { readObservedState } from "../../../src/observed/read-observed-state.ts";
 import { foldRollout } from "../../../src/plan/rollout/fold-rollout.ts";
+import { parseStoredRecord } from "../../../src/shell/release-record.ts";
 import type { Snapshot } from "../snapshot.ts";
 import type { RolloutFleet } from "./rollout-fleet.ts";
 
@@ -11,11 +12,12 @@ import type { RolloutFleet } from "./rollout-fleet.ts";
 export interface End {
   /** By node, then by path. */
   readonly nodes: Readonly<Record<string, Readonly<Record<string, string>>>>;
+  readonly releases: readonly object[];
   readonly record: object;
 }
 
 /** The paths whose names or contents differ for each run. */
-const OF_RUNS = /^\/var\/lib\/rollcall\/(fence$|last$|written$|baseline-.*\.(notes|steps)$|runs\/)/;
+const OF_RUNS = /^\/var\/lib\/rollcall\/(fence$|last$|written$|release-app$|baseline-.*\.(notes|steps)$|runs\/)/;
 
 /** Captures every path that the nodes have written, the markers, the newest rollout and the lock. */
 export class RolloutEnd {
@@ -28,7 +30,16 @@ export class RolloutEnd {
   async seen(): Promise<End> {
     const snapshots = await this.#world.snapshots();
     const nodes = Object.entries(snapshots).map(([name, one]) => [name, portrait(one)] as const);
-    return { nodes: Object.fromEntries(nodes), record: await this.#record() };
+    return { nodes: Object.fromEntries(nodes), releases: await this.#releases(), record: await this.#record() };
+  }
+
+  /** Reads each node's own record, without its commits. */
+  async #releases(): Promise<readonly object[]> {
+    const texts = await this.#world.exec("sed 's/^/app /' /var/lib/rollcall/release-app");
+    return texts.map((text) => {
+      const { present, extent, writers } = parseStoredRecord("app", text.split("\n")).record;
+      return { digest: present.digest, extent, code: writers.map(({ code }) => code) };
+    });
   }
 
   async #record(): Promise<object> {
