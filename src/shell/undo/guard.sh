@@ -16,6 +16,9 @@ do
     rc_read_state
     [ "$rc_word" != armed ] || rc_say "undoing $rc_whose"
     flock -u 7
+    # On a full disk, the state stays as it is until there is room.
+    rc_read_state
+    [ "$rc_word" != armed ] || sleep 1 7>&- 8>&-
     continue
   fi
   sleep 1 7>&- 8>&-
