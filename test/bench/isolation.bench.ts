@@ -25,7 +25,7 @@ const NODE_MICROSECONDS = "sed -n 's/^usage_usec //p' /sys/fs/cgroup/cpu.stat";
 const WITHOUT_ISOLATION = [
   ["src/engine/isolation/isolation.ts", "const own = ", "return new Isolation(before, [], visit, run);\nconst own = "],
   ["src/engine/isolation/isolation.ts", 'work.node.os === "linux" ?', "false ?"],
-  ["src/engine/visit/check-cache.ts", "STORED_ATTEMPTS, STORED_BASELINES]", "STORED_ATTEMPTS]"],
+  ["src/engine/visit/check-cache.ts", "STORED_ATTEMPTS, STORED_BASELINES", "STORED_ATTEMPTS"],
 ] as const;
 
 /** Builds an edited copy of the source, and returns its entry point. */
