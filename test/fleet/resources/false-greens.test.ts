@@ -32,15 +32,15 @@ it("a socket gets its new port while its service runs, and a rollback restores t
 it("a restart waits for a unit's own timeout, and says what to raise if the unit has none", async () => {
   const { repository } = host.fleet;
   const fleetFile = repository.read("roster/fleet.yaml");
-  repository.write({ "roster/fleet.yaml": fleetFile.replace("user: ops", "user: ops, step_timeout: 3s") });
+  repository.write({ "roster/fleet.yaml": fleetFile.replace("user: ops", "user: ops, step_timeout: 12s") });
   const slow = (timeout: string): object[] => [
-    unitFile("slow.service", `[Service]\nExecStart=sleep infinity\nExecStop=sleep 4\nTimeoutStopSec=${timeout}\n`),
+    unitFile("slow.service", `[Service]\nExecStart=sleep infinity\nExecStop=sleep 16\nTimeoutStopSec=${timeout}\n`),
     { type: "systemd_unit", name: "slow.service", state: "started" },
   ];
   await host.applies(slow("900"));
   await host.applies(slow("15min 1s"));
   await host.fails(slow("infinity"), /systemd continues it.*defaults\.step_timeout/);
-  repository.write({ "roster/fleet.yaml": repository.read("roster/fleet.yaml").replace(", step_timeout: 3s", "") });
+  repository.write({ "roster/fleet.yaml": repository.read("roster/fleet.yaml").replace(", step_timeout: 12s", "") });
 });
 
 it("an account from a directory is never absent, and only its local groups are managed", async () => {

@@ -11,14 +11,15 @@ const service = (name, content) => [
 ];
 const SLEEPS = "[Service]\nExecStart=/bin/sleep infinity";
 
-/** Like PostgreSQL, this server keeps running without an address that it cannot bind. */
+/** Like PostgreSQL, this server keeps running without an address that it cannot bind. Its start ends once it listens. */
 const SERVER = `use IO::Socket::INET;
 my @open = map { IO::Socket::INET->new(LocalAddr => $_, Listen => 1, ReuseAddr => 1) } qw(127.0.0.1:5432 10.99.0.3:5432 127.0.0.1:0);
+exit if fork;
 sleep;
 `;
 const SHOP = [
   { type: "file", path: "/etc/shop.pl", content: SERVER },
-  ...service("shop.service", "[Service]\nExecStart=/usr/bin/perl /etc/shop.pl"),
+  ...service("shop.service", "[Service]\nType=forking\nExecStart=/usr/bin/perl /etc/shop.pl"),
 ];
 
 function role(name, resources) {

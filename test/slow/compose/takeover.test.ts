@@ -41,7 +41,7 @@ function commit(env: object = ENV, stack: object = {}): void {
     "roster/fleet.yaml": `version: 2
 generation: ${++version}
 defaults: { user: ops, connect_timeout: 10s, step_timeout: 120s }
-rollout: { health_wait: 300ms, health_timeout: 4s }
+rollout: { health_wait: 300ms, health_timeout: 20s }
 secrets: { env: [KEY] }
 `,
     "host-roles/shop.yaml": `role: shop

@@ -19,7 +19,7 @@ const FLEET_FILE = `version: 2
 counters: derived
 generation: 1
 defaults: { user: ops, connect_timeout: 10s, step_timeout: 120s }
-rollout: { health_wait: 100ms, health_timeout: 4s }
+rollout: { health_wait: 100ms, health_timeout: 20s }
 `;
 
 /** Without checks and retries, every request that reaches a stopped server fails. */

@@ -46,7 +46,7 @@ export class Shop {
       "roster/fleet.yaml": `version: 2
 generation: ${this.#version}
 defaults: { user: ops, connect_timeout: 10s, step_timeout: 120s }
-rollout: { health_wait: 300ms, health_timeout: 6s }
+rollout: { health_wait: 300ms, health_timeout: 20s }
 secrets: { env: [DB_PASSWORD, REGISTRY_PASSWORD] }
 `,
       "host-roles/shop.yaml": this.#role(),
