@@ -61,6 +61,8 @@ export async function announceWave(plan: StartingPlan, context: RolloutRun): Pro
 
 /** Logs the planned waves unless the log already has them, and returns the number of the next one. */
 export function logPlannedWaves(plan: StartingPlan, context: RolloutRun): number {
+  // The visits of an unmerged round belong to no release, so a run of main must not continue it.
+  if (plan.rollout?.commit === null && context.commit !== null) return formWaves(plan, context);
   return knownWave(plan.next, plan.rollout) ?? formWaves(plan, context);
 }
 

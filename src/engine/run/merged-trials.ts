@@ -23,7 +23,7 @@ const NO_CANARY: WaveReasons = {
  * release and those nodes. Returns whether there were any.
  */
 export function logMergedTrials(plan: UnitPlan, request: ReconcileRequest): boolean {
-  const { recorder, state, commit, actor, marksReconciled } = request;
+  const { recorder, state, commit, actor, marksReconciled, reviews = [] } = request;
   const { unit, next, rollout } = plan;
   if (!marksReconciled || commit === null || unit.kind !== "role") return false;
 
@@ -45,6 +45,7 @@ export function logMergedTrials(plan: UnitPlan, request: ReconcileRequest): bool
     reasons: NO_CANARY,
     left_out: [],
   });
+  if (reviews.length > 0) append({ event: "reviewed", pull_requests: reviews });
   append({ event: "wave-started", wave: 1 });
 
   for (const { node, marker, proof } of trials) {
