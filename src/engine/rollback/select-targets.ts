@@ -1,3 +1,7 @@
+import { abbreviateList } from "../../kit/text.ts";
+import { withCurrentNodeNames } from "../../observed/observed-state.ts";
+import { releaseOn } from "../../plan/record/release-on.ts";
+import { assignmentIn } from "../../units/assignment-in.ts";
 import { type Release, releaseBefore, runningRelease, type StageReleases } from "../releases/list-releases.ts";
 import { describeRelease } from "../releases/release-changes.ts";
 import { refuseOtherChange } from "./other-causes.ts";
@@ -44,7 +48,26 @@ async function undoLastChange(role: RoleReleases, running: readonly Running[]): 
     const target = returnedTo(stage, role.last);
     if (target !== undefined) returned.set(stage, target);
   }
-  return returned.size > 0 ? followReturned(role, running, returned) : undoNewest(role, running);
+  if (returned.size > 0) return followReturned(role, running, returned);
+
+  const targets = await undoNewest(role, running);
+  const movesNodes = !("code" in targets) && targets.size > 0;
+  return (movesNodes ? refuseUnrecordedTrial(role) : null) ?? targets;
+}
+
+/** The last change is then in no release, so the newest release may be the change before it. */
+function refuseUnrecordedTrial({ unit, stages, fleet }: RoleReleases): RollbackRefusal | null {
+  const observedState = withCurrentNodeNames(fleet.observedState, fleet.state.nodes);
+  const hasTriedMain = (node: string): boolean => {
+    const { present } = releaseOn(node, unit, observedState);
+    return present?.commit === null && present.digest === assignmentIn(fleet.state, unit, node)?.digest;
+  };
+
+  const nodes = stages.flatMap((stage) => stage.nodes.map(({ name }) => name)).filter(hasTriedMain);
+  if (nodes.length === 0) return null;
+
+  const message = `${abbreviateList(nodes)} got the newest change of ${unit} before its merge, and cannot be rolled back until its rollout has recorded that`;
+  return { ...ambiguous(message), alternative: [{ do: "revert-commit" }] };
 }
 
 /** The other stages follow if they run what was rolled back. Once that is over, a later release in one of them leaves a choice. */

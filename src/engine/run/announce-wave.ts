@@ -61,9 +61,10 @@ export async function announceWave(plan: StartingPlan, context: RolloutRun): Pro
 
 /** Logs the planned waves unless the log already has them, and returns the number of the next one. */
 export function logPlannedWaves(plan: StartingPlan, context: RolloutRun): number {
+  const { unit, next, rollout } = plan;
   // The visits of an unmerged round belong to no release, so a run of main must not continue it.
-  if (plan.rollout?.commit === null && context.commit !== null) return formWaves(plan, context);
-  return knownWave(plan.next, plan.rollout) ?? formWaves(plan, context);
+  const followsTrial = rollout?.commit === null && context.commit !== null;
+  return (followsTrial ? null : knownWave(next, rollout)) ?? logRound(unit, next, context);
 }
 
 /** Returns the nodes of a unit's next wave that this run selected. */
@@ -72,10 +73,14 @@ export function nextWaveNodes({ asked, next }: StartingPlan): readonly string[] 
   return (next.waves[0] ?? []).filter((node) => may?.has(node) !== false);
 }
 
+type Round = Pick<StartingPlan["next"], "round" | "strategy" | "targets" | "waves" | "reasons" | "leftOut">;
+type RoundContext = Pick<RolloutRun, "commit" | "actor" | "state" | "recorder"> &
+  Partial<Pick<RolloutRun, "overrides" | "reviews" | "moved">>;
+
 /** Logs a new round of waves and returns the number of its first wave. */
-function formWaves({ unit, next }: StartingPlan, context: RolloutRun): 1 {
-  const { commit, actor, state, overrides, reviews, recorder, moved = [] } = context;
-  const { round, strategy, targets, waves, reasons, leftOut } = next;
+export function logRound(unit: UnitPlan["unit"], planned: Round, context: RoundContext): 1 {
+  const { commit, actor, state, overrides, reviews = [], recorder, moved = [] } = context;
+  const { round, strategy, targets, waves, reasons, leftOut } = planned;
   recorder.append(unit.id, unit.digest, {
     event: "created",
     unit: unit.id,
@@ -93,7 +98,7 @@ function formWaves({ unit, next }: StartingPlan, context: RolloutRun): 1 {
   });
 
   if (reviews.length > 0) recorder.append(unit.id, unit.digest, { event: "reviewed", pull_requests: reviews });
-  const bypass = overrides.get(unit.id);
+  const bypass = overrides?.get(unit.id);
   if (bypass !== undefined) recorder.append(unit.id, unit.digest, { event: "escape", ...bypass });
   return 1;
 }

@@ -2,7 +2,8 @@ import { stageOf } from "../../desired/stage-of.ts";
 import type { Marker, Proof } from "../../model/observed/marker.ts";
 import type { RolloutEventBody, WaveReasons } from "../../model/observed/rollout-event.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
-import { nodeIn } from "../../units/assignment-in.ts";
+import { assignmentIn, nodeIn } from "../../units/assignment-in.ts";
+import { logRound } from "./announce-wave.ts";
 import type { ReconcileRequest } from "./reconcile-request.ts";
 
 /** A node that got main's release before it was merged. */
@@ -12,9 +13,9 @@ interface Trial {
   readonly proof: Proof;
 }
 
-const NO_CANARY: WaveReasons = {
-  canary: "none, because these nodes were verified before the merge",
-  second_canary: { missing: false, why: "no node is changed" },
+const TRIED_FIRST: WaveReasons = {
+  canary: "the nodes that were verified before the merge",
+  second_canary: { missing: false, why: "the first wave changes no node" },
   warnings: [],
 };
 
@@ -23,29 +24,15 @@ const NO_CANARY: WaveReasons = {
  * release and those nodes. Returns whether there were any.
  */
 export function logMergedTrials(plan: UnitPlan, request: ReconcileRequest): boolean {
-  const { recorder, state, commit, actor, marksReconciled, reviews = [] } = request;
-  const { unit, next, rollout } = plan;
+  const { recorder, state, commit, marksReconciled } = request;
+  const { unit, next } = plan;
   if (!marksReconciled || commit === null || unit.kind !== "role") return false;
 
   const trials = listTrials(plan, recorder).filter(({ node }) => hasReachedStageOf(node, plan, state));
   if (trials.length === 0 || !mayAddRound(plan)) return false;
 
   const append = (event: RolloutEventBody): void => recorder.append(unit.id, unit.digest, event);
-  append({
-    event: "created",
-    unit: unit.id,
-    digest: unit.digest,
-    round: (rollout?.round ?? 0) + 1,
-    generation: state.fleet.generation,
-    commit,
-    created_by: actor,
-    strategy: "safe",
-    targets: trials.map(({ node, proof }) => ({ node, action: "converge", digest: proof.digest })),
-    waves: [trials.map(({ node }) => node)],
-    reasons: NO_CANARY,
-    left_out: [],
-  });
-  if (reviews.length > 0) append({ event: "reviewed", pull_requests: reviews });
+  logTrialRound(trials, plan, request);
   append({ event: "wave-started", wave: 1 });
 
   for (const { node, marker, proof } of trials) {
@@ -54,6 +41,33 @@ export function logMergedTrials(plan: UnitPlan, request: ReconcileRequest): bool
   }
   if (next.kind === "nothing") append({ event: "completed" });
   return true;
+}
+
+/** The trials are the first wave. The nodes that still wait follow, so that the release does not look complete. */
+function logTrialRound(trials: readonly Trial[], plan: UnitPlan, request: ReconcileRequest): void {
+  const tried = trials.map(({ node, proof }) => ({ node, digest: proof.digest }));
+  const waves = [tried, listWaiting(plan, request.state)].filter((wave) => wave.length > 0);
+
+  const round = {
+    round: (plan.rollout?.round ?? 0) + 1,
+    strategy: "safe" as const,
+    targets: waves.flat().map((target) => ({ ...target, action: "converge" as const })),
+    waves: waves.map((wave) => wave.map(({ node }) => node)),
+    reasons: TRIED_FIRST,
+    leftOut: [],
+  };
+  logRound(plan.unit, round, request);
+}
+
+function listWaiting(plan: UnitPlan, state: ReconcileRequest["state"]): readonly { node: string; digest: string }[] {
+  if (plan.next.kind === "nothing") return [];
+
+  return plan.cells
+    .filter((cell) => cell.state === "pending" && hasReachedStageOf(cell.node, plan, state))
+    .flatMap(({ node }) => {
+      const assignment = assignmentIn(state, plan.unit.id, node);
+      return assignment === undefined ? [] : { node, digest: assignment.digest };
+    });
 }
 
 /** A new round would hide the failed and unfinished visits of the present one. */

@@ -47,3 +47,61 @@ it("the log names the pull request of a change that all nodes had tried", async 
   await team.reconcile();
   expect((await laptop.log("role:web")).text).toContain(`#${number}`);
 });
+
+/** In a fleet without stages that runs v2, n1 has tried v3, which is now merged. */
+async function mergeTrial(): Promise<FleetDesk> {
+  const desk = new FleetDesk(NAMES, fleetFiles(NAMES, 1, "v1"));
+  await desk.reconcile();
+  desk.merge(fleetFiles(NAMES, 2, "v2"));
+  await desk.reconcile();
+
+  await desk.applyUnmerged(fleetFiles(NAMES, 3, "v3"), ["n1"]);
+  desk.merge(fleetFiles(NAMES, 3, "v3"));
+  return desk;
+}
+
+it("a rollback does not undo the release before a merged trial that is not recorded yet", async () => {
+  const desk = await mergeTrial();
+
+  const { document, text } = await desk.rollBack("role:web");
+  expect(readSites(desk), text).toEqual(["v3", "v2"]);
+  expect(document.error.code).toBe("ambiguous-rollback");
+  expect(text).toMatch(/revert.*--to v1/s);
+
+  await desk.reconcile();
+  await desk.rollBack("role:web");
+  expect(readSites(desk)).toEqual(["v2", "v2"]);
+});
+
+it("a rollback does not undo the release before a merged trial that has missed a node", async () => {
+  const desk = new FleetDesk(NAMES, fleetFiles(NAMES, 1, "v1"));
+  await desk.reconcile();
+  desk.merge(fleetFiles(NAMES, 2, "v2"));
+  await desk.reconcile();
+  desk.faults = [{ node: "n2", fault: "unreachable" }];
+  await desk.applyUnmerged(fleetFiles(NAMES, 3, "v3"));
+  desk.merge(fleetFiles(NAMES, 3, "v3"));
+  await desk.reconcile();
+  desk.faults = [];
+
+  const { text } = await desk.rollBack("role:web");
+  expect(readSites(desk), text).not.toContain("v1");
+});
+
+it("a merged trial leaves the other nodes waiting in a freeze, and is no release to return to once canceled", async () => {
+  const desk = await mergeTrial();
+  await desk.freeze("holidays");
+  await desk.reconcile();
+  await desk.reconcile();
+  expect(readSites(desk)).toEqual(["v3", "v2"]);
+  expect.soft((await desk.list()).text).toContain("1/2 applied");
+
+  expect((await desk.signal("cancel", "role:web", { reason: "wrong" })).exit).toBe(0);
+  await desk.unfreeze();
+  desk.merge(fleetFiles(NAMES, 4, "v4"));
+  await desk.reconcile();
+  expect(readSites(desk)).toEqual(["v4", "v4"]);
+
+  const { text } = await desk.rollBack("role:web");
+  expect(readSites(desk), text).toEqual(["v2", "v2"]);
+});
