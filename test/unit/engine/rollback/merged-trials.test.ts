@@ -4,6 +4,7 @@ import { FleetDesk, fleetFiles } from "../../../support/commands/rollout/fleet-d
 import { Team } from "../../../support/github/team/team.ts";
 
 const NAMES = ["n1", "n2"];
+const DISK_FULL = { code: "write-failed", detail: "No space left on device", done: false } as const;
 
 /** n1 is staging, and n2 is production. */
 function release(version: number) {
@@ -15,7 +16,7 @@ function release(version: number) {
 }
 
 function readSites(desk: FleetDesk): readonly string[] {
-  return NAMES.map((name) => contentText(desk.nodes.get(name).files.get("/etc/site").content));
+  return [...desk.nodes.values()].map((node) => contentText(node.files.get("/etc/site").content));
 }
 
 it("a node that missed the trial, and got it after the merge, returns to that release", async () => {
@@ -73,19 +74,27 @@ it("a rollback does not undo the release before a merged trial that is not recor
   expect(readSites(desk)).toEqual(["v2", "v2"]);
 });
 
-it("a rollback does not undo the release before a merged trial that has missed a node", async () => {
-  const desk = new FleetDesk(NAMES, fleetFiles(NAMES, 1, "v1"));
+it("a rollback does not undo the release before a merged trial that has failed on a node", async () => {
+  const names = ["n1", "n2", "n3"];
+  const desk = new FleetDesk(names, fleetFiles(names, 1, "v1"));
   await desk.reconcile();
-  desk.merge(fleetFiles(NAMES, 2, "v2"));
+  desk.merge(fleetFiles(names, 2, "v2"));
   await desk.reconcile();
-  desk.faults = [{ node: "n2", fault: "unreachable" }];
-  await desk.applyUnmerged(fleetFiles(NAMES, 3, "v3"));
-  desk.merge(fleetFiles(NAMES, 3, "v3"));
-  await desk.reconcile();
-  desk.faults = [];
 
-  const { text } = await desk.rollBack("role:web");
-  expect(readSites(desk), text).not.toContain("v1");
+  desk.faults = [{ node: "n3", fault: "effect-fails", step: 0, operation: 0, ...DISK_FULL }];
+  await desk.applyUnmerged(fleetFiles(names, 3, "v3"));
+  desk.faults = [];
+  desk.merge(fleetFiles(names, 3, "v3"));
+  await desk.reconcile();
+
+  const { document, text } = await desk.rollBack("role:web");
+  expect(readSites(desk), text).toEqual(["v3", "v3", "v2"]);
+  expect(document.error.code).toBe("ambiguous-rollback");
+
+  await desk.signal("retry", "role:web");
+  await desk.reconcile();
+  await desk.rollBack("role:web");
+  expect(readSites(desk)).toEqual(["v2", "v2", "v2"]);
 });
 
 it("a merged trial leaves the other nodes waiting in a freeze, and is no release to return to once canceled", async () => {
@@ -99,6 +108,8 @@ it("a merged trial leaves the other nodes waiting in a freeze, and is no release
   expect((await desk.signal("cancel", "role:web", { reason: "wrong" })).exit).toBe(0);
   await desk.unfreeze();
   desk.merge(fleetFiles(NAMES, 4, "v4"));
+  // A cancel holds the role's later releases too.
+  await desk.signal("start", "role:web");
   await desk.reconcile();
   expect(readSites(desk)).toEqual(["v4", "v4"]);
 
