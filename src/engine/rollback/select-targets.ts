@@ -1,7 +1,6 @@
 import { abbreviateList } from "../../kit/text.ts";
 import { withCurrentNodeNames } from "../../observed/observed-state.ts";
 import { releaseOn } from "../../plan/record/release-on.ts";
-import { assignmentIn } from "../../units/assignment-in.ts";
 import { type Release, releaseBefore, runningRelease, type StageReleases } from "../releases/list-releases.ts";
 import { describeRelease } from "../releases/release-changes.ts";
 import { refuseOtherChange } from "./other-causes.ts";
@@ -55,19 +54,18 @@ async function undoLastChange(role: RoleReleases, running: readonly Running[]): 
   return (movesNodes ? refuseUnrecordedTrial(role) : null) ?? targets;
 }
 
-/** The last change is then in no release, so the newest release may be the change before it. */
+/** A trial is in no release until `reconcile` has recorded its merge, so the newest release may not be the last change. */
 function refuseUnrecordedTrial({ unit, stages, fleet }: RoleReleases): RollbackRefusal | null {
   const observedState = withCurrentNodeNames(fleet.observedState, fleet.state.nodes);
-  const hasTriedMain = (node: string): boolean => {
-    const { present } = releaseOn(node, unit, observedState);
-    return present?.commit === null && present.digest === assignmentIn(fleet.state, unit, node)?.digest;
-  };
-
-  const nodes = stages.flatMap((stage) => stage.nodes.map(({ name }) => name)).filter(hasTriedMain);
+  const nodes = stages
+    .flatMap((stage) => stage.nodes.map(({ name }) => name))
+    .filter((node) => releaseOn(node, unit, observedState).present?.commit === null);
   if (nodes.length === 0) return null;
 
-  const message = `${abbreviateList(nodes)} got the newest change of ${unit} before its merge, and cannot be rolled back until its rollout has recorded that`;
-  return { ...ambiguous(message), alternative: [{ do: "revert-commit" }] };
+  return {
+    ...ambiguous(`${unit} was applied unmerged on ${abbreviateList(nodes)}, and a rollback cannot undo that change`),
+    hint: "to undo it, revert it if it is merged, or else reconcile main; to undo a release on the other nodes, add --to",
+  };
 }
 
 /** The other stages follow if they run what was rolled back. Once that is over, a later release in one of them leaves a choice. */

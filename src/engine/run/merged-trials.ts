@@ -70,10 +70,10 @@ function listWaiting(plan: UnitPlan, state: ReconcileRequest["state"]): readonly
     });
 }
 
-/** A new round would hide the failed and unfinished visits of the present one. */
+/** A new round would hide that the present one has failed, is unfinished or was canceled. */
 function mayAddRound({ unit, next, rollout, heldBy }: UnitPlan): boolean {
   if (next.kind === "nothing") return true;
-  if (!unit.enforced || heldBy !== undefined) return false;
+  if (!unit.enforced || heldBy !== undefined || rollout?.state === "canceled") return false;
 
   const visits = [...(rollout?.nodes.values() ?? [])];
   return visits.every(({ state }) => state === "succeeded" || state === "pending");

@@ -38,7 +38,7 @@ it("a rollback names the node that keeps an unmerged change", async () => {
   await desk.reconcile();
   await desk.applyUnmerged(fleetFiles(names, 3, "hotfix\n"), ["n2"]);
 
-  expect((await desk.rollBack("role:web")).text).toContain("stays: what was applied unmerged on n2,");
+  expect((await desk.rollBack("role:web", { to: "v1" })).text).toContain("stays: what was applied unmerged on n2,");
 });
 
 describe("a merged hotfix whose rollout has not ended", () => {

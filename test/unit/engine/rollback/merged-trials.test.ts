@@ -67,7 +67,7 @@ it("a rollback does not undo the release before a merged trial that is not recor
   const { document, text } = await desk.rollBack("role:web");
   expect(readSites(desk), text).toEqual(["v3", "v2"]);
   expect(document.error.code).toBe("ambiguous-rollback");
-  expect(text).toMatch(/revert.*--to v1/s);
+  expect(text).not.toContain("--to v1");
 
   await desk.reconcile();
   await desk.rollBack("role:web");
@@ -109,6 +109,27 @@ it("a merged trial leaves the other nodes waiting in a freeze, and is no release
   await desk.unfreeze();
   desk.merge(fleetFiles(NAMES, 4, "v4"));
   // A cancel holds the role's later releases too.
+  await desk.signal("start", "role:web");
+  await desk.reconcile();
+  expect(readSites(desk)).toEqual(["v4", "v4"]);
+
+  const { text } = await desk.rollBack("role:web");
+  expect(readSites(desk), text).toEqual(["v2", "v2"]);
+});
+
+it("a rollback does not undo the release before a trial that a second merge has followed", async () => {
+  const desk = await mergeTrial();
+  desk.merge(fleetFiles(NAMES, 4, "v4"));
+
+  const { exit, text } = await desk.rollBack("role:web");
+  expect([exit, ...readSites(desk)], text).toEqual([2, "v3", "v2"]);
+});
+
+it("a trial that is canceled before the first run of its merge is no release to return to", async () => {
+  const desk = await mergeTrial();
+  expect((await desk.signal("cancel", "role:web", { reason: "wrong" })).exit).toBe(0);
+  await desk.reconcile();
+  desk.merge(fleetFiles(NAMES, 4, "v4"));
   await desk.signal("start", "role:web");
   await desk.reconcile();
   expect(readSites(desk)).toEqual(["v4", "v4"]);
