@@ -575,6 +575,42 @@
   file: src/plan/releases/attempts.ts
   find: new Set(created.moved)
   replace: new Set()
+- name: core-trial-is-no-release
+  test: test/unit/engine/rollback/merged-trials.test.ts
+  title: that is not recorded yet
+  file: src/engine/run/merged-trials.ts
+  find: 'trials.length === 0 || !mayAddRound(plan)'
+  replace: "true"
+- name: core-trial-hides-waiting-nodes
+  test: test/unit/engine/rollback/merged-trials.test.ts
+  title: leaves the other nodes waiting in a freeze
+  file: src/engine/run/merged-trials.ts
+  find: '[tried, listWaiting(plan, request.state)]'
+  replace: "[tried]"
+- name: core-trial-hides-cancel
+  test: test/unit/engine/rollback/merged-trials.test.ts
+  title: canceled before the first run
+  file: src/engine/run/merged-trials.ts
+  find: 'rollout?.state === "canceled"'
+  replace: "false"
+- name: core-trial-is-skipped-by-rollback
+  test: test/unit/engine/rollback/merged-trials.test.ts
+  title: that has failed on a node
+  file: src/engine/rollback/select-targets.ts
+  find: '(movesNodes ? refuseUnrecordedTrial(role) : null) ?? targets'
+  replace: "targets"
+- name: core-advice-restores-twice
+  test: test/invariants/data-days/rollback-with-data.test.ts
+  title: the advice after an interrupted rollback of two stacks
+  file: src/commands/rollback/rollback-result.ts
+  find: ...firstOfEachNode.map(
+  replace: ...unfinished.map(
+- name: core-slow-repository-is-cut-off
+  test: test/unit/adapters/ssh/reading-limits.test.ts
+  title: may take longer than a step or a visit
+  file: src/adapters/ssh/reading-limits.ts
+  find: visitTimeoutMs) + probesMs
+  replace: visitTimeoutMs)
 
 # The core: the node's backup script
 - name: core-restore-deletes-replaced-files

@@ -68,6 +68,9 @@ faults/copy-of-removed-role-is-not-reported:
 faults/core-abandoned-move-loses-writes:
   detail: such a move that goes on to a third node is offered the later data
   outcome: caught
+faults/core-advice-restores-twice:
+  detail: the advice after an interrupted rollback of two stacks restores each once
+  outcome: caught
 faults/core-data-goes-back-too-far:
   detail: rollback --with-data never goes back to the snapshot of a release that a plain rollback has left
   outcome: caught
@@ -160,6 +163,21 @@ faults/core-rollback-purges-added-data:
   outcome: caught
 faults/core-rollback-restores-old-machine:
   detail: "a node that gets another machine never gets the variables of the earlier one; it left in between: true"
+  outcome: caught
+faults/core-slow-repository-is-cut-off:
+  detail: a backup repository may take longer than a step or a visit to answer
+  outcome: caught
+faults/core-trial-hides-cancel:
+  detail: a trial that is canceled before the first run of its merge is no release to return to
+  outcome: caught
+faults/core-trial-hides-waiting-nodes:
+  detail: a merged trial leaves the other nodes waiting in a freeze, and is no release to return to once canceled
+  outcome: caught
+faults/core-trial-is-no-release:
+  detail: a rollback does not undo the release before a merged trial that is not recorded yet
+  outcome: caught
+faults/core-trial-is-skipped-by-rollback:
+  detail: a rollback does not undo the release before a merged trial that has failed on a node
   outcome: caught
 faults/core-uncovered-storage-starts-empty:
   detail: a path that no backup covers waits until it is filled (moved from null)
