@@ -19,7 +19,8 @@ done | sort -n | tail -n 1`;
 /** Ships the file to a new node, and returns the peak memory in KiB of each command and of the node. */
 async function measure(fleet, repository) {
   const node = fleet.nodes[0] as FleetNode;
-  const content = randomBytes(MEGABYTES * 1_000_000);
+  // One random start in five has a CRLF, for which git reads the whole file.
+  const content = randomBytes(MEGABYTES * 1_000_000).fill(0, 0, 16 * 1024);
   repository.writeFleet({ big: ROLE });
   repository.write({ "host-roles/big/files/big": content });
   // A clone has the file in a pack, not as a loose object.
