@@ -232,6 +232,6 @@ it("without a recipient, an import that has secrets stops and says how to make o
   const files = { "compose.yaml": composeFile() };
   expect((await importMachine({ files }, before)).projects[0].status).toBe("imported");
   await expect(importMachine({ files: { ...files, ".env": "PW=new\n" } }, before)).rejects.toMatchObject({
-    refusal: { hint: "rollcall secret keygen" },
+    refusal: { hint: "run rollcall secret keygen" },
   });
 });
