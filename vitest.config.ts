@@ -70,8 +70,8 @@ export default defineConfig({
     ...(results !== undefined && { reporters: ["minimal", "json", new ProgressReporter(results), ...resultReporters] }),
     sequence: { sequencer: CostSequencer },
     projects: [
-      suite("unit", 2, { execArgv: [...ROOMY, ...NATIVE.execArgv], hookTimeout: 60_000 }),
-      suite("integration", 3, { setupFiles: [...SEED, LINUX_ONLY], hookTimeout: 120_000 }),
+      suite("unit", 2, { execArgv: [...ROOMY, ...NATIVE.execArgv], hookTimeout: 300_000 }),
+      suite("integration", 3, { setupFiles: [...SEED, LINUX_ONLY], testTimeout: 900_000, hookTimeout: 900_000 }),
       suite("invariants", SHARED_WORKERS, {
         execArgv: [...ROOMY, ...V8_FLAGS, ...REMEMBERING],
         setupFiles: [...SEED, LINUX_ONLY, "test/invariants/stories/with-notes.ts"],

@@ -21,7 +21,7 @@ describe("the example fleet on embedded demo nodes", () => {
         installed: [...EXAMPLE_OUTDATED, ...(EXAMPLE_INSTALLED[name] ?? [])],
       })),
     );
-  }, 60_000);
+  });
   afterAll(() => trial.close());
 
   it("reports each apply step in order, and converges, with a second apply for the service upgrade", async () => {

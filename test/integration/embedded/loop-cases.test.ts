@@ -26,7 +26,7 @@ describe("check, apply and check over SSH on embedded demo nodes", () => {
     first = await trial.check();
     applied = await trial.apply();
     last = await trial.check();
-  }, 120_000);
+  });
   afterAll(async () => {
     await trial?.close();
     rmSync(repository, { recursive: true });

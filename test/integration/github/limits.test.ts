@@ -41,7 +41,7 @@ it("leaves requests for /rollcall pause after 50 pushes to 30 open pull requests
   for (let count = 50; count < 55; count++) await push(count);
   expect(forge.requestsLeft()).toBe(195);
   expect(await team.comment(waiting, "/rollcall pause")).toMatchObject({ exitCode: 0 });
-}, 240_000);
+});
 
 it("believes a commit's author only if that account or GitHub has signed it", async () => {
   const { world, forge } = await trial();

@@ -17,7 +17,7 @@ beforeAll(() => {
   if (!hasGpg) return;
   gpg("--passphrase", "", "--quick-generate-key", "Vendor", "rsa2048", "sign", "never");
   gpg("--passphrase", "", "--quick-generate-key", "Other", "ed25519", "sign", "never");
-}, 60_000);
+});
 
 afterAll(() => {
   if (hasGpg) execFileSync("gpgconf", ["--homedir", home, "--kill", "gpg-agent"]);

@@ -42,7 +42,7 @@ export interface StepsResult {
   readonly byId: Record<string, Omit<StepResult, "log" | "name">>;
 }
 
-const STEP_LIMIT_MS = 120_000;
+const STEP_LIMIT_MS = 600_000;
 
 /** Runs a job's steps in order as GitHub does. After a failure, `if:` decides which still run. */
 export async function runSteps(

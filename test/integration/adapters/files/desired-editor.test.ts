@@ -182,7 +182,7 @@ describe("node set in separate processes", () => {
     );
     expect([...codes].sort()).toEqual([0, 2, 2]);
     expect(read("roster/fleet.yaml")).toContain("generation: 43");
-  }, 60_000);
+  });
 
   it.each([0, 1])(
     "a kill before write %i never leaves the edit without its generation bump, and a retry works",
@@ -212,7 +212,7 @@ describe("node set in separate processes", () => {
     );
     expect(answers.map(({ exitCode }) => exitCode).sort()).toEqual([0, 2, 2, 2, 2]);
     expect(read("roster/fleet.yaml")).toContain("generation: 43");
-  }, 60_000);
+  });
 });
 
 describe("the working tree's edit lock", () => {

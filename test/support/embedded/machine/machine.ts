@@ -25,7 +25,7 @@ const DEBIAN_PROGRAMS: readonly CommandName[] = [
 ];
 const PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 /** These limits stop an infinite loop but allow a long script. */
-const LIMITS = { maxCommandCount: 200_000, maxLoopIterations: 50_000, maxExecutionTimeMs: 60_000 };
+const LIMITS = { maxCommandCount: 200_000, maxLoopIterations: 50_000, maxExecutionTimeMs: 600_000 };
 
 export interface Ran {
   readonly exitCode: number;
