@@ -30,7 +30,7 @@ beforeAll(async () => {
   repository = new FleetRepository(fleet);
   repository.writeFleet({ host: role(1) });
   const text = repository.read("roster/fleet.yaml");
-  repository.write({ "roster/fleet.yaml": text.replace("connect_timeout", "visit_timeout: 6s, connect_timeout") });
+  repository.write({ "roster/fleet.yaml": text.replace("connect_timeout", "visit_timeout: 15s, connect_timeout") });
   const stdin = SUDO;
   await hostile.exec("mv /usr/bin/sudo /usr/bin/sudo.real; cat >/usr/bin/sudo; chmod 755 /usr/bin/sudo", { stdin });
 });

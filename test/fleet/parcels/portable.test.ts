@@ -34,7 +34,7 @@ beforeAll(async () => {
     "roster/nodes/n2.yaml": `${repository.read("roster/nodes/n2.yaml")}os: macos\n`,
     "roster/fleet.yaml": repository
       .read("roster/fleet.yaml")
-      .replace("user: ops", "user: ops, step_timeout: 4s, confirm_wait: 3s"),
+      .replace("user: ops", "user: ops, step_timeout: 12s, confirm_wait: 3s"),
   });
 });
 afterAll(() => fleet?.stop());

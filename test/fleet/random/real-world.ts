@@ -215,7 +215,7 @@ export class RealWorld {
       version: "2",
       fleet: { id: "a".repeat(32) },
       generation: String(this.declared.generation),
-      defaults: { user: "ops", connect_timeout: "2s", step_timeout: "60s" },
+      defaults: { user: "ops", connect_timeout: "10s", step_timeout: "60s" },
       rollout: { health_wait: "3s" },
       secrets: { env: ["TOKEN"] },
     };

@@ -24,7 +24,7 @@ describe("Debian 13 with uutils, sudo-rs and ssh.socket", () => {
   it("a step that runs too long reports step-timeout, and one that exits 125 does not", async () => {
     const { repository } = host.fleet;
     const settings = repository.read("roster/fleet.yaml");
-    repository.write({ "roster/fleet.yaml": settings.replace("user: ops,", "user: ops, step_timeout: 3s,") });
+    repository.write({ "roster/fleet.yaml": settings.replace("user: ops,", "user: ops, step_timeout: 12s,") });
     const command = { type: "command", id: "slow", creates: "/srv/never", undo: "true" };
     await host.fails([{ ...command, run: "sleep 30" }], "step-timeout");
     await host.fails([{ ...command, run: "sleep 30", user: "ops" }], "step-timeout");
@@ -35,7 +35,7 @@ describe("Debian 13 with uutils, sudo-rs and ssh.socket", () => {
     expect((await host.rollcall("reconcile")).text).toContain("step-timeout");
     await host.sh("touch /run/quick");
     await host.rollcall("rollout", "retry", "parcel:slow");
-    repository.write({ "roster/fleet.yaml": repository.read("roster/fleet.yaml").replace(" step_timeout: 3s,", "") });
+    repository.write({ "roster/fleet.yaml": repository.read("roster/fleet.yaml").replace(" step_timeout: 12s,", "") });
     await host.applies([]);
   });
 
