@@ -8,7 +8,7 @@ export interface RegisterFlags {
   readonly canary?: string;
   readonly concurrent?: boolean;
   readonly risk?: "risky" | "safe";
-  /** The override flags that were given, as in `Gate.overrideFlag`. */
+  /** The override flags that were given, as in `RegistrationGate.overrideFlag`. */
   readonly allowed?: readonly string[];
   readonly reason?: string;
 }

@@ -18,7 +18,7 @@ export interface RegistrationCheckResult {
  */
 export function runRegistrationChecks(
   { source, facts, risk }: { readonly source: YamlSource; readonly facts: GateFacts; readonly risk: Parcel["risk"] },
-  /** `allowed` lists the override flags that were given, as in `Gate.overrideFlag`. */
+  /** `allowed` lists the override flags that were given, as in `RegistrationGate.overrideFlag`. */
   { allowed, reason, by }: { readonly allowed: readonly string[]; readonly reason: string; readonly by: string },
 ): RegistrationCheckResult {
   const passes = [...allowed, ...(risk === "safe" ? ["--risk safe"] : [])];

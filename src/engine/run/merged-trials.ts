@@ -20,8 +20,8 @@ const TRIED_FIRST: WaveReasons = {
 };
 
 /**
- * Gives the nodes that verified a role before its merge the commit that now has it. No visit would, so a rollback would skip that
- * release and those nodes. Returns whether there were any.
+ * Records main's commit for the nodes that verified a role before it was merged. They need no further visit, so a rollback would
+ * otherwise skip that release and those nodes. Returns whether it recorded any.
  */
 export function logMergedTrials(plan: UnitPlan, request: ReconcileRequest): boolean {
   const { recorder, state, commit, marksReconciled } = request;

@@ -34,10 +34,10 @@ const writerSchema = z.object({
   commit: commitId.nullable(),
   /** Orders that commit among others. For unmerged code, it is the generation that main had. */
   generation: count,
-  /** Null for a release that only the logs tell of. It stands for all code that its commit declares. */
+  /** Null for a release that is known only from the logs. It stands for all code that its commit declares. */
   code: codeSchema.nullable(),
 });
-/** Code that was let at its data. */
+/** Code that has run on its data, or may have. */
 export type Writer = z.output<typeof writerSchema>;
 
 const releaseSchema = z.object({ digest, unit_digest: digest, commit: commitId.nullable() });

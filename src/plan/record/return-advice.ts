@@ -50,7 +50,7 @@ export function adviseRollbackToMain(
   return areAllowed(moves, fleet) ? [{ do: "roll-back-role", unit, ...(stage !== undefined && { stage }) }] : [];
 }
 
-/** Advises a rollback, or a correction if a trial has shown that it would be refused for a step without rollback. */
+/** Advises a rollback, or a correction if a dry run has shown that it would be refused for a step without rollback. */
 export function adviseTriedRollback(command: Omit<RollBackRoleCommand, "do">, isIrreversible: boolean): Advice {
   return [isIrreversible ? CORRECT_RELEASE : { do: "roll-back-role", ...command }];
 }
