@@ -11,7 +11,7 @@ export const RUN_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
     "restart, reboot and the rollback of roles work as comments only if github.allow_comments in roster/fleet.yaml lists them. Going back several releases needs rollback-to.",
   "ambiguous-stage": "The stages run different releases of the role. Run one of the printed commands with --to.",
   "ambiguous-rollback":
-    "The last release failed, a later change runs, or a version names several releases. Run one of the printed commands with --to.",
+    "The last release failed, a later or unmerged change runs, or a version names several releases. Choose a release with --to.",
   "unknown-release":
     "--to must name one of the last ten releases that the stage has verified. rollcall history role:NAME lists them.",
   "not-merged":

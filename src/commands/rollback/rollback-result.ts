@@ -154,7 +154,7 @@ function stateOf(node: string, plan: UnitPlan, ran: ReconcileResult): Pick<Rolle
   if (isMissing) {
     const isLeftOut = isIdle || ran.silent.includes(node) || plan.rollback?.request.without.includes(node);
     return isLeftOut
-      ? { state: "unreachable", message: "it follows when it returns" }
+      ? { state: "unreachable", message: "a later run rolls it back once it is available" }
       : { state: "waiting", message: "" };
   }
 

@@ -138,7 +138,7 @@ export class RestoreRun {
 
       if (this.#runsUnmergedRelease(unit.id)) {
         const cause = `${this.#node} runs an unmerged release of ${unit.id}, which a restore cannot install`;
-        const text = "merge that release (without it, a run installs main's), reconcile, and repeat the restore";
+        const text = "merge that release if you want to keep it; then reconcile, and repeat the restore";
         return { unit: unit.id, cause, advice: [{ do: "follow", text }] };
       }
 

@@ -18,7 +18,7 @@ export async function resolveRelease(
   const [, version, pull] = /^(?:v(\d+)|(?:pr:|#)(\d+))$/.exec(written) ?? [];
   if (version !== undefined) {
     const [role] = roles;
-    if (role === undefined || roles.length > 1) return unknown(`${written} is another release in each role`);
+    if (role === undefined || roles.length > 1) return unknown(`${written} names a different release in each role`);
     return commitOfVersion(Number(version), role);
   }
 
@@ -29,7 +29,7 @@ export async function resolveRelease(
 
   if (!/^[0-9a-f]{7,64}$/.test(written))
     return unknown("--to takes a version such as v3, a commit, or a pull request such as pr:5");
-  return (await fleet.main.resolve(written)) ?? unknown(`${written} is no commit of main`);
+  return (await fleet.main.resolve(written)) ?? unknown(`${written} is not a commit on main`);
 }
 
 /** Returns the release that declares the same as a commit, for each stage. Each of them must have verified it. */

@@ -245,10 +245,7 @@ function describeSpared({ marker }: RunningVersion, loaded: LoadedVersion | unde
   const spared = loaded?.assignment.spared?.map(({ spec }) => spec.id) ?? [];
   return spared
     .filter((id) => present.has(id))
-    .map(
-      (id) =>
-        `${id} is not removed and stays as it is, because the earlier commit declared it for the nodes of its time`,
-    );
+    .map((id) => `${id} is not removed, because the earlier commit declared it with the roster that it had then`);
 }
 
 /** rollcall removes only what it has created. */

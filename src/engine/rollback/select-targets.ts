@@ -64,7 +64,7 @@ function refuseUnrecordedTrial({ unit, stages, fleet }: RoleReleases): RollbackR
 
   return {
     ...ambiguous(`${unit} was applied unmerged on ${abbreviateList(nodes)}, and a rollback cannot undo that change`),
-    hint: "to undo it, revert it if it is merged, or else reconcile main; to undo a release on the other nodes, add --to",
+    hint: "if that change is now merged, revert it; if not, reconcile main to undo it; to roll back only the other nodes, add --to",
   };
 }
 

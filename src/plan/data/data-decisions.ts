@@ -123,7 +123,11 @@ function describeCoverage(former: DataSet | undefined, set: DataSet): readonly S
   const stall = set.writers.length === 0 ? "" : `; each backup stalls ${abbreviateList(set.writers)} for a moment`;
   return [
     ...describeNew("backed-up", files, stall),
-    ...describeNew("backed-up", dumps, ", as a dump without a stall; it and the other files do not show one moment"),
+    ...describeNew(
+      "backed-up",
+      dumps,
+      ", as a dump without a stall; the dump and the other files are saved at different times",
+    ),
     ...describeNew("backed-up", storageOf(set, "possible"), `, if it gets files that git does not have${stall}`),
     ...describeNew("not-backed-up", storageOf(set, "uncovered"), "; to decide that, name it under data"),
     ...describeNew("not-backed-up", storageOf(set, "disposable", "external"), ", as data declares"),

@@ -144,7 +144,7 @@ export function describeClosing(spec: ComposeSpec, carried: readonly CarriedStor
     ...(saved.length === 0 ? [] : [`saved first, and restored by a rollback: ${abbreviateList(saved)}`]),
     `not restored: ${abbreviateList(outside)}, and anything once it has opened`,
     ...(spec.rollback_data
-      ? ["a database outside the stack does not go back: for one, use holds_data without rollback_data"]
+      ? ["a database outside the stack does not go back: if you have one, use holds_data without rollback_data"]
       : []),
   ].join("; ");
 }

@@ -96,7 +96,7 @@ function stackLines(stack: ProposedStack, findings: StackFindings): readonly str
 function dataLines({ databases, otherStorage }: StackFindings): readonly string[] {
   const suggestion = [
     `${INDENT}# With a backup and health checks, a failed migration can go back together with its data.`,
-    `${INDENT}# A database outside the stack does not go back: for one, use holds_data alone.`,
+    `${INDENT}# A database outside the stack does not go back: if you have one, use holds_data alone.`,
     `${INDENT}# rollback_data: true`,
   ];
   if (otherStorage.length === 0)

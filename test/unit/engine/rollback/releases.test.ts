@@ -158,7 +158,7 @@ describe("--to", () => {
     expect(await refusal("latest")).toContain("--to takes a version such as v3");
     expect(await refusal("v99")).toContain("v99 is not among the last 10 releases");
     expect(await refusal("pr:7")).toContain("#7 is not among the last 10 releases");
-    expect(await refusal("0123456789ab")).toContain("is no commit of main");
+    expect(await refusal("0123456789ab")).toContain("is not a commit on main");
     expect(await refusal("v12")).toContain("the fleet has not verified v12");
     expect(await refusal("v2")).toContain("v2 is not among the last 10 releases");
     expect(await refusal(fleet.desk.commitBefore(11))).toContain("is not among the last 10 releases");
