@@ -21,6 +21,12 @@ export const CORRECT_RELEASE: NextStep = {
   text: "merge a corrected release (the earlier one may need its data restored)",
 };
 
+/** The ways to undo a change that was applied unmerged. Each command asks the judge itself. */
+export const UNDO_TRIAL: Advice = [
+  { do: "reconcile", before: "if it is not merged: " },
+  { do: "follow", text: "if it is merged, revert its commit" },
+];
+
 /** Advises the revert of a failed release, unless the release that it would restore is below the data on any node. */
 export function adviseRevertOfFailure(unit: string, fleet: RecordedFleet): NextStep {
   if (hasOnlyFailedBefore(unit, fleet)) return { do: "follow", text: "merge a corrected release" };

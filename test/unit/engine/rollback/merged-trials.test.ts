@@ -137,3 +137,22 @@ it("a trial that is canceled before the first run of its merge is no release to 
   const { text } = await desk.rollBack("role:web");
   expect(readSites(desk), text).toEqual(["v2", "v2"]);
 });
+
+it.each([
+  ["all nodes", NAMES, "nothing-to-roll-back"],
+  ["one node", ["n1"], "ambiguous-rollback"],
+])("a rollback names a trial on %s, and the command that undoes it", async (_, nodes, code) => {
+  const desk = new FleetDesk(NAMES, fleetFiles(NAMES, 1, "v1"));
+  await desk.reconcile();
+  desk.merge(fleetFiles(NAMES, 2, "v2"));
+  await desk.reconcile();
+  await desk.applyUnmerged(fleetFiles(NAMES, 3, "v3"), nodes);
+
+  const { error } = (await desk.rollBack("role:web")).document;
+  expect(error).toMatchObject({ code, message: expect.stringContaining("applied unmerged on n1") });
+  expect(error.hint).toContain("rollcall reconcile");
+  expect(error.hint.includes("--to")).toBe(nodes.length < NAMES.length);
+
+  await desk.reconcile();
+  expect(readSites(desk)).toEqual(["v2", "v2"]);
+});
