@@ -35,7 +35,7 @@ export const RUN_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "source-unreachable":
     "The node that --from names can take no last backup. Name the snapshot, and lose what was written after it.",
   "nothing-to-roll-back":
-    "No node has an earlier version to return to, or the release changed only what a rollback leaves. Merge a correction.",
+    "No node has an earlier version to return to, or the release changed only what a rollback leaves. Merge a correction, or reconcile to undo an unmerged change.",
   "not-restorable":
     "The earlier version needs a secret that main has removed, or a file that another role has now. Merge a correction.",
   "irreversible-release":

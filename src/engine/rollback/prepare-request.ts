@@ -15,6 +15,7 @@ import { type PreparedRollback, prepareRollback } from "./prepare-rollback.ts";
 import { inStage, type RoleReleases } from "./role-releases.ts";
 import { NOTHING_TO_ROLL_BACK, type RollbackAsked, type RollbackRefusal } from "./rollback-request.ts";
 import { selectTargets } from "./select-targets.ts";
+import { mentionTrial } from "./unmerged-changes.ts";
 
 /** A request without `--to` needs the running release and the one before it. */
 const USUAL_DEPTH = 2;
@@ -160,5 +161,6 @@ async function prepareRole(
   const targets = await (commit === null
     ? selectTargets(scope, asked.pullRequest)
     : targetsAt(scope, commit, asked.to ?? commit));
-  return "code" in targets ? targets : prepareRollback(unit, role, targets, asked, fleet);
+  const result = "code" in targets ? targets : await prepareRollback(unit, role, targets, asked, fleet);
+  return "code" in result ? mentionTrial(result, scope, asked) : result;
 }

@@ -1,7 +1,3 @@
-import { abbreviateList } from "../../kit/text.ts";
-import { withCurrentNodeNames } from "../../observed/observed-state.ts";
-import { releaseOn } from "../../plan/record/release-on.ts";
-import { UNDO_TRIAL } from "../../plan/record/return-advice.ts";
 import { type Release, releaseBefore, runningRelease, type StageReleases } from "../releases/list-releases.ts";
 import { describeRelease } from "../releases/release-changes.ts";
 import { refuseOtherChange } from "./other-causes.ts";
@@ -14,7 +10,8 @@ import {
   reverts,
   type Targets,
 } from "./role-releases.ts";
-import { ambiguous, NOTHING_TO_ROLL_BACK, type RollbackAsked, type RollbackRefusal } from "./rollback-request.ts";
+import { ambiguous, type RollbackAsked, type RollbackRefusal } from "./rollback-request.ts";
+import { refuseUnrecordedTrial } from "./unmerged-changes.ts";
 
 type PullRequest = NonNullable<RollbackAsked["pullRequest"]>;
 
@@ -51,23 +48,8 @@ async function undoLastChange(role: RoleReleases, running: readonly Running[]): 
   if (returned.size > 0) return followReturned(role, running, returned);
 
   const targets = await undoNewest(role, running);
-  return "code" in targets ? targets : (refuseUnrecordedTrial(role, targets) ?? targets);
-}
-
-/** A trial is in no release until `reconcile` has recorded its merge, so the newest release may not be the last change. */
-function refuseUnrecordedTrial({ unit, stages, fleet }: RoleReleases, targets: Targets): RollbackRefusal | null {
-  const observedState = withCurrentNodeNames(fleet.observedState, fleet.state.nodes);
-  const nodes = stages
-    .flatMap((stage) => stage.nodes.map(({ name }) => name))
-    .filter((node) => releaseOn(node, unit, observedState).present?.commit === null);
-  if (nodes.length === 0) return null;
-
-  const message = `${unit} was applied unmerged on ${abbreviateList(nodes)}, and a rollback cannot undo that change`;
-  // With this code, the other roles of the request still go back.
-  if (targets.size === 0) return { code: NOTHING_TO_ROLL_BACK, message, hint: UNDO_TRIAL };
-
-  const text = "add --to to roll back only the other nodes (the change then stays while the role is held)";
-  return { ...ambiguous(message), hint: [...UNDO_TRIAL, { do: "follow", text }] };
+  const movesNodes = !("code" in targets) && targets.size > 0;
+  return (movesNodes ? refuseUnrecordedTrial(role) : null) ?? targets;
 }
 
 /** The other stages follow if they run what was rolled back. Once that is over, a later release in one of them leaves a choice. */

@@ -597,7 +597,7 @@
   test: test/unit/engine/rollback/merged-trials.test.ts
   title: that has failed on a node
   file: src/engine/rollback/select-targets.ts
-  find: 'refuseUnrecordedTrial(role, targets) ?? targets'
+  find: '(movesNodes ? refuseUnrecordedTrial(role) : null) ?? targets'
   replace: "targets"
 - name: core-advice-restores-twice
   test: test/invariants/data-days/rollback-with-data.test.ts

@@ -49,13 +49,17 @@ it("the log names the pull request of a change that all nodes had tried", async 
   expect((await laptop.log("role:web")).text).toContain(`#${number}`);
 });
 
-/** In a fleet without stages that runs v2, n1 has tried v3, which is now merged. */
-async function mergeTrial(): Promise<FleetDesk> {
+async function runSecondRelease(): Promise<FleetDesk> {
   const desk = new FleetDesk(NAMES, fleetFiles(NAMES, 1, "v1"));
   await desk.reconcile();
   desk.merge(fleetFiles(NAMES, 2, "v2"));
   await desk.reconcile();
+  return desk;
+}
 
+/** In a fleet without stages that runs v2, n1 has tried v3, which is now merged. */
+async function mergeTrial(): Promise<FleetDesk> {
+  const desk = await runSecondRelease();
   await desk.applyUnmerged(fleetFiles(NAMES, 3, "v3"), ["n1"]);
   desk.merge(fleetFiles(NAMES, 3, "v3"));
   return desk;
@@ -142,10 +146,7 @@ it.each([
   ["all nodes", NAMES, "nothing-to-roll-back"],
   ["one node", ["n1"], "ambiguous-rollback"],
 ])("a rollback names a trial on %s, and the command that undoes it", async (_, nodes, code) => {
-  const desk = new FleetDesk(NAMES, fleetFiles(NAMES, 1, "v1"));
-  await desk.reconcile();
-  desk.merge(fleetFiles(NAMES, 2, "v2"));
-  await desk.reconcile();
+  const desk = await runSecondRelease();
   await desk.applyUnmerged(fleetFiles(NAMES, 3, "v3"), nodes);
 
   const { error } = (await desk.rollBack("role:web")).document;
@@ -155,4 +156,25 @@ it.each([
 
   await desk.reconcile();
   expect(readSites(desk)).toEqual(["v2", "v2"]);
+});
+
+it("a rollback after a failed release names the node that has an unmerged fix", async () => {
+  const desk = await runSecondRelease();
+  desk.merge(fleetFiles(NAMES, 3, "v3"));
+  desk.faults = [{ node: "n1", fault: "effect-fails", step: 0, operation: 0, ...DISK_FULL }];
+  await desk.reconcile();
+  desk.faults = [];
+  await desk.applyUnmerged(fleetFiles(NAMES, 4, "v4"), ["n1"]);
+
+  expect((await desk.rollBack("role:web")).document.error.message).toMatch(/failed, .* applied unmerged on n1/);
+  expect(readSites(desk)).toEqual(["v4", "v2"]);
+});
+
+it("a rollback to the release before a trial advises the run that returns to it", async () => {
+  const desk = await runSecondRelease();
+  await desk.applyUnmerged(fleetFiles(NAMES, 3, "v3"));
+
+  const { error } = (await desk.rollBack("role:web", { to: "v2" })).document;
+  expect(error.message).toContain("applied unmerged on n1, n2");
+  expect(error.hint).toContain("rollcall reconcile");
 });
