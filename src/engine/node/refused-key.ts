@@ -22,7 +22,7 @@ export function assertSshKeyAccepted(outcomes: readonly NodeOutcome[]): void {
     `${shown.length} nodes refuse the SSH key of this run, and none accepts it. ${first.message}`,
     {
       code: "ssh-key-refused",
-      hint: "set ROLLCALL_SSH_KEY_FILE, or in a workflow the secret ROLLCALL_SSH_KEY, to the key that opens the nodes",
+      hint: "set ROLLCALL_SSH_KEY_FILE, or in a workflow the secret ROLLCALL_SSH_KEY, to the SSH private key for the nodes",
     },
   );
 }

@@ -178,7 +178,7 @@ describe("a mount that leaves source", () => {
     { type: "bind", source: "../shared/app.conf", target: "/a", read_only: true },
   ])("is named if it is written %j", (volume) => {
     expect(problems({ shop: mounting(volume) })).toEqual([
-      "mount-missing: on n1, shop/app mounts /srv/shared/app.conf by a path that leaves source, and nothing provides it",
+      "mount-missing: on n1, shop/app mounts /srv/shared/app.conf from outside its source directory, and nothing provides it",
     ]);
   });
 

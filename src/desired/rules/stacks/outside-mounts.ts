@@ -41,7 +41,7 @@ function describeMount({ at, label }: PlacedService, path: string): StackProblem
   return {
     at,
     code: "mount-missing",
-    message: `${label} mounts ${path} by a path that leaves source, and nothing provides it`,
+    message: `${label} mounts ${path} from outside its source directory, and nothing provides it`,
     hint: "Move it into source, or declare it in a role. If the node has it otherwise, write its absolute path.",
   };
 }
