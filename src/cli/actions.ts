@@ -58,8 +58,8 @@ export function addActionCommands(program: Command, run: ActionWrapper): void {
 
 function addDataCommands(program: Command, run: ActionWrapper): void {
   withActionOptions(program.command("backup"))
-    .description("back up the data of a role now, list its snapshots, or drill the newest")
-    .argument("<unit>", "the role, such as role:shop")
+    .description("back up the data of a role or a node now, list its snapshots, or drill the newest")
+    .argument("<unit-or-node>", "the role, such as role:shop, or a node for all of its data")
     .argument("[nodes...]", "node names or aliases (default: all nodes of the role)")
     .addOption(new Option("--list", "list the snapshots").default(false).conflicts(["drill", "dryRun"]))
     .option("--drill", "restore the newest backup beside the live data, and run its data_check", false)

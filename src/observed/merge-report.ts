@@ -1,4 +1,5 @@
 import type { NodeProxies, NodeReport } from "../model/observed/node-record.ts";
+import { withLastKnownBackups } from "./last-known-backups.ts";
 import { itemKey, meaningOf, type RecordedItem, recordedItems, rotatedSecrets, unitOfItem } from "./recorded-items.ts";
 
 /** A report from one check of a node, with a predicate for the units that the check covered. */
@@ -12,7 +13,11 @@ export interface NewReport {
  * Merges a new report into a node's previous one. Unchanged items keep their `discovered_at`, so that unchanged drift
  * serializes identically. Units that were not compared keep their old items, unless the machine was replaced.
  */
-export function mergedReport(previous: NodeReport | undefined, { report: next, isCompared }: NewReport): NodeReport {
+export function mergedReport(previous: NodeReport | undefined, newReport: NewReport): NodeReport {
+  return withLastKnownBackups(mergeItems(previous, newReport), previous);
+}
+
+function mergeItems(previous: NodeReport | undefined, { report: next, isCompared }: NewReport): NodeReport {
   const items = recordedItems(next.items);
   if (previous === undefined || previous.machine_id !== next.machine_id) return { ...next, items };
 

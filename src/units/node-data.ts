@@ -80,7 +80,7 @@ export function withDataContext(roles: readonly Assignment[], node: Node, state:
   const data: DataContext | null = backup && {
     backup,
     names: [node.name, ...node.aliases],
-    declared: new Set(all.map(({ set }) => set.name)),
+    declared: new Map(all.map(({ set }) => [set.name, set])),
     // A branch can be ahead of later merges, whose rollback must not return to the snapshot from before its trial.
     generation: state.mainGeneration === undefined ? state.fleet.generation : state.mainGeneration + 1,
     isRestoring: state.restoring === node.name,

@@ -7,6 +7,7 @@ import { isNamePattern } from "../../kit/name-pattern.ts";
 import { parseUnit, unitOfOwner } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { refuseCopiedFleet } from "../copied-fleet.ts";
+import { withLeadingNode } from "../data/data-subject.ts";
 import type { OpenedRun } from "../locked-run.ts";
 import { loadMainRun, type MainRun, type MainRunPorts, runOnMain } from "../main-run.ts";
 import { resolveSelectors, WHOLE_FLEET } from "../nodes/selectors.ts";
@@ -83,9 +84,10 @@ function completedEarlier({ message }: Refusal): CommandResult {
 
 function resolveSubject(
   state: DesiredState,
-  { unit, nodes }: ActionOptions,
+  options: ActionOptions,
   isInstalled: (unit: string) => boolean,
 ): Pick<PreparedAction["request"], "role" | "named"> | Refusal {
+  const { unit, nodes } = options.action.takesNodesAlone ? withLeadingNode(state, options) : options;
   const parsed = unit === null ? undefined : parseUnit(unit);
   const role =
     parsed?.kind === "role" && (state.roles.has(parsed.name) || isInstalled(unitOfOwner(parsed.name)))

@@ -2,31 +2,32 @@ import { NodeRepository } from "../../engine/data/node-repository.ts";
 import { nodeTarget } from "../../engine/node/node-work.ts";
 import { ExpectedError } from "../../kit/expected-error.ts";
 import { type ListedData, renderSnapshots } from "../../render/data/render-snapshots.ts";
-import { assignmentIn } from "../../units/assignment-in.ts";
+import { assignmentsOf } from "../../units/index.ts";
 import { dataOf } from "../../units/node-data.ts";
 import { snapshotsJson } from "../json/data.ts";
 import { loadMainRun, type MainRunPorts } from "../main-run.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
-import { resolveDataSubject } from "./data-subject.ts";
+import { resolveDataSubject, withLeadingNode } from "./data-subject.ts";
 
 /** Runs `rollcall backup --list`. The nodes read their repositories, and nothing is locked or recorded. */
 export async function runListSnapshots(
   ports: MainRunPorts,
-  unit: string,
+  first: string,
   names: readonly string[],
 ): Promise<CommandResult> {
   const main = await loadMainRun(ports);
   if ("exitCode" in main) return main;
 
   const { state } = main.merged;
-  const subject = resolveDataSubject(state, unit, names);
+  const { unit, nodes } = withLeadingNode(state, { unit: first, nodes: names });
+  const subject = resolveDataSubject(state, unit, nodes);
   if ("code" in subject) return refused(subject, EXIT.refused);
 
   const listed: ListedData[] = [];
   for (const node of subject.nodes) {
     const repository = new NodeRepository(nodeTarget(state, node), main.run);
-    const role = assignmentIn(state, unit, node.name);
-    for (const { set } of dataOf(role ? [role] : [])) {
+    const roles = assignmentsOf(node, state).filter((role) => unit === null || role.unit === unit);
+    for (const { set } of dataOf(roles)) {
       const place = { node: node.name, name: set.name };
       try {
         const { snapshots } = await repository.listSnapshots(set.name);
@@ -45,6 +46,6 @@ export async function runListSnapshots(
   return {
     exitCode: listed.some(({ error }) => error !== null) ? EXIT.failed : EXIT.ok,
     document: snapshotsJson(listed),
-    text: (paint) => renderSnapshots(unit, listed, paint),
+    text: (paint) => renderSnapshots(first, listed, paint),
   };
 }

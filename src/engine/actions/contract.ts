@@ -15,8 +15,10 @@ export interface OperatorAction {
   readonly interrupts: boolean;
   /** If true, it is refused while a selected node has part of a change, which it would put into effect. */
   readonly needsFinishedChanges: boolean;
+  /** Set if a node may be named in the place of its role. */
+  readonly takesNodesAlone?: true;
   /** Resolves its own arguments. `roles` are the verified roles of all candidates, or only `role` if there is one. */
-  prepare(role: string | null, roles: readonly Assignment[]): NodeTask | ActionRefusal;
+  prepare(role: string | null, roles: readonly Assignment[], named: readonly string[]): NodeTask | ActionRefusal;
 }
 
 /** What an action does on each node. `roles` are those that must work there afterwards, in their verified versions. */

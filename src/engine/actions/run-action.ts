@@ -65,7 +65,9 @@ export async function prepareAction(
 
   const logged = { nodes: [...named], ...selection.task.arguments, reason, comment };
   const isSameRequest = ({ first, end, activeAt }: ActionLog): boolean =>
-    end === null && !isExpired(activeAt, fleet.now) && requestWords(first).join(" ") === requestWords(logged).join(" ");
+    end === null &&
+    !isExpired(activeAt, fleet.now) &&
+    requestWords(role, first).join(" ") === requestWords(role, logged).join(" ");
   const continued = rerun ?? (request.fromStart ? undefined : logs.find(isSameRequest)) ?? null;
   const nodes = selection.selected.map(({ node }) => node);
 

@@ -70,6 +70,7 @@ export async function selectActionNodes(
   const task = action.prepare(
     role,
     candidates.flatMap(({ roles }) => roles),
+    named,
   );
   if ("code" in task) return task;
 

@@ -1,9 +1,13 @@
+import { groupBy } from "../../kit/group-by.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import { unitId } from "../../model/unit.ts";
 import { describeSkippedDrill } from "../../resources/data/backup-facts.ts";
+import { type DataSet, storageOf } from "../../resources/data/data-set.ts";
 import { dataStatusOf, installedBackup } from "../../resources/data/node-records.ts";
+import { updateEmptiness } from "../../resources/data/update-emptiness.ts";
 import { runBackupCommand, TRANSFER_MS } from "../../shell/backup/backup-operations.ts";
+import type { Assignment } from "../../units/contract.ts";
 import { dataOf } from "../../units/node-data.ts";
 import type { ActionAttempt, ActionOnNode, OperatorAction } from "../actions/contract.ts";
 import { compareWithFacts, type ObservedNode } from "../node/observe-node.ts";
@@ -11,24 +15,37 @@ import type { RunContext } from "../node/run-context.ts";
 import { applySteps } from "../visit/converge-node.ts";
 import { backupStep } from "./node-repository.ts";
 
-/** Returns the action that backs up the data of a role now, or drills its newest backup. */
+/** Returns the action that backs up the data of a role or of whole nodes now, or drills its newest backup. */
 export function backupAction(isDrill: boolean): OperatorAction {
   return {
     name: isDrill ? "drill" : "backup",
     interrupts: false,
     needsFinishedChanges: false,
-    prepare: (role) => ({
-      arguments: {},
-      whyUnfit: (roles) => {
-        if (roles.length === 0) return `no version of ${unitId("role", role ?? "")} from main is applied there`;
-        return dataOf(roles).length === 0 ? `${unitId("role", role ?? "")} has no stack or data directory there` : null;
-      },
+    takesNodesAlone: true,
+    prepare: (role, _roles, named) => ({
+      // Without the words, the log could not be told from that of a role with the name `nodes`.
+      arguments: role === null ? { words: [...named] } : {},
+      whyUnfit: (roles) => (dataOf(roles).length > 0 ? null : describeNoData(role, roles)),
       targets: (roles) => ({ services: [], stops: dataOf(roles).map(({ set }) => set.name) }),
       instancesOf: () => ({}),
       perform: (attempt, run) => runScript(isDrill, attempt, run),
       recheck: ({ work }) => ({ node: work.node.name, outcome: "converged", message: "" }),
     }),
   };
+}
+
+function describeNoData(role: string | null, applied: readonly Assignment[]): string {
+  if (role === null) return "no role with a stack or data directory is applied there";
+
+  const unit = unitId("role", role);
+  if (applied.length === 0) return `no version of ${unit} from main is applied there`;
+  return `${unit} has no stack or data directory there; for all of a node's data, name only the node`;
+}
+
+/** A stack without storage has nothing to drill, which must not fail the others. */
+function selectDrilled(sets: readonly DataSet[], { facts }: ObservedNode): readonly DataSet[] {
+  const stored = sets.filter((set) => storageOf(set, "covered").length > 0 || dataStatusOf(set.name, facts).saved);
+  return stored.length > 0 ? stored : sets;
 }
 
 async function runScript(
@@ -43,8 +60,12 @@ async function runScript(
   if (installedBackup(current.facts) === null)
     return { outcome: outcome("failed", "it takes no backups; give it a role with a backup resource"), after: current };
 
-  const names = dataOf(work.roles).map(({ set }) => set.name);
-  const step = backupStep([runBackupCommand({ command: isDrill ? "drill" : "save", names })]);
+  const sets = dataOf(work.roles).map(({ set }) => set);
+  const names = (isDrill ? selectDrilled(sets, current) : sets).map(({ name }) => name);
+  const step = backupStep([
+    ...updateEmptiness(sets, current.facts),
+    runBackupCommand({ command: isDrill ? "drill" : "save", names }),
+  ]);
   const patient = { ...current, work: { ...current.work, target: { ...work.target, visitTimeoutMs: TRANSFER_MS } } };
   const done = await applySteps(patient, [step], run);
   if (done.kind === "failure") return { outcome: outcome("unknown", done.message), after: null };
@@ -60,12 +81,13 @@ async function runScript(
 }
 
 function describeUnsaved(names: readonly string[], { facts }: ObservedNode): string {
-  const describe = (name: string): string => {
+  const describeCause = (name: string): string => {
     const uncovered = dataStatusOf(name, facts).uncovered?.filter(Boolean) ?? [];
-    const why = uncovered.length === 0 ? "it has no storage" : `data does not include ${abbreviateList(uncovered)}`;
-    return `${name} got no snapshot, because ${why}`;
+    return uncovered.length === 0 ? "there is no storage" : `data does not include ${abbreviateList(uncovered)}`;
   };
-  return names.map(describe).join("; ");
+  return [...groupBy(names, describeCause)]
+    .map(([cause, alike]) => `${alike.join(", ")} got no snapshot, because ${cause}`)
+    .join("; ");
 }
 
 function describeSkippedDrills({ work, facts }: ObservedNode): string {

@@ -6,6 +6,9 @@ import type { AgingKind } from "./contract.ts";
 /** The strongest proof comes first. `claimed` rests on a person's word, and is never added to the others. */
 export const BACKUP_STATES = ["checked", "drilled", "backed-up", "claimed", "not-backed-up"] as const;
 
+/** For data whose backup nobody expects of this node. */
+export const NEVER_OVERDUE = "9999-12-31T00:00:00.000Z";
+
 export interface BackupDetails {
   readonly state: (typeof BACKUP_STATES)[number];
   readonly backed_up_at: string | null;

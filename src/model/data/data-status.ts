@@ -13,6 +13,7 @@ export const DATA_FILES = [
   "saved",
   "failure",
   "empty",
+  "may-be-empty",
   "uncovered",
   "drilled",
   "drill-failure",
@@ -32,6 +33,9 @@ export const DATA_FILES = [
   "outdated",
 ] as const;
 export type DataFile = (typeof DATA_FILES)[number];
+
+/** The reason of a finding whose action restores data. */
+export const RESTORE = "restore";
 
 /** Lines of a `request`. A closed release writes its own, and withdraws it when it opens. */
 export const IS_CLOSED = "closed yes";
@@ -64,4 +68,9 @@ export function parseDataStatuses(lines: readonly string[]): ReadonlyMap<string,
 export function parseTimedLine(lines: readonly string[] | undefined): { at: string; text: string } | null {
   const [, seconds, text = ""] = /^(\d{1,10})(?: (.*))?$/.exec(lines?.[0] ?? "") ?? [];
   return seconds === undefined ? null : { at: new Date(Number(seconds) * 1000).toISOString(), text };
+}
+
+/** Returns whether the last backup was of storage that has never had a file. */
+export function wasSavedEmpty({ saved }: DataStatus): boolean {
+  return parseTimedLine(saved)?.text.split(" ")[1] === "empty";
 }

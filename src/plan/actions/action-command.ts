@@ -6,13 +6,18 @@ import type { LoggedRequest } from "./action-logs.ts";
 /** The fields of a logged request that belong to single actions. */
 export type ActionArguments = Pick<LoggedRequest, "services" | "words">;
 
-/** Returns the nodes and arguments as they are typed. A request continues an unfinished one that has the same words. */
-export function requestWords({
-  nodes,
-  services = [],
-  words,
-}: ActionArguments & Pick<LoggedRequest, "nodes">): string[] {
-  return words ?? [...nodes, ...services.flatMap((name) => ["--service", name])];
+/** Returns the role, the nodes and the arguments as they are typed. A request continues an unfinished one that has the same words. */
+export function requestWords(
+  role: string | null,
+  { nodes, services = [], words }: ActionArguments & Pick<LoggedRequest, "nodes">,
+): string[] {
+  return (
+    words ?? [
+      ...(role === null ? [] : [unitOfOwner(role)]),
+      ...nodes,
+      ...services.flatMap((name) => ["--service", name]),
+    ]
+  );
 }
 
 /** Each name is spelled out, so that the architecture test can try the command. */
@@ -30,6 +35,6 @@ export function actionCommand(
   role: string | null,
   request: ActionArguments & Pick<LoggedRequest, "nodes" | "comment">,
 ): string {
-  const command = COMMANDS[name]([...(role === null ? [] : [unitOfOwner(role)]), ...requestWords(request)]);
+  const command = COMMANDS[name](requestWords(role, request));
   return request.comment === null ? command : `/${command} ${REASON_FLAG}`;
 }

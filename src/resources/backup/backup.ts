@@ -8,6 +8,7 @@ import type { CompareContext, DeclaredResource, ResourceFinding, ResourceProblem
 import { backupFacts } from "../data/backup-facts.ts";
 import { BACKUP_ASSET } from "../data/data-set.ts";
 import { BACKUP_ENV_FILE, dataStatuses, INSTALLED_BACKUP, installedBackup } from "../data/node-records.ts";
+import { updateEmptiness } from "../data/update-emptiness.ts";
 import { driftFinding } from "../drift-finding.ts";
 import { declaredPath } from "../paths/declared-path.ts";
 import { resourceError } from "../paths/path-problems.ts";
@@ -59,14 +60,16 @@ export const backup: ResourceType<BackupSpec> = {
   queries: (spec) => ({ ...NO_QUERIES, probes: [INSTALLED_BACKUP, DATA_STATUSES, ...diskQueries(spec)] }),
   observe: (_resource, facts) => (installedBackup(facts) === null ? null : { installed: true }),
   compare,
-  actions: ({ spec, data }, { verb }) => {
+  actions: ({ spec, data }, { verb }, facts) => {
+    if (verb === "remove") return singleAction(verb, [removeBackup({})]);
+
     const activation = {
       file: BACKUP_ENV_FILE,
       settings: settingsOf(spec),
       names: data?.names ?? [],
       ...(data?.readsOwnRepository && { mustExist: true }),
     };
-    return singleAction(verb, [verb === "remove" ? removeBackup({}) : activateBackup(activation)]);
+    return singleAction(verb, [activateBackup(activation), ...updateEmptiness(data?.declared.values() ?? [], facts)]);
   },
   agingFacts: undeclaredFacts,
   seed: (node, spec, isLeaving) => {

@@ -1,20 +1,20 @@
 import { abbreviateList } from "../../kit/text.ts";
 import type { StatedFact } from "../../model/aging/aging-facts.ts";
-import type { BackupDetails } from "../../model/aging/backups.ts";
-import { type DataStatus, parseTimedLine } from "../../model/data/data-status.ts";
+import { type BackupDetails, NEVER_OVERDUE } from "../../model/aging/backups.ts";
+import { type DataStatus, parseTimedLine, wasSavedEmpty } from "../../model/data/data-status.ts";
 import { formatCommand } from "../../model/next-step.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { isAnonymousVolume } from "../compose/data/moved-data.ts";
 import { type BackupSettings, type DataSet, type DeclaredStorage, storageOf } from "./data-set.ts";
 import { dataStatusOf, installedBackup } from "./node-records.ts";
 
-/** For data whose backup nobody expects of this node. */
-const NEVER = "9999-12-31T00:00:00.000Z";
-
 /** The second of two missed backups starts up to half an hour late, and takes some time. */
 const GRACE_MS = 3_600_000;
 
 const OLD_SCRIPT = `its timer runs the script of version 0.7.0, until ${formatCommand("backup", "role:NAME")} runs for one of the node's roles`;
+
+/** The node lists the mounts of a service without any file as `SERVICE:TARGET (empty)`. */
+const EMPTY_MARK = " (empty)";
 
 const NO_BACKUP = { backed_up_at: null, drilled_at: null, failure: null, note: null, uncovered: [] } as const;
 
@@ -26,7 +26,7 @@ export function backupFacts(
 ): readonly StatedFact[] {
   const status = dataStatusOf(set.name, facts);
   const has = (...uses: readonly DeclaredStorage["use"][]): boolean => storageOf(set, ...uses).length > 0;
-  const fact = (details: BackupDetails, overdue_at = NEVER): readonly StatedFact[] => [
+  const fact = (details: BackupDetails, overdue_at = NEVER_OVERDUE): readonly StatedFact[] => [
     { kind: "backups", name: set.name.slice(0, 200), details, overdue_at },
   ];
   const claim = (note: string): readonly StatedFact[] => fact({ ...NO_BACKUP, state: "claimed", note });
@@ -41,7 +41,7 @@ export function backupFacts(
       ...recorded,
       failure: recorded.failure ?? describeEmptyHolder(set.holders, keys),
       note: describeRemarks(status, facts),
-      uncovered,
+      uncovered: wasSavedEmpty(status) ? uncovered.filter((key) => !key.endsWith(EMPTY_MARK)) : uncovered,
     };
     return fact(details, overdueAt(details, backup.intervalMs, facts));
   }
@@ -57,10 +57,9 @@ function hasUnseenVolume(name: string, { uncovered }: DataStatus, { stacks }: No
   return uncovered === undefined && mounts.some(({ source }) => isAnonymousVolume(source));
 }
 
-/** The node lists the mounts of a service without any file as `SERVICE:TARGET (empty)`. */
 function describeEmptyHolder(holders: readonly string[], listed: readonly string[]): string | null {
   const holder = holders.find((name) =>
-    listed.some((line) => line.startsWith(`${name}:`) && line.endsWith(" (empty)")),
+    listed.some((line) => line.startsWith(`${name}:`) && line.endsWith(EMPTY_MARK)),
   );
   return holder === undefined
     ? null
@@ -96,6 +95,7 @@ export function describeSkippedDrill(status: DataStatus): string | null {
 function describeRemarks(status: DataStatus, facts: NodeFacts): string | null {
   const unretired = parseTimedLine(status["aside-failure"]);
   const remarks = [
+    wasSavedEmpty(status) && "its storage had no file",
     describeSkippedDrill(status),
     unretired && status.aside && `replaced files stay in ${abbreviateList(status.aside)}: ${unretired.text}`,
     installedBackup(facts)?.hasOldScript && OLD_SCRIPT,
@@ -107,7 +107,7 @@ function describeRemarks(status: DataStatus, facts: NodeFacts): string | null {
 function overdueAt({ failure, backed_up_at }: BackupDetails, intervalMs: number, facts: NodeFacts): string {
   if (failure !== null) return new Date(0).toISOString();
   const sinceMs = backed_up_at === null ? installedBackup(facts)?.activeMs : Date.parse(backed_up_at);
-  return sinceMs === undefined ? NEVER : new Date(sinceMs + 2 * intervalMs + GRACE_MS).toISOString();
+  return sinceMs === undefined ? NEVER_OVERDUE : new Date(sinceMs + 2 * intervalMs + GRACE_MS).toISOString();
 }
 
 function limited(text: string): string {

@@ -7,6 +7,8 @@ export interface DataSet {
   readonly writers: readonly string[];
   /** The services that are databases or under `holds_data`, whose storage must not be empty. */
   readonly holders: readonly string[];
+  /** Whether it has storage that is saved as empty for as long as it has never had a file. */
+  readonly mayBeEmpty: boolean;
   /** The image of each service. */
   readonly images: ReadonlyMap<string, string>;
   /** Set if its releases save the data first, so that a rollback can restore it. */
@@ -44,8 +46,8 @@ export interface DataContext {
   readonly backup: BackupSettings;
   /** The node's name, and then its aliases. */
   readonly names: readonly string[];
-  /** The names of all data that the node's roles declare. */
-  readonly declared: ReadonlySet<string>;
+  /** All data that the node's roles declare, by its name. */
+  readonly declared: ReadonlyMap<string, Pick<DataSet, "name" | "mayBeEmpty">>;
   /** The fleet's generation, or 0 for a role that keeps an earlier version. */
   readonly generation: number;
   /** Whether this run may begin a requested restore. Any run finishes one that has begun. */

@@ -1,4 +1,5 @@
 import { abbreviateList } from "../../kit/text.ts";
+import { wasSavedEmpty } from "../../model/data/data-status.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { DataCapability, DeclaredResource } from "../contract.ts";
 import {
@@ -107,7 +108,8 @@ export class FirstStart<Resource extends DeclaredResource> {
   /** A stack may return to the files that it has left here. The ID alone proves nothing, because a reinstalled VM can keep it. */
   get #isKnownHere(): boolean {
     const hasFiles = this.selectEmpty(this.#saved).length < this.#saved.length;
-    return this.#isSameMachine && hasRecordOf(this.#set.name, this.#facts) && hasFiles;
+    const lacksNothing = hasFiles || wasSavedEmpty(dataStatusOf(this.#set.name, this.#facts));
+    return this.#isSameMachine && hasRecordOf(this.#set.name, this.#facts) && lacksNothing;
   }
 
   get #isSameMachine(): boolean {

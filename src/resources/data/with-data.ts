@@ -1,5 +1,7 @@
 import { sha256Hex } from "../../kit/digest.ts";
+import { RESTORE } from "../../model/data/data-status.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { NodeOperation } from "../../model/node/node-operation.ts";
 import { declareData } from "../../shell/backup/backup-operations.ts";
 import { DATA_STATUSES } from "../../shell/backup/backup-queries.ts";
 import type {
@@ -13,10 +15,11 @@ import type {
 import { driftFinding } from "../drift-finding.ts";
 import { findAwaitedData, mayAwaitData } from "./awaited-data.ts";
 import { backupFacts } from "./backup-facts.ts";
+import { hasRepository } from "./data-set.ts";
 import { dataStatusOf, INSTALLED_BACKUP } from "./node-records.ts";
+import { updateEmptiness } from "./update-emptiness.ts";
 
 const DATA_LIST = "data-list";
-export const RESTORE = "restore";
 
 /** Adds what all types that hold data share: the node's copy of the declaration, waiting for data, and the state of backups. */
 export function withData<R extends ResourceSpec>(
@@ -33,6 +36,11 @@ export function withData<R extends ResourceSpec>(
     return found === wanted ? null : text;
   };
 
+  const dueEmptiness = (resource: DeclaredResource<R>, facts: NodeFacts): readonly NodeOperation[] => {
+    const set = hasRepository(resource.data?.backup) ? data.setOf(resource) : null;
+    return set === null ? [] : updateEmptiness([set], facts);
+  };
+
   return {
     ...type,
     data,
@@ -45,14 +53,21 @@ export function withData<R extends ResourceSpec>(
       const set = mayAwaitData(resource) ? data.setOf(resource) : null;
       const finding = (set && findAwaitedData(resource, set, data, facts)) ?? type.compare(resource, facts, context);
       const isSettled = finding === null || (finding.verb === "noop" && finding.severity === "warn");
-      return isSettled && dueDeclaration(resource, facts) !== null ? driftFinding("write", [DATA_LIST]) : finding;
+      if (!isSettled) return finding;
+
+      // A missing permission waits for the next change, because an earlier version has given none.
+      const allowsTooMuch = set?.mayBeEmpty === false && dueEmptiness(resource, facts).length > 0;
+      return allowsTooMuch || dueDeclaration(resource, facts) !== null ? driftFinding("write", [DATA_LIST]) : finding;
     },
     actions: (resource, finding, facts) => {
       const text = dueDeclaration(resource, facts);
       const own = finding.reasons[0] === DATA_LIST ? [] : type.actions(resource, finding, facts);
-      if (text === null) return own;
+      const operations = [
+        ...(text === null ? [] : [declareData({ name: data.nameOf(resource), text })]),
+        ...dueEmptiness(resource, facts),
+      ];
+      if (operations.length === 0) return own;
 
-      const operations = [declareData({ name: data.nameOf(resource), text })];
       const declare: Action = { name: "declare", operations, timeoutMs: null, undo: null };
       // The preparations of a restore already need it.
       return [isRestoring(finding) ? { ...declare, isPreparation: true } : declare, ...own];

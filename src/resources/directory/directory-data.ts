@@ -1,9 +1,10 @@
 import * as z from "zod";
-import { DATA_NAME } from "../../model/data/data-status.ts";
+import { DATA_NAME, RESTORE, wasSavedEmpty } from "../../model/data/data-status.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { type ProbeQuery, probeAnswerLines } from "../../model/node/probe.ts";
 import { holdWriters, restoreDirectoryData, TRANSFER_MS } from "../../shell/backup/backup-operations.ts";
 import { DIRECTORY_FILLING } from "../../shell/backup/backup-queries.ts";
+import { DATABASE_DIRECTORY } from "../compose/data/data-services.ts";
 import type {
   Action,
   CompareContext,
@@ -16,7 +17,6 @@ import { awaitingFinding, isRestoreDue } from "../data/awaited-data.ts";
 import { FILLINGS, type Filling } from "../data/data-set.ts";
 import { declaredFilesIn } from "../data/declared-files.ts";
 import { dataStatusOf } from "../data/node-records.ts";
-import { RESTORE } from "../data/with-data.ts";
 import type { PathDeclaration } from "../paths/path-owner.ts";
 import { resourceError } from "../paths/path-problems.ts";
 import {
@@ -67,7 +67,15 @@ export const DIRECTORY_DATA: DataCapability<Declared> = {
 
     const storage = [{ key: path, source: path, places: [], use: "covered" } as const];
     const declaration = `${lines.join("\n")}\n`;
-    return { name: nameOf(resource), storage, writers: data.written_by, holders: [], images: new Map(), declaration };
+    return {
+      name: nameOf(resource),
+      storage,
+      writers: data.written_by,
+      holders: [],
+      mayBeEmpty: !DATABASE_DIRECTORY.test(path),
+      images: new Map(),
+      declaration,
+    };
   },
   withSiblings: withDeclaredFiles,
   fillingOf,
@@ -101,7 +109,8 @@ export function withDataDrift(
     );
   }
 
-  const filling = dataStatusOf(name, facts).saved && fillingOf(path, facts);
+  const status = dataStatusOf(name, facts);
+  const filling = status.saved && !wasSavedEmpty(status) && fillingOf(path, facts);
   return filling === "missing" || filling === "empty"
     ? awaitingFinding(resource, name, `${path} had files at its last backup, and is ${filling}`)
     : finding;

@@ -54,10 +54,18 @@ is_local_repository() {
 need_repository_disk() {
   local path
   is_local_repository || return 0
-  path=$(readlink -m -- "${RESTIC_REPOSITORY#local:}")
+  path=$(find_missing_disk "$(readlink -m -- "${RESTIC_REPOSITORY#local:}")")
+  [ -z "$path" ] || fail "the repository is below $path, which is not mounted; mount it, after moving away any files that it would hide"
+}
+
+# Prints the mount point at or above a path that lacks its disk, or nothing.
+find_missing_disk() {
+  local path="$1"
   while [ -n "$path" ] && ! mountpoint -q -- "$path"; do
-    ! is_meant_for_mount "$path" ||
-      fail "the repository is below $path, which is not mounted; mount it, after moving away any files that it would hide" || return
+    if is_meant_for_mount "$path"; then
+      printf '%s\n' "$path"
+      return
+    fi
     path=${path%/*}
   done
 }

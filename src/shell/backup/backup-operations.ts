@@ -56,6 +56,27 @@ export const declareData = defineOperation<{ readonly name: string; readonly tex
   inverse: ({ name }) => [restoreFile(dataFilePath(name, "declared"))],
 });
 
+/**
+ * Tells the node whether storage that has never had a file may be saved as empty. It is no part of the declaration,
+ * whose new text would be drift on every node that an earlier version has set up.
+ */
+export const declareEmptiness = defineOperation<{ readonly name: string; readonly mayBeEmpty: boolean }>(
+  "declare-emptiness",
+  {
+    shell: ({ name, mayBeEmpty }) =>
+      mayBeEmpty
+        ? `rc_my_store_for_backup ${renderDataFile(name, "may-be-empty")} ${quote("yes\n")}`
+        : `rm -f -- ${renderDataFile(name, "may-be-empty")}`,
+    functions: [stepsScript],
+    simulate: (node, { name, mayBeEmpty }) => {
+      if (!mayBeEmpty) return removeFile(node, dataFilePath(name, "may-be-empty"));
+      putFile(node, dataFilePath(name, "may-be-empty"), "yes\n");
+      return null;
+    },
+    inverse: ({ name }) => [restoreFile(dataFilePath(name, "may-be-empty"))],
+  },
+);
+
 /** Runs a command of the script for an operator, who also gets this version of the script. */
 export const runBackupCommand = defineOperation<simulated.BackupCommand>("run-backup-command", {
   shell: ({ command, names, units }) =>

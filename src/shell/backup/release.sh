@@ -45,8 +45,8 @@ save_before_release() {
   done <"$work/storage"
   mv -f -- "$work/adding" "$work/added" && list_storage || return
   [ -s "$work/storage" ] || fail "it has no storage that a backup covers" || return
-  # No backup may be empty, but a release must not wait for the first write.
-  if ! storage_has_files && [ ! -f "$own/saved-record" ]; then
+  # A database's backup may not be empty, but a release must not wait for the first write.
+  if ! storage_has_files && ! had_files; then
     save_replaced
     return
   fi

@@ -50,7 +50,7 @@ save_newest() {
   label_snapshot complete || return
   [ "$(latest_place)" -le "${id%-*}" ] || fail "another machine has restored this data since, so these backups do not count" || return
   store "$own/saved-record" "$(cat -- "$own/record")" || return
-  store "$own/saved" "$(date +%s) $snapshot" || return
+  store "$own/saved" "$(date +%s) $snapshot$(had_files || echo ' empty')" || return
   note_expired
 }
 
@@ -112,14 +112,33 @@ storage_has_files() { [ -n "$(walk_storage ! -type d ! -type s -print -quit)" ];
 
 need_files() {
   if storage_has_files; then return 0; fi
+  if may_be_empty; then
+    need_repository_disk && list_snapshots || return
+    # After a restore or on a new machine, only the repository knows of earlier files.
+    if awk '{ bytes = $7 } bytes > 0 { exit 1 }' "$work/snapshots"; then return 0; fi
+  fi
   store "$own/empty" yes
   fail "$(describe_no_files)"
+}
+
+# Succeeds if the last backup or restore had a file or a dump.
+had_files() {
+  [ -n "$(list_filled_keys)" ] || values_of storage "$own/saved-record" | cut -f 4 | grep -qvx 0
+}
+
+# Only the controller knows that no database uses the storage. What is on a missing disk is unknown.
+may_be_empty() {
+  local path
+  [ -f "$own/may-be-empty" ] && ! had_files || return 1
+  while IFS=$tab read -r _ _ _ path; do
+    [ -d "$path" ] && [ -z "$(find_missing_disk "$path")" ] || return 1
+  done <"$work/storage"
 }
 
 describe_no_files() {
   local keys
   keys=$(cut -f 1 "$work/storage" | paste -sd ' ' -)
-  if [ -f "$own/saved-record" ]; then
+  if had_files || [ -f "$own/may-be-empty" ]; then
     echo "$keys is missing or has become empty, so nothing was saved"
   else
     echo "there is no file in $keys; check where the service writes, or declare that it is no data${stack:+; Redis needs appendonly, or a dump}"

@@ -220,14 +220,14 @@ it("a backup that saves nothing fails", async () => {
   expect(await data.run(1, "backup", "role:bare")).toContain("no snapshot, because data does not include /mnt/photos");
 });
 
-it("an empty volume without a name fails no night, unless data includes it", async () => {
+it("an empty volume without a name fails no night, unless a service under holds_data needs it", async () => {
   const stack = `services: { app: { image: "${REGISTRY}/app:1.0", command: [sleep, "600"], volumes: ["/cache"] } }\n`;
   const commit = async (keys: string) => {
     const role = BARE["host-roles/bare.yaml"].replace("source: bare", `source: bare, ${keys}`);
     data.commit({ "host-roles/bare.yaml": role, "host-roles/bare/files/bare/compose.yaml": stack });
     await data.run(0, "reconcile");
   };
-  await commit('data: { "app:/cache": include }');
+  await commit('data: { "app:/cache": include }, holds_data: [app]');
   expect((await node.exec(`${SCRIPT} save compose:bare`)).stderr).toContain("there is no file in app:/cache");
   await commit("");
   expect(await data.night(node)).toBe("success");

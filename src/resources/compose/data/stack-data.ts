@@ -1,4 +1,4 @@
-import { SKIPS_JOBS } from "../../../model/data/data-status.ts";
+import { RESTORE, SKIPS_JOBS } from "../../../model/data/data-status.ts";
 import type { NodeFacts } from "../../../model/node/node-facts.ts";
 import type { PlannedContainer } from "../../../model/node/planned-container.ts";
 import { type ProbeQuery, probeAnswerLines } from "../../../model/node/probe.ts";
@@ -9,7 +9,6 @@ import type { DataCapability, DeclaredResource, ReviewableScript } from "../../c
 import { FILLINGS, lastingStorageOf } from "../../data/data-set.ts";
 import { declaredFilesIn } from "../../data/declared-files.ts";
 import { dataStatuses, dataStatusOf, hasRecordOf } from "../../data/node-records.ts";
-import { RESTORE } from "../../data/with-data.ts";
 import { type ComposeSpec, modelOf, stackServiceName } from "../compose-spec.ts";
 import { type ContainerCommand, dependenciesOf, type Mount, type ServiceModel } from "../project/stack-model.ts";
 import { isAnonymousVolume, isSystemPath } from "./moved-data.ts";
@@ -28,14 +27,16 @@ export const STACK_DATA: DataCapability<Stack> = {
     const isMeantToLast = (service: string): boolean =>
       spec.holds_data?.includes(service) === true ||
       saved.some(({ use, places }) => use === "covered" && places.some((place) => place.startsWith(`${service}:`)));
+    const lasting = services.filter(({ name, isJob }) => !isJob && isMeantToLast(name));
+    const needsFiles =
+      lasting.some(({ holdsData, isDatabase }) => holdsData || isDatabase) || saved.some(({ dump }) => dump);
 
     return {
       name: stackServiceName(spec.name),
       storage,
       writers: [...new Set(stalledPlaces.map((place) => place.replace(/:.*/s, "")))],
-      holders: services
-        .filter(({ name, holdsData, isJob }) => holdsData && !isJob && isMeantToLast(name))
-        .map(({ name }) => name),
+      holders: lasting.filter(({ holdsData }) => holdsData).map(({ name }) => name),
+      mayBeEmpty: saved.length > 0 && !needsFiles,
       images: new Map(services.map(({ name, image }) => [name, image])),
       returnsWithRelease: spec.rollback_data === true,
       declaration: declarationOf(spec, beside?.files ?? []),

@@ -1,3 +1,4 @@
+import { RESTORE } from "../../../model/data/data-status.ts";
 import type { NodeFacts } from "../../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../../model/node/node-operation.ts";
 import type { PlannedContainer } from "../../../model/node/planned-container.ts";
@@ -23,7 +24,7 @@ import {
 } from "../../../shell/compose/stack-operations.ts";
 import { encodeBase64Lines } from "../../../shell/text.ts";
 import type { Action, DeclaredResource, ResourceFinding } from "../../contract.ts";
-import { isRestoring, RESTORE } from "../../data/with-data.ts";
+import { isRestoring } from "../../data/with-data.ts";
 import { type ComposeSpec, modelOf, placeOf, stackServiceName } from "../compose-spec.ts";
 import { closedRelease, openingOf } from "../data/closed-steps.ts";
 import { whyChangeIsIrreversible } from "../data/irreversible-release.ts";

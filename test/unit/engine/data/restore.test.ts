@@ -49,6 +49,26 @@ describe("a rebuilt node", () => {
     },
   );
 
+  it.each(["a data directory", "a named volume", "an image's volume"] as const)(
+    "keeps the last known backup of %s on the board, until it starts without it",
+    async (storage) => {
+      const fleet = await started(["n1"], { storage });
+      const { desk } = fleet;
+      const board = async () => (await desk.board()).text.replace(/\s+/g, " ");
+      await desk.backUp("role:shop");
+      const [backedUp] = /was backed up .*? UTC/.exec(await board());
+
+      fleet.rebuild(fleet.nodes[0]);
+      for (const run of [() => desk.audit(), () => desk.reconcile(), () => desk.audit()]) {
+        await run();
+        expect(await board()).toContain(`${backedUp}; that is the last known backup`);
+      }
+
+      await desk.restore("n1", { unit: "role:shop", isEmpty: true });
+      expect(await board()).toContain("is not backed up");
+    },
+  );
+
   it("holds back no release of the other nodes", async () => {
     const fleet = await started(["n1", "n2", "n3"]);
     fleet.rebuild(fleet.nodes[0]);
