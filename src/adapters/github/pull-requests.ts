@@ -152,6 +152,7 @@ export function pullRequest(
     title: raw.title,
     state: raw.merged_at ? "merged" : raw.state === "closed" ? "closed" : "open",
     mergedAt: raw.merged_at,
+    ...("merged_by" in raw && raw.merged_at && raw.merged_by && { mergedBy: raw.merged_by.login }),
     draft: raw.draft ?? false,
     headSha: raw.head.sha,
     headBranch: raw.head.ref,

@@ -105,6 +105,8 @@ export interface PullRequest {
   readonly state: "open" | "closed" | "merged";
   /** When it was merged, in RFC 3339 format, or null if it was not. */
   readonly mergedAt: string | null;
+  /** The login that merged it. Lists of pull requests lack it. */
+  readonly mergedBy?: string;
   readonly draft: boolean;
   readonly headSha: string;
   readonly headBranch: string;

@@ -1,4 +1,4 @@
-import type { DecisionCode, PlanDocument } from "../../model/document/plan-document.ts";
+import type { DecisionCode, PlanDocument, PlanFinding } from "../../model/document/plan-document.ts";
 import type { UnattendedObstacle, UnattendedVerdict } from "../../model/document/unattended-verdict.ts";
 import { unitId } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
@@ -40,6 +40,11 @@ export function judgeUnattended(
     files: [...new Set(paths.map((path) => head.files.storedAs?.get(path) ?? path))],
     obstacles: distinct(obstacles),
   };
+}
+
+/** Returns whether an update is safe, or is kept from that only by the present state of its roles. */
+export function isHarmlessInItself(verdict: UnattendedVerdict | undefined): boolean {
+  return verdict?.obstacles.every(({ kind }) => kind === "plan") === true;
 }
 
 function serviceObstacles({ service, from, to, isChecked }: ImageUpdate): readonly UnattendedObstacle[] {
@@ -103,7 +108,7 @@ function planObstacles(
 ): readonly UnattendedObstacle[] {
   const own = units.filter(({ unit }) => updated.has(unit));
   const messages = [
-    ...blocks.map(({ code }) => `the plan is blocked by ${code}`),
+    ...blocks.map(describeBlock),
     // A new version would also restart a change that has failed, or that someone has paused.
     ...own.flatMap(({ unit, carries, supersedes }) =>
       carries !== undefined || supersedes.length > 0 ? `an earlier change of ${unit} is unfinished` : [],
@@ -114,6 +119,10 @@ function planObstacles(
     ),
   ];
   return messages.map((message) => ({ kind: "plan", message }));
+}
+
+export function describeBlock({ code }: PlanFinding): string {
+  return `the plan is blocked by ${code}`;
 }
 
 function distinct<Item>(items: readonly Item[]): Item[] {

@@ -4,12 +4,15 @@ import type { UnreviewedHold } from "../../../model/observed/node-record.ts";
 import { type Escalation, findEscalations } from "../../../plan/document/escalation.ts";
 import type { PlanDifference } from "../../../plan/document/plan-diff.ts";
 import { diffPlans } from "../../../plan/document/plan-diff.ts";
-import { mergeReviewedPlans, planOfUnits, unreviewedBaseline } from "../../../plan/document/reviewed-plan.ts";
+import { mergeReviewedPlans, unreviewedBaseline } from "../../../plan/document/reviewed-plan.ts";
 import type { CheckedMerge } from "../../rollout/reconcile-options.ts";
+import { readAdmittedWork } from "../plan/admitted-work.ts";
 import { type PlanCommits, recomputePlan } from "../plan/recomputed-plan.ts";
-import { findUnreviewedCombinations, type ShownCommit } from "./combined-results.ts";
+import { findUnreviewedCombinations } from "./combined-results.ts";
+import { allowDirectPushes } from "./direct-pushes.ts";
+import { type MergeEvidence, recheckUnread } from "./recheck-unread.ts";
 import { type ReviewPorts, type Reviews, reviewsOf } from "./reviews.ts";
-import { allowDirectPushes, findUnreadBuilds } from "./unread-changes.ts";
+import { listUnreadMerges, selectReadPlans, selectReviewedPlans } from "./unread-merges.ts";
 import { findUnreviewedHold } from "./unreviewed-hold.ts";
 
 /** The result of comparing what a merge would do with the plans that were reviewed. */
@@ -56,15 +59,13 @@ export async function checkEscalation(ports: ReviewPorts, merge: CheckedMerge): 
   }
 
   const since = base ?? recorded.commit;
-  const isHeld = (unit: string): boolean => held?.units.includes(unit) === true;
-  const admitted = [
-    { commit: recorded.commit, covers: (unit: string): boolean => !isHeld(unit) },
-    ...(base === null ? [] : [{ commit: base, covers: isHeld }]),
-  ];
-
   const reviews = await reviewsOf(ports, since, commit, branch.replace(/^origin\//, ""));
-  const compared = await compareWithReviews(ports, merge, fresh, reviews, admitted);
-  const found = [...(await findUnreadBuilds(ports, merge, fresh, since)), ...compared.escalations];
+  const unread = await listUnreadMerges(ports, merge, reviews, since);
+  const evidence = { fresh, reviews, unread, admitted: await readAdmittedWork(ports, observedState, commit) };
+
+  const recheck = await recheckUnread(ports, merge, evidence);
+  const compared = await compareWithReviews(ports, merge, evidence, recheck.passed);
+  const found = [...recheck.escalations, ...compared.escalations];
   const escalations =
     compared.kind === "reviewed" || held === undefined
       ? found
@@ -86,17 +87,13 @@ export async function checkEscalation(ports: ReviewPorts, merge: CheckedMerge): 
 async function compareWithReviews(
   ports: ReviewPorts,
   merge: CheckedMerge,
-  fresh: PlanDocument,
-  { plans, unknown, unreachable }: Reviews,
-  admitted: readonly Required<ShownCommit>[],
+  { fresh, reviews, unread, admitted }: MergeEvidence,
+  rechecked: readonly PlanDocument[],
 ): Promise<Pick<EscalationCheck, "kind" | "escalations" | "remedy" | "moved">> {
-  const { state, observedState } = merge;
-  const before: PlanDocument[] = [];
-  for (const [index, { commit, covers }] of admitted.entries()) {
-    const base = index === 0 ? null : commit;
-    const plan = await recomputePlan(ports, { merge: commit, base, observed: observedState.commit });
-    if (!("gone" in plan)) before.push(planOfUnits(plan, covers));
-  }
+  const { state } = merge;
+  const { unknown, unreachable } = reviews;
+  const plans = selectReviewedPlans(reviews, unread);
+  const before = admitted.plans;
 
   const judgeAsPushes = (escalations: readonly Escalation[]): ReturnType<typeof allowDirectPushes> => {
     const changed = { ...fresh, units: fresh.units.filter(({ unrelated }) => !unrelated) };
@@ -115,9 +112,11 @@ async function compareWithReviews(
     const kind = plans.length > 0 ? "partly-reviewed" : "not-reviewed";
     return { kind, ...(await judgeAsPushes(seriousEscalations(seen, fresh))), moved: [] };
   }
-  const seen = mergeReviewedPlans([...plans, ...before]) ?? fresh;
-  const shown = [...plans.flatMap(({ head: { commit } }) => (commit === null ? [] : { commit })), ...admitted];
-  const combined = await findUnreviewedCombinations(ports.repository, state, fresh, shown);
+
+  const seen = mergeReviewedPlans([...plans, ...before, ...rechecked]) ?? fresh;
+  const read = [...selectReadPlans(reviews, unread).values()];
+  const shown = [...read.flatMap(({ head: { commit } }) => (commit === null ? [] : { commit })), ...admitted.commits];
+  const combined = await findUnreviewedCombinations(ports.repository, state, fresh, { shown, unread });
   return {
     kind: "reviewed",
     escalations: [...findEscalations(seen, fresh), ...combined],

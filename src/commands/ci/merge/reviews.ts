@@ -20,8 +20,8 @@ export type ReviewPorts = RecomputePorts &
 
 /** The reviews of the commits that were merged since the last run. */
 export interface Reviews {
-  /** The reviewed plans, newest first. */
-  readonly plans: readonly PlanDocument[];
+  /** The posted plans by the numbers of their pull requests, newest first. */
+  readonly plans: ReadonlyMap<number, PlanDocument>;
   /** The pull requests that were merged, newest first. */
   readonly pullRequests: readonly (Pick<PullRequest, "number" | "url" | "headSha" | "author"> & {
     /** The approvals of the pull request, or null if GitHub did not return them. */
@@ -48,7 +48,7 @@ export async function reviewsOf(ports: ReviewPorts, since: string, head: string,
       : commits.map((commit) => ({ commit, pullRequest: numbers.get(commit) ?? null }));
 
   const unreachable = (why: string): Reviews => ({
-    plans: [],
+    plans: new Map(),
     pullRequests: [],
     commits: listed(),
     unknown: [],
@@ -75,7 +75,7 @@ export async function reviewsOf(ports: ReviewPorts, since: string, head: string,
   const older = commits[MAX_COMMITS];
   if (older !== undefined) unknown.push({ commit: older, why: `more than ${MAX_COMMITS} merges came at once` });
 
-  const plans: PlanDocument[] = [];
+  const plans = new Map<number, PlanDocument>();
   for (const pullRequest of merged.values()) {
     const kept = await storedPlans(ports.forge, pullRequest.headSha);
     if (kept.kind === "failed") return unreachable(kept.message);
@@ -83,7 +83,7 @@ export async function reviewsOf(ports: ReviewPorts, since: string, head: string,
       before: `${begun.get(pullRequest.number)}^`,
       head,
     });
-    if ("plan" in seen) plans.push(seen.plan);
+    if ("plan" in seen) plans.set(pullRequest.number, seen.plan);
     else unknown.push({ commit: pullRequest.headSha, why: seen.why });
   }
 

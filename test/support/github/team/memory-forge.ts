@@ -73,6 +73,7 @@ function pullRequestOf({ number, title, state, author, pull, updatedAt }: Issue)
     title,
     state: pull.merged ? "merged" : state,
     mergedAt: pull.merged ? new Date(updatedAt).toISOString() : null,
+    mergedBy: pull.mergedBy,
     draft: pull.draft,
     headSha: pull.headSha,
     headBranch: pull.headBranch,

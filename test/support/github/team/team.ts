@@ -115,13 +115,17 @@ export class Team {
   }
 
   /** Presses the merge button, and starts no job. Returns false if the pull request has conflicts. */
-  merge(number: number): boolean {
+  merge(number: number, mergedBy = "octocat"): boolean {
     const pull = this.pull(number);
     const merge = this.git.merged(this.git.main, pull.headSha);
     if (merge === null) return false;
     this.git.main = merge;
     this.git.subjects.set(merge, `Merge pull request #${number} from acme/${pull.headBranch}`);
-    const closed = { state: "closed", updatedAt: this.world.now, pull: { ...pull, merged: true, commits: [merge] } };
+    const closed = {
+      state: "closed",
+      updatedAt: this.world.now,
+      pull: { ...pull, merged: true, mergedBy, commits: [merge] },
+    };
     Object.assign(this.world.issues.get(number), closed);
     return true;
   }

@@ -1,10 +1,10 @@
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { runCiReplan } from "../../../../src/commands/ci/plan/replan-overlaps.ts";
 import { all, failsOn, PRODUCTION, role, STAGING, settings, shop } from "../../../support/github/team/shop.ts";
 import type { Team } from "../../../support/github/team/team.ts";
 
 const BOT = "renovate[bot]";
-const FLEET = { github: { unattended: [BOT] }, stages: [] };
+const FLEET = { github: { unattended: [BOT], allow_comments: ["rollback"] }, stages: [] };
 const STACK = "  - { type: compose, name: shop, source: shop }\n";
 
 const image = (tag: string, user = "app") => ({
@@ -149,4 +149,80 @@ it.each([
   await team.land(image("1.4", "root"), run);
   const status = statusOf(team, await team.open(image("1.5", "root"), BOT));
   expect(status).toContain("pending: Needs a review: an earlier change of role:cart is unfinished");
+});
+
+describe("the merge run of an update whose green status is out of date", () => {
+  const deployed = (team: Team) => /app:(\S+)/.exec(team.read("web-01", "/srv/shop/compose.yaml"))[1];
+
+  async function rolledBackUpdate({ isReplanned = false } = {}) {
+    const team = await stackTeam();
+    const first = await team.land(image("1.5"));
+    const number = await team.open(image("1.6"), BOT);
+    if (!isReplanned) team.forge.openPullRequests = async () => ({ kind: "ok", value: [] });
+    await team.command(first, '/rollcall rollback --reason "prices are 0"');
+    expect(statusOf(team, number)).toContain(isReplanned ? "pending" : "success");
+    return { team, number };
+  }
+
+  it.each([
+    ["GitHub answers", {}],
+    ["GitHub is down", { forge: null }],
+  ])("holds it after a rollback while %s, until it is accepted", async (_case, run) => {
+    const { team, number } = await rolledBackUpdate();
+    team.merge(number, BOT);
+    expect(await team.reconcile(run)).toMatchObject({ exitCode: 2, text: expect.stringContaining("is rolled back") });
+    await team.land(role("api", { limit: "2" }));
+    expect([deployed(team), team.read("web-01", "/etc/api")]).toEqual(["1.4", expect.stringContaining("limit=2")]);
+
+    await team.command(number, "/rollcall accept");
+    expect(deployed(team)).toBe("1.6");
+  });
+
+  it("lets a person's correction replace the held update", async () => {
+    const { team, number } = await rolledBackUpdate();
+    team.merge(number, BOT);
+    await team.reconcile();
+    await team.land(image("1.7"));
+    expect(deployed(team)).toBe("1.7");
+  });
+
+  it.each([
+    [BOT, "1.4"],
+    ["octocat", "1.6"],
+  ])("after a new plan has objected and %s has merged, leaves %s on the nodes", async (login, tag) => {
+    const { team, number } = await rolledBackUpdate({ isReplanned: true });
+    team.merge(number, login);
+    await team.reconcile();
+    expect(deployed(team)).toBe(tag);
+  });
+
+  it("keeps a hand edit that an audit has found since the plan", async () => {
+    const team = await stackTeam();
+    const number = await team.open(image("1.5"), BOT);
+    team.write("web-01", "/etc/cart", "edited\n");
+    await team.audit();
+    team.merge(number, BOT);
+    expect(await team.reconcile()).toMatchObject({ exitCode: 2, text: expect.stringContaining("/etc/cart") });
+    expect([deployed(team), team.read("web-01", "/etc/cart")]).toEqual(["1.4", "edited\n"]);
+  });
+
+  it("deploys it on top of a finished change of its role, which its plan did not show", async () => {
+    const team = await stackTeam();
+    const number = await team.open(image("1.5"), BOT);
+    await team.land(image("1.4", "shop"), { isOldWorkflow: true });
+    team.merge(number, BOT);
+    expect([(await team.reconcile()).exitCode, deployed(team)]).toEqual([0, "1.5"]);
+  });
+});
+
+it("an update's plan, which nobody reads, does not end the hold of another role", async () => {
+  const team = await stackTeam();
+  const numbers = [await team.open(role("api", { limit: "2" })), await team.open(role("api", { db: "db2" }))];
+  for (const number of numbers) team.merge(number);
+  await team.reconcile();
+
+  team.merge(await team.open(image("1.5"), BOT), BOT);
+  await team.reconcile();
+  expect(team.read("web-01", "/srv/shop/compose.yaml")).toContain("app:1.5");
+  expect(team.read("web-01", "/etc/api")).toBe("db=db1\nlimit=1\n");
 });

@@ -1,0 +1,93 @@
+import type { PlanDocument } from "../../../model/document/plan-document.ts";
+import type { Escalation } from "../../../plan/document/escalation.ts";
+import { planOfUnits } from "../../../plan/document/reviewed-plan.ts";
+import { needsPerson } from "../../../plan/unattended/needs-person.ts";
+import { describeBlock } from "../../../plan/unattended/unattended-verdict.ts";
+import { type BuildRecord, buildRecordPath, readBuildRecords } from "../../release/build-records.ts";
+import type { CheckedMerge } from "../../rollout/reconcile-options.ts";
+import type { AdmittedWork } from "../plan/admitted-work.ts";
+import { recomputePlan } from "../plan/recomputed-plan.ts";
+import type { ReviewPorts, Reviews } from "./reviews.ts";
+import { selectReadPlans, type UnreadMerge } from "./unread-merges.ts";
+
+/** What a merge run knows about the commits that it judges. */
+export interface MergeEvidence {
+  /** The plan of this run. */
+  readonly fresh: PlanDocument;
+  readonly reviews: Reviews;
+  readonly unread: readonly UnreadMerge[];
+  readonly admitted: AdmittedWork;
+}
+
+export interface Recheck {
+  readonly escalations: readonly Escalation[];
+  /** The plans that need no person, each limited to its own roles. */
+  readonly passed: readonly PlanDocument[];
+}
+
+/** Repeats the verdict of each unread merge, because a rollback, an audit or another merge may have come after it. */
+export async function recheckUnread(ports: ReviewPorts, main: CheckedMerge, evidence: MergeEvidence): Promise<Recheck> {
+  const { fresh, unread } = evidence;
+  const escalations: Escalation[] = [];
+  const passed: PlanDocument[] = [];
+
+  for (const merge of unread) {
+    const { parent, commit, build } = merge;
+    const units = await findDueUnits(ports, main, fresh, merge);
+    if (units.length === 0) continue;
+
+    // The run's own plan also has what people have merged meanwhile.
+    const own = await recomputePlan(ports, { base: parent, merge: commit, observed: main.observedState.commit });
+    const plan = "gone" in own ? fresh : own;
+    const reasons =
+      build === null
+        ? recheckUpdate(merge, plan, evidence)
+        : await recheckBuild(ports, main, { ...merge, build }, plan);
+
+    if (reasons.length === 0) passed.push(planOfUnits(plan, (unit) => units.includes(unit)));
+    for (const reason of reasons) {
+      const text = `${build === null ? "an unattended update" : "a release"} needs a person: ${reason}`;
+      escalations.push(...units.map((unit): Escalation => ({ code: "risk", unit, nodes: [], subject: "", text })));
+    }
+  }
+  return { escalations, passed };
+}
+
+/** Returns the roles of a merge that this run would change, and that no earlier run has admitted. */
+async function findDueUnits(
+  { repository }: ReviewPorts,
+  { recorded }: CheckedMerge,
+  fresh: PlanDocument,
+  { commit, units }: UnreadMerge,
+): Promise<readonly string[]> {
+  const wasJudged = recorded !== null && (await repository.lineage(recorded.commit, commit)).descends;
+  return fresh.units
+    .filter(({ unit, held, groups }) => units.includes(unit) && !held && groups.some(({ items }) => items.length > 0))
+    .map(({ unit }) => unit)
+    .filter((unit) => !wasJudged || recorded.unreviewed?.units.includes(unit));
+}
+
+function recheckUpdate(merge: UnreadMerge, plan: PlanDocument, { reviews, unread }: MergeEvidence): readonly string[] {
+  // Whoever has merged a later change of the same roles has read a plan with this update, or with its replacement.
+  const numbers = reviews.pullRequests.map(({ number }) => number);
+  const later = merge.pullRequest === null ? [] : numbers.slice(0, numbers.indexOf(merge.pullRequest));
+  const readPlans = selectReadPlans(reviews, unread);
+  const shown = later.flatMap((number) => readPlans.get(number)?.units ?? []).filter(({ unrelated }) => !unrelated);
+  if (merge.units.every((wanted) => shown.some(({ unit }) => unit === wanted))) return [];
+
+  // Later merges make the counters of this commit look stale. The run has checked those of main itself.
+  const blocks = plan.blocks.map(describeBlock);
+  const reasons = plan.unattended?.obstacles.map(({ message }) => message) ?? ["it no longer updates an image"];
+  return reasons.filter((reason) => !blocks.includes(reason));
+}
+
+async function recheckBuild(
+  { repository }: ReviewPorts,
+  { commit, observedState }: CheckedMerge,
+  { units, build }: UnreadMerge & { readonly build: BuildRecord },
+  plan: PlanDocument,
+): Promise<readonly string[]> {
+  const newest = (await readBuildRecords(repository, commit)).get(buildRecordPath(build));
+  if (newest === undefined) return [];
+  return needsPerson(plan, observedState, { units, reviewedRollback: newest.rollback }).map(({ message }) => message);
+}
