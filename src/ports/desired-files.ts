@@ -27,6 +27,8 @@ export interface SurroundingRepository {
   readonly prefix: string;
   /** Lists the repository paths of all tracked files. Only the first call asks git. */
   listTracked(): readonly string[];
+  /** Says which rule makes git ignore a path of the fleet, as in `.gitignore has *.env (line 3)`. Only a working tree can. */
+  findIgnoreRule?(path: string): string | null;
 }
 
 export interface DerivedCounters {

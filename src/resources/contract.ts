@@ -176,6 +176,8 @@ export interface ResourceProblem extends RefusalIfNew {
   readonly hint: string;
   /** Set if the problem is in one of the role's files, and not in its manifest. */
   readonly place?: { readonly file: string; readonly line: number; readonly column: number };
+  /** The path on the node of a file that the role lacks. The hint then depends on where the repository has it. */
+  readonly missingPath?: string;
 }
 
 /** A restart or reload of a service that is caused by a change to another resource. */
@@ -305,13 +307,16 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
   expand?(spec: R, list: (source: string) => readonly string[]): readonly WrittenResource[] | null;
   /**
    * Returns the parts of an expanded composite, after `resource`, which is one of them, has read their rendered content.
-   * `filesDirectory` is where the role's files are in the repository.
+   * `filesDirectory` is where the role's files are in the repository. `outer` are the resources above it at `outerPaths`.
    */
   complete?(
     resource: DeclaredResource<R>,
     parts: readonly DeclaredResource[],
     filesDirectory: string,
+    outer: readonly DeclaredResource[],
   ): readonly DeclaredResource[];
+  /** Returns the files and directories that a completed composite reads apart from its own parts, even missing ones. */
+  outerPaths?(spec: R): readonly string[];
   /** Returns the files that were parts of this composite in an earlier version, and are still on the node. */
   formerParts?(resource: DeclaredResource<R>, facts: NodeFacts): readonly FormerPart[];
   /** Returns whether the resource fills its directory with files that the repository does not list. */

@@ -11,6 +11,7 @@ import { listTrackedFiles, toPathspec } from "../git/referenced-paths.ts";
 import { isStagingFile } from "./atomic-write.ts";
 import { type DesiredEntry, resolveEntries, withReferencedEntries } from "./desired-entries.ts";
 import { executableInGit } from "./executable-files.ts";
+import { findIgnoreRule } from "./ignored-writes.ts";
 import { LazyFile } from "./lazy-file.ts";
 import { lineEndConversion } from "./line-endings.ts";
 import { listTrackedEntries } from "./referenced-files.ts";
@@ -59,7 +60,11 @@ export async function workingTreeFiles(root: string): Promise<WorkingTree> {
     paths: [...files.keys()],
     refused,
     storedAs,
-    repository: { prefix, listTracked: once(() => (gitDirectoryOf(root) === null ? [] : listTrackedFiles(root))) },
+    repository: {
+      prefix,
+      listTracked: once(() => (gitDirectoryOf(root) === null ? [] : listTrackedFiles(root))),
+      findIgnoreRule: (path) => findIgnoreRule(root, path),
+    },
     read(path) {
       const file = files.get(path);
       return file === undefined ? undefined : open(file, entries.has(file) ? isOwnConverted : isReferencedConverted);

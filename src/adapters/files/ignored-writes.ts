@@ -4,6 +4,7 @@ import { abbreviateList } from "../../kit/text.ts";
 import { isInDesiredDirectory } from "../../model/desired-paths.ts";
 import { gitDirectoryOf, workTreeOf } from "../git/git-directory.ts";
 import { runGit } from "../git/git-process.ts";
+import { runGitSync } from "../git/start-git.ts";
 
 interface IgnoredPath {
   /** Relative to the fleet. That of a directory ends with a slash. */
@@ -32,6 +33,14 @@ export async function refuseIgnoredWrites(root: string, paths: readonly string[]
     message: `nothing was written, because git would ignore ${abbreviateList(hiddenFiles)}: ${first.source} has ${abbreviateList([...rules])}`,
     hint: `add these lines to the end of the fleet's ${file}, and run the command again: ${lines.join(" ")}`,
   });
+}
+
+export function findIgnoreRule(root: string, path: string): string | null {
+  if (gitDirectoryOf(root) === null) return null;
+
+  const { out } = runGitSync(root, ["-c", "core.fsmonitor=false", "check-ignore", "--verbose", "--", path]);
+  const [, source, line, pattern] = /^(.*?):(\d+):([^!].*)\t/.exec(out.toString("utf8")) ?? [];
+  return pattern === undefined ? null : `${source} has ${pattern} (line ${line})`;
 }
 
 /** A fleet whose own directory is ignored is no part of the repository around it. */

@@ -12,7 +12,7 @@ export const RESOURCE_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
     "Merged Compose files set a variable, label or mount back to an earlier value. Compose 2 and 5 read that differently.",
   "compose-invalid": "A Compose file has a mistake. The message says which.",
   "compose-outside":
-    "A Compose file reads a file that is not in the stack's source, so a plan could not show its changes. Add it there.",
+    "A Compose file reads a file that is neither in the stack's source nor declared above the stack, so a plan could not show its changes.",
   "compose-unsupported": "A stack uses something that rollcall cannot plan, such as build. The hint has the way out.",
   "compose-variable":
     "A Compose file uses a variable that the stack's env does not set. Add it, or write $$ for a dollar sign.",

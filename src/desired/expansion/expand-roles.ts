@@ -181,7 +181,9 @@ function expandResources(
   for (const template of templates) {
     const { only, alias } = template;
     const expanded =
-      only === undefined || isSelected(only) ? catchExpansionError(() => template.expand(scope, aliases)) : [];
+      only === undefined || isSelected(only)
+        ? catchExpansionError(() => template.expand(scope, aliases, resources))
+        : [];
     if (expanded instanceof ExpansionError) {
       diagnostics.push(...expanded.diagnostics);
       continue;

@@ -13,7 +13,7 @@ import { isList, isMap, mapValues, typeName } from "../../templates/jinja/value.
 import { startCpuTimer } from "../../templates/time-limit.ts";
 import type { DraftEntry } from "../draft.ts";
 import { roleFilesDirectory } from "../layout.ts";
-import { completeComposites, needsCompletion } from "../roles/complete-composites.ts";
+import { completeEntry } from "../roles/complete-composites.ts";
 import type { IndexedResource, RoleFile } from "../roles/read-role.ts";
 import { readResource, readShippedResource } from "../roles/read-role.ts";
 import { withSecretMarks } from "../secret-marks.ts";
@@ -143,9 +143,13 @@ export class ResourceTemplate {
 
   /**
    * Expands the entry for one node: runs its loop and conditions, renders it and validates the result. `aliases` maps
-   * earlier entries to the ids of their instances.
+   * earlier entries to the ids of their instances, and `above` has their resources.
    */
-  expand(scope: VariableScope, aliases: ReadonlyMap<string, readonly string[]>): readonly IndexedResource[] {
+  expand(
+    scope: VariableScope,
+    aliases: ReadonlyMap<string, readonly string[]>,
+    above: readonly IndexedResource[],
+  ): readonly IndexedResource[] {
     const items = catchExpansionError(() => this.#items(scope));
     if (items instanceof ExpansionError) {
       // As in Ansible, `when: sites is defined` may guard a loop over `sites`.
@@ -158,7 +162,10 @@ export class ResourceTemplate {
     let limitMs = MAX_LOOP_MS;
     const hasUsed = items.length > 1 ? startCpuTimer() : null;
     return items.flatMap((item) => {
-      const resources = this.#conditionsHold(scope, item) ? this.#instance(scope, item, aliases) : [];
+      const parts = this.#conditionsHold(scope, item) ? this.#instance(scope, item, aliases) : [];
+      const resources = completeEntry(parts, above, (inputs, complete) =>
+        cached(this.#completed, this.#identities.keyOf(inputs), complete),
+      );
       if (this.#isTemplate) size += resources.reduce((sum, { declared }) => sum + (declared.content?.size ?? 0), 0);
       limitMs += MS_PER_RESOURCE * Math.max(1, resources.length);
       if (size > 8 * MAX_TEMPLATE_OUTPUT) throw this.#loopError("produces more than 32 MiB");
@@ -225,7 +232,7 @@ export class ResourceTemplate {
       this.#check({ ...fields, content }),
     );
 
-    const parts = resources.map((resource) => {
+    return resources.map((resource) => {
       // A composite resource marks those of its files that are templates.
       const isMarked = Reflect.get(resource.declared.spec, "template") === true;
       const text =
@@ -241,8 +248,6 @@ export class ResourceTemplate {
         return { ...resource, declared: withSecretMarks(declared, text ?? packed, (fields.mode ?? null) !== null) };
       });
     });
-    if (!parts.some(needsCompletion)) return parts;
-    return cached(this.#completed, this.#identities.keyOf(parts), () => completeComposites(parts));
   }
 
   /** Adds to `vars` those variables of `inherit_vars` that the node has. */

@@ -1,5 +1,5 @@
 import { groupBy } from "../../kit/group-by.ts";
-import { isWithin } from "../../kit/paths.ts";
+import { directoryOf, isWithin } from "../../kit/paths.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { declaredPath, isDeclaredPresent } from "../../resources/paths/declared-path.ts";
@@ -13,19 +13,64 @@ interface Part {
   readonly unstated?: readonly FileAttribute[] | undefined;
 }
 
-export function needsCompletion({ declared }: Part): boolean {
+function needsCompletion({ declared }: Part): boolean {
   return resourceType(declared.spec.type).complete !== undefined;
 }
 
 /** Lets each composite resource read its parts, once those have their content. */
 export function completeComposites(resources: readonly Part[]): readonly Part[] {
   if (!resources.some(needsCompletion)) return resources;
-  return [...groupBy(resources, ({ index }) => index)].flatMap(([index, parts]) => {
-    const whole = parts.find(needsCompletion)?.declared;
-    const all = parts.map(({ declared }) => declared);
-    const completed = whole && resourceType(whole.spec.type).complete?.(whole, all, roleFilesDirectory(whole.role));
-    return completed?.map((declared) => ({ index, declared })) ?? parts;
-  });
+
+  const completed: Part[] = [];
+  for (const parts of groupBy(resources, ({ index }) => index).values())
+    for (const part of completeEntry(parts, completed)) completed.push(part);
+  return completed;
+}
+
+/**
+ * Completes the parts of one entry with those resources above it that it reads. Each of them may name further ones.
+ * `share` may return an earlier result for the same inputs.
+ */
+export function completeEntry(
+  parts: readonly Part[],
+  above: readonly Part[],
+  share = (_inputs: readonly Part[], complete: () => readonly Part[]): readonly Part[] => complete(),
+): readonly Part[] {
+  const whole = parts.find(needsCompletion);
+  if (whole === undefined) return parts;
+
+  const completeWith = (outer: readonly Part[]): readonly Part[] => {
+    const completed = share([...parts, ...outer], () => completeParts(whole, parts, outer));
+    const further = findOuterParts(completed, above).filter((part) => !outer.includes(part) && reaches(part, whole));
+    return further.length === 0 ? completed : completeWith([...outer, ...further]);
+  };
+  return completeWith([]);
+}
+
+function completeParts(
+  { index, declared: whole }: Part,
+  parts: readonly Part[],
+  outer: readonly Part[],
+): readonly Part[] {
+  const resourcesOf = (some: readonly Part[]): readonly DeclaredResource[] => some.map(({ declared }) => declared);
+  const directory = roleFilesDirectory(whole.role);
+  const completed = resourceType(whole.spec.type).complete?.(whole, resourcesOf(parts), directory, resourcesOf(outer));
+  return completed?.map((declared) => ({ index, declared })) ?? parts;
+}
+
+/** Returns whether every node that gets `other` certainly gets the part too. */
+function reaches({ declared: { only } }: Part, other: Part): boolean {
+  return only === undefined || only.join() === other.declared.only?.join();
+}
+
+/** Returns the candidates that are at a path which one of these composites reads. */
+export function findOuterParts<Found extends Part>(
+  readers: readonly Part[],
+  candidates: readonly Found[],
+): readonly Found[] {
+  const paths = readers.flatMap(({ declared: { spec } }) => resourceType(spec.type).outerPaths?.(spec) ?? []);
+  if (paths.length === 0) return [];
+  return candidates.filter(({ declared }) => paths.some((path) => isWithin(declaredPath(declared) ?? "", path)));
 }
 
 /**
@@ -35,19 +80,33 @@ export function completeComposites(resources: readonly Part[]): readonly Part[] 
 export function placeImpliedDirectories(resources: readonly Part[]): readonly Part[] {
   if (!resources.some(({ declared }) => declared.isImplied)) return resources;
 
+  const readEntries = new Map(
+    resources
+      .filter(needsCompletion)
+      .map((whole) => [whole.index, findOuterParts([whole], resources).map(({ index }) => index)]),
+  );
+
   const placed: Part[] = [];
   for (const part of resources) {
-    const { isImplied, only } = part.declared;
+    const { isImplied } = part.declared;
     const path = isImplied ? declaredPath(part.declared) : null;
-    const isDeclared = ({ declared }: Part): boolean =>
-      declared.spec.type === part.declared.spec.type &&
-      declaredPath(declared) === path &&
-      isDeclaredPresent(declared) &&
-      (declared.only === undefined || declared.only.join() === only?.join());
+    const isDeclared = (other: Part): boolean =>
+      other.declared.spec.type === part.declared.spec.type &&
+      declaredPath(other.declared) === path &&
+      isDeclaredPresent(other.declared) &&
+      reaches(other, part);
     if (path !== null && placed.some(isDeclared)) continue;
 
-    const first = path === null ? -1 : placed.findIndex(({ declared }) => isWithin(declaredPath(declared) ?? "", path));
+    const first =
+      path === null ? -1 : placed.findIndex((other) => needsDirectory(other, path, readEntries.get(part.index)));
     placed.splice(first < 0 ? placed.length : first, 0, part);
   }
   return placed;
+}
+
+/** A stack's directory is created with its parents, which on a new machine the files that it reads beside it need too. */
+function needsDirectory({ index, declared }: Part, directory: string, readEntries: readonly number[] = []): boolean {
+  const path = declaredPath(declared) ?? "";
+  const isBeside = readEntries.includes(index) && !isWithin(directory, path) && isWithin(directory, directoryOf(path));
+  return isBeside || isWithin(path, directory);
 }

@@ -10,6 +10,7 @@ import type { DraftEntry } from "../draft.ts";
 import type { ProblemText } from "../problem-at.ts";
 import type { RoleFile } from "../roles/read-role.ts";
 import { diagnosticAtEntry, type ValidationRule } from "./rule.ts";
+import { withMissingFileAdvice } from "./stacks/missing-files.ts";
 
 /**
  * Diagnostic codes that are suppressed when a role has invalid resources, because the omitted resources may be the
@@ -18,7 +19,7 @@ import { diagnosticAtEntry, type ValidationRule } from "./rule.ts";
 const ABOUT_MISSING_SIBLINGS = new Set(["broken-unit-file", "unknown-resource"]);
 
 /** Runs each resource type's own validation on the resources of that type. */
-export const checkResourcesByType: ValidationRule = ({ roles }) =>
+export const checkResourcesByType: ValidationRule = ({ roles, files }) =>
   roles.flatMap((entry) => {
     const { resources, complete } = entry.value;
     if (validRoles.has(entry.value)) return [];
@@ -27,6 +28,7 @@ export const checkResourcesByType: ValidationRule = ({ roles }) =>
     const problems = resources.flatMap(({ index, declared }) =>
       problemsOf(declared, siblings)
         .filter(({ code }) => complete || !ABOUT_MISSING_SIBLINGS.has(code))
+        .map((problem) => withMissingFileAdvice(problem, { role: entry, index, declared }, files))
         .map(({ key, place, ...problem }) =>
           place === undefined
             ? diagnosticAtEntry(entry, ["resources", index, ...writtenPath(key, declared)], problem)

@@ -18,9 +18,10 @@ export interface ComposeSpec extends ResourceSpec {
   /** The key `path`. Under that name the engine would take the stack for the owner of the directory. */
   readonly directory: string;
   readonly state: "present" | "absent";
-  /** These three become resources of their own, so an expanded stack that is present has none of them. */
+  /** These four only decide the parts of the stack, so an expanded stack that is present has none of them. */
   readonly source?: string | undefined;
   readonly ship?: readonly string[] | undefined;
+  readonly dotenv?: boolean | undefined;
   readonly env?: StackVariables | undefined;
   readonly files?: readonly string[] | undefined;
   readonly profiles?: readonly string[] | undefined;
@@ -32,6 +33,7 @@ export interface ComposeSpec extends ResourceSpec {
     | Readonly<Record<string, { readonly user: string; readonly password: SecretReference }>>
     | undefined;
   readonly jobs?: readonly string[] | undefined;
+  readonly oneshots?: readonly string[] | undefined;
   readonly holds_data?: readonly string[] | undefined;
   readonly data?: Readonly<Record<string, "include" | "external" | "disposable" | StorageDump>> | undefined;
   readonly data_check?: Readonly<Record<string, ContainerCommand>> | undefined;
@@ -91,6 +93,10 @@ export const composeSchema = z
       .describe(
         "Name → value, or `{ secret_ref: … }`. It becomes `.env`, the only source of the Compose file's variables. A `.env` in source gives defaults.",
       ),
+    dotenv: boolean
+      .optional()
+      .meta({ default: true })
+      .describe("false: the `.env` that git tracks in source is left out on purpose, and gives no defaults."),
     files: relativePaths.describe(
       "The Compose files within source, in order. Default: `compose.yaml` or its older names, and an override file.",
     ),
@@ -120,7 +126,10 @@ export const composeSchema = z
       .optional()
       .describe("Host → `{ user, password: { secret_ref: … } }`. Other registries get root's own logins."),
     jobs: names.describe(
-      "Services that must exit 0. One that another awaits with `service_completed_successfully` is a job anyway.",
+      "Services that must exit 0 before the others change, such as a migration. One that another awaits with `service_completed_successfully` is a job anyway.",
+    ),
+    oneshots: names.describe(
+      "Services that must exit 0 too, but start together with the others, as with `docker compose up`.",
     ),
     holds_data: names.describe(
       "Services whose new image cannot be rolled back, and that never start without their storage. Default: those with a well-known database image.",

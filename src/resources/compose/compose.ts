@@ -41,6 +41,7 @@ const stack: ResourceType<ComposeSpec> = {
   guards: true,
   expand: expandStack,
   complete: completeStack,
+  outerPaths: (spec) => modelOf(spec).outerPaths,
   formerParts: formerFiles,
   problems,
   bind: (resource, { secrets }) => ({ ...resource, secrets }),

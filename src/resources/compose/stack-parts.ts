@@ -1,6 +1,7 @@
+import { relativePath } from "../../kit/paths.ts";
 import { listedSourceOf } from "../../model/desired-paths.ts";
 import { textContent } from "../../model/text-content.ts";
-import { replaceMarks, secretMark, secretReferences } from "../../templates/jinja/secret-marks.ts";
+import { replaceMarks, secretReferences } from "../../templates/jinja/secret-marks.ts";
 import type { ShippedFiles } from "../capabilities.ts";
 import { composeEnvText } from "../compose-env-text.ts";
 import type { DeclaredResource, WrittenResource } from "../contract.ts";
@@ -8,6 +9,7 @@ import { declaredPath } from "../paths/declared-path.ts";
 import { directoriesAbove } from "../paths/unsafe-path.ts";
 import { type ComposeSpec, projectVariables, type StackVariables } from "./compose-spec.ts";
 import { withAttributes } from "./file-attributes.ts";
+import { markSecrets, readOuterFiles } from "./outer-files.ts";
 import { type DefaultVariables, readDefaultVariables } from "./project/default-variables.ts";
 import { readStack } from "./project/read-stack.ts";
 import { fileProblems } from "./project/source-problems.ts";
@@ -21,7 +23,7 @@ export function expandStack(
   spec: ComposeSpec,
   list: (source: string) => readonly string[],
 ): readonly WrittenResource[] | null {
-  const { directory, env, timeout, rollback_after_jobs, project_vars, ensure_networks, ...rest } = spec;
+  const { directory, env, dotenv = true, timeout, rollback_after_jobs, project_vars, ensure_networks, ...rest } = spec;
   const source = spec.source === undefined ? undefined : listedSourceOf(spec, spec.source);
   const stack = {
     ...rest,
@@ -35,7 +37,7 @@ export function expandStack(
     timeout: timeout === undefined ? undefined : `${timeout}ms`,
   };
 
-  const names = source === undefined ? [] : list(source);
+  const names = source === undefined ? [] : list(source).filter((name) => dotenv || name !== ".env");
   if (spec.state === "absent") {
     const absentFiles = [...new Set([...names, ".env"])].map((name) => absentFile(`${directory}/${name}`));
     return [{ ...stack, source }, ...absentFiles];
@@ -75,6 +77,7 @@ export function completeStack(
   stack: DeclaredResource<ComposeSpec>,
   expanded: readonly DeclaredResource[],
   filesDirectory: string,
+  outer: readonly DeclaredResource[],
 ): readonly DeclaredResource[] {
   const { spec } = stack;
   if (spec.state === "absent" || expanded.length === 1) return expanded;
@@ -84,10 +87,12 @@ export function completeStack(
   const defaults = dotenv && readDefaultVariables(spec, dotenv, written.variables);
   const parts = defaults === undefined ? expanded : withDefaultVariables(expanded, spec, defaults);
 
-  const nameOf = (path: string): string => path.slice(spec.directory.length + 1);
-  const { files, variables } = stackInputs(parts, filesDirectory);
+  const nameOf = (path: string): string => relativePath(`${spec.directory}/`, path);
+  const { files: shipped, variables } = stackInputs(parts, filesDirectory);
+  const outerFiles = [...readOuterFiles(outer, filesDirectory)].filter(([path]) => !shipped.has(path));
+  const files = new Map([...shipped, ...outerFiles]);
   const { model, paths } = readStack(spec, files, variables);
-  const own = fileProblems(spec, [...files.keys()].map(nameOf), variables);
+  const own = fileProblems(spec, [...shipped.keys()].map(nameOf), variables);
   // Without its defaults, every variable of the stack would be reported as well.
   const problems = defaults?.problems.length ? defaults.problems : [...own, ...model.problems];
   const derived = { ...model, problems, ...(dotenv && { defaultsFile: dotenv.file }) };
@@ -151,8 +156,7 @@ export function stackInputs(
     const { source, vars = {} } = part.spec as { readonly source?: string; readonly vars?: StackVariables };
     if (part.content !== null)
       files.set(declaredPath(part) ?? "", { file: filesDirectory + source, content: part.content });
-    for (const [name, value] of Object.entries(vars))
-      variables.set(name, typeof value === "string" ? value : secretMark(value.secret_ref));
+    for (const [name, value] of markSecrets(vars)) variables.set(name, value);
   }
   return { files, variables };
 }

@@ -230,9 +230,9 @@ rc_st_explain() {
       problem='keeps crashing'
       [ "${rc_start_patience:-0}" != 0 ] || problem="$problem; the wait ended early, so set health_timeout if it needs time to settle"
       [ "$(rc_judge_container_exit docker "$id")" != early ] ||
-        problem="keeps exiting with status 0 within $rc_least_run_seconds seconds; if it is meant to end, list it under jobs"
+        problem="keeps exiting with status 0 within $rc_least_run_seconds seconds; if it is meant to end, give the stack oneshots: [$service]"
       ;;
-    'exited '*' 0') problem='exited with status 0; if it is meant to end, list it under jobs' ;;
+    'exited '*' 0') problem="exited with status 0; if it is meant to end, give the stack oneshots: [$service]" ;;
     'exited '*' 137') problem='was killed with status 137, perhaps for lack of memory' ;;
     'exited '*) problem="exited with status $exit_status" ;;
     *) problem="is $status" ;;
@@ -335,9 +335,18 @@ rc_st_fail_late() {
   local jobs="$1" service="$3"
   shift
   case " $jobs " in
-    *" $service "*) rc_fail step-timeout "the job $service is still running after $rc_timeout seconds; wait for it, or give the stack a longer timeout" ;;
+    *" $service "*) rc_fail step-timeout "the job $service is still running after $rc_timeout seconds; wait for it, or give the stack a longer timeout$(rc_st_name_unstarted "$service")" ;;
     *) rc_st_explain "$@" ;;
   esac
+}
+
+# Prints the services without a container, for which a job may be waiting.
+rc_st_name_unstarted() {
+  local job="$1" service names=''
+  for service in $(rc_st_ask_compose config --services | sort); do
+    [ -n "$(rc_st_containers "$service")" ] || names="${names:+$names, }$service"
+  done
+  [ -z "$names" ] || printf '. If it needs a service that has not been started (%s), move it from jobs to oneshots: [%s]' "$names" "$job"
 }
 
 # ID...: frees their names. Unlike a removal, that keeps their anonymous volumes for the next containers.

@@ -50,7 +50,7 @@ export const validateStack = defineOperation<StackValidation>("validate-stack", 
   shell: ({ stack, texts, objects, services }) =>
     inTurn([
       open(stack),
-      'rc_st_directory=$rc_st_record.staged && rm -rf -- "$rc_st_directory" && mkdir -- "$rc_st_directory"',
+      "rc_st_begin_staging",
       ...texts.map(({ name, text }) => `rc_st_stage ${quoteWords(name, text)}`),
       `rc_st_validate ${quote(grantLines(services))}`,
       ...objects.map(({ kind, name, digest }) => `rc_st_keep_settings ${quoteWords(kind, name, digest)}`),

@@ -170,7 +170,7 @@ describe("a bad change still fails", () => {
   afterAll(removeWork);
 
   it.each([
-    ["ends at once with status 0", "sleep 0.5", /keeps exiting with status 0.*list it under jobs/],
+    ["ends at once with status 0", "sleep 0.5", /keeps exiting with status 0.*give the stack oneshots/],
     ["crashes after an intended exit", "sleep 2.2; [ ! -e /tmp/ran ] && touch /tmp/ran", /keeps crashing/],
   ])("if its container %s", async (_what, script, message) => {
     commit("work", { services: (version) => ({ worker: container(script, version) }) });

@@ -13,6 +13,7 @@ import { findAmbiguousNames, findNetworkProblems } from "./networks.ts";
 import { findMissingMounts } from "./outside-mounts.ts";
 import type { NodeDeclarations, PlacedResource, PlacedService, StackProblem } from "./placed-service.ts";
 import { findUnreturnableData } from "./returning-data.ts";
+import { findIncompleteContexts, findSharedFileProblems } from "./shared-files.ts";
 
 const CHECKS: readonly ((node: NodeDeclarations) => readonly StackProblem[])[] = [
   findPortCollisions,
@@ -21,6 +22,8 @@ const CHECKS: readonly ((node: NodeDeclarations) => readonly StackProblem[])[] =
   findNetworkProblems,
   findAmbiguousNames,
   findMissingMounts,
+  findSharedFileProblems,
+  findIncompleteContexts,
   findEncryptedMounts,
   findUnreturnableData,
 ];

@@ -1,13 +1,11 @@
-import { isWithin, relativePath } from "../../../kit/paths.ts";
-import { keepsEmptyDirectory, readReferences } from "../../../model/desired-paths.ts";
+import { isWithin } from "../../../kit/paths.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import { isUnshippedFile } from "../../../resources/compose/data/mounted-files.ts";
-import { resolvePath } from "../../../resources/compose/project/compose-value.ts";
 import type { Mount } from "../../../resources/compose/project/stack-model.ts";
 import { resourceProvides } from "../../../resources/index.ts";
 import { declaredPath } from "../../../resources/paths/declared-path.ts";
-import { roleManifestPath } from "../../layout.ts";
 import type { NodeDeclarations, PlacedService, StackProblem } from "./placed-service.ts";
+import { findTrackedPath } from "./tracked-paths.ts";
 
 /**
  * Finds mounts such as `../shared/app.conf`, which look like files of the repository but are not shipped. Another role of
@@ -46,30 +44,13 @@ function describeMount({ at, label }: PlacedService, path: string): StackProblem
   };
 }
 
-/** Returns null unless a referenced stack would find tracked files at this mount in a checkout. */
-function describeTrackedMount(
-  { at, label, stack }: PlacedService,
-  path: string,
-  files: DesiredFiles,
-): StackProblem | null {
-  const manifest = roleManifestPath(at.role.stem);
-  const reference = readReferences(manifest, files.read(manifest)).find(({ index }) => index === at.index);
-  if (reference === undefined || files.repository === undefined) return null;
-
-  // The repository gets a directory of its own, so that a path which leaves it matches no file.
-  const top = "/repository/";
-  const target = resolvePath(relativePath(`${stack.directory}/`, path), top + reference.source);
-  const tracked = files.repository
-    .listTracked()
-    .find((file) => isWithin(top + file, target) && !keepsEmptyDirectory(file));
-  if (tracked === undefined || !target.startsWith(top)) return null;
-
-  const source = target.replace(top, "/");
-  const type = top + tracked === target ? "file" : "directory";
+function describeTrackedMount({ at, label }: PlacedService, path: string, files: DesiredFiles): StackProblem | null {
+  const tracked = findTrackedPath(at, path, files);
+  if (tracked === null || tracked.source === "") return null;
   return {
     at,
     code: "mount-unshipped",
-    message: `${label} mounts ${source}, whose edits in git reach no node`,
-    hint: `Declare it above the stack: { type: ${type}, path: ${JSON.stringify(path)}, source: ${JSON.stringify(source)} }`,
+    message: `${label} mounts ${tracked.source}, whose edits in git reach no node`,
+    hint: `Declare it above the stack: ${tracked.entry}`,
   };
 }

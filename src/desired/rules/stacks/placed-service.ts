@@ -34,3 +34,9 @@ export interface StackProblem {
   /** Set if the engine would refuse a container, or rollcall a release. Other problems are always warnings. */
   readonly isErrorIfNew?: true;
 }
+
+/** Returns an entry as its manifest has it, with the keys that its expansion has used up. */
+export function writtenKeysOf({ role, index }: PlacedResource): Readonly<Record<string, unknown>> {
+  const { resources } = role.source.value;
+  return Object(Array.isArray(resources) ? resources[index] : undefined);
+}

@@ -1,5 +1,5 @@
 import { sha256Hex } from "../../../kit/digest.ts";
-import { isWithin } from "../../../kit/paths.ts";
+import { isWithin, relativePath } from "../../../kit/paths.ts";
 import { stableJson } from "../../../kit/stable-json.ts";
 import { builtImageName } from "../../../model/node/image-build.ts";
 import { contentText, textContent } from "../../../model/text-content.ts";
@@ -17,6 +17,7 @@ import {
 import type { ProjectLoader } from "../project/load-project.ts";
 import { assignments } from "../project/normalize-service.ts";
 import type { Project } from "../project/service-inputs.ts";
+import { isRendered } from "../project/stack-files.ts";
 import type { StackBuild } from "../project/stack-model.ts";
 import { parseDockerIgnore, parseFormerDockerIgnore, selectEntries } from "./docker-ignore.ts";
 import { imagesOfDockerfile } from "./dockerfile-images.ts";
@@ -34,6 +35,7 @@ const MAX_MEBIBYTES = 16;
 interface Refusal {
   readonly why: string;
   readonly hint: string;
+  readonly missingPath?: string;
 }
 
 /** Returns the name by which Compose knows a service's image. */
@@ -50,9 +52,9 @@ export function readBuilds(
 ): { readonly builds: ReadonlyMap<string, StackBuild>; readonly problems: readonly ResourceProblem[] } {
   const builds = new Map<string, StackBuild>();
   const problems: ResourceProblem[] = [];
-  const refuse = (name: string, { why, hint }: Refusal): void => {
+  const refuse = (name: string, { why, ...advice }: Refusal): void => {
     const message = `${name} cannot be built, because ${why}`;
-    problems.push(loader.place(["services", name, "build"], { code: "compose-unsupported", message, hint }));
+    problems.push(loader.place(["services", name, "build"], { code: "compose-unsupported", message, ...advice }));
   };
 
   for (const [name, definition] of services.filter(([key]) => spec.build?.includes(key))) {
@@ -114,23 +116,41 @@ function refuseChainedBuild(build: StackBuild, builds: ReadonlyMap<string, Stack
   return { why: `its Dockerfile uses ${name}, which ${base.service} builds`, hint };
 }
 
+function buildKeysOf({ build }: ComposeMap): ComposeMap {
+  return isComposeMap(build) ? build : { context: build };
+}
+
+/** Returns where the node has the context of a service's build, and its Dockerfile. */
+export function buildPathsOf(
+  definition: ComposeMap,
+  directory: string,
+): readonly [context: string, dockerfile: string] {
+  const keys = buildKeysOf(definition);
+  const context = resolvePath(asText(keys.context) || ".", directory);
+  return [context, resolvePath(asText(keys.dockerfile) || "Dockerfile", context)];
+}
+
 function readBuild(service: string, definition: ComposeMap, project: Project, spec: ComposeSpec): StackBuild | Refusal {
   const { directory, files, variables } = project;
-  const keys = isComposeMap(definition.build) ? definition.build : { context: definition.build };
+  const keys = buildKeysOf(definition);
   const written = asText(keys.context) || ".";
-  const context = resolvePath(written, directory);
-  if (!isWithin(context, directory) || /^[/~]|:/.test(written)) {
+  const [context, dockerfilePath] = buildPathsOf(definition, directory);
+  const isNodesOwn = context === "/" || (/^[/~]/.test(written) && !isWithin(context, directory));
+  if (isNodesOwn || written.includes(":")) {
     const hint = written.includes(":")
       ? adviseOnRemoteContext(written, service, project)
-      : "Move it there, and write a relative path. To share a Dockerfile with other stacks, put a link to it in source.";
+      : "Move it there or declare it above the stack, and write a relative path.";
     return { why: `its context ${written} is not in source`, hint };
   }
 
-  const dockerfilePath = resolvePath(asText(keys.dockerfile) || "Dockerfile", context);
   const inline = keys.dockerfile_inline === undefined ? undefined : textContent(asText(keys.dockerfile_inline));
   const dockerfile = inline ?? files.get(dockerfilePath)?.content;
   if (dockerfile === undefined)
-    return { why: `source has no ${dockerfilePath.replace(`${directory}/`, "")}`, hint: "Add it, or fix its name." };
+    return {
+      why: `source has no ${relativePath(`${directory}/`, dockerfilePath)}`,
+      hint: "Add it, or fix its name.",
+      missingPath: dockerfilePath,
+    };
 
   const filesAt = (some: readonly string[]): StackBuild["files"] =>
     some.flatMap((path) => {
@@ -153,7 +173,7 @@ function readBuild(service: string, definition: ComposeMap, project: Project, sp
     target: asText(keys.target) || undefined,
   };
 
-  const templates = (spec.templates ?? []).map((name) => `${directory}/${name}`).filter((path) => paths.includes(path));
+  const templates = paths.filter((path) => isRendered(path, files, spec));
   const texts = [dockerfile, ...templates.flatMap((path) => files.get(path)?.content ?? [])].map(contentText);
   if ([stableJson(settings), ...texts].some(hasSecretTraces))
     return {

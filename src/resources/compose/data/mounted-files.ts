@@ -1,7 +1,7 @@
 import { isWithin } from "../../../kit/paths.ts";
 import type { DeclaredResource, ResourceProblem } from "../../contract.ts";
 import { type ComposeSpec, modelOf } from "../compose-spec.ts";
-import type { StackFiles } from "../project/stack-files.ts";
+import { isInSource, type StackFiles } from "../project/stack-files.ts";
 import type { Mount } from "../project/stack-model.ts";
 import { isSystemPath } from "./moved-data.ts";
 
@@ -20,7 +20,9 @@ export function isStorage(mount: Mount, shipped: StackFiles): boolean {
   // A record has one line for each source.
   if (!isWritable || isSystemPath(source) || isSystemPath(target) || /\p{Cc}| $/u.test(source)) return false;
   if (kind !== "path") return kind === "volume";
-  return !isUnshippedFile(mount) && ![...shipped.keys()].some((path) => isWithin(path, source));
+  return (
+    !isUnshippedFile(mount) && ![...shipped.keys()].some((path) => isWithin(path, source) && isInSource(path, shipped))
+  );
 }
 
 /** Warns about mounts in the stack's directory that nothing seems to fill. A command or a person still may. */

@@ -12,7 +12,7 @@ export interface ComposeMap {
 export type KeyPath = readonly (string | number)[];
 
 /** A problem in a Compose file, which is an error unless it says otherwise. */
-export type FileProblem = Pick<ResourceProblem, "code" | "message" | "hint" | keyof RefusalIfNew> & {
+export type FileProblem = Pick<ResourceProblem, "code" | "message" | "hint" | "missingPath" | keyof RefusalIfNew> & {
   readonly severity?: "warning";
 };
 

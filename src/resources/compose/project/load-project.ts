@@ -1,5 +1,5 @@
 import { cached } from "../../../kit/cached.ts";
-import { directoryOf } from "../../../kit/paths.ts";
+import { directoryOf, relativePath } from "../../../kit/paths.ts";
 import { stableJson } from "../../../kit/stable-json.ts";
 import type { ResourceProblem } from "../../contract.ts";
 import { type Ambiguity, findAmbiguities, isSettled } from "./ambiguities.ts";
@@ -15,6 +15,7 @@ import {
   type KeyPath,
   resolvePath,
 } from "./compose-value.ts";
+import { readIncludedVariables, withPassedVariables } from "./included-variables.ts";
 import type { VariableLookup } from "./interpolate.ts";
 import { mergeMaps, withoutKey } from "./merge-services.ts";
 import { withoutReplacedEntries } from "./named-entries.ts";
@@ -40,7 +41,11 @@ interface Scope {
   readonly directory: string;
   readonly services: ComposeMap;
   readonly document: ComposeDocument;
+  readonly defaults: Defaults;
 }
+
+/** The variables of an included project, over which those of the stack win. */
+type Defaults = ReadonlyMap<string, string>;
 
 interface Merged {
   readonly project: ComposeMap;
@@ -49,16 +54,25 @@ interface Merged {
 
 const NOTHING_MERGED: Merged = { project: {}, ambiguities: [] };
 
-/** The Compose files of a stack, merged into one project. It reads nothing outside the stack's source. */
+/** The Compose files of a stack, merged into one project. It reads only the files that it is given. */
 export class ProjectLoader {
   readonly problems: ResourceProblem[] = [];
   /** The names of the variables that the files refer to. */
   readonly variables = new Set<string>();
   /** The mounted paths that are written relative to a file, as absolute ones. */
   readonly relativeSources = new Set<string>();
+  /** The paths that `include` and `extends` name, even of missing files. */
+  readonly named = new Set<string>();
+  /** The `.env` that each included project reads if it exists. */
+  readonly dotenvs = new Set<string>();
+  /** The files from which included projects have taken variables. */
+  readonly variableFiles = new Set<string>();
+  readsAbsolutePaths = false;
   readonly #files: StackFiles;
   readonly #lookUp: VariableLookup;
   readonly #documents = new Map<string, readonly ComposeDocument[]>();
+  readonly #readings = new Map<string, readonly ComposeDocument[]>();
+  #directory = "";
   #includesLeft = MAX_INCLUDES;
   #ambiguities: readonly Ambiguity[] = [];
 
@@ -77,7 +91,8 @@ export class ProjectLoader {
 
   /** Merges these files, whose relative paths start in the directory of the first. */
   load(paths: readonly string[]): ComposeMap {
-    const { project, ambiguities } = this.#merge(paths, []);
+    this.#directory = directoryOf(paths[0] ?? "");
+    const { project, ambiguities } = this.#merge(paths, [], new Map());
     this.#ambiguities = ambiguities;
     return { ...project, services: mapMembers(project.services, normalizeService) };
   }
@@ -109,29 +124,34 @@ export class ProjectLoader {
     return document?.place(path, problem) ?? { severity: "error", ...problem, key: "source" };
   }
 
-  #read(path: string): readonly ComposeDocument[] {
-    return cached(this.#documents, path, () => {
+  #read(path: string, defaults: Defaults): readonly ComposeDocument[] {
+    return cached(this.#readings, JSON.stringify([path, ...defaults]), () => {
       const found = this.#files.get(path);
       if (found === undefined) return [];
       this.problems.push(...composeTextProblems(found));
       const text = new TextDecoder().decode(found.content.bytes());
-      const documents = readComposeFile({ file: found.file, text }, this.#lookUp, this.problems);
+      const documents = readComposeFile(
+        { file: found.file, text },
+        (name) => this.#lookUp(name) ?? defaults.get(name),
+        this.problems,
+      );
       documents.forEach(checkComposeKeys);
+      this.#documents.set(path, documents);
       return documents;
     });
   }
 
   /** Takes Compose's steps in its order. `including` are the files whose `include` has led here. */
-  #merge(paths: readonly string[], including: readonly string[]): Merged {
+  #merge(paths: readonly string[], including: readonly string[], defaults: Defaults): Merged {
     const directory = directoryOf(paths[0] ?? "");
     let merged = NOTHING_MERGED;
     for (const path of paths)
-      for (const document of this.#read(path)) {
-        const own = this.#includes(document, directory, [...including, path]).reduce(
+      for (const document of this.#read(path, defaults)) {
+        const own = this.#includes(document, directory, [...including, path], defaults).reduce(
           (all, included) => importResources(included, all, document),
           this.#sectionsOf(document, directory),
         );
-        const scope = { path, directory, document, services: composeMap(own.services) };
+        const scope = { path, directory, document, defaults, services: composeMap(own.services) };
         const services = mapMembers(own.services, (_service, name) => this.#extend(name, scope, []));
         merged = mergeDocument(merged, { ...own, services }, document);
       }
@@ -141,6 +161,7 @@ export class ProjectLoader {
   #sectionsOf(document: ComposeDocument, directory: string): ComposeMap {
     for (const written of writtenSources(document.value))
       if (written.startsWith(".")) this.relativeSources.add(resolvePath(written, directory));
+    this.readsAbsolutePaths ||= writtenVariableFiles(document).some(isAbsolute);
     return sectionsOf(document, directory);
   }
 
@@ -153,8 +174,10 @@ export class ProjectLoader {
   /** Returns the path of a file that a document refers to, or null after reporting that the stack lacks it. */
   #resolve(written: string, directory: string, report: (problem: FileProblem) => void): string | null {
     const path = resolvePath(written, directory);
+    this.named.add(path);
+    this.readsAbsolutePaths ||= isAbsolute(written);
     if (this.#files.has(path)) return path;
-    report(outsideSource(written));
+    report(written.includes(":") ? remoteFile(written) : outsideSource(path, this.#directory));
     return null;
   }
 
@@ -162,6 +185,7 @@ export class ProjectLoader {
     { value, report }: ComposeDocument,
     directory: string,
     including: readonly string[],
+    inherited: Defaults,
   ): readonly ComposeMap[] {
     return composeList(value.include).flatMap((entry, index): ComposeMap[] => {
       if (this.#includesLeft < 0) return [];
@@ -169,15 +193,18 @@ export class ProjectLoader {
       const here = (problem: FileProblem): void => report(["include", index], problem);
       const { path, ...settings } = isComposeMap(entry) ? entry : { path: entry };
       const paths = composeList(path).flatMap((entry) => this.#resolve(asText(entry), directory, here) ?? []);
-      if (Object.keys(settings).length > 0 || this.#files.has(`${directoryOf(paths[0] ?? "")}/.env`))
+      if (Object.keys(settings).length > 0)
         here({
           code: "compose-unsupported",
-          message: "an included file cannot have its own variables or project directory",
-          hint: "Give only its path, and move its variables to the stack's env.",
+          message: `an include cannot have ${Object.keys(settings).join(" or ")}`,
+          hint: "Give only its path. Its variables can be in a .env beside the included file.",
         });
 
       const again = paths.find((path) => including.includes(path));
-      if (again === undefined && this.#includesLeft-- > 0) return [this.#import(this.#merge(paths, including))];
+      if (again === undefined && this.#includesLeft-- > 0) {
+        const defaults = this.#readDefaults(paths[0], inherited);
+        return [withPassedVariables(this.#import(this.#merge(paths, including, defaults)), defaults)];
+      }
 
       // One such error is enough, and files that all include each other have very many cycles.
       this.#includesLeft = -1;
@@ -188,6 +215,20 @@ export class ProjectLoader {
       here({ code: "compose-invalid", message, hint: "Remove one reference." });
       return [];
     });
+  }
+
+  /** Adds the values of the `.env` beside an included file, unless the including project has them. */
+  #readDefaults(included: string | undefined, inherited: Defaults): Defaults {
+    if (included === undefined || directoryOf(included) === this.#directory) return inherited;
+
+    const path = `${directoryOf(included)}/.env`;
+    this.dotenvs.add(path);
+    const file = this.#files.has(path) ? this.#files.get(path) : undefined;
+    if (file === undefined) return inherited;
+
+    this.variableFiles.add(path);
+    const own = readIncludedVariables(file, (name) => this.#lookUp(name) ?? inherited.get(name), this.problems);
+    return new Map([...inherited, ...own]);
   }
 
   /** `extending` are the services whose `extends` has led here, each as `PATH NAME`. */
@@ -205,7 +246,7 @@ export class ProjectLoader {
     const path = file === undefined ? scope.path : this.#resolve(asText(file), scope.directory, here);
     if (path === null) return own;
 
-    const other = file === undefined ? scope : this.#scopeOf(path);
+    const other = file === undefined ? scope : this.#scopeOf(path, scope.defaults);
     if (other === null || !Object.hasOwn(other.services, asText(service)))
       return refuse(`there is no service ${asText(service)} to extend`);
 
@@ -218,9 +259,9 @@ export class ProjectLoader {
   }
 
   /** Compose ignores the `include` of a file whose services are extended. */
-  #scopeOf(path: string): Scope | null {
+  #scopeOf(path: string, defaults: Defaults): Scope | null {
     const directory = directoryOf(path);
-    const documents = this.#read(path);
+    const documents = this.#read(path, defaults);
     const { services } = this.#import(
       documents.reduce(
         (all, document) => mergeDocument(all, this.#sectionsOf(document, directory), document),
@@ -229,7 +270,7 @@ export class ProjectLoader {
     );
 
     const document = documents.at(-1);
-    return document === undefined ? null : { path, directory, document, services: composeMap(services) };
+    return document === undefined ? null : { path, directory, document, defaults, services: composeMap(services) };
   }
 }
 
@@ -293,10 +334,27 @@ function describeCycle(including: readonly string[], again: string, directory: s
     .join(" → ");
 }
 
-export function outsideSource(path: string): FileProblem {
+function writtenVariableFiles({ value }: ComposeDocument): readonly string[] {
+  return Object.values(composeMap(value.services))
+    .map(composeMap)
+    .flatMap(({ env_file, label_file }) => [...composeList(env_file), ...composeList(label_file)])
+    .map((entry) => asText(isComposeMap(entry) ? entry.path : entry));
+}
+
+function isAbsolute(written: string): boolean {
+  return /^[/~]/.test(written);
+}
+
+function remoteFile(address: string): FileProblem {
+  const hint = "Copy it into the stack's source, so that a plan can show its changes.";
+  return { code: "compose-outside", message: `${address} is a remote file`, hint };
+}
+
+export function outsideSource(path: string, directory: string): FileProblem {
   return {
     code: "compose-outside",
-    message: `${path} is not a file of the stack's source`,
-    hint: "Add it there, so that a plan can show its changes. Secrets go into the stack's env, or into a file under templates.",
+    message: `${relativePath(`${directory}/`, path)} is neither in the stack's source nor declared above the stack`,
+    hint: "Add it to the role, so that a plan can show its changes.",
+    missingPath: path,
   };
 }

@@ -1,11 +1,12 @@
 import { cached } from "../../../kit/cached.ts";
 import { sha256Hex } from "../../../kit/digest.ts";
+import { isWithin } from "../../../kit/paths.ts";
 import { stableJson } from "../../../kit/stable-json.ts";
 import type { FileContent } from "../../../model/file-content.ts";
 import type { EngineObject } from "../../../model/node/stack-change.ts";
 import type { ResourceProblem } from "../../contract.ts";
 import { resourceError } from "../../paths/path-problems.ts";
-import { readBuilds } from "../build/builds.ts";
+import { buildPathsOf, readBuilds } from "../build/builds.ts";
 import type { ComposeSpec } from "../compose-spec.ts";
 import { readClosing, rollbackDataProblems } from "../data/closed-stack.ts";
 import { hostNameProblems, unlistedDatabaseProblems } from "../data/data-services.ts";
@@ -18,11 +19,18 @@ import { firstReading } from "./first-reading.ts";
 import type { VariableLookup } from "./interpolate.ts";
 import { ProjectLoader } from "./load-project.ts";
 import { normalizeProjectName } from "./project-name.ts";
-import { engineName, type Project, usedObjects, variableFilesOf, variablesNamedBy } from "./service-inputs.ts";
+import {
+  engineName,
+  neededVariableFiles,
+  type Project,
+  usedObjects,
+  variableFilesOf,
+  variablesNamedBy,
+} from "./service-inputs.ts";
 import { isAwaitedAsJob, modelOfService, replicasOf } from "./service-model.ts";
 import { serviceProblems } from "./service-problems.ts";
 import { claimsOf } from "./stack-claims.ts";
-import type { StackFiles } from "./stack-files.ts";
+import { isInSource, type StackFiles } from "./stack-files.ts";
 import { EMPTY_STACK, type ServiceModel, type StackModel } from "./stack-model.ts";
 import { plainSecretProblems, variableFileProblems } from "./text-problems.ts";
 
@@ -44,14 +52,20 @@ export function readStack(spec: ComposeSpec, files: StackFiles, variables: Reado
   const [first] = files.values();
   const read = (): ReadStack => readProject(spec, files, variables);
   if (first === undefined) return read();
-  const contents = [...files].map(([path, { file, content }]) => [path, file, content.sha256, content.isExecutable]);
+  const contents = [...files].map(([path, { file, content, outer }]) => [
+    path,
+    file,
+    outer,
+    content.sha256,
+    content.isExecutable,
+  ]);
   const known = cached(readStacks, first.content, () => new Map<string, ReadStack>());
   return cached(known, JSON.stringify([spec, contents, [...variables]]), read);
 }
 
 function readProject(spec: ComposeSpec, files: StackFiles, variables: ReadonlyMap<string, string>): ReadStack {
   const { name, directory } = spec;
-  const isShipped = (file: string): boolean => files.has(`${directory}/${file}`);
+  const isShipped = (file: string): boolean => isInSource(`${directory}/${file}`, files);
   const names = spec.files ?? [MAIN_FILES, OVERRIDE_FILES].flatMap((candidates) => candidates.find(isShipped) ?? []);
   if (!names.every(isShipped) || !(spec.files ?? MAIN_FILES).some(isShipped)) {
     const missing = names.find((file) => !isShipped(file)) ?? "compose.yaml";
@@ -61,14 +75,14 @@ function readProject(spec: ComposeSpec, files: StackFiles, variables: ReadonlyMa
       `source has no ${missing}`,
       "Add it, or name the Compose files under files.",
     );
-    return { model: { ...EMPTY_STACK, problems: [problem] }, paths: [] };
+    return { model: { ...EMPTY_STACK, problems: [{ ...problem, missingPath: `${directory}/${missing}` }] }, paths: [] };
   }
 
   const { project, loader } = loadProject(spec, names, files, variables);
   const entries = Object.values(composeMap(project.value.services)).flatMap((service) =>
     variableFilesOf(composeMap(service)),
   );
-  const read = entries.map(({ path }) => path);
+  const read = [...entries.map(({ path }) => path), ...loader.variableFiles];
   const variableFiles = [...new Set(entries.filter(({ key }) => key === "env_file").map(({ path }) => path))];
   const paths = [...new Set([...loader.paths, ...read])].filter((path) => files.has(path));
 
@@ -83,9 +97,11 @@ function readProject(spec: ComposeSpec, files: StackFiles, variables: ReadonlyMa
     );
 
   const roots = names.map((file) => `${directory}/${file}`);
-  const first = loader.problems.some(isError)
-    ? project
-    : { ...project, value: firstReading(roots, files, lookUpIn(spec, variables)) };
+  // Version 0.4.0 refused an included project's own variables, so no node has its reading of those.
+  const first =
+    loader.problems.some(isError) || loader.variableFiles.size > 0
+      ? project
+      : { ...project, value: firstReading(roots, files, lookUpIn(spec, variables)) };
   const { services, objects, problems } = chooseReading(spec, project, first, loader);
   const { storage, problems: unfitData } = readStackStorage(spec, services, project, lookUpIn(spec, variables));
   const closing = spec.rollback_data || storage.some(({ dump }) => dump) ? readClosing(services, project) : undefined;
@@ -94,7 +110,9 @@ function readProject(spec: ComposeSpec, files: StackFiles, variables: ReadonlyMa
   const all = [
     ...ambiguousOverrideProblems(spec.files === undefined ? OVERRIDE_FILES.filter(isShipped) : []),
     ...[...new Set(read)].flatMap((path) => files.get(path) ?? []).flatMap(variableFileProblems),
-    ...variableFiles.flatMap((path) => files.get(path) ?? []).flatMap(plainSecretProblems),
+    ...[...new Set([...variableFiles, ...loader.variableFiles])]
+      .flatMap((path) => files.get(path) ?? [])
+      .flatMap(plainSecretProblems),
     ...problems,
     ...(problems.some(isError)
       ? []
@@ -106,13 +124,16 @@ function readProject(spec: ComposeSpec, files: StackFiles, variables: ReadonlyMa
   const readVariables = [
     ...new Set([...loader.variables, ...definitions.flatMap((entry) => [...variablesNamedBy(entry, project)])]),
   ];
-  const shipped = [...files.keys()];
+  const shipped = [...files.keys()].filter((path) => isInSource(path, files));
 
   return {
     model: {
       files: names,
       sources,
       shipped,
+      outerPaths: listOuterPaths(spec, project, loader),
+      readsAbsolutePaths: loader.readsAbsolutePaths,
+      includedDotenvs: [...loader.dotenvs],
       variables: [...variables.keys()],
       readVariables,
       variableFiles,
@@ -125,6 +146,21 @@ function readProject(spec: ComposeSpec, files: StackFiles, variables: ReadonlyMa
     },
     paths,
   };
+}
+
+/** A mounted file is none of these, because only the container reads it. */
+function listOuterPaths(spec: ComposeSpec, { value, files }: Project, loader: ProjectLoader): readonly string[] {
+  const { directory, build = [], profiles = [] } = spec;
+  const active = activeServices(value, profiles);
+  const variableFiles = active
+    .flatMap(([, service]) => neededVariableFiles(service, directory))
+    .map(({ path }) => path);
+  const built = active
+    .filter(([name]) => build.includes(name))
+    .flatMap(([, service]) => buildPathsOf(service, directory));
+
+  const outside = [...built, ...loader.dotenvs].filter((path) => !isWithin(path, directory));
+  return [...new Set([...loader.named, ...variableFiles, ...outside])].filter((path) => !isInSource(path, files));
 }
 
 type Reading = Pick<StackModel, "services" | "objects" | "problems">;
@@ -174,7 +210,10 @@ function modelOfProject(spec: ComposeSpec, project: Project, first: Project, loa
   );
 
   const ambiguous = services.flatMap(({ name }) => loader.ambiguitiesOf(name));
-  const own = distinctProblems([...loader.problems, ...ambiguous, ...unbuilt, ...found]);
+  // A service may only seem incomplete, because the file that it extends is missing.
+  const lacksFile = loader.problems.some(({ missingPath }) => missingPath !== undefined);
+  const ofServices = [...unbuilt, ...found].filter(({ missingPath }) => !lacksFile || missingPath !== undefined);
+  const own = distinctProblems([...loader.problems, ...ambiguous, ...ofServices]);
   const problems = own.some(isError)
     ? own
     : [
@@ -271,7 +310,7 @@ function selectionProblems(
   const services = composeMap(project.services);
   const profiles = Object.values(services).flatMap((service) => composeList(composeMap(service).profiles).map(asText));
   const unknown = (
-    key: "jobs" | "holds_data" | "start_first" | "build" | "profiles",
+    key: "jobs" | "oneshots" | "holds_data" | "start_first" | "build" | "profiles",
     what: string,
     known: readonly string[],
   ): ResourceProblem[] =>
@@ -291,6 +330,17 @@ function selectionProblems(
 
   return [
     ...unknown("jobs", "service", Object.keys(services)),
+    ...unknown("oneshots", "service", Object.keys(services)),
+    ...(spec.oneshots ?? [])
+      .filter((name) => spec.jobs?.includes(name))
+      .map((name) =>
+        resourceError(
+          "invalid-value",
+          "oneshots",
+          `${name} is under both jobs and oneshots`,
+          "Keep it under jobs if the other services must wait for it, and otherwise under oneshots.",
+        ),
+      ),
     ...unknown("holds_data", "service", Object.keys(services)),
     ...unknown("start_first", "service", Object.keys(services)),
     ...unknown("build", "service", Object.keys(services)),

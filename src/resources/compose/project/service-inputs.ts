@@ -9,7 +9,7 @@ import {
   resolvePath,
 } from "./compose-value.ts";
 import { networkNames } from "./container-privileges.ts";
-import type { StackFiles } from "./stack-files.ts";
+import { isInSource, type StackFiles } from "./stack-files.ts";
 import type { Mount } from "./stack-model.ts";
 
 /** A merged project with what surrounds it. Secrets are marks. */
@@ -55,7 +55,7 @@ export function usedObjects(service: ComposeMap): Readonly<Record<ObjectKind, re
 
 export function mountsOf(service: ComposeMap, project: Project): readonly Mount[] {
   const ofPath = (source: string, target: string, isWritable: boolean): Mount => {
-    return { kind: project.files.has(source) ? "shipped" : "path", source, target, isWritable };
+    return { kind: isInSource(source, project.files) ? "shipped" : "path", source, target, isWritable };
   };
   const volumes = Object.entries(composeMap(service.volumes)).flatMap(([target, written]): Mount[] => {
     const { type, read_only } = composeMap(written);
@@ -87,6 +87,13 @@ export function variableFilesOf(service: ComposeMap): readonly { key: string; pa
       const { path, required = "true" } = composeMap(entry);
       return { key, path: asText(path), isRequired: isTrue(required) };
     }),
+  );
+}
+
+/** Lists those of them that the role must provide. An optional one in the stack's directory is left to the node. */
+export function neededVariableFiles(service: ComposeMap, directory: string): ReturnType<typeof variableFilesOf> {
+  return variableFilesOf(service).filter(
+    ({ path, isRequired }) => path !== `${directory}/.env` && (isRequired || !isWithin(path, directory)),
   );
 }
 

@@ -17,6 +17,7 @@ import {
   type ServiceInputs,
   withoutMountedFiles,
 } from "./service-inputs.ts";
+import { isRendered } from "./stack-files.ts";
 import type { ServiceDigest, ServiceModel, StackBuild } from "./stack-model.ts";
 
 export function replicasOf({ scale, deploy }: ComposeMap): number {
@@ -40,7 +41,7 @@ function withScale({ scale: _scale, ...service }: ComposeMap, count: number | nu
 /** Returns the digest of a service's inputs, and the secrets in them and in the templates that it reads. */
 function digestOf({ settings, paths }: ServiceInputs, { files }: Project, spec: ComposeSpec): ServiceDigest {
   const inputs = stableJson(settings);
-  const templates = paths.filter((path) => spec.templates?.includes(path.slice(spec.directory.length + 1)));
+  const templates = paths.filter((path) => isRendered(path, files, spec));
   const texts = templates.map((path) => new TextDecoder().decode(files.get(path)?.content.bytes() ?? new Uint8Array()));
   return {
     digest: sha256Hex(inputs).slice(0, 16),
@@ -49,10 +50,12 @@ function digestOf({ settings, paths }: ServiceInputs, { files }: Project, spec: 
 }
 
 function digestWithoutRevisions({ settings, paths }: ServiceInputs, { files }: Project, spec: ComposeSpec): string {
-  const rendered = [".env", ...(spec.templates ?? [])].map((name) => `${spec.directory}/${name}`);
   const contents = paths.map((path) => {
     const content = files.get(path)?.content;
-    return [path, content && rendered.includes(path) ? new TextDecoder().decode(content.bytes()) : content?.sha256];
+    return [
+      path,
+      content && isRendered(path, files, spec) ? new TextDecoder().decode(content.bytes()) : content?.sha256,
+    ];
   });
   return sha256Hex(withoutRevisions(stableJson({ ...settings, files: Object.fromEntries(contents) }))).slice(0, 16);
 }
@@ -94,7 +97,7 @@ export function modelOfService(
     pullPolicy: build === null && (policy === "always" || policy === "never") ? policy : "missing",
     platform: asText(service.platform) || null,
     replicas: replicasOf(service),
-    isJob: spec.jobs?.includes(name) === true || isAwaitedAsJob(name, project.value),
+    isJob: [spec.jobs, spec.oneshots].some((listed) => listed?.includes(name)) || isAwaitedAsJob(name, project.value),
     hasHealthCheck: hasHealthCheck(service),
     holdsData: spec.holds_data?.includes(name) ?? isDatabase(image, mounts),
     isDatabase: isDatabase(image, mounts),

@@ -1,10 +1,9 @@
-import { isWithin } from "../../../kit/paths.ts";
 import { hasSecretTraces } from "../../../templates/jinja/secret-marks.ts";
 import type { ComposeSpec } from "../compose-spec.ts";
 import { asText, type ComposeMap, composeMap, type FileProblem, type KeyPath } from "./compose-value.ts";
 import { TRUST_KEYS } from "./container-privileges.ts";
 import { outsideSource } from "./load-project.ts";
-import { type Project, usedObjects, variableFilesOf } from "./service-inputs.ts";
+import { neededVariableFiles, type Project, usedObjects } from "./service-inputs.ts";
 import type { ServiceModel } from "./stack-model.ts";
 
 const IMAGE = /^[a-zA-Z0-9][\w./:-]{0,400}(@sha256:[0-9a-f]{64})?$/;
@@ -80,16 +79,13 @@ function restartProblems({ name, isJob }: ServiceModel, { restart, deploy }: Com
   const message = isOnFailure
     ? `${name} is restarted only after a failure, so it may stay down after a reboot`
     : `${name} has no restart policy, so it stays down after a reboot`;
-  const hint = "Write restart: unless-stopped, or list it under the stack's jobs if it is meant to end.";
+  const hint = `If it is meant to end, give the stack oneshots: [${name}]. Otherwise write restart: unless-stopped.`;
   return [[[], { code: "not-enabled", severity: "warning", message, hint }]];
 }
 
 function referenceProblems(model: ServiceModel, service: ComposeMap, project: Project): readonly ServiceProblem[] {
   const { directory, files, value } = project;
-  const unread = variableFilesOf(service).filter(({ path, isRequired }) => {
-    if (files.has(path) || path === `${directory}/.env`) return false;
-    return isRequired || !isWithin(path, directory);
-  });
+  const unread = neededVariableFiles(service, directory).filter(({ path }) => !files.has(path));
 
   const undefinedObjects = Object.entries(usedObjects(service)).flatMap(([kind, keys]) =>
     keys.flatMap((key) =>
@@ -107,7 +103,7 @@ function referenceProblems(model: ServiceModel, service: ComposeMap, project: Pr
 
   const unknown = model.dependsOn.filter((name) => !Object.hasOwn(composeMap(value.services), name));
   return [
-    ...unread.map(({ key, path }): ServiceProblem => [[key], outsideSource(path.replace(`${directory}/`, ""))]),
+    ...unread.map(({ key, path }): ServiceProblem => [[key], outsideSource(path, directory)]),
     ...undefinedObjects,
     ...unknown.map((name) => invalid("depends_on", `there is no service ${name}`, "Fix its name, or remove it.")),
   ];

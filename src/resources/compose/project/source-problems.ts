@@ -50,7 +50,7 @@ export function fileProblems(
         "invalid-value",
         "files",
         `${name} cannot be given to Compose`,
-        "Use plain names, and keep the first file directly in source. To share a file with other stacks, put a link to it in source.",
+        "Use plain names, and keep the first file directly in source. To share a file with other stacks, declare it above them, and use include or extends.",
       ),
     ),
   ];

@@ -12,6 +12,12 @@ export interface StackModel {
   readonly sources: readonly string[];
   /** The paths of the files in the stack's source. */
   readonly shipped: readonly string[];
+  /** The files and build contexts that Compose looks for, and that are not in the source. */
+  readonly outerPaths: readonly string[];
+  /** Whether a file names another by its absolute path, so that a copy in another directory cannot be validated. */
+  readonly readsAbsolutePaths: boolean;
+  /** The path of the `.env` that each included project would read. */
+  readonly includedDotenvs: readonly string[];
   /** The names in its `.env`. */
   readonly variables: readonly string[];
   /** The names that the Compose files take from `.env` if it has them. */
@@ -158,6 +164,9 @@ export const EMPTY_STACK: StackModel = {
   files: [],
   sources: [],
   shipped: [],
+  outerPaths: [],
+  readsAbsolutePaths: false,
+  includedDotenvs: [],
   variables: [],
   readVariables: [],
   variableFiles: [],

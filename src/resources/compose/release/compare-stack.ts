@@ -441,6 +441,6 @@ function troubleFinding(spec: ComposeSpec, stack: StackOnNode): ResourceFinding 
 
 function describeLoop({ service, lastExit }: ContainerFact): string {
   return lastExit === "early"
-    ? `${service} ${EARLY_EXITS}; if it is meant to end, list it under jobs`
+    ? `${service} ${EARLY_EXITS}; if it is meant to end, give the stack oneshots: [${service}]`
     : `${service} keeps crashing`;
 }

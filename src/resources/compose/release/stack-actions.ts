@@ -127,7 +127,7 @@ function planPreparations(
   const notesHashes = onNode.record !== null && (readsFiles || closed);
   if (notesHashes) add("read", noteHashes({ stack: spec.name, sources: modelOf(spec).sources }), true);
 
-  if (readsFiles) add("validate", validation(resource, created));
+  if (readsFiles) add("validate", validation(resource, created), !awaits_engine && !modelOf(spec).readsAbsolutePaths);
 
   const pulled = created.filter((service) => runningImageId(service, onNode) === undefined);
   if (pulled.length > 0) add("pull", pullImages({ stack: spec.name, images: imagesOf(resource, pulled) }));
@@ -201,7 +201,7 @@ function changeOf(
   const adopts = isTakeover(onNode);
   const previous = findPreviousPlace(spec, onNode);
 
-  const groups = groupInOrder(planned, services);
+  const groups = groupInOrder(planned, spec, onNode);
   const lastSwitch = groups.findLastIndex((group) => group.some(({ change }) => change.start_first));
   const whole = { planned: containers, services, containers: onNode.containers };
   const lingering = lingeringServices(whole);
@@ -239,11 +239,16 @@ function findPreviousPlace(spec: ComposeSpec, onNode: StackOnNode): StackChange[
 }
 
 /** Jobs come first. Reloads come last, because the new files may name a service that this change creates. */
-function groupInOrder(planned: readonly Planned[], services: readonly ServiceModel[]): readonly (readonly Planned[])[] {
+function groupInOrder(
+  planned: readonly Planned[],
+  spec: ComposeSpec,
+  onNode: StackOnNode,
+): readonly (readonly Planned[])[] {
+  const { services } = modelOf(spec);
   const reloaded = planned.filter(({ change }) => change.action === "reload");
   const others = planned.filter(({ change }) => change.action !== "reload");
 
-  const neededByJobs = servicesOfJobs(planned, services);
+  const neededByJobs = servicesOfJobs(planned, spec, onNode);
   const first = others.filter(({ service }) => neededByJobs.has(service.name));
   const later = others.filter(({ service }) => !neededByJobs.has(service.name));
 
@@ -284,11 +289,20 @@ function serviceBefore(
 }
 
 /** Returns the jobs that run and all that they depend on. The other services keep running until those have succeeded. */
-function servicesOfJobs(planned: readonly Planned[], services: readonly ServiceModel[]): ReadonlySet<string> {
+function servicesOfJobs(planned: readonly Planned[], spec: ComposeSpec, onNode: StackOnNode): ReadonlySet<string> {
+  const { services } = modelOf(spec);
   const jobs = planned
-    .filter(({ service, change }) => service.isJob && change.action !== "adopt")
+    .filter(
+      ({ service, change }) => service.isJob && change.action !== "adopt" && !spec.oneshots?.includes(service.name),
+    )
     .map(({ service }) => service.name);
-  return dependenciesOf(jobs, services);
+  if (jobs.length === 0) return new Set();
+
+  // Many jobs wait for their database without `depends_on`.
+  const databases = services.filter(
+    ({ name, isDatabase, isJob }) => isDatabase && !isJob && containersOf(name, onNode).every(isStopped),
+  );
+  return dependenciesOf([...jobs, ...databases.map(({ name }) => name)], services);
 }
 
 function actionOnNode({ action }: PlannedContainer): ServiceChange["action"] {

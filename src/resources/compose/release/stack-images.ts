@@ -5,6 +5,7 @@ import type { DeclaredResource } from "../../contract.ts";
 import { declaredPath } from "../../paths/declared-path.ts";
 import { type ComposeSpec, modelOf } from "../compose-spec.ts";
 import { describeUnknownData } from "../data/data-services.ts";
+import { readOuterFiles } from "../outer-files.ts";
 import { type ComposeMap, composeMap } from "../project/compose-value.ts";
 import { privilegesOf } from "../project/container-privileges.ts";
 import { loadProject } from "../project/read-stack.ts";
@@ -35,7 +36,13 @@ export function stackImages(
   });
 
   const { files, variables } = stackInputs(parts, "");
-  const { project, loader } = loadProject(spec, model.files, files, variables);
+  const read = siblings.filter((part) => model.outerPaths.includes(declaredPath(part) ?? ""));
+  const { project, loader } = loadProject(
+    spec,
+    model.files,
+    new Map([...files, ...readOuterFiles(read, "")]),
+    variables,
+  );
   const definitions = composeMap(project.value.services);
   const settings = Object.entries(definitions).map(([name, definition]) => {
     // No check covers a service outside the active profiles, so its image counts as a setting.
@@ -47,7 +54,8 @@ export function stackImages(
   const others = Object.entries(project.value).filter(([key]) => key !== "services" && !key.startsWith("x-"));
   const sources = [...loader.paths, variablesFile];
   return {
-    sources,
+    // Anything else may read an outer file too, so its edits never count as those of an image alone.
+    sources: sources.filter((path) => !model.outerPaths.includes(path)),
     rest: stableJson({ written, settings, others, variables: [...variables.keys()] }),
     services: model.services.map((service) =>
       imageOf(service, composeMap(definitions[service.name]), project, sources, spec),

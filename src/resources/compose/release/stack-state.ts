@@ -131,7 +131,7 @@ export function stackState(spec: ComposeSpec, facts: NodeFacts): ServiceState | 
 }
 
 function describeExit({ service, exitCode }: ContainerFact): string {
-  return `${service} exited with status ${exitCode}${exitCode === 0 ? "; if it is meant to end, list it under jobs" : ""}`;
+  return `${service} exited with status ${exitCode}${exitCode === 0 ? `; if it is meant to end, give the stack oneshots: [${service}]` : ""}`;
 }
 
 /** Returns what reports show of a stack. Restart counts and container ids are left out, because they change by themselves. */

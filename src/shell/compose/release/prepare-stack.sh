@@ -1,3 +1,10 @@
+# The copy is below the stack's whole path, so that a name with ../ stays in the temporary directory.
+rc_st_begin_staging() {
+  rc_st_directory=$rc_st_record.staged$rc_st_directory
+  rm -rf -- "$rc_st_record.staged" || return
+  mkdir -p -- "$rc_st_directory"
+}
+
 # Writes one of the files that `rc_st_validate` reads.
 rc_st_stage() {
   local name="$1" text="$2"
@@ -10,10 +17,10 @@ rc_st_validate() {
   if rc_st_compose config -q; then
     rc_st_check_grants staged "$grants"
   else
-    rc_fail config-refused "$(printf '%s\n' "$rc_st_said" | sed "s|$rc_st_directory/||g")"
+    rc_fail config-refused "$(printf '%s\n' "$rc_st_said" | sed "s|$rc_st_record.staged||g")"
   fi
   status=$?
-  rm -rf -- "$rc_st_directory"
+  rm -rf -- "$rc_st_record.staged"
   return "$status"
 }
 

@@ -79,10 +79,10 @@ it("a service that only names the built image gets each new build", async () => 
 const many = Object.fromEntries(Array.from({ length: 1001 }, (_, index) => [`image/${index}`, "x"]));
 
 it.each<[string, object, Partial<StackText>]>([
-  ["its context ../other is not in source", built("../other"), {}],
-  ["its context /srv/shop/image is not in source", built("/srv/shop/image"), {}],
+  ["source has no ../other/Dockerfile", built("../other"), {}],
+  ["its context /srv/other is not in source", built("/srv/other"), {}],
   ["its context https://example.org/a.git is not in source", built("https://example.org/a.git"), {}],
-  ["source has no /etc/passwd", built({ context: "image", dockerfile: "/etc/passwd" }), {}],
+  ["source has no ../../etc/passwd", built({ context: "image", dockerfile: "/etc/passwd" }), {}],
   ["source has no Dockerfile", built("."), {}],
   ["its build has network", built({ context: "image", network: "host" }), {}],
   ["its build has secrets", built({ context: "image", secrets: ["a"] }), {}],

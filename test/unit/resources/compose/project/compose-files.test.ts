@@ -97,7 +97,7 @@ it.each<[string, Partial<StackText>, string]>([
     { files: app({}, { include: ["oci://example.org/x"] }) },
     "compose.yaml:6 oci://example.org/x is",
   ],
-  ["an env_file outside source", { files: app({ env_file: "../x" }) }, "compose.yaml:5 /srv/x is not a file"],
+  ["an env_file outside source", { files: app({ env_file: "../x" }) }, "compose.yaml:5 ../x is neither in"],
   ["a service that extends itself", { files: app({ extends: "app" }) }, "compose.yaml:5 it extends itself"],
   ["another project name", { files: app({}, { name: "old" }) }, "compose.yaml:5 the project is named old"],
   ["broken YAML", { files: { "compose.yaml": "services:\n  a: [" } }, "compose.yaml:2 "],

@@ -1,0 +1,90 @@
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: Compose has the same syntax for its variables
+// What `docker compose up -d` starts in a checkout is taken over and deployed.
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { StackNode, service } from "./support/stack-node.ts";
+
+const CHECKOUT = "/home/deploy/stacks";
+const SHARING = ["wiki", "blog", "docs"];
+let node: StackNode;
+
+const inspect = (stacks: string[]) =>
+  node.sh(`docker inspect -f '{{.Id}} {{.State.StartedAt}}' ${stacks.map((name) => `${name}-app-1`).join(" ")}`);
+const readVariable = async (name: string) =>
+  (await node.sh(SHARING.map((stack) => `docker exec ${stack}-app-1 sh -c 'echo $${name}'`).join("\n"))).split("\n");
+
+beforeAll(async () => {
+  node = await StackNode.start("project-files");
+});
+afterAll(() => node?.stop());
+
+it("stacks that read files beside them are taken over without a restart, and the files keep their owner", async () => {
+  const picky = ["sh", "-c", "[ $$GREETING != bad ] && exec app"];
+  const files = {
+    "common.env": "GREETING=hello\n",
+    "shared/.env": "LEVEL=1\n",
+    "shared/base.yaml": {
+      services: { app: service({ env_file: "../common.env", environment: ["LEVEL=${LEVEL:-0}"] }) },
+    },
+    "wiki/compose.yaml": { services: { app: service({ env_file: ["../common.env", "../secret.env"] }) } },
+    "blog/compose.yaml": {
+      services: { app: { extends: { file: "../shared/base.yaml", service: "app" }, command: picky } },
+    },
+    "docs/compose.yaml": { include: ["../shared/base.yaml"] },
+  };
+  await node.startByHand(CHECKOUT, { ...files, "secret.env": `KEY=${node.secrets.KEY}\n` }, SHARING);
+  const before = await inspect(SHARING);
+
+  node.writeRole("sites", [
+    { type: "file", path: `${CHECKOUT}/common.env`, source: "/stacks/common.env" },
+    { type: "env", path: `${CHECKOUT}/secret.env`, format: "compose", vars: { KEY: { secret_ref: "env:KEY" } } },
+    { type: "directory", path: `${CHECKOUT}/shared`, source: "/stacks/shared" },
+    ...SHARING.map((name) => ({ type: "compose", name, source: `/stacks/${name}`, path: `${CHECKOUT}/${name}` })),
+  ]);
+  await node.merge(0, files);
+  expect(await inspect(SHARING)).toBe(before);
+  expect(await node.sh(`cd ${CHECKOUT}; stat -c %U common.env shared shared/base.yaml | uniq`)).toBe("deploy");
+});
+
+it("a bad edit of the shared file is rolled back in all stacks, and later runs restart none", async () => {
+  const untouched = await inspect(["docs"]);
+  expect(await node.merge(1, { "common.env": "GREETING=bad\n" })).toMatch(/rolled.back/);
+  expect(await readVariable("GREETING")).toEqual(["hello", "hello", "hello"]);
+  expect(await inspect(["docs"])).toBe(untouched);
+
+  const restored = await inspect(SHARING);
+  await node.run(1, "reconcile");
+  await node.merge(0, { "common.env": "GREETING=hello\n" });
+  expect(await inspect(SHARING)).toBe(restored);
+});
+
+it("a good edit and a new secret reach their readers, as Compose by hand agrees", async () => {
+  node.secrets.KEY = "the $econd `key`";
+  await node.merge(0, { "common.env": "GREETING=welcome\n", "shared/.env": "LEVEL=2\n" });
+  expect(await readVariable("GREETING$LEVEL$KEY")).toEqual([`welcome${node.secrets.KEY}`, "welcome0", "welcome2"]);
+
+  const deployed = await inspect(SHARING);
+  await node.sh(SHARING.map((name) => `cd ${CHECKOUT}/${name}; docker compose up -d 2>&1`).join("\n"));
+  expect(await inspect(SHARING)).toBe(deployed);
+  await node.run(0, "audit");
+});
+
+it("a job reaches a new database without depends_on, and a oneshot the application", async () => {
+  const waitFor = (command: string) => ["sh", "-c", `until ${command}; do sleep 1; done`];
+  const services = {
+    db: service({ image: node.database }),
+    migrate: service({ restart: "no", command: waitFor("wget -qO- db:8000") }),
+    app: service({ env_file: "/opt/new/absolute.env" }),
+    seed: service({ restart: "on-failure", command: waitFor("wget -qO- app:8000") }),
+  };
+  const stack = { type: "compose", name: "shop", source: "/stacks/shop", path: "/opt/new/shop" };
+  node.writeRole("shop", [
+    { type: "file", path: "/opt/new/absolute.env", content: "GREETING=new\n" },
+    { ...stack, jobs: ["migrate"], oneshots: ["seed"] },
+  ]);
+  await node.merge(0, { "shop/compose.yaml": { services } });
+
+  expect(await node.sh("docker logs shop-seed-1")).toContain("greeting=new");
+  const migrated = await node.sh("docker inspect -f '{{.State.FinishedAt}}' shop-migrate-1");
+  const started = await node.sh("docker inspect -f '{{.State.StartedAt}}' shop-app-1");
+  expect(Date.parse(migrated)).toBeLessThan(Date.parse(started));
+});

@@ -1,0 +1,164 @@
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: Compose has the same syntax for its variables
+import { describe, expect, it } from "vitest";
+import { loadDesired } from "../../../../../src/desired/load-desired.ts";
+import { repositoryFiles } from "../../../../support/desired/repository-files.ts";
+import { FLEET_WITH_SECRETS, node, role } from "../../../../support/desired/text-files.ts";
+import { installed } from "../memory-shop.ts";
+import { PASSWORD, service } from "../stack-fleet.ts";
+
+const JINJA = "syntax: jinja\n";
+const stack = (keys = "", name = "wiki") =>
+  `{ type: compose, name: ${name}, source: /stacks/${name}, path: /opt/co/${name}, ${keys} }`;
+const app = (keys = "") => `services: { app: { image: "app:\${TAG:-1}", restart: always, ${keys} } }`;
+const COMMON = "{ type: file, path: /opt/co/common.env, source: /stacks/common.env }";
+const READER = { "wiki/compose.yaml": app("env_file: ../common.env"), "common.env": "A=1\n" };
+
+/** `stacks` are the files below `stacks/`. */
+function load(entries: string[], stacks: Record<string, string>, more = "", others = {}) {
+  const { state, diagnostics } = loadDesired(
+    repositoryFiles({
+      "roster/fleet.yaml": FLEET_WITH_SECRETS,
+      "roster/nodes/a.yaml": node("a", "roles: [web]\n"),
+      "host-roles/web.yaml": role("web", more, ` [${entries.join(", ")}]`),
+      ...Object.fromEntries(Object.entries(stacks).map(([path, text]) => [`stacks/${path}`, text])),
+      ...others,
+    }),
+  );
+  const web = state?.roles.get("web");
+  const specs = web?.resources.map(({ spec }) => spec) ?? [];
+  return { diagnostics, digest: web?.digest, specs, model: specs.findLast(({ type }) => type === "compose")?.derived };
+}
+
+describe.each(["", JINJA])("a file outside the stack (%j)", (syntax) => {
+  const base = { "shared/base.yaml": app("env_file: ../common.env") };
+  const built = (context: string) => `services: { app: { build: ${context}, restart: always } }`;
+
+  it.each([
+    ["env_file", READER, "common.env", ""],
+    ["include", { ...READER, ...base, "wiki/compose.yaml": "include: [../shared/base.yaml]" }, "common.env", ""],
+    [
+      "extends",
+      {
+        ...READER,
+        ...base,
+        "wiki/compose.yaml": "services: { app: { extends: { file: ../shared/base.yaml, service: app } } }",
+      },
+      "common.env",
+      "",
+    ],
+    [
+      "a neighboring context",
+      { "wiki/compose.yaml": built("../src"), "src/Dockerfile": "FROM a", "src/b": "" },
+      "src/b",
+      "build: [app]",
+    ],
+    ["the parent as context", { "wiki/compose.yaml": built(".."), Dockerfile: "FROM a", b: "" }, "b", "build: [app]"],
+  ])("deploys under %s with the printed entries, and its edit changes the service", (_, files, edited, keys) => {
+    const entries = [stack(keys)];
+    for (let round = 0; round < 3; round++)
+      for (const { hint } of load(entries, files, syntax).diagnostics) entries.unshift(/\{.*/.exec(hint)[0]);
+
+    const { diagnostics, model } = load(entries, files, syntax);
+    expect(diagnostics).toEqual([]);
+    expect(model.shipped).toEqual(["/opt/co/wiki/compose.yaml"]);
+    const changed = load(entries, { ...files, [edited]: "A=2\n" }, syntax).model;
+    expect(changed.services[0].digest).not.toBe(model.services[0].digest);
+  });
+
+  it.each([
+    [[stack(), COMMON], "Move file:/opt/co/common.env above the stack."],
+    [[COMMON.replace("}", ", create_only: true }"), stack()], "does not know the content"],
+    [["{ type: line, path: /opt/co/common.env, line: A=1 }", stack()], "does not know the content"],
+    [["{ type: file, path: /opt/co/common.env, state: absent }", stack()], "does not know the content"],
+  ])("is refused in %j", (entries, hint) => {
+    expect(load(entries, READER, syntax).diagnostics).toMatchObject([
+      { code: "compose-outside", severity: "error", hint: expect.stringContaining(hint) },
+    ]);
+  });
+
+  it("cannot be declared by a second role of the node, unless it is only mounted", () => {
+    const others = { "host-roles/host.yaml": role("host", "", ` [${COMMON}]`) };
+    expect(load([COMMON, stack()], READER, syntax, others).diagnostics).toMatchObject([
+      { code: "conflicting-resources", isErrorIfNew: true },
+    ]);
+
+    const mounting = { ...READER, "wiki/compose.yaml": app("volumes: ['../common.env:/a.env:ro']") };
+    const { diagnostics, model, specs } = load([COMMON, stack()], mounting, syntax, others);
+    expect(diagnostics).toEqual([]);
+    expect(model.services[0].mounts).toMatchObject([{ kind: "path" }]);
+    expect(specs[0]).toMatchObject({ path: "/opt/co/common.env" });
+    expect(specs[0].preserve).toBeUndefined();
+  });
+
+  it("can be the .env of a stack above", () => {
+    const files = { "db/compose.yaml": app(), "wiki/compose.yaml": app("env_file: ../db/.env") };
+    const { model } = load([stack("env: { KEY: { secret_ref: 'env:KEY' } }", "db"), stack()], files, syntax);
+    expect(model.services[0].secrets).toEqual([{ secret_ref: "env:KEY" }]);
+  });
+});
+
+it("a file that only some of the stack's nodes may get is refused", () => {
+  const { diagnostics } = load([COMMON.replace("}", ", only: [a] }"), stack()], READER);
+  expect(diagnostics).toMatchObject([{ hint: expect.stringContaining("the same only") }]);
+});
+
+it("a secret in an outer context is refused", () => {
+  const files = {
+    "wiki/compose.yaml": "services: { app: { build: { context: .., dockerfile_inline: FROM a }, restart: always } }",
+  };
+  const secret = "{ type: env, path: /opt/co/a.env, vars: { KEY: { secret_ref: 'env:KEY' } } }";
+  expect(load([secret, stack("build: [app]")], files).diagnostics[0].message).toContain("a secret would stay");
+});
+
+it.each([
+  { type: "env", format: "compose", vars: { KEY: PASSWORD } },
+  { type: "file", content: PASSWORD },
+])("a new machine gets the directory of an outer $type, and a new secret in it recreates its reader", async (entry) => {
+  const shop = await installed({
+    above: [{ ...entry, path: "/opt/co/common.env" }],
+    env: { KEY: "1" },
+    role: { syntax: "jinja" },
+    stack: { path: "/opt/co/shop" },
+    services: { worker: service("app:1", { env_file: "../common.env" }) },
+  });
+  shop.secrets["env:PASSWORD"] = "another-password";
+  expect(await shop.change()).toMatchObject({ outcome: "converged", touched: ["worker"] });
+});
+
+describe("the .env beside an included file", () => {
+  const files = {
+    "wiki/compose.yaml": `include: [db/compose.yaml]\n${app().replace("app:", "own:")}`,
+    "wiki/db/compose.yaml": app("environment: [LEVEL]"),
+    "wiki/db/.env": "TAG=2\nLEVEL=1\n",
+  };
+  const servicesOf = (keys: string, more = {}) => load([stack(keys)], { ...files, ...more }).model.services;
+
+  it("gives defaults to that file alone", () => {
+    expect(servicesOf("").map(({ name, image }) => `${name} ${image}`)).toEqual(["app app:2", "own app:1"]);
+    expect(servicesOf("env: { TAG: '3' }").map(({ image }) => image)).toEqual(["app:3", "app:3"]);
+  });
+
+  it("changes a service that takes a variable by its name", () => {
+    expect(servicesOf("", { "wiki/db/.env": "TAG=2\nLEVEL=2\n" })[0].digest).not.toBe(servicesOf("")[0].digest);
+  });
+});
+
+it("dotenv: false leaves the tracked .env out, and is in no digest", () => {
+  const files = { "wiki/compose.yaml": app(), "wiki/.env": "TAG=dev\n" };
+  const { diagnostics, digest, model } = load([stack("dotenv: false")], files);
+  expect(diagnostics).toEqual([]);
+  expect(model.services[0].image).toBe("app:1");
+  expect(digest).toBe(load([stack("ship: [compose.yaml]")], files).digest);
+});
+
+it("a Compose file that ship leaves out is named", () => {
+  const { diagnostics } = load([stack("ship: [a]")], { "wiki/docker-compose.yml": app(), "wiki/a": "" });
+  expect(diagnostics).toMatchObject([{ hint: "Add docker-compose.yml to ship." }]);
+});
+
+it("a service cannot be under both jobs and oneshots", () => {
+  const { diagnostics } = load([stack("jobs: [a], oneshots: [a]")], {
+    "wiki/compose.yaml": "services: { a: { image: a } }",
+  });
+  expect(diagnostics).toMatchObject([{ severity: "error", message: "a is under both jobs and oneshots" }]);
+});
