@@ -53,6 +53,8 @@ export interface Transport {
 
 export type WaitCondition =
   /** Waits up to ten minutes for the node to report a boot ID other than `bootId`. */
-  { readonly until: "booted"; readonly bootId: string } | { readonly until: "answered"; readonly withinMs: number };
+  | { readonly until: "booted"; readonly bootId: string }
+  /** Both wait until no rollback is due on the node. `idle` also waits for the steps of any run, and stops none. */
+  | { readonly until: "answered" | "idle"; readonly withinMs: number };
 
 export type ConfirmChangeResult = { readonly kind: "confirmed" } | { readonly kind: "late" } | NodeFailure;

@@ -39,6 +39,9 @@ export interface RestoreRequest {
   /** The name of the node in the repository's address. */
   readonly repository: string;
   readonly snapshot: string;
+  /** The values of `--snapshot` and `--from`, by which a repeated command is recognized. */
+  readonly asked?: string | null;
+  readonly from?: string | null;
   /** Whether the node has data that the operator has agreed to replace. */
   readonly overwrites: boolean;
   readonly spared: SparedPaths;
@@ -59,6 +62,8 @@ export interface SparedPaths {
 export function requestText({
   repository,
   snapshot,
+  asked,
+  from,
   overwrites,
   spared,
   accounts = [],
@@ -69,6 +74,8 @@ export function requestText({
     `snapshot ${snapshot}`,
     `repository ${repository}`,
     `overwrites ${overwrites ? "yes" : "no"}`,
+    ...(asked ? [`asked ${asked}`] : []),
+    ...(from ? [`from ${from}`] : []),
     ...(isRollback ? [IS_ROLLBACK] : []),
     ...(skipsJobs ? [SKIPS_JOBS] : []),
   ];
@@ -119,15 +126,16 @@ export function simulateCommand(node: MemoryNode, { command, names }: BackupComm
     if (command === "drill") putFile(node, dataFilePath(name, "drilled"), `${line} drilled\n`);
     if (command === "drill") forget(node, name, "damaged", "drill-failure");
     if (command === "hand-over") putFile(node, dataFilePath(name, "handed-over"), `${sha256Hex(name)}\n`);
+    if (command === "hand-over") forget(node, name, "finished");
     if (command !== "accept") continue;
-    forget(node, name, "request", "saved", "handed-over");
+    forget(node, name, "request", "finished", "saved", "handed-over");
     putFile(node, dataFilePath(name, "accepted"), `${line}\n`);
   }
   return null;
 }
 
 export function simulateRequest(node: MemoryNode, request: RestoreRequest): OperationResult {
-  forget(node, request.name, "replaced");
+  forget(node, request.name, "replaced", "finished");
   putFile(node, dataFilePath(request.name, "request"), requestText(request));
   return null;
 }
@@ -165,8 +173,10 @@ export function simulateRestore(node: MemoryNode, name: string): OperationResult
     putFile(node, dataFilePath(name, "releases"), restored < 0 ? "" : releases.slice(restored + 1).join("\n"));
   }
 
-  const overwrites = textOf(node, dataFilePath(name, "request"))?.includes("overwrites yes");
-  if (overwrites) putFile(node, dataFilePath(name, "replaced"), `${sha256Hex(`replaced ${name}`)}\n`);
+  const request = textOf(node, dataFilePath(name, "request")) ?? "";
+  const replaced = request.includes("overwrites yes") ? sha256Hex(`replaced ${name}`) : "";
+  if (replaced !== "") putFile(node, dataFilePath(name, "replaced"), `${replaced}\n`);
+  putFile(node, dataFilePath(name, "finished"), `run ${node.fence?.runId}\nreplaced ${replaced}\n${request}`);
   forget(node, name, "request", "begun", "saved", "drilled", "handed-over");
   return null;
 }
@@ -216,7 +226,10 @@ export function readRepository(node: MemoryNode, key: string): readonly string[]
   if (command === "contents") return [...images, ...listStorage(node, name).map((storage) => `has ${storage}`), "done"];
   const ids = [sha256Hex(name), ...releasesOf(node, name).map((line) => line.slice(0, 64))];
   const closed = textOf(node, dataFilePath(name, "request"))?.includes(IS_CLOSED) ? [requestOf(node, name)] : [];
-  const snapshots = [...ids, ...closed].map((id) => `snapshot ${id} 1-00000000 1 complete 0 0`);
+  const restored = /^snapshot (.*)/m.exec(textOf(node, dataFilePath(name, "finished")) ?? "")?.slice(1) ?? [];
+  const snapshots = [...new Set([...ids, ...closed, ...restored])].map(
+    (id) => `snapshot ${id} 1-00000000 1 complete 0 0`,
+  );
   const replaced = textOf(node, dataFilePath(name, "replaced"))?.trim();
   if (replaced !== undefined) snapshots.push(`snapshot ${replaced} 1-00000000 1 replaced 0 0`);
   return [`repository ${repository ?? repositoryOf(node)}`, ...snapshots, "done"];

@@ -70,6 +70,7 @@ export class MemoryTransport implements Transport {
       advanceTime(node, patience.withinMs);
       runAutomaticRollback(node);
     }
+    if (patience?.until === "idle") awaitIdle(node, patience.withinMs);
     return { kind: "observed", facts: answerQueries(node, queries) };
   }
 
@@ -191,6 +192,12 @@ function acquireFence(node: MemoryNode, request: ChangeRequest): Exclude<ChangeR
   // If an earlier run made progress meanwhile, the steps were planned from outdated facts.
   const wentOn = lastRun !== undefined && runProgress(lastRun) !== runProgress(node.lastRun);
   return waited || wentOn ? { kind: "stale", by: seen, facts: answerQueries(node, request.queries) } : null;
+}
+
+function awaitIdle(node: MemoryNode, withinMs: number): void {
+  for (let waitedMs = 0; node.atWork !== null && waitedMs < withinMs; waitedMs += 1000) node.atWork.goOn();
+  advanceTime(node, BETWEEN_CONTACTS_MS);
+  runAutomaticRollback(node);
 }
 
 function intervention(call: Call, request: ChangeRequest): RunHooks["intervene"] {

@@ -139,6 +139,8 @@ async function observeWhenBack(
     } else {
       // A host key error means that a different machine is answering, so waiting will not help.
       if (observation.outcome.startsWith("host-key-")) return observation;
+      // A transfer may take hours, which is no reason to wait that long for a node that is gone.
+      if (patience.until === "idle") return observation;
       failures.push(observation);
       pauseMs = failures.length === 1 ? FIRST_RECONNECT_MS : RECONNECT_MS;
     }
@@ -146,8 +148,9 @@ async function observeWhenBack(
   }
 }
 
-function isBack({ identity, undone }: NodeFacts, patience: WaitCondition): boolean {
+function isBack({ identity, undone, busy }: NodeFacts, patience: WaitCondition): boolean {
   if (patience.until === "booted") return identity.bootId !== patience.bootId;
+  if (patience.until === "idle" && busy) return false;
   return ![...undone.values()].some(({ state }) => state === "armed" || state === "undoing");
 }
 

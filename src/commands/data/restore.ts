@@ -7,6 +7,7 @@ import {
   RestoreRefusal,
   refusal,
   stepAfterFailure,
+  stepAfterUnknownResult,
   stepOf,
 } from "../../engine/data/restore-order.ts";
 import { secretValues } from "../../engine/node/secret-values.ts";
@@ -114,7 +115,9 @@ async function runOpened(
     return notifier.withDeliveryResult(resultOf(order, result));
   } catch (error) {
     if (!(error instanceof ExpectedError)) throw error;
-    const hint = error instanceof RestoreRefusal ? error.advice : error.hint;
+    const isOpen = Object.entries(OUTCOMES).some(([code, { open }]) => open && code === error.code);
+    const ownHint = error instanceof RestoreRefusal ? error.advice : error.hint;
+    const hint = isOpen ? [stepAfterUnknownResult(order)] : ownHint;
     return refused({ code: error.code, message: error.message, hint }, EXIT.refused);
   } finally {
     if (!options.dryRun) {
@@ -164,7 +167,9 @@ function resultOf(order: RestoreOrder, { data, visits, notes, lacksBackup }: Res
   const failures = visits.filter(({ outcome }) => !OUTCOMES[outcome].good);
   const isDone = order.dryRun || (data.every((restored) => restored.isDone) && failures.length === 0);
   const hasArrived = data.every((restored) => restored.hasArrived);
-  const afterFailure = [...(lacksBackup ? [INSTALL_BACKUP] : []), stepAfterFailure(order, hasArrived)];
+  const isUnknown = data.some((restored) => restored.isUnknown);
+  const lastStep = isUnknown ? stepAfterUnknownResult(order) : stepAfterFailure(order, hasArrived);
+  const afterFailure = [...(lacksBackup ? [INSTALL_BACKUP] : []), lastStep];
 
   const plainOrder = { ...order, from: null, to: null, keepsImages: false, allowsMissing: false };
   const undo = data.flatMap(({ unit, name, replaced }) => {

@@ -28,6 +28,8 @@ export function restoreJson(view: RestoreView): JsonObject {
       aside: data.swap.aside,
       made_room: data.swap.madeRoom,
       done: data.isDone,
+      unknown: data.isUnknown,
+      restored_earlier: data.wasRestored,
     })),
     visits: view.visits.map((outcome) => pickJsonFields(outcome, "unit", "outcome", "message")),
     notes: view.notes,

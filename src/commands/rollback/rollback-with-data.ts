@@ -1,6 +1,6 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { NodeRestore, type RestoreResult } from "../../engine/data/restore-node.ts";
-import { RestoreRefusal, stepAfterFailure } from "../../engine/data/restore-order.ts";
+import { RestoreRefusal, stepAfterFailure, stepAfterUnknownResult } from "../../engine/data/restore-order.ts";
 import { orderOf, planDataRollback, type ReturningData } from "../../engine/data/return-data.ts";
 import type { FleetWithHistory } from "../../engine/data/rotated-secrets.ts";
 import type { RunContext } from "../../engine/node/run-context.ts";
@@ -90,6 +90,7 @@ function pendingData(unit: string, data: ReturningData): ReturnedData {
     name,
     snapshot,
     isDone: false,
+    isUnknown: false,
     replaced: null,
     undo: null,
     swap: NO_SWAP,
@@ -101,20 +102,23 @@ function pendingData(unit: string, data: ReturningData): ReturnedData {
 function returnedData(unit: string, returningData: ReturningData, { data, notes }: RestoreResult): ReturnedData {
   const {
     isDone = false,
+    isUnknown = false,
     hasArrived = false,
     replaced = null,
     swap = NO_SWAP,
   } = data.find(({ name }) => name === returningData.name) ?? {};
   const words = [unit, returningData.node.name, "--snapshot", shortSnapshotId(replaced ?? "")];
   const undo = replaced === null ? null : restoreStep(words, "first merge a release that can read them");
+  const order = orderOf(unit, returningData.node, returningData.snapshot);
 
   return {
     ...pendingData(unit, returningData),
     isDone,
+    isUnknown,
     replaced,
     undo,
     swap,
     notes,
-    finish: stepAfterFailure(orderOf(unit, returningData.node, returningData.snapshot), hasArrived),
+    finish: isUnknown ? stepAfterUnknownResult(order) : stepAfterFailure(order, hasArrived),
   };
 }

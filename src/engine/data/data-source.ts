@@ -4,9 +4,11 @@ import { NO_QUERIES } from "../../model/node/node-query.ts";
 import { type DataHolder, sharesStage } from "../../plan/data/data-ledger.ts";
 import { dataStatusOf } from "../../resources/data/node-records.ts";
 import { serviceNames } from "../../resources/declared-services.ts";
+import { TRANSFER_MS } from "../../shell/backup/backup-operations.ts";
 import { DATA_STATUSES } from "../../shell/backup/backup-queries.ts";
 import { assignmentsOf } from "../../units/index.ts";
 import { dataOf, type RoleData } from "../../units/node-data.ts";
+import { observeAfterWork } from "../node/await-data-work.ts";
 import { nodeTarget } from "../node/node-work.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { NodeRepository } from "./node-repository.ts";
@@ -76,7 +78,8 @@ export async function openDataSource(
 
   const target = nodeTarget(state, source);
   const stacks = selected.flatMap(({ set }) => /^compose:(.*)/.exec(set.name)?.[1] ?? []);
-  const read = await run.transport.observe(target, { ...NO_QUERIES, stacks, probes: [DATA_STATUSES] });
+  const queries = { ...NO_QUERIES, stacks, probes: [DATA_STATUSES] };
+  const read = await observeAfterWork({ ...target, visitTimeoutMs: TRANSFER_MS }, queries, ({ busy }) => busy, run);
   if (read.kind === "failure") return without("does not answer");
 
   const { facts } = read;

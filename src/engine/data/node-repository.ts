@@ -7,6 +7,7 @@ import { NO_QUERIES } from "../../model/node/node-query.ts";
 import { probeAnswerLines } from "../../model/node/probe.ts";
 import { TRANSFER_MS } from "../../shell/backup/backup-operations.ts";
 import { REPOSITORY_READING } from "../../shell/backup/backup-queries.ts";
+import { observeAfterWork } from "../node/await-data-work.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { applyUnrecordedSteps } from "../visit/apply-unrecorded-steps.ts";
 
@@ -57,7 +58,7 @@ export class NodeRepository {
 
   async send(operations: readonly NodeOperation[]): Promise<void> {
     const target = { ...this.#target, visitTimeoutMs: TRANSFER_MS };
-    const read = await this.#run.transport.observe(target, NO_QUERIES);
+    const read = await observeAfterWork(target, NO_QUERIES, ({ busy }) => busy, this.#run);
     if (read.kind === "failure") throw this.#failure(read.message, read.outcome);
 
     const results = await applyUnrecordedSteps(target, read.facts, { steps: [backupStep(operations)] }, this.#run);

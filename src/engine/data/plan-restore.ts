@@ -1,6 +1,7 @@
 import { isWithin } from "../../kit/paths.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { IS_CLOSED, IS_ROLLBACK } from "../../model/data/data-status.ts";
+import { parseRestoreRecord, unreportedRestore } from "../../model/data/restore-record.ts";
 import { type Snapshot, type SnapshotList, shortSnapshotId } from "../../model/data/snapshot.ts";
 import { type Advice, recommendCommand } from "../../model/next-step.ts";
 import {
@@ -22,6 +23,7 @@ import type { FleetHistory } from "../releases/fleet-history.ts";
 import type { DataSource } from "./data-source.ts";
 import { declaredRole, judgeCommands, judgePresentData, judgeSnapshot, mayStartMain } from "./judge-snapshot.ts";
 import type { NodeRepository } from "./node-repository.ts";
+import { findRepeatedRestore, isSameRestore, planVerification } from "./repeated-restore.ts";
 import { type PlannedRestore, type RestoreOrder, refusal, stepAfterFailure, stepOf } from "./restore-order.ts";
 import { needsSnapshot, refuseEmptySelection } from "./select-data.ts";
 
@@ -95,8 +97,12 @@ export async function planRestore(
 
 /** A snapshot that the node has already been asked for counts in any state. */
 function hasBackup({ data, list }: DataWithSnapshots, { facts }: ObservedNode): boolean {
-  const requested = requestedSnapshot(dataStatusOf(data.set.name, facts));
-  return list.snapshots.some(({ id, state }) => state === "complete" || id === requested);
+  const status = dataStatusOf(data.set.name, facts);
+  const requested = requestedSnapshot(status);
+  return (
+    unreportedRestore(status) !== null ||
+    list.snapshots.some(({ id, state }) => state === "complete" || id === requested)
+  );
 }
 
 /** Names the storage that would start empty, because no backup covers it. */
@@ -133,9 +139,14 @@ async function planOne(
 
   const choice = order.snapshot === null ? null : parseSnapshotChoice(order.snapshot);
   const snapshot = chooseSnapshot(list.snapshots, choice) ?? null;
-  const requested = requestedSnapshot(status);
-  const continuesRequest = requested !== undefined && (choice === null || snapshot?.id === requested);
+  const requested = parseRestoreRecord(status.request);
+  const continuesRequest = requested !== null && (choice === null || isSameRestore(order, requested, list));
   if (continuesRequest) return planRequested(order, data, list, setting);
+
+  // The other node of a move may have returned to service since.
+  const hasNewSource = source?.isAnswering === true && !source.hasHandedOver;
+  const finished = hasNewSource ? null : findRepeatedRestore(order, data, observed, list);
+  if (finished !== null) return planVerification(order, data, list, finished);
 
   const overwrites = hasData(data, observed);
   const own = { ...order, unit: data.role.unit };

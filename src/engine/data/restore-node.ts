@@ -1,5 +1,6 @@
 import { sha256Hex } from "../../kit/digest.ts";
 import { ExpectedError } from "../../kit/expected-error.ts";
+import { unreportedRestore } from "../../model/data/restore-record.ts";
 import type { Snapshot } from "../../model/data/snapshot.ts";
 import { NO_SWAP, parseSwapResult, type SwapResult } from "../../model/data/swap-result.ts";
 import { OUTCOMES } from "../../model/node/node-outcome.ts";
@@ -12,8 +13,9 @@ import { ledgerEntriesOf, listDataHolders } from "../../plan/data/data-ledger.ts
 import { markerOf } from "../../plan/fleet/plan-context.ts";
 import { storageOf } from "../../resources/data/data-set.ts";
 import { dataStatusOf, installedBackup, requestedSnapshot } from "../../resources/data/node-records.ts";
-import { requestRestore, runBackupCommand } from "../../shell/backup/backup-operations.ts";
+import { acknowledgeRestore, requestRestore, runBackupCommand } from "../../shell/backup/backup-operations.ts";
 import { backupOf, dataOf, declaredAccountsOf, type RoleData, sparedPathsOf } from "../../units/node-data.ts";
+import { isWorkingOnData } from "../node/await-data-work.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 import type { ReconcileResult } from "../run/reconcile-result.ts";
@@ -30,12 +32,14 @@ import {
   withoutSnapshot,
 } from "./plan-restore.ts";
 import { previewRoom } from "./preview-room.ts";
+import { findRepeatedRestore } from "./repeated-restore.ts";
 import {
   orderWords,
   type PlannedRestore,
   type RestoreOrder,
   refusal,
   stepAfterFailure,
+  stepAfterUnknownResult,
   stepOf,
 } from "./restore-order.ts";
 import { withRestoreProgress } from "./restore-progress.ts";
@@ -57,6 +61,10 @@ export interface RestoredData {
   readonly hasArrived: boolean;
   /** Whether the node has the data, and its role is verified with it. */
   readonly isDone: boolean;
+  /** Whether the node has stopped answering, or is still working. */
+  readonly isUnknown: boolean;
+  /** Whether an earlier command has restored it, and this one has left it alone. */
+  readonly wasRestored: boolean;
 }
 
 export interface RestoreResult {
@@ -115,6 +123,10 @@ export class NodeRestore {
   async run(): Promise<RestoreResult> {
     const { dryRun, isEmpty } = this.#order;
     const found = await this.#visits.observe();
+    if (isWorkingOnData(found.work, found.facts)) {
+      const message = `${this.#order.node.name} is still working on its data for an earlier run`;
+      throw refusal("in-work", message, [stepAfterUnknownResult(this.#order)]);
+    }
     const selected = this.#select(found);
 
     const lacksList = isEmpty || installedBackup(found.facts) === null;
@@ -156,7 +168,8 @@ export class NodeRestore {
     const setting = { ...this.#fleet, history, observed, repository, source, refuseHeldRoles };
 
     const planned = await planRestore(this.#order, selected, setting);
-    await Promise.all(planned.map(({ data }) => refuseLaterCommands(this.#order, data, setting)));
+    const due = planned.filter(({ finished }) => finished === undefined);
+    await Promise.all(due.map(({ data }) => refuseLaterCommands(this.#order, data, setting)));
     return { planned, source, secretNotes: await this.#describeSecrets(planned) };
   }
 
@@ -174,12 +187,27 @@ export class NodeRestore {
     await this.#request(due, observed, repository);
 
     const after = await withRestoreProgress(observed.work.target, this.#run, this.#start(due));
-    const result = this.#result(due, after);
+    const result = this.#resultAfterStart(due, after);
     if (after !== null) await this.#verifyUnchangedRoles(result.data, after);
 
     const warnings = this.#describeRisks(result, source);
     const backupNotes = await this.#backUp(result.data, repository);
-    return { ...result, notes: [...result.notes, ...secretNotes, ...warnings, ...backupNotes] };
+    const lastNotes = await this.#acknowledge(result.data, repository);
+    return { ...result, notes: [...result.notes, ...secretNotes, ...warnings, ...backupNotes, ...lastNotes] };
+  }
+
+  /** It comes last, and only if no advice repeats the command, because that would restore again from here on. */
+  async #acknowledge(data: readonly RestoredData[], repository: NodeRepository): Promise<readonly string[]> {
+    if (data.some(({ hasArrived, isUnknown }) => !hasArrived || isUnknown)) return [];
+
+    try {
+      await this.#flush();
+      await repository.send(data.map(({ name }) => acknowledgeRestore({ name })));
+      return [];
+    } catch (error) {
+      if (!(error instanceof ExpectedError)) throw error;
+      return [`the same command may only verify this restore the next time: ${error.message}`];
+    }
   }
 
   #describeRisks(result: RestoreResult, source: DataSource | null): readonly string[] {
@@ -256,7 +284,10 @@ export class NodeRestore {
       const marker = markerOf(data.role.unit, node.name, history);
       if (!marker?.proved || marker.result === "converged") continue;
 
-      const keepsPresent = isEmpty || (keepsImages && !isWrittenByCommands(data));
+      // A release after a finished restore has run on the present data.
+      const finished = findRepeatedRestore(this.#order, data, observed);
+      const hasLaterRelease = finished !== null && finished.runId !== marker.run_id;
+      const keepsPresent = isEmpty || hasLaterRelease || (keepsImages && !isWrittenByCommands(data));
       const saved = keepsPresent ? UNKNOWN_CODE : await this.#readSavedCode(data, observed, repository);
       const release = await chooseRestoredRelease(observed, data, saved, history);
       if (release !== null) this.#visits.unverified.set(data.role.unit, release);
@@ -265,8 +296,11 @@ export class NodeRestore {
   }
 
   /** Returns the code that wrote the snapshot that the order means. */
-  async #readSavedCode({ set }: RoleData, { facts }: ObservedNode, repository: NodeRepository): Promise<SavedCode> {
-    const named = this.#order.snapshot ?? requestedSnapshot(dataStatusOf(set.name, facts));
+  async #readSavedCode(data: RoleData, observed: ObservedNode, repository: NodeRepository): Promise<SavedCode> {
+    const { set } = data;
+    const finished = findRepeatedRestore(this.#order, data, observed);
+    const named =
+      finished?.snapshot ?? this.#order.snapshot ?? requestedSnapshot(dataStatusOf(set.name, observed.facts));
     const list = await repository.listSnapshots(set.name);
     const snapshot = chooseSnapshot(list.snapshots, named === undefined ? null : parseSnapshotChoice(named));
     const contents = snapshot && (await repository.readContents(set.name, list.repository, snapshot.id));
@@ -315,7 +349,7 @@ export class NodeRestore {
     await this.#logRequest();
     await repository.send(selected.map(({ set }) => runBackupCommand({ command: "accept", names: [set.name] })));
     const planned = selected.map(withoutSnapshot);
-    const result = this.#result(planned, await this.#start(planned));
+    const result = this.#resultAfterStart(planned, await this.#start(planned));
 
     // The repository may be reached only through what has just started.
     const backup = result.visits.find(
@@ -352,7 +386,7 @@ export class NodeRestore {
     for (const restore of planned) {
       // The other node may have run again since an earlier attempt.
       const wantsLast = restore.isRequested ? (this.#order.snapshot ?? LATEST) === LATEST : restore.snapshot === null;
-      due.push(wantsLast ? await this.#withLastSnapshot(restore, source, repository) : restore);
+      due.push(wantsLast && !restore.finished ? await this.#withLastSnapshot(restore, source, repository) : restore);
     }
     return due;
   }
@@ -413,6 +447,8 @@ export class NodeRestore {
         : requestRestore({
             name: data.set.name,
             snapshot: snapshot.id,
+            asked: this.#order.snapshot,
+            from: this.#order.from,
             repository,
             overwrites,
             isRollback: this.#order.to !== null,
@@ -466,7 +502,9 @@ export class NodeRestore {
 
   /** The repository learns of the new ID only from a snapshot. Until then, those of an old machine would count as the newest. */
   async #backUp(data: readonly RestoredData[], repository: NodeRepository): Promise<readonly string[]> {
-    const names = data.filter(({ isDone, snapshot }) => isDone && snapshot !== null).map(({ name }) => name);
+    const names = data
+      .filter(({ isDone, snapshot, wasRestored }) => isDone && (snapshot !== null || wasRestored))
+      .map(({ name }) => name);
     if (names.length === 0) return [];
 
     try {
@@ -479,18 +517,41 @@ export class NodeRestore {
     }
   }
 
+  #resultAfterStart(planned: readonly PlannedRestore[], after: ObservedNode | null): RestoreResult {
+    const result = this.#result(planned, after);
+    const isOpen = (unit: string): boolean =>
+      after === null || result.visits.some((visit) => visit.unit === unit && OUTCOMES[visit.outcome].open);
+    return { ...result, data: result.data.map((data) => ({ ...data, isUnknown: isOpen(data.unit) })) };
+  }
+
   #result(planned: readonly PlannedRestore[], after: ObservedNode | null): RestoreResult {
-    const data = planned.map(({ data: { set, role }, snapshot, overwrites, isMissing = false }): RestoredData => {
-      const status = after && dataStatusOf(set.name, after.facts);
-      const visit = this.#outcomes.findLast(({ unit }) => unit === role.unit);
-      const isClear = status !== null && status.request === undefined;
-      const isDone = isClear && visit !== undefined && OUTCOMES[visit.outcome].good;
-      const replaced = overwrites ? (status?.replaced?.find((id) => /^[0-9a-f]{64}$/.test(id)) ?? null) : null;
-      // The node also withdraws a request if it cannot save the present data.
-      const hasArrived = isDone || (isClear && snapshot !== null && (!overwrites || replaced !== null));
-      const swap = status === null || snapshot === null ? NO_SWAP : parseSwapResult(status);
-      return { name: set.name, unit: role.unit, snapshot, overwrites, replaced, swap, isMissing, hasArrived, isDone };
-    });
+    const data = planned.map(
+      ({ data: { set, role }, snapshot, overwrites, isMissing = false, finished }): RestoredData => {
+        const status = after && dataStatusOf(set.name, after.facts);
+        const visit = this.#outcomes.findLast(({ unit }) => unit === role.unit);
+        const isClear = status !== null && status.request === undefined;
+        const isDone = isClear && visit !== undefined && OUTCOMES[visit.outcome].good;
+        const record = finished ?? (status && unreportedRestore(status));
+        const saved = record ? record.replaced : (status?.replaced?.find((id) => /^[0-9a-f]{64}$/.test(id)) ?? null);
+        const replaced = overwrites ? saved : null;
+        // The node also withdraws a request if it cannot save the present data.
+        const hasArrived = isDone || record !== null;
+        const swap = status === null || snapshot === null ? NO_SWAP : parseSwapResult(status);
+        return {
+          name: set.name,
+          unit: role.unit,
+          snapshot,
+          overwrites,
+          replaced,
+          swap,
+          isMissing,
+          hasArrived,
+          isDone,
+          isUnknown: false,
+          wasRestored: finished !== undefined,
+        };
+      },
+    );
     if (after !== null && data.every(({ isDone }) => isDone)) this.#log({ event: "completed" });
 
     const lastVisits = new Map(this.#outcomes.map((outcome) => [outcome.unit, outcome]));

@@ -1,5 +1,6 @@
 import type { Node } from "../../desired/desired-state.ts";
 import { ExpectedError } from "../../kit/expected-error.ts";
+import type { RestoreRecord } from "../../model/data/restore-record.ts";
 import type { Snapshot } from "../../model/data/snapshot.ts";
 import { formatAdvice, type Hint, type NextStep } from "../../model/next-step.ts";
 import { restoreStep } from "../../plan/record/return-advice.ts";
@@ -37,6 +38,8 @@ export interface PlannedRestore {
   readonly isMissing?: true;
   /** Whether the node already has this request from an earlier run. */
   readonly isRequested: boolean;
+  /** Set if the node has even finished it, so that only its role is verified. */
+  readonly finished?: RestoreRecord;
 }
 
 /** Returns the words of the command line, without the reason. */
@@ -73,6 +76,10 @@ export function stepAfterFailure(order: RestoreOrder, hasArrived: boolean): Next
   return hasArrived
     ? { do: "show-board", effect: "says how to repair the role; its data needs no further restore" }
     : { ...stepOf(order), before: "correct the cause, then " };
+}
+
+export function stepAfterUnknownResult(order: RestoreOrder): NextStep {
+  return stepOf(order, "reads the result, and does only what is left");
 }
 
 /** Stops a restore, and offers commands. */

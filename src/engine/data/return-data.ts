@@ -1,7 +1,8 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { stageNameOf } from "../../desired/stage-of.ts";
 import { isWithin } from "../../kit/paths.ts";
-import { IS_CLOSED } from "../../model/data/data-status.ts";
+import { type DataStatus, IS_CLOSED, SKIPS_JOBS } from "../../model/data/data-status.ts";
+import { unreportedRestore } from "../../model/data/restore-record.ts";
 import { type Snapshot, shortSnapshotId } from "../../model/data/snapshot.ts";
 import { recommendCommand } from "../../model/next-step.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
@@ -16,6 +17,7 @@ import { requestRestore } from "../../shell/backup/backup-operations.ts";
 import { assignmentIn, nodeIn } from "../../units/assignment-in.ts";
 import { dataOf, type RoleData, sparedPathsOf } from "../../units/node-data.ts";
 import { TODAY } from "../deployed/earlier-commits.ts";
+import { isWorkingOnData } from "../node/await-data-work.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { unreadableVersion } from "../rollback/rollback-request.ts";
 import { judgePresentData, judgeSnapshot } from "./judge-snapshot.ts";
@@ -95,13 +97,20 @@ async function planOne(
 ): Promise<readonly ReturningData[]> {
   const observed = await new RestoreRun(node.name, fleet, run).observe();
   const { work, facts } = observed;
+  if (isWorkingOnData(work, facts))
+    throw refusal(
+      "in-work",
+      `${node.name} is still working on its data for an earlier run`,
+      "repeat the command later",
+    );
   const history = { ...fleet, observedState: fleet.recorder.observedState };
 
   const status = dataStatusOf(set.name, facts);
   const oldestUndone = parseSavedReleases(status.releases).findLast(({ generation }) => generation >= since);
-  // A release that is still closed has its snapshot only in its request.
-  const ofClosedRelease = status.request?.includes(IS_CLOSED) ? requestedSnapshot(status) : undefined;
-  const wanted = oldestUndone?.snapshotId ?? ofClosedRelease;
+  // A release that is still closed has its snapshot only in its request, and so has a rollback after its swap.
+  const isUndoing = [IS_CLOSED, SKIPS_JOBS].some((line) => status.request?.includes(line));
+  const wanted = oldestUndone?.snapshotId ?? (isUndoing ? requestedSnapshot(status) : undefined);
+  const repository = new NodeRepository(work.target, run);
 
   const listing = {
     ...recommendCommand("backup", role.unit, node.name, "--list"),
@@ -113,13 +122,12 @@ async function planOne(
     const hasLaterWriter = objections.some(({ data }) => data === set.name);
     const hasOtherImages = describeOtherImages(deployedImages(set, facts), set.images).length > 0;
     const isBack = status.request === undefined && !hasLaterWriter && !hasOtherImages;
-    if (isBack) return [];
+    if (isBack) return planUnreported(node, set.name, status, repository);
 
     const message = `${node.name} knows no snapshot of ${set.name} from before the release`;
     throw refusal("unknown-snapshot", message, status.request ? [restoreStep([node.name])] : [listing]);
   }
 
-  const repository = new NodeRepository(work.target, run);
   const list = await repository.listSnapshots(set.name);
   const snapshot = list.snapshots.find(({ id }) => id === wanted);
   if (snapshot === undefined) {
@@ -151,6 +159,20 @@ async function planOne(
   return [
     { node, name: set.name, snapshot, request: async () => (isRequested ? undefined : repository.send([request])) },
   ];
+}
+
+/** A rollback whose end no command has seen needs no request. It is verified, and its undo is printed. */
+async function planUnreported(
+  node: Node,
+  name: string,
+  status: DataStatus,
+  repository: NodeRepository,
+): Promise<readonly ReturningData[]> {
+  const finished = unreportedRestore(status);
+  if (!finished?.isRollback) return [];
+
+  const snapshot = (await repository.listSnapshots(name)).snapshots.find(({ id }) => id === finished.snapshot);
+  return snapshot === undefined ? [] : [{ node, name, snapshot, request: async () => {} }];
 }
 
 /** A node lists the snapshot that each closed release began with, newest first. */

@@ -1,17 +1,19 @@
-import { DATA_MISSING } from "../../resources/data/awaited-data.ts";
 import { lastingStorageOf, storageOf } from "../../resources/data/data-set.ts";
 import { dataStatusOf } from "../../resources/data/node-records.ts";
 import { dataOf, firstStartOf, listUnstartedData, type RoleData } from "../../units/node-data.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
+import { findRepeatedRestore, isReportedMissing } from "./repeated-restore.ts";
 import { type RestoreOrder, refusal } from "./restore-order.ts";
 
-/** Selects the data that an order concerns. What waits or is half restored goes first, and a role's other data only on request. */
+/** Selects the data that an order concerns. What waits or is being restored goes first, and a role's other data only on request. */
 export function selectData(order: RestoreOrder, observed: ObservedNode): readonly RoleData[] {
   const { unit, snapshot, from, isEmpty } = order;
   const own = dataOf(observed.work.roles).filter(({ role }) => unit === null || role.unit === unit);
   // Without a repository, an empty start cannot depend on its answer.
   const unasked = isEmpty ? listUnaskedData(order, observed) : [];
-  const waiting = own.filter((data) => unasked.includes(data) || isWaiting(data, observed));
+  const waiting = own.filter(
+    (data) => unasked.includes(data) || isWaiting(data, observed) || findRepeatedRestore(order, data, observed),
+  );
   if (unit === null || (waiting.length > 0 && snapshot === null)) return waiting;
 
   // Only the repository can tell whether the rest has any data.
@@ -40,14 +42,8 @@ export function refuseEmptySelection({ unit, node }: RestoreOrder): Error {
 }
 
 function isWaiting(data: RoleData, observed: ObservedNode): boolean {
-  const { role, resource, set } = data;
-  const hasFinding = observed.entries.some(
-    (entry) =>
-      entry.role.name === role.name &&
-      entry.resource.spec.id === resource.spec.id &&
-      entry.finding.reasons[0] === DATA_MISSING,
-  );
-  return hasFinding || dataStatusOf(set.name, observed.facts).request !== undefined || isPresumedLost(data, observed);
+  const isRequested = dataStatusOf(data.set.name, observed.facts).request !== undefined;
+  return isRequested || isReportedMissing(data, observed) || isPresumedLost(data, observed);
 }
 
 /** If the ledger knows of no data on a node, as without observed state, the operator's restore says that it had some. */

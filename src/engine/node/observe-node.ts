@@ -19,6 +19,7 @@ import { authorityStatus, fleetName } from "../../plan/status/authority.ts";
 import { isExpiredIgnore } from "../../plan/status/ignored-drift.ts";
 import type { NodeFailure, Observation } from "../../ports/transport.ts";
 import { withKnownAnswer, withRepositoryAnswer } from "./ask-repository.ts";
+import { isWorkingOnData, observeAfterWork } from "./await-data-work.ts";
 import { dependentRestarts } from "./dependent-restarts.ts";
 import { withIgnoredCauses } from "./ignored-effects.ts";
 import { redactItemSecrets } from "./masked.ts";
@@ -79,7 +80,8 @@ export async function observeNode(work: NodeWork, run: RunContext, known?: Repos
 }
 
 async function observeAll(work: NodeWork, run: RunContext): Promise<Observation> {
-  const first = validateObservation(work, await run.transport.observe(work.target, work.queries));
+  const read = await observeAfterWork(work.target, work.queries, (facts) => isWorkingOnData(work, facts), run);
+  const first = validateObservation(work, read);
   if (first.kind === "failure" || releasedOn(work, first.facts).length === 0) return first;
 
   const queries = roleAndReleasedResourceQueries(work, first.facts);

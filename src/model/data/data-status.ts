@@ -22,6 +22,7 @@ export const DATA_FILES = [
   "stopped",
   "begun",
   "restored",
+  "finished",
   "replaced",
   "swapped",
   "aside",

@@ -5,7 +5,7 @@ import type { ObservedState } from "../../observed/observed-state.ts";
 import { type RecordedItem, unitOfItem } from "../../observed/recorded-items.ts";
 import { isAwaiting } from "../../resources/data/awaited-data.ts";
 import type { UnitPlan } from "../fleet/fleet-plan.ts";
-import { restoreStep } from "../record/return-advice.ts";
+import { READ_RESULT, restoreStep } from "../record/return-advice.ts";
 import { isStillReturning } from "../rollback/pinned-versions.ts";
 import { pinsByCurrentName } from "../rollback/role-rollback.ts";
 import { rollbacksByUnit } from "../rollback/rollback-log.ts";
@@ -72,10 +72,13 @@ function awaitingAdvice(
     has_files: hasFiles,
     is_unfinished: isUnfinished,
     is_unknown: isUnknown,
+    is_running: isRunning,
     lacks_backup: lacksBackup,
   }: Record<string, unknown>,
   from: string | null,
 ): Advice {
+  if (isRunning) return [READ_RESULT];
+
   const empty = hasFiles
     ? restoreStep([unit, node, "--as-is"], "keeps the data that is there")
     : restoreStep([unit, node, "--empty"], "starts without the data");

@@ -1,5 +1,6 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { abbreviateList } from "../../kit/text.ts";
+import { withLead } from "../../model/combine-advice.ts";
 import type { Advice, NextStep } from "../../model/next-step.ts";
 import { rolloutId } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
@@ -10,6 +11,7 @@ import {
   adviseBelowData,
   adviseRevertOfFailure,
   CORRECT_RELEASE,
+  READ_RESULT,
 } from "../record/return-advice.ts";
 import { attemptsOf } from "../releases/attempts.ts";
 import { conflictingUnits } from "../rollout/conflicts.ts";
@@ -41,6 +43,9 @@ export function suggestRemedies(
   if (opened !== undefined) return adviseAfterOpening(unit.id, opened.node, surroundings);
 
   const steps = usualRemedies(unit, failed, rollout, surroundings);
+  if (failures.length === 0 && failed.some(({ isOpen }) => isOpen))
+    return [...withLead("once it answers: ", [READ_RESULT]), ...withLead("if it stays cut off: ", steps)];
+
   const retry = steps.find((step) => step.do === "retry");
   if (retry === undefined || failures.length === 0 || !failures.every(({ cause }) => cause.nodeFault)) return steps;
   const full = failures.filter(({ cause }) => cause.nodeFault === "disk-full").map(({ node }) => node);

@@ -21,6 +21,9 @@ export const CORRECT_RELEASE: NextStep = {
   text: "merge a corrected release (the earlier one may need its data restored)",
 };
 
+/** The advice while nobody knows how a change has ended. It may have succeeded, or may have undone itself. */
+export const READ_RESULT: NextStep = { do: "reconcile", effect: "reads the result from the node" };
+
 /** The ways to undo a change that was applied unmerged. Each command asks the judge itself. */
 export const UNDO_TRIAL: Advice = [
   { do: "reconcile", before: "if it is not merged: " },

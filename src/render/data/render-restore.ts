@@ -18,6 +18,8 @@ interface DataView {
   readonly isMissing: boolean;
   readonly hasArrived: boolean;
   readonly isDone: boolean;
+  readonly isUnknown: boolean;
+  readonly wasRestored: boolean;
 }
 
 export interface RestoreView {
@@ -60,13 +62,18 @@ function describeSource({ snapshot }: DataView, { from }: RestoreView): string {
 
 function describePlanned(data: DataView, view: RestoreView): string {
   if (view.isEmpty || data.isMissing) return "would start with its storage as it is";
+  if (data.wasRestored)
+    return `would only be verified, because an earlier command has restored ${describeSource(data, view)}`;
   return `would get ${describeSource(data, view)}${data.overwrites ? "; its present data would be saved, and then replaced" : ""}`;
 }
 
 function describeResult(data: DataView, view: RestoreView, paint: Paint): string {
   const saved = data.replaced === null ? "" : `; what it had is in snapshot ${shortSnapshotId(data.replaced)}`;
+  if (!data.hasArrived && data.isUnknown) return `${paint.yellow("the result is not known yet")}${saved}`;
   if (!data.hasArrived) return `${paint.red("not finished")}${saved}`;
   if (!data.isDone) return `restored from ${describeSource(data, view)}, but ${paint.red("not verified")}${saved}`;
+  if (data.wasRestored)
+    return `${paint.green("already restored")} from ${describeSource(data, view)} by an earlier command, and keeps what was written since${saved}`;
   return view.isEmpty || data.isMissing
     ? "runs with its storage as it was"
     : `${paint.green("restored")} from ${describeSource(data, view)}${saved}`;

@@ -45,6 +45,7 @@ export interface ReturnedData {
   /** The snapshot of what was discarded, and the command that brings it back. */
   readonly replaced: string | null;
   readonly undo: NextStep | null;
+  readonly isUnknown: boolean;
   readonly swap: SwapResult;
   /** What the restore has noted, such as the secrets that have changed since the snapshot. */
   readonly notes: readonly string[];
@@ -102,7 +103,7 @@ function roleLines(
 }
 
 function dataLines(
-  { node, name, snapshot, isDone, undo, swap, notes }: ReturnedData,
+  { node, name, snapshot, isDone, isUnknown, undo, swap, notes }: ReturnedData,
   isDryRun: boolean,
   paint: Paint,
 ): string[] {
@@ -110,8 +111,12 @@ function dataLines(
   const source = `snapshot ${shortSnapshotId(snapshot.id)}`;
   if (isDryRun)
     return [paint.yellow(`  ${name} on ${node} would get ${source}: ${discarded} would be saved, and then discarded`)];
+
+  const unfinished = isUnknown
+    ? paint.yellow(`may be back at ${source}; the result is not known yet`)
+    : paint.red(`is not back at ${source}`);
   return [
-    `  ${name} on ${node} ${isDone ? `is back at ${source}, without ${discarded}` : paint.red(`is not back at ${source}`)}`,
+    `  ${name} on ${node} ${isDone ? `is back at ${source}, without ${discarded}` : unfinished}`,
     ...[...describeSwap(swap), ...notes].map((sentence) => `    ${escapeUnprintable(sentence)}`),
     ...(undo === null ? [] : [`  to bring those writes back: ${formatStep(undo)}`]),
   ];

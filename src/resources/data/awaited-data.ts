@@ -1,5 +1,6 @@
 import { type DataStatus, IS_CLOSED } from "../../model/data/data-status.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
+import { unitOfOwner } from "../../model/unit.ts";
 import type { DataCapability, DeclaredResource, ResourceFinding } from "../contract.ts";
 import { type DataSet, hasRepository } from "./data-set.ts";
 import { FirstStart } from "./first-start.ts";
@@ -58,6 +59,12 @@ function isUnfinished({ request, begun, restored }: DataStatus): boolean {
   return begun !== undefined || (request !== undefined && restored !== undefined);
 }
 
+/** Returns whether steps are running on a node, or it has yet to roll this unit back by itself. */
+export function isAtWork(unit: string, { busy, undone }: NodeFacts): boolean {
+  const state = undone.get(unit)?.state;
+  return busy || state === "armed" || state === "undoing";
+}
+
 export function isAwaiting(params: ResourceFinding["params"] | undefined): boolean {
   return typeof params?.awaits_data === "string";
 }
@@ -71,6 +78,14 @@ export function findAwaitedData<Resource extends DeclaredResource>(
 ): ResourceFinding | null {
   const status = dataStatusOf(set.name, facts);
   if (isRestoreDue(resource, set.name, facts)) return null;
+  if (status.request !== undefined && isAtWork(unitOfOwner(resource.role), facts)) {
+    const finding = awaitingFinding(
+      resource,
+      set.name,
+      "the node is still working on it, so the result is not known yet",
+    );
+    return { ...finding, params: { ...finding.params, is_running: true } };
+  }
   if (status.request?.includes(IS_CLOSED))
     return unfinishedFinding(resource, set.name, "a release has not opened, and the data from before it is not back");
   if (isUnfinished(status)) return unfinishedFinding(resource, set.name, "its restore has not finished");

@@ -89,11 +89,18 @@ export const runBackupCommand = defineOperation<simulated.BackupCommand>("run-ba
 /** Records an operator's request, which the next visit of the data's role carries out. */
 export const requestRestore = defineOperation<simulated.RestoreRequest>("request-restore", {
   shell: (request) => `${INSTALL_SCRIPT} &&
-rm -f -- ${renderDataFile(request.name, "restored")} ${renderDataFile(request.name, "replaced")} &&
+rm -f -- ${renderDataFile(request.name, "restored")} ${renderDataFile(request.name, "replaced")} ${renderDataFile(request.name, "finished")} &&
 { [ -f ${renderDataFile(request.name, "begun")} ] || rm -f -- ${renderDataFile(request.name, "swapped")}; } &&
 rc_my_store_for_backup ${renderDataFile(request.name, "request")} ${quote(simulated.requestText(request))}`,
   functions: [stepsScript],
   simulate: simulated.simulateRequest,
+  inverse: () => RESTORES_DATA,
+});
+
+/** Notes that a command has seen the end of a restore. The same command is a new restore from then on. */
+export const acknowledgeRestore = defineOperation<{ readonly name: string }>("acknowledge-restore", {
+  shell: ({ name }) => `rm -f -- ${renderDataFile(name, "finished")}`,
+  simulate: (node, { name }) => removeFile(node, dataFilePath(name, "finished")),
   inverse: () => RESTORES_DATA,
 });
 
@@ -114,7 +121,7 @@ export const restoreDirectoryData = defineOperation<{ readonly name: string; rea
         INSTALL_SCRIPT,
         ...(name === together[0] ? [`rc_my_backup prepare-restore ${quoteWords(...together)}`] : []),
         `rc_my_backup put-back ${quote(name)}`,
-        ...(name === together.at(-1) ? [`rc_my_backup finish-restore ${quoteWords(...together)}`] : []),
+        ...(name === together.at(-1) ? [`rc_my_backup complete-restore "$rc_run" ${quoteWords(...together)}`] : []),
       ].join(" &&\n"),
     functions: [stepsScript],
     simulate: (node, { name }) => simulated.simulateRestore(node, name),

@@ -20,7 +20,7 @@ accept_storage() {
     return 1
   fi
   resume_writers
-  rm -f -- "$own/request" "$own/restored" "$own/handed-over"
+  rm -f -- "$own/request" "$own/restored" "$own/finished" "$own/handed-over"
   store "$own/accepted" "$(date +%s)"
 }
 

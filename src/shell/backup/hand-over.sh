@@ -36,7 +36,7 @@ retire_writers() {
   [ -z "$stack" ] || docker ps -aq --filter "label=com.docker.compose.project=$stack" | xargs -r docker rm -f >/dev/null ||
     fail "its containers cannot be removed" || return
   store "$own/handed-over" "$(cut -d ' ' -f 2 "$own/saved" 2>/dev/null || echo none)" || return
-  rm -f -- "$own/request" "$own/restored"
+  rm -f -- "$own/request" "$own/restored" "$own/finished"
   for unit in $shared_units; do rm -f -- "$(hold_file "$unit")"; done
   systemctl daemon-reload
 }

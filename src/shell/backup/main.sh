@@ -115,6 +115,7 @@ main() {
     prepare-restore) begin_step && prepare_restore "$@" ;;
     put-back) begin_step && put_back_in_turn "$1" ;;
     finish-restore) finish_restore "$@" ;;
+    complete-restore) complete_restore "$@" ;;
     resume-others) select_data "$1" && { [ ! -f "$own/restored" ] || resume_other_containers; } ;;
     begin-release) begin_step && select_data "$1" && shift && begin_release "$@" ;;
     close-release) open_own_repository && select_data "$1" && shift && close_release "$@" ;;

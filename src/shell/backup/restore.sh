@@ -1,5 +1,6 @@
 # A restore has these files: `request` says what to restore, `begun` that the writers stay stopped until it is finished, and
 # `restored` that only their start is left. `begun` ends with `intact` until the storage is first changed. `swapped` is for the result.
+# `finished` stays until a command has reported the end, so that repeating that command does not restore again.
 
 open_source() {
   wanted=$(values_of snapshot "$own/request")
@@ -294,6 +295,24 @@ spare_shared_storage() {
 # DATA...: no writer starts unless all of it is restored.
 finish_restore() {
   for_each need_restored "$@" && for_each release_services "$@" && for_each start_writers "$@"
+}
+
+# RUN DATA...: finishes a restore that an operator has asked for. A release that undoes itself has no command to repeat.
+complete_restore() {
+  local run="$1" name
+  shift
+  for name; do
+    select_data "$name" && note_finished "$run" || return
+  done
+  finish_restore "$@"
+}
+
+note_finished() {
+  local run="$1"
+  [ -f "$own/restored" ] && [ -f "$own/request" ] || return 0
+  store "$own/finished" "run $run
+replaced $(cat -- "$own/replaced" 2>/dev/null)
+$(grep -E '^(snapshot|asked|from|overwrites|rollback) ' "$own/request")"
 }
 
 need_restored() { [ ! -f "$own/begun" ] && { [ -f "$own/restored" ] || [ ! -f "$own/request" ]; } || fail "its restore has not finished"; }

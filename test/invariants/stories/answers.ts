@@ -40,12 +40,15 @@ export async function expectAnswers(world: World, answers: Answers): Promise<voi
   if (issue === null) return;
   expect(issue).toContain(`**${says}**`);
   const typed = next.split(", or ").flatMap((one) => {
-    const comment = one.replace(/^rollcall (rollout |(?=apply |check |audit |revert ))/, "/rollcall ");
+    const comment = one.replace(
+      /(?<=^|: )rollcall (rollout |(?=apply |check |audit |revert |reconcile ))/,
+      "/rollcall ",
+    );
     // An issue also offers to mark a node down that does not answer.
     const node = /^rollcall audit (\S+)$/.exec(one)?.[1];
     return node === undefined ? comment : [comment, `/rollcall down ${node} --reason "…"`];
   });
-  const expected = typed.map((step) => (/^\/?rollcall /.test(step) ? `\`${step}\`` : step)).join(", or ");
+  const expected = typed.map((step) => step.replace(/(?<=^|: )\/?rollcall .*?(?= \(|$)/, "`$&`")).join(", or ");
   expect(/^\*\*next:\*\* (.*)$/m.exec(issue)?.[1]).toBe(next === "" ? undefined : expected);
 }
 

@@ -137,7 +137,7 @@ function gradesOf(grades: Readonly<Record<string, number>>): string {
 }
 
 export function nextIn(text: string): string {
-  const lines = [...text.matchAll(/next: ((?:rollcall|merge a corrected) .*?)(?= {2,}|$)/gm)].map(
+  const lines = [...text.matchAll(/next: ((?:rollcall|merge a corrected|once it answers:) .*?)(?= {2,}|$)/gm)].map(
     ([, command = ""]) => command,
   );
   return [...new Set(lines)].join(" · ");

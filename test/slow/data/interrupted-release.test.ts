@@ -1,29 +1,16 @@
 // Breaks each step of a release whose data goes back, on a node whose disk loses what was not flushed.
+
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { sh } from "../compose/support/docker-node.ts";
 import { KILL_SCRIPT } from "../compose/support/trap.ts";
 import { cutLink, cutPower, fillDisk } from "./support/faults.ts";
 import { Orders } from "./support/orders.ts";
+import { awaitTrap, installTraps, releaseTrap, setTrap } from "./support/traps.ts";
 import { askShop } from "./support/writer.ts";
 
 let orders: Orders;
 let [running, last] = ["1", 1];
-
-/** Makes docker and restic wait before the Nth call that matches a pattern. A boot ends that. A restore cannot write to /run. */
-const TRAPS = `for program in docker restic; do cat >/usr/local/sbin/$program <<END
-#!/bin/sh
-if [ -e /run/trap ]; then
-  case "$program \\$*" in \\$(cat /run/trap))
-    [ "\\$(cat /run/nth)" = 1 ] || echo >>/run/calls
-    [ "\\$(wc -l </run/calls)" != "\\$(cat /run/nth)" ] || while [ -e /run/trap ]; do sleep 0.123; done ;;
-  esac
-fi
-exec /usr/bin/$program "\\$@"
-END
-chmod +x /usr/local/sbin/$program; done; sync`;
-
-const AWAIT_TRAP = `timeout 400 sh -c 'until ps -o ppid= -p "$(pgrep -xf "sleep 0.123")" 2>/dev/null; do sleep 0.2; done' | tr -d ' ' | grep . >/run/trapped`;
 
 /** The pattern and its call, and the fault of the release that reaches the step. */
 const STEPS = {
@@ -42,7 +29,7 @@ const OPENED: readonly Step[] = ["the opening", "the second start"];
 
 beforeAll(async () => {
   orders = await Orders.start("data-interrupted-release", {}, "ext4");
-  await sh(orders.node, TRAPS);
+  await installTraps(orders.node);
 });
 afterAll(() => orders?.data.stop());
 
@@ -52,14 +39,11 @@ async function interrupt(step: Step, fault: (kill: () => void) => Promise<unknow
   const [pattern, nth, suffix] = STEPS[step];
   const tag = `${++last}${suffix}`;
   await orders.merge(tag);
-  await sh(
-    node,
-    `echo >/run/calls; [ ${nth} = 1 ] || : >/run/calls; echo ${nth} >/run/nth; echo '${pattern}' >/run/trap`,
-  );
+  await setTrap(node, pattern, nth);
   const run = data.repository.start(join(data.repository.directory, ".git/pid"), "reconcile");
-  await sh(node, AWAIT_TRAP, 420_000);
+  await awaitTrap(node);
   await fault(() => run.process.kill("SIGKILL"));
-  await sh(node, "rm -f /run/trap");
+  await releaseTrap(node);
   return { tag, ...(await run.ended) };
 }
 
