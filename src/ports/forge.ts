@@ -88,12 +88,12 @@ export interface ReleaseForge {
   createPullRequest(
     request: Readonly<Record<"head" | "base" | "title" | "body", string>>,
   ): forge.ForgeResponse<forge.PullRequest>;
-  closePullRequest(number: number): forge.ForgeResponse<unknown>;
-  /** Merges only the commit `head`. Returns false if GitHub does not confirm that, as when a rule forbids it. */
+  closePullRequest(number: number, title: string): forge.ForgeResponse<unknown>;
+  /** Merges only the commit `head`. Returns why GitHub has refused that, or null if it is merged. */
   mergePullRequest(
     number: number,
     commit: Readonly<Record<"head" | "title" | "body", string>>,
-  ): forge.ForgeResponse<boolean>;
+  ): forge.ForgeResponse<forge.MergeRefusalReason | null>;
   /** Lists the latest runs, newest first. Unlike checks, they can be read with a fine-grained token. */
   workflowRuns(
     search: { readonly commit: string } | { readonly workflow: string; readonly branch: string },

@@ -1,3 +1,6 @@
+/** The largest count of commits that git accepts. */
+export const ALL_COMMITS = 2 ** 31 - 1;
+
 /** Read-only access to the git history of a fleet repository. */
 export interface History {
   /** Resolves a ref to a commit, or returns undefined if it does not exist. `firstParent` is null for a root commit. */
@@ -9,6 +12,8 @@ export interface History {
    * The paths include the referenced files that are listed below them.
    */
   newestChange(paths: readonly string[], head?: string): Promise<string | null>;
+  /** Lists the first-parent commits of `head` that changed one file in the fleet's directory, newest first. */
+  changesOf(path: string, head: string): Promise<readonly string[]>;
   /** Lists up to `max` first-parent commits in `since..head` that changed the desired state, newest first. */
   changes(since: string, head: string, max: number): Promise<readonly string[]>;
   /**

@@ -38,6 +38,8 @@ export interface DeclaredImages {
   readonly services: readonly ServiceImage[];
   /** Equal for two declarations that differ at most in these images. */
   readonly rest: string;
+  /** Equal for two declarations whose active services have the same interpolated definitions. */
+  readonly definitions: string;
   /** The paths on the node of the files that can name the images. `rest` covers what else they say. */
   readonly sources: readonly string[];
 }

@@ -1,11 +1,13 @@
 import { posix } from "node:path";
+import { cached } from "../../kit/cached.ts";
 import { withExecutableBit } from "../../model/file-content.ts";
 import { ReleaseError } from "../../model/release-error.ts";
-import type { Application, CommitOrder } from "../../ports/application.ts";
-import { gitDirectoryOf, workTreeOf } from "./git-directory.ts";
+import type { Application, ApplicationCommit, CommitOrder } from "../../ports/application.ts";
+import { gitDirectoryOf, repositoryPrefixOf, workTreeOf } from "./git-directory.ts";
+import { gitHistory } from "./git-history.ts";
 import { isAncestor, lacksHistory } from "./git-lineage.ts";
 import { hasCommit, listTree, readBlobs, resolveCommit } from "./git-objects.ts";
-import { gitLine } from "./git-process.ts";
+import { gitLine, runGitOrThrow, tryGit } from "./git-process.ts";
 import { fetchRefs } from "./git-remote.ts";
 import { readOrigin } from "./remote-origin.ts";
 
@@ -25,14 +27,20 @@ export async function openApplication(directory: string, fleetDirectory: string)
   await refuseShallowClone(root, "application");
   await refuseShallowClone(fleetDirectory, "fleet");
 
+  const name = nameApplication(origin.names[0]);
+  const fleetOrigin = await readOrigin(fleetDirectory);
+  const sharesRepository = fleetOrigin !== null && nameApplication(fleetOrigin.names[0]) === name;
+  const fleet = { prefix: repositoryPrefixOf(fleetDirectory), listCommits: () => listCommits(root, commit) };
+
   const described = await gitLine(root, "rev-list", "--max-count=1", "--no-commit-header", "--format=%cI%n%s", commit);
   const [date = "", title = ""] = described.split("\n");
   return {
-    name: nameApplication(origin.names[0]),
+    name,
     commit,
     title,
     committedAt: new Date(date),
-    orderOf: (other) => compareCommits(root, commit, other),
+    fleet: sharesRepository ? fleet : undefined,
+    compare: createComparison(root),
     readFiles: (path) => readFiles(root, commit, path),
   };
 }
@@ -52,14 +60,39 @@ async function refuseShallowClone(directory: string, owner: string): Promise<voi
     });
 }
 
-async function compareCommits(root: string, own: string, other: string): Promise<CommitOrder> {
-  if (other === own) return "same";
+async function* listCommits(root: string, head: string): AsyncIterable<ApplicationCommit> {
+  const history = gitHistory(root);
+  let found = await history.commit(head);
+  while (found !== undefined) {
+    const { id, firstParent, subject = "" } = found;
+    const range = firstParent === null ? ["--root", "--no-commit-id", id] : [firstParent, id];
+    const names = await runGitOrThrow(root, ["diff-tree", "-r", "-z", "--name-only", ...range]);
+    yield { commit: id, title: subject, paths: names.toString().split("\0").filter(Boolean) };
+
+    found = firstParent === null ? undefined : await history.commit(firstParent);
+  }
+}
+
+/** A job compares every earlier build with its own, so the ancestors of `other` are listed once. */
+function createComparison(root: string): Application["compare"] {
+  const fetched = new Map<string, Promise<unknown>>();
+  const ancestors = new Map<string, Promise<string | undefined>>();
+  const orders = new Map<string, Promise<CommitOrder>>();
 
   // A slow build was checked out before the commit that has overtaken it was pushed.
-  if (!(await hasCommit(root, other))) await fetchRefs(root, [other]);
+  const fetch = (commit: string): Promise<unknown> =>
+    cached(fetched, commit, async () => (await hasCommit(root, commit)) || fetchRefs(root, [commit]));
 
-  if (await isAncestor(root, other, own)) return "older";
-  return (await isAncestor(root, own, other)) ? "newer" : "diverged";
+  const compare = async (commit: string, other: string): Promise<CommitOrder> => {
+    await fetch(other);
+    const listed = await cached(ancestors, other, () => tryGit(root, "rev-list", other, "--"));
+    if (listed?.includes(commit)) return "older";
+
+    await fetch(commit);
+    return (await isAncestor(root, other, commit)) ? "newer" : "diverged";
+  };
+  return async (commit, other) =>
+    commit === other ? "same" : cached(orders, `${commit} ${other}`, () => compare(commit, other));
 }
 
 async function readFiles(root: string, commit: string, directory: string): ReturnType<Application["readFiles"]> {

@@ -21,6 +21,7 @@ export function gitHistory(directory: string): History {
     },
     before: (head, moment) => newestCommitBefore(root, head, moment),
     newestChange: (paths, head = "HEAD") => findNewestChange(root, paths, head),
+    changesOf: (path, head) => listChangesOf(root, path, head),
     changes: (since, head, max) => listChanges(root, since, head, max),
     changedFiles: (since, head, path) => changedFiles(root, since, head, path),
     changedPaths: (since, head) => listChangedPaths(root, since, head),
@@ -37,6 +38,12 @@ async function findNewestChange(root: string, paths: readonly string[], head: st
   return (
     (await tryGit(root, "rev-list", "--first-parent", "--max-count=1", head, "--", ...stored, ...referenced)) || null
   );
+}
+
+async function listChangesOf(root: string, path: string, head: string): Promise<readonly string[]> {
+  if ((await resolveCommit(root, head)) === undefined) return [];
+  const listed = await runGitOrThrow(root, ["rev-list", "--first-parent", head, "--", `:(literal)${path}`]);
+  return listed.toString().split("\n").filter(Boolean);
 }
 
 /** Each commit is judged by its own references, so the search starts again wherever they change. */

@@ -6,7 +6,7 @@ import { ReleaseError } from "../../model/release-error.ts";
 import type { Repository } from "../../ports/repository.ts";
 
 /** The directory is no desired state, so `revert` leaves it alone, and no node gets it. */
-const DIRECTORY = ".releases";
+export const RECORDS_DIRECTORY = ".releases";
 
 /** The body of each commit that `release` has merged. A person who merges the same pull request does not write it. */
 export const MERGED_BY_RELEASE = "Merged-without-review: true";
@@ -14,7 +14,12 @@ export const MERGED_BY_RELEASE = "Merged-without-review: true";
 const recordSchema = z.object({
   role: z.string(),
   application: z.string(),
+  /** The newest commit that changed the application. */
   commit: commitId,
+  /** The commit that was built, if later commits changed only the fleet. */
+  checkout: commitId.optional(),
+  /** Its position among the merged builds, from 1. Records of 0.8.0 have none. */
+  sequence: z.int().optional(),
   title: z.string(),
   /** The digest of its values and files. */
   digest: z.string(),
@@ -22,6 +27,8 @@ const recordSchema = z.object({
   parts: z.array(z.string()),
   /** The role's last rollback when the pull request was opened. Only a person merges a change of this. */
   rollback: z.string().nullable(),
+  /** The same for the application's other roles, by their names. */
+  other_rollbacks: z.record(z.string(), z.string().nullable()).optional(),
   copied: z.array(z.string()),
 });
 
@@ -31,23 +38,36 @@ export type BuildRecord = z.output<typeof recordSchema>;
 type RecordReader = Pick<Repository, "readCommitted">;
 
 export function buildRecordPath({ role, application }: Pick<BuildRecord, "role" | "application">): string {
-  return `${DIRECTORY}/${role}/${application}.json`;
+  return `${RECORDS_DIRECTORY}/${role}/${application}.json`;
+}
+
+/** Stands for the copied files among the names of a build's values. */
+export const FILES_PART = "--files";
+
+export function formatPart(stack: string | null, name: string): string {
+  return stack === null ? name : `${stack} ${name}`;
+}
+
+export function parsePart(part: string): { readonly stack: string | null; readonly name: string } {
+  const space = part.lastIndexOf(" ");
+  return { stack: space < 0 ? null : part.slice(0, space), name: part.slice(space + 1) };
 }
 
 /** Reads the valid records of a commit, by their paths. */
 export async function readBuildRecords(
   repository: RecordReader,
   commit: string,
+  below = RECORDS_DIRECTORY,
 ): Promise<ReadonlyMap<string, BuildRecord>> {
   const records = new Map<string, BuildRecord>();
-  for (const [path, content] of (await repository.readCommitted?.(commit, DIRECTORY)) ?? []) {
+  for (const [path, content] of (await repository.readCommitted?.(commit, below)) ?? []) {
     const record = parseRecord(content);
     if (record !== undefined) records.set(path, record);
   }
   return records;
 }
 
-/** Reads one record. A damaged one is refused, because any build would count as the first. */
+/** Reads one record. A damaged one is refused, because it says which files a release may replace and delete. */
 export async function readBuildRecord(
   repository: RecordReader,
   commit: string,
@@ -58,7 +78,7 @@ export async function readBuildRecord(
   if (content !== undefined && record === undefined)
     throw new ReleaseError(`${path} in the fleet's repository cannot be read`, {
       code: "release-record",
-      hint: "restore it from git, or delete it to accept any build as the next one",
+      hint: "restore it from git, or delete it",
     });
   return record;
 }

@@ -6,7 +6,8 @@ import { parseUnit, unitId } from "../../model/unit.ts";
 import type { Application } from "../../ports/application.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { Repository } from "../../ports/repository.ts";
-import { type BuildRecord, buildRecordPath, readBuildRecord } from "./build-records.ts";
+import { type BuildRecord, buildRecordPath, FILES_PART, formatPart, readBuildRecord } from "./build-records.ts";
+import { identifyBuild } from "./identify-build.ts";
 
 export interface BuildArguments {
   /** `role:NAME`, or the name alone. */
@@ -18,19 +19,27 @@ export interface BuildArguments {
 }
 
 /** One commit of an application, on its way to one role. */
-export interface Build extends BuildContent, Omit<BuildRecord, "role" | "rollback" | "copied"> {
+export interface Build
+  extends BuildContent,
+    Pick<BuildRecord, "application" | "commit" | "title" | "digest" | "parts"> {
+  readonly checkout: string;
   readonly unit: string;
 }
 
 /** A commit of the fleet's main branch, and what a build would change there. */
 export interface BuildBase extends BuildEdit {
   readonly commit: string;
+  readonly files: DesiredFiles;
   readonly record: BuildRecord | undefined;
+  readonly changedParts: readonly string[];
 }
 
 const MAX_TITLE = 200;
 
-export async function readBuild(application: Application, given: BuildArguments): Promise<Build> {
+export async function readBuild(
+  { application, repository }: { readonly application: Application; readonly repository: Repository },
+  given: BuildArguments,
+): Promise<Build> {
   const { stack } = given;
   const unit = parseUnit(given.role);
   const role = unit?.kind === "role" ? unit.name : given.role;
@@ -39,8 +48,9 @@ export async function readBuild(application: Application, given: BuildArguments)
   if (values.size === 0 && files === null)
     refuseValue("there is nothing to release", "add --set NAME=VALUE or --files DIR");
 
-  const names = [...values.keys(), ...(files === null ? [] : ["--files"])];
+  const names = [...values.keys(), ...(files === null ? [] : [FILES_PART])];
   const contents = [...(files ?? [])].map(([path, content]) => [path, content?.sha256]);
+  const { commit, title } = await identifyBuild(application, repository, { role, files: given.files });
   return {
     role,
     unit: unitId("role", role),
@@ -48,10 +58,11 @@ export async function readBuild(application: Application, given: BuildArguments)
     values,
     files,
     application: application.name,
-    commit: application.commit,
-    title: application.title.slice(0, MAX_TITLE),
+    commit,
+    checkout: application.commit,
+    title: title.slice(0, MAX_TITLE),
     digest: sha256Hex(JSON.stringify([stack, [...values], contents])).slice(0, 12),
-    parts: names.map((name) => (stack === null ? name : `${stack} ${name}`)),
+    parts: names.map((name) => formatPart(stack, name)),
   };
 }
 
@@ -61,7 +72,9 @@ export async function readBuildBase(
   { commit, files }: { readonly commit: string; readonly files: DesiredFiles },
 ): Promise<BuildBase> {
   const record = await readBuildRecord(repository, commit, buildRecordPath(build));
-  return { commit, record, ...editForBuild(files, build, record?.copied ?? []) };
+  const edit = editForBuild(files, build, record?.copied ?? []);
+  const names = [...edit.changedValues, ...(edit.changesCopies ? [FILES_PART] : [])];
+  return { ...edit, commit, files, record, changedParts: names.map((name) => formatPart(build.stack, name)) };
 }
 
 function parseValues(assignments: readonly string[]): ReadonlyMap<string, string> {

@@ -1,35 +1,81 @@
-import { roleManifestPath, roleOfFile } from "../../desired/layout.ts";
-import { needsPerson } from "../../plan/unattended/needs-person.ts";
+import { roleManifestPath } from "../../desired/layout.ts";
+import type { PlanDocument } from "../../model/document/plan-document.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
+import { needsPerson, type Objection } from "../../plan/unattended/needs-person.ts";
+import { readAdmittedWork } from "../ci/plan/admitted-work.ts";
 import { recomputePlan } from "../ci/plan/recomputed-plan.ts";
 import { type RecordedFleet, readBoard } from "../plan/read-board.ts";
 import type { Build, BuildBase } from "./build.ts";
+import { findDisorder } from "./build-fate.ts";
 import { buildRecordPath, readBuildRecords } from "./build-records.ts";
-import { type ReleasePorts, requireAnswer, requireValidFleet } from "./release-ports.ts";
-import type { ReleaseEnding } from "./release-result.ts";
+import { findInvalidValues, judgeValues } from "./judge-values.ts";
+import { type BuildPorts, type ReleasePorts, readObserved, requireAnswer, requireValidFleet } from "./release-ports.ts";
+import type { ReleaseEnding, Verdict } from "./release-result.ts";
+import { mayRepeatFault, readReviewedRollbacks } from "./rolled-back-builds.ts";
 
 /** Plans the commit that a merge would give. Returns why `release` must not merge it, or null if it may. */
 export async function judgeMerge(
-  ports: ReleasePorts,
-  { unit, role, application }: Build,
-  { commit: base, record }: BuildBase,
+  ports: BuildPorts,
+  build: Build,
+  main: BuildBase,
   merge: string,
-): Promise<ReleaseEnding | null> {
+): Promise<Verdict | null> {
   const fleet = requireValidFleet(await readBoard(ports));
   const { observedState } = fleet;
-  const plan = await recomputePlan(ports, { base, merge, observed: observedState.commit });
-  if ("gone" in plan || plan.blocks.length > 0) return "plan-failed";
+  const plan = await recomputePlan(ports, { base: main.commit, merge, observed: observedState.commit });
+  if ("gone" in plan || plan.blocks.length > 0) return describeFailedPlan(ports, build, main, merge);
 
-  const order = record === undefined ? "older" : await ports.application.orderOf(record.commit);
-  if (order === "diverged" || order === "newer") return "diverged";
-  if (record === undefined && (await hasFormerRole(ports, application, base))) return "former-role";
+  const disorder = await findDisorder(ports, build, main);
+  if (disorder !== null) return { ending: disorder };
+  if (main.record === undefined && (await hasFormerRole(ports, build.application, main.commit)))
+    return { ending: "former-role" };
 
-  const [objection] = needsPerson(plan, observedState, { units: [unit], reviewedRollback: record?.rollback ?? null });
-  const obstacle = objection?.kind ?? findHold(fleet, unit);
-  if (obstacle !== null) return obstacle;
+  const objection = await findObjection(ports, build, { observedState, head: main.commit }, plan);
+  if (objection !== null) return { ending: objection };
 
-  // This plan would count as the review of a push that no run has judged yet.
-  const unjudged = await ports.history.changedPaths(observedState.reconciled?.commit ?? base, base);
-  return unjudged?.some((path) => roleOfFile(path) === role) ? "earlier-change" : null;
+  const { unused, indirect } = judgeValues(build, main.files, (await ports.repository.at(merge)) ?? main.files);
+  if (unused.length > 0) return { ending: "unused-value", detail: unused.join(", ") };
+  for (const name of indirect) ports.report(`${name} is used only through the stack's .env, or by an inactive service`);
+
+  const hold = findHold(fleet, build.unit);
+  return hold && { ending: hold };
+}
+
+async function findObjection(
+  ports: BuildPorts,
+  build: Build,
+  { observedState, head }: { readonly observedState: ObservedState; readonly head: string },
+  plan: PlanDocument,
+): Promise<Objection["kind"] | "rolled-back-elsewhere" | null> {
+  const fleet = { builds: ports.builds, observedState, head };
+  const change = { units: [build.unit], reviewedRollbacks: await readReviewedRollbacks(fleet, build) };
+
+  // Admitted work costs another plan, and can only remove objections.
+  if (needsPerson(plan, observedState, change).length > 0) {
+    const { plans: admitted } = await readAdmittedWork(ports, observedState, head);
+    const [objection] = needsPerson(plan, observedState, { ...change, admitted });
+    if (objection !== undefined) return objection.kind;
+  }
+  return (await mayRepeatFault(ports, fleet, build)) ? "rolled-back-elsewhere" : null;
+}
+
+/** Says why a plan has not passed, as far as the same plan shows it here. */
+export async function describeFailedPlan(
+  ports: BuildPorts,
+  build: Build,
+  main: BuildBase,
+  merge: string,
+): Promise<Verdict> {
+  const { commit: observed } = await readObserved(ports, main);
+  const plan = await recomputePlan(ports, { base: main.commit, merge, observed });
+  if ("gone" in plan) return { ending: "plan-failed" };
+  if (plan.blocks.length === 0)
+    return { ending: "plan-failed", detail: "the plan is valid here, so run the check again, and then this job" };
+
+  // A block's message may name nodes, so a public log gets only its code.
+  const codes = [...new Set(plan.blocks.map(({ code }) => code))].join(", ");
+  const names = findInvalidValues(build, main.files, (await ports.repository.at(merge)) ?? main.files).join(" and ");
+  return { ending: "plan-failed", detail: names === "" ? codes : `${codes} in the value of ${names}` };
 }
 
 /** A renamed role leaves its rollbacks and the order of its builds under its former name. */
@@ -108,7 +154,9 @@ function readResult(fleet: RecordedFleet, unit: string, { isBusy, hasFailed }: E
     case "down":
       return "unreachable";
     case "due":
-      return hasFailed && !isBusy ? "stopped" : null;
+      return hasFailed && !isBusy ? "run-failed" : null;
+    case "drift":
+      return "drift";
     case "waiting":
       if (isBusy) return null;
       return row.pending.some(({ reason }) => NO_ANSWER.includes(reason)) ? "unreachable" : "stopped";

@@ -1,11 +1,16 @@
-import type { ForgeResponse } from "../../model/github/forge.ts";
+import { readFleet } from "../../desired/draft.ts";
+import type { ForgeAnswer, ForgeResponse } from "../../model/github/forge.ts";
 import { formatCommand } from "../../model/next-step.ts";
 import { ReleaseError } from "../../model/release-error.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Application } from "../../ports/application.ts";
 import type { BranchWriter } from "../../ports/desired-editor.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { Forge } from "../../ports/forge.ts";
+import { readStoredState } from "../plan/planned-change.ts";
 import type { Ports } from "../ports.ts";
 import type { CommandResult } from "../result.ts";
+import type { BuildHistory } from "./build-history.ts";
 
 export interface ReleasePorts
   extends Pick<Ports, "repository" | "history" | "commits" | "store" | "simulator" | "signatures" | "clock"> {
@@ -18,13 +23,29 @@ export interface ReleasePorts
   readonly report: (line: string) => void;
 }
 
+export interface BuildPorts extends ReleasePorts {
+  readonly builds: BuildHistory;
+}
+
+/** Reads the present observed state of the fleet with these files. */
+export async function readObserved(
+  { store }: ReleasePorts,
+  { files }: { readonly files: DesiredFiles },
+): Promise<ObservedState> {
+  const branch = readFleet(files).value?.value.observedBranch;
+  return (await readStoredState(branch === undefined ? null : store(branch))).observedState;
+}
+
 type Permission = "Contents: write" | "Pull requests: write" | "Actions: read";
 
 export function permissionHint(permission: Permission): string {
-  return `the token needs the permission "${permission}" on the fleet's repository`;
+  return `the token needs the permission "${permission}" on the fleet's repository, and cannot be the job's own GITHUB_TOKEN`;
 }
 
-export async function requireAnswer<Value>(request: ForgeResponse<Value>, permission: Permission): Promise<Value> {
+export async function requireAnswer<Value>(
+  request: ForgeResponse<Value> | ForgeAnswer<Value>,
+  permission: Permission,
+): Promise<Value> {
   const answer = await request;
   if (answer.kind === "ok") return answer.value;
 

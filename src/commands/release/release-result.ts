@@ -10,6 +10,7 @@ import { type CommandResult, EXIT, type Refusal, refused } from "../result.ts";
 const EXIT_CODES = {
   applied: EXIT.ok,
   superseded: EXIT.ok,
+  unchanged: EXIT.ok,
   waiting: EXIT.ok,
   opened: EXIT.ok,
   ready: EXIT.ok,
@@ -27,7 +28,12 @@ const READ_STATUS = "read the status in the pull request";
 
 const ENDINGS = {
   applied: ["applied", "every node of the role has these values and files"],
-  superseded: ["superseded", "a newer build has taken its place"],
+  superseded: [
+    "superseded",
+    "a newer build has taken its place",
+    "to return to an earlier release, comment /rollcall rollback on the pull request of the one that is deployed",
+  ],
+  unchanged: ["unchanged", "main declares a build of the same code, and only fleet files differ"],
   staged: ["waiting", "it is merged, and waits for a stage or for the hours of its rollout"],
   opened: ["opened", "its pull request is open", REVIEW],
   ready: ["ready", "its plan needs no review"],
@@ -39,6 +45,7 @@ const ENDINGS = {
     "its rollout has failed",
     "release a correction, or comment /rollcall retry on the pull request",
   ],
+  drift: ["failed", "it was applied, and a node has been changed since", "see the fleet's audit"],
   "no-nodes": ["failed", "it is merged, but no node has verified the role", READ_STATUS],
   unreachable: ["unreachable", "some nodes did not answer, and later runs try them again", READ_STATUS],
 
@@ -53,6 +60,11 @@ const ENDINGS = {
     "no run has admitted an earlier change of the role",
     "see the fleet's last merge run, and then run this again",
   ],
+  "run-failed": [
+    "held",
+    "it is merged, but the fleet's merge run has failed before it finished the role",
+    "see that run. The next one continues, and /rollcall reconcile on the pull request starts it now",
+  ],
   closed: ["held", "someone has closed its pull request", "run this again to open another one"],
   reverted: ["held", "it was merged, and then reverted or edited", "release a newer commit"],
   "plan-timeout": [
@@ -60,25 +72,51 @@ const ENDINGS = {
     "it is not merged, because a run in the fleet has not ended",
     "check the fleet's workflows, and run this again",
   ],
+  "merge-timeout": [
+    "timed-out",
+    "it is not merged, because GitHub still waits for a check or for the branch",
+    "read GitHub's reason in the pull request, and run this again",
+  ],
   "rollout-timeout": ["timed-out", "it is merged, and its rollout has not ended", "run this again to keep waiting"],
 
   "after-rollback": ["needs-person", "it is the first release after a rollback, and may have the same fault", REVIEW],
   "rolled-back": ["needs-person", "it contains a release that was rolled back", REVIEW],
+  "rolled-back-elsewhere": [
+    "needs-person",
+    "it may have the fault of a build that was rolled back, and contains no reviewed correction",
+    REVIEW,
+  ],
+  "after-revert": ["needs-person", "another build of its commit was reverted or edited", REVIEW],
+  "unused-value": [
+    "needs-person",
+    "it sets a value that changes no active service and no other resource",
+    "check that the role uses the variable, and has no pinned image instead. If it is right, merge the pull request",
+  ],
   "below-data": ["needs-person", "it may be older than its data", REVIEW],
   trust: ["needs-person", "it changes access or trust", REVIEW],
   storage: ["needs-person", "it changes storage", REVIEW],
   "other-role": ["needs-person", "it also changes another role", REVIEW],
   removal: ["needs-person", "it removes something", REVIEW],
-  diverged: ["needs-person", "its commit does not descend from the one that was released last", REVIEW],
+  diverged: ["needs-person", "its commit does not descend from the builds that were merged before", REVIEW],
   "former-role": [
     "needs-person",
     "it is the role's first build, and earlier ones went to a role that is renamed or gone",
     REVIEW,
   ],
   edited: ["needs-person", "someone else has pushed to its pull request", REVIEW],
+  "plan-approval": [
+    "needs-person",
+    "GitHub waits for someone to approve the workflow of its plan",
+    "approve the run in the pull request, and run the application's job again",
+  ],
+  unsigned: [
+    "needs-person",
+    "the fleet requires signed commits, and a release's commit is not signed",
+    "sign its commit with git commit --amend -S, push it and merge it. To merge alone, the token must bypass that rule",
+  ],
   "merge-refused": [
     "needs-person",
-    "GitHub has refused the merge, as it does without a required approval or check",
+    "GitHub has refused the merge, for the reason that the pull request's comment gives",
     `${REVIEW}. To merge without an approval, see rollcall manual releases`,
   ],
 } as const satisfies Readonly<Record<string, readonly [state: ReleaseState, message: string, next?: string]>>;
@@ -96,20 +134,41 @@ interface ReleaseSubject {
   readonly preview: readonly string[] | null;
 }
 
-export function describeEnding(ending: ReleaseEnding): { state: ReleaseState; message: string; next: string | null } {
-  const [state, message, next = null] = ENDINGS[ending];
-  return { state, message, next };
+export interface Verdict {
+  readonly ending: ReleaseEnding;
+  /** Fixed words, codes, or the names of the caller's variables. */
+  readonly detail?: string | undefined;
+  /** The pull request of the build that has taken its place. */
+  readonly successor?: PullRequest | undefined;
 }
 
-export function releaseResult(ending: ReleaseEnding, { unit, pull, preview }: ReleaseSubject): ReleaseResult {
-  const { state, message, next } = describeEnding(ending);
+export function describeVerdict({ ending, detail }: Verdict): {
+  state: ReleaseState;
+  message: string;
+  next: string | null;
+} {
+  const [state, message, next = null] = ENDINGS[ending];
+  return { state, message: detail === undefined ? message : `${message} (${detail})`, next };
+}
+
+/** A dry run has no pull request to read, and advises the real run only if that gets further. */
+const DRY_RUN_HINTS: Partial<Record<ReleaseState, string>> = {
+  ready: "run it without --dry-run to open the pull request",
+  "needs-person": "run it without --dry-run to open a pull request for review",
+  failed: `correct the build. For the whole error, make the same edit in a clone of the fleet, and run ${formatCommand("plan")}`,
+};
+
+export function releaseResult(verdict: Verdict, { unit, pull, preview }: ReleaseSubject): ReleaseResult {
+  const { ending, successor } = verdict;
+  const { state, message, next } = describeVerdict(verdict);
   const exitCode = EXIT_CODES[state];
-  const hint = preview !== null && preview.length > 0 ? "run it without --dry-run to open the pull request" : next;
+  const hint = preview?.length && ending !== "unused-value" ? (DRY_RUN_HINTS[state] ?? next) : next;
 
   const lines = [
     ...(preview ?? []).map((path) => `would change ${path}`),
     `${unit} ${state}: ${message}`,
     ...(pull === null ? [] : [pull.url]),
+    ...(successor === undefined ? [] : [`the newer build: ${successor.url}`]),
     ...(hint === null ? [] : [`next: ${hint}`]),
   ];
   return {
@@ -123,6 +182,7 @@ export function releaseResult(ending: ReleaseEnding, { unit, pull, preview }: Re
       message,
       hint,
       pull_request: pull && { number: pull.number, url: pull.url },
+      ...(successor && { superseded_by: { number: successor.number, url: successor.url } }),
       dry_run: preview !== null,
       ...(preview !== null && { changed: preview }),
     },

@@ -26,8 +26,12 @@ export interface BuildContent {
 export interface BuildEdit {
   /** The writes to real paths, with the counters. There are none if the role already declares the build. */
   readonly writes: readonly FileWrite[];
-  /** The changed files, for a public log. These are no real paths, because a referenced source may name a node. */
-  readonly names: readonly string[];
+  /** Each changed file by its real path, and by its name within the role. */
+  readonly changedFiles: readonly { readonly path: string; readonly name: string }[];
+  /** The names of the values that change. */
+  readonly changedValues: readonly string[];
+  /** Whether a copied file changes. */
+  readonly changesCopies: boolean;
   /** The listed paths that releases have copied, and so may delete. */
   readonly copied: readonly string[];
 }
@@ -38,20 +42,33 @@ export function editForBuild(files: DesiredFiles, build: BuildContent, copiedBef
   const copies = build.files === null ? [] : copyFiles(files, build, stacks, copiedBefore);
 
   const writes = new Map(copies.map((write) => [write.path, write]));
+  const changedValues: string[] = [];
   for (const [name, value] of build.values) {
-    const write = setValue(overlayWrites(files, [...writes.values()]), { role: build.role, stacks, name, value });
+    const edited = overlayWrites(files, [...writes.values()]);
+    const write = setValue(edited, { role: build.role, stacks, name, value });
     writes.set(write.path, write);
+    if (!isAlready(edited, write)) changedValues.push(name);
   }
 
   const known = new Set([...copiedBefore, ...copies.map(({ path }) => path)]);
   const copied = [...known].filter((path) => writes.get(path)?.text !== null).sort();
   const changes = [...writes.values()].filter((write) => !isAlready(files, write));
-  if (changes.length === 0) return { writes: [], names: [], copied };
+  const edit = { copied, changedValues, changesCopies: copies.some((write) => !isAlready(files, write)) };
+  if (changes.length === 0) return { ...edit, writes: [], changedFiles: [] };
 
   const generation = guardedEdit(files, { generation: null }, () => ({ writes: [] }), "").writes;
   const counted = [...generation, ...incrementVersions(files, changes)];
-  const names = counted.map(({ path }) => path.replace(roleFilesDirectory(build.role), ""));
-  return { writes: toRealWrites(files, overlayWrites(files, counted), counted), names, copied };
+  const after = overlayWrites(files, counted);
+  const changedFiles = counted.map(({ path }) => ({
+    path: after.storedAs?.get(path) ?? files.storedAs?.get(path) ?? path,
+    name: path.replace(roleFilesDirectory(build.role), ""),
+  }));
+  return { ...edit, writes: toRealWrites(files, after, counted), changedFiles };
+}
+
+/** Returns a view of the files in which one value of a build is replaced. */
+export function overlayValue(files: DesiredFiles, build: BuildContent, name: string, value: string): DesiredFiles {
+  return overlayWrites(files, [setValue(files, { role: build.role, stacks: selectStacks(files, build), name, value })]);
 }
 
 function selectStacks(files: DesiredFiles, { role, stack }: BuildContent): readonly WrittenStack[] {

@@ -2,8 +2,13 @@ import { isMap, isScalar } from "yaml";
 import { ReleaseError } from "../../model/release-error.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
-import { replaceDotenvValue, type WrittenStack } from "../../resources/compose/written-stacks.ts";
-import { readDraft } from "../draft.ts";
+import {
+  listWrittenStacks,
+  readDotenvValue,
+  replaceDotenvValue,
+  type WrittenStack,
+} from "../../resources/compose/written-stacks.ts";
+import { readDraft, readRoleEntry } from "../draft.ts";
 import { findYamlPair, formatYamlString, parseYamlRoot, replaceValue } from "../edit/yaml-text.ts";
 import { roleFilesDirectory, roleManifestPath } from "../layout.ts";
 
@@ -44,6 +49,29 @@ export function setValue(files: DesiredFiles, assignment: Assignment): FileWrite
   return write;
 }
 
+/** Reads the value that {@link setValue} would replace, or returns undefined if the role declares none. */
+export function readValue(
+  files: DesiredFiles,
+  { role, stack }: { readonly role: string; readonly stack: string | null },
+  name: string,
+): string | undefined {
+  const manifest = readRoleEntry(files, role).value?.source.value;
+  const readKey = (map: unknown): string | undefined =>
+    Object.hasOwn(Object(map), name) ? String(Object(map)[name]) : undefined;
+
+  const stacks = listWrittenStacks(manifest?.resources).filter((written) => stack === null || written.name === stack);
+  const inStacks = stacks.map(
+    (written) =>
+      readKey(Object(manifest?.resources)[written.index].env) ??
+      readDotenvValue(readText(files, dotenvPathOf(role, written)), name),
+  );
+  return [readKey(manifest?.vars), ...inStacks].find((value) => value !== undefined && !TEMPLATE_SYNTAX.test(value));
+}
+
+function dotenvPathOf(role: string, { source }: WrittenStack): string {
+  return `${roleFilesDirectory(role)}${source}/.env`;
+}
+
 /** Returns null if the map at `keys` lacks the name, and no write if its value cannot be replaced. */
 function editManifest(
   files: DesiredFiles,
@@ -65,7 +93,7 @@ function editManifest(
 }
 
 function editDotenv(files: DesiredFiles, stack: WrittenStack, { role, name, value }: Assignment): readonly FileWrite[] {
-  const path = `${roleFilesDirectory(role)}${stack.source}/.env`;
+  const path = dotenvPathOf(role, stack);
   const text = replaceDotenvValue(readText(files, path), name, value);
   return text === null ? [] : [{ path, text }];
 }

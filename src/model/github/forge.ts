@@ -268,3 +268,10 @@ export interface ForgeRun {
   /** GitHub's word, such as `success` or `cancelled`. It is null until the run has ended. */
   readonly conclusion: string | null;
 }
+
+/** Why GitHub has not merged a pull request. The first two kinds can pass by themselves. */
+export interface MergeRefusalReason {
+  readonly kind: "check-running" | "not-ready" | "unsigned" | "method" | "rule";
+  /** GitHub's own words, on one line. */
+  readonly message: string;
+}

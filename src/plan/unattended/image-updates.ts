@@ -67,6 +67,32 @@ export function findOtherDifference(base: DesiredState, head: DesiredState): str
   return null;
 }
 
+/**
+ * Returns the strongest way in which a role differs on some node: in an active service's definition, in another
+ * resource, or only in what a service may never read, such as `env_file: .env`. It is unknown without a node.
+ */
+export function findRoleEffect(
+  base: DesiredState,
+  head: DesiredState,
+  role: string,
+): "service" | "resource" | "indirect" | "none" | "unknown" {
+  const pairs = pairRoles(base, head, [role]).filter((pair) => pair.every(isRendered));
+  if (pairs.length === 0) return "unknown";
+
+  const differs = (describe: (rendered: Role) => unknown): boolean =>
+    pairs.some(([before, after]) => stableJson(describe(before)) !== stableJson(describe(after)));
+  const describeServices = ({ resources = [] }: Role): unknown =>
+    [...imagesOf(resources).values()].map(({ definitions }) => definitions);
+  const describeOthers = ({ resources = [], drain }: Role): unknown => {
+    const stacks = [...imagesOf(resources).keys()].map(({ spec }) => resourceName(spec, spec));
+    return { drain, resources: entriesOfResources(resources).filter(([name]) => !stacks.includes(name)) };
+  };
+
+  if (differs(describeServices)) return "service";
+  if (differs(describeOthers)) return "resource";
+  return differs(({ resources = [] }) => entriesOfResources(resources)) ? "indirect" : "none";
+}
+
 /** Names with the values to compare, in declared order. */
 type Entries = readonly (readonly [name: string, value: string])[];
 

@@ -7,6 +7,7 @@ import { planOfUnits } from "../document/reviewed-plan.ts";
 import { nameChanges } from "../rollback/role-rollback.ts";
 import { rollbacksByUnit } from "../rollback/rollback-log.ts";
 import { verifiedProof } from "../stages/carried-change.ts";
+import { findUnreviewedTrust } from "../trust/unreviewed-trust.ts";
 
 export interface Objection {
   readonly kind: "after-rollback" | "rolled-back" | "below-data" | "trust" | "storage" | "other-role" | "removal";
@@ -17,8 +18,10 @@ export interface Objection {
 export interface UnreadChange {
   /** The roles that it is meant to change. */
   readonly units: readonly string[];
-  /** For a build of an application: the last rollback after which a person has merged one, or null if there is none. */
-  readonly reviewedRollback?: string | null;
+  /** For each part of a build: the last rollback after which a person has merged one, or null if there is none. */
+  readonly reviewedRollbacks?: readonly (string | null)[];
+  /** The plans of work that is admitted and still due. Its removals, storage and trust are not this change's. */
+  readonly admitted?: readonly PlanDocument[];
 }
 
 const STORAGE_DECISIONS: readonly DecisionCode[] = ["other-storage", "data-missing", "not-backed-up", "backed-up"];
@@ -34,14 +37,26 @@ export function needsPerson(
   const belowData = own.units.filter(({ below_data }) => below_data !== undefined);
   const others = plan.units.filter(({ unit, unrelated }) => !unrelated && !change.units.includes(unit));
 
+  const { admitted = [] } = change;
+  const trust = findUnreviewedTrust(
+    admitted.flatMap((earlier) => earlier.trust),
+    plan.trust,
+  );
+  const describeAdded = (list: (document: PlanDocument) => readonly Effect[]): readonly string[] => {
+    const known = new Set(admitted.flatMap(list).map(({ key }) => key));
+    return list(own)
+      .filter(({ key }) => !known.has(key))
+      .map(({ message }) => message);
+  };
+
   const found: readonly (readonly [Objection["kind"], readonly string[]])[] = [
     ["after-rollback", rolledBack.map((unit) => `${unit} is rolled back`)],
     ["rolled-back", own.units.flatMap(describeRolledBack)],
     ["below-data", belowData.map(({ unit }) => `${unit} may be older than its data`)],
-    ["trust", plan.trust.map(({ code, subject }) => `trust changes: ${code} ${subject}`.trim())],
-    ["storage", own.decisions.filter(({ code }) => STORAGE_DECISIONS.includes(code)).map(({ text }) => text)],
+    ["trust", trust.map(({ code, subject }) => `trust changes: ${code} ${subject}`.trim())],
+    ["storage", describeAdded(listStorageChanges)],
     ["other-role", others.map(({ unit }) => `it also changes ${unit}`)],
-    ["removal", describeRemovals(own)],
+    ["removal", describeAdded(listRemovals)],
   ];
   return found.flatMap(([kind, messages]) => [...new Set(messages)].map((message) => ({ kind, message })));
 }
@@ -52,13 +67,13 @@ export function lastRollbackOf(observedState: ObservedState, unit: string): stri
 }
 
 /** A newer version may contain the fault, also after a revert has ended the hold. */
-function followsRollback(observedState: ObservedState, unit: string, { reviewedRollback }: UnreadChange): boolean {
+function followsRollback(observedState: ObservedState, unit: string, { reviewedRollbacks }: UnreadChange): boolean {
   const [last] = rollbacksByUnit(observedState).get(unit) ?? [];
   if (last === undefined) return false;
   if (last.endedBy === null) return true;
 
   // No change in the fleet's repository shows that the application has been corrected.
-  if (reviewedRollback !== undefined) return reviewedRollback !== lastRollbackOf(observedState, unit);
+  if (reviewedRollbacks !== undefined) return reviewedRollbacks.some((reviewed) => reviewed !== last.request.at);
 
   const pins = last.request.pins.map((pin) => ({ ...pin, now: verifiedProof(observedState, unit, pin.node)?.digest }));
   const hasLaterRelease = pins.some(
@@ -75,10 +90,27 @@ function describeRolledBack({ unit, held, brings_back: restored = [] }: PlannedU
   ];
 }
 
-function describeRemovals(plan: PlanDocument): readonly string[] {
+/** What a plan does on one node. Its key is the same in every plan that does it. */
+interface Effect {
+  readonly key: string;
+  readonly message: string;
+}
+
+function listStorageChanges({ decisions }: PlanDocument): readonly Effect[] {
+  return decisions
+    .filter(({ code }) => STORAGE_DECISIONS.includes(code))
+    .flatMap(({ code, unit, subject, nodes, text }) =>
+      (nodes.length === 0 ? [""] : nodes).map((node) => ({
+        key: [code, unit, node, subject, text].join(" "),
+        message: text,
+      })),
+    );
+}
+
+function listRemovals(plan: PlanDocument): readonly Effect[] {
   return [...plannedVisits(plan)]
     .filter(({ item }) => !item.reasons.includes(FORMER_PART))
     .flatMap(riskyEffects)
     .filter(({ code }) => code === "destructive")
-    .map(({ subject, what }) => `${subject} ${what}`);
+    .map(({ key, subject, what }) => ({ key, message: `${subject} ${what}` }));
 }

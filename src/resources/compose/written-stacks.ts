@@ -1,7 +1,7 @@
 import { baseName } from "../../kit/paths.ts";
 import { isRepositorySource, listedSourceOf } from "../../model/desired-paths.ts";
 import { composeEnvText } from "../compose-env-text.ts";
-import { parseDotenv } from "./project/dotenv.ts";
+import { evaluateAssignments, parseDotenv } from "./project/dotenv.ts";
 import { OVERRIDE_FILES } from "./project/read-stack.ts";
 
 /** A stack as its manifest has it, before anything is rendered. */
@@ -33,6 +33,12 @@ export function listWrittenStacks(resources: unknown): readonly WrittenStack[] {
 /** Compose reads these without being told to, and an application's repository has them for development. */
 export function isDevelopmentFile({ composeFiles }: WrittenStack, path: string): boolean {
   return baseName(path) === ".env" || (OVERRIDE_FILES.includes(path) && !composeFiles.includes(path));
+}
+
+export function readDotenvValue(text: string, name: string): string | undefined {
+  const dotenv = parseDotenv(text);
+  const values = typeof dotenv === "number" ? [] : evaluateAssignments(text, dotenv, () => undefined);
+  return values.findLast((value) => value.name === name)?.text;
 }
 
 /** Replaces the value of a variable in a `.env`, or returns null if that does not assign it. */

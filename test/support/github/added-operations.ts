@@ -32,7 +32,7 @@ export function addedOperations(saved: Paths): Paths {
       },
     },
     [`${REPO}/pulls/{pull_number}`]: {
-      patch: { ...operation("pulls/update", [idInPath("pull_number")], pull), requestBody: bodyOf("state") },
+      patch: { ...operation("pulls/update", [idInPath("pull_number")], pull), requestBody: bodyOf("state", "title") },
     },
     [`${REPO}/pulls/{pull_number}/merge`]: {
       put: {

@@ -25,6 +25,7 @@ export interface Pull {
   readonly stackBase?: string;
   readonly draft: boolean;
   readonly merged: boolean;
+  readonly mergedBy?: string;
   readonly mergeable: boolean | null;
   /** The reviews, oldest first. */
   readonly reviews: readonly { readonly by: string; readonly state: string; readonly commit?: string }[];

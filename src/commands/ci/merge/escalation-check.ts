@@ -87,10 +87,11 @@ export async function checkEscalation(ports: ReviewPorts, merge: CheckedMerge): 
 async function compareWithReviews(
   ports: ReviewPorts,
   merge: CheckedMerge,
-  { fresh, reviews, unread, admitted }: MergeEvidence,
+  evidence: MergeEvidence,
   rechecked: readonly PlanDocument[],
 ): Promise<Pick<EscalationCheck, "kind" | "escalations" | "remedy" | "moved">> {
   const { state } = merge;
+  const { fresh, reviews, unread, admitted } = evidence;
   const { unknown, unreachable } = reviews;
   const plans = selectReviewedPlans(reviews, unread);
   const before = admitted.plans;
@@ -98,7 +99,7 @@ async function compareWithReviews(
   const judgeAsPushes = (escalations: readonly Escalation[]): ReturnType<typeof allowDirectPushes> => {
     const changed = { ...fresh, units: fresh.units.filter(({ unrelated }) => !unrelated) };
     const unshown = seriousEscalations(mergeReviewedPlans([...plans, unreviewedBaseline(fresh)]) ?? fresh, changed);
-    return allowDirectPushes(ports, merge, fresh, { escalations, unshown });
+    return allowDirectPushes(ports, merge, evidence, { escalations, unshown });
   };
 
   if (unreachable !== null) {

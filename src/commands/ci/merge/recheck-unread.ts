@@ -1,9 +1,12 @@
 import type { PlanDocument } from "../../../model/document/plan-document.ts";
+import { unitId } from "../../../model/unit.ts";
 import type { Escalation } from "../../../plan/document/escalation.ts";
 import { planOfUnits } from "../../../plan/document/reviewed-plan.ts";
 import { needsPerson } from "../../../plan/unattended/needs-person.ts";
 import { describeBlock } from "../../../plan/unattended/unattended-verdict.ts";
-import { type BuildRecord, buildRecordPath, readBuildRecords } from "../../release/build-records.ts";
+import { BuildHistory } from "../../release/build-history.ts";
+import type { BuildRecord } from "../../release/build-records.ts";
+import { isProposedAfter, listRolledBackParts } from "../../release/rolled-back-builds.ts";
 import type { CheckedMerge } from "../../rollout/reconcile-options.ts";
 import type { AdmittedWork } from "../plan/admitted-work.ts";
 import { recomputePlan } from "../plan/recomputed-plan.ts";
@@ -42,7 +45,9 @@ export async function recheckUnread(ports: ReviewPorts, main: CheckedMerge, evid
     const reasons =
       build === null
         ? recheckUpdate(merge, plan, evidence)
-        : await recheckBuild(ports, main, { ...merge, build }, plan);
+        : await recheckBuild(ports, main, { ...merge, build }, plan, evidence);
+    // A later merge has taken its place, and is judged instead.
+    if (reasons === null) continue;
 
     if (reasons.length === 0) passed.push(planOfUnits(plan, (unit) => units.includes(unit)));
     for (const reason of reasons) {
@@ -67,13 +72,17 @@ async function findDueUnits(
     .filter((unit) => !wasJudged || recorded.unreviewed?.units.includes(unit));
 }
 
-function recheckUpdate(merge: UnreadMerge, plan: PlanDocument, { reviews, unread }: MergeEvidence): readonly string[] {
+function recheckUpdate(
+  merge: UnreadMerge,
+  plan: PlanDocument,
+  { reviews, unread }: MergeEvidence,
+): readonly string[] | null {
   // Whoever has merged a later change of the same roles has read a plan with this update, or with its replacement.
   const numbers = reviews.pullRequests.map(({ number }) => number);
   const later = merge.pullRequest === null ? [] : numbers.slice(0, numbers.indexOf(merge.pullRequest));
   const readPlans = selectReadPlans(reviews, unread);
   const shown = later.flatMap((number) => readPlans.get(number)?.units ?? []).filter(({ unrelated }) => !unrelated);
-  if (merge.units.every((wanted) => shown.some(({ unit }) => unit === wanted))) return [];
+  if (merge.units.every((wanted) => shown.some(({ unit }) => unit === wanted))) return null;
 
   // Later merges make the counters of this commit look stale. The run has checked those of main itself.
   const blocks = plan.blocks.map(describeBlock);
@@ -82,12 +91,28 @@ function recheckUpdate(merge: UnreadMerge, plan: PlanDocument, { reviews, unread
 }
 
 async function recheckBuild(
-  { repository }: ReviewPorts,
-  { commit, observedState }: CheckedMerge,
-  { units, build }: UnreadMerge & { readonly build: BuildRecord },
+  ports: ReviewPorts,
+  { commit: head, observedState }: CheckedMerge,
+  { parent, commit, units, build }: UnreadMerge & { readonly build: BuildRecord },
   plan: PlanDocument,
-): Promise<readonly string[]> {
-  const newest = (await readBuildRecords(repository, commit)).get(buildRecordPath(build));
-  if (newest === undefined) return [];
-  return needsPerson(plan, observedState, { units, reviewedRollback: newest.rollback }).map(({ message }) => message);
+  { admitted }: MergeEvidence,
+): Promise<readonly string[] | null> {
+  const builds = new BuildHistory(ports, build.application);
+  const parts: string[] = [];
+  for (const part of build.parts)
+    if ((await builds.findDeclared(build.role, head, part))?.mergedIn === commit) parts.push(part);
+  if (parts.length === 0) return null;
+
+  const change = { units, reviewedRollbacks: [build.rollback], admitted: admitted.plans };
+  const reasons = needsPerson(plan, observedState, change).map(({ message }) => message);
+  if (build.sequence === undefined) return reasons;
+
+  // The run lacks the application's history, so it cannot order this build against what the job has not seen.
+  const isOvertaken = (await builds.list(build.role, parent)).length >= build.sequence;
+  const unjudged = (await listRolledBackParts({ builds, observedState, head }, parts))
+    .filter((fault) => !isProposedAfter(build, fault) && fault.to !== build.commit)
+    .map(({ role }) => `${unitId("role", role)} is rolled back`);
+  return [
+    ...new Set([...reasons, ...unjudged, ...(isOvertaken ? ["another build was merged after its verdict"] : [])]),
+  ];
 }

@@ -14,7 +14,7 @@ export type ReviewPorts = RecomputePorts &
   Pick<Ports, "forge" | "forgeProblem"> & {
     readonly history: Pick<
       History,
-      "commit" | "changes" | "before" | "changedFiles" | "merge" | "merged" | "newestChange"
+      "commit" | "changes" | "changesOf" | "before" | "changedFiles" | "merge" | "merged" | "newestChange"
     >;
   };
 

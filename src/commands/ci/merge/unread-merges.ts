@@ -2,6 +2,7 @@ import type { PlanDocument } from "../../../model/document/plan-document.ts";
 import { unitId } from "../../../model/unit.ts";
 import { planOfUnits } from "../../../plan/document/reviewed-plan.ts";
 import { isHarmlessInItself } from "../../../plan/unattended/unattended-verdict.ts";
+import { ALL_COMMITS } from "../../../ports/history.ts";
 import { type BuildRecord, listBuildsOf, MERGED_BY_RELEASE, readBuildRecords } from "../../release/build-records.ts";
 import type { CheckedMerge } from "../../rollout/reconcile-options.ts";
 import { recomputePlan } from "../plan/recomputed-plan.ts";
@@ -19,9 +20,6 @@ export interface UnreadMerge {
   /** Null for a bot's update. */
   readonly build: BuildRecord | null;
 }
-
-/** The largest count that git accepts. Unlike reviews, marks cost no request to GitHub. */
-const ALL_COMMITS = 2 ** 31 - 1;
 
 /** Lists the unread merges after the commit `since`, oldest first. */
 export async function listUnreadMerges(

@@ -1,7 +1,15 @@
 import { hasSecretTraces } from "../../../templates/jinja/secret-marks.ts";
 import type { ComposeSpec } from "../compose-spec.ts";
-import { asText, type ComposeMap, composeMap, type FileProblem, type KeyPath } from "./compose-value.ts";
+import {
+  asText,
+  type ComposeMap,
+  composeMap,
+  type FileProblem,
+  type KeyPath,
+  REFUSED_IF_NEW,
+} from "./compose-value.ts";
 import { TRUST_KEYS } from "./container-privileges.ts";
+import { isImageReference } from "./image-reference.ts";
 import { outsideSource } from "./load-project.ts";
 import { neededVariableFiles, type Project, usedObjects } from "./service-inputs.ts";
 import type { ServiceModel } from "./stack-model.ts";
@@ -64,9 +72,15 @@ function imageProblems({ name, image }: ServiceModel, { pull_policy, build }: Co
   if (pull_policy === "build")
     return [invalid("pull_policy", "docker compose up would build this image again each time", "Remove it.")];
   if (image === "") return [invalid(null, `${name} has no image`, "Add image: with a name and a tag.")];
-  return IMAGE.test(image) && !image.endsWith(":")
-    ? []
-    : [invalid("image", `${JSON.stringify(image)} is not an image`, "Write NAME:TAG, or NAME@sha256:DIGEST.")];
+
+  const isPlausible = IMAGE.test(image) && !image.endsWith(":");
+  if (isPlausible && isImageReference(image)) return [];
+
+  // A merged fleet may have such a name in a stack that no node runs, and must still load.
+  const hint =
+    "Write NAME:TAG, or NAME@sha256:DIGEST. A name is in lower case, and a tag has only letters, digits, _, . and -.";
+  const [key, problem] = invalid("image", `${JSON.stringify(image)} is not an image`, hint);
+  return [[key, isPlausible ? { ...problem, ...REFUSED_IF_NEW } : problem]];
 }
 
 function restartProblems({ name, isJob }: ServiceModel, { restart, deploy }: ComposeMap): readonly ServiceProblem[] {

@@ -12,6 +12,7 @@ import { loadProject } from "../project/read-stack.ts";
 import { inputsOf, type Project } from "../project/service-inputs.ts";
 import type { ServiceModel, StackStorage } from "../project/stack-model.ts";
 import { stackInputs } from "../stack-parts.ts";
+import { describeDefinitions } from "./active-definitions.ts";
 
 /** The node's time zone and CA certificates. A new image gains nothing by reading them. */
 const HARMLESS_MOUNTS = [
@@ -56,6 +57,7 @@ export function stackImages(
   return {
     // Anything else may read an outer file too, so its edits never count as those of an image alone.
     sources: sources.filter((path) => !model.outerPaths.includes(path)),
+    definitions: describeDefinitions(model.services, project),
     rest: stableJson({ written, settings, others, variables: [...variables.keys()] }),
     services: model.services.map((service) =>
       imageOf(service, composeMap(definitions[service.name]), project, sources, spec),

@@ -76,7 +76,7 @@ it(
     shop.write({ "deploy/untracked": "1" });
 
     const words = "release role:shop --set TAG=2 --files ./deploy/";
-    const changed = ["shop/start.sh", MANIFEST, ".releases/shop/acme/shop.json"];
+    const changed = ["../stacks/shop/start.sh", MANIFEST, ".releases/shop/acme/shop.json"];
     expect(JSON.parse((await run(`${words} --dry-run --json`)).log)).toMatchObject({ state: "ready", changed });
     github.fault({ on: "pulls/create", kind: "reset" });
     expect(await run(words)).toMatchObject({ code: 1, state: "failed" });
@@ -119,6 +119,38 @@ it(
     expect(withheld).toEqual(failure("remote-missing"));
     expect(withheld.log).not.toContain("web-01");
     expect(world.issues.size).toBe(0);
+  },
+  LONG,
+);
+
+it(
+  "in the fleet's own repository, only a change of the application starts a build, whatever the merge method",
+  async () => {
+    const { world, home, fleet, run } = await startClones();
+    gitIn(home, "clone", "--quiet", "acme/fleet.git", "inside");
+    const inside = join(home, "inside");
+    const release = async () => {
+      fleet.git("push", "--quiet");
+      gitIn(inside, "pull", "--quiet");
+      return (await run(`release shop --set TAG=${gitIn(inside, "rev-parse", "HEAD")}`, inside)).state;
+    };
+    const commit = (files: Record<string, string>) => {
+      fleet.write(files);
+      fleet.git("add", ":/");
+      fleet.git("commit", "--quiet", "--allow-empty", "-m", "Edit");
+    };
+
+    for (const method of ["--squash", "--no-ff", "--ff-only"]) {
+      commit({ "../app/main.js": method });
+      commit({ "../stacks/shop/compose.yaml": `${COMPOSE}# ${method}\n` });
+      expect(await release()).toBe("opened");
+
+      const { pull } = Object.assign(world.issues.get(world.issues.size), { state: "closed" });
+      fleet.git("merge", "--quiet", "--no-edit", method, pull.headSha);
+      commit({});
+      expect(await release()).toBe("unchanged");
+    }
+    expect(world.issues.size).toBe(3);
   },
   LONG,
 );

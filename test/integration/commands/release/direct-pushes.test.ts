@@ -81,3 +81,32 @@ it("the key's limits also hold while GitHub is down", async () => {
   const { text } = await ci.team.reconcile({ forge: null });
   expect([ci.tags(), text]).toEqual([[1, 1], expect.stringContaining("role:shop is rolled back")]);
 });
+
+it("the key, pushed as the refusal advises, also covers the tags after a held one", async () => {
+  const ci = await ApplicationCi.start();
+  await push(ci, tag(1));
+  await push(ci, ALLOWED);
+  expect(await push(ci, tag(2))).not.toContain("does not cover");
+  expect(ci.tags()).toEqual([2, 2]);
+});
+
+it.each([
+  ["removal", COMPOSE.replace("  app:", "  web:")],
+  ["change of storage", COMPOSE.replaceAll("data:", "other:")],
+])("a reviewed %s that waits for an offline node stops neither a push nor a build", async (_change, text) => {
+  const offline = { faults: [{ node: "web-01", fault: "unreachable" }] };
+  const ci = await ApplicationCi.start(ALLOWED);
+  await ci.team.land(stack(text), offline);
+
+  ci.team.push(tag(1));
+  await ci.team.reconcile(offline);
+  expect(ci.tags()).toEqual([1, 0]);
+  expect([(await ci.release(2, offline)).ending, ci.tags()]).toEqual(["4 unreachable unreachable", [2, 0]]);
+});
+
+it("a held removal still stops the next push and the next build", async () => {
+  const ci = await ApplicationCi.start(ALLOWED);
+  await push(ci, stack(COMPOSE.replace("  app:", "  web:")));
+  expect(await push(ci, tag(1))).toContain("lose its service");
+  expect([(await ci.release(2)).ending, ci.tags()]).toEqual(["2 needs-person removal", [0, 0]]);
+});

@@ -209,19 +209,30 @@ describe("after a rollback", () => {
 });
 
 describe("the order of builds", () => {
-  it.each([true, false])("lets the newer one win, whichever starts first (merged: %s)", async (merge) => {
+  it("lets the newer one win, whichever starts first", async () => {
     const ci = await ApplicationCi.start();
-    expect((await ci.release(2, { pauses: [() => ci.release(3, { merge })] })).ending).toBe(SUPERSEDED);
-    expect((await ci.release(1)).ending).toBe(SUPERSEDED);
+    expect((await ci.release(2, { pauses: [() => ci.release(3)] })).ending).toBe(SUPERSEDED);
+    expect(await ci.release(1)).toMatchObject({
+      ending: SUPERSEDED,
+      text: expect.stringMatching(/deployed nothing.*newer build: \S+\/pull\/2\nnext: .*\/rollcall rollback/s),
+    });
     expect([(await ci.release(3)).ending, ci.tags(), ci.openPulls()]).toEqual([APPLIED, [3, 3], []]);
     expect((await ci.release(101)).ending).toBe("2 needs-person diverged");
+  });
+
+  it("lets an open pull request replace only a job that does not merge", async () => {
+    const ci = await ApplicationCi.start();
+    const { ending } = await ci.release(1, { pauses: [() => ci.release(3, { merge: false })] });
+    expect([ending, ci.tags()]).toEqual([APPLIED, [1, 1]]);
+    expect((await ci.release(2, { merge: false })).ending).toBe(SUPERSEDED);
+    expect([(await ci.release(3)).ending, ci.tags(), ci.openPulls()]).toEqual([APPLIED, [3, 3], []]);
   });
 
   it("loses no value that another job of the same repository sets", async () => {
     const ci = await ApplicationCi.start();
     expect((await ci.release(2, { pauses: [() => ci.release(2, { set: ["COLOR=blue"] })] })).ending).toBe(APPLIED);
     expect(ci.team.read("web-01", "/srv/shop/.env")).toMatch(/^(?=.*TAG=2)(?=.*COLOR=blue)/s);
-    expect((await ci.release(1, { set: ["COLOR=green"] })).ending).toBe("2 needs-person diverged");
+    expect((await ci.release(1, { set: ["COLOR=green"] })).ending).toBe(SUPERSEDED);
   });
 
   it.each([[[kill]], [[null, kill]]])(

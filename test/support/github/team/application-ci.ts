@@ -5,7 +5,7 @@ import { textContent } from "../../../../src/model/text-content.ts";
 import { PLAIN } from "../../../../src/render/text/colour.ts";
 import { type Trial, trial } from "../forge-fixture.ts";
 import { RELEASE_APP, RELEASE_PERMISSIONS } from "../release-routes.ts";
-import type { Edits } from "./memory-git.ts";
+import type { Edits, MemoryGit } from "./memory-git.ts";
 import { all, node, role, settings } from "./shop.ts";
 import { HOUR, MINUTE, type RunOptions, Team } from "./team.ts";
 
@@ -44,6 +44,8 @@ export const fleetSettings = (more: object = {}, github: object = {}): Edits =>
 export const commitOf = (build: number): string => String(build).padEnd(40, "a");
 
 interface Job extends Partial<ReleaseOptions>, RunOptions {
+  /** Builds the tip of the fleet's own repository. */
+  readonly isInside?: boolean;
   readonly tree?: Readonly<Record<string, string>>;
   /** What happens in each of the job's pauses, before GitHub runs the workflows that are due. */
   readonly pauses?: readonly ((() => unknown) | null)[];
@@ -69,7 +71,7 @@ export class ApplicationCi {
     world.git = {
       tipOf: (branch) => team.git.branches.get(branch),
       merge(number, _method, message) {
-        if (!team.merge(number)) return false;
+        if (!team.merge(number, RELEASE_APP)) return false;
         team.git.bodies.set(team.git.main, message.split("\n\n")[1]);
         return true;
       },
@@ -85,25 +87,14 @@ export class ApplicationCi {
   }
 
   /** Runs the job of one commit, and checks that its log could be public. */
-  async release(build: number, { tree, pauses = [], ...job }: Job = {}) {
+  async release(build: number, { tree, isInside, pauses = [], ...job }: Job = {}) {
     const { team } = this;
     const log: string[] = [];
     const events = [...pauses];
     const ports = {
       ...team.job("push", {}),
-      application: applicationAt(build, tree),
-      branches: {
-        commit: async (parent, writes) =>
-          team.git.commit(
-            [parent],
-            Object.fromEntries(writes.map(({ path, text }) => [path, text && Buffer.from(text).toString()])),
-          ),
-        push: async (branch, commit) => {
-          if (commit === null) team.git.branches.delete(branch);
-          else team.git.branches.set(branch, commit);
-          return null;
-        },
-      },
+      application: isInside ? applicationInFleet(team.git, team.git.main) : applicationAt(build, tree),
+      branches: team.git.branchWriter(),
       openForge: () => this.api.forge,
       report: (line) => log.push(line),
       sleep: async (milliseconds) => {
@@ -143,8 +134,6 @@ export class ApplicationCi {
     await runOnce("reconcile.yml", team.git.main, () => team.reconcile(options));
     for (const number of this.openPulls())
       await runOnce("pull-request.yml", team.pull(number).headSha, () => team.check(number));
-    // This lets later plans read the present observed state by its commit.
-    team.job("push", {});
   }
 
   openPulls(): number[] {
@@ -172,16 +161,30 @@ export class ApplicationCi {
   }
 }
 
-function applicationAt(build: number, tree: Job["tree"]) {
+/** Returns an application that is part of the fleet's repository, as a commit of main has it. */
+export function applicationInFleet(git: MemoryGit, commit: string) {
+  return {
+    name: "acme/fleet",
+    commit,
+    title: "",
+    committedAt: new Date(0),
+    fleet: { prefix: "", listCommits: () => git.log(commit) },
+    async compare(first: string, second: string) {
+      return ["older", "same", "newer"][Math.sign(git.depthOf(first) - git.depthOf(second)) + 1];
+    },
+  };
+}
+
+export function applicationAt(build: number, tree?: Job["tree"]) {
   return {
     name: "acme/shop",
     commit: commitOf(build),
     title: "Fixes #1 for @all <b>[skip ci]",
     committedAt: new Date(0),
-    async orderOf(commit: string) {
-      const other = Number.parseInt(commit, 10);
-      if (Math.floor(other / 100) !== Math.floor(build / 100)) return "diverged";
-      return ["older", "same", "newer"][Math.sign(other - build) + 1];
+    async compare(...commits: string[]) {
+      const [first, second] = commits.map((commit) => Number.parseInt(commit, 10));
+      if (Math.floor(first / 100) !== Math.floor(second / 100)) return "diverged";
+      return ["older", "same", "newer"][Math.sign(first - second) + 1];
     },
     readFiles: async () => new Map(Object.entries(tree).map(([path, text]) => [path, textContent(text)])),
   };

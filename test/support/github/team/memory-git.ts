@@ -2,9 +2,10 @@ import { createHash } from "node:crypto";
 import { CounterHistory } from "../../../../src/commands/counter-history.ts";
 import { cached } from "../../../../src/kit/cached.ts";
 import { isWithin } from "../../../../src/kit/paths.ts";
+import type { FileContent } from "../../../../src/model/file-content.ts";
 import { textContent } from "../../../../src/model/text-content.ts";
 import type { CommitLog } from "../../../../src/ports/commit-log.ts";
-import type { BranchEditor } from "../../../../src/ports/desired-editor.ts";
+import type { BranchEditor, BranchWriter } from "../../../../src/ports/desired-editor.ts";
 import type { DesiredFiles } from "../../../../src/ports/desired-files.ts";
 import type { History } from "../../../../src/ports/history.ts";
 import type { Repository } from "../../../../src/ports/repository.ts";
@@ -30,6 +31,8 @@ export class MemoryGit {
   readonly bodies = new Map<string, string>();
   readonly #commits = new Map<string, Commit>();
   readonly #loaded = new Map<string, DesiredFiles>();
+  readonly #counted = new Map<string, Promise<DesiredFiles>>();
+  readonly #contents = new Map<string, FileContent>();
 
   commit(parents: readonly string[], edits: Edits): string {
     const all = { ...this.#commits.get(parents[0] ?? "")?.files, ...edits };
@@ -55,6 +58,45 @@ export class MemoryGit {
       edits[path] = text ?? null;
     }
     return this.commit([base, head], edits);
+  }
+
+  /** Lists a commit and its first parents, each with the paths that it changed. */
+  log(head = this.main): { commit: string; title: string; paths: string[] }[] {
+    return this.#firstParents(head).map(({ id, parents: [parent = ""] }) => ({
+      commit: id,
+      title: this.subjects.get(id) ?? "",
+      paths: this.#changed(parent, id),
+    }));
+  }
+
+  depthOf(commit: string): number {
+    return this.#firstParents(commit).length;
+  }
+
+  branchWriter(): BranchWriter {
+    return {
+      commit: async (parent, writes) =>
+        this.commit(
+          [parent],
+          Object.fromEntries(writes.map(({ path, text }) => [path, text && Buffer.from(text).toString()])),
+        ),
+      push: async (branch, commit) => {
+        if (commit === null) this.branches.delete(branch);
+        else this.branches.set(branch, commit);
+        return null;
+      },
+    };
+  }
+
+  /** Returns the edits of `git revert` on main, or null on a conflict. */
+  reverting(commit: string): Edits | null {
+    const [parent] = this.#commits.get(commit).parents;
+    const texts = this.#changed(parent, commit).map((path) => [
+      path,
+      mergeTexts(this.files(commit)[path], this.files()[path], this.files(parent)[path]),
+    ]);
+    if (texts.some(([, text]) => text === null)) return null;
+    return Object.fromEntries(texts.map(([path, text]) => [path, text ?? null]));
   }
 
   /** Returns the ports of a job that has checked out this commit. */
@@ -113,7 +155,13 @@ export class MemoryGit {
       deepen: async () => false,
       cache: { commits: async () => new Set(), read: async () => undefined, write: async () => {} },
     };
-    const repository = new CounterHistory(plain, log).repository();
+    const counting = new CounterHistory(plain, log).repository();
+    // Jobs share the counters of a commit, which depend only on where it has left main.
+    const countedAt = (ref: string) =>
+      this.#commits.has(ref)
+        ? cached(this.#counted, `${ref} ${this.#mergeBase(this.main, ref)}`, () => counting.at(ref))
+        : counting.at(ref);
+    const repository = { ...counting, at: countedAt };
     const history: History = {
       commit: async (ref) => {
         const commit = resolve(ref);
@@ -138,6 +186,10 @@ export class MemoryGit {
         while (commit && !changed(commit).some(isNamed)) commit = this.#commits.get(commit.parents[0] ?? "");
         return commit?.id ?? null;
       },
+      changesOf: async (path, head) =>
+        this.#firstParents(head)
+          .filter(({ files, parents: [parent = ""] }) => files[path] !== this.files(parent)[path])
+          .map(({ id }) => id),
       changes: async (since, head, max) => {
         const known = this.#ancestors(since);
         return changes(head)
@@ -173,7 +225,12 @@ export class MemoryGit {
   }
 
   #load(commit: string): DesiredFiles {
-    return cached(this.#loaded, commit, () => repositoryFiles(this.files(commit)));
+    return cached(this.#loaded, commit, () => {
+      // As in the real adapter, commits share the contents of equal files, by which their parsed forms are cached.
+      const files = repositoryFiles(this.files(commit));
+      const share = (content?: FileContent) => content && cached(this.#contents, content.sha256, () => content);
+      return { ...files, read: (path) => share(files.read(path)) };
+    });
   }
 
   /** Returns the listed paths of the desired-state files that differ. */

@@ -98,7 +98,7 @@ export class Team {
   }
 
   /** Runs the job of pull-request.yml. GitHub starts none for a pull request that has conflicts. */
-  async check(number: number): Promise<Ran | null> {
+  async check(number: number, forge = this.forge): Promise<Ran | null> {
     const { headSha, headBranch, baseBranch, baseSha, stackBase } = this.pull(number);
     const isStacked = stackBase !== undefined && stackBase !== baseBranch;
     const repo = { full_name: "acme/fleet" };
@@ -111,7 +111,7 @@ export class Team {
       stack: stackBase && { base: { ref: stackBase } },
     };
     const job = this.job("pull_request", { number, pull_request: { state: "open", ...ends } }, merge);
-    return ranOf(await runCiPullRequest(job, { fromRun: false, scheduleMs: HOUR }));
+    return ranOf(await runCiPullRequest({ ...job, forge }, { fromRun: false, scheduleMs: HOUR }));
   }
 
   /** Presses the merge button, and starts no job. Returns false if the pull request has conflicts. */
@@ -131,8 +131,8 @@ export class Team {
   }
 
   /** Runs the job that a push to main starts in comment.yml. */
-  async replan(before?: string): Promise<Ran> {
-    return ranOf(await runCiReplan(this.job("push", { before }), HOUR));
+  async replan(before?: string, forge = this.forge): Promise<Ran> {
+    return ranOf(await runCiReplan({ ...this.job("push", { before }), forge }, HOUR));
   }
 
   /** Opens and merges a pull request, and runs reconcile.yml. */
@@ -184,17 +184,21 @@ export class Team {
     const answered = await this.comment(number, body);
     const inputs = this.world.dispatches[before]?.inputs as Record<string, string> | undefined;
     if (this.world.dispatches.length === before) return answered;
-    if (inputs?.instead === undefined) {
-      await this.reconcile({ ...options, accept: inputs?.accept_escalation });
-      return answered;
-    }
+    const { exitCode } = await this.dispatch(inputs, options);
+    return inputs?.instead === undefined ? answered : { exitCode, ...this.#replyTo(number, answered.id) };
+  }
+
+  /** Runs reconcile.yml with these inputs. */
+  async dispatch(inputs: Record<string, string> | undefined, options: RunOptions = {}): Promise<Ran> {
+    if (inputs?.instead === undefined) return this.reconcile({ ...options, accept: inputs?.accept_escalation });
+
     const job = this.job("schedule", {}, this.git.main, options);
-    const { exitCode } = await runRequestedCommand(
+    const result = await runRequestedCommand(
       job,
       { instead: inputs.instead, answerTo: inputs.answer_to, actor: BOT },
       { overNodes: (work) => work(job.open), untilInterrupted: (work) => work(job) },
     );
-    return { exitCode, ...this.#replyTo(number, answered.id) };
+    return ranOf(result);
   }
 
   /** Comments `/rollcall revert`, and opens the pull request that the reply links. Returns null if there is none. */
@@ -209,8 +213,7 @@ export class Team {
     const { git, world } = this;
     world.now += 2000;
     const clock = { now: () => new Date(world.now + this.skewMs) };
-    const observed = snapshotBranch(this.record.observed);
-    this.#seen.set(observed.commit, observed);
+    this.#keepObserved();
     for (const path of Object.keys(git.files())) {
       const name = /^roster\/nodes\/(.*)\.yaml$/.exec(path)?.[1];
       if (name !== undefined && !this.nodes.has(name)) this.nodes.set(name, debianNode({ name }));
@@ -231,7 +234,10 @@ export class Team {
       run: new WrittenRun(),
       forge: this.forge,
       forgeProblem: "",
-      store: () => new MemoryStore(this.record, clock),
+      store: () => {
+        this.#keepObserved();
+        return new MemoryStore(this.record, clock);
+      },
       commits: {
         fetch: async () => true,
         observed: async (commit: string) => this.#seen.get(commit),
@@ -287,6 +293,12 @@ export class Team {
 
   issues(): readonly { readonly number: number; readonly title: string; readonly body: string }[] {
     return [...this.world.issues.values()].filter(({ pull, state }) => pull === null && state === "open");
+  }
+
+  /** Lets later plans read the present observed state by its commit. */
+  #keepObserved(): void {
+    const observed = snapshotBranch(this.record.observed);
+    this.#seen.set(observed.commit, observed);
   }
 
   #replyTo(number: number, id: number) {

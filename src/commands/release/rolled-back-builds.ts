@@ -1,0 +1,137 @@
+import { parseUnit, unitId } from "../../model/unit.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
+import { type LoggedRollback, rollbacksByUnit } from "../../plan/rollback/rollback-log.ts";
+import { lastRollbackOf } from "../../plan/unattended/needs-person.ts";
+import type { Build } from "./build.ts";
+import type { BuildHistory, MergedBuild } from "./build-history.ts";
+import { type BuildRecord, parsePart, readBuildRecords } from "./build-records.ts";
+import type { BuildPorts } from "./release-ports.ts";
+
+/** The rollbacks that had happened when a build was proposed. */
+export type KnownRollbacks = Pick<BuildRecord, "rollback" | "other_rollbacks">;
+
+/** A part of a build that a person has taken off the nodes of some role. */
+export interface RolledBackPart {
+  readonly role: string;
+  /** The part without its stack, because each role may give that another name. */
+  readonly name: string;
+  /** The application's commit that was rolled back. */
+  readonly from: string;
+  /** The commit that was restored, or null if no release had set that value. */
+  readonly to: string | null;
+  /** The times that identify this rollback of the role, and its later ones. */
+  readonly times: readonly string[];
+}
+
+interface FleetState {
+  readonly builds: BuildHistory;
+  readonly observedState: ObservedState;
+  /** The commit of main. */
+  readonly head: string;
+}
+
+export async function readKnownRollbacks(fleet: FleetState, role: string): Promise<KnownRollbacks> {
+  const lastOf = (name: string): string | null => lastRollbackOf(fleet.observedState, unitId("role", name));
+  const others = [...(await listRollbacks(fleet)).keys()].filter((name) => name !== role).sort();
+  return { rollback: lastOf(role), other_rollbacks: Object.fromEntries(others.map((name) => [name, lastOf(name)])) };
+}
+
+/** Returns, for each part, the last rollback of its role after which a person has merged a build of it. */
+export async function readReviewedRollbacks(
+  { builds, head }: FleetState,
+  { role, parts }: Build,
+): Promise<readonly (string | null)[]> {
+  const [newest] = await builds.list(role, head);
+  const lists = await Promise.all(parts.map((part) => builds.listOfPart(role, head, part)));
+  return lists.map(([last = newest]) => last?.rollback ?? null);
+}
+
+/** Lists what has been rolled back of these parts, in any role. */
+export async function listRolledBackParts(fleet: FleetState, parts: readonly string[]): Promise<RolledBackPart[]> {
+  const { builds, head } = fleet;
+  const names = parts.map((part) => parsePart(part).name);
+  const found: RolledBackPart[] = [];
+
+  for (const [role, rollbacks] of await listRollbacks(fleet)) {
+    const released = new Set((await builds.list(role, head)).flatMap((build) => build.parts));
+    const shared = [...released].filter((part) => names.includes(parsePart(part).name));
+
+    for (const [index, { span }] of rollbacks.entries()) {
+      const times = rollbacks.slice(0, index + 1).map(({ request }) => request.at);
+      for (const part of shared) {
+        const from = await builds.findDeclared(role, span.releases.at(-1) ?? span.target, part);
+        if (from === undefined || (await builds.isDeclared(from, part, span.target))) continue;
+
+        const to = await builds.findDeclared(role, span.target, part);
+        found.push({ role, name: parsePart(part).name, from: from.commit, to: to?.commit ?? null, times });
+      }
+    }
+  }
+  return found;
+}
+
+export function isProposedAfter(build: BuildRecord, { role, times }: RolledBackPart): boolean {
+  const known = build.role === role ? build.rollback : build.other_rollbacks?.[role];
+  return times.some((time) => time === known);
+}
+
+/** Returns whether a build may have a fault for which some role was rolled back. */
+export async function mayRepeatFault(ports: BuildPorts, fleet: FleetState, build: Build): Promise<boolean> {
+  const faults = await listRolledBackParts(fleet, build.parts);
+  if (faults.length === 0) return false;
+
+  const records = (await readBuildRecords(ports.repository, fleet.head)).values();
+  const roles = new Set([build, ...faults, ...records].map(({ role }) => role));
+  const merged = await Promise.all([...roles].map((role) => fleet.builds.list(role, fleet.head)));
+
+  for (const fault of faults)
+    if ((await isSuspect(ports, build.commit, fault)) && !(await containsFix(ports, build, fault, merged.flat())))
+      return true;
+  return false;
+}
+
+/** The fault may be in any commit after the restored one. */
+async function isSuspect({ application }: BuildPorts, commit: string, { from, to }: RolledBackPart): Promise<boolean> {
+  if (to === null) return true;
+  if ((await application.compare(from, to)) === "older") return false;
+
+  const containsRolledBack = ["older", "same"].includes(await application.compare(from, commit));
+  return containsRolledBack || (await application.compare(to, commit)) === "older";
+}
+
+/**
+ * A suspect build that was proposed after the rollback reaches main only through a person, or after such a build. It
+ * need not descend from the rolled-back commit, whose branch may have been squashed or abandoned.
+ */
+async function containsFix(
+  ports: BuildPorts,
+  { commit }: Build,
+  fault: RolledBackPart,
+  merged: readonly MergedBuild[],
+): Promise<boolean> {
+  const { application } = ports;
+  const candidates = merged
+    .filter((build) => isProposedAfter(build, fault))
+    .filter(({ parts }) => parts.some((part) => parsePart(part).name === fault.name));
+
+  for (const { commit: fix } of candidates) {
+    const isContained = ["older", "same"].includes(await application.compare(fix, commit));
+    if (!isContained || (await application.compare(fix, fault.from)) === "older") continue;
+    if (await isSuspect(ports, fix, fault)) return true;
+  }
+  return false;
+}
+
+/** Returns the rollbacks of the roles that have had a build of the application, newest first. */
+async function listRollbacks({
+  builds,
+  observedState,
+  head,
+}: FleetState): Promise<ReadonlyMap<string, readonly LoggedRollback[]>> {
+  const found = new Map<string, readonly LoggedRollback[]>();
+  for (const [unit, rollbacks] of rollbacksByUnit(observedState)) {
+    const role = parseUnit(unit)?.name;
+    if (role !== undefined && (await builds.list(role, head)).length > 0) found.set(role, rollbacks);
+  }
+  return found;
+}

@@ -1,0 +1,189 @@
+import { describe, expect, it } from "vitest";
+import { closeServers } from "../../../support/github/forge-fixture.ts";
+import { ApplicationCi, COMPOSE, commitOf, MANIFEST, SHOP } from "../../../support/github/team/application-ci.ts";
+import { node } from "../../../support/github/team/shop.ts";
+
+closeServers();
+const APPLIED = "0 applied applied";
+const SUPERSEDED = "0 superseded superseded";
+const REVERTED = "1 held reverted";
+const STATELESS = { "host-roles/shop/files/shop/compose.yaml": COMPOSE.replace(/ +volumes.*/s, "") };
+const color = (build: number) => ({ set: [`COLOR=c${build}`] });
+
+/** Lets something happen between the next job's verdict and its merge. */
+function beforeMerge({ api: { forge } }: ApplicationCi, event: () => Promise<unknown>): void {
+  const { mergePullRequest } = forge;
+  forge.mergePullRequest = async (...request) => {
+    forge.mergePullRequest = mergePullRequest;
+    await event();
+    return mergePullRequest(...request);
+  };
+}
+
+describe("two jobs that set different values", () => {
+  it("are ordered separately, also by the records of 0.8.0", async () => {
+    const ci = await ApplicationCi.start(STATELESS);
+    const record = { role: "shop", application: "acme/shop", commit: commitOf(3), title: "", digest: "0" };
+    await ci.team.land({
+      [MANIFEST]: SHOP.replace('"0"', '"3"'),
+      ".releases/shop/acme/shop.json": JSON.stringify({ ...record, parts: ["TAG"], rollback: null, copied: [] }),
+    });
+
+    expect((await ci.release(1, color(1))).ending).toBe(APPLIED);
+    expect((await ci.release(2)).ending).toBe(SUPERSEDED);
+    expect((await ci.release(2, { stack: "shop" })).ending).toBe(SUPERSEDED);
+    expect((await ci.release(2, { set: ["TAG=2", "COLOR=c2"] })).ending).toBe("2 needs-person diverged");
+    expect(ci.tags()).toEqual([3, 3]);
+  });
+
+  it("each need a person after a rollback", async () => {
+    const ci = await ApplicationCi.start();
+    const { number } = await ci.release(1);
+    await ci.rollBack(number);
+    await ci.mergeAsPerson(await ci.team.openRevert(number));
+    await ci.mergeAsPerson((await ci.release(2, color(2))).number);
+    expect([(await ci.release(3)).ending, ci.tags()]).toEqual(["2 needs-person after-rollback", [0, 0]]);
+  });
+});
+
+describe("a newer build", () => {
+  it("whose plan fails does not keep the older one from the nodes", async () => {
+    const ci = await ApplicationCi.start();
+    const { ending } = await ci.release(2, { pauses: [() => ci.release(3, { set: ["TAG=3+"] })] });
+    expect([ending, ci.tags()]).toEqual([APPLIED, [2, 2]]);
+  });
+
+  it("stays reverted after git revert, also if it is built again, and leaves older ones to a person", async () => {
+    const ci = await ApplicationCi.start(STATELESS);
+    await ci.release(3);
+    await ci.team.land(ci.team.git.reverting(ci.team.git.main));
+
+    expect((await ci.release(3)).ending).toBe(REVERTED);
+    expect((await ci.release(3, { set: ["TAG=3.1"] })).ending).toBe("2 needs-person after-revert");
+    expect([(await ci.release(2)).ending, ci.tags()]).toEqual(["2 needs-person diverged", [0, 0]]);
+    expect([(await ci.release(4)).ending, ci.openPulls()]).toEqual([APPLIED, []]);
+  });
+
+  it("that is merged and reverted after an older one's verdict makes the run hold that", async () => {
+    const ci = await ApplicationCi.start(STATELESS);
+    beforeMerge(ci, async () => {
+      await ci.release(3, { set: ["TAG=3", "COLOR=red"] });
+      await ci.team.land(ci.team.git.reverting(ci.team.git.main));
+    });
+    expect([(await ci.release(2)).ending, ci.tags()]).toEqual(["1 held stopped", [0, 0]]);
+  });
+
+  it("closes the older pull requests in a freeze", async () => {
+    const ci = await ApplicationCi.start();
+    await ci.release(1, { pauses: [() => ci.team.command(1, '/rollcall freeze --reason "sale"')] });
+    const { ending, number } = await ci.release(2);
+    expect([ending, ci.openPulls()]).toEqual(["1 held frozen", [number]]);
+  });
+});
+
+it("one commit can be released with other values, and with the first ones again", async () => {
+  const ci = await ApplicationCi.start(STATELESS);
+  for (const build of [1, 2, 1, 2]) expect((await ci.release(1, color(build))).ending).toBe(APPLIED);
+  expect(ci.team.read("web-01", "/srv/shop/.env")).toContain("COLOR=c2");
+});
+
+describe("a rollback in staging", () => {
+  const STAGING = { role: "staging" };
+  const ELSEWHERE = "2 needs-person rolled-back-elsewhere";
+  const start = () =>
+    ApplicationCi.start({
+      "host-roles/staging.yaml": SHOP.replace("role: shop", "role: staging"),
+      "host-roles/staging/files/shop/compose.yaml": COMPOSE,
+      ...node("stg-01", ["staging"]),
+    });
+
+  it("keeps the builds after the restored one from production, until a person has merged a correction", async () => {
+    const ci = await start();
+    await ci.release(2, STAGING);
+    await ci.rollBack((await ci.release(4, STAGING)).number);
+
+    expect((await ci.release(2)).ending).toBe(APPLIED);
+    for (const build of [3, 4, 5]) expect((await ci.release(build, { dryRun: true })).ending).toBe(ELSEWHERE);
+    await ci.mergeAsPerson((await ci.release(6, STAGING)).number);
+    expect([(await ci.release(5)).ending, ci.tags()]).toEqual([ELSEWHERE, [6, 2]]);
+    expect([(await ci.release(7)).ending, ci.tags()]).toEqual([APPLIED, [6, 7]]);
+  });
+
+  it("of a branch that is never merged ends with a correction on main", async () => {
+    const ci = await start();
+    await ci.rollBack((await ci.release(101, STAGING)).number);
+    await ci.mergeAsPerson((await ci.release(2, STAGING)).number);
+    expect([(await ci.release(3)).ending, ci.tags()]).toEqual([APPLIED, [2, 3]]);
+  });
+
+  it("after the verdict for production makes the run hold that build", async () => {
+    const ci = await start();
+    const { number } = await ci.release(4, STAGING);
+    beforeMerge(ci, () => ci.rollBack(number));
+    expect([(await ci.release(4)).ending, ci.tags()]).toEqual(["1 held stopped", [0, 0]]);
+  });
+});
+
+describe("the merge run", () => {
+  const BLUE = { [MANIFEST]: SHOP.replace("red", "blue") };
+  const killRun = ({ team }: ApplicationCi) =>
+    team.world.runs.push({ workflow: "reconcile.yml", commit: team.git.main, conclusion: "failure" });
+
+  it("deploys a build together with a person's change that was merged after its verdict", async () => {
+    const ci = await ApplicationCi.start();
+    beforeMerge(ci, async () => ci.team.merge(await ci.team.open(BLUE)));
+    expect([(await ci.release(1)).ending, ci.tags()]).toEqual([APPLIED, [1, 1]]);
+  });
+
+  it("that has died before it began does not hold the next build", async () => {
+    const ci = await ApplicationCi.start();
+    expect((await ci.release(1, { pauses: [null, () => killRun(ci)] })).ending).toBe("1 held run-failed");
+    ci.team.merge(await ci.team.open({ [MANIFEST]: BLUE[MANIFEST].replace('"0"', '"1"') }));
+    killRun(ci);
+    expect([(await ci.release(2)).ending, ci.tags()]).toEqual([APPLIED, [2, 2]]);
+  });
+
+  it("does not take a build's plan for the review of two changes whose run has died", async () => {
+    const ci = await ApplicationCi.start();
+    const other = { "host-roles/shop/files/shop/compose.yaml": COMPOSE.replace("serve", "run") };
+    for (const number of [await ci.team.open(BLUE), await ci.team.open(other)]) ci.team.merge(number);
+    killRun(ci);
+    expect([(await ci.release(1)).ending, ci.tags()]).toEqual(["1 held stopped", [0, 0]]);
+  });
+});
+
+it("a repeated job names a hand edit, and does not blame the rollout", async () => {
+  const ci = await ApplicationCi.start();
+  await ci.release(1);
+  ci.team.write("web-01", "/srv/shop/compose.yaml", `${COMPOSE}# Edited.\n`);
+  await ci.team.audit();
+  expect((await ci.release(1)).ending).toBe("1 failed drift");
+});
+
+describe("an application in the fleet's repository", () => {
+  const INSIDE = { isInside: true };
+
+  it("is released again neither by its release's merge nor by the revert", async () => {
+    const ci = await ApplicationCi.start({ ...STATELESS, "app/main.js": "1" });
+    const { number } = await ci.release(1, INSIDE);
+    expect([(await ci.release(2, INSIDE)).ending, ci.tags()]).toEqual(["0 unchanged unchanged", [1, 1]]);
+
+    await ci.mergeAsPerson(await ci.team.openRevert(number));
+    expect([(await ci.release(3, INSIDE)).ending, ci.tags()]).toEqual([REVERTED, [0, 0]]);
+  });
+
+  it("may have its code in the directory of its stack", async () => {
+    const ci = await ApplicationCi.start({
+      [MANIFEST]: SHOP.replace("source: shop", "source: /shop").replace(/ +TAG.*\n/, ""),
+      "host-roles/shop/files/shop/compose.yaml": null,
+      "shop/compose.yaml": COMPOSE,
+      "shop/Dockerfile": "FROM scratch\n",
+      "shop/.env": "TAG=0\n",
+    });
+    await ci.release(1, INSIDE);
+    expect((await ci.release(2, INSIDE)).ending).toBe("0 unchanged unchanged");
+
+    await ci.team.land({ "shop/main.js": "2" });
+    expect([(await ci.release(3, INSIDE)).ending, ci.tags()]).toEqual([APPLIED, [3, 3]]);
+  });
+});
