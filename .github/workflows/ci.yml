@@ -23,7 +23,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [ci --core, ci --part=1, ci --part=2, ci --part=3, ci --part=4, ci --part=5, ci --part=6, ci --part=7, ci --part=8]
+        part: [ci --core, ci --part=1, ci --part=2, ci --part=3, ci --part=4, ci --part=5, ci --part=6, ci --part=7, ci --part=8, ci --part=9, ci --part=10]
         # The action runs on this version.
         node: ["24"]
         include:

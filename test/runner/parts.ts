@@ -9,7 +9,6 @@ export const CORE = [
   "slow/rollback/services",
   "slow/data/lost-server",
   "slow/data/swap/callers",
-  "fleet/rollout/full-fleet-releases/0.7.0",
   "slow/github/act",
   "fleet/power/write-order",
   // What earlier releases stored and offered.
@@ -34,7 +33,7 @@ export const CORE = [
 ];
 
 /** The matrix in .github/workflows/ci.yml lists each part. */
-export const PART_COUNT = 8;
+export const PART_COUNT = 10;
 
 export interface Division {
   readonly core: readonly string[];

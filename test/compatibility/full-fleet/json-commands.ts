@@ -81,6 +81,13 @@ const SINCE_0_7: CommandGroups = [
   ["history role:converted", "rollback role:converted --dry-run"],
 ];
 
+const SINCE_0_8: CommandGroups = [
+  ["history role:wiki", "rollback role:wiki --dry-run", "revert role:wiki"],
+  ["secret import --prefix shop"],
+  // This is refused in any checkout, because the application and the fleet are then the same directory.
+  ["release role:wiki --set TAG=3 --dry-run -C ."],
+];
+
 export const JSON_COMMANDS: Readonly<Record<ReleaseVersion, CommandGroups>> = {
   "0.2.0": SINCE_0_2,
   "0.3.0": [...SINCE_0_3, ...SINCE_0_2],
@@ -88,4 +95,5 @@ export const JSON_COMMANDS: Readonly<Record<ReleaseVersion, CommandGroups>> = {
   "0.5.0": [...SINCE_0_5, ...SINCE_0_4, ...SINCE_0_3, ...SINCE_0_2],
   "0.6.0": [...SINCE_0_6, ...SINCE_0_5, ...SINCE_0_4, ...SINCE_0_3, ...SINCE_0_2],
   "0.7.0": [...SINCE_0_7, ...SINCE_0_6, ...SINCE_0_5, ...SINCE_0_4, ...SINCE_0_3, ...SINCE_0_2],
+  "0.8.0": [...SINCE_0_8, ...SINCE_0_7, ...SINCE_0_6, ...SINCE_0_5, ...SINCE_0_4, ...SINCE_0_3, ...SINCE_0_2],
 };

@@ -4,7 +4,7 @@ import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import { trustingAuthority } from "../../fleet/authority.ts";
 import { bringService, program } from "../../fleet/parcels/upgrade-fleet.ts";
-import { addressOf, fixturePath, PORT, type ReleaseVersion } from "../releases/fixture.ts";
+import { addressOf, fixturePath, isAtLeast, PORT, type ReleaseVersion } from "../releases/fixture.ts";
 import { edgeFiles, SAVE_BUILT_IMAGE } from "./built-stack.ts";
 import { convertedFiles, DATA_ROLES, PREPARE_DATA_STACKS, writeData } from "./data-node.ts";
 import {
@@ -20,6 +20,7 @@ import {
   UPGRADE,
 } from "./declared-fleet.ts";
 import { FixtureFleet } from "./fixture-fleet.ts";
+import { releaseWiki, WIKI_FILES } from "./referenced-stack.ts";
 import { frontFiles, LOAD_FRONT_IMAGES, priceRole } from "./rolled-back-roles.ts";
 import { CERTIFICATE_SECONDS, loadImage, storeFiles } from "./served-node.ts";
 
@@ -27,7 +28,7 @@ const SAVED = `etc/machine-id etc/api.conf etc/cron.d/rollcall-* etc/sysctl.d/zz
 etc/rollcall* etc/systemd/system/*.service etc/systemd/system/multi-user.target.wants usr/local/bin/api srv var/lib/api var/lib/rollcall
 etc/letsencrypt etc/ssl/rollcall etc/ssh/sshd_config.d/00-rollcall.conf etc/systemd/system/*.timer
 etc/systemd/system/timers.target.wants/rollcall-* usr/local/lib/rollcall etc/systemd/system/ssh.socket.d usr/local/bin/sshd-settings
-var/lib/docker/volumes/books_*`;
+var/lib/docker/volumes/books_* var/lib/rollcall-replaced`;
 
 const fleet = await FixtureFleet.start(process.argv[2] as ReleaseVersion);
 const { repository, release } = fleet;
@@ -177,6 +178,21 @@ async function useFormat7(): Promise<void> {
   await rollOut("role:archive", "role:converted");
 }
 
+/** Leaves a referenced stack with the record of a build, and the files that a restore has set aside on n2. */
+async function useRelease8(): Promise<void> {
+  repository.write(WIKI_FILES);
+  repository.git("add", "stacks");
+  await fleet.succeeds("node", "set", "n3", "roles+=wiki");
+  repository.commit();
+  await rollOut("role:wiki");
+  await releaseWiki(repository.directory, fleet.scratch);
+  await rollOut("role:wiki");
+
+  await fleet.onDataNode("echo unsaved >/srv/notes/draft");
+  await fleet.succeeds("restore", "role:notes", "n2", "--snapshot", "latest", "--reason", "a bad edit");
+  await fleet.onDataNode(writeData("later"));
+}
+
 async function save(): Promise<void> {
   repository.git("bundle", "create", "-q", fixturePath(release, "repository.bundle"), "--all");
   for (const node of fleet.nodes) {
@@ -214,6 +230,7 @@ try {
   if (fleet.hasFormat(5)) await useFormat5();
   if (fleet.hasFormat(6)) await useFormat6();
   if (fleet.hasFormat(7)) await useFormat7();
+  if (isAtLeast(fleet.version, "0.8.0")) await useRelease8();
 
   await fleet.merge({
     "host-roles/waiting.yaml": fileRole("waiting", 2),

@@ -16,6 +16,7 @@ export const RELEASE_COMMITS = {
   "0.5.0": "e47b3af6",
   "0.6.0": "74424224",
   "0.7.0": "3a0a9b06",
+  "0.8.0": "ea487b50",
 } as const;
 export type ReleaseVersion = keyof typeof RELEASE_COMMITS;
 export const STORED_FORMATS: Readonly<Record<ReleaseVersion, number>> = {
@@ -25,7 +26,14 @@ export const STORED_FORMATS: Readonly<Record<ReleaseVersion, number>> = {
   "0.5.0": 5,
   "0.6.0": 6,
   "0.7.0": 7,
+  "0.8.0": 7,
 };
+
+export function isAtLeast(version: ReleaseVersion, earliest: ReleaseVersion): boolean {
+  const versions = Object.keys(RELEASE_COMMITS);
+  return versions.indexOf(version) >= versions.indexOf(earliest);
+}
+
 export const RELEASES = [...EARLY_RELEASES, ...Object.values(RELEASE_COMMITS)] as const;
 export type Release = (typeof RELEASES)[number];
 

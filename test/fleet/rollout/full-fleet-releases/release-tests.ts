@@ -6,15 +6,18 @@ import { convertedFiles, READ_DATA } from "../../../compatibility/full-fleet/dat
 import { FixtureFleet } from "../../../compatibility/full-fleet/fixture-fleet.ts";
 import { printedJsonFields } from "../../../compatibility/full-fleet/json-fields.ts";
 import { readJsonFields } from "../../../compatibility/full-fleet/recorded-json-fields.ts";
+import { BUILD_TITLE, READ_WIKI } from "../../../compatibility/full-fleet/referenced-stack.ts";
 import { REMEMBER_ANSIBLE } from "../../../compatibility/full-fleet/remembered-ansible.ts";
 import { FRONT_URL, priceRole } from "../../../compatibility/full-fleet/rolled-back-roles.ts";
 import { storeFiles } from "../../../compatibility/full-fleet/served-node.ts";
 import {
   cellsOf,
   fixturePath,
+  isAtLeast,
   printedBy,
   RELEASE_COMMITS,
   type ReleaseVersion,
+  SECRETS,
   STORED_FORMATS,
   withBackupFirst,
 } from "../../../compatibility/releases/fixture.ts";
@@ -163,6 +166,33 @@ function testStoredData(): void {
   });
 }
 
+/** An application's CI released the second version of `wiki`, whose `ship` leaves out an override. */
+function testReferencedStack(): void {
+  test("shows its build in the history", async () => {
+    expect(JSON.stringify(await fleet.json("history", "role:wiki"))).toContain(BUILD_TITLE);
+  });
+
+  test("goes back to the release before that build, still without the override", async () => {
+    expect(await fleet.onServedNode(READ_WIKI)).toBe("2\nwelcome");
+    await fleet.succeeds("rollback", "role:wiki", "--reason", "the search is slow");
+    expect(await fleet.onServedNode(READ_WIKI)).toBe("1\nwelcome");
+  });
+}
+
+/** A restore by the release replaced a file that no backup has. */
+function testReplacedFiles(): void {
+  test("are saved by the next scheduled backup, and then deleted", async () => {
+    const findDraft = "find /var/lib /srv -name draft";
+    const path = await fleet.onDataNode(findDraft);
+    expect(path).toContain("rollcall-replaced");
+
+    await fleet.onDataNode("systemctl start rollcall-backup.service || true");
+    expect(await fleet.onDataNode(findDraft)).toBe("");
+    const restic = `RESTIC_PASSWORD=${SECRETS.APP_KEY} restic --no-cache -r "$(dirname $(find /srv/backups -name config))"`;
+    expect(await fleet.onDataNode(`${restic} find draft`)).toContain(path);
+  });
+}
+
 function testStoredFleet(version: ReleaseVersion): void {
   const printed = printedBy(RELEASE_COMMITS[version]);
   useRestoredFleet(version);
@@ -289,6 +319,10 @@ ls -d base/release/bin base/checkout base/current base/sites/a /etc/cron.d/rollc
     describe("its role that went back two releases", testStoredReleases);
   }
   if (STORED_FORMATS[version] >= 7) describe("its data", testStoredData);
+  if (isAtLeast(version, "0.8.0")) {
+    describe("its referenced stack", testReferencedStack);
+    describe("the files that it set aside", testReplacedFiles);
+  }
 }
 
 function testJsonOutput(version: ReleaseVersion): void {
