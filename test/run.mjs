@@ -1,6 +1,7 @@
 // Runs a tier of tests (tiers.ts), and prints a summary with the CPU time of each stage.
 //   node test/run.mjs TIER [STAGE...] [--shard=1/2] [test/PATH...]
 //   node test/run.mjs ci [--core | --part=N | --all | --changed[=REF]] [STAGE...]
+//   node test/run.mjs deep [--resume | --failed] [STAGE...]
 // Every stage runs even if an earlier one failed. With ROLLCALL_TEST_STRICT=1, a test that was skipped or could not run is a failure.
 import { spawn } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -16,7 +17,7 @@ import "./support/loader/register.mjs";
 const { dailySeed, listTestFiles, SUITES, tierOf } = await import("./tiers.ts");
 const { readCheckout } = await import("./runner/checkout.ts");
 const { suiteOf } = await import("./runner/costs.ts");
-const { selectFiles } = await import("./runner/select-files.ts");
+const { selectDeepFiles, selectFiles } = await import("./runner/select-files.ts");
 
 process.chdir(fileURLToPath(new URL("..", import.meta.url)));
 const isStrict = process.env.ROLLCALL_TEST_STRICT === "1";
@@ -30,10 +31,10 @@ const paths = words.filter((word) => word.startsWith("test/"));
 const named = words.filter((word) => !word.startsWith("--") && !paths.includes(word));
 refuseUnknown("tier", [tier], Object.keys(STAGES));
 refuseUnknown("stage", named, STAGES[tier]);
-if (options.length > (tier === "ci" ? 1 : 0)) refuse(`${tier} cannot run with ${options.join(" and ")}`);
+if (options.length > (tier === "quick" ? 0 : 1)) refuse(`${tier} cannot run with ${options.join(" and ")}`);
 
-// Results are stored for a checkout. The deep tier stores none, because its files have more cases.
-const checkout = tier === "ci" || (tier === "quick" && existsSync(".git")) ? readCheckout(".") : undefined;
+// Results are stored for a checkout.
+const checkout = tier !== "quick" || existsSync(".git") ? readCheckout(".") : undefined;
 const selection = select();
 const selected = paths.length === 0 ? selection.files : paths.flatMap(filesBelow);
 const wanted = (named.length > 0 ? named : STAGES[tier]).filter(hasWork);
@@ -41,7 +42,8 @@ const wanted = (named.length > 0 ? named : STAGES[tier]).filter(hasWork);
 process.env.ROLLCALL_TEST_TIER = tier;
 if (tier === "deep") {
   process.env.ROLLCALL_TEST_SEED ??= String(dailySeed());
-  selection.description = `To repeat these searches, set ROLLCALL_TEST_SEED=${process.env.ROLLCALL_TEST_SEED}.`;
+  const seed = `To repeat these searches, set ROLLCALL_TEST_SEED=${process.env.ROLLCALL_TEST_SEED}.`;
+  selection.description = [selection.description ?? [], seed].flat().join("\n");
 }
 const listedFiles = Number(process.env.ROLLCALL_TEST_FILES ?? (tier === "quick" ? 0 : 10));
 // Node takes 0.1 s to read a bundle of certificates at each start. Only `slow` needs one, for npm's registry.
@@ -84,11 +86,11 @@ function refuseUnknown(kind, names, known) {
 /** Stages and paths that are named without an option get all of their files in the tier. */
 function select() {
   const all = listTestFiles();
-  const isWholeTier = tier !== "ci" || (options.length === 0 && words.length > 0);
+  const isWholeTier = options.length === 0 && (tier !== "ci" || words.length > 0);
   if (isWholeTier) return { files: all.filter((file) => tier === "deep" || tierOf(file) === tier) };
 
   try {
-    return selectFiles(options[0], all, checkout);
+    return (tier === "deep" ? selectDeepFiles : selectFiles)(options[0], all, checkout);
   } catch (error) {
     return refuse(error.message);
   }

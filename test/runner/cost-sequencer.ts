@@ -1,6 +1,9 @@
 import { relative } from "node:path";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
-import { costliestFirst, costOf, suiteOf } from "./costs.ts";
+import { isDeep } from "../tiers.ts";
+import { COSTS, costliestFirst, costOf, DEEP_COSTS, suiteOf } from "./costs.ts";
+
+const TIER_COSTS = isDeep ? { ...COSTS, ...DEEP_COSTS } : COSTS;
 
 /** Files with this many CPU seconds start before all others, because one that starts late leaves the other workers idle. */
 const LONG_SECONDS = 100;
@@ -13,14 +16,14 @@ const BULKY = ["repository/doctor-repo", "queries/hostile-answers", "integration
 
 function rankOf(file: string): number {
   if (BULKY.some((name) => file.includes(name))) return SUITE_ORDER.length;
-  return costOf(file) >= LONG_SECONDS ? -1 : SUITE_ORDER.indexOf(suiteOf(file));
+  return costOf(file, TIER_COSTS) >= LONG_SECONDS ? -1 : SUITE_ORDER.indexOf(suiteOf(file));
 }
 
 /** Orders the files by their recorded costs. Vitest itself knows durations only from earlier runs in the same checkout. */
 export class CostSequencer extends BaseSequencer {
   override async sort(specifications: TestSpecification[]): Promise<TestSpecification[]> {
     const byFile = new Map(specifications.map((spec) => [relative("test", spec.moduleId), spec]));
-    const ordered = costliestFirst([...byFile.keys()]).sort((a, b) => rankOf(a) - rankOf(b));
+    const ordered = costliestFirst([...byFile.keys()], TIER_COSTS).sort((a, b) => rankOf(a) - rankOf(b));
     return ordered.map((file) => byFile.get(file));
   }
 }

@@ -6,6 +6,10 @@ export type Costs = Readonly<Record<string, number>>;
 export const COSTS_FILE = new URL("costs.json", import.meta.url);
 export const COSTS: Costs = JSON.parse(readFileSync(COSTS_FILE, "utf8"));
 
+/** The same with all cases. They only order the files of the deep tier. */
+export const DEEP_COSTS_FILE = new URL("deep-costs.json", import.meta.url);
+export const DEEP_COSTS: Costs = JSON.parse(readFileSync(DEEP_COSTS_FILE, "utf8"));
+
 export function suiteOf(file: string): string {
   return file.split("/")[0];
 }

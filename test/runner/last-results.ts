@@ -11,6 +11,11 @@ export interface LastResult {
   readonly cost?: number;
 }
 
+/** A file has more cases in the deep tier, so its result there is stored under another name. */
+export function deepNameOf(file: string): string {
+  return `deep/${file}`;
+}
+
 function pathOf(file: string): string {
   return join(process.env.XDG_CACHE_HOME || join(homedir(), ".cache"), "rollcall-tests", `${file}.json`);
 }

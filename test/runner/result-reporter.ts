@@ -2,7 +2,8 @@ import { existsSync, readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import type { SerializedError } from "vitest";
 import type { Reporter, TestModule } from "vitest/node";
-import { writeLastResult } from "./last-results.ts";
+import { isDeep } from "../tiers.ts";
+import { deepNameOf, writeLastResult } from "./last-results.ts";
 
 /** Stores each file's result as soon as it ends, so that a killed run can resume. */
 export class ResultReporter implements Reporter {
@@ -21,13 +22,17 @@ export class ResultReporter implements Reporter {
     if (hasPassed && !isComplete) return;
 
     const file = relative("test", module.moduleId);
-    writeLastResult(file, { tree: this.#tree, hasPassed, cost: this.#costOf(file) });
+    this.#store(file, hasPassed, this.#costOf(file));
   }
 
   onTestRunEnd(_modules: readonly TestModule[], unhandledErrors: readonly SerializedError[]): void {
     for (const { VITEST_TEST_PATH: path } of unhandledErrors) {
-      if (typeof path === "string") writeLastResult(relative("test", path), { tree: this.#tree, hasPassed: false });
+      if (typeof path === "string") this.#store(relative("test", path), false);
     }
+  }
+
+  #store(file: string, hasPassed: boolean, cost?: number): void {
+    writeLastResult(isDeep ? deepNameOf(file) : file, { tree: this.#tree, hasPassed, cost });
   }
 
   /** Reads what test/support/cpu.ts has logged. */

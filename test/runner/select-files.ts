@@ -1,6 +1,6 @@
 import { tierOf } from "../tiers.ts";
 import type { Checkout } from "./checkout.ts";
-import { readLastResult } from "./last-results.ts";
+import { deepNameOf, readLastResult } from "./last-results.ts";
 import { divideFiles, PART_COUNT, partOfCommit } from "./parts.ts";
 import { relatedFiles } from "./related-files.ts";
 
@@ -30,6 +30,15 @@ export function selectFiles(option: string | undefined, allFiles: readonly strin
   );
 }
 
+/** Returns the files that `npm run test:deep` runs with an option. It throws for an unknown one. */
+export function selectDeepFiles(option: string, files: readonly string[], { tree }: Checkout): Selection {
+  if (option === "--resume") return selectRemaining(files, tree, deepNameOf);
+  if (option !== "--failed") throw new Error(`there is no option ${option}; choose --resume or --failed`);
+
+  const left = files.filter((file) => readLastResult(deepNameOf(file))?.hasPassed !== true);
+  return { files: left, description: `The ${left.length} files whose last deep run failed, or that have had none.` };
+}
+
 /** Failed files stay selected, because another commit would otherwise pass by choosing another part. */
 function selectForCommit(files: readonly string[], commit: string): Selection {
   const { core, parts } = divideFiles(files);
@@ -45,9 +54,9 @@ function selectForCommit(files: readonly string[], commit: string): Selection {
   return { files: [...chosen, ...failed], description: lines.join("\n") };
 }
 
-function selectRemaining(files: readonly string[], tree: string): Selection {
+function selectRemaining(files: readonly string[], tree: string, nameOf = (file: string) => file): Selection {
   const remaining = files.filter((file) => {
-    const result = readLastResult(file);
+    const result = readLastResult(nameOf(file));
     return result?.tree !== tree || !result.hasPassed;
   });
 

@@ -1,18 +1,28 @@
-// Updates costs.json from the last results on this machine. A file that has failed or has not run keeps its cost.
+// Updates both files of costs from the last results on this machine. A file that has failed or has not run keeps its cost.
 import { writeFileSync } from "node:fs";
+import { basename } from "node:path";
 import { listTestFiles, tierOf } from "../tiers.ts";
-import { COSTS, COSTS_FILE } from "./costs.ts";
-import { readLastResult } from "./last-results.ts";
+import { COSTS, COSTS_FILE, type Costs, DEEP_COSTS, DEEP_COSTS_FILE } from "./costs.ts";
+import { deepNameOf, readLastResult } from "./last-results.ts";
 
-const files = listTestFiles().filter((file) => tierOf(file) !== "deep");
-const costs: Record<string, number> = {};
+function writeCosts(target: URL, earlier: Costs, files: readonly string[], nameOf = (file: string) => file): void {
+  const costs: Record<string, number> = {};
+  for (const file of files) {
+    const result = readLastResult(nameOf(file));
+    const measured = result?.hasPassed ? result.cost : undefined;
+    const cost = measured ?? earlier[file];
+    if (cost !== undefined) costs[file] = Math.round(cost * 10) / 10;
+  }
+  writeFileSync(target, `${JSON.stringify(costs, null, 2)}\n`);
 
-for (const file of files) {
-  const result = readLastResult(file);
-  const measured = result?.hasPassed ? result.cost : undefined;
-  const cost = measured ?? COSTS[file];
-  if (cost !== undefined) costs[file] = Math.round(cost * 10) / 10;
+  const known = Object.values(costs);
+  const total = Math.round(known.reduce((sum, cost) => sum + cost, 0));
+  process.stdout.write(
+    `${basename(target.pathname)}: ${total} CPU seconds for ${known.length} of ${files.length} files\n`,
+  );
 }
 
-writeFileSync(COSTS_FILE, `${JSON.stringify(costs, null, 2)}\n`);
-process.stdout.write(`${Object.keys(costs).length} of ${files.length} files have a cost\n`);
+const all = listTestFiles();
+const inCi = all.filter((file) => tierOf(file) !== "deep");
+writeCosts(COSTS_FILE, COSTS, inCi);
+writeCosts(DEEP_COSTS_FILE, DEEP_COSTS, all, deepNameOf);

@@ -6,10 +6,10 @@ import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { parse } from "yaml";
 import { type Checkout, readCheckout } from "../../runner/checkout.ts";
 import { costOf } from "../../runner/costs.ts";
-import { writeLastResult } from "../../runner/last-results.ts";
+import { deepNameOf, writeLastResult } from "../../runner/last-results.ts";
 import { CORE, divideFiles, splitByCost } from "../../runner/parts.ts";
 import { relatedFiles } from "../../runner/related-files.ts";
-import { selectFiles } from "../../runner/select-files.ts";
+import { selectDeepFiles, selectFiles } from "../../runner/select-files.ts";
 import { isBelow, listTestFiles, SUITES, tierOf } from "../../tiers.ts";
 
 const files = listTestFiles();
@@ -102,6 +102,19 @@ it("--all leaves out only the files that have passed on this working tree", () =
   writeLastResult(failed, { tree: "today", hasPassed: false });
   writeLastResult(outdated, { tree: "yesterday", hasPassed: true });
   expect(select("--all").files).toEqual(files.filter((file) => tierOf(file) !== "deep" && file !== passed));
+});
+
+it("the deep tier resumes by its own results, and after a fix repeats what has not passed", () => {
+  writeLastResult(deepNameOf("passed"), { tree: "today", hasPassed: true });
+  writeLastResult(deepNameOf("failed"), { tree: "today", hasPassed: false });
+  writeLastResult(deepNameOf("outdated"), { tree: "yesterday", hasPassed: true });
+  writeLastResult("shallow", { tree: "today", hasPassed: true });
+
+  const selected = (option) =>
+    selectDeepFiles(option, ["passed", "failed", "outdated", "shallow"], { tree: "today" }).files;
+  expect(selected("--resume")).toEqual(["failed", "outdated", "shallow"]);
+  expect(selected("--failed")).toEqual(["failed", "shallow"]);
+  expect(() => selected("--all")).toThrow("there is no option --all");
 });
 
 it.each(["--part=0", "--part=99", "--part", "--part=x", "--al"])("%s is refused", (option) => {
