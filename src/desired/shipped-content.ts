@@ -1,3 +1,4 @@
+import { isWithin } from "../kit/paths.ts";
 import type { FileContent } from "../model/file-content.ts";
 import { textContent } from "../model/text-content.ts";
 import { type DesiredFiles, realPathOf } from "../ports/desired-files.ts";
@@ -52,5 +53,20 @@ function fromSource(source: string, role: string, files: DesiredFiles): Resource
   }
 
   const message = `there is no file ${directory}${source}`;
-  return { content: null, problem: { code: "source-missing", message, hint: "Add the file, or fix its name." } };
+  return {
+    content: null,
+    problem: {
+      code: "source-missing",
+      message,
+      hint: suggestReference(source, files) ?? "Add the file, or fix its name.",
+    },
+  };
+}
+
+/** Returns the hint for a `source` that is missing in its role, if git tracks that path elsewhere. */
+export function suggestReference(source: string, { repository }: Pick<DesiredFiles, "repository">): string | null {
+  const found = [source, `${repository?.prefix}${source}`].find((path) =>
+    repository?.listTracked().some((file) => isWithin(file, path)),
+  );
+  return found === undefined ? null : `For the path that git tracks, write source: /${found}`;
 }

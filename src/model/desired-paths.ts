@@ -43,6 +43,11 @@ export interface SourceReference {
   readonly listed: string;
 }
 
+/** Removes the leading `./` and the final slash that a shell's completion writes. */
+export function trimPath(written: string): string {
+  return written.replace(/^\.\/|(?<=[^/])\/$/g, "");
+}
+
 export function isRepositorySource(source: unknown): source is `/${string}` {
   return typeof source === "string" && source.startsWith("/");
 }
@@ -98,11 +103,12 @@ function parseReference(manifest: string, index: number, value: YamlValue): Sour
   if (name !== undefined && !LITERAL_PATH.test(String(name))) return null;
   if (ship !== undefined && !(Array.isArray(ship) && ship.every((path) => typeof path === "string"))) return null;
 
-  const source = entry.source.slice(1);
-  const shipped = ship === undefined ? [source] : ship.map((path) => (source === "" ? path : `${source}/${path}`));
+  const source = trimPath(entry.source).slice(1);
+  const shipped =
+    ship === undefined ? [source] : ship.map(trimPath).map((path) => (source === "" ? path : `${source}/${path}`));
   if (!shipped.every((path) => LITERAL_PATH.test(path))) return null;
 
-  const listed = `${manifest.replace(/\.yaml$/, "")}/files/${listedSourceOf(entry, entry.source)}`;
+  const listed = `${manifest.replace(/\.yaml$/, "")}/files/${listedSourceOf(entry, `/${source}`)}`;
   return { manifest, index, source, shipped, listed };
 }
 

@@ -1,4 +1,5 @@
 import * as z from "zod";
+import { trimPath } from "../model/desired-paths.ts";
 import type { ResourceTypeName } from "../model/node/drift-item.ts";
 import { resourceName } from "../model/node/resource-name.ts";
 import { boolean } from "../model/scalar.ts";
@@ -83,9 +84,16 @@ export const sourcePath = z
 export const sourceOrReference = z
   .string()
   .regex(
-    /^(?:\/|\/?(?!(?:.*\/)?\.{0,2}(?:\/|$))[^\\\p{Cc}]+)$/u,
-    "must be a path below the role's files directory, or /PATH from the repository's root, without ./, ../ or a final /",
-  );
+    /^(?:\/|\/?(?!(?:.*\/)?(?:\.{0,2}\/|\.{1,2}$))[^\\\p{Cc}]+)$/u,
+    "must be a path below the role's files directory, or /PATH from the repository's root, without ./, ../ or //",
+  )
+  .overwrite(trimPath);
+
+/** An entry of `ship`. */
+export const shippedPath = z
+  .string()
+  .regex(/^(?:\.\/)?(?!(?:.*\/)?(?:\.{0,2}\/|\.{1,2}$))\P{Cc}+$/u, "must be a path within source, without ../ or //")
+  .overwrite(trimPath);
 
 export const relativePaths = z
   .array(

@@ -209,6 +209,8 @@ export interface Action {
   readonly operations: readonly NodeOperation[];
   /** The timeout for each program in milliseconds, or null to use the node's `step_timeout`. */
   readonly timeoutMs: number | null;
+  /** How long the action may wait for health checks, beyond its timeout and that of the visit. */
+  readonly waitMs?: number;
   /** Idempotent operations that undo the action, or null to derive the rollback from the node's previous state. */
   readonly undo: readonly NodeOperation[] | null;
   /** Set if it needs no earlier step and interrupts nothing, so that it also runs before the node is drained or changed. */

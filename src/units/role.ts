@@ -18,9 +18,10 @@ import { sha256Hex } from "../kit/digest.ts";
 import { addToGroup } from "../kit/group-by.ts";
 import { formatCommand, recommendCommand } from "../model/next-step.ts";
 import { ownerOf, unitId } from "../model/unit.ts";
+import { isStoppedStack } from "../resources/compose/find-stack.ts";
 import type { DeclaredResource } from "../resources/contract.ts";
 import { hasRepository } from "../resources/data/data-set.ts";
-import { isServiceType } from "../resources/declared-services.ts";
+import { isServiceType, startedServices } from "../resources/declared-services.ts";
 import { isHealthCheck } from "../resources/health-check.ts";
 import { resourceType } from "../resources/index.ts";
 import { secretRefsOf } from "../resources/marked-secrets.ts";
@@ -100,7 +101,7 @@ function newAssignment(role: Role, digest: string, healthWaitMs: number, retryMs
     mode: isRendered(role) ? role.mode : "observe",
     requires: role.requires,
     onRelease: role.onRelease,
-    resources: [...factsGuard(role), ...(role.resources ?? [])].map((resource) =>
+    resources: [...factsGuard(role), ...withoutIdleChecks(role.resources ?? [])].map((resource) =>
       isHealthCheck(resource.spec) ? { ...resource, retryMs } : resource,
     ),
     unit: unitId("role", role.name),
@@ -111,6 +112,12 @@ function newAssignment(role: Role, digest: string, healthWaitMs: number, retryMs
     healthWaitMs,
     healthTimeoutMs: retryMs,
   };
+}
+
+/** Health checks can only fail while all that their role runs is a stopped stack. */
+function withoutIdleChecks(resources: readonly DeclaredResource[]): readonly DeclaredResource[] {
+  const isIdle = resources.some(isStoppedStack) && startedServices({ resources }).length === 0;
+  return isIdle ? resources.filter(({ spec }) => !isHealthCheck(spec)) : resources;
 }
 
 /** Returns the role units in run order: `host` first, each role after those it requires, and otherwise by name. */

@@ -88,7 +88,10 @@ export function withReferencedEntries(
     const real = relativePath(prefix, path);
     const found = entry.kind === "link" ? { reason: "is a link" } : followLinks(path, entries);
     if ("reason" in found) {
-      const hint = "Put a regular file there, or narrow source or ship so that no role references it.";
+      const isSubmodule = entry.kind === "other" && entry.what === "a submodule";
+      const hint = isSubmodule
+        ? "Leave it out with source or ship. If nodes need its files, declare a git resource at its path, above the stack."
+        : "Put a regular file there, or narrow source or ship so that no role references it.";
       refused.push({ path: real, reason: found.reason, hint });
       continue;
     }

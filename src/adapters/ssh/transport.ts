@@ -217,7 +217,7 @@ async function change(
   const script = changeScript(request, { boundary });
   const limits = {
     idleTimeoutMs: longestSilenceMs(request),
-    longestMs: target.visitTimeoutMs + (request.healthWait?.ms ?? 0),
+    longestMs: target.visitTimeoutMs + longestWaitMs(request),
     maxBytes: maxReplyBytes(request.queries, request.steps.length),
   };
 
@@ -346,7 +346,15 @@ function unopenedFailure(unopened: UnopenedSession, target: NodeTarget): NodeFai
 function longestSilenceMs(request: ChangeRequest): number {
   const operations = Math.max(1, ...request.steps.map((step) => step.operations.length));
   const rounds = Math.max(2, operations * stepsPerProgress(request));
-  return 1000 * longestStepSeconds(request) * rounds + (request.healthWait?.ms ?? 0);
+  return 1000 * longestStepSeconds(request) * rounds + longestWaitMs(request);
+}
+
+/** A health check can have so many retries that a timer would overflow. */
+const MAX_STEP_WAIT_MS = 24 * 3_600_000;
+
+function longestWaitMs({ steps, healthWait }: ChangeRequest): number {
+  const inSteps = steps.reduce((sum, { waitMs = 0 }) => sum + waitMs, 0);
+  return Math.min(inSteps, MAX_STEP_WAIT_MS) + (healthWait?.ms ?? 0);
 }
 
 function newBoundary(): string {

@@ -7,6 +7,8 @@ export const PLAN_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   canary: "The canary is a weak test of this change; the plan says why.",
   claim: "An operator claims that a unit was applied by hand. It is not verified.",
   "damaged-record": "A file of the observed state cannot be read. The hint says how to repair it.",
+  "stack-stays": "A stack that no role declares any more keeps running. Declare it as stopped or absent to end it.",
+  "checks-remain": "A role that stops a stack and runs other services keeps all of its health checks.",
   "restart-unfinished": "A restart or reboot is running or has stopped. Only the same command continues it.",
   "login-stays": "An account that is no longer declared can still log in, or a removed one still has processes.",
   "no-host-key": "The change adds a node whose host key is not pinned, so no run can connect to it.",

@@ -35,6 +35,7 @@ export function auditJson(result: AuditResult, leftOut: UncheckedScope): JsonObj
     ),
     drained: result.drained.map((cause) => pickJsonFields(withHint(cause), "node", "unit", "since", "detail", "hint")),
     differing_images: result.differingImages.map((warning) => pickJsonFields(warning, "node", "resource", "detail")),
+    undeclared_stacks: result.undeclaredStacks.map((stack) => pickJsonFields(stack, "node", "resource", "detail")),
     leftover_files: result.leftoverFiles.map((file) => pickJsonFields(file, "node", "resource", "detail")),
     failed_jobs: result.failedJobs.map((job) => pickJsonFields(job, "node", "unit", "detail")),
     revoked_access: result.revoked.map((access) => pickJsonFields(access, "node", "unit", "detail")),

@@ -5,6 +5,7 @@ import type { ResourceSpec, WrittenResource } from "../../resources/contract.ts"
 import { resourceType } from "../../resources/index.ts";
 import { roleFilesDirectory } from "../layout.ts";
 import type { ProblemText } from "../problem-at.ts";
+import { suggestReference } from "../shipped-content.ts";
 
 const REFERENCES = ["restart_on", "reload_on", "run_on"];
 
@@ -15,7 +16,7 @@ const REFERENCES = ["restart_on", "reload_on", "run_on"];
 export function expandComposites<Placed extends { readonly spec: ResourceSpec }>(
   resources: readonly Placed[],
   role: string,
-  files: Pick<DesiredFiles, "paths">,
+  files: Pick<DesiredFiles, "paths" | "repository">,
   report: (resource: Placed, problem: ProblemText) => void,
 ): readonly Placed[] {
   const partsOf = new Map<string, string[]>();
@@ -29,7 +30,7 @@ export function expandComposites<Placed extends { readonly spec: ResourceSpec }>
         report(resource, {
           code: "source-missing",
           message: `there are no files in ${directory}`,
-          hint: "Add them, or fix the directory's name.",
+          hint: suggestReference(source, files) ?? "Add them, or fix the directory's name.",
         });
       return found.sort();
     };

@@ -1,6 +1,7 @@
 import { cached } from "../../kit/cached.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { abbreviateList } from "../../kit/text.ts";
+import { isStoppedStack } from "../../resources/compose/find-stack.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { declaredService, serviceNames } from "../../resources/declared-services.ts";
 import { resourceProvides, resourceType } from "../../resources/index.ts";
@@ -204,7 +205,9 @@ function shareNode(one: DeclaredResource, other: DeclaredResource, nodesOf: Retu
 }
 
 function startsService({ spec }: DeclaredResource, name: string): boolean {
-  return declaredService(spec)?.isStarted === true && serviceNames(spec).includes(name);
+  // A stopped stack reads its files when it starts again.
+  const mayRestart = declaredService(spec)?.isStarted === true || isStoppedStack({ spec });
+  return mayRestart && serviceNames(spec).includes(name);
 }
 
 function ownsContent({ spec, content }: DeclaredResource): boolean {

@@ -64,6 +64,7 @@ import { observedUpdates, withUpdateQueries } from "./audit-updates.ts";
 import { findLeftoverFiles, listLeftoverCandidates, withLeftoverQueries } from "./leftover-files.ts";
 import { publishAudit } from "./publish-audit.ts";
 import { type RecheckedDownNode, recheckDownNodes } from "./recheck-down-nodes.ts";
+import { findUndeclaredStacks, withUndeclaredStackQuery } from "./undeclared-stacks.ts";
 
 export interface AuditResult extends AuditFindings {
   /** The nodes that were skipped because a run is changing them. */
@@ -90,6 +91,7 @@ export interface AuditResult extends AuditFindings {
   readonly differingImages: readonly NodeWarning[];
   /** The files that were deleted from the source of a stack, and are still on a node. */
   readonly leftoverFiles: readonly NodeWarning[];
+  readonly undeclaredStacks: readonly NodeWarning[];
   readonly damaged: ObservedState["damaged"];
   /** Whether observed state existed. Without it, drift cannot be told apart from a change that was never applied. */
   readonly hadObservedState: boolean;
@@ -118,7 +120,9 @@ export async function audit(all: readonly NodeWork[], run: RunContext, asked: Au
   const knownUpdates = readPendingUpdates(live, scope.state.nodes);
   const leftovers = await listLeftoverCandidates(works, scope.commits);
   const observations = await observeFleet(
-    works.map((work) => withUpdateQueries(withLeftoverQueries(work, leftovers), knownUpdates)),
+    works.map((work) =>
+      withUpdateQueries(withLeftoverQueries(withUndeclaredStackQuery(work), leftovers), knownUpdates),
+    ),
     run,
   );
 
@@ -227,6 +231,7 @@ export async function audit(all: readonly NodeWork[], run: RunContext, asked: Au
       ),
     ),
     leftoverFiles: await findLeftoverFiles(checked, leftovers),
+    undeclaredStacks: checked.flatMap(findUndeclaredStacks),
     damaged: observedState.damaged,
     hadObservedState: observedState.commit !== null,
     recorded:

@@ -8,7 +8,7 @@ import { dataStatusOf, installedBackup } from "../../resources/data/node-records
 import { updateEmptiness } from "../../resources/data/update-emptiness.ts";
 import { runBackupCommand, TRANSFER_MS } from "../../shell/backup/backup-operations.ts";
 import type { Assignment } from "../../units/contract.ts";
-import { dataOf } from "../../units/node-data.ts";
+import { dataOf, firstStartOf } from "../../units/node-data.ts";
 import type { ActionAttempt, ActionOnNode, OperatorAction } from "../actions/contract.ts";
 import { compareWithFacts, type ObservedNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
@@ -60,7 +60,14 @@ async function runScript(
   if (installedBackup(current.facts) === null)
     return { outcome: outcome("failed", "it takes no backups; give it a role with a backup resource"), after: current };
 
-  const sets = dataOf(work.roles).map(({ set }) => set);
+  // A rebuilt machine has nothing of a stopped stack.
+  const present = dataOf(work.roles).filter(
+    (data) => !data.set.isStopped || !firstStartOf(data, current.facts).isUndecided,
+  );
+  if (present.length === 0)
+    return { outcome: outcome("converged", "its stopped stack has no data on this machine"), after: current };
+
+  const sets = present.map(({ set }) => set);
   const names = (isDrill ? selectDrilled(sets, current) : sets).map(({ name }) => name);
   const step = backupStep([
     ...updateEmptiness(sets, current.facts),

@@ -8,7 +8,13 @@ import { type RestoreOrder, refusal } from "./restore-order.ts";
 /** Selects the data that an order concerns. What waits or is being restored goes first, and a role's other data only on request. */
 export function selectData(order: RestoreOrder, observed: ObservedNode): readonly RoleData[] {
   const { unit, snapshot, from, isEmpty } = order;
-  const own = dataOf(observed.work.roles).filter(({ role }) => unit === null || role.unit === unit);
+  const own = dataOf(observed.work.roles).filter(
+    ({ role, set }) => !set.isStopped && (unit === null || role.unit === unit),
+  );
+  const stopped = describeStoppedData(order, observed);
+  if (own.length === 0 && stopped.length > 0)
+    throw refusal("nothing-to-restore", stopped.join("; "), "merge state: present, and repeat the restore");
+
   // Without a repository, an empty start cannot depend on its answer.
   const unasked = isEmpty ? listUnaskedData(order, observed) : [];
   const waiting = own.filter(
@@ -19,6 +25,13 @@ export function selectData(order: RestoreOrder, observed: ObservedNode): readonl
   // Only the repository can tell whether the rest has any data.
   if (from === null && !isEmpty) return own;
   return own.filter((data) => needsSnapshot(data, observed) || data.resource.expectedData !== undefined);
+}
+
+/** Names the order's data that is left out, because a restore is verified by starting its services. */
+export function describeStoppedData({ unit }: RestoreOrder, { work }: ObservedNode): readonly string[] {
+  return dataOf(work.roles)
+    .filter(({ role, set }) => set.isStopped && (unit === null || role.unit === unit))
+    .map(({ set }) => `${set.name} has state: stopped, so its data can be restored only with state: present`);
 }
 
 /** Lists the order's data that has not started on a machine whose repository cannot be asked yet. A move reads another. */

@@ -4,8 +4,9 @@ import type { Marker } from "../../model/observed/marker.ts";
 import type { NodeReport } from "../../model/observed/node-record.ts";
 import { isActionUnit } from "../../model/operator-action.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
-import { isDrift, type RecordedItem, unitOfItem } from "../../observed/recorded-items.ts";
+import { hasReason, isDrift, type RecordedItem, unitOfItem } from "../../observed/recorded-items.ts";
 import { hasWriterInBetween, isBackAtVerified } from "../../plan/record/release-on.ts";
+import { WAITING_REASONS } from "../../resources/compose/release/stopped-stack.ts";
 import { TRIGGERED_REASONS } from "../../resources/due-restart.ts";
 import type { Assignment } from "../../units/contract.ts";
 import { assignmentsOf } from "../../units/index.ts";
@@ -25,6 +26,8 @@ export interface RoleBaseline {
   readonly digests: readonly string[];
   /** The recorded drift from that version. Empty if none was found or the node has not been checked since. */
   readonly drift: readonly RecordedItem[];
+  /** What the node lacks of that version on purpose, because a stack is stopped. */
+  readonly waiting?: readonly RecordedItem[];
   /** Whether the last check compared the node with exactly this version. */
   readonly read: boolean;
   /** Whether the drift comes from an unfinished change rather than from a manual edit. */
@@ -65,6 +68,7 @@ export function roleBaselines(
         source,
         digests: [unitDigest, assignment.anonymousDigest ?? digest],
         drift,
+        waiting: report?.items.filter((item) => isWaiting(item) && unitOfItem(item) === unit) ?? [],
         read,
         halfway,
         verified: left.get(unit),
@@ -100,6 +104,10 @@ function leftHalfway(node: string, observedState: ObservedState): ReadonlyMap<st
         hasWriterInBetween(node, marker, observedState) ? undefined : marker.proved?.digest,
       ]),
   );
+}
+
+function isWaiting(item: RecordedItem): boolean {
+  return WAITING_REASONS.some((reason) => hasReason(item, reason));
 }
 
 /**

@@ -24,6 +24,8 @@ import { classifyOwnedResources } from "../../plan/drift/released.ts";
 import { adoptsManualChange, isDueOnlyFor } from "../../plan/keep/manual-change.ts";
 import type { SimulatedMachine } from "../../ports/simulator.ts";
 import { assetsOf } from "../../resources/assets.ts";
+import { isStoppedStack } from "../../resources/compose/find-stack.ts";
+import { asRunning } from "../../resources/compose/release/stopped-stack.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import { resourceType } from "../../resources/index.ts";
@@ -101,7 +103,8 @@ export async function simulateNode(
   machine.owns(owned, simulated.adopted);
   forgetPreservedAttributes(machine.node, before, after);
 
-  for (const { resource, declared, observed, action_to_apply } of simulated.grounds.flatMap(({ drift }) => drift))
+  const recorded = simulated.grounds.flatMap(({ drift, waiting = [] }) => [...waiting, ...drift]);
+  for (const { resource, declared, observed, action_to_apply } of recorded)
     resourceType(resource.type).replay?.(
       machine.node,
       asReportedFields(declared),
@@ -188,6 +191,7 @@ async function applyKnownVersions(
     if (source === undefined || declared === undefined || only.size === 0) continue;
 
     const work = enforced(simulatedWork(source.state, declared, only, isSimulated(simulated)));
+    await installStoppedStacks(work, run);
     const applied = await applyAndObserve(await observeNode(work, run), run);
     // The roles were applied together, so a later one may have made a restart due in an earlier one.
     const isRestartDue = applied.kind === "observed" && applied.observed.facts.pending.size > 0;
@@ -196,6 +200,16 @@ async function applyKnownVersions(
     for (const entry of observation.observed.entries) beyond.set(itemKey(entry.item), entry);
   }
   return beyond;
+}
+
+/** A stopped stack has the files and containers from the time when it ran. */
+async function installStoppedStacks(work: NodeWork, run: RunContext): Promise<void> {
+  if (!work.roles.some(({ resources }) => resources.some(isStoppedStack))) return;
+
+  const start = (roles: NodeWork["roles"]) =>
+    roles.map((role) => ({ ...role, resources: role.resources.map(asRunning) }));
+  const running = { ...work, roles: start(work.roles), everyRole: start(work.everyRole) };
+  await applyAndObserve(await observeNode(running, run), run);
 }
 
 async function applyAndObserve(before: NodeObservation, run: RunContext): Promise<NodeObservation> {

@@ -112,6 +112,6 @@ function simulationKey(simulated: NodeSimulationInput, { head, sources }: Predic
 }
 
 /** Omits node names and timestamps, so that otherwise identical nodes get the same key. */
-function baselineKey({ drift, ...ground }: RoleBaseline): unknown {
-  return { ...ground, drift: drift.map(({ host: _host, discovered_at: _at, ...item }) => item) };
+function baselineKey({ drift, waiting = [], ...ground }: RoleBaseline): unknown {
+  return { ...ground, drift: [...waiting, ...drift].map(({ host: _host, discovered_at: _at, ...item }) => item) };
 }

@@ -3,6 +3,7 @@ import type { Step } from "../../model/node/node-operation.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import { unitKey } from "../../model/node/node-query.ts";
 import { unitId } from "../../model/unit.ts";
+import { isStoppedStack } from "../../resources/compose/find-stack.ts";
 import { restartedServices } from "../../resources/declared-services.ts";
 import type { Assignment } from "../../units/contract.ts";
 import type { ActionAttempt, ActionOnNode, ActionRefusal, NodeTask, OperatorAction } from "../actions/contract.ts";
@@ -71,6 +72,9 @@ function resolveServices(typed: readonly string[], roles: readonly Assignment[])
 function whyNoServices(role: string, [verified]: readonly Assignment[], services: readonly string[]): string | null {
   if (verified === undefined) return `no version of ${unitId("role", role)} from main is applied there`;
   if (restartTargets(verified, services).length > 0) return null;
+
+  const stopped = verified.resources.find(isStoppedStack);
+  if (stopped !== undefined) return `${stopped.spec.id} has state: stopped; to start it, merge state: present`;
   return `${unitId("role", role)} declares no started ${services.join(" or ") || "service"} there`;
 }
 

@@ -24,7 +24,7 @@ function describeDataLeftBehind({ roles, markers = [] }: NodeWork, { identity, s
   );
   return dataOf(moved).flatMap(({ resource, set }) => {
     const unread = storageOf(set, "covered").filter(({ source }) => !stacks?.storage?.has(source ?? ""));
-    if (resource.data !== undefined || unread.length === 0) return [];
+    if (resource.data !== undefined || set.isStopped || unread.length === 0) return [];
     const keys = abbreviateList(unread.map(({ key }) => key));
     return `${set.name} may have started without data, because this is another machine, and no backup has brought it ${keys}`;
   });
@@ -38,7 +38,7 @@ function describeEmptyHolders({ roles, markers = [] }: NodeWork, { stacks }: Nod
   );
   const fresh = visited
     .flatMap(({ resources }) => resources.flatMap((resource) => presentStack(resource) ?? []))
-    .filter(({ name }) => (stacks?.records.get(name) ?? null) === null);
+    .filter(({ name, state }) => state === "present" && (stacks?.records.get(name) ?? null) === null);
 
   return fresh.flatMap((stack) =>
     modelOf(stack).services.flatMap(({ name, holdsData, isJob, storage }) => {

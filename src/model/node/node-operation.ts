@@ -206,6 +206,8 @@ export interface Step {
   readonly confirm?: boolean;
   /** The timeout for each program of this step, in milliseconds. Defaults to the request's timeout. */
   readonly timeoutMs?: number;
+  /** How long the step may wait for health checks, beyond its timeout and that of the visit. */
+  readonly waitMs?: number;
   /** The operations that roll the step back. By default they are derived from the node's previous state. */
   readonly undo?: readonly NodeOperation[];
 }

@@ -6,7 +6,17 @@ import type { CallerReload, Switch } from "./stack-change.ts";
 export interface PlannedContainer {
   readonly service: string;
   /** `run` is for a job, and `adopt` for containers that rollcall did not create. */
-  readonly action: "create" | "recreate" | "adopt" | "scale" | "run" | "restart" | "reload" | "start" | "remove";
+  readonly action:
+    | "create"
+    | "recreate"
+    | "adopt"
+    | "scale"
+    | "run"
+    | "restart"
+    | "reload"
+    | "start"
+    | "stop"
+    | "remove";
   readonly reason: string;
   /** The image before and after. They are equal if only a pull may bring a new one. */
   readonly from?: string;
@@ -83,11 +93,11 @@ export function containerCommands(change: Pick<Change, "params">): readonly Plan
 }
 
 /**
- * Says which external networks a change creates, and which services it interrupts through a shared one, or returns null.
+ * Says which external networks a change creates, and what else it means for other services, or returns null.
  * A plan cannot know whether someone else has created a network.
  */
-export function networkNote({ params: { networks, followers } }: Pick<Change, "params">): string | null {
-  const notes: string[] = [];
+export function networkNote({ params: { networks, followers, notes: stated } }: Pick<Change, "params">): string | null {
+  const notes = Array.isArray(stated) ? stated.map(String) : [];
   if (Array.isArray(networks)) notes.push(`creates the network ${networks.join(" and ")} if it is missing`);
   if (Array.isArray(followers)) notes.push(`interrupts ${followers.join(" and ")}, which must join its network again`);
   return notes.length === 0 ? null : notes.join("; ");
@@ -110,6 +120,7 @@ const PAST_TENSE: Readonly<Record<PlannedContainer["action"], string>> = {
   restart: "restarted",
   reload: "reloaded",
   start: "started",
+  stop: "stopped",
   remove: "removed",
 };
 

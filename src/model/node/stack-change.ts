@@ -8,6 +8,8 @@ export interface StackPlace {
   readonly files: readonly string[];
   /** The active profiles, if `.env` need not name them. */
   readonly profiles?: readonly string[];
+  /** Set if the stack states its `timeout`, which slow health checks then do not extend. */
+  readonly hasTimeout?: true;
 }
 
 /** The input of the operation that lets the node's Compose read a stack's files before they are in place. */
@@ -271,4 +273,10 @@ export interface StackRestart {
     readonly switched?: Switch | undefined;
     readonly reloads?: ServiceChange["reloads"];
   }[];
+}
+
+export interface StackStop {
+  readonly name: string;
+  /** The services in the order in which they stop. Any other container of the project stops first. */
+  readonly groups: readonly (readonly string[])[];
 }

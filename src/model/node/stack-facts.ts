@@ -16,6 +16,8 @@ export interface StackFacts {
   readonly storage?: ReadonlyMap<string, StorageFact>;
   /** The services whose temporary container or redirect may still exist. */
   readonly leftovers?: readonly Leftover[];
+  /** The stacks that `state: stopped` has stopped, and whose restart policies have not been restored since. */
+  readonly stopped?: readonly string[];
   /** What the projects that rollcall has not recorded were created from, by name. */
   readonly origins?: ReadonlyMap<string, ProjectOrigin>;
   /** The files that recorded stacks have shipped, by name. */
@@ -100,6 +102,8 @@ export interface ContainerFact {
   readonly imageId: string;
   /** Whether it has the recorded configuration. The node compares that, because Compose's hash covers secrets. */
   readonly hasRecordedConfiguration: boolean;
+  /** Set if it has no restart policy, and its stack is among the `stopped` ones. */
+  readonly isRestartOff?: boolean;
   /** Whether the container whose network it has joined is gone, or runs without it. */
   readonly isCutOff?: boolean;
   readonly writableMounts: readonly MountFact[];
@@ -176,6 +180,10 @@ export function stackRecordPath(stack: string): string {
 
 export function shippedListPath(stack: string): string {
   return `${stackRecordPath(stack)}.shipped`;
+}
+
+export function stoppedListPath(stack: string): string {
+  return `${stackRecordPath(stack)}.stopped`;
 }
 
 export function shippedListDigest(paths: readonly string[]): string {

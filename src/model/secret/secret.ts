@@ -39,7 +39,7 @@ const ORDINARY_SETTINGS = [
 const SECRET_WORD =
   /(^|_)(PASSWORD|PASSWD|PASSPHRASE|PASS|PWD|SECRET|TOKEN|CREDENTIALS?|(?:API|ACCESS|PRIVATE|SECRET|SIGNING|ENCRYPTION)_?KEY)(_[0-9]+|_VALUE)?$/i;
 
-const HARMLESS_VALUE = /^(|true|false|yes|no|on|off|none|[0-9]{1,5}|\/\S*|https?:\/\/[^\s@]*)$/i;
+const HARMLESS_VALUE = /^(|true|false|yes|no|on|off|none|[0-9]{1,5}|\/\S*|\.{1,2}\/[\w./-]+|https?:\/\/[^\s@]*)$/i;
 
 const FORMS = [
   { what: "a private key", pattern: /-----BEGIN [A-Z ]*PRIVATE KEY-----/ },

@@ -3,7 +3,9 @@ import { addressOf } from "../../desired/node-address.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import { rolloutId, unitId } from "../../model/unit.ts";
 import { driftFromProof } from "../../observed/found-drift.ts";
+import { startedServices } from "../../resources/declared-services.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
+import { assignmentsOf } from "../../units/index.ts";
 import { adoptsAllDrift, isAdoptedBy } from "../keep/adopted-drift.ts";
 import { isBackAtVerified } from "../record/release-on.ts";
 import { pinnedVersion } from "../rollback/pinned-versions.ts";
@@ -71,7 +73,27 @@ export function deployedVersions({ unit, cells, proofs }: UnitState, context: De
     const facts = { unit, target, seen, line, context };
     return stageInstallOf(last, stages, facts) ?? waitingVersionOf(last, proofs[index], facts) ?? [];
   });
-  return versions.map((version) => withKeptPaths(version, context.rollback));
+  return versions
+    .filter(
+      ({ node, proof }) =>
+        node !== context.restored || pinnedOn(node) !== null || !startsStoppedStack(node, proof, context),
+    )
+    .map((version) => withKeptPaths(version, context.rollback));
+}
+
+/** The version in which a stack is stopped takes no data, so its restore comes with the version of main that starts it. */
+export function startsStoppedStack(
+  name: string,
+  proof: NonNullable<Marker["proved"]>,
+  { state, seen }: Pick<DeployedContext, "state" | "seen">,
+): boolean {
+  const node = seen.get(name)?.node;
+  if (node === undefined) return false;
+
+  // Of all declared stacks, only a stopped one is managed and has no removal.
+  const staying = proof.resources.filter(({ removal, on_release }) => removal === null && on_release !== null);
+  const started = assignmentsOf(node, state).flatMap(startedServices);
+  return started.some(({ id, stack }) => stack !== undefined && staying.some((resource) => resource.id === id));
 }
 
 function isExempt(cell: BoardCell | undefined): boolean {

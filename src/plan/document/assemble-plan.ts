@@ -35,6 +35,7 @@ import { exclusiveRoleWarnings } from "./neighbor-notes.ts";
 import { type LeavingNode, planDecisions } from "./plan-decisions.ts";
 import { plannedSchedules } from "./planned-schedules.ts";
 import { NO_ITEMS, plannedUnit, type UnitContext } from "./planned-unit.ts";
+import { stackWarnings } from "./stack-warnings.ts";
 import { withOrigins } from "./unit-origins.ts";
 
 /** The inputs of a plan document. The current time is used for decisions but does not appear in the document. */
@@ -86,6 +87,7 @@ export function assemblePlan(source: PlanSource): PlanDocument {
       ...drainWarnings(source),
       ...actionWarnings(source),
       ...exclusiveRoleWarnings(shown, source),
+      ...stackWarnings(source),
     ],
     trust: [...source.trust],
     decisions: planDecisions(units, leavingNodes(source), [

@@ -3,6 +3,7 @@ import { indexByPath, type PathIndex } from "../../kit/path-index.ts";
 import type { DriftItem } from "../../model/node/drift-item.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { OwnedResource } from "../../model/node/owned-resource.ts";
+import { findWaitingParts } from "../../resources/compose/release/stopped-stack.ts";
 import type { CompareContext, DeclaredResource, ResourceFinding } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { missingSecretFinding } from "../../resources/marked-secrets.ts";
@@ -94,7 +95,10 @@ export function compareNode(
 
   for (const role of roles) {
     const changingIds = new Set<string>();
+    const waiting = findWaitingParts(role.resources);
     for (const resource of role.resources) {
+      if (waiting.has(resource)) continue;
+
       const type = resourceType(resource.spec.type);
       const context: CompareContext = {
         changing,

@@ -1,10 +1,14 @@
+import { isWithin } from "../../kit/paths.ts";
 import type { DriftAction } from "../../model/node/drift-item.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { OnRelease, OwnedResource } from "../../model/node/owned-resource.ts";
 import { assetsOf } from "../../resources/assets.ts";
+import { isStoppedStack } from "../../resources/compose/find-stack.ts";
+import { declaredStackNames } from "../../resources/compose/undeclared-stack.ts";
 import type { CompareContext, DeclaredResource, ResourceFinding } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
+import { parseRecordedStacks, STACK_DIRECTORIES } from "../../shell/compose/recorded-stacks.ts";
 import type { ApplicableUnit } from "../../units/contract.ts";
 import type { DriftEntry } from "./drift.ts";
 import { driftItem } from "./drift-item.ts";
@@ -62,7 +66,7 @@ export function compareReleasedResources(
 
   /** What is being removed, or was removed by a run that ended before it could tell the services. */
   const removals = new Map<DeclaredResource, OwnedResource>();
-  const kept = keptAssets(released, scope);
+  const kept = keptAssets(released, scope, facts);
   const inScope = released.filter(({ owned }) => scope.only === null || scope.only.has(owned.role));
   for (const entry of inScope.toReversed()) {
     const { owned, gone } = entry;
@@ -164,9 +168,22 @@ function isReworded(gone: DeclaredResource, { roles }: Scope): boolean {
 /**
  * Returns the assets of released resources that are kept, since two roles may share a resource that only one removes.
  */
-function keptAssets(released: readonly OwnedEntry[], scope: Scope): ReadonlySet<string> {
-  const kept = released.filter(({ owned }) => fate(owned, scope) !== "remove");
+function keptAssets(released: readonly OwnedEntry[], scope: Scope, facts: NodeFacts): ReadonlySet<string> {
+  const directories = remainingStackDirectories(released, scope, facts);
+  const isInStack = ({ removal }: OwnedResource): boolean =>
+    directories.some((directory) => isWithin(removal?.path ?? "", directory));
+  const kept = released.filter(({ owned }) => fate(owned, scope) !== "remove" || isInStack(owned));
   return new Set(kept.flatMap(({ gone }) => (gone === null ? [] : assetsOf(gone))));
+}
+
+/** A stack that is stopped, or that stays without a role, needs its files to start again. */
+function remainingStackDirectories(released: readonly OwnedEntry[], scope: Scope, facts: NodeFacts): readonly string[] {
+  const removed = released.filter(({ owned }) => fate(owned, scope) === "remove").flatMap(({ gone }) => gone ?? []);
+  const managed = scope.everyResource.filter((resource) => !isStoppedStack(resource));
+  const names = declaredStackNames([{ resources: [...removed, ...managed] }]);
+  return parseRecordedStacks(STACK_DIRECTORIES, facts)
+    .filter(({ name }) => !names.includes(name))
+    .map(({ directory }) => directory);
 }
 
 function fateOf(entry: OwnedEntry, scope: Scope, kept: ReadonlySet<string>): Fate {

@@ -1,9 +1,10 @@
 import { cached } from "../../kit/cached.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
-import { mergeQueries, type NodeQueries } from "../../model/node/node-query.ts";
+import { mergeQueries, NO_QUERIES, type NodeQueries } from "../../model/node/node-query.ts";
 import type { OwnedResource } from "../../model/node/owned-resource.ts";
 import type { DeclaredResource, ResourceSpec } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
+import { STACK_DIRECTORIES } from "../../shell/compose/recorded-stacks.ts";
 import type { ApplicableUnit } from "../../units/contract.ts";
 import { type DeclaredAssets, declaredAssets } from "./ownership.ts";
 import { triggeredUnitsOf } from "./release-triggers.ts";
@@ -89,7 +90,9 @@ function readOwned(owned: readonly OwnedResource[], { assets, byId }: Names): Ow
 /** Returns the queries needed to read the current state of released resources. */
 export function releasedResourceQueries(released: readonly OwnedEntry[]): NodeQueries {
   const resources = released.flatMap(({ gone }) => (gone === null ? [] : [gone, ...triggeredUnitsOf(gone)]));
-  return mergeQueries(resources.map(({ spec }) => resourceType(spec.type).queries(spec)));
+  const queries = resources.map(({ spec }) => resourceType(spec.type).queries(spec));
+  const hasPaths = resources.some(({ spec }) => "path" in spec);
+  return mergeQueries(hasPaths ? [...queries, { ...NO_QUERIES, probes: [STACK_DIRECTORIES] }] : queries);
 }
 
 /** Returns a resource's entry for the node's managed list, or null if it leaves nothing on the node to manage. */

@@ -2,7 +2,7 @@ import { groupBy } from "../../kit/group-by.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation, Step } from "../../model/node/node-operation.ts";
 import { MAX_TEXT_BYTES, type UnitName, unitKey } from "../../model/node/node-query.ts";
-import type { DeclaredResource, RestartTrigger } from "../../resources/contract.ts";
+import type { Action, DeclaredResource, RestartTrigger } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { mayLockOut } from "../../resources/may-lock-out.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
@@ -132,10 +132,14 @@ function stepsOf(
     ...(mayLockOut(resource) ? { confirm: true } : {}),
     ...(actions.length === 1 ? {} : { action: action.name }),
     ...(action.phase === undefined ? {} : { phase: action.phase }),
-    ...(action.timeoutMs === null ? {} : { timeoutMs: action.timeoutMs }),
+    ...timeLimitsOf(action),
     ...(action.undo === null ? {} : { undo: action.undo }),
     ...(action.isPreparation ? { isPreparation: true } : {}),
   }));
+}
+
+function timeLimitsOf({ timeoutMs, waitMs = 0 }: Action): Pick<Step, "timeoutMs" | "waitMs"> {
+  return { ...(timeoutMs !== null && { timeoutMs }), ...(waitMs > 0 && { waitMs }) };
 }
 
 /**

@@ -2,7 +2,7 @@ import { startsWithCommand } from "../../model/combine-advice.ts";
 import type { Unit } from "../../units/contract.ts";
 import { findAwaitingItem } from "../data/awaiting-cause.ts";
 import { type DeployedVersion, isReturning } from "../deployed/deployed-version.ts";
-import { deployedVersions } from "../deployed/find-deployed.ts";
+import { deployedVersions, startsStoppedStack } from "../deployed/find-deployed.ts";
 import { dueRepairs, purposeOfRepair, withVersionConditions } from "../deployed/repairs.ts";
 import { applyGroupOrder } from "../groups/groups.ts";
 import { continueRollbackAdvice, nodesThatReturnFirst, withRolledBackCells } from "../rollback/rollback-status.ts";
@@ -160,6 +160,7 @@ export function planUnit(declared: Unit, context: UnitPlanContext, earlier: Bloc
 function hasOwnRelease(node: string, { id, targets }: Unit, context: PlanContext): boolean {
   const marker = markerOf(id, node, context);
   if (!marker?.proved || marker.machine_id !== context.seen.get(node)?.machine) return false;
+  if (startsStoppedStack(node, marker.proved, context)) return false;
   // An unfinished visit with main's release may be an earlier attempt of this restore.
   return marker.result === "converged" || marker.digest !== targets.find((target) => target.node === node)?.digest;
 }

@@ -1,6 +1,9 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { resourceName } from "../../model/node/resource-name.ts";
 import type { ContainerSettings } from "../../resources/capabilities.ts";
+import { presentStack } from "../../resources/compose/find-stack.ts";
+import { declaredStackNames } from "../../resources/compose/undeclared-stack.ts";
+import type { DeclaredResource } from "../../resources/contract.ts";
 import { declaredContainers } from "../../resources/declared-services.ts";
 import { declarationsOf } from "../../units/index.ts";
 import type { TrustFact } from "./trust-facts.ts";
@@ -18,9 +21,12 @@ const PUBLIC_PATH =
   /^\/etc\/(localtime|timezone|passwd|group|ssl\/certs|ca-certificates|pki\/ca-trust)(\/|$)|^\/dev\/(null|u?random|log)$/;
 
 /** Returns what the containers of stacks may do to their nodes. */
-export function containerFacts(state: DesiredState): readonly TrustFact[] {
+export function containerFacts(
+  state: DesiredState,
+  isSelected = (_resource: DeclaredResource) => true,
+): readonly TrustFact[] {
   return [...declarationsOf(state).values()].flatMap(({ name: role, resources }) =>
-    resources.flatMap(({ spec }) =>
+    resources.filter(isSelected).flatMap(({ spec }) =>
       declaredContainers(spec).flatMap(({ name, privileges, mounts }) =>
         [...privileges, ...mounts.filter(mountGrantsAccess).map(describeMount)].map(
           (value): TrustFact => ({
@@ -33,6 +39,12 @@ export function containerFacts(state: DesiredState): readonly TrustFact[] {
       ),
     ),
   );
+}
+
+/** A stack that is merely no longer declared may keep running, so it does not lose its access. */
+export function unrevokedContainerFacts(base: DesiredState, head: DesiredState): readonly TrustFact[] {
+  const declared = new Set<string | undefined>(declaredStackNames([...declarationsOf(head).values()]));
+  return containerFacts(base, (resource) => !declared.has(presentStack(resource)?.name));
 }
 
 type Mount = ContainerSettings["mounts"][number];

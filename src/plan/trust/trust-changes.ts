@@ -10,7 +10,7 @@ import type { PlanFinding } from "../../model/document/plan-document.ts";
 import { TRUST_CODES, type TrustChange } from "../../model/document/trust-change.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { accessFileChanges } from "./access-file-changes.ts";
-import { containerFacts } from "./container-facts.ts";
+import { containerFacts, unrevokedContainerFacts } from "./container-facts.ts";
 import { hostKeyFacts, type NodesByHost, nodesByHost } from "./host-keys.ts";
 import { signerFacts } from "./signers.ts";
 import {
@@ -47,7 +47,10 @@ export function trustChanges(base: TrustSource | null, head: TrustSource): Trust
   );
   const before = trustedIn(base === null ? fleetFacts(NO_FLEET) : factsOf(base, hosts, same), renamed);
 
-  const kept = base === null ? [] : unrevokedGrantFacts(base.state, head.state);
+  const kept =
+    base === null
+      ? []
+      : [...unrevokedGrantFacts(base.state, head.state), ...unrevokedContainerFacts(base.state, head.state)];
   const after = trustedIn([...factsOf(head, hosts, same), ...kept], renamed);
   const places = new Set([...before.keys(), ...after.keys()]);
   const changes = [...places].flatMap((place): Changed[] => {

@@ -150,11 +150,15 @@ function holdingRollback({ next, heldBy }: UnitPlan): UnitPlan["heldBy"] {
 }
 
 function noteSections(view: AuditView): readonly AuditSection[] {
-  const { reports, failedJobs, differingImages = [], leftoverFiles = [] } = view;
+  const { reports, failedJobs, differingImages = [], leftoverFiles = [], undeclaredStacks = [] } = view;
   const jobs = new Set(failedJobs.map(({ node, detail }) => `${node} ${detail}`));
-  const warnings = [...nodeWarnings(reports), ...differingImages, ...leftoverFiles, ...agingRemarks(view)].filter(
-    ({ node, detail }) => !jobs.has(`${node} ${detail}`),
-  );
+  const warnings = [
+    ...nodeWarnings(reports),
+    ...differingImages,
+    ...leftoverFiles,
+    ...undeclaredStacks,
+    ...agingRemarks(view),
+  ].filter(({ node, detail }) => !jobs.has(`${node} ${detail}`));
 
   const secretless = reports.flatMap(({ host: node, items }) =>
     items.flatMap((item) => {

@@ -29,6 +29,7 @@ export interface AuditView extends AuditFindings {
   readonly behind?: readonly NodeBehind[];
   readonly differingImages?: readonly NodeWarning[];
   readonly leftoverFiles?: readonly NodeWarning[];
+  readonly undeclaredStacks?: readonly NodeWarning[];
   readonly revocationSteps: Advice;
   readonly aging: readonly AgingStatus[];
   readonly updates: readonly NodePendingUpdates[];

@@ -36,6 +36,16 @@ export const COMPOSE_DOCS: ResourceDocs = {
       params: PARAMS,
     },
     {
+      verb: "stop",
+      does: "turns the restart policies of its containers off, and stops them in order",
+      params: {
+        service: PARAMS.service,
+        containers: PARAMS.containers,
+        notes: "what stays, and which proxies may fail without it",
+        waiting: "the changes of services that wait until it starts, in the form of `containers`",
+      },
+    },
+    {
       verb: "remove",
       does: "removes its containers and networks, and the images that it pulled or built",
       params: { containers: PARAMS.containers },
@@ -135,6 +145,16 @@ export const COMPOSE_DOCS: ResourceDocs = {
       means: "a container has crashed within the last minute; no step repairs that",
     },
     { codes: ["exists"], severity: "drift", means: "the stack is declared absent" },
+    {
+      codes: ["running", "restartable"],
+      severity: "drift",
+      means: "the stack is declared stopped, and a container runs or has a restart policy",
+    },
+    {
+      codes: ["edits-wait", "never-deployed"],
+      severity: "warn",
+      means: "the stack is declared stopped, so its edits or its first start wait",
+    },
     {
       codes: ["has-crashed"],
       severity: "warn",

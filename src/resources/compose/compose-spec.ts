@@ -2,7 +2,7 @@ import * as z from "zod";
 import type { EnsuredNetwork, StackPlace } from "../../model/node/stack-change.ts";
 import { absolutePath, boolean, duration, mode, text } from "../../model/scalar.ts";
 import { secretRef, secretRefText } from "../../model/secret/secret-ref.ts";
-import { commonKeys, presenceSchema, relativePaths, sourceOrReference } from "../common-keys.ts";
+import { commonKeys, relativePaths, shippedPath, sourceOrReference } from "../common-keys.ts";
 import type { ResourceSpec } from "../contract.ts";
 import { type ContainerCommand, EMPTY_STACK, type StackModel, type StorageDump } from "./project/stack-model.ts";
 
@@ -17,7 +17,7 @@ export interface ComposeSpec extends ResourceSpec {
   readonly name: string;
   /** The key `path`. Under that name the engine would take the stack for the owner of the directory. */
   readonly directory: string;
-  readonly state: "present" | "absent";
+  readonly state: "present" | "stopped" | "absent";
   /** These four only decide the parts of the stack, so an expanded stack that is present has none of them. */
   readonly source?: string | undefined;
   readonly ship?: readonly string[] | undefined;
@@ -81,8 +81,8 @@ export const composeSchema = z
       .describe(
         "The directory with the Compose file and the files that it mounts: below `host-roles/<role>/files/`, or [`/PATH` from the repository's root](../desired-state.md#referenced-files).",
       ),
-    ship: relativePaths
-      .unwrap()
+    ship: z
+      .array(shippedPath)
       .min(1, "must name a file or directory")
       .optional()
       .describe("With `source: /PATH`, the only files and directories of it that nodes get. `source: /` needs it."),
@@ -191,8 +191,15 @@ export const composeSchema = z
       ),
     timeout: duration
       .optional()
-      .describe("How long each pull, build, job or start may take. Default: the fleet's `step_timeout`."),
-    state: presenceSchema.describe("absent: removes its containers, networks and the files of source, but no volume."),
+      .describe(
+        "How long each pull, build, job or start may take. Default: the fleet's `step_timeout`, and for a start as long as [its health checks need](../stacks.md#slow-health-checks).",
+      ),
+    state: z
+      .enum(["present", "stopped", "absent"], { error: "must be present, stopped or absent" })
+      .default("present")
+      .describe(
+        "stopped: [keeps its containers from running](../stacks.md#stopping-a-stack), and deletes nothing. absent: removes its containers, networks and the files of source, but no volume.",
+      ),
   })
   .transform(
     ({ path, ...written }): ComposeSpec => ({
@@ -213,7 +220,13 @@ export function modelOf({ derived }: ComposeSpec): StackModel {
 
 export function placeOf(spec: ComposeSpec): StackPlace {
   const { name, directory, profiles, project_vars } = spec;
-  return { name, directory, files: modelOf(spec).files, ...(project_vars === false && profiles && { profiles }) };
+  return {
+    name,
+    directory,
+    files: modelOf(spec).files,
+    ...(project_vars === false && profiles && { profiles }),
+    ...(spec.timeout !== undefined && { hasTimeout: true }),
+  };
 }
 
 /** The variables that make `docker compose` in the stack's directory address the same project as rollcall does. */

@@ -5,6 +5,7 @@ import { checkSwitches, restartStack } from "../../shell/compose/stack-operation
 import { putFile } from "../../simulation/files/file-operations.ts";
 import { disownStack } from "../../simulation/stacks/disown-stack.ts";
 import { simulateStackRemoval } from "../../simulation/stacks/stack-operations.ts";
+import { undoWaitingEdits } from "../../simulation/stacks/stop-stack.ts";
 import type { DeclaredResource, ResourceProblem, ResourceType } from "../contract.ts";
 import { mayAwaitData } from "../data/awaited-data.ts";
 import type { DeclaredStorage } from "../data/data-set.ts";
@@ -19,6 +20,7 @@ import { describeHiddenFiles } from "./data/hidden-files.ts";
 import { codeOfStack, whyReleaseIsIrreversible } from "./data/irreversible-release.ts";
 import { missingMountProblems } from "./data/mounted-files.ts";
 import { dataCommandsOf, mountQueries, STACK_DATA } from "./data/stack-data.ts";
+import { isStoppedStack } from "./find-stack.ts";
 import type { ServiceModel } from "./project/stack-model.ts";
 import { neededReloads, type Surroundings, switchOf } from "./proxy/callers.ts";
 import { keptValidationsOf, reloadOf } from "./proxy/reloads.ts";
@@ -52,7 +54,10 @@ const stack: ResourceType<ComposeSpec> = {
   needs: (spec) => ({ paths: spec.state === "absent" ? [] : [spec.directory, ...mountedDirectories(spec)] }),
   readsEarlier: () => true,
   stands: ({ spec }, facts) => existsOnNode(stackOnNode(spec.name, facts)),
-  removal: ({ name, state }) => (state === "absent" ? null : { name, state: "absent" }),
+  removal: ({ name, state }) => {
+    if (state === "stopped") return "stays";
+    return state === "absent" ? null : { name, state: "absent" };
+  },
   runs: dataCommandsOf,
   queries: (spec, _secrets, bound) => ({
     ...NO_QUERIES,
@@ -80,15 +85,18 @@ const stack: ResourceType<ComposeSpec> = {
     const adopted = plannedContainers({ params }).filter(({ reason }) => reason === "adopted");
     if (observed === null) simulateStackRemoval(node, { name });
     else if (adopted.length > 0) disownStack(node, name, observed, adopted);
+    else undoWaitingEdits(node, name, plannedContainers({ params: { containers: params.waiting } }));
   },
   service: stackService,
   interrupts: ({ verb, params }) => {
-    if (verb === "remove") return "stop";
+    if (verb === "remove" || verb === "stop") return "stop";
     if (params.restart === true) return "restart";
     return params.reload === true ? "reload" : null;
   },
   trigger: ({ spec }, other) =>
-    triggeredServices(spec, other).length === 0 ? null : { unit: stackService(spec).name, how: "restart" },
+    spec.state === "stopped" || triggeredServices(spec, other).length === 0
+      ? null
+      : { unit: stackService(spec).name, how: "restart" },
   images: stackImages,
   whyIrreversible: whyReleaseIsIrreversible,
   codeOf: codeOfStack,
@@ -154,7 +162,8 @@ function stackService(spec: ComposeSpec): Service {
     state: (facts) => stackState(spec, facts),
     restart: (resources, parts, facts) => {
       const selected = services.filter(({ name }) => parts.includes(name));
-      return stackRestart(spec, selected, { resources, containers: facts.stacks?.containers ?? [] });
+      const running = resources.filter((resource) => !isStoppedStack(resource));
+      return stackRestart(spec, selected, { resources: running, containers: facts.stacks?.containers ?? [] });
     },
     validations: (role) => keptValidationsOf(spec, role),
     stack: {

@@ -85,7 +85,10 @@ export function completeStack(
   const written = stackInputs(expanded, filesDirectory);
   const dotenv = written.files.get(`${spec.directory}/.env`);
   const defaults = dotenv && readDefaultVariables(spec, dotenv, written.variables);
-  const parts = defaults === undefined ? expanded : withDefaultVariables(expanded, spec, defaults);
+  const withoutDotenv = expanded.filter(
+    (part) => part.spec.type !== "file" || declaredPath(part) !== `${spec.directory}/.env`,
+  );
+  const parts = defaults === undefined ? expanded : withDefaultVariables(withoutDotenv, defaults.values);
 
   const nameOf = (path: string): string => relativePath(`${spec.directory}/`, path);
   const { files: shipped, variables } = stackInputs(parts, filesDirectory);
@@ -95,6 +98,12 @@ export function completeStack(
   const own = fileProblems(spec, [...shipped.keys()].map(nameOf), variables);
   // Without its defaults, every variable of the stack would be reported as well.
   const problems = defaults?.problems.length ? defaults.problems : [...own, ...model.problems];
+
+  // Only a stack that needs PWD gets it, because `${PWD:-.}` and `env_file: .env` would otherwise change running services.
+  const needsPwd = problems.some(({ code, about }) => code === "compose-variable" && about === "PWD");
+  if (needsPwd && !written.variables.has("PWD"))
+    return completeStack(stack, withDefaultVariables(expanded, { PWD: spec.directory }), filesDirectory, outer);
+
   const derived = { ...model, problems, ...(dotenv && { defaultsFile: dotenv.file }) };
 
   const textOf = (path: string): string =>
@@ -128,11 +137,10 @@ function listChecksums(parts: readonly DeclaredResource[]): Readonly<Record<stri
   return checksums;
 }
 
-/** Replaces the `.env` of a source with its values, which join the stack's variables. */
+/** Adds values to the stack's variables, unless its `env` has them. */
 function withDefaultVariables(
   parts: readonly DeclaredResource[],
-  { directory }: ComposeSpec,
-  { values }: DefaultVariables,
+  values: DefaultVariables["values"],
 ): readonly DeclaredResource[] {
   const withDefaults = (part: DeclaredResource): DeclaredResource => {
     const vars = { ...values, ...(part.spec as { readonly vars?: StackVariables }).vars };
@@ -140,9 +148,7 @@ function withDefaultVariables(
     const marked = secretReferences(JSON.stringify(spec));
     return { ...part, spec, ...(marked.length > 0 && { marked }) };
   };
-  return parts
-    .filter((part) => part.spec.type !== "file" || declaredPath(part) !== `${directory}/.env`)
-    .map((part) => (part.spec.type === "env" ? withDefaults(part) : part));
+  return parts.map((part) => (part.spec.type === "env" ? withDefaults(part) : part));
 }
 
 /** Returns the files among a stack's parts by their paths on the node, and the content of its `.env`. */

@@ -13,6 +13,8 @@ export interface DataSet {
   readonly images: ReadonlyMap<string, string>;
   /** Set if its releases save the data first, so that a rollback can restore it. */
   readonly returnsWithRelease?: boolean;
+  /** Set if nothing is to run on it. It then neither waits for a restore, nor gets one. */
+  readonly isStopped?: boolean;
   /** What the node needs to know besides its containers. It is empty if the resource declares nothing. */
   readonly declaration: string;
 }

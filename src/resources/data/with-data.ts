@@ -41,6 +41,10 @@ export function withData<R extends ResourceSpec>(
     return set === null ? [] : updateEmptiness([set], facts);
   };
 
+  /** A machine that has never run a stopped stack has none of its data, and needs none until it starts. */
+  const isDeferred = (resource: DeclaredResource<R>, facts: NodeFacts): boolean =>
+    !data.isDeployed(resource, facts) && data.setOf(resource)?.isStopped === true;
+
   return {
     ...type,
     data,
@@ -50,6 +54,8 @@ export function withData<R extends ResourceSpec>(
       return { ...own, probes: [...(own.probes ?? []), DATA_STATUSES, INSTALLED_BACKUP] };
     },
     compare: (resource, facts, context) => {
+      if (isDeferred(resource, facts)) return type.compare(resource, facts, context);
+
       const set = mayAwaitData(resource) ? data.setOf(resource) : null;
       const finding = (set && findAwaitedData(resource, set, data, facts)) ?? type.compare(resource, facts, context);
       const isSettled = finding === null || (finding.verb === "noop" && finding.severity === "warn");
@@ -75,7 +81,9 @@ export function withData<R extends ResourceSpec>(
     agingFacts: (resource, facts) => {
       const set = resource.data && data.setOf(resource);
       const own = type.agingFacts?.(resource, facts) ?? [];
-      return set && resource.data ? [...own, ...backupFacts(set, resource.data.backup, facts)] : own;
+      return set && resource.data && !isDeferred(resource, facts)
+        ? [...own, ...backupFacts(set, resource.data.backup, facts)]
+        : own;
     },
   };
 }

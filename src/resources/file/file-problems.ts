@@ -18,7 +18,7 @@ export function fileProblems({ spec, content }: DeclaredResource<FileDeclaration
       ? statedAndPreservedProblems(spec, "a file without content")
       : []),
     ...removablePathProblems(spec),
-    ...textProblems(content === null ? null : firstBytesOf(content, MAX_INLINE_BYTES)),
+    ...textProblems(spec.source, content === null ? null : firstBytesOf(content, MAX_INLINE_BYTES)),
   ];
 }
 
@@ -48,7 +48,7 @@ function contentProblems({ state, content, source, mode, owner, group }: FileDec
 }
 
 /** Warns about CRLF line endings. They reach the node unchanged, where `#!/bin/sh\r` does not run. */
-function textProblems(bytes: Uint8Array | null): readonly ResourceProblem[] {
+function textProblems(source: string | undefined, bytes: Uint8Array | null): readonly ResourceProblem[] {
   if (bytes === null || bytes.includes(0)) return [];
 
   const at = bytes.indexOf(0x0d);
@@ -59,7 +59,7 @@ function textProblems(bytes: Uint8Array | null): readonly ResourceProblem[] {
       code: "carriage-return",
       severity: "warning",
       key: "",
-      message: "the text has CRLF line ends, which are written to the node",
+      message: `${source ?? "the text"} has CRLF line ends, which are written to the node`,
       hint: "convert it to LF, and keep it so with `* text=auto eol=lf` in .gitattributes",
     },
   ];

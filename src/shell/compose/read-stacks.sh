@@ -28,19 +28,25 @@ rc_st_print_servers() {
   done
 }
 
-# Compose's hash of a configuration covers secrets, so it is compared here and never printed.
+# Compose's hash of a configuration covers secrets, so it is compared here and never printed. A restart policy that
+# `state: stopped` has turned off is no difference.
 rc_st_print_records() {
-  local path
+  local path stopped=''
   set --
   for path in "$rc_state"/stack-*; do
     case ${path##*/} in
       *.switch-*) echo "switch ${path##*/stack-}" ;;
       *.hidden) rc_st_list_hidden "$path" | sed "s/^/record $(basename "${path##*/stack-}" .hidden) hidden /" ;;
+      *.stopped)
+        path=${path%.stopped}
+        echo "stopped ${path##*/stack-}"
+        stopped="$stopped ${path##*/stack-} "
+        ;;
       *.*) ;;
       *) [ ! -f "$path" ] || set -- "$@" "$path" ;;
     esac
   done
-  printf '%s\n' "$rc_st_found" | awk '
+  printf '%s\n' "$rc_st_found" | awk -v stopped="$stopped" '
     FILENAME !~ /\/stack-[^\/]*$/ { is_container = 1 }
     !is_container '"$rc_st_service_fields"'
     is_container '"$rc_st_container_fields"'
@@ -48,6 +54,11 @@ rc_st_print_records() {
       stack = FILENAME; sub(/.*\/stack-/, "", stack)
       if (kind == "service") { recorded[stack " " service] = configuration; $8 = "-" }
       print "record", stack, $0
+    }
+    kind == "container" && index(stopped, " " stack " ") && configuration ~ /\/(no)?\// {
+      print "restart-off", id
+      split(recorded[stack " " service], settings, "/")
+      sub(/\/(no)?\//, "/" settings[2] "/", configuration)
     }
     kind == "container" { $12 = recorded[stack " " service] == configuration ? "same" : "other"; print }' "$@" -
 }

@@ -1,15 +1,16 @@
 # shellcheck disable=SC2046 # The fields of records and of containers contain no spaces.
-# STACK DIRECTORY FILE... [--profile=NAME]...: selects the stack for the other functions, and finds Compose.
+# STACK DIRECTORY FILE... [--profile=NAME]... [--has-timeout]: selects the stack for the other functions, and finds Compose.
 rc_st_open() {
   local word
   rc_st_name=$1
   rc_st_directory=$2
   rc_st_record=$rc_state/stack-$rc_st_name
-  rc_st_files='' rc_st_profiles=''
+  rc_st_files='' rc_st_profiles='' rc_st_has_timeout=''
   shift 2
   for word; do
     case $word in
       --profile=*) rc_st_profiles="$rc_st_profiles $word" ;;
+      --has-timeout) rc_st_has_timeout=yes ;;
       *) rc_st_files="$rc_st_files -f $word" ;;
     esac
   done
@@ -159,7 +160,15 @@ rc_st_would_replace() {
   printf '%s\n' "$events" | grep -qE ' Recreated? *$'
 }
 
-rc_st_up() { rc_st_compose up -d --no-deps --no-build --pull never --no-recreate "$@"; }
+# SERVICE...: Compose waits for the health of those on which others depend.
+rc_st_up() {
+  local step_timeout="$rc_timeout" status
+  [ $# = 1 ] || rc_timeout=$(rc_st_health_limit $(rc_st_containers "$@" | rc_st_list_unjudged))
+  rc_st_compose up -d --no-deps --no-build --pull never --no-recreate "$@"
+  status=$?
+  rc_timeout=$step_timeout
+  return "$status"
+}
 
 # SERVICE...: Compose starts them in the order of `depends_on`. If a container is why it gives up, that one is quoted.
 rc_st_start() {
@@ -250,7 +259,7 @@ rc_st_note_restarts() {
 # first a service may crash and be restarted, because another one that it needs may still be starting. While the role is
 # patient, one that has never been healthy may also be unhealthy.
 rc_st_settle() {
-  local lenient_seconds="$1" jobs="$2" seen="${rc_st_earlier_restarts-}" calm_rounds=0 began age own counts is_lenient
+  local lenient_seconds="$1" jobs="$2" seen="${rc_st_earlier_restarts-}" calm_rounds=0 limit='' began age own counts is_lenient
   shift 2
   began=$(date +%s)
   rc_seen_exits='' rc_st_once_healthy=''
@@ -267,7 +276,10 @@ rc_st_settle() {
     if [ "$counts" = "$seen" ]; then calm_rounds=$((calm_rounds + 1)); else calm_rounds=0; fi
     seen=$counts
     if [ -n "$rc_st_waiting" ]; then
-      [ "$age" -lt "$rc_timeout" ] || [ "$is_lenient" = patient ] || rc_st_fail_late "$jobs" $rc_st_waiting || return
+      if [ -z "$limit" ] && [ "$age" -ge "$rc_timeout" ]; then
+        limit=$(rc_st_health_limit $(printf '%s\n' "$own" | rc_st_list_unjudged))
+      fi
+      [ "$age" -lt "${limit:-$rc_timeout}" ] || [ "$is_lenient" = patient ] || rc_st_fail_late "$jobs" $rc_st_waiting || return
     elif [ "$lenient_seconds" = 0 ] || [ "$calm_rounds" -ge 2 ]; then
       return 0
     fi

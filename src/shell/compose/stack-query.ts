@@ -20,6 +20,7 @@ import { cleanLogLine } from "../services/service-logs.ts";
 import { latin1ToText, quoteWords } from "../text.ts";
 import listHidden from "./data/list-hidden.sh";
 import readStorage from "./data/read-storage.sh";
+import findEngine from "./find-engine.sh";
 import inspectStacks from "./inspect-stacks.sh";
 import askCompose from "./project/ask-compose.sh";
 import { parseOrigins, parseShippedLists } from "./project/parse-source.ts";
@@ -34,6 +35,7 @@ export const STACK_INSPECTION = `${DOCKER_FUNCTIONS}
 rc_st_grace=${START_GRACE_SECONDS}
 ${EXCERPT_FUNCTION}
 ${EXIT_FUNCTIONS}
+${findEngine}
 ${inspectStacks}
 ${sharedNetworks}
 ${askCompose}`;
@@ -99,9 +101,14 @@ export function parseStacks(section: string): StackFacts {
   const servers = parseServers(lines);
 
   const cutOff = new Set(lines.filter((line) => line.startsWith("cut-off ")));
+  const restartOff = new Set(lines.filter((line) => line.startsWith("restart-off ")));
+  const stopped = lines.flatMap((line) => /^stopped (\S+)$/.exec(line)?.[1] ?? []);
   const containers = listed
     .flatMap((line) => parseContainer(line, Number(now) * 1000, logs) ?? [])
     .map((container) => (cutOff.has(`cut-off ${container.id}`) ? { ...container, isCutOff: true } : container))
+    .map((container) =>
+      restartOff.has(`restart-off ${container.id}`) ? { ...container, isRestartOff: true } : container,
+    )
     .map((container) => withLastExit(container, exits.get(container.id)))
     .map((container) =>
       container.status === "running" ? { ...container, server: servers.get(container.id) ?? null } : container,
@@ -115,6 +122,7 @@ export function parseStacks(section: string): StackFacts {
     records,
     storage: new Map(lines.flatMap(parseStorage)),
     leftovers: lines.flatMap(parseLeftover),
+    ...(stopped.length > 0 && { stopped }),
     origins: parseOrigins(lines),
     shipped: parseShippedLists(lines),
     networks: new Map(lines.flatMap(parseNetwork)),

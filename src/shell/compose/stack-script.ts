@@ -8,6 +8,7 @@ import readStorageScript from "./data/read-storage.sh";
 import checkRecreationScript from "./proxy/check-recreation.sh";
 import reloadServiceScript from "./proxy/reload-service.sh";
 import restartValidationScript from "./proxy/restart-validation.sh";
+import healthLimitScript from "./release/health-limit.sh";
 import lostNetworksScript from "./release/lost-networks.sh";
 import rejoinNetworksScript from "./release/rejoin-networks.sh";
 import runComposeScript from "./run-compose.sh";
@@ -17,6 +18,7 @@ export const COMPOSE = [
   STACK_INSPECTION,
   `rc_st_engine_restarted=${quote(ENGINE_RESTARTED)}`,
   runComposeScript,
+  healthLimitScript,
   lostNetworksScript,
 ];
 export const RELOAD_FUNCTIONS = [SERVER_FUNCTIONS, restartValidationScript, reloadServiceScript, checkRecreationScript];
@@ -32,8 +34,9 @@ export function inTurnOrRejoin(commands: readonly string[]): string {
   return `{ ${inTurn(commands)} || { rc_st_rejoin_followers; false; }; }`;
 }
 
-export function open({ name, directory, files, profiles = [] }: StackPlace): string {
-  return `rc_st_open ${quoteWords(name, directory, ...files, ...profiles.map((profile) => `--profile=${profile}`))}`;
+export function open({ name, directory, files, profiles = [], hasTimeout }: StackPlace): string {
+  const options = [...profiles.map((profile) => `--profile=${profile}`), ...(hasTimeout ? ["--has-timeout"] : [])];
+  return `rc_st_open ${quoteWords(name, directory, ...files, ...options)}`;
 }
 
 export function yesOrNo(value: boolean): string {

@@ -7,6 +7,7 @@ import {
   shippedListDigest,
   shippedListPath,
   stackRecordPath,
+  stoppedListPath,
 } from "../../model/node/stack-facts.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import type { MemoryNode } from "../memory-node.ts";
@@ -19,6 +20,7 @@ export function readStacks(node: MemoryNode): StackFacts {
     return record === null ? [] : [[name, record] as const];
   });
 
+  const stopped = node.files.list(STATE_DIRECTORY).flatMap((file) => /^stack-(.+)\.stopped$/.exec(file)?.[1] ?? []);
   const { state, containers } = node.engine;
   return {
     engine: state,
@@ -26,6 +28,7 @@ export function readStacks(node: MemoryNode): StackFacts {
     records: new Map(records),
     networks: new Map(state === "running" ? node.engine.networks : []),
     leftovers: node.engine.leftovers,
+    ...(stopped.length > 0 && { stopped }),
     origins: new Map([...node.engine.origins].filter(([name]) => !names.includes(name))),
     shipped: new Map(names.map((name) => [name, shippedList(node, name)])),
   };
@@ -87,6 +90,7 @@ export function containerFact(node: MemoryNode, container: StackContainer): Cont
     invocation: `${id}@${start}.${restarts}`,
     imageId,
     hasRecordedConfiguration: recordedService(node, stack, service)?.configuration === configuration,
+    ...(linesOf(node, stoppedListPath(stack)).includes(id) && { isRestartOff: true }),
     writableMounts: node.engine.configurations.get(configuration)?.mounts ?? [],
     ports: node.engine.configurations.get(configuration)?.ports ?? [],
     replaced: false,

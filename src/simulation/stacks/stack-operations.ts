@@ -12,7 +12,7 @@ import type {
   StackRollback,
 } from "../../model/node/stack-change.ts";
 import { recordedDigests } from "../../model/node/stack-change.ts";
-import { shippedListPath, stackRecordHeader, stackRecordPath } from "../../model/node/stack-facts.ts";
+import { shippedListPath, stackRecordHeader, stackRecordPath, stoppedListPath } from "../../model/node/stack-facts.ts";
 import { simulateRestore } from "../backups.ts";
 import { simulateValidation } from "../commands.ts";
 import { putFile, removeFile } from "../files/file-operations.ts";
@@ -177,7 +177,11 @@ export function withdrawStack(node: MemoryNode, { name }: { readonly name: strin
 export function simulateStackRemoval(node: MemoryNode, { name }: { readonly name: string }): OperationResult {
   endSwitches(node, name);
   remove(node, ({ stack }) => stack === name);
-  return removeFile(node, shippedListPath(name)) ?? removeFile(node, stackRecordPath(name));
+  return (
+    removeFile(node, stoppedListPath(name)) ??
+    removeFile(node, shippedListPath(name)) ??
+    removeFile(node, stackRecordPath(name))
+  );
 }
 
 export function simulateFileList(node: MemoryNode, { stack, files }: StackFileList): OperationResult {
@@ -194,7 +198,7 @@ export function simulateStackRestart(node: MemoryNode, { stack, services }: Stac
   return null;
 }
 
-function endSwitches({ engine }: MemoryNode, name: string): void {
+export function endSwitches({ engine }: MemoryNode, name: string): void {
   engine.leftovers = engine.leftovers.filter(({ stack }) => stack !== name);
 }
 

@@ -51,3 +51,10 @@ it("a restore offers no choice of images while its role is held", () =>
 
 it("no revert is advised for a role with data that its last stage has never verified", () =>
   play(["stages", "job", "renamed role", "unmerged release", "unhealthy release"]));
+
+it.each([
+  ["good release", "stop or start", "earlier code", "stop or start"],
+  ["stop or start", "good release", "stop or start", "rollback", "rollback"],
+  ["unhealthy release", "stop or start", "rollback", "restore"],
+  ["script dies at step 1", "stop or start", "night", "script dies at step 2", "stop or start"],
+])("the law holds for a stopped stack after %s, %s, %s and %s", (...events) => play(["one node", "image", ...events]));

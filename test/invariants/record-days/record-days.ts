@@ -20,6 +20,7 @@ export const EVENTS = {
   "unhealthy removal": (days) => days.ship({ ...days.newSetting("sick"), extras: Math.max(0, days.head.extras - 1) }),
   "earlier code": (days) => days.mergeEarlierCode(),
   "newest code": (days) => days.shipNewestCode(),
+  "stop or start": (days) => days.shipPlanned({ isStopped: !days.head.isStopped }),
   "renamed role": (days) => days.ship({ role: `${days.head.role}x` }),
   "unmerged release": (days) => days.applyUnmerged(),
   "merged trial": async (days) => days.ship(await days.applyUnmerged()),
@@ -90,7 +91,7 @@ export class RecordDays {
     }
 
     this.story.push("== the way forward");
-    this.merge(this.newCode("good"));
+    this.merge({ ...this.newCode("good"), isStopped: false });
     await this.#rollOutEverywhere();
   }
 
@@ -129,15 +130,17 @@ export class RecordDays {
     await this.#run(() => this.#reconcile());
   }
 
-  /** Merging is a person's word only if the plan has warned. */
   async mergeEarlierCode(): Promise<void> {
     const earlier = [...this.main.values()].findLast(({ code }) => code < this.head.code);
-    if (earlier === undefined) return;
+    if (earlier !== undefined) await this.shipPlanned({ code: earlier.code });
+  }
 
-    this.merge({ ...this.newSetting("good"), code: earlier.code });
+  /** Merging is a person's word only if the plan has warned. */
+  async shipPlanned(change: Partial<Release>): Promise<void> {
+    this.merge({ ...this.newSetting("good"), ...change });
     const hasWarned = (await this.desk.plan()).text.includes("May start older code on newer data");
     if (this.#converter === "nothing") expect(hasWarned, "a role without data got a warning").toBe(false);
-    if (hasWarned) this.#accept([earlier.code]);
+    if (hasWarned) this.#accept([this.head.code]);
     await this.#run(() => this.#reconcile());
   }
 
@@ -286,12 +289,13 @@ export class RecordDays {
     const { releases = [] } = (await this.desk.log(this.unit)).document;
 
     for (const { commit, nodes, uncertain_nodes = [] } of releases.filter((row) => this.main.has(row.commit))) {
-      const { code, setting } = this.main.get(commit);
+      const { code, setting, isStopped } = this.main.get(commit);
+      // The new code of a stopped stack waits.
+      const expected = isStopped && isStack(this.#converter) ? { setting } : { code, setting };
       for (const name of nodes.filter((node) => !uncertain_nodes.includes(node)))
-        expect(inspect(this.desk.nodes.get(name), this.#converter), `history is wrong about ${name}`).toMatchObject({
-          code,
-          setting,
-        });
+        expect(inspect(this.desk.nodes.get(name), this.#converter), `history is wrong about ${name}`).toMatchObject(
+          expected,
+        );
     }
   }
 

@@ -11,6 +11,7 @@ export interface Release {
   readonly role: string;
   /** How many further files it has. The removal of one has no rollback. */
   readonly extras: number;
+  readonly isStopped?: boolean;
 }
 
 export const FLEETS = {
@@ -76,10 +77,10 @@ export function editableText(document: object): string {
     .join("");
 }
 
-function resourcesOf({ code, setting, extras }: Release, converter: Converter): readonly object[] {
+function resourcesOf({ code, setting, extras, isStopped }: Release, converter: Converter): readonly object[] {
   const program = { type: "file", path: "/etc/program", content: String(code) };
   const migration = { type: "command", id: "migrate", run: `migrate ${code}`, creates: `/etc/schema-${code}` };
-  const stack = { type: "compose", name: "shop", source: "shop" };
+  const stack = { type: "compose", name: "shop", source: "shop", ...(isStopped && { state: "stopped" }) };
   const own = {
     command: [migration, program],
     "command and directory": [

@@ -88,3 +88,34 @@ it("a job reaches a new database without depends_on, and a oneshot the applicati
   const started = await node.sh("docker inspect -f '{{.State.StartedAt}}' shop-app-1");
   expect(Date.parse(migrated)).toBeLessThan(Date.parse(started));
 });
+
+it("an env_file that git ignores is reported with its rule, and PWD is the stack's directory", async () => {
+  const path = "host-roles/notes/files/notes/.env.app";
+  const app = service({ env_file: "${PWD}/.env.app", volumes: ["${PWD}/message:/etc/app/message:ro"] });
+  node.repository.write({ ".gitignore": ".env.*\n", [path]: "GREETING=ignored\n" });
+  node.writeRole("notes", [{ type: "compose", name: "notes", source: "/stacks/notes" }]);
+  node.write({ "notes/compose.yaml": { services: { app } }, "notes/message": "mounted" });
+  const { stdout, stderr } = await node.repository.rollcall("validate");
+  expect((stdout + stderr).replace(/\s+/g, " ")).toContain(
+    `git ignores ${path}, because .gitignore has .env.* (line 1)`,
+  );
+
+  node.repository.git("add", "-f", path);
+  await node.merge(0);
+  expect(await node.sh("docker exec notes-app-1 wget -qO- 127.0.0.1:8000")).toContain("greeting=ignored file=mounted");
+});
+
+it("health checks that are slower than step_timeout are awaited, unless the stack states its timeout", async () => {
+  const healthcheck = { test: "true", interval: "45s" };
+  const services = {
+    first: service({ healthcheck }),
+    second: service({ healthcheck, depends_on: { first: { condition: "service_healthy" } } }),
+  };
+  const stack = { type: "compose", name: "slow", source: "/stacks/slow" };
+  node.writeRole("slow", [{ ...stack, timeout: "30s" }]);
+  expect(await node.merge(1, { "slow/compose.yaml": { services } }, "30s")).toContain("still running after 30 seconds");
+
+  node.writeRole("slow", [stack]);
+  await node.merge(0, {}, "30s");
+  expect(await node.sh("docker inspect -f '{{.State.Health.Status}}' slow-second-1")).toBe("healthy");
+}, 600_000);

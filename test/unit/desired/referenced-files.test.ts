@@ -97,6 +97,25 @@ it("a sops file is reported if a service mounts it", () => {
   expect(problems).toEqual([expect.stringContaining("stacks/wiki/conf/users.yml is encrypted with sops")]);
 });
 
+it("the spellings of a shell's completion give the same role", () => {
+  const tree = (source: string) => `{ type: directory, path: /opt/d, source: ${source} }`;
+  const completed = load(`${stack("source: /stacks/wiki/, ship: [./compose.yaml, conf/]")}, ${tree("/stacks/")}`);
+  expect(completed.problems).toEqual([]);
+  expect(completed.web.digest).toBe(load(`${WIKI}, ${tree("/stacks")}`).web.digest);
+});
+
+it("a tracked source without its slash is suggested", () => {
+  expect(load(stack("source: stacks/wiki")).hints).toEqual([expect.stringContaining("source: /stacks/wiki")]);
+});
+
+it("a mounted submodule that ship leaves out can come from a git resource", () => {
+  const files = { "site/compose.yaml": COMPOSE, "site/conf": "" };
+  const entry = stack("source: /site, ship: [compose.yaml]");
+  expect(load(entry, files).hints.join()).toContain("declare a git resource");
+  const checkout = `{ type: git, path: /srv/wiki/conf, repo: "https://example.org/a.git", commit: ${"a".repeat(40)} }`;
+  expect(load(`${checkout}, ${entry}`, files).problems).toEqual([]);
+});
+
 const VENDORED = { "roster/vendor.yaml": "roles:\n  web: { source: 'https://example.org/roles.git', ref: main }\n" };
 
 it.each([
@@ -104,7 +123,7 @@ it.each([
   ["{ type: directory, path: /opt/all, source: / }", "would ship the whole repository"],
   [stack("source: /stacks/../stacks/wiki"), "without ./, ../"],
   [stack("source: //stacks/wiki"), "without ./, ../"],
-  [stack("source: /stacks/wiki, ship: [../x]"), "without ./, ../"],
+  [stack("source: /stacks/wiki, ship: [../x]"), "without ../"],
   [stack("source: /stacks/wiki, ship: []"), "must name a file"],
   [stack("source: /stacks/wiki, ship: ['*.yaml']"), "must be literal"],
   [stack("source: '{{ where }}'"), "must be literal", { "host-roles/web/files/wiki/compose.yaml": COMPOSE }, JINJA],
@@ -122,6 +141,7 @@ it.each([
   [stack("source: /, ship: [.github]"), "would ship files of .github/"],
   [`${WIKI}, ${stack("source: /stacks")}`, "two stacks of this name"],
   [WIKI, "stacks/wiki/conf/a.conf:1 is also in the role", { "host-roles/web/files/wiki/conf/a.conf": "a" }],
+  [WIKI, "wiki/conf/a.conf has CRLF", { "stacks/wiki/conf/a.conf": "a\r\n" }],
   [WIKI, "a vendored role cannot ship /stacks/wiki", VENDORED],
   [WIKI, "stacks/wiki/big is a pointer", { "stacks/wiki/big": "version https://git-lfs.github.com/spec/v1\n" }],
   [WIKI, "stacks/wiki/compose.yaml:2 ", { "stacks/wiki/compose.yaml": COMPOSE.replace("app:1", "app:$TAG") }],
@@ -154,6 +174,24 @@ describe("a .env in the source", () => {
     expect(load(`${WIKI}, ${command}`, { "stacks/wiki/.env": "A=1\n" }).problems).toEqual([]);
   });
 
+  it("may have relative paths, PWD and preferences of Compose", () => {
+    const text = "APP_CREDENTIALS=./account.json\nCOMPOSE_BAKE=true\nCOMPOSE_PROGRESS=quiet\nDATA=$PWD/data\n";
+    const { problems, variables } = load(WIKI, { "stacks/wiki/.env": text });
+    expect(problems).toEqual([]);
+    expect(variables).toEqual({
+      APP_CREDENTIALS: "./account.json",
+      COMPOSE_BAKE: "true",
+      DATA: "/srv/wiki/data",
+      PWD: "/srv/wiki",
+    });
+  });
+
+  it.each(["COMPOSE_PROFILES=a,b", "COMPOSE_FILE=compose.yaml"])("is accepted with %s and the printed key", (text) => {
+    const files = { "stacks/wiki/.env": text };
+    const [, key] = load(WIKI, files).hints[0].split("give the stack ");
+    expect(load(stack(`source: /stacks/wiki, ${key}`), files).web).toBeDefined();
+  });
+
   it("is not read if ship leaves it out", () => {
     const entry = stack("source: /stacks/wiki, ship: [compose.yaml, conf]");
     expect(load(entry, { "stacks/wiki/.env": "DEBUG=1\n" }).variables).toEqual({});
@@ -161,6 +199,7 @@ describe("a .env in the source", () => {
 
   it.each([
     ["A=1\nB=$HOME/data", "2 B uses a variable that is not set"],
+    ["URL=https://$DOMAIN\nDOMAIN=a", "1 URL uses DOMAIN, which is set only further down"],
     ["A=${", "1 A has a malformed reference"],
     ["A=1\nB='open", "2 this line cannot be read"],
     ["A=\uE000Secret:env:KEY\uE001", "1 this line cannot be read"],

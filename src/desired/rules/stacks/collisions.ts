@@ -4,7 +4,9 @@ import type { NodeDeclarations, PlacedService, StackProblem } from "./placed-ser
 
 /** Finds the ports of the node that two services publish. */
 export function findPortCollisions({ services }: NodeDeclarations): readonly StackProblem[] {
-  const bindings = services.flatMap((service) => service.model.ports.flatMap((port) => bindingOf(service, port) ?? []));
+  const bindings = services
+    .filter(({ stack }) => stack.state !== "stopped")
+    .flatMap((service) => service.model.ports.flatMap((port) => bindingOf(service, port) ?? []));
   return bindings.flatMap((later, index) => {
     const earlier = bindings.find((binding, before) => before < index && collide(binding, later));
     if (earlier === undefined) return [];

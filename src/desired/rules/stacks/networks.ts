@@ -2,7 +2,13 @@ import { groupBy } from "../../../kit/group-by.ts";
 import { ownerOf } from "../../../model/unit.ts";
 import { modelOf } from "../../../resources/compose/compose-spec.ts";
 import { BASE_ROLE } from "../../roles/roles-of.ts";
-import type { NodeDeclarations, PlacedResource, PlacedService, StackProblem } from "./placed-service.ts";
+import {
+  findCreatingCommands,
+  type NodeDeclarations,
+  type PlacedResource,
+  type PlacedService,
+  type StackProblem,
+} from "./placed-service.ts";
 
 const BUILT_IN = new Set(["bridge", "host", "none", "podman"]);
 
@@ -43,12 +49,7 @@ function findCreators(network: string, { resources, services }: NodeDeclarations
   );
   const ensuring = services.filter(({ stack }) => Object.hasOwn(stack.ensure_networks ?? {}, network));
   const stacks = defining.length > 0 ? defining : ensuring;
-
-  const commands = resources.filter(({ declared: { spec } }) => {
-    const run = "run" in spec ? String(spec.run) : "";
-    return run.includes("network create") && run.split(/[^\w.-]+/).includes(network);
-  });
-  return [...stacks.map(({ at }) => at), ...commands];
+  return [...stacks.map(({ at }) => at), ...findCreatingCommands("network", network, resources)];
 }
 
 /** Returns a role with those that a new node gets before it. */

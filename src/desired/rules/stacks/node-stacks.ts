@@ -9,6 +9,7 @@ import { resourceAppliesToNode } from "../../selectors.ts";
 import { diagnosticAtEntry, type ValidationRule } from "../rule.ts";
 import { findContainerNameCollisions, findPortCollisions, findTraefikCollisions } from "./collisions.ts";
 import { findEncryptedMounts } from "./encrypted-mounts.ts";
+import { findMissingVolumes } from "./external-volumes.ts";
 import { findAmbiguousNames, findNetworkProblems } from "./networks.ts";
 import { findMissingMounts } from "./outside-mounts.ts";
 import type { NodeDeclarations, PlacedResource, PlacedService, StackProblem } from "./placed-service.ts";
@@ -22,6 +23,7 @@ const CHECKS: readonly ((node: NodeDeclarations) => readonly StackProblem[])[] =
   findNetworkProblems,
   findAmbiguousNames,
   findMissingMounts,
+  findMissingVolumes,
   findSharedFileProblems,
   findIncompleteContexts,
   findEncryptedMounts,

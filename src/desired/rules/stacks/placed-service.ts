@@ -40,3 +40,15 @@ export function writtenKeysOf({ role, index }: PlacedResource): Readonly<Record<
   const { resources } = role.source.value;
   return Object(Array.isArray(resources) ? resources[index] : undefined);
 }
+
+/** Returns the commands that seem to create a network or a volume. */
+export function findCreatingCommands(
+  kind: "network" | "volume",
+  name: string,
+  resources: readonly PlacedResource[],
+): readonly PlacedResource[] {
+  return resources.filter(({ declared: { spec } }) => {
+    const run = "run" in spec ? String(spec.run) : "";
+    return run.includes(`${kind} create`) && run.split(/[^\w.-]+/).includes(name);
+  });
+}

@@ -46,7 +46,11 @@ export const checkUnshippedMounts: ValidationRule = ({ roles, files }) =>
         ];
       };
 
-      const mounted = report(mountReaders, "a service", "Add each file or its directory to ship.");
+      const mounted = report(
+        mountReaders,
+        "a service",
+        "Add each file or its directory to ship. For a submodule, declare a git resource at its path, above the stack.",
+      );
       const built = report(buildReaders, "a build", "Add each file to ship, or to a shipped .dockerignore.");
       return [...mounted.map((diagnostic) => ({ ...diagnostic, ...REFUSED_IF_NEW })), ...built];
     });

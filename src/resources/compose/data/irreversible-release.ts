@@ -24,6 +24,9 @@ export function whyChangeIsIrreversible(spec: ComposeSpec, changed: readonly Cha
 
 /** Judges the change from one declaration of a stack to a later one, without knowing the node. */
 export function whyReleaseIsIrreversible(spec: ComposeSpec, earlier: ComposeSpec | undefined): string | null {
+  // Stopping runs no code, and neither does the return to a stopped stack.
+  if (spec.state === "stopped" || earlier?.state === "stopped") return null;
+
   const before = new Map(
     earlier === undefined ? [] : modelOf(earlier).services.map((service) => [service.name, service]),
   );
@@ -54,7 +57,7 @@ export function whyReleaseIsIrreversible(spec: ComposeSpec, earlier: ComposeSpec
 }
 
 export function codeOfStack(spec: ComposeSpec): Code | null {
-  if (spec.state === "absent") return null;
+  if (spec.state !== "present") return null;
 
   const { services } = modelOf(spec);
   const jobs = services.filter(({ isJob }) => isJob && !spec.rollback_after_jobs);

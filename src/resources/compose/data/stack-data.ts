@@ -39,6 +39,7 @@ export const STACK_DATA: DataCapability<Stack> = {
       mayBeEmpty: saved.length > 0 && !needsFiles,
       images: new Map(services.map(({ name, image }) => [name, image])),
       returnsWithRelease: spec.rollback_data === true,
+      ...(spec.state === "stopped" && { isStopped: true }),
       declaration: declarationOf(spec, beside?.files ?? []),
     };
   },

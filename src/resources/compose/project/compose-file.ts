@@ -102,12 +102,15 @@ function withVariables(
     });
 
   for (const name of new Set(missing))
-    report(path, { code: "compose-variable", message: `${name} is not set`, hint: missingVariableHint(name) });
+    report(path, {
+      code: "compose-variable",
+      message: `${name} is not set`,
+      hint: missingVariableHint(name),
+      about: name,
+    });
   return text;
 }
 
 function missingVariableHint(name: string): string {
-  return name === "PWD"
-    ? "Write a path that starts with ./ instead."
-    : `Add it to the stack's env, give it a default as in \${${name}:-}, or write $$${name} for the container's own variable.`;
+  return `Add it to the stack's env, give it a default as in \${${name}:-}, or write $$${name} for the container's own variable.`;
 }

@@ -5,7 +5,7 @@ import { resourceError } from "../../paths/path-problems.ts";
 import type { ComposeSpec } from "../compose-spec.ts";
 import type { FileProblem } from "./compose-value.ts";
 import { type DotenvValue, evaluateAssignments, parseDotenv } from "./dotenv.ts";
-import { changesCompose } from "./source-problems.ts";
+import { changesCompose, isComposePreference, keyForVariable } from "./source-problems.ts";
 import type { StackFile } from "./stack-files.ts";
 import { SOPS_VALUE, variableFileProblems } from "./text-problems.ts";
 
@@ -47,9 +47,11 @@ export function readDefaultVariables(
   const dotenv = parseDotenv(text);
   if (typeof dotenv === "number") return refuse([atLine(dotenv, UNREADABLE_LINE)]);
 
-  const assignments = evaluateAssignments(text, dotenv, (name) => stated.get(name));
+  const assignments = evaluateAssignments(text, dotenv, (name) => stated.get(name)).filter(
+    ({ name }) => !isComposePreference(name),
+  );
   const problems = assignments.flatMap((assignment) => {
-    const problem = findAssignmentProblem(spec, assignment, stated.has(assignment.name));
+    const problem = findAssignmentProblem(spec, assignment, stated.has(assignment.name), assignments);
     return problem === null ? [] : atLine(text.slice(0, assignment.start).split("\n").length, problem);
   });
   if (problems.length > 0) return refuse(problems);
@@ -61,7 +63,7 @@ export function readDefaultVariables(
 const ENCRYPTED: FileProblem = {
   code: "compose-unsupported",
   message: "the file is encrypted with sops, so the stack would get the ciphertext",
-  hint: "Store its values as secrets, as in rollcall manual secrets. Then delete it, or leave it out with ship.",
+  hint: "Store its values as secrets, as in rollcall manual secrets. Then delete it, or give the stack dotenv: false.",
 };
 
 const UNREADABLE_LINE: FileProblem = {
@@ -70,23 +72,24 @@ const UNREADABLE_LINE: FileProblem = {
   hint: "Write NAME=value, and close every quote.",
 };
 
-function findAssignmentProblem(spec: ComposeSpec, assignment: DotenvValue, isStated: boolean): FileProblem | null {
+function findAssignmentProblem(
+  spec: ComposeSpec,
+  assignment: DotenvValue,
+  isStated: boolean,
+  all: readonly DotenvValue[],
+): FileProblem | null {
   const { name, text, missing, isMalformed } = assignment;
+  const key = keyForVariable(name, text);
   // Nothing overrides these, because another project name would start the stack on other volumes.
   if (changesCompose(spec, name, text))
     return {
       code: "compose-unsupported",
       message: `${name} would override the role's settings for Compose`,
-      hint: `Give the stack the same name, files and profiles, delete ${name}, or leave .env out with ship.`,
+      hint: key === null ? `Delete ${name}.` : `Delete ${name}, or give the stack ${key}`,
     };
   if (isStated) return null;
 
-  if (isMalformed || missing.length > 0)
-    return {
-      code: "compose-variable",
-      message: `${name} ${isMalformed ? "has a malformed reference" : "uses a variable that is not set"}`,
-      hint: `Set what ${name} uses under the stack's env. For a dollar sign, put the value in single quotes.`,
-    };
+  if (isMalformed || missing.length > 0) return describeBadReference(assignment, all);
 
   const reason = containsSecret(text) ? null : secretReason(name, text);
   if (reason === null) return null;
@@ -94,6 +97,28 @@ function findAssignmentProblem(spec: ComposeSpec, assignment: DotenvValue, isSta
     code: "inline-secret",
     message: `${name} looks like a secret: ${reason}`,
     hint: `Give ${name} a secret_ref under the stack's env, which wins. If this value is in use, rotate it.`,
+  };
+}
+
+function describeBadReference({ name, missing, isMalformed }: DotenvValue, all: readonly DotenvValue[]): FileProblem {
+  const code = "compose-variable";
+  const hint = `Set what ${name} uses under the stack's env. For a dollar sign, put the value in single quotes.`;
+  if (isMalformed) return { code, message: `${name} has a malformed reference`, hint };
+
+  const later = missing.find((used) => used !== name && all.some((assignment) => assignment.name === used));
+  if (later !== undefined)
+    return {
+      code,
+      message: `${name} uses ${later}, which is set only further down`,
+      hint: `Move ${later} above ${name}.`,
+    };
+
+  // What follows a dollar sign may be a part of a password, so it is not quoted.
+  return {
+    code,
+    message: `${name} uses a variable that is not set`,
+    hint,
+    ...(missing.includes("PWD") && { about: "PWD" }),
   };
 }
 

@@ -7,6 +7,7 @@ import type { EngineObject } from "../../../model/node/stack-change.ts";
 import type { ResourceProblem } from "../../contract.ts";
 import { resourceError } from "../../paths/path-problems.ts";
 import { buildPathsOf, readBuilds } from "../build/builds.ts";
+import { unlistedBuildProblems } from "../build/unlisted-builds.ts";
 import type { ComposeSpec } from "../compose-spec.ts";
 import { readClosing, rollbackDataProblems } from "../data/closed-stack.ts";
 import { hostNameProblems, unlistedDatabaseProblems } from "../data/data-services.ts";
@@ -204,7 +205,7 @@ function modelOfProject(spec: ComposeSpec, project: Project, first: Project, loa
   const { builds, problems: unbuilt } = readBuilds(spec, active, project, loader);
   const services = active.map(([name, definition]) => modelOfService(name, definition, project, first, spec, builds));
   const found = services.flatMap((model) =>
-    serviceProblems(model, composeMap(composeMap(value.services)[model.name]), project, spec).map(([keys, problem]) =>
+    serviceProblems(model, composeMap(composeMap(value.services)[model.name]), project).map(([keys, problem]) =>
       loader.place(["services", model.name, ...keys], problem),
     ),
   );
@@ -212,7 +213,9 @@ function modelOfProject(spec: ComposeSpec, project: Project, first: Project, loa
   const ambiguous = services.flatMap(({ name }) => loader.ambiguitiesOf(name));
   // A service may only seem incomplete, because the file that it extends is missing.
   const lacksFile = loader.problems.some(({ missingPath }) => missingPath !== undefined);
-  const ofServices = [...unbuilt, ...found].filter(({ missingPath }) => !lacksFile || missingPath !== undefined);
+  const ofServices = [...unbuilt, ...unlistedBuildProblems(spec, services, value, loader), ...found].filter(
+    ({ missingPath }) => !lacksFile || missingPath !== undefined,
+  );
   const own = distinctProblems([...loader.problems, ...ambiguous, ...ofServices]);
   const problems = own.some(isError)
     ? own
@@ -355,7 +358,8 @@ function selectionProblems(
         ),
       ),
     ...reloadProblems(spec, Object.keys(services), active),
-    ...unknown("profiles", "profile", profiles),
+    // A published `.env` may name a profile that its Compose file has dropped.
+    ...unknown("profiles", "profile", profiles).map((problem) => ({ ...problem, severity: "warning" as const })),
     ...(active.length === 0 ? [empty] : []),
   ];
 }

@@ -9,6 +9,7 @@ import { isStorage } from "../data/mounted-files.ts";
 import { canReload } from "../proxy/reloads.ts";
 import { asText, type ComposeMap, composeList, composeMap, isTrue } from "./compose-value.ts";
 import { grantsOf, privilegesOf, publishedPorts } from "./container-privileges.ts";
+import { hasHealthCheck, healthVerdictMs } from "./health-verdict.ts";
 import {
   firstInputsOf,
   inputsOf,
@@ -99,6 +100,7 @@ export function modelOfService(
     replicas: replicasOf(service),
     isJob: [spec.jobs, spec.oneshots].some((listed) => listed?.includes(name)) || isAwaitedAsJob(name, project.value),
     hasHealthCheck: hasHealthCheck(service),
+    healthVerdictMs: healthVerdictMs(service),
     holdsData: spec.holds_data?.includes(name) ?? isDatabase(image, mounts),
     isDatabase: isDatabase(image, mounts),
     ...digestOf(inputs, project, spec),
@@ -125,12 +127,6 @@ export function modelOfService(
       ...(build === null ? [] : ["no image"]),
     ],
   };
-}
-
-function hasHealthCheck({ healthcheck }: ComposeMap): boolean {
-  const { test, disable } = composeMap(healthcheck);
-  const [probe = "NONE"] = composeList(test).map(asText);
-  return probe !== "NONE" && !isTrue(disable);
 }
 
 function routingOf({ labels }: ComposeMap): string | null {

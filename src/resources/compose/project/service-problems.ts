@@ -1,5 +1,4 @@
 import { hasSecretTraces } from "../../../templates/jinja/secret-marks.ts";
-import type { ComposeSpec } from "../compose-spec.ts";
 import {
   asText,
   type ComposeMap,
@@ -19,16 +18,10 @@ const IMAGE = /^[a-zA-Z0-9][\w./:-]{0,400}(@sha256:[0-9a-f]{64})?$/;
 /** A problem of one service, with the key below the service. */
 type ServiceProblem = readonly [KeyPath, FileProblem];
 
-export function serviceProblems(
-  model: ServiceModel,
-  service: ComposeMap,
-  project: Project,
-  spec: ComposeSpec,
-): readonly ServiceProblem[] {
+export function serviceProblems(model: ServiceModel, service: ComposeMap, project: Project): readonly ServiceProblem[] {
   const hidden = secretProblems(service, project);
   return [
     ...(hidden.length > 0 ? hidden : imageProblems(model, service)),
-    ...(spec.build?.includes(model.name) || model.build !== null ? [] : ignoredBuildProblems(model, service)),
     ...restartProblems(model, service),
     ...referenceProblems(model, service, project),
   ];
@@ -55,20 +48,9 @@ function secretProblems(service: ComposeMap, { value }: Project): readonly Servi
   ]);
 }
 
-function notBuilt(name: string, message: string): FileProblem {
-  const hint = `Build and push the image in CI, name it with image:, and remove build; or declare the stack with build: [${name}].`;
-  return { code: "compose-unsupported", message, hint };
-}
-
-function ignoredBuildProblems({ name, image }: ServiceModel, { build }: ComposeMap): readonly ServiceProblem[] {
-  if (build === undefined || image === "") return [];
-  const message = `${name} is not under the stack's build, so ${image} is pulled from its registry`;
-  return [[["build"], { ...notBuilt(name, message), severity: "warning" }]];
-}
-
 function imageProblems({ name, image }: ServiceModel, { pull_policy, build }: ComposeMap): readonly ServiceProblem[] {
-  if (build !== undefined && image === "")
-    return [[["build"], notBuilt(name, `${name} has no image, and is not under the stack's build`)]];
+  // `unlistedBuildProblems` reports this for all services at once.
+  if (build !== undefined && image === "") return [];
   if (pull_policy === "build")
     return [invalid("pull_policy", "docker compose up would build this image again each time", "Remove it.")];
   if (image === "") return [invalid(null, `${name} has no image`, "Add image: with a name and a tag.")];

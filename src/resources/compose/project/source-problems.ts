@@ -3,14 +3,31 @@ import { resourceError } from "../../paths/path-problems.ts";
 import { directoriesAbove } from "../../paths/unsafe-path.ts";
 import { type ComposeSpec, projectVariables } from "../compose-spec.ts";
 
-/** The variables that Compose or Docker read themselves. Applications also use names such as `COMPOSE_PORT_HTTP`. */
+/** The variables that would change what Compose or Docker does for rollcall. Applications also use names such as `COMPOSE_PORT_HTTP`. */
 const RESERVED_VARIABLE =
-  /^(COMPOSE_(PROJECT_NAME|FILE|PROFILES|PATH_SEPARATOR|ENV_FILES|DISABLE_ENV_FILE|CONVERT_WINDOWS_PATHS|IGNORE_ORPHANS|REMOVE_ORPHANS|PARALLEL_LIMIT|COMPATIBILITY|ANSI|STATUS_STDOUT|PROGRESS|MENU|BAKE|EXPERIMENTAL\w*)|DOCKER_(HOST|CONTEXT|CONFIG|TLS|TLS_VERIFY|CERT_PATH|API_VERSION|DEFAULT_PLATFORM))$/;
+  /^(COMPOSE_(PROJECT_NAME|FILE|PROFILES|PATH_SEPARATOR|ENV_FILES|DISABLE_ENV_FILE|REMOVE_ORPHANS|COMPATIBILITY|PROGRESS|EXPERIMENTAL\w*)|DOCKER_(HOST|CONTEXT|CONFIG|TLS|TLS_VERIFY|CERT_PATH|API_VERSION|DEFAULT_PLATFORM))$/;
 
 /** Returns whether a variable would make Compose run otherwise than the stack's keys say. */
 export function changesCompose(spec: ComposeSpec, name: string, value: string): boolean {
-  const own: Readonly<Record<string, string>> = { ...projectVariables(spec), COMPOSE_PROJECT_NAME: spec.name };
+  const own: Readonly<Record<string, string>> = {
+    COMPOSE_PROFILES: "",
+    ...projectVariables(spec),
+    COMPOSE_PROJECT_NAME: spec.name,
+  };
   return RESERVED_VARIABLE.test(name) && own[name] !== value;
+}
+
+/** Returns whether a variable is a preference for running Compose by hand, which nodes do without. */
+export function isComposePreference(name: string): boolean {
+  return /^COMPOSE_(PROGRESS|REMOVE_ORPHANS|EXPERIMENTAL\w*)$/.test(name);
+}
+
+/** Returns the key of a stack that agrees with a variable of Compose, or null if there is none. */
+export function keyForVariable(name: string, value: string): string | null {
+  if (!/^[\w.,:/-]+$/.test(value)) return null;
+  if (name === "COMPOSE_PROJECT_NAME") return `name: ${value}`;
+  if (name === "COMPOSE_PROFILES") return `profiles: [${value.replaceAll(",", ", ")}]`;
+  return name === "COMPOSE_FILE" ? `files: [${value.replaceAll(":", ", ")}]` : null;
 }
 
 /** Checks the keys of a stack that refer to its files, and its variables. `names` are the files within its source. */

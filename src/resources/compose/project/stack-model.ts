@@ -66,6 +66,7 @@ export interface ServiceModel extends ServiceDigest {
   readonly isJob: boolean;
   /** Whether the Compose file gives it a test. An image's own is not known. */
   readonly hasHealthCheck: boolean;
+  readonly healthVerdictMs: number;
   readonly holdsData: boolean;
   /** Whether its image or its mounts are those of a well-known database. */
   readonly isDatabase: boolean;

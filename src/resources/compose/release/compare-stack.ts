@@ -22,6 +22,7 @@ import { describeDowngradeRisk, describeIgnoredPassword } from "../data/data-ser
 import { describeMovedData } from "../data/moved-data.ts";
 import { describeLostStorage, isStorageLost, type NeededStorage, neededStorage } from "../data/needed-storage.ts";
 import { findRestoreThatHolds, withRestore } from "../data/stack-data.ts";
+import { isStoppedStack } from "../find-stack.ts";
 import { describeReportedProxy, type Surroundings } from "../proxy/callers.ts";
 import { withReloadCommands } from "../proxy/reloads.ts";
 import { withReloads, withStartFirst } from "../proxy/start-first.ts";
@@ -38,6 +39,7 @@ import {
   stackOnNode,
 } from "./stack-state.ts";
 import { dueRestarts } from "./stack-triggers.ts";
+import { compareStoppedStack } from "./stopped-stack.ts";
 import { refuseTakeover } from "./takeover.ts";
 
 /** The parameters of a finding that changes containers. */
@@ -79,7 +81,7 @@ export function compareStack(
   const stack = stackOnNode(spec.name, facts);
   if ((stack.record?.version ?? 0) > STACK_RECORD_VERSION) return unsatisfiableFinding("newer-record");
 
-  const isGone = spec.state === "absent" && stacks.engine === "missing";
+  const isGone = spec.state !== "present" && stacks.engine === "missing";
   if (isGone) return null;
 
   // A package above the stack would install a second engine.
@@ -87,6 +89,7 @@ export function compareStack(
   if (stacks.engine !== "running" && !mayChangeEngine(context))
     return unsatisfiableFinding(ENGINE_REASONS[stacks.engine]);
   if (spec.state === "absent") return removalFinding(stack);
+  if (spec.state === "stopped") return compareStoppedStack(resource, facts, surroundingsOf(facts, context));
 
   const { everyResource = context.siblings } = context;
   const isKept = (name: string): boolean =>
@@ -114,6 +117,8 @@ export function compareStackInPlace(
   const { spec } = resource;
   const stack = stackOnNode(spec.name, facts);
 
+  if (spec.state === "stopped") return compareStack(resource, facts, context);
+
   // These repairs start containers, which must not happen on half a restore.
   if (isRestoreDue(resource, stackServiceName(spec.name), facts)) return null;
   if (findRestoreThatHolds(stack.containers, facts) !== undefined) return null;
@@ -136,7 +141,7 @@ export function compareStackInPlace(
 function surroundingsOf(facts: NodeFacts, context: CompareContext): Surroundings {
   const changesFirst = ({ name }: ComposeSpec): boolean => context.changing.has(stackServiceName(name));
   return {
-    resources: context.everyResource ?? context.siblings,
+    resources: (context.everyResource ?? context.siblings).filter((resource) => !isStoppedStack(resource)),
     containers: facts.stacks?.containers ?? [],
     isDue: ({ stack, service }) => !changesFirst(stack) && dueRestarts(stack, facts, context).has(service.name),
     changesFirst,

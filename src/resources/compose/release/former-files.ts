@@ -32,7 +32,7 @@ export function isListDue(spec: ComposeSpec, facts: NodeFacts, { isApplied }: Co
 /** Returns the files that have left a stack's source and are still in its directory. One that a service mounts by name stays. */
 export function formerFiles({ spec, role }: DeclaredResource<ComposeSpec>, facts: NodeFacts): readonly FormerPart[] {
   const list = facts.stacks?.shipped?.get(spec.name);
-  if (list === undefined || spec.state === "absent") return [];
+  if (list === undefined || spec.state !== "present") return [];
   const used = usedPaths(spec);
   const wasShipped = list.digest === null ? createdParts(spec, role, facts) : null;
   return [...list.edited]

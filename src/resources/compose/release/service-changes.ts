@@ -148,7 +148,10 @@ export function planRepairsInPlace(spec: ComposeSpec, stack: StackOnNode): reado
 type Change = Pick<PlannedContainer, "action" | "reason" | "replicas">;
 
 /** Returns what an interrupted change has left to do for a service whose containers are as declared. */
-function unfinishedChange({ name }: ServiceModel, { record, leftovers = [] }: StackOnNode): Change | null {
+function unfinishedChange({ name, isJob }: ServiceModel, stack: StackOnNode): Change | null {
+  const { record, leftovers = [], wasStopped } = stack;
+  // A container that someone has started by hand still lacks its restart policy.
+  if (wasStopped && !isJob) return { action: "start", reason: "stopped" };
   if (leftovers.includes(name)) return { action: "start", reason: "leftover" };
   return record?.moving.includes(name) ? { action: "start", reason: "proxy-not-reloaded" } : null;
 }
@@ -160,6 +163,10 @@ const KEEPS_RUNNING: ReadonlySet<Change["action"]> = new Set(["adopt", "scale", 
 
 /** The reasons that come from a change in git or in a secret. Only these pull a tag again, or run a job. */
 const DECLARED_REASONS = new Set(["new-service", "image", "definition", "secret-rotated", "same-tag", "adopted"]);
+
+export function isDeclaredChange({ reason }: PlannedContainer): boolean {
+  return DECLARED_REASONS.has(reason) || reason === "service-removed";
+}
 
 function withImages(change: Change, service: ServiceModel, deployed: DeployedService | undefined): PlannedContainer {
   const { name, image, pullPolicy } = service;

@@ -13,6 +13,7 @@ import { RESTORES_DATA, TRANSFER_MS } from "../../../shell/backup/backup-operati
 import { closeStack, tryStack } from "../../../shell/compose/data/closed-release.ts";
 import { restoreStackData } from "../../../shell/compose/data/restore-data.ts";
 import { changeStack } from "../../../shell/compose/release/change-stack.ts";
+import { resumeStack, stopStack } from "../../../shell/compose/release/stop-stack.ts";
 import {
   checkSwitches,
   createNetworks,
@@ -41,6 +42,7 @@ import { buildFileList, isListOutdated } from "./former-files.ts";
 import { DOCKER_HUB, registryOf } from "./image-registry.ts";
 import { isCreating, secretsHash } from "./service-changes.ts";
 import { isStopped, type StackOnNode, stackOnNode, stackState } from "./stack-state.ts";
+import { planStop } from "./stopped-stack.ts";
 import { foundImage, foundPlace, isTakeover } from "./takeover.ts";
 
 type Stack = DeclaredResource<ComposeSpec>;
@@ -54,6 +56,7 @@ interface Planned {
 export function stackActions(resource: Stack, finding: ResourceFinding, facts: NodeFacts): readonly Action[] {
   const { spec } = resource;
   if (finding.verb === "remove") return [buildAction(spec, "remove", [removeStack({ name: spec.name })])];
+  if (finding.verb === "stop") return [buildAction(spec, "stop", [stopStack(planStop(spec))])];
 
   const { containers, closed, secrets } = paramsOf(finding);
   // Without a secret nothing is changed, and the role waits for a run that has it.
@@ -81,12 +84,16 @@ export function stackActions(resource: Stack, finding: ResourceFinding, facts: N
     timeoutMs: TRANSFER_MS,
   });
 
+  // A switch, a closed start and a rollback each wait for the same checks a second time.
+  const verdictMs = planned.reduce((sum, { service }) => sum + service.healthVerdictMs, 0);
+  const waitMs = spec.timeout === undefined ? 2 * verdictMs : 0;
+
   if (closed) {
     const release = closedRelease(resource, buildChange(), containers, stackOnNode(spec.name, facts));
     return [
       ...preparations,
       buildTransfer("save", closeStack(release)),
-      buildAction(spec, "start closed", [tryStack(release)]),
+      { ...buildAction(spec, "start closed", [tryStack(release)]), waitMs },
       { ...buildAction(spec, "open", [changeStack(openingOf(release.change)), ...clearing]), undo: [] },
     ];
   }
@@ -94,7 +101,7 @@ export function stackActions(resource: Stack, finding: ResourceFinding, facts: N
   const restoring = isRestoring(finding) ? [buildTransfer(RESTORE, restoreStackData(buildChange()))] : [];
   const changing = containers.length === 0 ? [] : [changeStack(buildChange())];
   const start = buildAction(spec, "start", [...creatingNetworks, ...changing, ...listing, ...clearing]);
-  return [...preparations, ...restoring, start];
+  return [...preparations, ...restoring, { ...start, waitMs }];
 }
 
 function paramsOf(finding: ResourceFinding): StackParams {
@@ -134,6 +141,8 @@ function planPreparations(
 
   const check = planSwitchCheck(spec, containers, planned, facts);
   if (check.services.length > 0 || check.reloads.length > 0) add("check", checkSwitches(check));
+
+  if (onNode.wasStopped) add("resume", resumeStack(planStop(spec)), false);
   return actions;
 }
 

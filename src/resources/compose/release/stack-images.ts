@@ -92,6 +92,7 @@ function imageOf(
       return isWritable && sources.some((file) => isWithin(file, source)) ? "can rewrite its Compose files" : [];
     }),
     ...(service.build === null ? [] : ["is built on the node"]),
+    ...(spec.state === "stopped" ? ["is stopped, so nothing tries its new image"] : []),
     ...dataRisks,
   ];
 

@@ -16,6 +16,8 @@ export interface StackOnNode {
   /** The services whose switch was interrupted. */
   readonly leftovers?: readonly string[] | undefined;
   readonly origin?: ProjectOrigin | undefined;
+  /** Whether `state: stopped` has taken the restart policies of its containers away. */
+  readonly wasStopped?: boolean | undefined;
   readonly starts: () => readonly Start[];
 }
 
@@ -26,6 +28,7 @@ export function stackOnNode(name: string, facts: NodeFacts): StackOnNode {
     record: stacks?.records.get(name) ?? null,
     containers: stacks?.containers.filter(({ stack }) => stack === name) ?? [],
     leftovers: stacks?.leftovers?.filter(({ stack }) => stack === name).map(({ service }) => service),
+    wasStopped: stacks?.stopped?.includes(name),
     origin: stacks?.origins?.get(name),
   };
 }

@@ -117,7 +117,7 @@ rc_sw_start_temporary() {
 # BEGAN: the time of its start, or 0 if it has been healthy already.
 rc_sw_await_temporary() {
   local began="$1" template='{{.State.Status}} {{with .State.Health}}{{.Status}}{{else}}-{{end}} {{.State.ExitCode}}' deadline state
-  deadline=$(($(date +%s) + rc_timeout))
+  deadline=$(($(date +%s) + $(rc_st_health_limit "$rc_sw_name")))
   while :; do
     state=$(rc_ct_ask "$rc_sw_name" "$template" 2>/dev/null)
     case $state in

@@ -34,6 +34,7 @@ it("where git ignores the modes of files, those of its index count", async () =>
   const { root } = fleetWithScript();
   gitIn(root, "config", "core.fileMode", "false");
   chmodSync(`${root}/${TWIN}`, 0o777);
+  chmodSync(`${root}/${SCRIPT}`, 0o644);
   expect(bitsOf(await gitRepository(root).workingTree())).toEqual([true, false]);
 });
 

@@ -162,3 +162,39 @@ it("a service cannot be under both jobs and oneshots", () => {
   });
   expect(diagnostics).toMatchObject([{ severity: "error", message: "a is under both jobs and oneshots" }]);
 });
+
+it.each([
+  ["${PWD}", { PWD: "/opt/co/wiki" }],
+  ["${PWD:-.}", {}],
+])("%s is the stack's directory, and .env gets %j", (reference, vars) => {
+  const { model, specs } = load([stack()], { "wiki/compose.yaml": app(`volumes: ["${reference}/data:/data"]`) });
+  expect(model.services[0].mounts).toMatchObject([{ source: "/opt/co/wiki/data" }]);
+  expect(specs.find(({ type }) => type === "env").vars).toEqual(vars);
+});
+
+it("external volumes get one warning, until the printed command creates them", () => {
+  const volumes = "volumes: { a: { external: true }, b: { external: true, name: old }, c: {} }";
+  const files = { "wiki/compose.yaml": `${app("volumes: [a:/a, b:/b, c:/c]")}\n${volumes}` };
+  const { diagnostics } = load([stack()], files);
+  expect(diagnostics).toMatchObject([{ severity: "warning", message: expect.stringContaining("volume a and old,") }]);
+  expect(load([/\{.*/.exec(diagnostics[0].hint)[0], stack()], files).diagnostics).toEqual([]);
+});
+
+it.each([
+  ["{ test: a, interval: 5m }", 4 * 330],
+  ["{ start_period: 0.5h, interval: 1m30s, timeout: 500ms, retries: 1 }", 1800 + 181],
+  ["{ disable: true }", 0],
+])("a visit allows for Docker's verdict on %s, which takes %i seconds", (check, seconds) => {
+  const { model } = load([stack()], { "wiki/compose.yaml": app(`healthcheck: ${check}`) });
+  expect(model.services[0].healthVerdictMs).toBe(seconds * 1000);
+});
+
+it("ignored builds whose images are never pulled get one warning, with the whole list", () => {
+  const local = service("local:1", { build: ".", pull_policy: "never" });
+  const { diagnostics } = load([stack()], {
+    "wiki/compose.yaml": JSON.stringify({ services: { a: local, b: local } }),
+  });
+  expect(diagnostics).toMatchObject([
+    { message: expect.stringContaining("must already be on the node"), hint: expect.stringContaining("build: [a, b]") },
+  ]);
+});

@@ -1,0 +1,27 @@
+import { modelOf } from "../../../resources/compose/compose-spec.ts";
+import { findCreatingCommands, type NodeDeclarations, type StackProblem } from "./placed-service.ts";
+
+/** Finds the external volumes that nothing on the node creates. */
+export function findMissingVolumes({ resources, services }: NodeDeclarations): readonly StackProblem[] {
+  const objects = services.flatMap(({ stack }) => modelOf(stack).objects);
+  const defined = new Set(objects.filter(({ kind }) => kind === "volume").map(({ name }) => name));
+
+  return services.flatMap(({ at, stack }) => {
+    const mounts = modelOf(stack).services.flatMap((service) => service.mounts);
+    const names = new Set(mounts.filter(({ kind }) => kind === "volume").map(({ source }) => source));
+    const missing = [...names].filter(
+      (name) =>
+        /^\w[\w.-]*$/.test(name) && !defined.has(name) && findCreatingCommands("volume", name, resources).length === 0,
+    );
+    if (missing.length === 0) return [];
+
+    const run = missing.map((name) => `docker volume create ${name}`).join(" && ");
+    const entry = `{ type: command, id: ${stack.name}-volumes, run: "${run}", unless: "docker volume inspect ${missing.join(" ")} >/dev/null" }`;
+    return {
+      at,
+      code: "mount-missing",
+      message: `${stack.name} mounts the external volume ${missing.join(" and ")}, which nothing creates`,
+      hint: `The stack fails on a node that lacks it. To create it empty there, declare above the stack: ${entry}`,
+    };
+  });
+}

@@ -1,0 +1,104 @@
+// A stack that was started by hand is taken over, stopped, started again, and loses its role.
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { parse } from "yaml";
+import { StackNode, service } from "./support/stack-node.ts";
+
+const STACK = { type: "compose", name: "wiki", source: "/stacks/wiki", path: "/opt/stacks/wiki" };
+const POLICY = "{{.State.Status}} {{.HostConfig.RestartPolicy.Name}}:{{.HostConfig.RestartPolicy.MaximumRetryCount}}";
+const RUNNING = ["running on-failure:5", "running always:0"];
+const STOPPED = ["exited no:0", "exited no:0"];
+let node: StackNode;
+
+const inspect = async (format: string) =>
+  (await node.sh(`docker inspect -f '${format}' wiki-app-1 wiki-store-1`)).split("\n");
+const readData = () => node.sh("docker exec wiki-store-1 cat /named/page /anonymous/page /mounted/page | xargs");
+
+function files(app: object = {}) {
+  const services = {
+    app: service({ restart: "on-failure:5", ports: ["8081:8000"], depends_on: ["store"], ...app }),
+    store: service({ volumes: ["named:/named", "/anonymous", "./data:/mounted"] }),
+  };
+  return { "wiki/compose.yaml": { services, volumes: { named: {} } } };
+}
+
+function declare(state: string, below: object[] = []): void {
+  const keys = { on_release: "remove", health: [{ http_ok: "http://127.0.0.1:8081/" }] };
+  node.writeRole("wiki", [{ ...STACK, state }, ...below], keys);
+}
+
+beforeAll(async () => {
+  node = await StackNode.start("stopped-stack");
+  await node.startByHand("/opt/stacks", files(), ["wiki"]);
+  await node.sh("docker exec wiki-store-1 sh -c 'echo text | tee /named/page /anonymous/page /mounted/page'");
+  node.writeRole("backup", [{ type: "backup", repository: "/srv/backups", password: { secret_ref: "env:KEY" } }]);
+  declare("present");
+  await node.merge(0, files());
+});
+afterAll(() => node?.stop());
+
+it("a stop whose role then fails is rolled back", async () => {
+  declare("stopped", [{ type: "file", path: "/etc/refused", content: "a", validate: "grep -q b %s" }]);
+  const before = await inspect("{{.State.StartedAt}}");
+  await node.merge(1);
+  expect(await inspect(POLICY)).toEqual(RUNNING);
+  expect(await inspect("{{.State.StartedAt}}")).not.toEqual(before);
+});
+
+it("the stack stops in order, stays stopped after a reboot, and is backed up", async () => {
+  declare("stopped");
+  await node.merge(0);
+  const [app, store] = (await inspect("{{.State.FinishedAt}}")).map(Date.parse);
+  expect(app).toBeLessThan(store);
+
+  await node.fleet.nodes[0].reboot();
+  await node.run(0, "backup", "role:wiki");
+  const restic = `RESTIC_PASSWORD=${node.secrets.KEY} restic --no-cache -r /srv/backups/*`;
+  expect(await node.sh(`${restic} ls latest | grep -c /page$`)).toBe("3");
+  await node.run(0, "audit");
+  expect(await inspect(POLICY)).toEqual(STOPPED);
+});
+
+it("a restart policy that someone has set is drift, which apply repairs", async () => {
+  await node.sh("docker update --restart unless-stopped wiki-store-1");
+  expect(await node.run(1, "check")).toContain("restartable");
+  await node.run(0, "apply");
+  expect(await inspect(POLICY)).toEqual(STOPPED);
+});
+
+it("an edit waits, and a start that fails with it leaves the stack stopped", async () => {
+  await node.merge(0, files({ environment: ["MODE=crash"] }));
+  expect(await node.sh(`cat ${STACK.path}/compose.yaml`)).not.toContain("crash");
+
+  declare("present");
+  await node.merge(1);
+  expect(await inspect("{{.State.Running}} {{.HostConfig.RestartPolicy.Name}}")).toEqual(["false no", "false no"]);
+});
+
+it("the same containers start with their data and their policies", async () => {
+  const before = await inspect("{{.Id}}");
+  await node.merge(0, files());
+  expect(await inspect("{{.Id}}")).toEqual(before);
+  expect(await inspect(POLICY)).toEqual(RUNNING);
+  expect(await readData()).toBe("text text text");
+  await node.run(0, "audit");
+});
+
+it("without its role it keeps running with its files, as the plan and the audit say, until the printed entry ends it", async () => {
+  const warning = "keeps running and publishing port 8081";
+  node.deleteRole("wiki");
+  node.write();
+  const { stdout } = await node.repository.rollcall("plan");
+  expect(stdout.replace(/\s+/g, " ")).toContain(warning);
+  expect(stdout).not.toContain("8081:8000 no longer");
+
+  await node.merge(0);
+  expect(await inspect(POLICY)).toEqual(RUNNING);
+  expect(await node.sh(`ls -A ${STACK.path} | xargs`)).toBe(".env compose.yaml data");
+  const audit = await node.run(0, "audit");
+  expect(audit).toContain(warning);
+
+  node.writeRole("host", [parse(/\{ type.*?\}/.exec(audit)[0])]);
+  await node.merge(0);
+  expect(await node.sh(`docker ps -aq; cat ${STACK.path}/data/page`)).toBe("text");
+  expect(await node.run(0, "audit")).not.toContain("keeps running");
+});
