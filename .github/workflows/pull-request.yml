@@ -17,7 +17,8 @@ concurrency:
   queue: max
 
 jobs:
-  plan:
+  # The one required check. A job that is skipped counts as passed, so never give it `if`, `needs` or `continue-on-error`.
+  rollcall:
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     permissions:
@@ -62,19 +63,3 @@ jobs:
           retention-days: 7
           path: ${{ steps.plan.outputs.folder }}
           if-no-files-found: ignore
-
-  # The one required check: a job that is skipped counts as passed, so this one always runs and looks.
-  rollcall:
-    if: ${{ always() }}
-    needs: [plan]
-    runs-on: ubuntu-24.04
-    timeout-minutes: 5
-    permissions: {}
-    steps:
-      - env:
-          RESULT: ${{ needs.plan.result }}
-        run: |
-          if [ "$RESULT" != success ]; then
-            echo "::error title=rollcall::the plan is blocked or failed ($RESULT); see the job \"plan\""
-            exit 1
-          fi

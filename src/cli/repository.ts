@@ -130,9 +130,14 @@ export function addExplain(program: Command, run: ActionWrapper): void {
 export async function checkRepositorySettings({ directory, repository }: FleetContext): Promise<CommandResult> {
   const { runDoctorRepo } = await import("../commands/repository/doctor-repo.ts");
   const { forgeFromEnvironment } = await import("../adapters/github/forge.ts");
+  const { RELEASE_LAUNCHER } = await import("../render/workflows/release-launcher.ts");
   const { workflowFiles } = await import("../adapters/files/workflow-files.ts");
   const GITHUB_REPOSITORY = originalEnvironment().GITHUB_REPOSITORY || (await repository.remote()) || "";
   const setup = forgeFromEnvironment({ ...originalEnvironment(), GITHUB_REPOSITORY });
   if (setup.kind === "problem") return refused(setup, EXIT.failed);
-  return runDoctorRepo({ repository, forge: setup.forge, workflows: () => workflowFiles(directory) });
+  return runDoctorRepo({
+    repository,
+    forge: setup.forge,
+    workflows: () => workflowFiles(directory, [RELEASE_LAUNCHER]),
+  });
 }

@@ -5,7 +5,7 @@ import { pullRequest } from "./pull-requests.ts";
 import { type GitHubRepo, PAGE_SIZE } from "./repo.ts";
 
 /** A rebase takes no message, by which the merge run would recognize the commit. */
-const MERGE_METHODS = ["squash", "merge"] as const;
+const MARKED_METHODS = ["squash", "merge"] as const;
 
 /** GitHub gives its reasons only as text, and may give several. The first match wins, so the final ones come first. */
 const REFUSALS: readonly (readonly [MergeRefusalReason["kind"], RegExp])[] = [
@@ -34,7 +34,7 @@ export function gitHubReleasesApi({ client, place }: GitHubRepo): ReleaseForge {
     async mergePullRequest(number, { head, title, body }) {
       const request = { ...place, pull_number: number, sha: head, commit_title: title, commit_message: body };
       const refusals: MergeRefusalReason[] = [];
-      for (const method of MERGE_METHODS) {
+      for (const method of MARKED_METHODS) {
         const answer = await callGitHub(() => pulls.merge({ ...request, merge_method: method }));
         if (answer.kind === "ok") return { kind: "ok", value: null };
         if (answer.code !== "validation") return answer;

@@ -1,4 +1,10 @@
-import type { BranchProtection, BranchRules, ForgeEnvironment } from "../../model/github/forge.ts";
+import {
+  type BranchProtection,
+  type BranchRules,
+  type ForgeEnvironment,
+  MERGE_METHODS,
+  type MergeMethod,
+} from "../../model/github/forge.ts";
 import type { Forge } from "../../ports/forge.ts";
 import { callGitHub } from "./call-github.ts";
 import type { GitHubResponseData } from "./client.ts";
@@ -19,7 +25,13 @@ export function gitHubSettingsApi(repo: GitHubRepo): Settings {
         repository: await callGitHub(async () => {
           const { data } = await repos.get(place);
           const actionsApp = data.html_url.startsWith("https://github.com/") ? ACTIONS_APP : null;
-          return { name: data.full_name, defaultBranch: data.default_branch, private: data.private, actionsApp };
+          return {
+            name: data.full_name,
+            defaultBranch: data.default_branch,
+            private: data.private,
+            mergeMethods: mergeMethodsOf(data),
+            actionsApp,
+          };
         }),
         actions: await callGitHub(async () => {
           const { data } = await actions.getGithubActionsPermissionsRepository(place);
@@ -78,6 +90,16 @@ export function gitHubSettingsApi(repo: GitHubRepo): Settings {
   };
 }
 
+/** GitHub shows these settings only to a token that may write. */
+function mergeMethodsOf(raw: GitHubResponseData<"repos", "get">): readonly MergeMethod[] | null {
+  const allowed = { merge: raw.allow_merge_commit, squash: raw.allow_squash_merge, rebase: raw.allow_rebase_merge };
+  return typeof allowed.squash === "boolean" ? MERGE_METHODS.filter((method) => allowed[method]) : null;
+}
+
+function methodsUnder(needsLinearHistory: boolean): readonly MergeMethod[] {
+  return MERGE_METHODS.filter((method) => method !== "merge" || !needsLinearHistory);
+}
+
 function names(secrets: readonly { readonly name: string }[]): readonly string[] {
   return secrets.map(({ name }) => name).sort();
 }
@@ -109,6 +131,8 @@ function protectionOf(raw: GitHubResponseData<"repos", "getBranchProtection">): 
     dismissesStale: raw.required_pull_request_reviews?.dismiss_stale_reviews ?? false,
     lastPushApproval: raw.required_pull_request_reviews?.require_last_push_approval ?? false,
     codeOwnerReview: raw.required_pull_request_reviews?.require_code_owner_reviews ?? false,
+    signatures: raw.required_signatures?.enabled ?? false,
+    mergeMethods: methodsUnder(raw.required_linear_history?.enabled ?? false),
     admins: raw.enforce_admins?.enabled ?? false,
     forcePush: raw.allow_force_pushes?.enabled ?? false,
     deletion: raw.allow_deletions?.enabled ?? false,
@@ -142,6 +166,10 @@ function rulesOf(rules: readonly Rule[]): BranchRules {
     dismissesStale: pullRequests.some((request) => request.dismiss_stale_reviews_on_push),
     lastPushApproval: pullRequests.some((request) => request.require_last_push_approval),
     codeOwnerReview: pullRequests.some((request) => request.require_code_owner_review),
+    signatures: has("required_signatures"),
+    mergeMethods: methodsUnder(has("required_linear_history")).filter((method) =>
+      pullRequests.every((request) => request.allowed_merge_methods?.includes(method) ?? true),
+    ),
     mergeQueue: has("merge_queue"),
     noUpdate: has("update"),
     noDeletion: has("deletion"),

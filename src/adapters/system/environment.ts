@@ -1,8 +1,8 @@
 import { closeSync, openSync, readFileSync, writeSync } from "node:fs";
 
-/** Matches the variables that child processes inherit, such as paths, locale, proxies and the SSH agent. */
+/** Matches the variables that child processes inherit, such as paths, locale, proxies and the SSH agent. Under sudo, git needs `SUDO_UID` to trust the caller's clone. */
 const FOR_CHILDREN =
-  /^(PATH|HOME|USER|LOGNAME|SHELL|TMPDIR|TERM|TZ|LANG|LANGUAGE|LC_\w+|DISPLAY|XDG_\w+|SSH_(AUTH_SOCK|AGENT_PID|ASKPASS|ASKPASS_REQUIRE)|SSL_CERT_(FILE|DIR)|(HTTPS?|NO|ALL)_PROXY)$/i;
+  /^(PATH|HOME|USER|LOGNAME|SUDO_UID|SHELL|TMPDIR|TERM|TZ|LANG|LANGUAGE|LC_\w+|DISPLAY|XDG_\w+|SSH_(AUTH_SOCK|AGENT_PID|ASKPASS|ASKPASS_REQUIRE)|SSL_CERT_(FILE|DIR)|(HTTPS?|NO|ALL)_PROXY)$/i;
 
 /** Matches the additional variables that this process and its libraries read later. */
 const FOR_ITSELF =

@@ -39,11 +39,14 @@ export async function awaitEarlierChanges(
   build: Build,
   main: BuildBase & { readonly branch: string },
 ): Promise<"wait" | "held" | "merge"> {
-  const changes = await listEarlierChanges(ports, build, main);
-  if (changes.length === 0) return "merge";
-  if (!(await findEndedRun(ports, main))?.hasFailed) return "wait";
+  if ((await listEarlierChanges(ports, build, main)).length === 0) return "merge";
 
-  // Their run has died, and the next one judges them with this build. It would take a push's restart for the build's.
+  // The last run may also be one that a comment has started, which succeeds without judging anything.
+  const run = await findEndedRun(ports, main);
+  if (run === null || (run.isBusy && !run.hasFailed)) return "wait";
+
+  // What is left has lost its run, and the next one judges it. That would take a push's restart for this build's.
+  const changes = await listEarlierChanges(ports, build, main);
   for (const { commit } of changes.filter(({ isBuild }) => !isBuild)) {
     const pulls = await requireAnswer(ports.openForge().pullRequestsOf(commit), "Pull requests: write");
     if (!pulls.some(({ state }) => state === "merged")) return "held";

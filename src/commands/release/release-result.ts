@@ -33,7 +33,10 @@ const ENDINGS = {
     "a newer build has taken its place",
     "to return to an earlier release, comment /rollcall rollback on the pull request of the one that is deployed",
   ],
-  unchanged: ["unchanged", "main declares a build of the same code, and only fleet files differ"],
+  unchanged: [
+    "unchanged",
+    "main declares a build of the same code, so this job has released nothing. Only a change outside the fleet's files makes a new build",
+  ],
   staged: ["waiting", "it is merged, and waits for a stage or for the hours of its rollout"],
   opened: ["opened", "its pull request is open", REVIEW],
   ready: ["ready", "its plan needs no review"],

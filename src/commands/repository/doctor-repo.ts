@@ -5,12 +5,15 @@ import type { RepoFinding } from "../../model/github/repo-finding.ts";
 import type { Forge } from "../../ports/forge.ts";
 import type { Repository } from "../../ports/repository.ts";
 import { renderDoctorRepo } from "../../render/repository/doctor-repo.ts";
+import { RELEASE_LAUNCHER } from "../../render/workflows/release-launcher.ts";
+import { isForeignWorkflow } from "../../render/workflows/stamp.ts";
 import { pickJsonFields } from "../json/fields.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
 import { policyFindings, retentionFindings } from "./actions-findings.ts";
 import { deployKeyFindings, readDeployKeyState } from "./deploy-key.ts";
 import { environmentFindings } from "./environment-findings.ts";
 import { reachFindings } from "./reach-findings.ts";
+import { releaseFinding } from "./release-findings.ts";
 import {
   defaultBranchFindings,
   freePlanFindings,
@@ -20,6 +23,7 @@ import {
   SSH_KEY_ENVIRONMENT,
   settingsFindings,
   signedStateFinding,
+  visibilityFinding,
 } from "./repo-findings.ts";
 import { reviewFindings } from "./review-findings.ts";
 import { secretFindings } from "./secret-findings.ts";
@@ -28,7 +32,7 @@ import { pathFilterFindings, type WorkflowFile, workflowFindings, workflowTrigge
 export interface DoctorPorts {
   readonly repository: Pick<Repository, "workingTree">;
   readonly forge: Forge;
-  /** Reads the workflow files of the working tree. */
+  /** Reads the workflow files of the working tree, and the launcher of `release`. */
   readonly workflows: () => Promise<readonly WorkflowFile[]>;
 }
 
@@ -43,7 +47,7 @@ export async function runDoctorRepo({ repository, forge, workflows }: DoctorPort
     return refused({ code, message: `the repository cannot be read: ${message}`, hint }, EXIT.failed);
   }
 
-  const { name, defaultBranch } = settings.repository.value;
+  const { name, defaultBranch, private: isPrivate, mergeMethods } = settings.repository.value;
   const files = await repository.workingTree();
   const { state } = loadDesired(files);
   const fleet = state?.fleet;
@@ -55,7 +59,9 @@ export async function runDoctorRepo({ repository, forge, workflows }: DoctorPort
   for (const branch of [observed, `${observed}-live`, `${observed}-lock`])
     observedFindings.push(observedBranchFinding(await forge.guard(branch)));
 
-  const present = await workflows();
+  const listed = await workflows();
+  const present = listed.filter(({ file }) => file !== RELEASE_LAUNCHER);
+  const releases = listed.some(({ file, text }) => file === RELEASE_LAUNCHER && !isForeignWorkflow(text));
   const reconcile = present.find(({ file }) => file === "reconcile.yml")?.text ?? "";
   const isFree = main.rules.kind === "failed" && main.rules.isPlanLimit === true;
   const unlessFree = (those: readonly RepoFinding[]): readonly RepoFinding[] => (isFree ? [] : those);
@@ -63,7 +69,9 @@ export async function runDoctorRepo({ repository, forge, workflows }: DoctorPort
 
   const isSigned = Boolean(fleet?.sshSigner);
   const findings: readonly RepoFinding[] = [
+    visibilityFinding(isPrivate),
     ...unlessFree([...defaultBranchFindings(main), ...reviewFindings(main)]),
+    ...(releases ? [await releaseFinding(forge, main, mergeMethods)] : []),
     ...settingsFindings(
       settings,
       secrets === null ? freePlanFindings(settings, isSigned) : keyFindings(settings, secrets, isSigned),

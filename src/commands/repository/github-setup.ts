@@ -12,7 +12,7 @@ import { runEdit } from "../roster/edit-result.ts";
 import { addCommentSigner, COMMENT_SIGNER, hasCommentSigner } from "./comment-signing.ts";
 import { COMMENT_ENVIRONMENT, GITHUB_ENVIRONMENTS, PARCEL_SECRET } from "./environment-findings.ts";
 import { reachFindings } from "./reach-findings.ts";
-import { REQUIRED_CHECK } from "./repo-findings.ts";
+import { REQUIRED_CHECK, visibilityFinding } from "./repo-findings.ts";
 import { AGE_SECRET, secretFindings } from "./secret-findings.ts";
 import { defaultBranchSteps } from "./setup-default-branch.ts";
 import { observedSteps } from "./setup-observed.ts";
@@ -42,7 +42,7 @@ export async function runGitHubSetup(ports: SetupPorts, options: SetupOptions): 
 
   const { forge } = ports;
   const settings = await forge.settings();
-  const { name, defaultBranch, actionsApp } = requireReadable(settings.repository);
+  const { name, defaultBranch, actionsApp, private: isPrivate } = requireReadable(settings.repository);
   const environments = requireReadable(settings.environments);
   const { ageKey = null, approvals = null, adminPush = null } = options;
   const restricting = await environmentSteps(forge, environments, defaultBranch);
@@ -78,6 +78,7 @@ export async function runGitHubSetup(ports: SetupPorts, options: SetupOptions): 
 
   const secrets = { kind: "ok", value: ageKey === null ? stored : [...stored, AGE_SECRET] } as const;
   const left = [
+    visibilityFinding(isPrivate),
     ...(await secretFindings(forge, settings, secrets, state, workflow)),
     ...reachFindings(state, workflow),
   ];

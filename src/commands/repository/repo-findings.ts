@@ -273,6 +273,19 @@ function describeWrongKey(isSigned: boolean): string {
   return isSigned ? "it is: a key that nobody needs opens the fleet" : "it is missing: no node can be reached";
 }
 
+export function visibilityFinding(isPrivate: boolean): RepoFinding {
+  return ruleFinding(
+    {
+      code: "public-repository",
+      about: "the repository is private",
+      change: "make it private under Settings → General → Change repository visibility",
+      advice: true,
+    },
+    isPrivate,
+    "the repository is public, so anyone can read the nodes' addresses, and their missing security updates in the observed branches",
+  );
+}
+
 /** Checks the repository-wide settings for Actions, and lists the findings about the SSH key among them. */
 export function settingsFindings(
   { actions, workflowToken }: RepositorySettings,

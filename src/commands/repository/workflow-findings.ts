@@ -4,7 +4,7 @@ import type { RepoFinding } from "../../model/github/repo-finding.ts";
 import { formatCommand } from "../../model/next-step.ts";
 import { readVersionStamp } from "../../render/workflows/stamp.ts";
 import type { WorkflowTriggers } from "./actions-findings.ts";
-import { KEY_SECRET, ruleFinding } from "./repo-findings.ts";
+import { KEY_SECRET, REQUIRED_CHECK, ruleFinding } from "./repo-findings.ts";
 
 /** A file in .github/workflows. */
 export interface WorkflowFile {
@@ -27,7 +27,7 @@ const workflowSchema = z.object({
   on: z.unknown(),
   jobs: z.record(
     z.string(),
-    z.object({
+    z.looseObject({
       steps: z
         .array(z.object({ uses: z.string().optional(), with: z.record(z.string(), z.unknown()).nullish() }))
         .optional(),
@@ -60,6 +60,7 @@ export function workflowFindings(files: readonly WorkflowFile[], mergeQueue: boo
       ),
     ),
     ...chained(ours.find(({ verb }) => verb === "pull-request")?.workflow, mergeQueue),
+    ...workflows.flatMap(skippedCheckFindings),
     ...pinned(ours.flatMap(({ workflow }) => workflow ?? [])),
     ruleFinding(
       {
@@ -93,6 +94,31 @@ export function pathFilterFindings(files: readonly WorkflowFile[]): readonly Rep
       "it runs only for the fleet's own directories",
     ),
   );
+}
+
+/** With one of these keys, GitHub can count a job as passed although its steps have not succeeded. */
+const SKIPPING_KEYS = ["if", "needs", "continue-on-error"];
+
+/** Returns whether a workflow has only the required job, which always runs and reports under its own name. */
+export function isSingleCheckJob(file: WorkflowFile): boolean {
+  const { [REQUIRED_CHECK]: job, ...others } = workflowOf(file)?.jobs ?? {};
+  const isPlain = job !== undefined && ![...SKIPPING_KEYS, "name", "strategy"].some((key) => key in job);
+  return isPlain && Object.keys(others).length === 0;
+}
+
+function skippedCheckFindings(workflow: Workflow): readonly RepoFinding[] {
+  const job = workflow.jobs[REQUIRED_CHECK];
+  if (job === undefined || !calls({ ...workflow, jobs: { job } }, "pull-request")) return [];
+
+  const keys = SKIPPING_KEYS.filter((key) => key in job).join(" and ");
+  const rule = {
+    code: "workflow-check",
+    about: `the check ${REQUIRED_CHECK} passes only with a plan`,
+    change: `remove ${keys} from the job ${REQUIRED_CHECK} in ${workflow.file}`,
+  };
+  return keys === ""
+    ? []
+    : [ruleFinding(rule, false, `with ${keys}, it can pass although the plan was skipped or has failed`)];
 }
 
 /** Lists the events of the workflows that run rollcall. Only a merge queue sends `merge_group`. */

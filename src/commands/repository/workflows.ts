@@ -21,7 +21,7 @@ import { workflowTexts } from "../../render/workflows/workflow-files.ts";
 import { loadState } from "../load-state.ts";
 import type { Ports } from "../ports.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
-import type { WorkflowFile } from "./workflow-findings.ts";
+import { isSingleCheckJob, type WorkflowFile } from "./workflow-findings.ts";
 
 interface Options extends Pick<WorkflowSetup, "branch" | "directory" | "rehearses"> {
   /** Pushes what the workflows need to the remote before any file is written, and returns one line per action taken. */
@@ -177,11 +177,16 @@ async function withTheirChanges(
   // The user may have edited the schedule, so the digest decides which one was generated.
   const oldSchedule = workflowDigestOf(textOf(oldSetup, "6h")) === stamp.digest ? "6h" : HOURLY;
   const base = textOf(oldSetup, oldSchedule);
-  const mergeWith = (schedule: ScheduleInterval): Promise<string | null> =>
-    mergeYaml(history, stamp.line + base, mine, withVersionStamp(textOf(setup, schedule), version));
-
+  const mergeWith = (from: WorkflowSetup, schedule: ScheduleInterval): Promise<string | null> =>
+    mergeYaml(history, stamp.line + base, mine, withVersionStamp(textOf(from, schedule), version));
   // A new schedule that conflicts with the user's own gives way to it.
-  const after = (await mergeWith(setup.schedule ?? HOURLY)) ?? (await mergeWith(oldSchedule));
+  const upgrade = async (from: WorkflowSetup): Promise<string | null> =>
+    (await mergeWith(from, from.schedule ?? HOURLY)) ?? (await mergeWith(from, oldSchedule));
+
+  // The user's condition on the job `plan` would make a single job pass without a plan, and their own jobs may need it.
+  const merged = await upgrade(setup);
+  const keepsCheckJob = oldSetup.hasCheckJob && (merged === null || !isSingleCheckJob({ file, text: merged }));
+  const after = keepsCheckJob ? await upgrade({ ...setup, hasCheckJob: true }) : merged;
   return { after, isNewer: workflowDigestOf(base) !== stamp.digest };
 }
 
@@ -235,6 +240,7 @@ function setupIn(text: string): WorkflowSetup | null {
       /^0\.[0-5]\./.test(version) &&
       /, rollcall reconcile\]|command: reconcile\n/.test(text) &&
       !text.includes("--replan"),
+    hasCheckJob: /^ {2}plan:$|so this one always runs/m.test(text),
     postsForEveryBot: /^0\.[0-4]\./.test(version) && text.includes(EVERY_BOT),
   };
 }

@@ -153,6 +153,8 @@ export interface RepositorySettings {
     readonly name: string;
     readonly defaultBranch: string;
     readonly private: boolean;
+    /** Null if the token cannot read them. */
+    readonly mergeMethods: readonly MergeMethod[] | null;
     /** The id of the GitHub Actions app, or null on an Enterprise host, where it is unknown. */
     readonly actionsApp: number | null;
   }>;
@@ -233,7 +235,13 @@ export interface MergeRules {
   /** Whether the latest push must be approved by someone other than its author. */
   readonly lastPushApproval: boolean;
   readonly codeOwnerReview: boolean;
+  /** Whether commits must be signed. */
+  readonly signatures: boolean;
+  readonly mergeMethods: readonly MergeMethod[];
 }
+
+export const MERGE_METHODS = ["merge", "squash", "rebase"] as const;
+export type MergeMethod = (typeof MERGE_METHODS)[number];
 
 export interface BranchProtection extends MergeRules {
   readonly admins: boolean;

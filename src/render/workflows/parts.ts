@@ -11,6 +11,8 @@ export interface WorkflowSetup {
   readonly isBefore06?: boolean;
   /** Keeps the earlier condition of the job `fork`, so that the new one can be merged into an edited older file. */
   readonly postsForEveryBot?: boolean;
+  /** Up to 0.8.0, a second job reported the plan's result as the required check. Some edited files keep it. */
+  readonly hasCheckJob?: boolean;
   readonly controller: ActionSource;
   /** The repository's default branch. It defaults to `main`. */
   readonly branch?: string;

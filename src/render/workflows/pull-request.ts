@@ -27,7 +27,7 @@ concurrency:
   queue: max
 
 jobs:
-  plan:
+${setup.hasCheckJob ? "  plan:" : SINGLE_JOB}
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     permissions:
@@ -40,7 +40,12 @@ jobs:
 ${checkoutSteps(setup, null)}
 ${actionStep(setup, { id: "plan", command: "pull-request", words: scheduleArguments(setup.schedule) })}
 ${uploadArtifactStep("plan", "rollcall-plan")}
+${setup.hasCheckJob ? CHECK_JOB : ""}`;
 
+const SINGLE_JOB = `  # The one required check. A job that is skipped counts as passed, so never give it \`if\`, \`needs\` or \`continue-on-error\`.
+  rollcall:`;
+
+const CHECK_JOB = `
   # The one required check: a job that is skipped counts as passed, so this one always runs and looks.
   rollcall:
     if: ${githubExpression("always()")}

@@ -23,6 +23,7 @@ describe("GitHub repository settings", () => {
     expect(answerOf(settings.repository)).toEqual({
       name: "acme/fleet",
       defaultBranch: "main",
+      mergeMethods: ["merge", "squash", "rebase"],
       private: true,
       actionsApp: 15_368,
     });
@@ -91,6 +92,8 @@ describe("reading a GitHub branch's protection", () => {
     expect(answerOf((await forge.guard("main")).protection)).toEqual({
       checks: ["rollcall"],
       boundChecks: ["rollcall"],
+      signatures: false,
+      mergeMethods: ["merge", "squash", "rebase"],
       lastPushApproval: true,
       codeOwnerReview: false,
       upToDate: true,
@@ -128,6 +131,8 @@ describe("reading a GitHub branch's protection", () => {
     expect(answerOf((await forge.guard("main")).rules)).toEqual({
       checks: ["ci", "rollcall"],
       boundChecks: [],
+      signatures: false,
+      mergeMethods: ["merge", "squash", "rebase"],
       reviews: 0,
       lastPushApproval: false,
       codeOwnerReview: false,

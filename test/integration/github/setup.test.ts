@@ -5,6 +5,7 @@ import { expect, it } from "vitest";
 import { newKeyPair } from "../../../src/adapters/ssh/keys/private-keys.ts";
 import { openFleetRepository } from "../../../src/cli/fleet-repository.ts";
 import { runGitHubSetup, type SetupOptions } from "../../../src/commands/repository/github-setup.ts";
+import { releaseFinding } from "../../../src/commands/repository/release-findings.ts";
 import { PLAIN } from "../../../src/render/text/colour.ts";
 import { gitFleet } from "../../support/desired/git-fleet.ts";
 import { ADMIN_PERMISSIONS } from "../../support/github/admin-routes.ts";
@@ -308,7 +309,7 @@ it("github setup --comment-signing stores a separate key, and lists it for parce
 it.each([false, true])(
   "--release-app exempts only that App, and only from approvals (set up before: %s)",
   async (isSetUp) => {
-    const { setup, world } = await newRepository();
+    const { setup, world, forge } = await newRepository();
     world.apps.set("shipper[bot]", 7).set("other[bot]", 8);
     const { number } = world.pull("shipper[bot]");
     const obstacles = (actor: string) => mergeObstacles(world, number, actor, actor).sort();
@@ -330,5 +331,17 @@ it.each([false, true])(
     expect(obstacles("shipper[bot]")).toEqual([check]);
     for (const actor of ["octocat", "other[bot]"]) expect(obstacles(actor)).toEqual(["an approval is missing", check]);
     expect(mayPush(world, "shipper[bot]", "main", "update")).toBe(false);
+    expect(await releaseFinding(forge, await forge.guard("main"), ["squash"])).toMatchObject({
+      level: "fine",
+      found: "with a token of the App 7",
+    });
   },
 );
+
+it("github setup warns of a public repository", async () => {
+  const { setup, world } = await newRepository();
+  for (const isPrivate of [true, false]) {
+    world.isPrivate = isPrivate;
+    expect((await setup({ apply: false })).document.warnings.join().includes("is public")).toBe(!isPrivate);
+  }
+});

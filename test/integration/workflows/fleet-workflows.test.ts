@@ -2,6 +2,8 @@ import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { parse } from "yaml";
+import { pullRequestWorkflow } from "../../../src/render/workflows/pull-request.ts";
 import { gitIn } from "../../support/git-remote/git-in.ts";
 import type { WorkflowEvent } from "../../support/workflows/event.ts";
 import { EVENTS } from "../../support/workflows/events.ts";
@@ -116,8 +118,8 @@ describe("the generated pull-request.yml workflow", () => {
     ["a merge queue", EVENTS.mergeGroup],
   ])("plans %s with the pinned action and without the SSH key", async (_what, event) => {
     const run = await play("pull-request", event);
-    expect(conclusions(run)).toEqual({ plan: "success", rollcall: "success" });
-    expect(callOf(run, "plan")).toEqual({
+    expect(conclusions(run)).toEqual({ rollcall: "success" });
+    expect(callOf(run, "rollcall")).toEqual({
       command: "pull-request",
       words: ["--schedule", "1h"],
       key: false,
@@ -131,13 +133,23 @@ describe("the generated pull-request.yml workflow", () => {
 
   it.each(["2", "1", "70"])("fails the required check when the plan exits with %s", async (code) => {
     const run = await play("pull-request", EVENTS.pullRequest, { environment: { TRIAL_EXIT: code } });
-    expect(conclusions(run)).toEqual({ plan: "failure", rollcall: "failure" });
-    expect(run.jobs.rollcall?.log).toContain('see the job "plan"');
-    expect(run.jobs.plan?.steps.at(-1)).toMatchObject({ name: "Keep the full plan", conclusion: "success" });
+    expect(conclusions(run)).toEqual({ rollcall: "failure" });
+    expect(run.jobs.rollcall?.steps.at(-1)).toMatchObject({ name: "Keep the full plan", conclusion: "success" });
   });
 
-  it("fails the required check when the plan job is skipped, which GitHub would count as passed", async () => {
-    const text = textOf(FLEET_WORKFLOWS, "pull-request").replace("  plan:\n", `  plan:\n    if: \${{ false }}\n`);
+  it("has nothing that could skip the plan or hide its failure, which GitHub would count as passed", () => {
+    const { rollcall: job } = parse(textOf(FLEET_WORKFLOWS, "pull-request")).jobs;
+    expect(Object.keys(job)).toEqual(["runs-on", "timeout-minutes", "permissions", "steps"]);
+    expect(Object.keys(job.steps.find(({ id }) => id === "plan"))).toEqual(["id", "uses", "with"]);
+  });
+
+  it("with two jobs, as an edited file may keep them, fails the required check when the plan is skipped", async () => {
+    const setup = {
+      controller: { kind: "released", action: "acme/rollcall@1", version: "1" },
+      secrets: [],
+      hasCheckJob: true,
+    };
+    const text = pullRequestWorkflow(setup).replace("  plan:\n", `  plan:\n    if: \${{ false }}\n`);
     const run = await play("pull-request", EVENTS.pullRequest, { text });
     expect(conclusions(run)).toEqual({ plan: "skipped", rollcall: "failure" });
   });

@@ -101,6 +101,11 @@ export class ReleaseLaws {
     this.#atRunStart = structuredClone({ roles: this.roles, faults: this.#faults });
   }
 
+  /** A rollback that was requested during this run has yet to move the node. */
+  noteCaughtUp(role: string): void {
+    this.roles[role].isPinned &&= this.roles[role].lastRollback > this.#atRunStart.roles[role].lastRollback;
+  }
+
   noteNode(role: string, codes: Codes): void {
     const { unread, declared } = this.#atRunStart.roles[role];
     for (const part of unread)

@@ -3,11 +3,22 @@ import { isDeep, SEARCH_SEED } from "../../tiers.ts";
 import { Week } from "./week.ts";
 
 const COUNT = Number(process.env.RELEASE_WEEKS ?? (isDeep ? 500 : 0));
-const SAMPLE = [1, 2];
+/** With the two stories, these break every law in 0.8.0. */
+const SAMPLE = [1, 6, 22, 32, 44];
 const SEEDS = COUNT === 0 ? SAMPLE : Array.from({ length: COUNT }, (_, index) => SEARCH_SEED + index);
 
 it.each(SEEDS)("the laws of releases hold in week %i", async (seed) => {
   const week = new Week(seed);
   await week.play();
   expect(Object.fromEntries(week.laws.broken), week.log.join("\n")).toEqual({});
+});
+
+it.each([
+  ["TAG 3, WEB 1, review, TAG 2", { TAG: 3, WEB: 1 }],
+  ["TAG 1, rollback, revert, WEB 2, review, TAG 3", { TAG: 0, WEB: 2 }],
+])("the laws of releases hold in the story %s", async (story, deployed) => {
+  const week = new Week(0);
+  await week.playStory(story.split(", "));
+  expect(Object.fromEntries(week.laws.broken), week.log.join("\n")).toEqual({});
+  expect(week.laws.roles.staging.deployed).toEqual(deployed);
 });

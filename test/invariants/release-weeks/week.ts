@@ -58,7 +58,9 @@ const nameJob = ({ role, parts, tag }: Job) => `${role} ${parts.join("+")}=${tag
 export class Week implements GitHubListener {
   readonly laws = new ReleaseLaws();
   readonly log: string[] = [];
-  readonly #team = new Team(all(fleetSettings(), ...ROLES.map(stackRole)));
+  readonly #team = new Team(
+    all(fleetSettings({ fleet: { id: "a".repeat(32), home: "github.com/acme/fleet" } }), ...ROLES.map(stackRole)),
+  );
   readonly #github: ScheduledGitHub;
   readonly #random: () => number;
   readonly #isInside: boolean;
@@ -100,8 +102,7 @@ export class Week implements GitHubListener {
 
       const acts = actions > 0 && (tasks.isIdle || this.#random() * pace < 1);
       if (acts) actions -= 1;
-      await (acts ? this.#act() : tasks.step());
-      for (const watch of this.#watchers) watch();
+      await this.#watched(acts ? this.#act() : tasks.step());
     }
 
     if (this.#hasDeadRun) this.#github.schedule();
@@ -112,6 +113,28 @@ export class Week implements GitHubListener {
         "good builds need nobody",
         `${role} lags behind main`,
       );
+  }
+
+  /** Plays steps such as `TAG 3` and `review` in staging, each to its end. Random weeks rarely have such a sequence. */
+  async playStory(steps: readonly string[]): Promise<void> {
+    const { tasks } = this.#github;
+    this.#github.faultRate = 0;
+    await this.#team.reconcile({ accept: "the first run" });
+
+    for (const [part, number] of steps.map((step) => step.split(" "))) {
+      const code = Number(number);
+      if (part === "review") await this.#review();
+      else if (part === "revert") await this.#revert(this.#merges.at(-1));
+      else if (part === "rollback") this.#rollBack(this.#merges.at(-1));
+      else this.#startJob({ role: "staging", parts: [part], code, tag: `c${code}`, application: applicationAt(code) });
+
+      while (!tasks.isIdle) await this.#watched(tasks.step());
+    }
+  }
+
+  async #watched(step: unknown): Promise<void> {
+    await step;
+    for (const watch of this.#watchers) watch();
   }
 
   #pick<Item>(items: readonly Item[]): Item {
@@ -125,7 +148,7 @@ export class Week implements GitHubListener {
     const tag = () => this.#startJobs("shop", this.#commits.at(-this.#pick([1, 1, 2, 3])) ?? this.#commits[0]);
     const repeat = () => this.#startJob(this.#pick(this.#started));
     const review = () => this.#review();
-    const rollBack = () => this.#github.comment(last.number, '/rollcall rollback --reason "prices are 0"');
+    const rollBack = () => this.#rollBack(last);
 
     const undo = last === undefined ? [] : [rollBack, rollBack, () => this.#revert(last), () => this.#revert(last)];
     return this.#pick([push, push, push, tag, tag, repeat, repeat, review, review, () => this.#edit(role), ...undo])();
@@ -158,6 +181,10 @@ export class Week implements GitHubListener {
     const text = this.#team.git.files()[path].replace(/EDIT: e(\d+)/, (_, count) => `EDIT: e${Number(count) + 1}`);
     this.log.push(`a person edits ${role}`);
     this.#github.merge(await this.#team.open({ [path]: text }));
+  }
+
+  #rollBack({ number }): void {
+    this.#github.comment(number, '/rollcall rollback --reason "prices are 0"');
   }
 
   async #revert({ job, number, commit }): Promise<void> {
@@ -313,7 +340,7 @@ export class Week implements GitHubListener {
       );
 
       facts.isHeld = hold !== undefined;
-      facts.isPinned &&= !this.#runsMain(role);
+      if (this.#runsMain(role)) laws.noteCaughtUp(role);
     }
   }
 }

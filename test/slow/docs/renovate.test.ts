@@ -114,7 +114,7 @@ it("no update is merged while rollcall's status is pending, or its plan has fail
 });
 
 it("passing updates are merged except the database's, and Watchtower's users keep their tags", async () => {
-  // A merge rebases the next pull request, which then needs its statuses again.
+  // A conflict with a merge rebases the next pull request, which then needs its statuses again.
   for (let round = 0; round < 2; round++) {
     for (const name of NAMES) await setStatuses(name, "plan", "success");
     await setStatuses("safe", "rollcall unattended", "success");

@@ -2,6 +2,7 @@ import { resolve } from "node:path";
 import { expect, it } from "vitest";
 import { runProcess } from "../../fleet/run-process.ts";
 import { isDeep } from "../../tiers.ts";
+import { startComposeFleet } from "../compose/support/compose-fleet.ts";
 import { installCondaPackages } from "../conda-packages.ts";
 
 const PACKAGES = ["act=0.2.87", "nodejs=24"];
@@ -10,7 +11,7 @@ const LONG = { timeoutMs: 1_500_000 };
 /** Each case names a script, the last of its steps to run, and further arguments. */
 const WHOLE = [
   [
-    "take the commits of an application to a node, and fail its job with a release",
+    "take the commits of an application to a stack on a node, and fail its job with a release",
     "guide-scenario.ts",
     "applicationReleases",
     "team",
@@ -37,6 +38,8 @@ it.for(isDeep ? WHOLE : SAMPLE)(
     const tools = await installCondaPackages(PACKAGES);
     skip(tools === null, "act could not be installed from conda-forge");
     expect(await runProcess("test/fleet/fleet.sh", ["image"], LONG)).toMatchObject({ code: 0 });
+    // The scenario has no route, so the images of its Docker nodes must be built before it.
+    if (last === "applicationReleases") await (await startComposeFleet("act-app", 0)).stop();
 
     // act opens a socket to a public address at every start, so everything runs in a network namespace without a route.
     const isolated = ["--net", "sh", "-c", 'ip link set lo up && exec "$@"', "sh"];

@@ -13,6 +13,8 @@ import { type Files, pushedCommits } from "../../support/git-remote/pushed-commi
 import { ADMIN_PERMISSIONS } from "../../support/github/admin-routes.ts";
 import { RELEASE_APP, RELEASE_PERMISSIONS } from "../../support/github/release-routes.ts";
 import { releasedWorkflows } from "../../support/workflows/written-workflows.ts";
+import { startComposeFleet } from "../compose/support/compose-fleet.ts";
+import { logIn, REGISTRY } from "../compose/support/registry.ts";
 import { BRANCH, gitIn, Hub, type Played } from "./hub.ts";
 
 assert.equal(execFileSync("ip", ["route"], { encoding: "utf8" }), "", "this must run without a route");
@@ -22,8 +24,11 @@ const GUIDE_STEPS = 5;
 
 const home = mkdtempSync(join(tmpdir(), "rollcall-act-"));
 const hub = new Hub(home);
-const fleet = await startFleet({ id: "act-guide", nodes: 1 });
-await hub.start(fleet);
+const hasApplication = lastStep === applicationReleases.name;
+// The git server borrows the sshd of Debian 12, which is a single program, unlike that of the Docker nodes.
+const plainFleet = await startFleet({ id: "act-guide", nodes: 1 });
+const fleet = hasApplication ? await startComposeFleet("act-app", 1) : plainFleet;
+await hub.start(plainFleet);
 hub.world.person("hubot", "write");
 const [node] = fleet.nodes;
 const agent = spawn("ssh-agent", ["-D", "-a", join(home, "agent")], { stdio: "ignore" });
@@ -203,19 +208,33 @@ async function earlierWorkflows(): Promise<void> {
 }
 
 const SHOP = `role: shop
-description: An application that is healthy unless the node says otherwise.
-syntax: jinja
-vars: { TAG: none }
+description: An application in a container.
 resources:
-  - { type: file, path: /etc/shop, template: true, content: "{{ TAG }}", validate: "test ! -e /etc/broken -a -e %s" }
+  - { type: compose, name: shop, source: /shop, env: { TAG: first } }
 `;
 
+const REQUEST = "wget -qO- http://127.0.0.1:8000/";
+const SHOP_STACK = `services:
+  app:
+    image: ${REGISTRY}/app:\${TAG}
+    restart: always
+    healthcheck: { test: "${REQUEST}", interval: 2s, start_period: 60s }
+`;
+
+async function servedVersion(): Promise<string | undefined> {
+  return /version=(\w+)/.exec((await node.exec(`docker exec shop-app-1 ${REQUEST}`)).stdout)?.[1];
+}
+
 /** Pushes a commit of the application, and plays its job beside the runs that it starts in the fleet. */
-async function buildApplication(parents: readonly string[]): Promise<Played & { readonly commit: string }> {
+async function buildApplication(
+  parents: readonly string[],
+  mode = "ok",
+): Promise<Played & { readonly commit: string }> {
   const ref = `refs/heads/${BRANCH}`;
   const [commit] = pushedCommits(join(home, "acme/shop.git"), [
     { ref, message: "Fix $(prices) [skip ci]", parents, files: { "main.c": "" } },
   ]);
+  await fleet.registry.pushApp(commit, { mode });
   const text = `on: push
 jobs:
   release:
@@ -257,7 +276,11 @@ async function applicationReleases(): Promise<void> {
   gitIn(home, "init", "--quiet", "--bare", "-b", BRANCH, "acme/shop.git");
   hub.world.apps.set(RELEASE_APP, 7);
   writeFileSync(join(home, "fleet/host-roles/shop.yaml"), SHOP);
-  await shell(`GITHUB_TOKEN=$(gh auth token) rollcall github setup --release-app 7 --apply
+  mkdirSync(join(home, "fleet/shop"));
+  writeFileSync(join(home, "fleet/shop/compose.yaml"), SHOP_STACK);
+  await Promise.all([fleet.registry.pushApp("first"), logIn(node)]);
+  await shell(`git add shop
+GITHUB_TOKEN=$(gh auth token) rollcall github setup --release-app 7 --apply
 rollcall workflows --write --release
 rollcall node set ${node.name} roles+=shop
 git add --all && git commit --quiet -m "Add the shop" && git push --quiet origin HEAD:shop`);
@@ -268,33 +291,28 @@ git add --all && git commit --quiet -m "Add the shop" && git push --quiet origin
   const good = await buildApplication([]);
   assert.equal(good.code, 0, good.log);
   assert.match(good.log, /the state is applied/);
-  assert.equal((await node.exec("cat /etc/shop")).stdout, good.commit);
+  assert.equal(await servedVersion(), good.commit);
   assert.ok(
     (await shell("rollcall history role:shop")).includes(`acme/shop@${good.commit.slice(0, 12)} Fix $(prices)`),
   );
 
-  await node.exec("touch /etc/broken");
-  const bad = await buildApplication([good.commit]);
+  const bad = await buildApplication([good.commit], "crash");
   assert.notEqual(bad.code, 0, bad.log);
   assert.match(bad.log, /role:shop failed: its rollout has failed.*the state is failed/s);
-  assert.equal((await node.exec("cat /etc/shop")).stdout, good.commit);
-  assert.doesNotMatch(good.log + bad.log, new RegExp(`\\b${node.name}\\b|${node.address}|/etc/shop|fleet-token`));
+  assert.equal(await servedVersion(), good.commit);
+  assert.doesNotMatch(good.log + bad.log, new RegExp(`\\b${node.name}\\b|${node.address}|/srv/shop|fleet-token`));
 }
 
 const incidents = [protectedBranches, administratorsIncident, isTeam ? membersIncident : earlierWorkflows];
 try {
-  for (const step of [
-    localFleet,
-    guide,
-    ...(lastStep === applicationReleases.name ? [applicationReleases] : incidents),
-  ]) {
+  for (const step of [localFleet, guide, ...(hasApplication ? [applicationReleases] : incidents)]) {
     await step();
     process.stdout.write(`passed: ${step.name}\n`);
     if (step.name === lastStep) break;
   }
 } finally {
   agent.kill();
-  await fleet.stop();
+  for (const started of new Set([fleet, plainFleet])) await started.stop();
   rmSync(home, { recursive: true, force: true });
   await hub.stop();
 }

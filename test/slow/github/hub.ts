@@ -185,7 +185,8 @@ export class Hub {
       this.#assertStarts(event, BRANCH);
     }
     assert.ok(event in on && startsRuns(event, actor), `${event} by ${actor} does not start ${file}`);
-    const { permissions } = jobs[job];
+    // Up to 0.8.0, the job `plan` did the work of the required check.
+    const { permissions } = jobs.plan ?? jobs[job];
     const environment = jobs[job].environment?.name ?? jobs[job].environment;
     if (!mayDeploy(this.world, environment, ref))
       return { code: 1, log: `${ref} is not allowed to deploy to ${environment}`, artifact: "" };
@@ -323,7 +324,7 @@ export class Hub {
     const pull_request = { number, state: "open", user, head: side(headBranch), base: side(BRANCH) };
     const played = await this.play(
       "pull-request.yml",
-      "plan",
+      "rollcall",
       "pull_request",
       { action: "opened", number, pull_request },
       `refs/pull/${number}/merge`,

@@ -21,7 +21,10 @@ export const settingsRoutes: Readonly<Record<string, Route>> = {
         language: null,
         full_name: "acme/fleet",
         default_branch: world.defaultBranch,
-        private: true,
+        private: world.isPrivate,
+        allow_merge_commit: world.mergeMethods.includes("merge"),
+        allow_squash_merge: world.mergeMethods.includes("squash"),
+        allow_rebase_merge: world.mergeMethods.includes("rebase"),
       });
     },
   },

@@ -103,6 +103,7 @@ export class World {
   readonly runs: { workflow: string; commit: string; conclusion: string | null }[] = [];
   /** The ids of GitHub Apps, by the logins of their bots. */
   readonly apps = new Map<string, number>();
+  isPrivate = true;
   mergeMethods = ["merge", "squash", "rebase"];
   /** The git repository, for the requests that open and merge pull requests. `merge` returns false after a conflict. */
   git: {

@@ -1,15 +1,13 @@
-import { readFleet } from "../../../desired/draft.ts";
 import { MergeHistory, WITHOUT_GITHUB } from "../../../engine/releases/merge-history.ts";
 import { abbreviateList } from "../../../kit/text.ts";
 import type { ForgeAnswer, PullRequest } from "../../../model/github/forge.ts";
 import type { Forge } from "../../../ports/forge.ts";
 import type { WorkflowRun } from "../../../ports/workflow-run.ts";
-import { PLAN_COMMENT_MARKER, readPlanMark } from "../../../render/plan/plan-mark.ts";
 import { type CommandResult, EXIT, refused } from "../../result.ts";
 import type { MainTip } from "../comment/comment-scope.ts";
 import { isNearLimit, type PullRequestPorts, planAndReport } from "./pull-request.ts";
 import { trialMergeSubject } from "./pull-request-subject.ts";
-import { isSameLogin } from "./unattended-status.ts";
+import { createStaleTest } from "./stale-statuses.ts";
 
 /** The newest open pull requests that are considered. GitHub lists this many with one request. */
 const MAX_OPEN = 100;
@@ -18,6 +16,8 @@ interface Replan {
   /** Pull requests that change one of these units are planned again. */
   readonly units: readonly string[];
   readonly scheduleMs: number | null;
+  /** Leaves out the other pull requests of `github.unattended`, even if their status may be out of date. */
+  readonly skipsStatuses?: boolean;
 }
 
 export interface ReplanPort {
@@ -50,7 +50,9 @@ export async function runCiReplan(ports: PullRequestPorts, scheduleMs: number | 
     );
 
   const units = event.name === "push" ? await unitsOfPush(ports, main, event.payload.before) : [];
-  const answer = await replan({ ...ports, forge }, main, { units, scheduleMs }, () => true);
+  // The run of a merge checks the statuses once it has changed the nodes.
+  const request = { units, scheduleMs, skipsStatuses: event.name === "push" };
+  const answer = await replan({ ...ports, forge }, main, request, () => true);
   if (answer.kind === "failed") return refused(answer, EXIT.failed);
 
   const planned = answer.value;
@@ -87,11 +89,11 @@ export async function replanInRun(ports: PullRequestPorts, request: Replan): Pro
 async function replan(
   ports: ForgePorts,
   main: MainTip,
-  { units, scheduleMs }: Replan,
+  { units, scheduleMs, skipsStatuses }: Replan,
   isEligible: (pull: PullRequest) => boolean,
 ): Promise<ForgeAnswer<readonly number[]>> {
   const { forge, run, commits } = ports;
-  const hasStaleStatus = await staleStatusTest(ports, main);
+  const hasStaleStatus = skipsStatuses ? null : await createStaleTest(ports, main);
   if (units.length === 0 && hasStaleStatus === null) return { kind: "ok", value: [] };
 
   const open = await forge.openPullRequests(main.branch.replace(/^origin\//, ""), MAX_OPEN);
@@ -128,27 +130,6 @@ async function unitsOfPush(
   const before = pushedOnto === undefined ? undefined : await history.commit(pushedOnto);
   const since = before?.id ?? (await history.commit(main.commit))?.firstParent ?? null;
   return new MergeHistory({ ...ports, forge: WITHOUT_GITHUB }, main).unitsOf({ before: since, after: main.commit });
-}
-
-/**
- * The status of a pull request of `github.unattended` depends on which rollouts have finished. Returns a test for those that
- * were planned against older observed state, or null if the fleet lists no author.
- */
-async function staleStatusTest(
-  { repository, store, forge }: ForgePorts,
-  main: MainTip,
-): Promise<((pull: PullRequest) => Promise<boolean>) | null> {
-  const files = await repository.at(main.commit);
-  const fleet = files && readFleet(files).value?.value;
-  const authors = fleet?.github?.unattended ?? [];
-  if (fleet === undefined || authors.length === 0) return null;
-
-  const { observed } = await store(fleet.observedBranch).read();
-  return async (pull) => {
-    if (!authors.some((author) => isSameLogin(author, pull.author))) return false;
-    const comment = await forge.findComment(pull.number, PLAN_COMMENT_MARKER);
-    return comment.kind === "failed" || readPlanMark(comment.value?.body ?? "")?.observed !== observed.commit;
-  };
 }
 
 /** Keeps the documents of several pull requests apart in one artifact. */

@@ -143,6 +143,13 @@ describe("the merge run", () => {
     expect([(await ci.release(2)).ending, ci.tags()]).toEqual([APPLIED, [2, 2]]);
   });
 
+  it("that has died does not hold the next build after a comment's run has succeeded", async () => {
+    const ci = await ApplicationCi.start();
+    await ci.release(1, { pauses: [null, () => killRun(ci)] });
+    ci.team.world.runs.push({ workflow: "reconcile.yml", commit: ci.team.git.main, conclusion: "success" });
+    expect([(await ci.release(2)).ending, ci.tags()]).toEqual([APPLIED, [2, 2]]);
+  });
+
   it("does not take a build's plan for the review of two changes whose run has died", async () => {
     const ci = await ApplicationCi.start();
     const other = { "host-roles/shop/files/shop/compose.yaml": COMPOSE.replace("serve", "run") };

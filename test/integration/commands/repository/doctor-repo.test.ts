@@ -344,3 +344,38 @@ describe("doctor --repo", () => {
     expect((await diagnosed(made, deaf)).problems).toEqual(["merge-group"]);
   });
 });
+
+it("a public repository gets a warning, which does not fail the command", async () => {
+  const made = await sound();
+  made.world.isPrivate = false;
+  const { result, advice, text } = await diagnosed(made);
+  expect([result.exitCode, advice[0], text]).toEqual([
+    0,
+    "public-repository",
+    expect.stringContaining("security updates"),
+  ]);
+});
+
+it.each([
+  ["ok", [], ["merge"]],
+  ["requires an approval", [reviewed], ["squash"]],
+  ["requires signed commits", [rule("required_signatures")], ["squash"]],
+  ["neither squashes nor merge commits", [], ["rebase"]],
+  ["neither squashes nor merge commits", [rule("required_linear_history")], ["merge", "rebase"]],
+])("whether a release could merge: %s", async (found, rules, mergeMethods) => {
+  const made = await sound();
+  made.world.rules.set("main", rules);
+  made.world.mergeMethods = mergeMethods;
+  const launcher = { file: "../actions/release/action.yml", text: "name: Release with rollcall\n" };
+  const { findings, problems } = await diagnosed(made, [...OWN, launcher]);
+  expect(problems).not.toContain("workflow-unread");
+  expect(findings.find(({ code }) => code === "release-merge")).toMatchObject({
+    level: found === "ok" ? "fine" : "advice",
+    found: expect.stringContaining(found),
+  });
+});
+
+it("a condition on the required job is a problem", async () => {
+  const files = OWN.map(({ file, text }) => ({ file, text: text.replace("  rollcall:\n", "$&    if: false\n") }));
+  expect((await diagnosed(await sound(), files)).problems).toEqual(["workflow-check"]);
+});

@@ -4,8 +4,7 @@ import { type Exposure, exposures } from "./security-walk.ts";
 
 /** The only write permissions that each job may have, for any event. */
 const WRITES: Readonly<Record<string, readonly string[]>> = {
-  plan: ["checks: write", "pull-requests: write"],
-  rollcall: [],
+  rollcall: ["checks: write", "pull-requests: write"],
   reconcile: ["checks: write", "contents: write", "issues: write", "pull-requests: write"],
   shard: [],
   collect: ["actions: write", "checks: write", "contents: write", "issues: write", "pull-requests: write"],

@@ -51,7 +51,6 @@ describe("the security check of the generated workflows", () => {
   it("finds that a fork's pull request gets no secrets or write permissions", () => {
     const found = exposures(workflowOf("pr.yml", ownText("pull-request")), EVENTS.forkPullRequest);
     expect(found.map(({ job, secrets, writes }) => ({ job, secrets, writes }))).toEqual([
-      { job: "plan", secrets: [], writes: [] },
       { job: "rollcall", secrets: [], writes: [] },
     ]);
   });
@@ -91,7 +90,7 @@ describe("the security check of the generated workflows", () => {
     ],
     ["one permission more", "comment", "actions: write", "actions: write\n      id-token: write"],
     ["contents of the change's own run", "pull-request", "contents: read", "contents: write"],
-    ["no permissions said", "pull-request", /( {4}timeout-minutes: 5\n) {4}permissions: \{\}\n/, "$1"],
+    ["no permissions said", "pull-request", / {4}permissions:\n( {6}.*\n)+/, ""],
     ["an action by tag", "audit", /actions\/checkout@[0-9a-f]{40} # v7.0.1/, "actions/checkout@v7"],
     ["the key without the environment", "reconcile", "    environment: rollcall\n", ""],
     ["another environment", "audit", "environment: rollcall", "environment: lab"],

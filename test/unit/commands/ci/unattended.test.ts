@@ -206,6 +206,47 @@ describe("the merge run of an update whose green status is out of date", () => {
     expect([deployed(team), team.read("web-01", "/etc/cart")]).toEqual(["1.4", "edited\n"]);
   });
 
+  it("deploys a held update once the hand edit is undone", async () => {
+    const team = await stackTeam();
+    const number = await team.open(image("1.5"), BOT);
+    const original = team.read("web-01", "/etc/cart");
+    team.merge(number, BOT);
+    for (const [text, tag] of [
+      ["edited\n", "1.4"],
+      [original, "1.5"],
+    ]) {
+      team.write("web-01", "/etc/cart", text);
+      await team.audit();
+      await team.reconcile({ isScheduled: true });
+      expect(deployed(team)).toBe(tag);
+    }
+  });
+
+  it("deploys it after a freeze that began after its plan", async () => {
+    const team = await stackTeam();
+    const number = await team.open(image("1.5"), BOT);
+    await team.command(number, '/rollcall freeze --reason "sale"');
+    team.merge(number, BOT);
+    await team.reconcile();
+    expect(deployed(team)).toBe("1.4");
+
+    await team.command(number, "/rollcall unfreeze");
+    expect([(await team.reconcile()).exitCode, deployed(team)]).toEqual([0, "1.5"]);
+  });
+
+  it("deploys two updates of one stack that were merged before one run", async () => {
+    const stack = (app: string, web: string) => {
+      const [[path, text]] = Object.entries(image(app));
+      return { [path]: `${text}  web: { image: "shop/web:${web}", restart: always, healthcheck: { test: /ready } }\n` };
+    };
+    const team = await shop({ fleet: FLEET, files: all(role("cart", { more: STACK }), stack("1.4", "1")) });
+    const numbers = [await team.open(stack("1.5", "1"), BOT), await team.open(stack("1.4", "2"), BOT)];
+    for (const number of numbers) team.merge(number, BOT);
+    const { exitCode, text } = await team.reconcile();
+    expect(exitCode, text).toBe(0);
+    expect(team.read("web-01", "/srv/shop/compose.yaml")).toMatch(/app:1.5.*web:2/s);
+  });
+
   it("deploys it on top of a finished change of its role, which its plan did not show", async () => {
     const team = await stackTeam();
     const number = await team.open(image("1.5"), BOT);

@@ -159,7 +159,9 @@ it.each(["plain", "unattended"])(
         .replaceAll("runs-on: ubuntu-24.04", "runs-on: self-hosted")
         .replace("            50m", "            40m")
         .replaceAll("    steps:\n", "    steps:\n      - run: wg-quick up fleet\n");
-    for (const [file, text] of releasedWorkflows(kind)) directory.files.set(file, edit(text));
+    // The second job of pull-request.yml would stay if it were edited too.
+    for (const [file, text] of releasedWorkflows(kind))
+      directory.files.set(file, text.replace(/^.*?(?=# The one required check|$)/s, edit));
     for (const one of [directory, fresh]) {
       one.more = HOURS + (kind === "plain" ? "" : 'github: { unattended: ["renovate[bot]"], deployments: true }\n');
       const { exitCode, text } = await one.write("0.6.0", at("2"));
@@ -272,4 +274,24 @@ it.each(["pull-request.yml", "audit.yml"])("another workflow named %s is to be r
   expect([exitCode, directory.files.size]).toEqual([1, 2]);
   expect(text).toContain(`git mv .github/workflows/${file} .github/workflows/own-own-${file} && rollcall workflows`);
   expect(text).not.toMatch(/git rm|by hand/);
+});
+
+it.each([
+  ["a condition", "    timeout-minutes: 20\n", "    timeout-minutes: 20\n    if: github.actor != 'hubot'\n"],
+  ["a name", "    timeout-minutes: 20\n", "    timeout-minutes: 20\n    name: Plan\n"],
+  ["another runner for the second job", "ubuntu-24.04\n    timeout-minutes: 5", "ours\n    timeout-minutes: 5"],
+  ["an edit of the second job", "needs: [plan]", "needs: [plan, lint]"],
+])("a pull-request.yml with %s keeps the job that fails without a plan", async (_edit, from, to) => {
+  const directory = new Directory();
+  directory.files.set("pull-request.yml", releasedWorkflows("plain").get("pull-request.yml"));
+  directory.change("pull-request.yml", from, to);
+
+  for (const digit of ["2", "3"]) {
+    expect(await directory.write("0.9.0", at(digit))).toEqual({
+      exitCode: 0,
+      text: expect.not.stringContaining("take over"),
+    });
+    for (const part of [to, at(digit), "  plan:\n", "needs.plan.result"])
+      expect(directory.files.get("pull-request.yml")).toContain(part);
+  }
 });
