@@ -24,6 +24,8 @@ interface RestoreFlags extends Pick<ActionFlags, "dryRun" | "reason"> {
   readonly snapshot?: string;
   readonly from?: string;
   readonly to?: string;
+  readonly into?: string;
+  readonly path?: string;
   readonly empty: boolean;
   readonly asIs: boolean;
   readonly allowMissing: boolean;
@@ -92,12 +94,22 @@ function addDataCommands(program: Command, run: ActionWrapper): void {
     .option("--allow-missing", "start data that has no backup as it is, and restore the rest", false)
     .option("--keep-images", "if other images wrote the snapshot, keep the present ones and run their jobs", false)
     .option("--to <release>", "if other images wrote the snapshot, return to their release and hold the role")
+    .addOption(
+      new Option("--into <directory>", "only extract the snapshot to this new directory on the node").conflicts([
+        "from",
+        "to",
+        "empty",
+        "asIs",
+        "allowMissing",
+        "keepImages",
+      ]),
+    )
+    .option("--path <path>", "with --into, only this file or directory, such as ./uploads/2026 or VOLUME/FILE")
     .option("--dry-run", "show which snapshots would be restored", false)
     .option("--reason <text>", "reason, shown by rollcall history")
     .action(
       run(async (fleet, first: string, second: string | undefined, flags: RestoreFlags) => {
-        const { runRestore } = await import("../commands/data/restore.ts");
-        const { snapshot = null, from = null, to = null, reason = null, dryRun } = flags;
+        const { snapshot = null, from = null, to = null, into = null, path = null, reason = null, dryRun } = flags;
         const subject = second === undefined ? { unit: null, node: first } : { unit: first, node: second };
         const options = {
           ...subject,
@@ -112,6 +124,14 @@ function addDataCommands(program: Command, run: ActionWrapper): void {
         };
 
         const caller = await fleet.caller();
+        if (into !== null || path !== null) {
+          const { runExtract } = await import("../commands/data/extract.ts");
+          return fleet.untilInterrupted((ports) =>
+            runExtract({ ...fleet, ...ports }, { ...options, ...caller, into, path }),
+          );
+        }
+
+        const { runRestore } = await import("../commands/data/restore.ts");
         return fleet.untilInterrupted((ports) => runRestore({ ...fleet, ...ports }, { ...options, ...caller }));
       }),
     );

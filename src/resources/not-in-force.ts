@@ -16,3 +16,10 @@ export function notInForceFinding(
 export function warningFinding(reason: string, detail: string): ResourceFinding {
   return { verb: "noop", severity: "warn", reasons: [reason, detail], params: { warning: detail } };
 }
+
+/** A resource has only one finding, so several warnings share it, under the code of the first. */
+export function joinWarnings(warnings: readonly (ResourceFinding | null)[]): ResourceFinding | null {
+  const reasons = warnings.filter((warning) => warning !== null).map((warning) => warning.reasons);
+  const code = reasons[0]?.[0];
+  return code === undefined ? null : warningFinding(code, reasons.map(([, detail]) => detail).join("; "));
+}

@@ -13,10 +13,8 @@ import {
 import { secretValues } from "../../engine/node/secret-values.ts";
 import { unwrittenStore } from "../../engine/preview/preview-apply.ts";
 import { ExpectedError } from "../../kit/expected-error.ts";
-import { formatTimestamp } from "../../kit/format-timestamp.ts";
 import { shortSnapshotId } from "../../model/data/snapshot.ts";
-import { OUTCOMES } from "../../model/node/node-outcome.ts";
-import { isFutureTime, parseSnapshotChoice } from "../../plan/data/choose-snapshot.ts";
+import { isOpenOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
 import type { ObservedStore } from "../../ports/observed-store.ts";
 import { type RestoreView, renderRestore } from "../../render/data/render-restore.ts";
 import { refuseCopiedFleet } from "../copied-fleet.ts";
@@ -28,6 +26,7 @@ import { type CommandResult, EXIT, type Refusal, refused } from "../result.ts";
 import { recordRollback } from "../rollback/record-rollback.ts";
 import type { RollbackPorts } from "../rollback/rollback.ts";
 import { resolveDataSubject } from "./data-subject.ts";
+import { checkSnapshotOption } from "./snapshot-option.ts";
 
 export interface RestoreOptions extends Omit<RestoreOrder, "node"> {
   /** A node's name or alias. */
@@ -69,17 +68,8 @@ function checkOptions(
   if (keepsImages && to !== null) return usage("--keep-images and --to contradict each other", "leave one out");
   if (to !== null && unit === null) return usage("--to needs a role", "write role:NAME before the node");
 
-  if (snapshot !== null && parseSnapshotChoice(snapshot) === null)
-    return usage(
-      `${snapshot} is neither a snapshot's id nor a time`,
-      "write at least 8 digits of the id, or a time such as 2026-12-30T02:30Z",
-    );
-
-  if (snapshot !== null && isFutureTime(snapshot, now))
-    return usage(
-      `${snapshot} is in the future; it is now ${formatTimestamp(now.toISOString())}`,
-      "correct the date, add your zone as in 14:30+01:00, or write --snapshot latest",
-    );
+  const wrongSnapshot = snapshot === null ? null : checkSnapshotOption(snapshot, now);
+  if (wrongSnapshot !== null) return wrongSnapshot;
 
   if (dryRun) return null;
   return reason === null ? usage("restore needs --reason", 'add --reason "…"') : checkReason(reason);
@@ -115,9 +105,8 @@ async function runOpened(
     return notifier.withDeliveryResult(resultOf(order, result));
   } catch (error) {
     if (!(error instanceof ExpectedError)) throw error;
-    const isOpen = Object.entries(OUTCOMES).some(([code, { open }]) => open && code === error.code);
     const ownHint = error instanceof RestoreRefusal ? error.advice : error.hint;
-    const hint = isOpen ? [stepAfterUnknownResult(order)] : ownHint;
+    const hint = isOpenOutcome(error.code) ? [stepAfterUnknownResult(order)] : ownHint;
     return refused({ code: error.code, message: error.message, hint }, EXIT.refused);
   } finally {
     if (!options.dryRun) {

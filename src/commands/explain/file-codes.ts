@@ -114,7 +114,8 @@ export const FILE_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "unquoted-mode": 'Quote file modes, as in mode: "0644".',
   "not-enabled":
     "A unit is started but not enabled, and nothing else starts it at boot. Write enabled: true, or restart: unless-stopped in a Compose file.",
-  "lost-at-boot": "A path below /run or /dev/shm is gone after a reboot. Use RuntimeDirectory= or tmpfiles.d.",
+  "lost-at-boot":
+    "A path below /run or /dev/shm is gone after a reboot. Use RuntimeDirectory= or tmpfiles.d. A repository does not last in /tmp either.",
   "not-loaded": "A network setting is written, but nothing loads it, so no new connection can confirm it.",
   "check-unprovable":
     "A command's unless runs in every audit, so it must be able to fail and must not change the node.",

@@ -1,5 +1,6 @@
 import type { Snapshot } from "../../model/data/snapshot.ts";
 import { formatStep } from "../../model/next-step.ts";
+import type { ExtractionView } from "../../render/data/render-extraction.ts";
 import type { RestoreView } from "../../render/data/render-restore.ts";
 import type { ListedData } from "../../render/data/render-snapshots.ts";
 import { type JsonObject, pickJsonFields } from "./fields.ts";
@@ -35,5 +36,13 @@ export function restoreJson(view: RestoreView): JsonObject {
     notes: view.notes,
     undo: view.undo.map(formatStep),
     next: view.next.map(formatStep),
+  };
+}
+
+export function extractionJson(view: ExtractionView): JsonObject {
+  return {
+    ...pickJsonFields(view, "node", "into", "path"),
+    dry_run: view.isDryRun,
+    data: view.data.map(({ name, snapshot }) => ({ name, snapshot: snapshotJson(snapshot) })),
   };
 }

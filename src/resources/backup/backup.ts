@@ -10,12 +10,14 @@ import { BACKUP_ASSET } from "../data/data-set.ts";
 import { BACKUP_ENV_FILE, dataStatuses, INSTALLED_BACKUP, installedBackup } from "../data/node-records.ts";
 import { updateEmptiness } from "../data/update-emptiness.ts";
 import { driftFinding } from "../drift-finding.ts";
+import { joinWarnings } from "../not-in-force.ts";
 import { declaredPath } from "../paths/declared-path.ts";
 import { resourceError } from "../paths/path-problems.ts";
 import { singleAction } from "../single-action.ts";
 import { expandBackup } from "./backup-parts.ts";
 import { type BackupSpec, backupSchema, DAY_MS, describeDestination, intervalOf, settingsOf } from "./backup-spec.ts";
-import { addressProblems, diskQueries, systemDiskFinding } from "./repository-address.ts";
+import { addressProblems, diskQueries, systemDiskFinding, temporaryPathProblems } from "./repository-address.ts";
+import { strayVolumesFinding, VOLUME_MOUNTS } from "./stray-volumes.ts";
 
 type Backup = DeclaredResource<BackupSpec>;
 
@@ -41,6 +43,7 @@ export const backup: ResourceType<BackupSpec> = {
       { codes: ["content"], severity: "drift", means: "the node uses another repository, secret or setting" },
       { codes: ["present"], severity: "drift", means: "it is declared absent, or `external`" },
       { codes: ["same-disk"], severity: "warn", means: "the repository is on the root file system, or in memory" },
+      { codes: ["stray-volumes"], severity: "warn", means: "running containers write volumes that belong to no stack" },
     ],
   },
   schema: backupSchema,
@@ -57,7 +60,15 @@ export const backup: ResourceType<BackupSpec> = {
   removal: ({ state }) => (state === "absent" ? null : { state: "absent" }),
   writes: () => [],
   describe: ({ repository }, { verb }) => (verb === "install" ? `to ${repository}` : "its snapshots stay"),
-  queries: (spec) => ({ ...NO_QUERIES, probes: [INSTALLED_BACKUP, DATA_STATUSES, ...diskQueries(spec)] }),
+  queries: (spec) => ({
+    ...NO_QUERIES,
+    probes: [
+      INSTALLED_BACKUP,
+      DATA_STATUSES,
+      ...diskQueries(spec),
+      ...(spec.repository === undefined ? [] : [VOLUME_MOUNTS]),
+    ],
+  }),
   observe: (_resource, facts) => (installedBackup(facts) === null ? null : { installed: true }),
   compare,
   actions: ({ spec, data }, { verb }, facts) => {
@@ -77,7 +88,7 @@ export const backup: ResourceType<BackupSpec> = {
   },
 };
 
-function compare({ spec }: Backup, facts: NodeFacts, { changing }: CompareContext): ResourceFinding | null {
+function compare({ spec, data }: Backup, facts: NodeFacts, { changing }: CompareContext): ResourceFinding | null {
   const installed = installedBackup(facts);
   if (spec.state === "absent" || spec.external !== undefined)
     return installed === null ? null : driftFinding("remove", ["present"]);
@@ -85,7 +96,8 @@ function compare({ spec }: Backup, facts: NodeFacts, { changing }: CompareContex
 
   const isSame =
     installed.isCurrent && installed.settings === settingsOf(spec) && !changing.has(`path:${BACKUP_ENV_FILE}`);
-  return isSame ? systemDiskFinding(spec, facts) : driftFinding("install", ["content"]);
+  if (!isSame) return driftFinding("install", ["content"]);
+  return joinWarnings([systemDiskFinding(spec, facts), data ? strayVolumesFinding(data, facts) : null]);
 }
 
 /** The node keeps covering a stack or directory that no role declares any more, so its failures must show somewhere, until its files are gone. */
@@ -137,7 +149,10 @@ function problems({ spec }: Backup, siblings: readonly DeclaredResource[]): read
 
   // Version 0.7.0 accepted these, so a merged role only gets a warning.
   const doubts = [...addressProblems(spec.repository), ...minuteProblems(spec)];
-  return doubts.map((problem) => ({ ...problem, severity: "warning", isErrorIfNew: true }));
+  return [
+    ...doubts.map((problem): ResourceProblem => ({ ...problem, severity: "warning", isErrorIfNew: true })),
+    ...temporaryPathProblems(spec.repository),
+  ];
 }
 
 /** restic writes a month and 15 days as 1m15d. */

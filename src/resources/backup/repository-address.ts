@@ -34,6 +34,17 @@ export function addressProblems(repository: string): readonly ResourceProblem[] 
   return [resourceError("invalid-value", "repository", `this is no address for ${name}`, `Write ${backend.form}.`)];
 }
 
+const TEMPORARY_PATH = /^(?:local:|sftp:[^/]*:|sftp:\/\/[^/]+\/)?(\/(?:tmp|var\/tmp|run|var\/run|dev\/shm))(?:\/|$)/;
+
+export function temporaryPathProblems(repository: string): readonly ResourceProblem[] {
+  const directory = TEMPORARY_PATH.exec(repository)?.[1];
+  if (directory === undefined) return [];
+
+  const message = `the repository is in ${directory}, where the system deletes files at a boot or by their age`;
+  const hint = "Use another disk, or a remote repository.";
+  return [{ code: "lost-at-boot", severity: "warning", key: "repository", message, hint }];
+}
+
 /** The key is a directory. It has an answer if it is on the root file system, or in memory. */
 const ON_SYSTEM_DISK: Probe = defineProbe({
   name: "system-disk",

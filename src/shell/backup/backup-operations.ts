@@ -86,6 +86,21 @@ export const runBackupCommand = defineOperation<simulated.BackupCommand>("run-ba
   inverse: () => "runs a backup",
 });
 
+interface SnapshotCopy {
+  readonly directory: string;
+  /** An empty `path` selects all of a snapshot. */
+  readonly parts: readonly { readonly name: string; readonly snapshot: string; readonly path: string }[];
+}
+
+/** Extracts snapshots to a new directory. It touches no data, and a simulated snapshot has no files. */
+export const copySnapshots = defineOperation<SnapshotCopy>("copy-snapshots", {
+  shell: ({ directory, parts }) =>
+    `${INSTALL_SCRIPT} &&\nrc_my_backup copy-out ${quoteWords(directory, ...parts.flatMap(({ name, snapshot, path }) => [name, snapshot, path]))}`,
+  functions: [stepsScript],
+  simulate: () => null,
+  inverse: () => "extracts a snapshot",
+});
+
 /** Records an operator's request, which the next visit of the data's role carries out. */
 export const requestRestore = defineOperation<simulated.RestoreRequest>("request-restore", {
   shell: (request) => `${INSTALL_SCRIPT} &&

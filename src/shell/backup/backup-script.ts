@@ -1,5 +1,6 @@
 import followUnitsScript from "../services/follow-units.sh";
 import addressScript from "./address.sh";
+import copyOutScript from "./copy-out.sh";
 import dataFilesScript from "./data-files.sh";
 import drillScript from "./drill.sh";
 import drillCopyScript from "./drill-copy.sh";
@@ -68,5 +69,6 @@ export const BACKUP_SCRIPT = [
   releaseScript,
   drillScript,
   drillCopyScript,
+  copyOutScript,
   mainScript,
 ].join("\n");

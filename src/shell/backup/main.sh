@@ -4,6 +4,7 @@ clean_up() {
   thaw
   systemctl stop rollcall-backup-copy.service 2>/dev/null
   remove_drill
+  remove_unpublished_copy
   forget_dumps
 }
 
@@ -122,6 +123,7 @@ main() {
     open-release) select_data "$1" && open_release "$2" ;;
     cancel-release) clean_up && select_data "$1" && cancel_release ;;
     accept) select_data "$1" && accept_storage ;;
+    copy-out) begin_step && copy_out "$@" ;;
     hand-over) begin_step && hand_over "$@" ;;
     backed-up) print_backed_up ;;
     snapshots) print_snapshots "$@" ;;

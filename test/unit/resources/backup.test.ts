@@ -11,7 +11,7 @@ function load(keys: object) {
       "host-roles/host.yaml": JSON.stringify({ role: "host", version: 1, description: "Backups.", resources }),
     }),
   );
-  const problems = diagnostics.filter(({ code }) => code === "invalid-value");
+  const problems = diagnostics.filter(({ code }) => code === "invalid-value" || code === "lost-at-boot");
   return {
     specs: state?.roles.get("host").resources.map(({ spec }) => spec),
     text: problems.map(({ message, hint }) => `${message} ${hint}`).join("\n"),
@@ -29,7 +29,14 @@ it.each([
 
 it.each([
   ...["s3:s3.example.org/bucket", "b2:bucket", "b2:bucket:a/b", "gs:bucket:/", "azure:box", "swift:box:/a"],
-  ...["sftp:me@host:", "sftp://me@[::1]:2222//srv", "rest:https://host/", "rclone:remote:", "local:/mnt/usb"],
+  ...[
+    "sftp:me@host:",
+    "sftp://me@[::1]:2222//srv",
+    "rest:https://host/",
+    "rclone:remote:",
+    "/tmpdisk",
+    "local:/mnt/usb",
+  ],
 ])("%s is a repository", (repository) => {
   expect(load({ repository }).text).toBe("");
 });
@@ -42,6 +49,8 @@ it.each([
   [{ repository: "sftp:host:~/backups" }, "without ~"],
   [{ repository: "rest:host:8000" }, "rest:https://"],
   [{ repository: "rclone:remote" }, "rclone:REMOTE:PATH"],
+  [{ repository: "/tmp/restic" }, "the system deletes files"],
+  [{ repository: "sftp:me@host:/var/tmp" }, "is in /var/tmp"],
   [{ repository: "local:backups" }, "absolute path"],
 ])("%j is reported, and a fleet that has merged it still loads", (keys, advice) => {
   expect(load(keys)).toEqual({ specs: expect.any(Array), text: expect.stringContaining(advice) });
