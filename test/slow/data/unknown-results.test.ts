@@ -176,7 +176,10 @@ it.each(casesOf(RELEASE_PHASES, "the return of the data, the controller is kille
     data.commit(shopFiles(tag));
     const printed = await whileOrdering(() => followAdvice(["reconcile"], RELEASE_PHASES[phase], fault));
 
-    expect(await order(), printed).toBe(`kept by ${/rolled (it )?back/.test(printed) ? before : tag}`);
-    expect(printed).not.toContain("rollcall restore");
+    // The cut also hides the repository from the node, which then cannot bring the data back alone.
+    const needsRestore = tag.endsWith("-crash") && fault === "the link is cut";
+    const isBack = needsRestore || /rolled (it )?back/.test(printed);
+    expect(await order(), printed).toBe(`kept by ${isBack ? before : tag}`);
+    expect(printed.includes("rollcall restore"), printed).toBe(needsRestore);
   },
 );
