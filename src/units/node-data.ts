@@ -71,6 +71,14 @@ export function backupOf(roles: readonly Assignment[]): BackupSettings | null {
   return roles.map((role) => cached(backupByRole, role, () => own(role))).find(Boolean) ?? null;
 }
 
+export function repositoryAddressOf(roles: readonly Assignment[]): string | null {
+  const specs = roles
+    .filter((role) => hasRepository(backupOf([role])))
+    .flatMap(({ resources }) => resources.map(({ spec }) => spec));
+  const backup = specs.find((spec) => resourceType(spec.type).backsUp?.(spec));
+  return backup && "repository" in backup ? String(backup.repository).replace(/(.)\/$/, "$1") : null;
+}
+
 /** Gives the resources of a node what they must know about its data. Without a backup or a data directory, nothing changes. */
 export function withDataContext(roles: readonly Assignment[], node: Node, state: DesiredState): readonly Assignment[] {
   const backup = backupOf(roles);

@@ -23,6 +23,7 @@ import type { FleetHistory } from "../releases/fleet-history.ts";
 import type { DataSource } from "./data-source.ts";
 import { declaredRole, judgeCommands, judgePresentData, judgeSnapshot, mayStartMain } from "./judge-snapshot.ts";
 import type { NodeRepository } from "./node-repository.ts";
+import { findOtherRepositories, type KnownRepositories } from "./other-repositories.ts";
 import { findRepeatedRestore, isSameRestore, planVerification } from "./repeated-restore.ts";
 import { type PlannedRestore, type RestoreOrder, refusal, stepAfterFailure, stepOf } from "./restore-order.ts";
 import { needsSnapshot, refuseEmptySelection } from "./select-data.ts";
@@ -82,7 +83,8 @@ export async function planRestore(
   const needsBackups = named.length === 0 && !source?.isAnswering;
   const missing = due.filter((entry) => needsBackups && !hasBackup(entry, observed));
   const unsaved = chosen.flatMap((data) => listUnsavedStorage(data, observed));
-  if (missing.length > 0 && !order.allowsMissing) throw refuseMissing(order, missing, due.length, unsaved);
+  if (missing.length > 0 && !order.allowsMissing)
+    throw refuseMissing(order, missing, due.length, unsaved, await findOtherRepositories(observed, setting.history));
   if (unsaved.length > 0 && !order.allowsMissing) throw refuseUnsaved(order, unsaved);
 
   const planned: PlannedRestore[] = [];
@@ -377,6 +379,7 @@ function refuseMissing(
   missing: readonly DataWithSnapshots[],
   count: number,
   unsaved: readonly string[],
+  { asked, advice: others }: KnownRepositories,
 ): Error {
   const names = abbreviateList(missing.map(({ data }) => data.set.name));
   const way =
@@ -385,10 +388,10 @@ function refuseMissing(
       : stepOf({ ...order, from: null, snapshot: null, isEmpty: true }, "starts without the data");
 
   const text = "check the repository's address, or name the node that had it with --from";
-  const message = `the repository of ${missing[0]?.list.repository} has no backup of ${names}`;
+  const message = `the repository of ${missing[0]?.list.repository} has no backup of ${names} at ${asked}`;
   return unsaved.length === 0
-    ? refusal("no-backup", message, [{ do: "follow", text }, way])
-    : refusal("no-backup", `${message}; ${describeUnsaved(unsaved)}`, [FILL_STORAGE, way]);
+    ? refusal("no-backup", message, [...others, { do: "follow", text }, way])
+    : refusal("no-backup", `${message}; ${describeUnsaved(unsaved)}`, [...others, FILL_STORAGE, way]);
 }
 
 function offerBackups(order: RestoreOrder, { snapshots }: SnapshotList, count: number): Advice {

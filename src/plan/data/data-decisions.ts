@@ -10,8 +10,9 @@ import {
   hasRepository,
   storageOf,
 } from "../../resources/data/data-set.ts";
+import type { Assignment } from "../../units/contract.ts";
 import { assignmentsOf } from "../../units/index.ts";
-import { backupOf, dataOf } from "../../units/node-data.ts";
+import { backupOf, dataOf, repositoryAddressOf } from "../../units/node-data.ts";
 
 export interface DataChange {
   readonly state: DesiredState;
@@ -48,7 +49,7 @@ function decisionsOn(node: Node, before: Node | undefined, change: DataChange): 
   const isSaved = hasRepository(backup);
   const wasSaved = hasRepository(backupOf(formerRoles));
 
-  return dataOf(roles).flatMap(({ role, set }) => {
+  const ofData = dataOf(roles).flatMap(({ role, set }) => {
     const former = dataOf(formerRoles).find((data) => data.set.name === set.name)?.set;
     const statements = [
       ...(former ? describeOtherStorage(former, set) : []),
@@ -58,6 +59,22 @@ function decisionsOn(node: Node, before: Node | undefined, change: DataChange): 
     ];
     return statements.map(([code, text]) => ({ code, unit: role.unit, subject: set.name, nodes: [node.name], text }));
   });
+  return [...ofData, ...announceFirstBackup(node, roles, formerRoles)];
+}
+
+function announceFirstBackup(
+  node: Node,
+  roles: readonly Assignment[],
+  formerRoles: readonly Assignment[],
+): readonly PlanDecision[] {
+  const address = repositoryAddressOf(roles);
+  const former = repositoryAddressOf(formerRoles);
+  const unit = roles.find((role) => backupOf([role]) !== null)?.unit;
+  if (unit === undefined || address === null || address === former) return [];
+
+  const left = former === null ? "" : `; the earlier snapshots stay in ${former}, which a restore no longer reads`;
+  const text = `a first backup starts about ten minutes later, and stalls the services that write data for a moment${left}`;
+  return [{ code: "backed-up", unit, subject: address, nodes: [node.name], text }];
 }
 
 function describeOtherStorage(former: DataSet, set: DataSet): readonly Statement[] {

@@ -11,6 +11,8 @@ import { dataStatusOf, installedBackup } from "./node-records.ts";
 /** The second of two missed backups starts up to half an hour late, and takes some time. */
 const GRACE_MS = 3_600_000;
 
+const FIRST_BACKUP = `${formatCommand("backup", "NODE")} takes a first backup now`;
+
 const OLD_SCRIPT = `its timer runs the script of version 0.7.0, until ${formatCommand("backup", "role:NAME")} runs for one of the node's roles`;
 
 /** The node lists the mounts of a service without any file as `SERVICE:TARGET (empty)`. */
@@ -40,7 +42,7 @@ export function backupFacts(
     const details = {
       ...recorded,
       failure: recorded.failure ?? describeEmptyHolder(set.holders, keys),
-      note: describeRemarks(status, facts),
+      note: describeRemarks(status, status.declared !== undefined || hasStackRecord(set.name, facts), facts),
       uncovered: wasSavedEmpty(status) ? uncovered.filter((key) => !key.endsWith(EMPTY_MARK)) : uncovered,
     };
     return fact(details, overdueAt(details, backup.intervalMs, facts));
@@ -48,6 +50,10 @@ export function backupFacts(
 
   if (uncovered.length > 0) return fact({ ...NO_BACKUP, state: "not-backed-up", uncovered });
   return has("external") ? claim("another tool") : [];
+}
+
+function hasStackRecord(name: string, { stacks }: NodeFacts): boolean {
+  return stacks?.records.has(name.replace("compose:", "")) === true;
 }
 
 /** An image's own volume shows only on the node. Once a backup has looked at the stack, its result counts instead. */
@@ -92,9 +98,11 @@ export function describeSkippedDrill(status: DataStatus): string | null {
 }
 
 /** Describes what needs attention, but fails no audit. */
-function describeRemarks(status: DataStatus, facts: NodeFacts): string | null {
+function describeRemarks(status: DataStatus, isDeployed: boolean, facts: NodeFacts): string | null {
   const unretired = parseTimedLine(status["aside-failure"]);
+  const isUntried = status.saved === undefined && status.failure === undefined && status.request === undefined;
   const remarks = [
+    isUntried && isDeployed && installedBackup(facts) !== null && FIRST_BACKUP,
     wasSavedEmpty(status) && "its storage had no file",
     describeSkippedDrill(status),
     unretired && status.aside && `replaced files stay in ${abbreviateList(status.aside)}: ${unretired.text}`,

@@ -106,6 +106,7 @@ main() {
   shift
   case $command in
     scheduled) run_scheduled ;;
+    first) start_first_backup ;;
     activate) mkdir -p -- "$work" && activate "$@" ;;
     reopen) is_reopening=yes && main activate "$@" ;;
     # Only the timer removes snapshots, because pruning may take hours, and a step holds the node's lock.

@@ -82,8 +82,29 @@ activate() {
   store "$home/settings" "$settings
 name $host
 since $(values_of since "$home/settings" | grep . || date +%s)" || return
-  cp -- "$file" "$home/env.new" && flush "$home/env.new" && mv -f -- "$home/env.new" "$home/env" && return 0
-  fail "$state cannot be written; is its disk full?"
+  cp -- "$file" "$home/env.new" && flush "$home/env.new" && mv -f -- "$home/env.new" "$home/env" || fail_to_write || return
+
+  # A restore takes its own first backup.
+  [ "$former_repositories" = "$repositories" ] || [ -n "${is_reopening-}" ] || schedule_first_backup
+}
+
+# The delay lets the run install the other roles. If this timer fails or a boot ends it, the audit still names the gap.
+schedule_first_backup() {
+  touch -- "$home/opened"
+  systemctl stop rollcall-backup-first.timer 2>/dev/null
+  systemd-run -q --collect --unit rollcall-backup-first --on-active 10min /bin/sh "$home/backup" first 2>/dev/null
+  return 0
+}
+
+# Starts the scheduled backup, unless all data has had an attempt since the repository was opened. Each writes `uncovered`.
+start_first_backup() {
+  local name
+  for name in $(list_data); do
+    select_data "$name" || return
+    [ -z "$(find "$own/uncovered" -newer "$home/opened" 2>/dev/null)" ] || continue
+    systemctl start --no-block rollcall-backup.service
+    return
+  done
 }
 
 # restic refuses to replace a repository, so one that was only out of reach is safe.

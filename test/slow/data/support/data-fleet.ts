@@ -176,6 +176,7 @@ export class DataFleet {
     return (await sh(this.vault, "hostname -I")).split(" ")[0];
   }
 
+  /** It also keeps the first backup of a new repository from starting in the middle of some test. */
   async #connect(node: FleetNode): Promise<void> {
     const { type, base64 } = this.vault.hostKey;
     const address = await this.#vaultAddress();
@@ -186,6 +187,7 @@ export class DataFleet {
 echo '${readFileSync(this.fleet.keyFile, "utf8")}' >vault
 echo '${address} ${type} ${base64}' >known_hosts
 printf 'Host vault\\nHostName ${address}\\nUser deploy\\nIdentityFile ~/.ssh/vault\\nKexAlgorithms curve25519-sha256\\nConnectTimeout 5\\nServerAliveInterval 3\\n' >config
+systemctl -q mask rollcall-backup-first.timer
 sync`,
     );
   }

@@ -40,12 +40,18 @@ it("a plan says nothing about storage that stays, also at another target", () =>
   expect(decide({ backup: BACKUP }, { backup: { ...BACKUP, retention: "9d" } })).toEqual([]);
 });
 
+it("a plan announces the first backup to another repository, and says where the earlier ones stay", () => {
+  const [text] = decide({ backup: BACKUP }, { backup: { ...BACKUP, repository: "/mnt/usb" } });
+  expect(text).toMatch(/a first backup starts .* stalls .* stay in s3:https:/);
+});
+
 it("a plan says what a backup covers, what it leaves out, and when it ends", () => {
   const volumes = ["data:/data", "next:/cache", "/mnt/media:/media", "/run/docker.sock:/run/docker.sock"];
   expect(decide({ volumes }, { volumes, backup: BACKUP, stack: { data: { next: "disposable" } } })).toEqual([
     "backed-up: data; each backup stalls db for a moment",
     "not-backed-up: /mnt/media; to decide that, name it under data",
     "not-backed-up: next, as data declares",
+    expect.stringContaining("a first backup starts"),
   ]);
   expect(decide({ backup: BACKUP }, {})).toEqual(["not-backed-up: its backups end; the snapshots stay"]);
 });
