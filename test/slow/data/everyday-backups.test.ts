@@ -48,7 +48,7 @@ beforeAll(async () => {
   rmSync(directory, { recursive: true });
 
   data = await DataFleet.start("data-everyday", 1, undefined, { NEXT_KEY: key });
-  await sh(data.vault, `echo '${publicKey}' >>~deploy/.ssh/authorized_keys`);
+  await sh(data.vault, `echo '${publicKey}' >>$(sshd -T | awk '$1 == "authorizedkeysfile" { sub(/%u/, "deploy"); print $2 }')`);
   [node] = data.nodes;
   await data.registry.pushApp("1.0");
   data.commit({ ...notesFiles(), ...proxyFiles() }, { n1: ["notes", "proxy"] });
