@@ -14,6 +14,7 @@ import {
   findDoubtfulVersion,
   findFailureOutsideRoleFiles,
 } from "./ambiguity.ts";
+import { followLayout } from "./follow-layout.ts";
 import type { GitPorts } from "./git-ports.ts";
 import { type CommitRange, NO_FILES, type PreparedRevert, type RevertSource, readRange } from "./prepare-commit.ts";
 import {
@@ -112,7 +113,8 @@ async function sourceOf(
 
   const release = await ports.findLastGoodRelease(observedState);
   if (release !== undefined) {
-    const { commit, unitDigest, at } = release.latest;
+    const { unitDigest, at } = release.latest;
+    const commit = await followLayout(ports, unit, release.latest.commit);
     return {
       commit,
       why: `${unit} returns to ${rolloutId(unit, unitDigest)}, verified ${at}`,

@@ -9,6 +9,7 @@ import { renderAlike } from "../../../plan/releases/rendering.ts";
 import type { FileWrite } from "../../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import { unreadableVersion } from "../rollback-request.ts";
+import { followLayout } from "./follow-layout.ts";
 import type { GitPorts } from "./git-ports.ts";
 import { revertParts } from "./revert-parts.ts";
 import {
@@ -38,7 +39,8 @@ export async function withReleasesUndone(
   spans: readonly ReleaseSpan[],
 ): Promise<RevertWrites> {
   let revert = given;
-  for (const { unit, target, releases, changes } of spans) {
+  for (const { unit, target: logged, releases, changes } of spans) {
+    const target = await followLayout({ repository, history }, unit, logged, releases[0] ?? logged);
     const named = await keysChangedBy(changes?.map(({ commit }) => commit) ?? releases, { repository, history });
     let undone: DesiredFiles | undefined;
     for (const commit of releases.toReversed()) {

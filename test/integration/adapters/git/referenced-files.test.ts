@@ -12,7 +12,9 @@ import { commitCommand } from "../../../../src/commands/next-step-to-main.ts";
 import { pathFilterFindings } from "../../../../src/commands/repository/workflow-findings.ts";
 import { runWorkflows } from "../../../../src/commands/repository/workflows.ts";
 import { runRevert } from "../../../../src/commands/revert/revert.ts";
+import { withReleasesUndone } from "../../../../src/engine/rollback/revert/undone-releases.ts";
 import { DESIRED_DIRECTORIES } from "../../../../src/model/desired-paths.ts";
+import { realPathOf } from "../../../../src/ports/desired-files.ts";
 import { gitFleet, temporaryDirectory } from "../../../support/desired/git-fleet.ts";
 import { node } from "../../../support/desired/text-files.ts";
 
@@ -185,6 +187,19 @@ it("the revert of a move takes the files back", async () => {
   expect(git("diff", "--stat", first, "HEAD")).toBe("");
   await revert("HEAD");
   expect(git("diff", "--name-status", copied, "HEAD")).toBe(`A\t${COMPOSE}\n`);
+});
+
+it("the revert of a release keeps an earlier move of its stack, which no log has", async () => {
+  const fleet = createRepository();
+  const copy = `infra/${LISTED}compose.yaml`;
+  const target = fleet.commit({ ...fleet.manifest("wiki"), [COMPOSE]: null, [copy]: compose(1) });
+  fleet.commit({ ...fleet.manifest("/stacks/wiki"), [COMPOSE]: compose(1), [copy]: null });
+  const releases = [fleet.commit({ [COMPOSE]: compose(2) })];
+
+  const now = await fleet.repository.workingTree();
+  const { writes } = await withReleasesUndone(fleet, now, { writes: [] }, [{ unit: "role:web", target, releases }]);
+  const written = writes.map(({ path, text }) => [realPathOf(now, path), Buffer.from(text).toString()]);
+  expect(written).toEqual([[fleet.real(COMPOSE), compose(1)]]);
 });
 
 it("the revert of one role increments the written version of another that shares the file", async () => {
