@@ -9,6 +9,9 @@ export const BACKUP_STATES = ["checked", "drilled", "backed-up", "claimed", "not
 /** For data whose backup nobody expects of this node. */
 export const NEVER_OVERDUE = "9999-12-31T00:00:00.000Z";
 
+/** The node lists the mounts of a service without any file as `SERVICE:TARGET (empty)`. */
+export const EMPTY_MARK = " (empty)";
+
 export interface BackupDetails {
   readonly state: (typeof BACKUP_STATES)[number];
   readonly backed_up_at: string | null;
@@ -46,11 +49,14 @@ export const backups: AgingKind<BackupDetails> = {
   variant: ({ state, failure, note, uncovered }) => JSON.stringify([state, failure, note, uncovered]),
   remark: ({ state, note }) => (state === "claimed" ? null : note),
   describe: ({ name, nodes, overdue, details: [oldest] }) => {
-    const { failure, uncovered } = oldest;
+    const { failure } = oldest;
+    const uncovered = oldest.uncovered.filter((key) => !key.endsWith(EMPTY_MARK));
+    const empty = oldest.uncovered.filter((key) => key.endsWith(EMPTY_MARK)).map((key) => key.replace(EMPTY_MARK, ""));
     const missed = "two scheduled backups have passed without one that succeeded";
     return [
       `${name} on ${nodes} ${describeState(oldest)}`,
       ...(uncovered.length === 0 ? [] : [`not backed up: ${abbreviateList(uncovered)}`]),
+      ...(empty.length === 0 ? [] : [`no file in ${abbreviateList(empty)}`]),
       ...(overdue ? [failure ?? `${missed}; see systemctl status rollcall-backup there`] : []),
     ].join("; ");
   },

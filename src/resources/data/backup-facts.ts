@@ -1,7 +1,7 @@
 import { abbreviateList } from "../../kit/text.ts";
 import type { StatedFact } from "../../model/aging/aging-facts.ts";
-import { type BackupDetails, NEVER_OVERDUE } from "../../model/aging/backups.ts";
-import { type DataStatus, parseTimedLine, wasSavedEmpty } from "../../model/data/data-status.ts";
+import { type BackupDetails, NEVER_OVERDUE, EMPTY_MARK } from "../../model/aging/backups.ts";
+import { type DataStatus, parseTimedLine } from "../../model/data/data-status.ts";
 import { formatCommand } from "../../model/next-step.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { isAnonymousVolume } from "../compose/data/moved-data.ts";
@@ -11,12 +11,9 @@ import { dataStatusOf, installedBackup } from "./node-records.ts";
 /** The second of two missed backups starts up to half an hour late, and takes some time. */
 const GRACE_MS = 3_600_000;
 
-const FIRST_BACKUP = `${formatCommand("backup", "NODE")} takes a first backup now`;
+const FIRST_BACKUP = `its first backup is still due; ${formatCommand("backup", "NODE")} takes it now`;
 
 const OLD_SCRIPT = `its timer runs the script of version 0.7.0, until ${formatCommand("backup", "role:NAME")} runs for one of the node's roles`;
-
-/** The node lists the mounts of a service without any file as `SERVICE:TARGET (empty)`. */
-const EMPTY_MARK = " (empty)";
 
 const NO_BACKUP = { backed_up_at: null, drilled_at: null, failure: null, note: null, uncovered: [] } as const;
 
@@ -43,7 +40,7 @@ export function backupFacts(
       ...recorded,
       failure: recorded.failure ?? describeEmptyHolder(set.holders, keys),
       note: describeRemarks(status, status.declared !== undefined || hasStackRecord(set.name, facts), facts),
-      uncovered: wasSavedEmpty(status) ? uncovered.filter((key) => !key.endsWith(EMPTY_MARK)) : uncovered,
+      uncovered,
     };
     return fact(details, overdueAt(details, backup.intervalMs, facts));
   }
@@ -103,7 +100,6 @@ function describeRemarks(status: DataStatus, isDeployed: boolean, facts: NodeFac
   const isUntried = status.saved === undefined && status.failure === undefined && status.request === undefined;
   const remarks = [
     isUntried && isDeployed && installedBackup(facts) !== null && FIRST_BACKUP,
-    wasSavedEmpty(status) && "its storage had no file",
     describeSkippedDrill(status),
     unretired && status.aside && `replaced files stay in ${abbreviateList(status.aside)}: ${unretired.text}`,
     installedBackup(facts)?.hasOldScript && OLD_SCRIPT,

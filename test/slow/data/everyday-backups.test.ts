@@ -48,7 +48,7 @@ beforeAll(async () => {
   rmSync(directory, { recursive: true });
 
   data = await DataFleet.start("data-everyday", 1, undefined, { NEXT_KEY: key });
-  await sh(data.vault, `echo '${publicKey}' >>$(sshd -T | awk '$1 == "authorizedkeysfile" { sub(/%u/, "deploy"); print $2 }')`);
+  await sh(data.vault, `echo '${publicKey}' >>/etc/ssh/fleet_authorized_keys`);
   [node] = data.nodes;
   await data.registry.pushApp("1.0");
   data.commit({ ...notesFiles(), ...proxyFiles() }, { n1: ["notes", "proxy"] });
@@ -60,7 +60,8 @@ afterAll(() => data?.stop());
 
 it("the timer saves and drills storage that has always been empty", async () => {
   expect(await data.night(node), await sh(node, "journalctl -u rollcall-backup -o cat")).toBe("success");
-  expect(await data.run(0, "audit")).not.toContain("not backed up");
+  expect(await data.run(0, "audit")).not.toContain("needs attention");
+  expect(await data.run(0, "board")).toMatch(/compose:proxy on n1 was backed up [^;]*; no file in app:\/data/);
 });
 
 it("one command saves the node, the board remembers that, and one command restores it", async () => {

@@ -34,12 +34,12 @@ afterAll(() => data?.stop());
 
 it("a new repository gets one first backup, and the audit warns until then", async () => {
   expect(await timer()).toBe("active");
-  expect(await data.run(0, "audit")).toContain("directory:/var/lib/wiki on n1 is not backed up");
+  expect(await data.run(0, "audit")).toContain("its first backup is still due");
 
   await elapse();
   const snapshots = await data.snapshotFiles("n1");
   expect(snapshots).not.toEqual([]);
-  expect(await data.run(0, "audit")).not.toContain("not backed up");
+  expect(await data.run(0, "audit")).not.toContain("still due");
 
   await elapse();
   expect(await data.snapshotFiles("n1")).toEqual(snapshots);
@@ -54,7 +54,7 @@ it("so does another address, but no other setting", async () => {
   merge('repository: "sftp:vault:other"');
   await data.run(0, "reconcile");
   expect(await timer()).toBe("active");
-  expect(await data.run(0, "audit")).toContain("is not backed up");
+  expect(await data.run(0, "audit")).toContain("its first backup is still due");
 });
 
 it("if the node is lost before that, the refusals lead to the earlier address", async () => {

@@ -268,7 +268,7 @@ describe("a stack inside a data directory", () => {
     expect(await listing("compose:blog")).not.toContain("lock");
     await data.run(0, "backup", "role:blog");
     const board = await data.run(0, "board");
-    expect(board).toContain("not backed up: blog_books, db:/wrong (empty)");
+    expect(board).toContain("not backed up: blog_books; no file in db:/wrong");
     expect(board).not.toContain("conf.d");
   });
 
