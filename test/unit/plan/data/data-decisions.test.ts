@@ -64,6 +64,7 @@ it("data names paths with the Compose file's variables, and leaves out subdirect
   expect(decide({ volumes, stack: { env } }, { volumes, backup: BACKUP, stack: { env, data } })).toEqual([
     "backed-up: data, /mnt/media/x; each backup stalls db for a moment",
     "not-backed-up: $MEDIA/x/thumbs, data/cache/, as data declares",
+    expect.stringContaining("a first backup starts"),
   ]);
 });
 
