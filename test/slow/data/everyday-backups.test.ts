@@ -119,9 +119,11 @@ const REFUSED = [
   ["/mnt/small/new", "MB free"],
   ["/opt/new --path notes/none", "nothing at that path"],
   ["/opt/new --snapshot 0123abcd", "has no snapshot"],
-  ["/opt/new --path ../etc", "without .."],
-  ["new", "absolute path"],
 ];
+
+it.each(["new", "/opt/../new", "/opt/new --path ../etc", "/opt/new --empty"])("--into %s is a usage error", (words) =>
+  extract(64, ...words.split(" ")),
+);
 
 it.each(sampled(REFUSED, (_, index) => index < 2))("--into %s is refused, and leaves nothing", async (words, cause) => {
   await sh(
@@ -148,7 +150,8 @@ it("the audit names a written volume that belongs to no stack", async () => {
 if (isDeep)
   it("--into writes a dump as one file, beside the role's other data", async () => {
     const files = notesFiles('data: { ./db: { service: app, dump: "echo rows", load: "cat >/db/rows" } }', '"./db:/db"');
-    data.commit(files);
+    const path = "host-roles/notes/files/notes/compose.yaml";
+    data.commit({ ...files, [path]: files[path].replace("init: true", '$&\n    healthcheck: { test: "true", interval: 2s }') });
     await data.run(0, "reconcile");
     await data.run(0, "backup", "role:notes");
     await extract(0, "/opt/dumped");
