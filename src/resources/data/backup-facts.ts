@@ -1,6 +1,6 @@
 import { abbreviateList } from "../../kit/text.ts";
 import type { StatedFact } from "../../model/aging/aging-facts.ts";
-import { type BackupDetails, NEVER_OVERDUE, EMPTY_MARK } from "../../model/aging/backups.ts";
+import { type BackupDetails, EMPTY_MARK, NEVER_OVERDUE } from "../../model/aging/backups.ts";
 import { type DataStatus, parseTimedLine } from "../../model/data/data-status.ts";
 import { formatCommand } from "../../model/next-step.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";

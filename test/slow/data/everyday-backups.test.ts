@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import type { FleetNode } from "../../fleet/fleet-node.ts";
 import { findExample } from "../../support/docs/code-blocks.ts";
-import { sampled, isDeep } from "../../tiers.ts";
+import { isDeep, sampled } from "../../tiers.ts";
 import { sh } from "../compose/support/docker-node.ts";
 import { REGISTRY } from "../compose/support/registry.ts";
 import { DataFleet } from "./support/data-fleet.ts";
@@ -149,9 +149,15 @@ it("the audit names a written volume that belongs to no stack", async () => {
 
 if (isDeep)
   it("--into writes a dump as one file, beside the role's other data", async () => {
-    const files = notesFiles('data: { ./db: { service: app, dump: "echo rows", load: "cat >/db/rows" } }', '"./db:/db"');
+    const files = notesFiles(
+      'data: { ./db: { service: app, dump: "echo rows", load: "cat >/db/rows" } }',
+      '"./db:/db"',
+    );
     const path = "host-roles/notes/files/notes/compose.yaml";
-    data.commit({ ...files, [path]: files[path].replace("init: true", '$&\n    healthcheck: { test: "true", interval: 2s }') });
+    data.commit({
+      ...files,
+      [path]: files[path].replace("init: true", '$&\n    healthcheck: { test: "true", interval: 2s }'),
+    });
     await data.run(0, "reconcile");
     await data.run(0, "backup", "role:notes");
     await extract(0, "/opt/dumped");

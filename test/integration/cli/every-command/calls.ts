@@ -19,6 +19,7 @@ const NEWER_CALLS: CommandGroups = [
   ["release role:store --set TAG=2 --dry-run", "revert role:front"],
   ["secret import --prefix shop"],
   ["backup role:store --list", "backup role:store", "restore n3 --dry-run"],
+  ["backup n3", "restore role:store n3 --into /var/tmp/restored"],
   ["agent status", "agent doctor", "agent verify", "rollback parcel:api-2 --reason back"],
   ["manual", "manual secrets#rotation", "manual rotate key"],
   ["parcel proof true", "parcel new later --kind patch", "parcel register later"],
