@@ -161,7 +161,7 @@ if (isDeep)
     await data.run(0, "reconcile");
     await data.run(0, "backup", "role:notes");
     await extract(0, "/opt/dumped");
-    expect(await sh(node, `cd /opt/dumped; ls .${NOTES}/note1 >/dev/null && cat srv/notes/db.dump`)).toBe("rows");
+    expect(await sh(node, `cd /opt/dumped; ls .${NOTES}/starts >/dev/null && cat srv/notes/db.dump`)).toBe("rows");
   });
 
 it("empty storage fails under holds_data, and once it has had a file", async () => {
