@@ -1,3 +1,4 @@
+import { type ProbeQuery } from "../model/node/probe.ts";
 import type { z } from "zod";
 import type { RefusalIfNew } from "../kit/diagnostic.ts";
 import type { StatedFact } from "../model/aging/aging-facts.ts";
@@ -424,4 +425,8 @@ export interface DataCapability<Resource> {
   hasImageVolumes?(resource: Resource, facts: NodeFacts): boolean | null;
   /** Returns whether rollcall has deployed the resource on this machine. */
   isDeployed(resource: Resource, facts: NodeFacts): boolean;
+  /** Returns the queries that `describeLeftData` needs. */
+  leftDataQueries(resource: Resource): readonly ProbeQuery[];
+  /** Describes the undeclared data beside which its first start would be empty, as after a rename, or returns null. */
+  describeLeftData(resource: Resource, facts: NodeFacts, isDeclared: (name: string) => boolean): string | null;
 }

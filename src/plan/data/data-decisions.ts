@@ -3,13 +3,7 @@ import { groupBy } from "../../kit/group-by.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { affectedNodes } from "../../model/document/affected-nodes.ts";
 import type { PlanDecision, PlannedUnit } from "../../model/document/plan-document.ts";
-import {
-  type DataSet,
-  type DeclaredStorage,
-  findLoadedStorage,
-  hasRepository,
-  storageOf,
-} from "../../resources/data/data-set.ts";
+import { type DataSet, type DeclaredStorage, findLoadedStorage, hasRepository, storageOf, lastingStorageOf } from "../../resources/data/data-set.ts";
 import type { Assignment } from "../../units/contract.ts";
 import { assignmentsOf } from "../../units/index.ts";
 import { backupOf, dataOf, repositoryAddressOf } from "../../units/node-data.ts";
@@ -52,7 +46,7 @@ function decisionsOn(node: Node, before: Node | undefined, change: DataChange): 
   const ofData = dataOf(roles).flatMap(({ role, set }) => {
     const former = dataOf(formerRoles).find((data) => data.set.name === set.name)?.set;
     const statements = [
-      ...(former ? describeOtherStorage(former, set) : []),
+      ...(former ? describeOtherStorage(former, set) : describeDroppedData(dropped, set)),
       ...describeMissingData(node.name, set, backup !== null, change),
       ...(isSaved ? describeCoverage(wasSaved ? former : undefined, set) : []),
       ...(wasSaved && !isSaved && former ? describeEndOfBackups(former) : []),
@@ -101,6 +95,24 @@ function describeOtherStorage(former: DataSet, set: DataSet): readonly Statement
       return [["other-storage", `${place} ${change}, whose data stays on the node, and is not copied`]];
     }),
   );
+}
+
+/** Only the node knows which storage has files, so a plan names every likely rename. */
+function describeDroppedData(dropped: readonly DataSet[], set: DataSet): readonly Statement[] {
+  const usesOf = (own: DataSet, { places }: DeclaredStorage): readonly string[] =>
+    places.length === 0 ? own.writers : places.map((place) => place.slice(place.indexOf(":")));
+  const uses = new Set(lastingStorageOf(set).flatMap((storage) => usesOf(set, storage)));
+
+  return dropped.flatMap((former): readonly Statement[] => {
+    const left = lastingStorageOf(former)
+      .filter((storage) => usesOf(former, storage).some((use) => uses.has(use)))
+      .filter(({ source }) => source === null || !set.storage.some((storage) => storage.source === source));
+    if (left.length === 0) return [];
+
+    const sources = abbreviateList(left.map(({ source, key }) => source ?? key));
+    const text = `it does not get ${sources} of ${former.name}, whose data stays on the node; for a rename, keep the former name and path`;
+    return [["other-storage", text]];
+  });
 }
 
 function describeMissingData(node: string, set: DataSet, hasBackup: boolean, change: DataChange): readonly Statement[] {

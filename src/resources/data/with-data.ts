@@ -1,17 +1,12 @@
+import { unsatisfiableFinding } from "../unsatisfiable.ts";
+import { FirstStart } from "./first-start.ts";
 import { sha256Hex } from "../../kit/digest.ts";
 import { RESTORE } from "../../model/data/data-status.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
 import { declareData } from "../../shell/backup/backup-operations.ts";
 import { DATA_STATUSES } from "../../shell/backup/backup-queries.ts";
-import type {
-  Action,
-  DataCapability,
-  DeclaredResource,
-  ResourceFinding,
-  ResourceSpec,
-  ResourceType,
-} from "../contract.ts";
+import { type Action, type DataCapability, type DeclaredResource, type ResourceFinding, type ResourceSpec, type ResourceType, type CompareContext } from "../contract.ts";
 import { driftFinding } from "../drift-finding.ts";
 import { findAwaitedData, mayAwaitData } from "./awaited-data.ts";
 import { backupFacts } from "./backup-facts.ts";
@@ -45,16 +40,35 @@ export function withData<R extends ResourceSpec>(
   const isDeferred = (resource: DeclaredResource<R>, facts: NodeFacts): boolean =>
     !data.isDeployed(resource, facts) && data.setOf(resource)?.isStopped === true;
 
+  const refuseEmptyStart = (
+    finding: ResourceFinding | null,
+    resource: DeclaredResource<R>,
+    facts: NodeFacts,
+    { siblings, everyResource = siblings }: CompareContext,
+  ): ResourceFinding | null => {
+    const set = finding?.severity === "error" || resource.isDataUndeclared ? null : data.setOf(resource);
+    if (set === null || !new FirstStart(resource, set, data, facts).isUndecided) return finding;
+
+    const alike = everyResource.filter((other): other is DeclaredResource<R> => other.spec.type === resource.spec.type);
+    const isDeclared = (name: string): boolean => alike.some((other) => data.nameOf(other) === name && data.setOf(other) !== null);
+    const left = data.describeLeftData(resource, facts, isDeclared);
+    return left === null ? finding : unsatisfiableFinding("data-would-move", left);
+  };
+
   return {
     ...type,
     data,
     queries: (spec, secrets, bound = { role: "", spec, content: null }) => {
       const own = type.queries(spec, secrets, bound);
-      if (!mayAwaitData(bound) && !data.setOf(bound)?.declaration) return own;
-      return { ...own, probes: [...(own.probes ?? []), DATA_STATUSES, INSTALLED_BACKUP] };
+      const set = data.setOf(bound);
+      const probes = [
+        ...(set === null ? [] : data.leftDataQueries(bound)),
+        ...(mayAwaitData(bound) || set?.declaration ? [DATA_STATUSES, INSTALLED_BACKUP] : []),
+      ];
+      return probes.length === 0 ? own : { ...own, probes: [...(own.probes ?? []), ...probes] };
     },
     compare: (resource, facts, context) => {
-      if (isDeferred(resource, facts)) return type.compare(resource, facts, context);
+      if (isDeferred(resource, facts)) return refuseEmptyStart(type.compare(resource, facts, context), resource, facts, context);
 
       const set = mayAwaitData(resource) ? data.setOf(resource) : null;
       const finding = (set && findAwaitedData(resource, set, data, facts)) ?? type.compare(resource, facts, context);

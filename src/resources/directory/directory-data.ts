@@ -3,7 +3,7 @@ import { DATA_NAME, RESTORE, wasSavedEmpty } from "../../model/data/data-status.
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { type ProbeQuery, probeAnswerLines } from "../../model/node/probe.ts";
 import { holdWriters, restoreDirectoryData, TRANSFER_MS } from "../../shell/backup/backup-operations.ts";
-import { DIRECTORY_FILLING } from "../../shell/backup/backup-queries.ts";
+import { DIRECTORY_FILLING, OTHER_DIRECTORIES } from "../../shell/backup/backup-queries.ts";
 import { DATABASE_DIRECTORY } from "../compose/data/data-services.ts";
 import type {
   Action,
@@ -29,10 +29,11 @@ import {
 export const directoryDataSchema = z
   .strictObject({
     written_by: z.array(z.string().regex(/^[\w:.@-]+\.service$/, "must be a full unit name such as notes.service")),
+    start_empty: z.array(z.string().startsWith("/", "must be the path that data-would-move has named")).optional(),
   })
   .optional()
   .describe(
-    "`{ written_by: [UNIT…] }` marks its content as [data](../../guides/backups.md). Those services stall during a backup, and stop for a restore.",
+    "`{ written_by: [UNIT…] }` marks its content as [data](../../guides/backups.md). Those services stall during a backup, and stop for a restore. `start_empty: [PATH…]` lets it start empty beside their former data directories.",
   );
 
 interface DataDirectory extends PathDeclaration {
@@ -80,7 +81,28 @@ export const DIRECTORY_DATA: DataCapability<Declared> = {
   withSiblings: withDeclaredFiles,
   fillingOf,
   isDeployed: (resource, facts) => dataStatusOf(nameOf(resource), facts).declared !== undefined,
+  leftDataQueries: ({ spec }) => [{ probe: OTHER_DIRECTORIES, key: spec.path }],
+  describeLeftData,
 };
+
+function describeLeftData({ spec }: Declared, facts: NodeFacts, isDeclared: (name: string) => boolean): string | null {
+  const { path, data } = spec;
+  if (data === undefined || fillingOf(path, facts) === "filled") return null;
+
+  const left = probeAnswerLines({ probe: OTHER_DIRECTORIES, key: path }, facts)
+    .map((line) => line.slice(0, 500).split(" "))
+    .map(([writer = "", former = ""]) => ({ writer, former }))
+    .filter(({ writer, former }) => data.written_by.includes(writer) && !isDeclared(`directory:${former}`));
+  const first = left.find(({ former }) => !data.start_empty?.includes(former));
+  if (first === undefined) return null;
+
+  const waivers = [...new Set(left.map(({ former }) => former))].join(", ");
+  return [
+    `${first.writer} kept its data in ${first.former}, and would start without it`,
+    `to keep that data, write path: ${first.former}, or copy the data`,
+    `to start without it, add start_empty: [${waivers}] under data`,
+  ].join("; ");
+}
 
 export function fillingQueries({ path, data }: DataDirectory): readonly ProbeQuery[] {
   return data === undefined ? [] : [{ probe: DIRECTORY_FILLING, key: path }];

@@ -36,7 +36,7 @@ done 2>/dev/null`,
   simulate: simulated.readSettings,
 });
 
-const FILLING_FUNCTIONS = `${dataFilesScript}\n${fillingScript}`;
+export const FILLING_FUNCTIONS = `${dataFilesScript}\n${fillingScript}`;
 
 /** The key is a directory. The answer is `declared` if it has only links and files that roles have written. */
 export const DIRECTORY_FILLING: Probe = defineProbe({
@@ -48,7 +48,22 @@ done`,
   simulate: simulated.readFilling,
 });
 
-/** The same for a mounted file or directory, with the key `STACK PATH`. It is read only until the stack has a record. */
+/** The key is a data directory. Until it is deployed, the answer has `WRITER PATH` for each other one that has data. */
+export const OTHER_DIRECTORIES: Probe = defineProbe({
+  name: "other-directories",
+  script: `${FILLING_FUNCTIONS}
+for rc_my_key; do
+[ ! -f "$rc_state/data/directory:$(printf %s "$rc_my_key" | tr / %)/declared" ] || continue
+for rc_my_file in "$rc_state"/data/directory:*/declared; do
+rc_my_path=$(sed -n 's/^path //p' "$rc_my_file" 2>/dev/null)
+[ "$(rc_print_filling "$rc_my_path")" = filled ] || continue
+sed -n 's/^writer //p' "$rc_my_file" | while IFS= read -r rc_line; do rc_answer "$rc_my_key" "$rc_line $rc_my_path"; done
+done
+done`,
+  simulate: () => [],
+});
+
+/** Reads the filling of a mounted file or directory, with the key `STACK PATH`. It is read only until the stack has a record. */
 export const MOUNT_FILLING: Probe = defineProbe({
   name: "mount-filling",
   script: `${FILLING_FUNCTIONS}

@@ -1,3 +1,4 @@
+import { NOTE_LEFT_DATA } from "./data/left-data.ts";
 import type {
   ImagePull,
   NetworkCreation,
@@ -130,12 +131,13 @@ export const listFiles = defineOperation<StackFileList>("list-stack-files", {
 export const removeStack = defineOperation<{ readonly name: string }>("remove-stack", {
   shell: ({ name }) =>
     inTurn([
+      `rc_st_note_left_data ${quote(name)}`,
       `rc_st_take_down ${quote(name)}`,
       'rm -f -- "$rc_st_record" "$rc_st_record.earlier"',
       "rc_st_prune",
       'rm -rf -- "$rc_st_record".*',
     ]),
-  functions: [...COMPOSE, ...START_FIRST_FUNCTIONS, removeStackScript, stackImagesScript],
+  functions: [...COMPOSE, ...START_FIRST_FUNCTIONS, ...NOTE_LEFT_DATA, removeStackScript, stackImagesScript],
   simulate: simulated.simulateStackRemoval,
   inverse: () => "removes a stack",
   runsProgram: true,

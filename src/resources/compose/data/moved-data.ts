@@ -36,9 +36,14 @@ export function describeMovedData(
   for (const container of containers.filter(isFormer)) {
     const [held] = dataMounts(container).filter((mount) => !isShipped(mount, services));
     if (held !== undefined)
-      return `in the project ${container.stack}, ${describeMount(container, held)}; keep that name, or first remove that project with state: absent and move its data`;
+      return `in the project ${container.stack}, ${describeMount(container, held)}; ${describeKeeping(container.stack, container.directory)}, or first remove that project with state: absent and move its data`;
   }
   return null;
+}
+
+/** Prints the keys with which a renamed role keeps its stack. */
+export function describeKeeping(name: string, directory: string): string {
+  return `to keep that data, give the stack name: ${name} and path: ${directory}`;
 }
 
 export function isSystemPath(path: string): boolean {

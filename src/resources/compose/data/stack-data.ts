@@ -1,3 +1,4 @@
+import { describeLeftData, leftDataQueries } from "./left-data.ts";
 import { RESTORE, SKIPS_JOBS } from "../../../model/data/data-status.ts";
 import type { NodeFacts } from "../../../model/node/node-facts.ts";
 import type { PlannedContainer } from "../../../model/node/planned-container.ts";
@@ -71,6 +72,8 @@ export const STACK_DATA: DataCapability<Stack> = {
     const isComplete = services.every(({ name }) => containers.some(({ service }) => service === name));
     return isComplete ? false : null;
   },
+  leftDataQueries: ({ spec }) => leftDataQueries(spec),
+  describeLeftData: ({ spec }, facts, isDeclared) => describeLeftData(spec, facts, isDeclared),
   isDeployed: ({ spec }, facts) => {
     const { stacks } = facts;
     if (stacks === undefined || stacks.records.has(spec.name)) return true;

@@ -35,6 +35,13 @@ it.each([
   expect(decide({}, { volumes })).toEqual([expect.stringContaining(`other-storage: ${text}`)]);
 });
 
+it("a plan names the data that a renamed stack does not get", () => {
+  const stack = { name: "store" };
+  expect(decide({}, { stack })).toEqual([expect.stringContaining("does not get shop_data of compose:shop")]);
+  expect(decide({}, { stack, volumes: ["data:/other"] })).toEqual([]);
+  expect(decide({ volumes: ["/opt/a:/data"] }, { stack, volumes: ["/opt/a:/data"] })).toEqual([]);
+});
+
 it("a plan says nothing about storage that stays, also at another target", () => {
   expect(decide({}, { volumes: ["data:/var/data", "next:/more"] })).toEqual([]);
   expect(decide({ backup: BACKUP }, { backup: { ...BACKUP, retention: "9d" } })).toEqual([]);

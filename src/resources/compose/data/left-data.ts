@@ -1,0 +1,131 @@
+import { sha256Hex } from "../../../kit/digest.ts";
+import { groupBy } from "../../../kit/group-by.ts";
+import { buildHashOf } from "../../../model/node/image-build.ts";
+import type { NodeFacts } from "../../../model/node/node-facts.ts";
+import { type ProbeQuery, probeAnswerLines } from "../../../model/node/probe.ts";
+import { repositoryName } from "../../../model/node/servers.ts";
+import type { MountFact } from "../../../model/node/stack-facts.ts";
+import { LEFT_DATA } from "../../../shell/compose/data/left-data.ts";
+import { lastingStorageOf } from "../../data/data-set.ts";
+import { type ComposeSpec, modelOf, stackServiceName } from "../compose-spec.ts";
+import type { ServiceModel } from "../project/stack-model.ts";
+import { isDatabase } from "./data-services.ts";
+import { describeKeeping, describeSource, isAnonymousVolume, isSystemPath } from "./moved-data.ts";
+
+/** A stack that rollcall has deployed on a node, and that is no longer declared there. */
+interface LeftStack {
+  readonly name: string;
+  readonly directory: string;
+  readonly services: readonly LeftService[];
+}
+
+interface LeftService {
+  readonly name: string;
+  readonly image: string;
+  /** The mounts that have data. */
+  readonly mounts: readonly MountFact[];
+}
+
+const LEFT_STACKS: ProbeQuery = { probe: LEFT_DATA, key: "-" };
+
+export function leftDataQueries(spec: ComposeSpec): readonly ProbeQuery[] {
+  const sources = lastingStorageOf(modelOf(spec)).map(({ source }) => source ?? "");
+  const fillings = sources.filter((source) => /^\P{Cc}+$/u.test(source)).map((source) => fillingQuery(spec, source));
+  return [LEFT_STACKS, { probe: LEFT_DATA, key: spec.name }, ...fillings];
+}
+
+function fillingQuery({ name }: ComposeSpec, source: string): ProbeQuery {
+  return { probe: LEFT_DATA, key: `${name} ${source}` };
+}
+
+/**
+ * Describes the data beside which a new stack would start empty, or returns null. It judges the node and not the commit,
+ * so it also sees a rename in two commits, and one in a retry.
+ */
+export function describeLeftData(spec: ComposeSpec, facts: NodeFacts, isDeclared: (data: string) => boolean): string | null {
+  const left = parseLeftStacks(probeAnswerLines(LEFT_STACKS, facts));
+  const missed = left
+    .filter(({ name }) => !isDeclared(stackServiceName(name)))
+    .flatMap((stack) => listMissedMounts(spec, stack, facts).map((mount) => ({ stack, ...mount })));
+  const waivers = missed.map(({ stack, service }) => `${service}@${sha256Hex(stack.name).slice(0, 8)}`);
+  const first = missed[waivers.findIndex((waiver) => !spec.start_empty?.includes(waiver))];
+  if (first === undefined) return null;
+
+  const { stack, service, source, target } = first;
+  return [
+    `${service} would start with an empty ${target}, which the stack ${stack.name} kept in ${describeSource(source)}`,
+    `${describeKeeping(stack.name, stack.directory)}, or copy the data`,
+    `to start without it, give it start_empty: [${[...new Set(waivers)].join(", ")}]`,
+  ].join("; ");
+}
+
+function listMissedMounts(
+  spec: ComposeSpec,
+  left: LeftStack,
+  facts: NodeFacts,
+): readonly (MountFact & { readonly service: string })[] {
+  const { services } = modelOf(spec);
+  const isOther = isOtherApplication(services, left);
+
+  return services
+    .filter((service) => !(isOther && service.isDatabase))
+    .flatMap((service) =>
+      left.services
+        .filter((former) => former.name === service.name || isSameSoftware(former, service))
+        .flatMap((former) => former.mounts.filter((mount) => startsEmpty(spec, service, { former, mount }, facts)))
+        .map((mount) => ({ ...mount, service: service.name })),
+    );
+}
+
+/** Unrelated stacks have the same databases, so only the other services tell them apart. */
+function isOtherApplication(services: readonly ServiceModel[], left: LeftStack): boolean {
+  const own = services.filter((service) => !service.isDatabase);
+  const others = left.services.filter(({ image }) => !isDatabase(image, []));
+  if (own.length === 0 || others.length === 0) return false;
+  return !own.some((service) => others.some((former) => isSameSoftware(former, service)));
+}
+
+/** A built image changes its name with its project. */
+function isSameSoftware(former: LeftService, service: ServiceModel): boolean {
+  const isBuilt = service.build !== null || buildHashOf(former.image) !== null;
+  return isBuilt ? former.name === service.name : repositoryName(former.image) === repositoryName(service.image);
+}
+
+function startsEmpty(
+  spec: ComposeSpec,
+  service: ServiceModel,
+  { former, mount }: { readonly former: LeftService; readonly mount: MountFact },
+  facts: NodeFacts,
+): boolean {
+  // Only the same image is known to declare the same volume.
+  const isMounted = service.mounts.some(({ target }) => target === mount.target);
+  if (!isMounted) return isAnonymousVolume(mount.source) && isSameSoftware(former, service);
+
+  const storage = lastingStorageOf(modelOf(spec)).find(({ places }) => places.includes(`${service.name}:${mount.target}`));
+  if (storage === undefined) return false;
+  return storage.source === null || probeAnswerLines(fillingQuery(spec, storage.source), facts).length === 0;
+}
+
+function parseLeftStacks(lines: readonly string[]): readonly LeftStack[] {
+  const rows = lines.slice(0, 2000).map((line) => line.slice(0, 1000).split(" "));
+  return Array.from(groupBy(rows, ([stack = ""]) => stack), ([name, own]): LeftStack => {
+    const rowsOf = (wanted: string): readonly string[][] => own.filter(([, kind]) => kind === wanted).map((row) => row.slice(2));
+    const mounts = rowsOf("mount")
+      .map(([service, target = "", ...source]) => ({ service, target: decodeTarget(target), source: source.join(" ") }))
+      .filter(({ source, target }) => !isSystemPath(source) && !isSystemPath(target));
+    const services = rowsOf("service").map(([service = "", image = ""]) => ({
+      name: service,
+      image,
+      mounts: mounts.filter((mount) => mount.service === service),
+    }));
+    return { name, directory: rowsOf("path")[0]?.join(" ") ?? "", services };
+  });
+}
+
+function decodeTarget(encoded: string): string {
+  try {
+    return decodeURIComponent(encoded.replaceAll("+", " ")).replace(/(.)\/$/, "$1");
+  } catch {
+    return encoded;
+  }
+}
