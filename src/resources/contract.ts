@@ -1,4 +1,3 @@
-import { type ProbeQuery } from "../model/node/probe.ts";
 import type { z } from "zod";
 import type { RefusalIfNew } from "../kit/diagnostic.ts";
 import type { StatedFact } from "../model/aging/aging-facts.ts";
@@ -7,6 +6,7 @@ import type { DriftAction, ResourceTypeName, Severity } from "../model/node/drif
 import type { NodeFacts } from "../model/node/node-facts.ts";
 import type { NodeOperation } from "../model/node/node-operation.ts";
 import type { NodeQueries, SecretTextQuery } from "../model/node/node-query.ts";
+import type { ProbeQuery } from "../model/node/probe.ts";
 import type { Code } from "../model/node/release-record.ts";
 import type { EarlierSecrets } from "../model/secret/earlier-secrets.ts";
 import type { ReportedFields } from "../simulation/from-report.ts";
@@ -425,6 +425,13 @@ export interface DataCapability<Resource> {
   hasImageVolumes?(resource: Resource, facts: NodeFacts): boolean | null;
   /** Returns whether rollcall has deployed the resource on this machine. */
   isDeployed(resource: Resource, facts: NodeFacts): boolean;
+  /** Names the code that may have converted its data since an earlier version, and that no record lists. `changed` is of its role. */
+  listUnrecordedCode(
+    resource: Resource,
+    earlier: Resource,
+    changed: readonly DeclaredResource[],
+    siblings: readonly DeclaredResource[],
+  ): readonly string[];
   /** Returns the queries that `describeLeftData` needs. */
   leftDataQueries(resource: Resource): readonly ProbeQuery[];
   /** Describes the undeclared data beside which its first start would be empty, as after a rename, or returns null. */

@@ -4,6 +4,7 @@ import { abbreviateList } from "../../kit/text.ts";
 import { type RollbackPin, RULES } from "../../model/observed/rollback-events.ts";
 import { withoutRevision } from "../../model/secret/managed-secret.ts";
 import { EMPTY_OBSERVED_STATE, withCurrentNodeNames } from "../../observed/observed-state.ts";
+import { describeUnrecordedCode } from "../../plan/data/unrecorded-code.ts";
 import type { DeployedVersion } from "../../plan/deployed/deployed-version.ts";
 import { concernsAccess, hasSecret } from "../../plan/deployed/revoked-resources.ts";
 import { pathsOf } from "../../plan/drift/drift.ts";
@@ -100,6 +101,7 @@ export async function reviewMoves(unit: Unit, moves: readonly Move[], fleet: Mer
     changed: restoresRules ? [RULES] : distinct(changed.map(({ id }) => id)),
     stays: distinct([
       ...remarks.map(({ remark, kept }) => remark && (kept.length > 0 ? remark + PURGED_LATER : remark)),
+      ...loaded.flatMap(({ assignment, later = assignment }) => describeUnrecordedCode(assignment, later)),
       ...moves.flatMap(({ running }) => describeSpared(running, byNode.get(running.node.name))),
     ]),
     kept: distinct(remarks.flatMap(({ kept }) => kept)),

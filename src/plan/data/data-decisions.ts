@@ -3,7 +3,14 @@ import { groupBy } from "../../kit/group-by.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { affectedNodes } from "../../model/document/affected-nodes.ts";
 import type { PlanDecision, PlannedUnit } from "../../model/document/plan-document.ts";
-import { type DataSet, type DeclaredStorage, findLoadedStorage, hasRepository, storageOf, lastingStorageOf } from "../../resources/data/data-set.ts";
+import {
+  type DataSet,
+  type DeclaredStorage,
+  findLoadedStorage,
+  hasRepository,
+  lastingStorageOf,
+  storageOf,
+} from "../../resources/data/data-set.ts";
 import type { Assignment } from "../../units/contract.ts";
 import { assignmentsOf } from "../../units/index.ts";
 import { backupOf, dataOf, repositoryAddressOf } from "../../units/node-data.ts";
@@ -42,6 +49,10 @@ function decisionsOn(node: Node, before: Node | undefined, change: DataChange): 
   const backup = backupOf(roles);
   const isSaved = hasRepository(backup);
   const wasSaved = hasRepository(backupOf(formerRoles));
+  const names = new Set(dataOf(roles).map(({ set }) => set.name));
+  const dropped = dataOf(formerRoles)
+    .map(({ set }) => set)
+    .filter(({ name }) => !names.has(name));
 
   const ofData = dataOf(roles).flatMap(({ role, set }) => {
     const former = dataOf(formerRoles).find((data) => data.set.name === set.name)?.set;

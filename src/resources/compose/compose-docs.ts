@@ -165,7 +165,11 @@ export const COMPOSE_DOCS: ResourceDocs = {
       severity: "warn",
       means: "a container runs a proxy that looks names up only once, and has no `reload_with`",
     },
-    { codes: ["image-replaced"], severity: "warn", means: "someone has given a service that holds data another image" },
+    {
+      codes: ["image-replaced"],
+      severity: "warn",
+      means: "someone has given a service that may convert data another image",
+    },
     {
       codes: ["image-replaced"],
       severity: "error",

@@ -1,16 +1,24 @@
-import { unsatisfiableFinding } from "../unsatisfiable.ts";
-import { FirstStart } from "./first-start.ts";
 import { sha256Hex } from "../../kit/digest.ts";
 import { RESTORE } from "../../model/data/data-status.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
 import { declareData } from "../../shell/backup/backup-operations.ts";
 import { DATA_STATUSES } from "../../shell/backup/backup-queries.ts";
-import { type Action, type DataCapability, type DeclaredResource, type ResourceFinding, type ResourceSpec, type ResourceType, type CompareContext } from "../contract.ts";
+import type {
+  Action,
+  CompareContext,
+  DataCapability,
+  DeclaredResource,
+  ResourceFinding,
+  ResourceSpec,
+  ResourceType,
+} from "../contract.ts";
 import { driftFinding } from "../drift-finding.ts";
+import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import { findAwaitedData, mayAwaitData } from "./awaited-data.ts";
 import { backupFacts } from "./backup-facts.ts";
 import { hasRepository } from "./data-set.ts";
+import { FirstStart } from "./first-start.ts";
 import { dataStatusOf, INSTALLED_BACKUP } from "./node-records.ts";
 import { updateEmptiness } from "./update-emptiness.ts";
 
@@ -50,7 +58,8 @@ export function withData<R extends ResourceSpec>(
     if (set === null || !new FirstStart(resource, set, data, facts).isUndecided) return finding;
 
     const alike = everyResource.filter((other): other is DeclaredResource<R> => other.spec.type === resource.spec.type);
-    const isDeclared = (name: string): boolean => alike.some((other) => data.nameOf(other) === name && data.setOf(other) !== null);
+    const isDeclared = (name: string): boolean =>
+      alike.some((other) => data.nameOf(other) === name && data.setOf(other) !== null);
     const left = data.describeLeftData(resource, facts, isDeclared);
     return left === null ? finding : unsatisfiableFinding("data-would-move", left);
   };
@@ -62,16 +71,18 @@ export function withData<R extends ResourceSpec>(
       const own = type.queries(spec, secrets, bound);
       const set = data.setOf(bound);
       const probes = [
-        ...(set === null ? [] : data.leftDataQueries(bound)),
+        ...(set === null || set.isStopped ? [] : data.leftDataQueries(bound)),
         ...(mayAwaitData(bound) || set?.declaration ? [DATA_STATUSES, INSTALLED_BACKUP] : []),
       ];
       return probes.length === 0 ? own : { ...own, probes: [...(own.probes ?? []), ...probes] };
     },
     compare: (resource, facts, context) => {
-      if (isDeferred(resource, facts)) return refuseEmptyStart(type.compare(resource, facts, context), resource, facts, context);
+      if (isDeferred(resource, facts)) return type.compare(resource, facts, context);
 
       const set = mayAwaitData(resource) ? data.setOf(resource) : null;
-      const finding = (set && findAwaitedData(resource, set, data, facts)) ?? type.compare(resource, facts, context);
+      const finding =
+        (set && findAwaitedData(resource, set, data, facts)) ??
+        refuseEmptyStart(type.compare(resource, facts, context), resource, facts, context);
       const isSettled = finding === null || (finding.verb === "noop" && finding.severity === "warn");
       if (!isSettled) return finding;
 

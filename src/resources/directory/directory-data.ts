@@ -83,7 +83,25 @@ export const DIRECTORY_DATA: DataCapability<Declared> = {
   isDeployed: (resource, facts) => dataStatusOf(nameOf(resource), facts).declared !== undefined,
   leftDataQueries: ({ spec }) => [{ probe: OTHER_DIRECTORIES, key: spec.path }],
   describeLeftData,
+  listUnrecordedCode: ({ spec }, _earlier, changed, siblings) =>
+    (spec.data?.written_by ?? []).filter((unit) =>
+      changed.some((other) => isProgram(other) && restartsUnit(other, unit, siblings)),
+    ),
 };
+
+function isProgram({ spec }: DeclaredResource): boolean {
+  if (spec.type === "file") return "mode" in spec && (Number.parseInt(String(spec.mode), 8) & 0o111) !== 0;
+  if (spec.type === "package") return "version" in spec && spec.version !== undefined;
+  return ["download", "git", "link"].includes(spec.type);
+}
+
+function restartsUnit({ spec }: DeclaredResource, unit: string, siblings: readonly DeclaredResource[]): boolean {
+  const service = siblings.find(
+    (other) => other.spec.type === "systemd_unit" && "name" in other.spec && other.spec.name === unit,
+  )?.spec;
+  const watched = service && "restart_on" in service && Array.isArray(service.restart_on) ? service.restart_on : [];
+  return watched.includes(spec.id) || spec.restarts?.some((name) => [name, `${name}.service`].includes(unit)) === true;
+}
 
 function describeLeftData({ spec }: Declared, facts: NodeFacts, isDeclared: (name: string) => boolean): string | null {
   const { path, data } = spec;

@@ -49,7 +49,11 @@ export const DIRECTORY_DOCS: ResourceDocs = {
       severity: "error",
       means: "its entries could not be listed, or a name contains a control character or is not UTF-8",
     },
-    { codes: ["data-would-move"], severity: "error", means: "it would start empty beside a data directory of the same writer that is no longer declared" },
+    {
+      codes: ["data-would-move"],
+      severity: "error",
+      means: "it would start empty beside a data directory of the same writer that is no longer declared",
+    },
     ...DATA_REASONS,
     {
       codes: ["data-missing"],

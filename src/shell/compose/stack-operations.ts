@@ -1,4 +1,3 @@
-import { NOTE_LEFT_DATA } from "./data/left-data.ts";
 import type {
   ImagePull,
   NetworkCreation,
@@ -14,6 +13,7 @@ import { defineOperation, restoreFile } from "../operations/contract.ts";
 import { quote, quoteWords } from "../text.ts";
 import buildImageScript from "./build/build-image.sh";
 import { renderBuild } from "./build/build-image.ts";
+import { NOTE_LEFT_DATA } from "./data/left-data.ts";
 import checkGrantsScript from "./project/check-grants.sh";
 import listFilesScript from "./project/list-files.sh";
 import checkStartFirstScript from "./proxy/check-start-first.sh";

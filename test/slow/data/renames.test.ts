@@ -8,10 +8,16 @@ import { DataFleet } from "./support/data-fleet.ts";
 let data: DataFleet;
 
 const onNode = (script: string) => sh(data.nodes[0], script);
-const served = () => onNode("for id in $(docker ps -q); do docker exec $id cat /data/note /files/photo || echo none; done");
+const served = () =>
+  onNode("for id in $(docker ps -q); do docker exec $id cat /data/note /files/photo || echo none; done");
 
 function release(code: number, role: string, resource: object = {}, keys: object = {}) {
-  const app = { image: `${REGISTRY}/app:1.0`, init: true, command: ["sleep", "6000"], volumes: ["data:/data", "./files:/files"] };
+  const app = {
+    image: `${REGISTRY}/app:1.0`,
+    init: true,
+    command: ["sleep", "6000"],
+    volumes: ["data:/data", "./files:/files"],
+  };
   const resources = ["type" in resource ? resource : { type: "compose", name: role, source: "stack", ...resource }];
   const files = {
     [`host-roles/${role}.yaml`]: JSON.stringify({ role, description: "Notes.", resources, ...keys }),
@@ -37,7 +43,20 @@ it("a renamed stack does not start, and the printed keys keep its data", async (
   expect(await served()).toBe("note\nphoto");
 });
 
-it("nor does it once the old one is removed, until the printed line lets it start empty", async () => {
+if (isDeep)
+  it("an image that was started by hand outlasts a repair, until the printed commands replace it", async () => {
+    const version = () => onNode("docker exec my-notes-app-1 sh -c 'echo $VERSION'");
+    await data.registry.pushApp("2.0");
+    await onNode("cd /srv/my-notes; sed -i s/app:1.0/app:2.0/ compose.yaml; docker compose up -d");
+    await data.run(0, "apply", "n1");
+    expect(await version()).toBe("2.0");
+
+    await onNode(/run (docker compose .*?) there/.exec(await data.run(0, "audit"))[1]);
+    await data.run(0, "apply", "n1");
+    expect([await version(), await served()]).toEqual(["1.0", "note\nphoto"]);
+  });
+
+it("a renamed stack does not start once the old one is removed, until the printed line lets it start empty", async () => {
   data.commit({}, { n1: [] });
   await data.run(0, "reconcile");
   const [, waiver] = /start_empty: \[(.*?)\]/.exec(await release(1, "wiki"));
@@ -59,7 +78,11 @@ if (isDeep)
   });
 
 it("a data directory is not created beside the former one of its writer, unless it may start empty", async () => {
-  const directory = (path: string, more = {}) => ({ type: "directory", path, data: { written_by: ["ssh.service"], ...more } });
+  const directory = (path: string, more = {}) => ({
+    type: "directory",
+    path,
+    data: { written_by: ["ssh.service"], ...more },
+  });
   await release(0, "forge", directory("/var/lib/forge"));
   await onNode("echo a >/var/lib/forge/repository");
 

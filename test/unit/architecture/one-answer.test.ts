@@ -20,6 +20,12 @@ it.each([
   ],
   ["asks a resource whether its release is irreversible", /\.whyIrreversible\b/, ["plan/record/judge-move.ts"]],
   ["asks a resource for its code", /\.codeOf\?\.\(/, ["plan/record/role-code.ts"]],
+  [
+    "infers from a missing holds_data that a service may hold data",
+    /holds_data [!=]== undefined/,
+    // The second asks whether two containers can share a mount.
+    ["resources/compose/data/data-policy.ts", "resources/compose/proxy/start-first-problems.ts"],
+  ],
   ["gives a verdict on a move", /verdict: .*"needs-flag"/, ["plan/record/judge-move.ts"]],
   ["takes a cause from a message", /(?<!function )\bdecodeFailureCause\(/, ["plan/rollout/fold-rollout.ts"]],
   ["advises a revert or a rollback", /(?<!readonly )do: "(revert|roll-back-role)"/, ["plan/record/return-advice.ts"]],
@@ -32,4 +38,13 @@ it.each([
 ])("no further module %s", (_name, pattern, expected) => {
   const found = sources.filter(({ text }) => pattern.test(text)).map(({ path }) => path);
   expect(found.sort()).toEqual(expected.sort());
+});
+
+it("the judge, repairs, rollbacks and unattended merges ask the data policy, and not its inputs", () => {
+  const callers = sources.filter(({ path }) =>
+    /^(plan\/|engine\/rollback\/|resources\/compose\/.*(irreversible-release|replaced-images|service-changes|compare-stack|stack-images))/.test(
+      path,
+    ),
+  );
+  expect(callers.filter(({ text }) => /holdsData|\.rollback_data/.test(text)).map(({ path }) => path)).toEqual([]);
 });

@@ -51,7 +51,7 @@ it.each<[string, Stack]>([
     (v) => stack(tagged(v, { volumes: [`${path}:/a:ro`] })),
   ]),
   ["behind an anchor", (v) => anchored(v)],
-  ["beside a database", (v) => stack(tagged(v), {}, {}, { db: service("postgres:17") })],
+  ["beside a database that alone holds data", (v) => stack(tagged(v), { stack: { holds_data: ["db"] } }, {}, { db: service("postgres:17") })],
   [
     "of the only service of a role with a check",
     (v) => stack(tagged(v, { healthcheck: undefined }), { role: { health: ["test -e /up"] } }),
@@ -125,6 +125,7 @@ it.each<[string, Stack]>([
     (v) => stack(tagged(v, { volumes_from: ["db"] }), {}, {}, { db: service("db:1") }),
   ],
   ["is a job", (v) => stack(tagged(v, { restart: "no" }), { stack: { jobs: ["app"] } })],
+  ["may migrate the data of db", (v) => stack(tagged(v), {}, {}, { db: service("postgres:17") })],
   ["may hold data in /data", (v) => stack(tagged(v, { volumes: ["data:/data"] }), {}, { volumes: { data: {} } })],
   ["may hold data in /data", (v) => stack(tagged(v, { volumes: ["./data:/data"] }))],
   ["holds data", (v) => stack({ image: `postgres:${v}` })],

@@ -5,6 +5,7 @@ import { asText, composeMap } from "../project/compose-value.ts";
 import type { Project } from "../project/service-inputs.ts";
 import type { Mount, ServiceModel } from "../project/stack-model.ts";
 import type { StackOnNode } from "../release/stack-state.ts";
+import { dataPolicyOf } from "./data-policy.ts";
 
 /** The images that convert their data when a newer version starts, and that an older one may then be unable to read. */
 const DATABASE_IMAGE =
@@ -21,14 +22,6 @@ export function isDatabase(image: string, mounts: readonly Mount[]): boolean {
   );
 }
 
-/** Without `holds_data`, every mount that a service can write may hold its data. */
-export function describeUnknownData({ holds_data }: ComposeSpec, { mounts }: ServiceModel): readonly string[] {
-  if (holds_data !== undefined) return [];
-
-  const writable = mounts.filter(({ kind, isWritable }) => isWritable && kind !== "shipped");
-  return writable.map(({ target }) => `may hold data in ${target}; set holds_data`);
-}
-
 const SUGGESTION = "with rollback_data: true, a failed release would go back together with its data";
 
 /** Warns that a failure would return a service to its older image, although the new one may have converted its data. */
@@ -36,13 +29,13 @@ export function describeDowngradeRisk(spec: ComposeSpec, planned: readonly Plann
   const { services, storage } = modelOf(spec);
   const getsImage = (name: string): boolean =>
     planned.some((container) => container.service === name && container.from && container.to);
+  const stays = (service: ServiceModel): boolean => dataPolicyOf(spec, service).whileOpen === "stays";
 
   const unknown = services.filter(
-    (service) =>
-      !service.holdsData && !service.isJob && getsImage(service.name) && describeUnknownData(spec, service).length > 0,
+    (service) => !service.isJob && getsImage(service.name) && dataPolicyOf(spec, service).whileOpen === "undeclared",
   );
   if (unknown.length > 0) {
-    const known = services.filter(({ holdsData }) => holdsData);
+    const known = services.filter(stays);
     const names = (those: readonly ServiceModel[]): string => those.map(({ name }) => name).join(", ");
     return `a rollback would downgrade ${names(unknown)}, which may have migrated its data by then: set holds_data: [${names([...known, ...unknown])}] to prevent that, or holds_data: [${names(known)}] if it is safe; ${SUGGESTION}`;
   }
@@ -51,8 +44,9 @@ export function describeDowngradeRisk(spec: ComposeSpec, planned: readonly Plann
   if (dumped)
     return `${dumped.key} stays in use, and a new major version may need a new volume in its place; ${SUGGESTION}`;
 
-  const mayConvert = ({ name, holdsData, isJob }: ServiceModel): boolean => {
-    if (!isJob) return holdsData && getsImage(name);
+  const mayConvert = (service: ServiceModel): boolean => {
+    const { name, isJob } = service;
+    if (!isJob) return stays(service) && getsImage(name);
     return !spec.rollback_after_jobs && planned.some((container) => container.service === name && container.from);
   };
   return storage.length > 0 && services.some(mayConvert) ? SUGGESTION : undefined;

@@ -2,7 +2,8 @@ import { abbreviateList } from "../../../kit/text.ts";
 import { type Code, codePart } from "../../../model/node/release-record.ts";
 import { type ComposeSpec, modelOf, stackServiceName } from "../compose-spec.ts";
 import type { ServiceModel } from "../project/stack-model.ts";
-import { describeUnknownData } from "./data-services.ts";
+import type { StackOnNode } from "../release/stack-state.ts";
+import { dataPolicyOf } from "./data-policy.ts";
 
 /** A service that a change creates or runs again. */
 export interface ChangedService {
@@ -13,13 +14,42 @@ export interface ChangedService {
 /** Returns why a change of these services has no rollback, or null if it has one. */
 export function whyChangeIsIrreversible(spec: ComposeSpec, changed: readonly ChangedService[]): string | null {
   const databases = changed
-    .filter(({ service, replacesImage }) => service.holdsData && replacesImage)
+    .filter(({ service, replacesImage }) => replacesImage && dataPolicyOf(spec, service).whileOpen === "stays")
     .map(({ service }) => service.name);
   if (databases.length > 0) return `gives ${abbreviateList(databases)} a new image, which may convert its data`;
 
   const jobs = changed.filter(({ service }) => service.isJob).map(({ service }) => service.name);
   if (jobs.length === 0 || spec.rollback_after_jobs) return null;
   return `runs the ${jobs.length === 1 ? "job" : "jobs"} ${abbreviateList(jobs)}`;
+}
+
+/** The policy follows the storage, so a service under a new name replaces the image that last had it. */
+export function replacesRenamedImage(
+  spec: ComposeSpec,
+  { name, image, storage }: ServiceModel,
+  { record, containers }: StackOnNode,
+): boolean {
+  if (record === null || record.services.has(name)) return false;
+
+  const mounted = containers.flatMap(({ service, writableMounts }) =>
+    writableMounts.map(({ source }) => ({ service, source })),
+  );
+  return [...mounted, ...record.storage]
+    .filter(({ service }) => !modelOf(spec).services.some((declared) => declared.name === service))
+    .filter(({ source }) => storage.some((own) => own.source === source))
+    .some(({ service }) => record.services.get(service)?.image !== image);
+}
+
+/** Names the services that get another image, and that may have converted data although no record lists them. */
+export function listUnrecordedChanges(spec: ComposeSpec, earlier: ComposeSpec): readonly string[] {
+  if (spec.state !== "present" || earlier.state !== "present") return [];
+
+  const before = new Map(modelOf(earlier).services.map(({ name, image }) => [name, image]));
+  return modelOf(spec).services.flatMap((service) => {
+    const { kind, isRecorded } = dataPolicyOf(spec, service);
+    const isChanged = (before.get(service.name) ?? service.image) !== service.image;
+    return isChanged && kind === "undeclared" && !isRecorded ? [service.name] : [];
+  });
 }
 
 /** Judges the change from one declaration of a stack to a later one, without knowing the node. */
@@ -49,9 +79,9 @@ export function whyReleaseIsIrreversible(spec: ComposeSpec, earlier: ComposeSpec
     });
 
   const doubts = changed
-    .filter(({ replacesImage }) => replacesImage)
+    .filter(({ service, replacesImage }) => replacesImage && dataPolicyOf(spec, service).hasOwnData)
     .flatMap(({ service }) =>
-      describeUnknownData(spec, service).map((text) => `gives ${service.name} a new image, and it ${text}`),
+      dataPolicyOf(spec, service).doubts.map((text) => `gives ${service.name} a new image, and it ${text}`),
     );
   return whyChangeIsIrreversible(spec, changed) ?? doubts[0] ?? null;
 }
@@ -62,10 +92,7 @@ export function codeOfStack(spec: ComposeSpec): Code | null {
   const { services } = modelOf(spec);
   const jobs = services.filter(({ isJob }) => isJob && !spec.rollback_after_jobs);
   const mayConvert = (service: ServiceModel): boolean =>
-    spec.rollback_data === true ||
-    service.holdsData ||
-    jobs.includes(service) ||
-    describeUnknownData(spec, service).length > 0;
+    jobs.includes(service) || dataPolicyOf(spec, service).isRecorded;
 
   const images = services.map((service) =>
     codePart(mayConvert(service) ? "image" : "other-image", service.name, service.image),

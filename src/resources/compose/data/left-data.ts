@@ -42,7 +42,11 @@ function fillingQuery({ name }: ComposeSpec, source: string): ProbeQuery {
  * Describes the data beside which a new stack would start empty, or returns null. It judges the node and not the commit,
  * so it also sees a rename in two commits, and one in a retry.
  */
-export function describeLeftData(spec: ComposeSpec, facts: NodeFacts, isDeclared: (data: string) => boolean): string | null {
+export function describeLeftData(
+  spec: ComposeSpec,
+  facts: NodeFacts,
+  isDeclared: (data: string) => boolean,
+): string | null {
   const left = parseLeftStacks(probeAnswerLines(LEFT_STACKS, facts));
   const missed = left
     .filter(({ name }) => !isDeclared(stackServiceName(name)))
@@ -101,25 +105,35 @@ function startsEmpty(
   const isMounted = service.mounts.some(({ target }) => target === mount.target);
   if (!isMounted) return isAnonymousVolume(mount.source) && isSameSoftware(former, service);
 
-  const storage = lastingStorageOf(modelOf(spec)).find(({ places }) => places.includes(`${service.name}:${mount.target}`));
+  const storage = lastingStorageOf(modelOf(spec)).find(({ places }) =>
+    places.includes(`${service.name}:${mount.target}`),
+  );
   if (storage === undefined) return false;
   return storage.source === null || probeAnswerLines(fillingQuery(spec, storage.source), facts).length === 0;
 }
 
 function parseLeftStacks(lines: readonly string[]): readonly LeftStack[] {
   const rows = lines.slice(0, 2000).map((line) => line.slice(0, 1000).split(" "));
-  return Array.from(groupBy(rows, ([stack = ""]) => stack), ([name, own]): LeftStack => {
-    const rowsOf = (wanted: string): readonly string[][] => own.filter(([, kind]) => kind === wanted).map((row) => row.slice(2));
-    const mounts = rowsOf("mount")
-      .map(([service, target = "", ...source]) => ({ service, target: decodeTarget(target), source: source.join(" ") }))
-      .filter(({ source, target }) => !isSystemPath(source) && !isSystemPath(target));
-    const services = rowsOf("service").map(([service = "", image = ""]) => ({
-      name: service,
-      image,
-      mounts: mounts.filter((mount) => mount.service === service),
-    }));
-    return { name, directory: rowsOf("path")[0]?.join(" ") ?? "", services };
-  });
+  return Array.from(
+    groupBy(rows, ([stack = ""]) => stack),
+    ([name, own]): LeftStack => {
+      const rowsOf = (wanted: string): readonly string[][] =>
+        own.filter(([, kind]) => kind === wanted).map((row) => row.slice(2));
+      const mounts = rowsOf("mount")
+        .map(([service, target = "", ...source]) => ({
+          service,
+          target: decodeTarget(target),
+          source: source.join(" "),
+        }))
+        .filter(({ source, target }) => !isSystemPath(source) && !isSystemPath(target));
+      const services = rowsOf("service").map(([service = "", image = ""]) => ({
+        name: service,
+        image,
+        mounts: mounts.filter((mount) => mount.service === service),
+      }));
+      return { name, directory: rowsOf("path")[0]?.join(" ") ?? "", services };
+    },
+  );
 }
 
 function decodeTarget(encoded: string): string {

@@ -1,4 +1,3 @@
-import { describeLeftData, leftDataQueries } from "./left-data.ts";
 import { RESTORE, SKIPS_JOBS } from "../../../model/data/data-status.ts";
 import type { NodeFacts } from "../../../model/node/node-facts.ts";
 import type { PlannedContainer } from "../../../model/node/planned-container.ts";
@@ -12,6 +11,8 @@ import { declaredFilesIn } from "../../data/declared-files.ts";
 import { dataStatuses, dataStatusOf, hasRecordOf } from "../../data/node-records.ts";
 import { type ComposeSpec, modelOf, stackServiceName } from "../compose-spec.ts";
 import { type ContainerCommand, dependenciesOf, type Mount, type ServiceModel } from "../project/stack-model.ts";
+import { listUnrecordedChanges } from "./irreversible-release.ts";
+import { describeLeftData, leftDataQueries } from "./left-data.ts";
 import { isAnonymousVolume, isSystemPath } from "./moved-data.ts";
 
 type Stack = DeclaredResource<ComposeSpec>;
@@ -72,6 +73,7 @@ export const STACK_DATA: DataCapability<Stack> = {
     const isComplete = services.every(({ name }) => containers.some(({ service }) => service === name));
     return isComplete ? false : null;
   },
+  listUnrecordedCode: ({ spec }, earlier) => listUnrecordedChanges(spec, earlier.spec),
   leftDataQueries: ({ spec }) => leftDataQueries(spec),
   describeLeftData: ({ spec }, facts, isDeclared) => describeLeftData(spec, facts, isDeclared),
   isDeployed: ({ spec }, facts) => {

@@ -18,9 +18,11 @@ import {
   whyNotClosed,
   withClosing,
 } from "../data/closed-release.ts";
+import { dataPolicyOf } from "../data/data-policy.ts";
 import { describeDowngradeRisk, describeIgnoredPassword } from "../data/data-services.ts";
 import { describeMovedData } from "../data/moved-data.ts";
 import { describeLostStorage, isStorageLost, type NeededStorage, neededStorage } from "../data/needed-storage.ts";
+import { describeReplacedImage, keepsReplacedImage } from "../data/replaced-images.ts";
 import { findRestoreThatHolds, withRestore } from "../data/stack-data.ts";
 import { isStoppedStack } from "../find-stack.ts";
 import { describeReportedProxy, type Surroundings } from "../proxy/callers.ts";
@@ -29,7 +31,7 @@ import { withReloads, withStartFirst } from "../proxy/start-first.ts";
 import { describeDifferingNetwork, missingNetworks } from "./ensured-networks.ts";
 import { isListDue } from "./former-files.ts";
 import { networkFollowers } from "./network-followers.ts";
-import { isCreating, planContainers, planRepairsInPlace } from "./service-changes.ts";
+import { DECLARED_REASONS, isCreating, planContainers, planRepairsInPlace } from "./service-changes.ts";
 import {
   existsOnNode,
   hasRestartedAfterCrash,
@@ -231,7 +233,10 @@ function decideAboutData(
   const containers = switched.map((container) => asStoppedWithEngine(container, facts));
   if (returning) return { containers, params: {} };
 
+  const [downgraded] = listDowngrades(spec, stack, planned);
   const warning =
+    (downgraded &&
+      `${downgraded.service} loses an image that was started by hand, and that may have converted the data; to keep it, declare it`) ??
     describeDowngradeRisk(spec, planned) ??
     describeIgnoredPassword(spec, planned, stack) ??
     describeUnsavedRestart(spec, planned);
@@ -316,8 +321,9 @@ function refuseDataLoss(
   const outdated = describeOutdatedStorage(resource, facts);
   if (outdated !== null) return unsatisfiableFinding("data-would-move", outdated);
 
-  const downgraded = findDowngradedDatabase(spec, stackOnNode(spec.name, facts), planned);
-  if (downgraded !== undefined) return unsatisfiableFinding("image-replaced", describeReplacedImage(downgraded));
+  const downgraded = listDowngrades(spec, stackOnNode(spec.name, facts), planned).find(({ isRefused }) => isRefused);
+  if (downgraded !== undefined)
+    return unsatisfiableFinding("image-replaced", describeReplacedImage(spec, downgraded.service));
 
   const lost = neededStorage(resource, planned, facts).filter(
     (need) => isStorageLost(need, facts) && !mayProvideStorage(need, facts, context),
@@ -392,25 +398,20 @@ function mayProvideStorage({ source }: NeededStorage, { stacks }: NodeFacts, con
   return mayChangeEngine(context) || [...context.changing].some((asset) => asset.startsWith(`path:${source}/`));
 }
 
-/** Returns a service that holds data and would be created from its recorded image, although someone has replaced that. */
-function findDowngradedDatabase(
+/** Lists the services that would be created from their recorded image, although someone has replaced that. */
+function listDowngrades(
   spec: ComposeSpec,
-  { record, containers }: StackOnNode,
+  stack: StackOnNode,
   planned: readonly PlannedContainer[],
-): string | undefined {
-  if (record === null) return undefined;
+): readonly { readonly service: string; readonly isRefused: boolean }[] {
+  return modelOf(spec).services.flatMap((service) => {
+    const change = planned.find((container) => container.service === service.name);
+    const getsRecordedImage = change !== undefined && isCreating(change) && change.to === undefined;
+    if (!getsRecordedImage || !keepsReplacedImage(spec, service, stack)) return [];
 
-  const getsRecordedImage = (name: string): boolean =>
-    planned.some((container) => container.service === name && isCreating(container) && container.to === undefined);
-  const runsOtherImage = (name: string): boolean =>
-    containers.some(({ service, imageId }) => service === name && imageId !== record.services.get(name)?.imageId);
-
-  const databases = modelOf(spec).services.filter(({ holdsData, isJob }) => holdsData && !isJob);
-  return databases.find(({ name }) => getsRecordedImage(name) && runsOtherImage(name))?.name;
-}
-
-function describeReplacedImage(service: string): string {
-  return `${service} holds data and was given another image on the node; declare that image by its tag or digest`;
+    const isRepair = !planned.some(({ reason }) => DECLARED_REASONS.has(reason));
+    return { service: service.name, isRefused: isRepair || dataPolicyOf(spec, service).isRecorded };
+  });
 }
 
 function removalFinding(stack: StackOnNode): ResourceFinding | null {
@@ -431,7 +432,7 @@ function troubleFinding(spec: ComposeSpec, stack: StackOnNode): ResourceFinding 
   if (looping !== undefined) return driftFinding("noop", ["crash-loop", describeLoop(looping)]);
 
   const moved = containers.find(({ service, imageId }) => imageId !== record?.services.get(service)?.imageId);
-  if (moved !== undefined) return warningFinding("image-replaced", describeReplacedImage(moved.service));
+  if (moved !== undefined) return warningFinding("image-replaced", describeReplacedImage(spec, moved.service));
 
   const crashed = containers.find((container) => hasRestartedAfterCrash(container, stack));
   if (crashed === undefined) return null;

@@ -5,6 +5,7 @@ import type { ContainerFact, DeployedService } from "../../../model/node/stack-f
 import { secretPlaceholder } from "../../../model/secret/secret-placeholder.ts";
 import type { DeclaredResource } from "../../contract.ts";
 import { type ComposeSpec, modelOf } from "../compose-spec.ts";
+import { keepsReplacedImage } from "../data/replaced-images.ts";
 import type { ServiceDigest, ServiceModel } from "../project/stack-model.ts";
 import { isContainerCrashLooping, isStopped, type StackOnNode } from "./stack-state.ts";
 import type { DueRestart } from "./stack-triggers.ts";
@@ -75,7 +76,7 @@ export function planContainers(
 
   for (const service of services.filter(({ name }) => !planned.has(name))) {
     const hashOf = (digest: ServiceDigest): string => secretsHash(resource, digest, facts);
-    plan(service, ownChange(service, stack, due.get(service.name)?.how, reread, hashOf));
+    plan(service, ownChange(resource.spec, service, stack, due.get(service.name)?.how, reread, hashOf));
   }
 
   // Each round adds the services that follow those found so far.
@@ -101,6 +102,7 @@ function planRemovals(services: readonly ServiceModel[], stack: StackOnNode): re
 
 /** Returns what a service needs for reasons of its own. */
 function ownChange(
+  spec: ComposeSpec,
   service: ServiceModel,
   stack: StackOnNode,
   how: DueRestart["how"] | undefined,
@@ -118,7 +120,7 @@ function ownChange(
   const needed =
     (reread.includes(service.name) ? REREAD : null) ??
     rescale(service, deployed, own, how !== undefined) ??
-    repair(service, deployed, own) ??
+    repair(service, deployed, own, keepsReplacedImage(spec, service, stack)) ??
     rejoin(service, stack);
 
   const unfinished = unfinishedChange(service, stack);
@@ -135,7 +137,8 @@ export function planRepairsInPlace(spec: ComposeSpec, stack: StackOnNode): reado
   return modelOf(spec).services.flatMap((service) => {
     const own = containers.filter((container) => container.service === service.name);
     const deployed = record?.services.get(service.name);
-    const change = deployed === undefined ? null : repair(service, deployed, own);
+    const change =
+      deployed === undefined ? null : repair(service, deployed, own, keepsReplacedImage(spec, service, stack));
     const unfinished = unfinishedChange(service, stack);
     if (change === null) return unfinished === null ? [] : { service: service.name, ...unfinished };
 
@@ -162,7 +165,14 @@ const REREAD: Change = { action: "recreate", reason: "compose-differs" };
 const KEEPS_RUNNING: ReadonlySet<Change["action"]> = new Set(["adopt", "scale", "reload"]);
 
 /** The reasons that come from a change in git or in a secret. Only these pull a tag again, or run a job. */
-const DECLARED_REASONS = new Set(["new-service", "image", "definition", "secret-rotated", "same-tag", "adopted"]);
+export const DECLARED_REASONS = new Set([
+  "new-service",
+  "image",
+  "definition",
+  "secret-rotated",
+  "same-tag",
+  "adopted",
+]);
 
 export function isDeclaredChange({ reason }: PlannedContainer): boolean {
   return DECLARED_REASONS.has(reason) || reason === "service-removed";
@@ -237,17 +247,17 @@ function rescale(
 }
 
 function repair(
-  { isJob, replicas, holdsData }: ServiceModel,
+  { isJob, replicas }: ServiceModel,
   deployed: DeployedService | undefined,
   own: readonly ContainerFact[],
+  keepsImage: boolean,
 ): Change | null {
   if (isJob) return null;
   if (own.length === 0) return { action: "create", reason: "container-missing" };
 
   const hasOtherImage = own.some(({ imageId }) => imageId !== deployed?.imageId);
   const hasOtherSettings = own.some((container) => !container.hasRecordedConfiguration);
-  // A database keeps an image that someone has replaced, because that may have converted its data.
-  const mustRecreate = hasOtherImage ? !holdsData : hasOtherSettings;
+  const mustRecreate = hasOtherImage ? !keepsImage : hasOtherSettings;
   if (mustRecreate) return { action: "recreate", reason: "replaced" };
 
   if (own.length !== replicas)

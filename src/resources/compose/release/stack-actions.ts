@@ -28,7 +28,7 @@ import type { Action, DeclaredResource, ResourceFinding } from "../../contract.t
 import { isRestoring } from "../../data/with-data.ts";
 import { type ComposeSpec, modelOf, placeOf, stackServiceName } from "../compose-spec.ts";
 import { closedRelease, openingOf } from "../data/closed-steps.ts";
-import { whyChangeIsIrreversible } from "../data/irreversible-release.ts";
+import { replacesRenamedImage, whyChangeIsIrreversible } from "../data/irreversible-release.ts";
 import { isUnshippedFile } from "../data/mounted-files.ts";
 import { neededStorage } from "../data/needed-storage.ts";
 import { guardedStorage } from "../data/stack-data.ts";
@@ -228,7 +228,7 @@ function changeOf(
     groups: groups.map((group) => group.map((container) => serviceChange(container, resource, facts))),
     removals,
     groupsBeforeRemovals: displacedService(whole) === undefined ? lastSwitch + 1 : 0,
-    irreversible: whyIrreversible(spec, finding, planned, adopts && previous === null),
+    irreversible: whyIrreversible(spec, finding, planned, onNode, adopts && previous === null),
     previous,
     leftovers: onNode.leftovers ?? [],
     before: containers.map((change) => serviceBefore(change, spec, facts, lingering)),
@@ -379,6 +379,7 @@ function whyIrreversible(
   spec: ComposeSpec,
   finding: ResourceFinding,
   planned: readonly Planned[],
+  onNode: StackOnNode,
   adoptsWithoutFiles: boolean,
 ): string | null {
   if (isRestoring(finding)) return RESTORES_DATA;
@@ -386,6 +387,9 @@ function whyIrreversible(
 
   const started = planned
     .filter(({ service, change }) => !service.isJob || change.action === "run")
-    .map(({ service, change }) => ({ service, replacesImage: change.from !== undefined }));
+    .map(({ service, change }) => ({
+      service,
+      replacesImage: change.from !== undefined || replacesRenamedImage(spec, service, onNode),
+    }));
   return whyChangeIsIrreversible(spec, started);
 }

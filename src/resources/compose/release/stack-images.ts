@@ -4,7 +4,7 @@ import type { DeclaredImages, ServiceImage } from "../../capabilities.ts";
 import type { DeclaredResource } from "../../contract.ts";
 import { declaredPath } from "../../paths/declared-path.ts";
 import { type ComposeSpec, modelOf } from "../compose-spec.ts";
-import { describeUnknownData } from "../data/data-services.ts";
+import { dataPolicyOf } from "../data/data-policy.ts";
 import { readOuterFiles } from "../outer-files.ts";
 import { type ComposeMap, composeMap } from "../project/compose-value.ts";
 import { privilegesOf } from "../project/container-privileges.ts";
@@ -72,14 +72,15 @@ function imageOf(
   sources: readonly string[],
   spec: ComposeSpec,
 ): ServiceImage {
-  const { name, image, isJob, holdsData, sharesWith, mounts } = service;
-  const isJudgedClosed = spec.rollback_data === true;
+  const { name, image, isJob, sharesWith, mounts } = service;
+  const policy = dataPolicyOf(spec, service);
+  const isJudgedClosed = policy.kind === "returns-with-data";
   const writes = ({ places }: StackStorage): boolean => places.some((place) => place.startsWith(`${name}:`));
   const dataRisks = isJudgedClosed
     ? modelOf(spec)
         .storage.filter((storage) => writes(storage) && ["uncovered", "external"].includes(storage.use))
         .map((storage) => `writes to ${storage.key}, which does not go back`)
-    : [...(isJob ? ["is a job"] : []), ...(holdsData ? ["holds data"] : []), ...describeUnknownData(spec, service)];
+    : [...(isJob ? ["is a job"] : []), ...(policy.kind === "stays" ? ["holds data"] : []), ...policy.doubts];
 
   const paths = mounts.filter(({ kind }) => kind === "path" || kind === "shipped");
   const risks = [
@@ -96,7 +97,7 @@ function imageOf(
     ...dataRisks,
   ];
 
-  const hasData = holdsData || service.isDatabase || describeUnknownData(spec, service).length > 0;
+  const hasData = service.isDatabase || policy.hasOwnData;
   const kind = service.isDatabase ? "database" : "data";
   const hasHealthCheck = service.hasHealthCheck || (isJudgedClosed && isJob);
   return { name, image, risks, mounts, hasHealthCheck, holds: isJudgedClosed && hasData ? kind : null };

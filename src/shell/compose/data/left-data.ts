@@ -7,9 +7,11 @@ import readLeftDataScript from "./read-left-data.sh";
 
 export const NOTE_LEFT_DATA = [listStackDataScript, noteLeftDataScript];
 
-/** Reads the data of the stacks that are no longer declared. Simulated containers have none. */
+/** Reads the data that other stacks have, before one starts for the first time. Simulated containers have none. */
 export const LEFT_DATA: Probe = defineProbe({
   name: "left-data",
-  script: [FILLING_FUNCTIONS, listStackDataScript, readLeftDataScript, 'rc_st_read_left_data "$@" 2>/dev/null'].join("\n"),
+  script: [FILLING_FUNCTIONS, listStackDataScript, readLeftDataScript, 'rc_st_read_left_data "$@" 2>/dev/null'].join(
+    "\n",
+  ),
   simulate: () => [],
 });

@@ -1,6 +1,7 @@
 import { expect, it, vi } from "vitest";
 import { LEFT_DATA } from "../../../../../src/shell/compose/data/left-data.ts";
 import { MigratingFleet } from "../../../../invariants/data-days/migrating-fleet.ts";
+import { ShopFleet } from "../../../../invariants/data-days/shop-fleet.ts";
 
 const PG = "%2Fvar%2Flib%2Fpostgresql%2Fdata";
 const DATABASE = ["service db postgres:16", `mount db ${PG} old_pg`];
@@ -21,4 +22,32 @@ it.each([
   fleet.merge();
   const { text } = await fleet.desk.reconcile().finally(() => probe.mockRestore());
   expect([text.includes("start_empty"), fleet.tagOn("n1")], text).toEqual(isRefused ? [true, undefined] : [false, "1"]);
+});
+
+it.each(["keep", "remove"])("a stack that is renamed with its role does not start, with on_release: %s", async (on_release) => {
+  const fleet = Object.assign(new ShopFleet(), { storage: "a named volume", keys: { on_release } });
+  fleet.add("n1", true);
+  fleet.merge();
+  await fleet.desk.reconcile();
+
+  const lines = ["shop service app app:1", "shop mount app %2Fdata shop_data"];
+  const probe = vi.spyOn(LEFT_DATA, "simulate").mockImplementation((_node, key) => (key === "-" ? lines : []));
+  Object.assign(fleet, { role: "store", stack: { name: "store" } }).merge();
+  const { text } = await fleet.desk.reconcile();
+  probe.mockRestore();
+
+  const running = fleet.desk.nodes.get("n1").engine.containers.map(({ stack }) => stack);
+  expect(running, text).toEqual(["shop"]);
+});
+
+it("a second stack of the same software starts beside a declared one", async () => {
+  const first = { type: "compose", name: "first", source: "shop" };
+  const fleet = Object.assign(new ShopFleet(), { storage: "a named volume", above: [first] });
+  fleet.add("n1", true);
+  fleet.merge();
+
+  const lines = ["first service app app:1", "first mount app %2Fdata first_data"];
+  const probe = vi.spyOn(LEFT_DATA, "simulate").mockImplementation((_node, key) => (key === "-" ? lines : []));
+  const { exit, text } = await fleet.desk.reconcile().finally(() => probe.mockRestore());
+  expect(exit, text).toBe(0);
 });

@@ -100,7 +100,7 @@ it("a database that someone has upgraded by hand is never created from its earli
   expect(await shop.change({ env: { TAG: "2" } })).toMatchObject({ outcome: "converged", touched: ["app"] });
   const services = { db: service("postgres:${POSTGRES:-17}", { volumes: ["data:/data"], shm_size: "1g" }) };
   expect(await shop.change({ services })).toMatchObject({
-    message: expect.stringContaining("declare that"),
+    message: expect.stringContaining("to keep that image, declare it"),
     touched: [],
   });
   expect((await shop.change({ env: { TAG: "2", POSTGRES: "18" } })).outcome).toBe("converged");
