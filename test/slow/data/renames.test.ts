@@ -39,7 +39,7 @@ it("a renamed stack does not start, and the printed keys keep its data", async (
   const [, name, path] = /name: (\S+) and path: ([^,]+),/.exec(await release(1, "memos"));
   expect(await served()).toBe("note\nphoto");
 
-  await release(0, "memos", { name, path }, { on_release: "remove" });
+  await release(0, "memos", { name, path });
   expect(await served()).toBe("note\nphoto");
 });
 
@@ -57,8 +57,7 @@ if (isDeep)
   });
 
 it("a renamed stack does not start once the old one is removed, until the printed line lets it start empty", async () => {
-  data.commit({}, { n1: [] });
-  await data.run(0, "reconcile");
+  await release(0, "memos", { type: "compose", name: "my-notes", state: "absent" });
   const [, waiver] = /start_empty: \[(.*?)\]/.exec(await release(1, "wiki"));
   expect(await served()).toBe("");
 
