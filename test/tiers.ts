@@ -93,6 +93,7 @@ export const PATHS: Readonly<Record<Tier, readonly string[]>> = {
     "slow/data/interrupted",
     "slow/data/interrupted-release",
     "slow/data/major-version",
+    "slow/data/new-repository",
     "slow/data/proof",
     "slow/data/real-application",
     "slow/data/recipes",

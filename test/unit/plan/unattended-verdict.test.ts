@@ -51,7 +51,10 @@ it.each<[string, Stack]>([
     (v) => stack(tagged(v, { volumes: [`${path}:/a:ro`] })),
   ]),
   ["behind an anchor", (v) => anchored(v)],
-  ["beside a database that alone holds data", (v) => stack(tagged(v), { stack: { holds_data: ["db"] } }, {}, { db: service("postgres:17") })],
+  [
+    "beside a database that alone holds data",
+    (v) => stack(tagged(v), { stack: { holds_data: ["db"] } }, {}, { db: service("postgres:17") }),
+  ],
   [
     "of the only service of a role with a check",
     (v) => stack(tagged(v, { healthcheck: undefined }), { role: { health: ["test -e /up"] } }),

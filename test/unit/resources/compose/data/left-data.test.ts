@@ -24,21 +24,24 @@ it.each([
   expect([text.includes("start_empty"), fleet.tagOn("n1")], text).toEqual(isRefused ? [true, undefined] : [false, "1"]);
 });
 
-it.each(["keep", "remove"])("a stack that is renamed with its role does not start, with on_release: %s", async (on_release) => {
-  const fleet = Object.assign(new ShopFleet(), { storage: "a named volume", keys: { on_release } });
-  fleet.add("n1", true);
-  fleet.merge();
-  await fleet.desk.reconcile();
+it.each(["keep", "remove"])(
+  "a stack that is renamed with its role does not start, with on_release: %s",
+  async (on_release) => {
+    const fleet = Object.assign(new ShopFleet(), { storage: "a named volume", keys: { on_release } });
+    fleet.add("n1", true);
+    fleet.merge();
+    await fleet.desk.reconcile();
 
-  const lines = ["shop service app app:1", "shop mount app %2Fdata shop_data"];
-  const probe = vi.spyOn(LEFT_DATA, "simulate").mockImplementation((_node, key) => (key === "-" ? lines : []));
-  Object.assign(fleet, { role: "store", stack: { name: "store" } }).merge();
-  const { text } = await fleet.desk.reconcile();
-  probe.mockRestore();
+    const lines = ["shop service app app:1", "shop mount app %2Fdata shop_data"];
+    const probe = vi.spyOn(LEFT_DATA, "simulate").mockImplementation((_node, key) => (key === "-" ? lines : []));
+    Object.assign(fleet, { role: "store", stack: { name: "store" } }).merge();
+    const { text } = await fleet.desk.reconcile();
+    probe.mockRestore();
 
-  const running = fleet.desk.nodes.get("n1").engine.containers.map(({ stack }) => stack);
-  expect(running, text).toEqual(["shop"]);
-});
+    const running = fleet.desk.nodes.get("n1").engine.containers.map(({ stack }) => stack);
+    expect(running, text).toEqual(["shop"]);
+  },
+);
 
 it("a second stack of the same software starts beside a declared one", async () => {
   const first = { type: "compose", name: "first", source: "shop" };

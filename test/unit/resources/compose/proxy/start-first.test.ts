@@ -90,7 +90,10 @@ const STARTS_FIRST: Settings = { services: { app: web({ depends_on: ["db"] }) },
 const restarting = (name: string) => ({ above: [{ type: "file", path: "/etc/x", content: "x", restarts: [name] }] });
 
 it.each<[Settings, string]>([
-  [{ env: { TAG: "2" }, stack: { ...STARTS_FIRST.stack, holds_data: ["db"] } }, "app 1 → 2 without interruption; db, proxy untouched"],
+  [
+    { env: { TAG: "2" }, stack: { ...STARTS_FIRST.stack, holds_data: ["db"] } },
+    "app 1 → 2 without interruption; db, proxy untouched",
+  ],
   [
     { services: { app: undefined, web: web() }, stack: { start_first: ["web"] } },
     "web created from app:1 with an interruption, because it takes the port of app; app removed; db, proxy untouched",
