@@ -89,6 +89,34 @@ it("a job reaches a new database without depends_on, and a oneshot the applicati
   expect(Date.parse(migrated)).toBeLessThan(Date.parse(started));
 });
 
+it("a job that waits for the application times out with the line that cures it, and a parent is a build's context", async () => {
+  const services = {
+    app: { build: "..", restart: "always" },
+    seed: service({
+      restart: "no",
+      stop_signal: "SIGKILL",
+      command: ["sh", "-c", "until wget -qO- app:8000; do sleep 1; done"],
+    }),
+  };
+  const files = {
+    "own/Dockerfile": `FROM ${service().image}\nCOPY message /etc/app/message\n`,
+    "own/message": "built",
+    "own/deploy/compose.yaml": { services },
+  };
+  const above = ["Dockerfile", "message"].map((name) => ({
+    type: "file",
+    path: `/opt/own/${name}`,
+    source: `/stacks/own/${name}`,
+  }));
+  const stack = { type: "compose", name: "own", source: "/stacks/own/deploy", path: "/opt/own/deploy", build: ["app"] };
+  node.writeRole("own", [...above, { ...stack, jobs: ["seed"], timeout: "45s" }]);
+  expect(await node.merge(1, files)).toContain("not been started (app), move it from jobs to oneshots: [seed]");
+
+  node.writeRole("own", [...above, { ...stack, oneshots: ["seed"] }]);
+  await node.merge(0);
+  expect(await node.sh("docker logs own-seed-1")).toContain("file=built");
+}, 600_000);
+
 it("an env_file that git ignores is reported with its rule, and PWD is the stack's directory", async () => {
   const path = "host-roles/notes/files/notes/.env.app";
   const app = service({ env_file: "${PWD}/.env.app", volumes: ["${PWD}/message:/etc/app/message:ro"] });

@@ -1,6 +1,7 @@
 // A stack that was started by hand is taken over, stopped, started again, and loses its role.
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { parse } from "yaml";
+import { REGISTRY } from "./support/registry.ts";
 import { StackNode, service } from "./support/stack-node.ts";
 
 const STACK = { type: "compose", name: "wiki", source: "/stacks/wiki", path: "/opt/stacks/wiki" };
@@ -11,6 +12,8 @@ let node: StackNode;
 
 const inspect = async (format: string) =>
   (await node.sh(`docker inspect -f '${format}' wiki-app-1 wiki-store-1`)).split("\n");
+const listNewestBackup = () =>
+  node.sh(`RESTIC_PASSWORD=${node.secrets.KEY} restic --no-cache -r /srv/backups/* ls latest`);
 const readData = () => node.sh("docker exec wiki-store-1 cat /named/page /anonymous/page /mounted/page | xargs");
 
 function files(app: object = {}) {
@@ -52,8 +55,7 @@ it("the stack stops in order, stays stopped after a reboot, and is backed up", a
 
   await node.fleet.nodes[0].reboot();
   await node.run(0, "backup", "role:wiki");
-  const restic = `RESTIC_PASSWORD=${node.secrets.KEY} restic --no-cache -r /srv/backups/*`;
-  expect(await node.sh(`${restic} ls latest | grep -c /page$`)).toBe("3");
+  expect((await listNewestBackup()).match(/\/page$/gm)).toHaveLength(3);
   await node.run(0, "audit");
   expect(await inspect(POLICY)).toEqual(STOPPED);
 });
@@ -102,3 +104,31 @@ it("without its role it keeps running with its files, as the plan and the audit 
   expect(await node.sh(`docker ps -aq; cat ${STACK.path}/data/page`)).toBe("text");
   expect(await node.run(0, "audit")).not.toContain("keeps running");
 });
+
+it("a stopped stack with rollback_data survives a prune, and starts with a release that has waited", async () => {
+  const healthcheck = { test: "true", interval: "1s" };
+  const release = (tag: string) => ({
+    "notes/compose.yaml": {
+      services: { app: service({ image: `${REGISTRY}/app:${tag}`, healthcheck, volumes: ["./data:/data"] }) },
+    },
+  });
+  const merge = (state: string, tag: string) => {
+    node.writeRole("notes", [{ type: "compose", name: "notes", source: "/stacks/notes", rollback_data: true, state }]);
+    return node.merge(0, release(tag));
+  };
+  await node.fleet.registry.pushApp("2");
+  await merge("present", "1");
+  await node.sh("echo text >/srv/notes/data/page");
+  await merge("stopped", "2");
+  await merge("present", "2");
+  const readNotes = () => node.sh("docker exec notes-app-1 sh -c 'echo $VERSION $(cat /data/page)'");
+  expect(await readNotes()).toBe("2 text");
+
+  await merge("stopped", "2");
+  await node.sh("docker system prune -af; touch /srv/notes/data/pruned");
+  await node.run(0, "backup", "role:notes");
+  expect(await listNewestBackup()).toContain("/pruned");
+  await node.run(0, "audit");
+  await merge("present", "2");
+  expect(await readNotes()).toBe("2 text");
+}, 600_000);
