@@ -243,10 +243,12 @@ class Release {
     if (conclusion === null) return null;
     if (conclusion === "action_required") return { ending: "plan-approval" };
 
-    // Written counters only need a newer base.
+    // Written counters only need a newer base. The run may have seen a newer main than this round has.
     const isBehind = proposal.base !== main.commit;
-    if (conclusion !== "success")
+    if (conclusion !== "success") {
+      if ((await this.#readMain()).commit !== main.commit) return null;
       return isBehind ? this.#propose(main) : describeFailedPlan(ports, this.#build, main, merge);
+    }
 
     // The merge run relies on the record to name every rollback and build that the verdict covers.
     const record = await recordOfBuild(ports, this.#build, main);
