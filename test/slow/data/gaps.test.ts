@@ -145,6 +145,7 @@ it("another stack that writes to the storage is not repaired on half a restore",
 
 it("data that has no backup does not keep a lost server from getting the rest", async () => {
   const sum = await sumNotes(node);
+  await sh(node, `${SCRIPT} restic forget --tag data=directory:/var/spool/site --unsafe-allow-remove-all`);
   await data.rebuild(node);
   await sh(node, "mkdir -p /mnt/nas /srv/notes; ln -s /mnt/nas /srv/notes/media");
   const refusal = await data.run(2, "restore", "n1", "--reason", "r");
