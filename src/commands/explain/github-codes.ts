@@ -62,6 +62,8 @@ export const GITHUB_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
     "A release runs in a clone of the application that has the remote origin. Name the fleet's clone with -C.",
   "release-files": "A release copies regular, committed files into the source of one stack. Check --files and --stack.",
   "release-fleet": "A release needs a valid main branch in the fleet's repository. Run rollcall validate there.",
+  "public-repository": "Anyone can read the nodes' addresses and their missing updates. Make the repository private.",
+  "release-merge": "A rule or a merge setting keeps releases from CI from merging. Change it, or merge each by hand.",
   "release-record": "The file in .releases/ that names the last build is damaged. Restore it from git.",
   "release-variable":
     "--set replaces one plain value that the role declares once: in vars, or in a stack's env or .env.",
@@ -79,6 +81,8 @@ export const GITHUB_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "up-to-date": "Two pull requests can be merged without a plan of both together. Require branches to be up to date.",
   "workflow-name": "comment.yml finds the other workflow by its name. Name it as rollcall workflows writes it.",
   "workflow-pins": "An action is used by tag, and a tag can be moved. Pin it by commit.",
+  "workflow-check":
+    "GitHub counts a skipped job as passed. Remove if, needs and continue-on-error from the job rollcall.",
   "workflow-paths":
     "A role references files elsewhere in the repository, and a change of those does not start this workflow.",
   "workflow-unread": "A file in .github/workflows is not YAML, or no workflow.",

@@ -327,11 +327,11 @@ export class Week implements GitHubListener {
     this.#hasDeadRun = false;
 
     // Only a rollback or a revert can make a job's verdict wrong. A revert that is planned before its build has
-    // reached the node shows no restart, and is held for that if it is merged afterwards.
+    // reached the node shows too little, and is held if it is merged afterwards.
     for (const [role, facts] of Object.entries(laws.roles)) {
       const [hold] = ran.document.review.escalations.filter(({ unit }) => unit === `role:${role}`);
       const isRace = laws.rollbacks + laws.reverts > 0 && /a release needs a person/.test(hold?.text);
-      const isEarlyRevert = laws.reverts > 0 && hold?.code === "restart";
+      const isEarlyRevert = laws.reverts > 0 && /would be restarted|was not in the reviewed plan/.test(hold?.text);
       if (hold !== undefined) this.log.push(`${role} is held: ${hold.text}`);
       laws.require(
         hold === undefined || isRace || isEarlyRevert || facts.isHeld,
