@@ -39,7 +39,7 @@ export function firstStartOf({ resource, set }: RoleData, facts: NodeFacts): Fir
 /** Lists the data that must not start on a machine until its repository has been asked. */
 export function listUnstartedData(roles: readonly Assignment[], facts: NodeFacts): readonly RoleData[] {
   return dataOf(roles.filter(({ mode }) => mode === "enforce")).filter(
-    (data) => hasRepository(data.resource.data?.backup) && firstStartOf(data, facts).isUndecided,
+    (data) => !data.set.isStopped && hasRepository(data.resource.data?.backup) && firstStartOf(data, facts).isUndecided,
   );
 }
 

@@ -192,13 +192,13 @@ export const composeSchema = z
     timeout: duration
       .optional()
       .describe(
-        "How long each pull, build, job or start may take. Default: the fleet's `step_timeout`, and for a start as long as [its health checks need](../stacks.md#slow-health-checks).",
+        "How long each pull, build, job or start may take. Default: the fleet's `step_timeout`, and for a start as long as [its health checks need](../stack-states.md#slow-health-checks).",
       ),
     state: z
       .enum(["present", "stopped", "absent"], { error: "must be present, stopped or absent" })
       .default("present")
       .describe(
-        "stopped: [keeps its containers from running](../stacks.md#stopping-a-stack), and deletes nothing. absent: removes its containers, networks and the files of source, but no volume.",
+        "stopped: [keeps its containers from running](../stack-states.md#stopping-a-stack), and deletes nothing. absent: removes its containers, networks and the files of source, but no volume.",
       ),
   })
   .transform(
