@@ -1,9 +1,9 @@
 import { fileDiagnostic } from "../../desired/problem-at.ts";
 import { type ObservedNode, observeNode } from "../../engine/node/observe-node.ts";
-import { readEditedFile } from "../../engine/node/read-manual-change.ts";
+import { type EditedFile, readEditedFile } from "../../engine/node/read-manual-change.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { withLead } from "../../model/combine-advice.ts";
-import { type Advice, formatCommand } from "../../model/next-step.ts";
+import { type Advice, formatCommand, recommendCommand } from "../../model/next-step.ts";
 import type { DriftItem } from "../../model/node/drift-item.ts";
 import { itemName } from "../../model/node/resource-name.ts";
 import { parseUnit } from "../../model/unit.ts";
@@ -12,7 +12,7 @@ import { unitOfItem } from "../../observed/recorded-items.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
 import { unifiedDiff } from "../../plan/drift/unified-diff.ts";
 import type { KeepRefusal } from "../../plan/keep/keep-refusals.ts";
-import { keptWrites } from "../../plan/keep/kept-writes.ts";
+import { type KeepRequest, keptWrites } from "../../plan/keep/kept-writes.ts";
 import { type ManualChange, manualChangeOf } from "../../plan/keep/manual-change.ts";
 import type { DesiredEditor, FileWrite } from "../../ports/desired-editor.ts";
 import { type DesiredFiles, realPathOf } from "../../ports/desired-files.ts";
@@ -29,9 +29,11 @@ export type KeepPorts = NodePorts & Pick<Ports, "store">;
 
 export interface KeepTarget {
   readonly node: string;
-  /** The item as checks and audits name it, such as `file:/etc/motd`. */
+  /** The item as checks and audits name it, such as `/etc/motd` or `package:curl`. */
   readonly item: string;
-  /** An additional check of what the node has, made before any content is read. */
+  /** The hash of the content that a person has read. */
+  readonly sha256?: string | undefined;
+  /** Checks that a person has chosen what the node has, before any content is read. It takes the place of `sha256`. */
   readonly admit?: (item: DriftItem, change: ManualChange) => Promise<Refusal | null>;
 }
 
@@ -85,7 +87,8 @@ export async function findKeptEdit(ports: KeepPorts, target: KeepTarget): Promis
   const entries = observed.entries.filter(({ item, release }) => item.severity !== "warn" && release === undefined);
   const entry =
     entries.find(({ item }) => itemName(item) === target.item) ??
-    entries.find(({ item }) => item.resource.id === target.item);
+    entries.find(({ item }) => item.resource.id === target.item) ??
+    entries.find(({ item }) => item.declared.path === target.item);
   if (entry === undefined) return refused(notDiffering(work.node.name, target.item, entries), EXIT.refused);
 
   const { item } = entry;
@@ -100,7 +103,7 @@ export async function findKeptEdit(ports: KeepPorts, target: KeepTarget): Promis
   const notAdmitted = (await target.admit?.(item, change)) ?? null;
   if (notAdmitted !== null) return refused(notAdmitted, EXIT.refused);
 
-  const kept = await editFor(fleet, observed, entry, change);
+  const kept = await editFor(fleet, observed, entry, change, target);
   const converted = "exitCode" in kept ? null : await findConvertedFile(kept, ports.repository);
   if (converted === null) return kept;
 
@@ -127,30 +130,49 @@ async function editFor(
   observed: ObservedNode,
   entry: DriftEntry,
   change: ManualChange,
+  target: KeepTarget,
 ): Promise<KeptEdit | CommandResult> {
   const { item, resource } = entry;
-  const read = "path" in item.declared ? await readEditedFile(observed, entry, change, run) : { text: null };
+  const read: EditedFile | KeepRefusal =
+    "path" in item.declared ? await readEditedFile(observed, entry, change, run) : { text: null };
   if ("code" in read) return refuseKeep(item, read);
 
   const rendered = new TextDecoder("utf-8", { ignoreBOM: true }).decode(resource.content?.bytes());
   const texts = read.text === null ? null : { rendered, onNode: read.text };
   const kept = keptWrites({ files, state, node: observed.work.node, item, change, texts });
-  if (kept.kind === "kept")
-    return {
-      node: item.host,
-      item: itemName(item),
-      properties: [...change.keys()],
-      others: kept.others,
-      writes: kept.writes,
-      files,
-    };
+  if (kept.kind === "refused")
+    return withDiff(refuseKeep(item, { code: "keep-unsupported", why: kept.why }), item, texts);
 
-  const result = refuseKeep(item, { code: "keep-unsupported", why: kept.why });
+  const unconfirmed = refuseUnconfirmed(item, target, change.get("content"), read);
+  if (unconfirmed !== null) return withDiff(refused(unconfirmed, EXIT.refused), item, texts);
+
+  const { others, writes } = kept;
+  return { node: item.host, item: itemName(item), properties: [...change.keys()], others, writes, files };
+}
+
+function refuseUnconfirmed(
+  item: DriftItem,
+  { sha256, admit, item: named }: KeepTarget,
+  found: string | undefined,
+  { otherWriter }: EditedFile,
+): Refusal | null {
+  if (found === undefined || found === sha256 || admit !== undefined) return null;
+
+  const why = sha256 === undefined ? otherWriter : "its content does not have the given hash";
+  if (!why) return null;
+  return {
+    code: "keep-untrusted",
+    message: `${itemName(item)} on ${item.host} needs a confirmation, because ${why}`,
+    hint: withLead("if you want the edit above: ", [recommendCommand("keep", item.host, named, "--sha256", found)]),
+  };
+}
+
+function withDiff(result: CommandResult, item: DriftItem, texts: KeepRequest["texts"]): CommandResult {
   const diff =
     texts &&
     unifiedDiff(
       String(item.declared.path),
-      { text: rendered, label: "declared" },
+      { text: texts.rendered, label: "declared" },
       { text: texts.onNode, label: "on the node" },
     );
   if (diff === null) return result;
@@ -206,7 +228,7 @@ export function writeKeptEdit(
 function notDiffering(node: string, named: string, entries: readonly DriftEntry[]): Refusal {
   const names = entries.map(({ item }) => itemName(item));
   const listed = names.length === 0 ? `${node} is as declared` : `these differ: ${abbreviateList(names)}`;
-  const hint = names.includes(`file:${named}`) ? `did you mean file:${named}?` : didYouMeanHint(named, names, listed);
+  const hint = didYouMeanHint(named, names, listed);
   return { code: "keep-nothing", message: `${named} is not a declared item that differs on ${node}`, hint };
 }
 

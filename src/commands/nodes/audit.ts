@@ -14,6 +14,7 @@ import type { Paint } from "../../render/text/colour.ts";
 import { createAncestorReader } from "../earlier-commits.ts";
 import { auditJson } from "../json/checks.ts";
 import { referencedFilesJson } from "../json/referenced-files.ts";
+import { listKeepCommands } from "../keep/keep-offers.ts";
 import { howToReachMainHint } from "../next-step-to-main.ts";
 import { Notifier } from "../notifier.ts";
 import type { Ports } from "../ports.ts";
@@ -69,7 +70,7 @@ export async function runAudit(
     const answer = {
       exitCode: auditExit(status, result),
       document: { ...auditJson(result, view.leftOut), ...referencedFilesJson(result.reports, files) },
-      text: (paint: Paint) => renderAudit(audited, view, paint),
+      text: (paint: Paint) => renderAudit(audited, view, paint, listKeepCommands(state, result.corrective)),
     };
 
     const notifier = new Notifier(state.fleet, run);

@@ -1,5 +1,6 @@
 import { sha256Hex } from "../../kit/digest.ts";
 import { decodeUtf8 } from "../../kit/text.ts";
+import { ACCOUNT_FILES, privateGroupOf } from "../../model/node/accounts.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { NO_QUERIES } from "../../model/node/node-query.ts";
 import { withoutPrivateKeys } from "../../model/secret/private-keys.ts";
@@ -7,7 +8,14 @@ import { secretInText } from "../../model/secret/secret-in-text.ts";
 import { mayHoldSecrets } from "../../plan/drift/comparable-content.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
 import { secretHistoryPath } from "../../plan/drift/secret-history.ts";
-import { directoriesFromRoot, type KeepRefusal, refuseFile } from "../../plan/keep/keep-refusals.ts";
+import { findStackUse } from "../../plan/keep/file-context.ts";
+import {
+  describeOtherWriter,
+  directoriesFromRoot,
+  type KeepRefusal,
+  type KeptFile,
+  refuseFile,
+} from "../../plan/keep/keep-refusals.ts";
 import type { ManualChange } from "../../plan/keep/manual-change.ts";
 import { type ObservedNode, validateObservation } from "./observe-node.ts";
 import { whyFileWithheld } from "./program-output.ts";
@@ -16,8 +24,15 @@ import type { RunContext } from "./run-context.ts";
 const UNREAD: KeepRefusal = { code: "keep-unsupported", why: "it could not be read, or changed in the meantime" };
 const secret = (why: string): KeepRefusal => ({ code: "keep-secret", why });
 
+export interface EditedFile {
+  /** Null if only its attributes differ. */
+  readonly text: string | null;
+  /** Set if the edit need not be an administrator's, so that a person has to confirm the text. */
+  readonly otherWriter?: string | null;
+}
+
 /**
- * Checks that an edited file may enter the repository, and reads it. `text` is null if only its attributes differ.
+ * Checks that an edited file may enter the repository, and reads it.
  * Content leaves the node only after every check that does not need it.
  */
 export async function readEditedFile(
@@ -25,7 +40,7 @@ export async function readEditedFile(
   { resource, item }: DriftEntry,
   change: ManualChange,
   run: RunContext,
-): Promise<{ readonly text: string | null } | KeepRefusal> {
+): Promise<EditedFile | KeepRefusal> {
   const { work, facts } = observed;
   const path = String(item.declared.path);
   const found = facts.paths.get(path)?.found;
@@ -39,18 +54,26 @@ export async function readEditedFile(
   const history = secretHistoryPath(path);
   const around = await query({
     paths: [...above, history].map((parent) => ({ path: parent, hash: false, entries: false })),
+    texts: ACCOUNT_FILES,
   });
   if (around === null || !found) return UNREAD;
   if (around.paths.get(history)?.found) return secret("it has held a secret");
 
   const directories = new Map(above.map((parent) => [parent, around.paths.get(parent)?.found ?? null]));
-  const refusal = refuseFile({
+  const file: KeptFile = {
+    ...findStackUse(
+      path,
+      work.everyRole.flatMap(({ resources }) => resources),
+    ),
+    login: work.target.user,
+    privateGroup: privateGroupOf(work.target.user, around),
     path,
     found,
     declaredMode: String(item.declared.mode ?? found.mode),
     change,
     directories,
-  });
+  };
+  const refusal = refuseFile(file);
   if (refusal !== null || !change.has("content")) return refusal ?? { text: null };
 
   const bytes = (await query({ texts: [path] }))?.texts.get(path);
@@ -58,7 +81,7 @@ export async function readEditedFile(
 
   const text = bytes.includes(0) ? undefined : decodeUtf8(bytes);
   if (text === undefined) return { code: "keep-unsupported", why: "it is not text, so nobody could review it" };
-  return refuseSecretText(text, observed, run) ?? { text };
+  return refuseSecretText(text, observed, run) ?? { text, otherWriter: describeOtherWriter(file) };
 }
 
 function refuseSecretText(text: string, { work }: ObservedNode, { secrets }: RunContext): KeepRefusal | null {

@@ -40,8 +40,24 @@ export function localGroupsOf(name: string, { texts }: Pick<NodeFacts, "texts">)
   return groupsWith(name, rowsOf(texts.get("/etc/group") ?? null) ?? []);
 }
 
+/** Returns undefined if the file of groups was not read. */
+export function hasLocalGroup(name: string, { texts }: Pick<NodeFacts, "texts">): boolean | undefined {
+  return rowsOf(texts.get("/etc/group") ?? null)?.some(([group]) => group === name);
+}
+
 function groupsWith(name: string, rows: readonly (readonly string[])[]): readonly string[] {
   return rows.flatMap(([group = "", , , members = ""]) => (members.split(",").includes(name) ? group : [])).sort();
+}
+
+/** Returns the primary group of a local account, if that group has the account's name and no other account. */
+export function privateGroupOf(name: string, facts: Pick<NodeFacts, "texts">): string | null {
+  const account = accountOf(name, facts);
+  if (account?.group !== name) return null;
+
+  const [users = [], groups = []] = ACCOUNT_FILES.map((path) => rowsOf(facts.texts.get(path) ?? null) ?? []);
+  const primary = users.filter(([, , , gid]) => gid === String(account.gid)).map(([login]) => login);
+  const listed = groups.find(([group]) => group === name)?.[3]?.split(",") ?? [];
+  return [...primary, ...listed].every((member) => member === name || member === "") ? name : null;
 }
 
 export function sharesHome(name: string, facts: Pick<NodeFacts, "texts">): boolean {

@@ -208,7 +208,7 @@ export function findResource(
 
 const resourceIndexes = new WeakMap<readonly DeclaredResource[], ReadonlyMap<string, readonly DeclaredResource[]>>();
 
-function resourcesOn(state: DesiredState, name: string): readonly DeclaredResource[] {
+export function resourcesOn(state: DesiredState, name: string): readonly DeclaredResource[] {
   return assignmentsOn(state, name).flatMap(({ resources }) => resources);
 }
 

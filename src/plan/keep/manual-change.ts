@@ -4,6 +4,7 @@ import type { DeclaredResource, KeptProperty } from "../../resources/contract.ts
 import { TRIGGERED_REASONS } from "../../resources/due-restart.ts";
 import { resourceType } from "../../resources/index.ts";
 import { bindResource, secretRefsOf } from "../../resources/marked-secrets.ts";
+import { unmanagedAttributes } from "../../resources/paths/part-attributes.ts";
 import { asReportedFields } from "../../simulation/from-report.ts";
 import { nodeTemplateScope } from "../../templates/node-scope.ts";
 
@@ -41,6 +42,8 @@ export function adoptsManualChange(resource: DeclaredResource, item: Item): bool
   return (resourceType(resource.spec.type).keeps ?? []).every((property) => {
     if (property === "content")
       return resource.content === null ? !change.has(property) : resource.content.sha256 === found.sha256;
+    // The item has the node's value of an attribute that the role leaves as it is.
+    if (!change.has(property) && unmanagedAttributes(resource.spec).some((key) => key === property)) return true;
     return declared[property] === (change.get(property) ?? before[property]);
   });
 }

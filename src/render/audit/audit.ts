@@ -14,7 +14,12 @@ import type { AuditSection, AuditView } from "./audit-view.ts";
 import { nodesOf } from "./drift-causes.ts";
 
 /** Renders an audit for the terminal. It ends with a summary and the most urgent step; several steps also stand with their causes. */
-export function renderAudit(view: AuditView, { leftOut }: FleetView, paint: Paint): string {
+export function renderAudit(
+  view: AuditView,
+  { leftOut }: FleetView,
+  paint: Paint,
+  keepCommands: readonly string[] = [],
+): string {
   const sections = auditSections(view);
   // Unmerged changes come first, because every other command acts on main.
   const steps: readonly Advice[] =
@@ -24,6 +29,7 @@ export function renderAudit(view: AuditView, { leftOut }: FleetView, paint: Pain
 
   return [
     ...sections.flatMap((section) => sectionLines(section, steps.length > 1, paint)),
+    ...keepLines(keepCommands),
     ...(view.aside.length === 0 ? [] : [...excludedFindingLines(view.aside, paint), ""]),
     ...recordingLines(view, paint),
     ...(view.nothing === null ? [] : [paint.red(view.nothing)]),
@@ -44,6 +50,12 @@ function sectionLines({ title, kind, causes }: AuditSection, hasSteps: boolean, 
     ]),
     "",
   ];
+}
+
+/** One command shows the form of all. */
+function keepLines([first, ...others]: readonly string[]): readonly string[] {
+  if (first === undefined) return [];
+  return [`To keep ${others.length === 0 ? "the" : "an"} edit instead: ${escapeUnprintable(first)}`, ""];
 }
 
 function recordingLines({ recorded }: AuditView, paint: Paint): readonly string[] {

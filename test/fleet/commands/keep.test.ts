@@ -106,9 +106,14 @@ describe("keep on real nodes", () => {
   test.each([
     ["a link", "/etc/link", "ln -sf /etc/shadow $f", "keep-untrusted"],
     ["a file that others cannot read", "/etc/private", "echo new >$f; chmod 0640 $f", "keep-secret"],
-    ["a file of another account", "/etc/owned", "echo new >$f; chown ops $f", "keep-untrusted"],
+    ["a file of another account", "/etc/owned", "echo new >$f; chown deploy $f", "keep-untrusted"],
     ["a file that a group can write", "/etc/shared", "echo new >$f; chgrp adm $f; chmod 0664 $f", "keep-untrusted"],
-    ["a file in a directory that others can write", "/srv/later/file", "echo new >$f; chown ops /srv/later", "keep-un"],
+    [
+      "a file in a directory that others can write",
+      "/srv/later/file",
+      "echo new >$f; chown deploy /srv/later",
+      "keep-un",
+    ],
     ["an added setuid bit", "/etc/setuid", "chmod 4755 $f", "keep-untrusted"],
     ["a trust path", "/etc/apt/apt.conf.d/90shop", "echo '// new' >$f", "keep-untrusted"],
     ["a line that looks like a secret", "/etc/token", "echo 'password = hunter2-Xq9' >$f", "keep-secret"],

@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
 import { runKeep } from "../../../../src/commands/keep/keep.ts";
+import { PLAIN } from "../../../../src/render/text/colour.ts";
 import { all, role, shop } from "../../../support/github/team/shop.ts";
 import type { Team } from "../../../support/github/team/team.ts";
 
@@ -101,4 +102,43 @@ it("keep writes a node's edit to the referenced file", async () => {
   const { document } = await runKeep({ ...job, editor }, target);
   expect(document).toMatchObject({ changed: expect.arrayContaining([REFERENCE.file]) });
   expect(team.git.files(team.git.branches.get("kept"))[REFERENCE.file]).toBe(compose("1.3"));
+});
+
+const ON_NODE = "/srv/shop/compose.yaml";
+
+/** Edits the Compose file in a private directory of this owner, and returns a function that runs `keep`. */
+async function editInCheckout(owner: string, line = "user: app") {
+  const fleet = { ...FLEET, defaults: { user: "ops" } };
+  const team = await shop({ fleet, files: all(cart(REFERENCE.source), { [REFERENCE.file]: compose("1.1", line) }) });
+  team.write("web-01", ON_NODE, compose("1.3", line));
+  const { files } = team.nodes.get("web-01");
+  files.put("/srv", { ...files.get("/srv"), owner, mode: "0700" });
+
+  const keep = async (sha256?: string) => {
+    const job = team.job("schedule", {});
+    const editor = job.branch({ name: "kept", head: team.git.main }, null, () => [], "");
+    const result = await runKeep({ ...job, editor }, { node: "web-01", item: ON_NODE, generation: null, sha256 });
+    const head = team.git.branches.get("kept");
+    return { text: result.text(PLAIN), kept: head && team.git.files(head)[REFERENCE.file] };
+  };
+  return { keep };
+}
+
+it("keep takes a stack's file from the login's private home, by its path", async () => {
+  const { keep } = await editInCheckout("ops");
+  expect(await keep()).toMatchObject({ kept: compose("1.3") });
+});
+
+it.each([
+  ["another account", "ann", "user: app", "an account other than root can replace it, through /srv"],
+  ["a container", "ops", "volumes: [./compose.yaml:/copy]", "the container of shop/app can write it"],
+])("keep shows a stack's file that %s can write, and takes it only with its hash", async (_, owner, line, why) => {
+  const { keep } = await editInCheckout(owner, line);
+  const { text, kept } = await keep();
+  expect(text.replace(/\s+/g, " ")).toContain(why);
+  expect(text).toContain("+    image: shop/app:1.3");
+  expect(kept).toBeUndefined();
+
+  expect((await keep("0".repeat(64))).kept).toBeUndefined();
+  expect(await keep(/--sha256\s+(\w+)/.exec(text)[1])).toMatchObject({ kept: compose("1.3", line) });
 });
