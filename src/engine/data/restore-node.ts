@@ -23,6 +23,7 @@ import { type DataSource, openDataSource } from "./data-source.ts";
 import { SourceDrain } from "./drain-source.ts";
 import { chooseRestoredRelease, type SavedCode } from "./find-release.ts";
 import { isWrittenByCommands } from "./judge-snapshot.ts";
+import { listLateProxies } from "./late-proxies.ts";
 import { NodeRepository } from "./node-repository.ts";
 import {
   planRestore,
@@ -32,11 +33,13 @@ import {
   withoutSnapshot,
 } from "./plan-restore.ts";
 import { previewRoom } from "./preview-room.ts";
+import { findRebuildObstacles, refuseObstacles } from "./rebuild-obstacles.ts";
 import { findRepeatedRestore } from "./repeated-restore.ts";
 import {
   orderWords,
   type PlannedRestore,
   type RestoreOrder,
+  RestoreRefusal,
   refusal,
   stepAfterFailure,
   stepAfterUnknownResult,
@@ -107,6 +110,7 @@ export class NodeRestore {
   readonly #outcomes: ReconcileResult["outcomes"][number][] = [];
   /** The causes of a failure that no visit reports. */
   readonly #causes = new Set<string>();
+  #lateProxies: readonly string[] = [];
 
   constructor(
     order: RestoreOrder & { readonly reason: string },
@@ -132,6 +136,7 @@ export class NodeRestore {
     const lacksList = isEmpty || installedBackup(found.facts) === null;
     if (lacksList) this.#refuseHeldRoles(selected, found, false);
     if (isEmpty && dryRun) await this.#refuseHalfRollbacks(selected, found);
+    if (lacksList && dryRun) await this.#refuseObstacles(this.#withUnasked(selected, found), found);
     if (lacksList && dryRun) return this.#previewWithoutList(this.#withUnasked(selected, found));
 
     const prepared = dryRun ? found : await this.#installPrerequisites(selected, found);
@@ -146,7 +151,8 @@ export class NodeRestore {
   }
 
   async #installPrerequisites(selected: readonly RoleData[], observed: ObservedNode): Promise<ObservedNode> {
-    const later = selected.map(({ role }) => role.unit);
+    this.#lateProxies = listLateProxies(observed);
+    const later = [...selected.map(({ role }) => role.unit), ...this.#lateProxies];
     await this.#visit([], later);
     return this.#outcomes.length > 0 ? this.#visits.observe() : observed;
   }
@@ -167,10 +173,34 @@ export class NodeRestore {
       this.#refuseHeldRoles(roles, observed, !this.#order.dryRun);
     const setting = { ...this.#fleet, history, observed, repository, source, refuseHeldRoles };
 
+    await this.#refuseObstacles(selected, observed, () =>
+      planRestore(this.#order, selected, { ...setting, refuseHeldRoles: () => {} }),
+    );
     const planned = await planRestore(this.#order, selected, setting);
     const due = planned.filter(({ finished }) => finished === undefined);
     await Promise.all(due.map(({ data }) => refuseLaterCommands(this.#order, data, setting)));
     return { planned, source, secretNotes: await this.#describeSecrets(planned) };
+  }
+
+  /** Each attempt at a rebuild takes minutes, so one refusal also has what `planFurther` would refuse next. */
+  async #refuseObstacles(
+    selected: readonly RoleData[],
+    observed: ObservedNode,
+    planFurther?: () => Promise<unknown>,
+  ): Promise<void> {
+    const obstacles = await findRebuildObstacles(
+      selected.map(({ role }) => role.unit),
+      observed,
+      this.#run,
+    );
+    if (obstacles.length === 0) return;
+
+    try {
+      await planFurther?.();
+    } catch (error) {
+      throw error instanceof RestoreRefusal ? refuseObstacles(this.#order, obstacles, error) : error;
+    }
+    throw refuseObstacles(this.#order, obstacles, null);
   }
 
   async #preview({ repository }: PreparedNode, { planned, secretNotes }: ChosenSnapshots): Promise<RestoreResult> {
@@ -343,6 +373,7 @@ export class NodeRestore {
   }
 
   async #startEmpty({ selected, observed, repository }: PreparedNode): Promise<RestoreResult> {
+    await this.#refuseObstacles(selected, observed);
     this.#refuseHeldRoles(selected, observed, true);
     await this.#refuseHalfRollbacks(selected, observed);
 
@@ -469,7 +500,17 @@ export class NodeRestore {
 
   async #start(planned: readonly PlannedRestore[]): Promise<ObservedNode | null> {
     const units = planned.map(({ data }) => data.role.unit);
-    await this.#visit(units);
+    const late = this.#lateProxies;
+    await this.#visit(
+      units.filter((unit) => !late.includes(unit)),
+      late,
+    );
+    // The roles of the first visit are left out, so that one that has failed is not tried again.
+    if (late.length > 0)
+      await this.#visit(
+        units.filter((unit) => late.includes(unit)),
+        units.filter((unit) => !late.includes(unit)),
+      );
 
     const unvisited = new Set(units.filter((unit) => !this.#outcomes.some((outcome) => outcome.unit === unit)));
     if (unvisited.size > 0)

@@ -85,6 +85,14 @@ function remembersAddresses(neighbor: Neighbor, around: Surroundings): boolean {
   return serverNamed(proxyOf(neighbor, around)?.name)?.remembersAddresses === true;
 }
 
+/** Returns whether a stack that does not run yet publishes a proxy that may look up services of other stacks at its start. */
+export function needsOtherStacksToStart(stack: ComposeSpec, resources: NodeResources): boolean {
+  return modelOf(stack)
+    .services.map((service) => ({ stack, service }))
+    .filter((proxy) => proxy.service.ports.length > 0 && remembersAddresses(proxy, { resources, containers: [] }))
+    .some((proxy) => neighborsOf(proxy, resources).some((neighbor) => neighbor.stack !== stack));
+}
+
 /** Returns the neighbors of a service that can be reloaded, and either are due or are not. */
 function reloadsOf(own: Neighbor, around: Surroundings, areDue = false): readonly CallerReload[] {
   const { resources, isDue, changesFirst } = around;
