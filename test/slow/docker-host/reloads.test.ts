@@ -118,16 +118,20 @@ describe.each(sampled(["caddy", "nginx"] as const, (name) => name === "caddy"))(
   });
 
   if (proxy === "caddy")
-    it("a file that was replaced on the node is not reloaded until its container sees it", async () => {
+    it("a file that was replaced on the node is validated in a copy, and then restarts its container once", async () => {
       await sh(host.node, `sed -i '' ${path}`);
+      host.commit({ edge: { files: { [file]: ":80 {\n\trespnd\n}\n" }, stack: { reload_with: { proxy: reload } } } });
+      expect(await unnoticed(1, "reconcile")).toContain("unrecognized directive: respnd");
+      expect(await host.edition()).toBe("fifth");
+
       commitEdition("sixth");
-      const printed = await unnoticed(1, "reconcile");
-      expect(printed).toContain(`proxy still sees an earlier ${path}`);
-      await sh(host.node, /docker restart \w+/.exec(printed)[0]);
+      await host.run(0, "reconcile");
       await host.awaitSites();
-      await host.run(0, "rollout", "retry", "role:edge", "--reason", "the proxy was restarted");
-      await unnoticed(0, "reconcile");
       expect(await host.edition()).toBe("sixth");
+
+      commitEdition("seventh");
+      await unnoticed(0, "reconcile");
+      expect(await host.edition()).toBe("seventh");
     });
 
   it("a secret in a template is rotated with a reload", async () => {

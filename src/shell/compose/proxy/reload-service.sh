@@ -22,6 +22,28 @@ rc_st_need_current_files() {
   done
 }
 
+# SERVICE PATH...: succeeds if a running container of the service still sees an earlier one of these files.
+rc_st_has_stale_file() {
+  local service="$1" id path
+  shift
+  for id in $(rc_sw_list_running "$rc_st_name" "$service"); do
+    for path; do
+      rc_st_sees_files "$id" "$path" || return 0
+    done
+  done
+  return 1
+}
+
+# SERVICE: restarts a service in place of its reload, which mounts its files again.
+rc_st_remount_files() {
+  local service="$1"
+  rc_st_note_reload "$service" || return
+  echo "$service is restarted, because a file that it mounts was replaced on the node"
+  rc_st_compose stop "$service" || rc_st_refused || return
+  rc_st_start "$service" || return
+  rc_st_settle 0 '' "$service"
+}
+
 # CODE WHAT ID WORD...: runs a command in a container.
 rc_st_exec() {
   local code="$1" what="$2"

@@ -333,16 +333,24 @@ function prepareAdoption(service: ServiceChange): readonly string[] {
   return [...pointTag(service), `{ ! rc_st_would_replace ${quote(name)} || { ${inTurn(precautions)}; }; }`];
 }
 
+/** A container that sees an earlier file needs a restart, which only a validation makes safe. */
 function validateFiles({ name, reload }: ServiceChange): readonly string[] {
   const { files = [], validate = null } = reload ?? {};
-  return [
-    ...(files.length === 0 ? [] : [`rc_st_need_current_files ${quoteWords(name, ...files)}`]),
-    ...(validate === null ? [] : [`rc_st_validate_files ${quoteWords(name, ...validate)}`]),
-  ];
+  if (validate === null) return files.length === 0 ? [] : [`rc_st_need_current_files ${quoteWords(name, ...files)}`];
+
+  const words = quoteWords(name, ...validate);
+  return [ifStale(name, files, `rc_st_validate_for_restart ${words}`, `rc_st_validate_files ${words}`)];
 }
 
 function reload({ name, reload }: ServiceChange): readonly string[] {
-  return reload === undefined ? [] : [`rc_st_load_files ${quoteWords(name, ...reload.run)}`];
+  if (reload === undefined) return [];
+  const load = `rc_st_load_files ${quoteWords(name, ...reload.run)}`;
+  return [reload.validate === null ? load : ifStale(name, reload.files, `rc_st_remount_files ${quote(name)}`, load)];
+}
+
+function ifStale(service: string, files: readonly string[], stale: string, current: string): string {
+  if (files.length === 0) return current;
+  return `if rc_st_has_stale_file ${quoteWords(service, ...files)}; then ${stale}; else ${current}; fi`;
 }
 
 /** Renders nothing without services, because Compose would take an empty list for all of them. */
