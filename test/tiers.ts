@@ -78,6 +78,8 @@ export const PATHS: Readonly<Record<Tier, readonly string[]>> = {
     "slow/ansible/modules",
     "slow/ansible/playbook",
     "slow/compose/engines",
+    "slow/reference-fleet/journey",
+    "slow/reference-fleet/newest-docker",
     "slow/compose/live-restore",
     "slow/compose/pairs",
     "slow/compose/running-proxies",

@@ -52,8 +52,8 @@ export async function buildLayers(): Promise<string> {
   return stdout.trim();
 }
 
-export async function serveRegistry(node: FleetNode): Promise<void> {
-  await sh(node, SERVE);
+export async function serveRegistry(node: FleetNode, { isPublic = false } = {}): Promise<void> {
+  await sh(node, isPublic ? SERVE.replace(/^auth: .*\n/m, "") : SERVE);
 }
 
 /** Logs root in. `docker login` would fail on Podman's socket, which insists on HTTPS for it. */
@@ -67,7 +67,7 @@ export class Registry {
   readonly #origin: string;
   readonly #layers: string;
   readonly #isForContainerd: boolean;
-  readonly #layerUploads = new Map<string, Promise<object[]>>();
+  readonly #layerUploads = new Map<string, Promise<object>>();
 
   /** `address` is where this machine reaches the registry's node. The containerd store identifies an image by its manifest. */
   constructor(address: string, layers: string, isForContainerd = false) {
@@ -98,8 +98,13 @@ export class Registry {
     return this.#push("stores", tag, { Entrypoint: ["shop"], Env });
   }
 
-  async #push(name: string, tag: string, settings: object): Promise<PushedImage> {
-    const files = ["base", name].map((layer) => `${this.#layers}/${layer}`);
+  #push(name: string, tag: string, settings: object): Promise<PushedImage> {
+    return this.pushLayer(name, tag, `${this.#layers}/${name}`, settings);
+  }
+
+  /** Pushes busybox with one more layer, which is stored as `LAYER.tar.gz` and `LAYER.id`. */
+  async pushLayer(name: string, tag: string, layer: string, settings: object): Promise<PushedImage> {
+    const files = [`${this.#layers}/base`, layer];
     const layers = await this.#uploadLayers(name, files);
     const image = {
       architecture: process.arch === "x64" ? "amd64" : process.arch,
@@ -118,10 +123,13 @@ export class Registry {
   /** All tags of an image share one upload. The registry can lose a layer that two pushes upload at once. */
   #uploadLayers(name: string, files: readonly string[]): Promise<object[]> {
     const type = "application/vnd.docker.image.rootfs.diff.tar.gzip";
-    const upload = (file: string) => this.#upload(name, type, readFileSync(`${file}.tar.gz`));
-
-    if (!this.#layerUploads.has(name)) this.#layerUploads.set(name, Promise.all(files.map(upload)));
-    return this.#layerUploads.get(name);
+    const uploadOnce = (file: string) => {
+      const key = `${name} ${file}`;
+      if (!this.#layerUploads.has(key))
+        this.#layerUploads.set(key, this.#upload(name, type, readFileSync(`${file}.tar.gz`)));
+      return this.#layerUploads.get(key);
+    };
+    return Promise.all(files.map(uploadOnce));
   }
 
   async #upload(name: string, mediaType: string, bytes: Buffer) {
