@@ -43,6 +43,8 @@ host-state:
   different:
     - rows: [1.closed-roles]
       how: The source keeps a separate enum of role names.
+    - rows: [2.description]
+      how: The description is optional.
     - rows: [2.version-key]
       how: The source decides by role name and version.
     - rows: [2.type-closed, 3.closed-queries]

@@ -33,7 +33,7 @@ export async function runSecretImport(
     throw invalidInput("a prefix has only letters, digits, _ and -", "use the stack's name");
 
   const recipients = recipientsOf(await repository.workingTree());
-  const variables = nameSecrets(readVariables(await readInput()), prefix);
+  const variables = nameSecrets(readVariables((await readInput()).replace(/^\uFEFF/, "")), prefix);
 
   const writes = await Promise.all(
     variables
@@ -106,10 +106,14 @@ function nameSecrets(values: ReadonlyMap<string, string>, prefix: string): reado
   return [...values].map(([name, value]) => {
     if (value === "") return { name, value, secret: null };
 
-    const secret = `${prefix}_${name.toLowerCase()}`;
-    if (taken.has(secret) || !SECRET_NAME.test(secret))
+    // Some file systems ignore case, so HTTP_PROXY and http_proxy are told apart by a number.
+    const base = `${prefix}_${name.toLowerCase()}`;
+    let secret = base;
+    for (let number = 2; taken.has(secret); number++) secret = `${base}_${number}`;
+
+    if (!SECRET_NAME.test(secret))
       throw invalidInput(
-        `${name} is too long, or differs from another name only in case`,
+        `${name} is too long`,
         `leave it out, and store it with ${formatCommand("secret set", "NAME")}`,
       );
     taken.add(secret);

@@ -70,9 +70,14 @@ export function parseNodeChanges(words: readonly string[]): readonly NodeChange[
   for (const word of words) {
     const change = parseWord(word);
     if ("code" in change) return change;
-    changes.push(change);
+    changes.push(...splitItems(change));
   }
   return changes;
+}
+
+/** No name contains a comma, so `roles-=a,b` means two roles, as `roles=a,b` does. */
+function splitItems(change: NodeChange): readonly NodeChange[] {
+  return "item" in change ? change.item.split(",").map((item) => ({ ...change, item: item.trim() })) : [change];
 }
 
 function parseWord(word: string): NodeChange | ProblemText {

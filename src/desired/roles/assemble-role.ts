@@ -25,7 +25,7 @@ export function assembleRole(
   const role = cached(byVersion, version, () => ({
     name: file.role,
     version,
-    description: file.description,
+    description: file.description ?? "",
     requires: file.requires,
     ...(file.mutually_exclusive.length > 0 && { excludes: file.mutually_exclusive }),
     mode: file.mode,

@@ -16,7 +16,7 @@ const ROLE_KEYS = {
     .describe(
       "With [derived counters](counters.md), a lower bound. Otherwise it is required, and every change to the role must increment it.",
     ),
-  description: text.describe("One line for reviewers and for the board."),
+  description: text.optional().describe("One line for reviewers and for the board."),
   requires: z.array(name).default([]).describe("Roles that a node must have as well, and that come first."),
   mutually_exclusive: z.array(name).default([]).describe("Roles that cannot be on the same node."),
   mode: z

@@ -39,7 +39,7 @@ it.each([
   ["A=1\nhunter2", "line 2 is not NAME=value"],
   ["A='hunter2", "line 1 is not NAME=value"],
   ["db:\n  password: hunter2", "line 1 is not NAME=value"],
-  ["KEY=1\nkey=2", "only in case"],
+  [`${"A".repeat(100)}=1`, "is too long"],
   [`A=1\n${"A=$A$A\n".repeat(60)}`, "line 19 is too long"],
   ["NEW=1\nOLD=hunter2", "exists already"],
   ["A=1", "a prefix has only", "../x"],
@@ -48,4 +48,10 @@ it.each([
   expect(output).toContain(message);
   expect(output).not.toContain("hunter2");
   expect(files).toEqual(FILES);
+});
+
+it("accepts a byte-order mark, and names that differ only in case", async () => {
+  const { output } = await importText("\uFEFFHTTP_PROXY=a\nhttp_proxy=b\n", "shop");
+  expect(output).toContain('"HTTP_PROXY","secret":"shop_http_proxy"');
+  expect(output).toContain('"http_proxy","secret":"shop_http_proxy_2"');
 });
