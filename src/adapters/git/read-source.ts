@@ -1,6 +1,7 @@
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
+import { withExecutableBit } from "../../model/file-content.ts";
 import { MAX_VENDORED_BYTES, MAX_VENDORED_FILES, sourceKind, TOO_LARGE } from "../../model/vendor-source.ts";
 import type { SourceCommit, SourceEntry, SourceFailure, SourceReader } from "../../ports/source-reader.ts";
 import { lazyFileContent, type TreeEntry } from "./git-objects.ts";
@@ -147,7 +148,16 @@ async function readEntries(
       const { bytes } = answer.object;
       rest = rest.subarray(answer.length);
       if (mode === "120000") return [path, { kind: "link", target: bytes.toString() }];
-      return [path, { kind: "file", content: lazyFileContent(bytes.length, () => bytes) }];
+      return [
+        path,
+        {
+          kind: "file",
+          content: withExecutableBit(
+            lazyFileContent(bytes.length, () => bytes),
+            mode === "100755",
+          ),
+        },
+      ];
     }),
   );
 }

@@ -19,6 +19,9 @@ export interface RebuildNeeds {
   /** The unpackaged directories in which services usually keep code and data, and a sample of the files in them. */
   readonly directories: readonly string[];
   readonly contents: readonly string[];
+  /** Docker's installed packages, and the files of its own package source with their keys. */
+  readonly enginePackages: readonly string[];
+  readonly engineSources: readonly string[];
   readonly hasDockerSnap: boolean;
 }
 

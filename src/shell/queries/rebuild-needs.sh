@@ -30,6 +30,24 @@ rc_need_containerd_images() {
   done
 }
 
+# The client and the plugins are often only recommended, so they are not among the manually installed packages.
+rc_need_engine_packages() {
+  dpkg-query -W -f='${db:Status-Status} ${Package}\n' docker.io docker-cli 'docker-ce*' 'docker-compose*' 'docker-buildx*' 'moby-*' |
+    sed -n 's/^installed /package /p'
+}
+
+# Prints the files that define Docker's own package source, and their signing keys.
+rc_need_engine_sources() {
+  local file
+  for file in /etc/apt/sources.list.d/*.list /etc/apt/sources.list.d/*.sources /etc/yum.repos.d/*.repo; do
+    grep -qsE '^[^#]*[/.]docker(-ce|\.com)?/' "$file" || continue
+    printf '%s\n' "$file" /etc/apt/trusted.gpg.d/*docker*
+    grep -v '^#' "$file" | grep -ioE '(signed-by[=:] *|gpgkey=file://)/[^] ,]+' | sed 's,^[^/]*/*,/,'
+  done | while IFS= read -r file; do
+    [ ! -f "$file" ] || printf 'source %s\n' "$file"
+  done
+}
+
 rc_need_logins() {
   local file
   for file in /root/.docker/config.json /home/*/.docker/config.json; do
@@ -62,7 +80,7 @@ rc_need_updaters() {
 
 rc_need_paths() {
   local path
-  for path in /usr/local/bin/* /usr/local/sbin/*; do
+  for path in /usr/local/bin/* /usr/local/sbin/* /usr/local/lib/docker/cli-plugins/* /root/.docker/cli-plugins/*; do
     [ ! -f "$path" ] || printf 'program %s\n' "$path"
   done
   for path in /var/lib/mysql /var/lib/postgresql /var/lib/pgsql /var/lib/mongodb /var/lib/redis; do
@@ -117,6 +135,8 @@ rc_need_contents() {
   rc_need_updaters
   rc_need_paths
   rc_need_writers
+  rc_need_engine_packages
+  rc_need_engine_sources
   rc_need_engine
   rc_need_contents
 } | cut -c1-2000 | head -c 400000 | while IFS= read -r rc_line; do rc_answer all "$rc_line"; done

@@ -26,6 +26,8 @@ export function parseRebuildNeeds(facts: Pick<NodeFacts, "probes">): RebuildNeed
     checkouts: valuesFor("checkout"),
     directories: valuesFor("directory"),
     contents: valuesFor("content"),
+    enginePackages: valuesFor("package").filter((name) => /^[a-z][a-z0-9.+-]+$/.test(name)),
+    engineSources: valuesFor("source").filter((path) => /^(\/\w[\w.+-]*)+$/.test(path)),
     hasDockerSnap: valuesFor("snap").length > 0,
   };
 }

@@ -1,3 +1,4 @@
+import { directoryOf } from "../../kit/paths.ts";
 import type { ProposedResource } from "./proposed-role.ts";
 
 export const DAEMON_SETTINGS = "/etc/docker/daemon.json";
@@ -13,8 +14,14 @@ export function isEngineResource(id: string): boolean {
   return ENGINE_IDS.some((pattern) => pattern.test(id));
 }
 
-/** Returns Docker's resources, or none if a service on one side restarts for a file on the other. */
-export function engineResourcesOf(resources: readonly ProposedResource[]): readonly ProposedResource[] {
+/**
+ * Returns Docker's resources, or none if a service on one side restarts for a file on the other. `sources` are the files
+ * of its package source. They come first, with its settings, because the packages start the engine.
+ */
+export function engineResourcesOf(
+  resources: readonly ProposedResource[],
+  sources: readonly string[],
+): readonly ProposedResource[] {
   const isTied = resources.some(({ id, keys }) =>
     keys.some(
       ([key, ids]) =>
@@ -23,5 +30,11 @@ export function engineResourcesOf(resources: readonly ProposedResource[]): reado
         ids.some((other) => isEngineResource(other) !== isEngineResource(id)),
     ),
   );
-  return isTied ? [] : resources.filter(({ id }) => isEngineResource(id));
+  if (isTied || !resources.some(({ id }) => isEngineResource(id))) return [];
+
+  const sourceIds = sources.flatMap((path) => [`directory:${directoryOf(path)}`, `file:${path}`]);
+  const first = resources.filter(({ id }) =>
+    [...sourceIds, "directory:/etc/docker", `file:${DAEMON_SETTINGS}`].includes(id),
+  );
+  return [...new Set([...first, ...resources.filter(({ id }) => isEngineResource(id))])];
 }

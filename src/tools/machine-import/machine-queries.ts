@@ -10,12 +10,24 @@ import { ancestorsOf, serviceHomeDirectories } from "./proposed-role.ts";
  * Returns the queries that collect the data for an imported role. `read` holds the machine's custom unit files, the
  * scripts that they start, and the {@link ACCOUNT_FILES}.
  */
-export function machineQueries(survey: MachineSurvey, read: Pick<NodeFacts, "texts">): NodeQueries {
+export function machineQueries(
+  survey: MachineSurvey,
+  read: Pick<NodeFacts, "texts">,
+  engineSources: readonly string[] = [],
+): NodeQueries {
   const ofPackages = (survey.localFiles ?? []).filter(
     (path) =>
       path === DAEMON_SETTINGS || survey.packages.includes(/^\/etc\/([^/]+)\/[\w.@+/-]+$/.exec(path)?.[1] ?? ""),
   );
-  const files = [...new Set([...survey.conffiles, ...ofPackages, ...findMentionedPaths(read), ...survey.unitFiles])];
+  const files = [
+    ...new Set([
+      ...survey.conffiles,
+      ...ofPackages,
+      ...engineSources,
+      ...findMentionedPaths(read),
+      ...survey.unitFiles,
+    ]),
+  ];
   const directories = [...new Set([...files.flatMap(ancestorsOf), ...serviceHomeDirectories(survey.unitFiles, read)])];
 
   return {

@@ -161,10 +161,19 @@ function fileResource(
   const bytes = facts.texts.get(path) ?? null;
   if (bytes === null) return { what: path, reason: "unreadable", detail: "" };
   const text = new TextDecoder().decode(bytes);
-  const secret = secrets.some((value) => text.includes(value)) ? "of a Compose project" : findSecretInFile(path, text);
+  const secret = secrets.some((value) => text.includes(value))
+    ? "of a Compose project"
+    : isPublicKeyring(path, bytes)
+      ? null
+      : findSecretInFile(path, text);
   if (secret !== null) return { what: path, reason: "secret", detail: secret };
   if (!isWorldReadable(path, facts)) return { what: path, reason: "private", detail: "" };
   return resource("file", "path", path, [["source", path.slice(1)], ...ownership(path, facts, "0644")], bytes);
+}
+
+/** A binary keyring starts with OpenPGP's packet for a public key, in one of its forms. Its bytes look like a generated password. */
+function isPublicKeyring(path: string, [first = 0]: Uint8Array): boolean {
+  return /\/(keyrings|trusted\.gpg\.d)\/[^/]+\.gpg$/.test(path) && [0x98, 0x99, 0xc6].includes(first);
 }
 
 function isWorldReadable(path: string, facts: NodeFacts): boolean {
@@ -238,19 +247,24 @@ const HEALTH_ADVICE = [
   '# health: [{ http_ok: "http://127.0.0.1/" }]',
 ];
 
-/** Returns the writes for an imported role: its manifest, with `mode: observe`, and its files. */
+const OBSERVE_LINES = [
+  "# This role only reports differences. To let it change the node, write mode: enforce.",
+  "mode: observe",
+];
+
+/** Returns the writes for an imported role: its manifest and its files. */
 export function roleWrites(
   role: string,
   description: string,
   resources: readonly ProposedResource[],
+  mode: "enforce" | "observe" = "observe",
 ): readonly FileWrite[] {
   const lines = resources.flatMap(({ keys }) => keys.map(([key, value], index) => keyLine(key, value, index === 0)));
   const text = [
     `role: ${formatYamlString(role)}`,
     "version: 1",
     `description: ${JSON.stringify(description)}`,
-    "# It is compared, never changed. When it says what you mean: enforce",
-    "mode: observe",
+    ...(mode === "observe" ? OBSERVE_LINES : []),
     "syntax: jinja",
     ...(resources.some(isRunningWebServer) ? HEALTH_ADVICE : []),
     ...(lines.length === 0 ? ["resources: []"] : ["resources:", ...lines]),

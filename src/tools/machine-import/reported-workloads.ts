@@ -16,6 +16,8 @@ export interface ReportedWorkload {
   readonly notes: readonly string[];
   /** The next step, or an empty string if there is none. */
   readonly next: string;
+  /** The commands that vendor and release an application from another repository. */
+  readonly commands?: readonly string[];
 }
 
 export interface MachineContext {

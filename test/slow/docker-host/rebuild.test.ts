@@ -69,13 +69,12 @@ it("the import declares the network, the build and the order, and names the rest
   const { workloads, lacks } = await importHost(address, "--port", `${port}`, "--scan", "--stacks");
   const projects = ["edge", "shop", "wiki"].map((name) => `project ${name} imported`);
   expect(workloads.slice(0, 4)).toEqual([...projects, "updater /etc/cron.d/wiki left"]);
-  expect(lacks.slice(0, 7)).toEqual([
+  expect(lacks.slice(0, 6)).toEqual([
     "data volume shop_data",
     "directory /home/ops/bot",
     "directory /opt/notes",
     "directory /srv/apt",
     "role n1",
-    "role docker-engine",
     `login ${REGISTRY}`,
   ]);
   expect(lacks).toEqual(
@@ -121,7 +120,6 @@ it("with its data and what the report named, a new machine serves every site aft
   const registries = { [REGISTRY]: { user, password: { secret_ref: "age:registry" } } };
   for (const name of ["edge", "shop", "wiki"])
     editRole(name, (role) => Object.assign(role.resources[0], { registries }));
-  editRole("docker-engine", (role) => Object.assign(role, { mode: "enforce" }));
 
   await replaceMachine();
   const restore = `docker volume create shop_data >/dev/null && tar -xz --numeric-owner -C ${VOLUME}`;

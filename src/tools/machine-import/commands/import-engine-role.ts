@@ -9,13 +9,15 @@ const ENGINE_ROLE = "docker-engine";
 
 /**
  * Gives Docker's resources a role of their own, which stacks can require. Machines with the same engine share it.
- * `ids` are the resources that the role has.
+ * It enforces, so that a new machine gets Docker. `ids` are its resources, and `written` is its name if it is new.
  */
 export async function addEngineRole(
   start: ImportDraft,
   resources: readonly ProposedResource[],
   run: RunContext,
-): Promise<{ readonly draft: ImportDraft; readonly ids: readonly string[] } | CommandResult> {
+): Promise<
+  { readonly draft: ImportDraft; readonly ids: readonly string[]; readonly written?: string } | CommandResult
+> {
   const exists = (role: string): boolean => draftFiles(start).read(roleManifestPath(role)) !== undefined;
   const unchanged = { draft: start, ids: [] };
   if (resources.length === 0) return unchanged;
@@ -31,12 +33,12 @@ export async function addEngineRole(
   if (role === undefined) return unchanged;
 
   const draftWith = (own: readonly ProposedResource[]): ImportDraft =>
-    withRole(withWrites(start, roleWrites(role, "Docker's packages and settings.", own)), role);
+    withRole(withWrites(start, roleWrites(role, "Docker's packages and settings.", own, "enforce")), role);
   const matching = await matchingIds(draftWith(resources), role, run);
   if ("exitCode" in matching) return matching;
 
   const kept = resources.filter(({ id }) => matching.ids.includes(id));
-  return kept.length === 0 ? unchanged : { draft: draftWith(kept), ids: matching.ids };
+  return kept.length === 0 ? unchanged : { draft: draftWith(kept), ids: matching.ids, written: role };
 }
 
 /** Returns the resources of a role that the machine has as they are declared. */

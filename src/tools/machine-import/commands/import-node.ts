@@ -116,7 +116,7 @@ const MAX_PROJECTS = 100;
 
 interface FinishedImport {
   readonly draft: ImportDraft;
-  readonly answer: Omit<ImportedNodeAnswer, "generation" | "changed" | "scans">;
+  readonly answer: Omit<ImportedNodeAnswer, "generation" | "changed" | "scans" | "hasRemote">;
 }
 
 async function importMachine(
@@ -225,7 +225,7 @@ async function addMachine(
     return refused({ code: "node-exists", message, hint: "choose another name with --name" }, EXIT.failed);
   }
 
-  const engine = engineResourcesOf(whole.resources);
+  const engine = engineResourcesOf(whole.resources, machine.needs.engineSources);
   const proposal: ProposedRole = isShared
     ? { resources: [], missed: [] }
     : { ...whole, resources: whole.resources.filter((resource) => !engine.includes(resource)) };
@@ -255,7 +255,14 @@ async function addMachine(
 
   return {
     draft: added.draft,
-    role: { name: role, isShared, resources, engineIds: added.ids, missed: [...proposal.missed, ...differing] },
+    role: {
+      name: role,
+      isShared,
+      resources,
+      engineIds: added.ids,
+      engineRole: added.written,
+      missed: [...proposal.missed, ...differing],
+    },
   };
 }
 
@@ -283,12 +290,13 @@ function nodeWrite(
   return { path: nodeFile(name), text: machine === null ? text : withFacts(text, machineFacts(machine.facts)) };
 }
 
-function writeImport(
+async function writeImport(
   { draft, answer }: FinishedImport,
   scans: readonly NodeScan[],
   { generation: expected }: ImportedMachine,
-  { editor }: ImportPorts,
+  { editor, repository }: ImportPorts,
 ): Promise<CommandResult> {
+  const hasRemote = (await repository.remote()) !== null;
   const edit = (files: DesiredFiles): EditRequest => {
     const edited = draft.writes.find(({ path }) => files.read(path)?.sha256 !== draft.files.read(path)?.sha256);
     if (edited === undefined) return draft.writes.length === 0 ? NO_CHANGE : { writes: draft.writes };
@@ -311,12 +319,13 @@ function writeImport(
           pickJsonFields(entry, "what", "reason", "detail"),
         ),
         rebuild_lacks: answer.gaps.map((gap) => pickJsonFields(gap, "kind", "name", "detail")),
-        workloads: answer.workloads.map((entry) =>
-          pickJsonFields(entry, "kind", "name", "status", "role", "reason", "detail", "notes", "next"),
-        ),
+        workloads: answer.workloads.map((entry) => ({
+          ...pickJsonFields(entry, "kind", "name", "status", "role", "reason", "detail", "notes", "next"),
+          commands: entry.commands ?? [],
+        })),
         scanned: scans.map(scanJson),
       },
-      text: (paint) => renderImportedNode({ ...answer, generation, changed, scans }, paint),
+      text: (paint) => renderImportedNode({ ...answer, generation, changed, scans, hasRemote }, paint),
     };
   });
 }

@@ -34,8 +34,10 @@ export async function surveyMachine(
   const first = await transport.observe(target, { ...NO_QUERIES, survey: true, probes: [WORKLOADS, REBUILD_NEEDS] });
   if (first.kind === "failure") return first;
 
-  const { survey } = first.facts;
-  if (survey === undefined) throw new Error("the transport left a question out");
+  const needs = parseRebuildNeeds(first.facts);
+  const found = first.facts.survey;
+  if (found === undefined) throw new Error("the transport left a question out");
+  const survey = { ...found, packages: [...new Set([...found.packages, ...needs.enginePackages])].sort() };
 
   const texts = new Map<string, Uint8Array | null>();
   let unread: readonly string[] = [...survey.unitFiles, ...ACCOUNT_FILES];
@@ -46,14 +48,17 @@ export async function surveyMachine(
     unread = findMentionedPaths({ texts }).filter((path) => !texts.has(path));
   }
 
-  const all = await transport.observe(target, mergeQueries([machineQueries(survey, { texts }), MACHINE_FACTS]));
+  const all = await transport.observe(
+    target,
+    mergeQueries([machineQueries(survey, { texts }, needs.engineSources), MACHINE_FACTS]),
+  );
   return all.kind === "failure"
     ? all
     : {
         kind: "read",
         survey,
         workloads: parseWorkloads(first.facts),
-        needs: parseRebuildNeeds(first.facts),
+        needs,
         facts: all.facts,
       };
 }

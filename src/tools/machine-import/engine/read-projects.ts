@@ -5,11 +5,14 @@ import type { ProbeQuery } from "../../../model/node/probe.ts";
 import type { NodeFailure, Transport } from "../../../ports/transport.ts";
 import { parsePreview, previewQuery } from "../../../shell/compose/project/preview-project.ts";
 import { parseVariables, variablesQuery } from "../../../shell/compose/project/read-variables.ts";
+import { type CheckoutOrigin, checkoutQuery, parseCheckout } from "../../../shell/queries/checkout-origin.ts";
+import { type MainProcess, mainProcessQuery, parseMainProcess } from "../../../shell/queries/main-processes.ts";
 import { comparableVariables, findMisreadVariables } from "../projects/misread-variables.ts";
 import { NodeFiles } from "../projects/node-files.ts";
+import { possibleCheckoutsOf } from "../projects/own-application.ts";
 import { isObstacle, type ProjectObstacle } from "../projects/project-obstacle.ts";
 import { nameWithin, type ReadProject, readProject } from "../projects/read-project.ts";
-import type { RunningProject } from "../projects/running-project.ts";
+import { isRunning, type RunningProject } from "../projects/running-project.ts";
 
 export interface ProjectReading {
   readonly running: RunningProject;
@@ -18,6 +21,10 @@ export interface ProjectReading {
   readonly misread: ProjectObstacle | null;
   /** The containers that Compose would create, replace or remove, or null if it could not tell. */
   readonly preview: readonly string[] | null;
+  /** The main process of each service that runs. */
+  readonly processes: ReadonlyMap<string, MainProcess>;
+  /** The checkouts from which it builds. */
+  readonly checkouts: readonly CheckoutOrigin[];
 }
 
 export interface ProjectReadings {
@@ -49,25 +56,42 @@ export async function readProjects(
     results = readAll();
   }
 
-  const probes = results.flatMap(({ project }) =>
-    isObstacle(project) ? [] : [previewOf(project), variablesOf(project)].flatMap((query) => query ?? []),
-  );
+  const probes = results.flatMap(({ project }) => (isObstacle(project) ? [] : queriesOf(project)));
   const answer = probes.length === 0 ? null : await transport.observe(target, { ...NO_QUERIES, probes });
   if (answer?.kind === "failure") return answer;
-  return { kind: "read", node, projects: results.map((result) => withComposeAnswers(result, answer?.facts ?? {})) };
+  return { kind: "read", node, projects: results.map((result) => withAnswers(result, answer?.facts ?? {})) };
 }
 
-function withComposeAnswers(
+function queriesOf(project: ReadProject): readonly ProbeQuery[] {
+  return [
+    ...[previewOf(project), variablesOf(project)].filter((query) => query !== null),
+    ...project.running.containers.filter(isRunning).map(({ name }) => mainProcessQuery(name)),
+    ...possibleCheckoutsOf(project).map(checkoutQuery),
+  ];
+}
+
+function withAnswers(
   { running, project }: Pick<ProjectReading, "running" | "project">,
   facts: Pick<NodeFacts, "probes">,
 ): ProjectReading {
-  if (isObstacle(project)) return { running, project, misread: null, preview: null };
+  const containers = running.containers.filter(isRunning);
+  const processes = new Map(
+    containers.map(({ name, origin }) => [origin?.service ?? "", parseMainProcess(name, facts)]),
+  );
+  const paths = isObstacle(project) ? [] : possibleCheckoutsOf(project);
+  const checkouts = paths.map((path) => parseCheckout(path, facts)).filter((checkout) => checkout !== null);
+  const uncompared = { running, project, processes, checkouts, misread: null, preview: null };
+  if (isObstacle(project)) return uncompared;
+
   const preview = previewOf(project);
   const variables = variablesOf(project);
   const computed = variables === null ? new Map<string, string>() : parseVariables(variables, facts);
-  if (computed === null) return { running, project, misread: null, preview: null };
-  const misread = findMisreadVariables(project, computed);
-  return { running, project, misread, preview: preview && parsePreview(preview, facts) };
+  if (computed === null) return uncompared;
+  return {
+    ...uncompared,
+    misread: findMisreadVariables(project, computed),
+    preview: preview && parsePreview(preview, facts),
+  };
 }
 
 function variablesOf(project: ReadProject): ProbeQuery | null {

@@ -22,6 +22,11 @@ export interface BuildContext {
   readonly omitted: readonly string[];
 }
 
+/** Returns whether a context could not be copied from the node, although a repository that has its files can build it. */
+export function needsOnlyItsFiles({ files }: BuildContext): boolean {
+  return "reason" in files && files.reason !== "outside" && files.reason !== "missing";
+}
+
 interface Surroundings {
   readonly project: Project;
   /** The active services. */

@@ -30,7 +30,7 @@ export function compareProject(
 
   const declared = new Map(
     [...files].flatMap(([path, { content }]) =>
-      nameWithin(path, directory) === path || path === `${directory}/.env`
+      (nameWithin(path, directory) === path && !project.sources.has(path)) || path === `${directory}/.env`
         ? []
         : [[path, new TextDecoder("utf-8", { ignoreBOM: true }).decode(content.bytes())] as const],
     ),
@@ -105,7 +105,7 @@ function differingAttributes({ directory, modes = {}, owners = {} }: ComposeSpec
   return [...new Set([...Object.keys(modes), ...Object.keys(owners)])].flatMap((name) => {
     const found = node.stat(name === "." ? directory : `${directory}/${name}`, directory);
     if (typeof found === "string") return [];
-    const known = [`${found.owner}:${found.group}`, `${found.uid}:${found.gid}`];
+    const known = [found.owner, found.uid].flatMap((owner) => [`${owner}:${found.group}`, `${owner}:${found.gid}`]);
     return [
       ...((modes[name] ?? found.mode) === found.mode ? [] : [`mode of ${name}`]),
       ...(known.includes(owners[name] ?? known[0] ?? "") ? [] : [`owner of ${name}`]),

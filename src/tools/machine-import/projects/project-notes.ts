@@ -9,7 +9,7 @@ import type { ProjectObstacle } from "./project-obstacle.ts";
 import type { ProposedStack } from "./proposed-stack.ts";
 import { nameWithin, type ReadProject } from "./read-project.ts";
 import { isRunning, type RunningProject } from "./running-project.ts";
-import type { StackFindings } from "./stack-role.ts";
+import type { StackFindings } from "./stack-findings.ts";
 
 const MAX_NAMES = 8;
 
@@ -18,7 +18,7 @@ export function listNames(names: readonly string[]): string {
 }
 
 const WHY_LEFT: Readonly<Record<MountObstacle, string>> = {
-  writable: "it may be data. Back it up yourself; to manage a file of settings, add it to source",
+  writable: "it may be data. Give the node a backup; to manage a file of settings, add it to source",
   outside: "it is outside the project. To manage it, declare it above the stack",
   link: "it is or holds a link, which is not followed. To manage it, add the real files to source",
   missing: "it is empty or missing",
@@ -46,7 +46,7 @@ const WHY_NOT_BUILT: Readonly<Record<MountObstacle, string>> = {
 };
 
 /** Returns why an image could not be built from a role. `secrets` are the values that must not be committed. */
-export function findBuildObstacle({ builds }: ReadProject, secrets: readonly string[]): ProjectObstacle | null {
+export function findBuildObstacle(builds: readonly BuildContext[], secrets: readonly string[]): ProjectObstacle | null {
   for (const build of builds) {
     if ("reason" in build.files && build.hasImage) continue;
     const uncopied = "reason" in build.files ? build.files : findKnownSecret(build.files, secrets);
@@ -71,14 +71,15 @@ function nameCause({ path, place }: Uncopied, top: string): string {
 }
 
 /** Names everything that a new build of the project's images would lack. */
-export function buildNotes({ builds }: ReadProject): string[] {
+export function buildNotes({ builds }: ReadProject, supplied: readonly BuildContext[]): string[] {
   return builds.flatMap((build) => {
     const { service, path, files, omitted } = build;
+    if (supplied.includes(build)) return `The next build of ${service} gets only the files that git tracks.`;
     if ("reason" in files) return `Not built, so a new machine needs its image: ${describeUnbuilt(build, files)}.`;
     const names = omitted.map((file) => nameWithin(file, path)).join(", ");
     return omitted.length === 0
       ? []
-      : `The next build of ${service} lacks what git cannot hold: ${names}. Let the Dockerfile create what it needs.`;
+      : `The next build of ${service} does not get ${names}. If its Dockerfile reads none of that, nothing changes.`;
   });
 }
 
@@ -105,7 +106,7 @@ export function stackNotes(stack: ProposedStack, findings: StackFindings, guessa
 
   return [
     ...note(
-      stack.tracked?.omitsDotenv ? [".env"] : [],
+      stack.tracked?.omitted.includes(".env") ? [".env"] : [],
       "The tracked % does not give the node's values, so its edits are not deployed. Edit env in the role instead.",
     ),
     ...note(
@@ -119,10 +120,25 @@ export function stackNotes(stack: ProposedStack, findings: StackFindings, guessa
       ),
     ),
     ...note(
-      findings.otherStorage,
-      "Decide rollback_data or holds_data in the role: a bad image of % is rolled back, even after a migration.",
+      findings.possibleWriters,
+      "A failed update of % is rolled back, even if it has migrated data. To prevent that, uncomment holds_data in the role.",
     ),
-    ...note(stack.jobs, "Listed under jobs, because it has ended: %."),
+    ...note(
+      stack.outer.filter(({ content }) => stack.tracked && typeof content === "string").map(({ path }) => path),
+      "Copied into the role, because --sources lacks the node's version: %. Only the copy is deployed.",
+    ),
+    ...[...findings.reloads].map(([service, reload]) =>
+      typeof reload === "string"
+        ? `An edit of its files restarts ${service} without a validation, because ${reload}. See reload_with in rollcall manual docker-host`
+        : `An edit of its files is validated, and reloads ${service} without a restart.`,
+    ),
+    ...note(
+      findings.unchecked.map(({ service }) => service),
+      findings.unchecked.some(({ url }) => url !== null)
+        ? "Nothing checks that % answers. Uncomment health in the role."
+        : "Nothing checks that % answers. Add a healthcheck to the Compose file.",
+    ),
+    ...note(stack.oneshots, "Listed under oneshots, because it has ended: %."),
     ...note(stack.rewritten, "Written out in the files, because .env does not set it: %."),
     ...note(guessable, "Change the password in %: it equals a name that is committed as plain text."),
   ];

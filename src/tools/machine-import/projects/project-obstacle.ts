@@ -14,6 +14,7 @@ export interface ProjectObstacle {
     | "differs"
     | "not-compared"
     | "updater"
+    | "shared-file"
     | "blocked";
   readonly detail: string;
   readonly next: string;

@@ -1,3 +1,4 @@
+import { toValidName } from "../../../desired/edit/imported-node.ts";
 import { cached } from "../../../kit/cached.ts";
 import { isWithin } from "../../../kit/paths.ts";
 import type { FileContent } from "../../../model/file-content.ts";
@@ -7,20 +8,43 @@ import { ancestorsOf } from "../proposed-role.ts";
 import type { ProjectSecrets } from "./find-secrets.ts";
 import { findKnownSecret, type MountsRead, type Uncopied } from "./mounted-paths.ts";
 import type { FoundPath, NodeFiles } from "./node-files.ts";
-import { contextFilesOf, nameWithin, type ReadProject } from "./read-project.ts";
+import { contextFilesOf, nameWithin, type ReadProject, scopeOf } from "./read-project.ts";
 import { toStackSource } from "./stack-source.ts";
 
-/** A directory of the repository that has a project's files. */
+/** A directory of the repository that has a project's files: a referenced one, or a vendored one in its role. */
 export interface TrackedSource {
   /** The values of the stack's keys. `ship` is empty if it takes the whole directory. */
   readonly source: string;
   readonly ship: readonly string[];
   readonly files: ReadonlyMap<string, FileContent>;
-  /** Whether the directory has a `.env` that `ship` leaves out. */
-  readonly omitsDotenv: boolean;
+  /** The tracked files outside that directory, by their paths on the node. */
+  readonly outer: ReadonlyMap<string, { readonly source: string; readonly content: FileContent }>;
+  /** The files of the directory that `ship` leaves out. */
+  readonly omitted: readonly string[];
 }
 
-/** A role with one `compose` resource. Paths are relative to `directory`. */
+/** A file outside a stack's directory that Compose reads. */
+export interface OuterFile {
+  readonly path: string;
+  readonly source: string;
+  /** The text of a copy, or the tracked file. */
+  readonly content: string | FileContent;
+  readonly isTemplate: boolean;
+  readonly attributes: Readonly<Record<string, string>>;
+}
+
+export interface StackSurroundings {
+  readonly role: string;
+  readonly node: NodeFiles;
+  /** The account with which rollcall logs in. */
+  readonly login: string;
+  /** The stacks that the role has so far. */
+  readonly siblings: readonly ProposedStack[];
+  /** Tells whether the fleet has a secret of that name. */
+  readonly isTaken: (secret: string) => boolean;
+}
+
+/** A `compose` resource. Paths are relative to `directory`. */
 export interface ProposedStack {
   readonly role: string;
   readonly name: string;
@@ -30,12 +54,14 @@ export interface ProposedStack {
   readonly profiles: readonly string[];
   /** Whether rollcall would add variables to `.env`, from where they could reach a container. */
   readonly addsVariables: boolean;
-  readonly jobs: readonly string[];
+  readonly oneshots: readonly string[];
   readonly build: readonly string[];
   readonly env: ReadonlyMap<string, string | { readonly secret: string }>;
   /** The files that are written into the role. */
   readonly source: ReadonlyMap<string, string>;
   readonly tracked?: TrackedSource;
+  /** The outer files that no earlier stack of the role has declared. */
+  readonly outer: readonly OuterFile[];
   readonly templates: readonly string[];
   /** The secret of each variable that the templates use. */
   readonly templateSecrets: ReadonlyMap<string, string>;
@@ -49,18 +75,16 @@ export interface ProposedStack {
   readonly rewritten: readonly string[];
 }
 
-/** Describes a project as the role `role`. `isTaken` tells whether the fleet has a secret of that name. */
 export function proposeStack(
   project: ReadProject,
   found: ProjectSecrets,
-  role: string,
-  node: NodeFiles,
-  isTaken: (secret: string) => boolean,
+  { role, node, login, siblings, isTaken }: StackSurroundings,
 ): ProposedStack {
   const { name, directory } = project.running;
+  const secretPrefix = role.startsWith(toValidName(name)) ? role : name;
   const secretOf = new Map<string, string>();
   const secretFor = (variable: string, value: string): string =>
-    cached(secretOf, value, () => newSecretName(role, variable, [...secretOf.values()], isTaken));
+    cached(secretOf, value, () => newSecretName(secretPrefix, variable, [...secretOf.values()], isTaken));
   const env = [...project.variables].map(
     ([key, value]) => [key, found.variables.has(key) ? { secret: secretFor(key, value) } : value] as const,
   );
@@ -72,10 +96,22 @@ export function proposeStack(
     return secret;
   };
 
-  const sources = [...project.sources].map(([path, file]) => ({
+  const declared = siblings.flatMap(({ outer }) => outer.map(({ path }) => path));
+  const undeclared = [...project.sources].filter(([path]) => !declared.includes(path));
+  const allSources = undeclared.map(([path, file]) => ({
+    path,
     name: nameWithin(path, directory),
     ...toStackSource(file, found.spans.get(path) ?? [], project, variableFor),
   }));
+  const sources = allSources.filter(({ path }) => isWithin(path, directory));
+  const outer = allSources
+    .filter((source) => !sources.includes(source))
+    .map(({ path, text, isTemplate }): OuterFile => {
+      const stat = node.stat(path, scopeOf(path, directory));
+      const attributes = typeof stat === "string" ? {} : { mode: stat.mode, ...portableOwner(stat, login) };
+      // A name without an extension escapes the rules that keep the original out of git.
+      return { path, source: path.slice(1).replace(/\W+/g, "-"), content: text, isTemplate, attributes };
+    });
 
   const { copied, left } = withoutKnownSecrets(project.mounts, found.values);
   const mounted = [...[...copied.values()].flatMap((texts) => [...texts]), ...contextFilesOf(project)];
@@ -96,7 +132,7 @@ export function proposeStack(
   ];
   const hasOwnMode = ([path, { type, mode }]: readonly [string, FoundPath]): boolean =>
     guarded.includes(path) || mode !== (type === "directory" ? "0755" : "0644");
-  const owners = attributes.map(([path, { owner, group }]) => [path, `${owner}:${group}`] as const);
+  const owners = attributes.map(([path, stat]) => [path, Object.values(portableOwner(stat, login)).join(":")] as const);
 
   const isImplied = {
     COMPOSE_PROJECT_NAME: directory.endsWith(`/${name}`),
@@ -111,18 +147,29 @@ export function proposeStack(
     files,
     profiles: project.profiles,
     addsVariables: Object.entries(isImplied).some(([key, implied]) => !implied && !project.variables.has(key)),
-    jobs: findJobs(project),
+    oneshots: findEndedServices(project),
     build: project.builds.flatMap(({ service, files }) => ("reason" in files ? [] : service)),
     env: new Map(env),
     source,
+    outer,
     templates: sources.flatMap((source) => (source.isTemplate ? source.name : [])),
     templateSecrets,
     modes: new Map(attributes.filter(hasOwnMode).map(([path, { mode }]) => [path, mode])),
     owners: new Map(owners.filter(([, owner]) => owner !== "root:root")),
     secrets: new Map([...secretOf].map(([value, secret]) => [secret, value])),
     left,
-    rewritten: [...new Set(sources.flatMap(({ rewritten }) => rewritten))],
+    rewritten: [...new Set(allSources.flatMap(({ rewritten }) => rewritten))],
   };
+}
+
+/** A new machine has no other account than root and the login, so the others are written as numbers. */
+function portableOwner(
+  { owner, group, uid, gid }: FoundPath,
+  login: string,
+): Readonly<Record<"owner" | "group", string>> {
+  const portable = (name: string, id: number | undefined): string =>
+    name === "root" || name === login ? name : String(id ?? name);
+  return { owner: portable(owner, uid), group: portable(group, gid) };
 }
 
 /** The name is also that of a Jinja variable, which the role's name keeps apart from the fleet's own. */
@@ -168,7 +215,7 @@ function attributesOf(
 }
 
 /** Returns the services that have ended successfully, and that nothing would start again. */
-function findJobs({ running, value }: ReadProject): readonly string[] {
+function findEndedServices({ running, value }: ReadProject): readonly string[] {
   return Object.entries(composeMap(value.services)).flatMap(([name, service]) => {
     const own = running.containers.filter(({ origin }) => origin?.service === name);
     const hasEnded = own.length > 0 && own.every(({ status, exitCode }) => status === "exited" && exitCode === 0);

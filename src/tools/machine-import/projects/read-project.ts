@@ -6,6 +6,7 @@ import { evaluateDotenv, parseDotenv, parseRawVariables } from "../../../resourc
 import { ProjectLoader } from "../../../resources/compose/project/load-project.ts";
 import { type Project, variableFilesOf } from "../../../resources/compose/project/service-inputs.ts";
 import type { StackFile } from "../../../resources/compose/project/stack-files.ts";
+import { ancestorsOf } from "../proposed-role.ts";
 import { type BuildContext, readBuildContexts } from "./build-contexts.ts";
 import { type MountsRead, readMounts } from "./mounted-paths.ts";
 import type { NodeFiles } from "./node-files.ts";
@@ -71,10 +72,15 @@ export function readProject(
   return files.obstacle ?? { running, value, profiles, variables, sources: files.sources, mounts, builds };
 }
 
-function findLabelObstacle({ directory, variableFile }: RunningProject, node: NodeFiles): ProjectObstacle | null {
+function findLabelObstacle(
+  { directory, files, variableFile }: RunningProject,
+  node: NodeFiles,
+): ProjectObstacle | null {
   if (directory === "/" || !absolutePath.safeParse(directory).success) return unreadFileObstacle(directory, "odd-name");
   const found = node.stat(directory, directory);
   if (typeof found === "string") return unreadFileObstacle(directory, found);
+  const outside = files.find((path) => !isWithin(path, directory));
+  if (outside !== undefined) return unreadFileObstacle(outside, "outside");
   if (variableFile === "" || variableFile === `${directory}/.env`) return null;
   return {
     reason: "env-file",
@@ -148,7 +154,7 @@ class SourceFiles extends Map<string, StackFile> {
 
   #read(path: string, kind: SourceFile["kind"], isRequired: boolean): SourceFile | undefined {
     if (this.sources.has(path)) return this.sources.get(path);
-    const read = this.#node.read(path, this.#directory);
+    const read = this.#node.read(path, scopeOf(path, this.#directory));
     if (read === "missing" && !isRequired) return undefined;
     const source = typeof read === "string" ? unreadFileObstacle(path, read) : parseSource(path, kind, read.text);
     if (isObstacle(source)) this.obstacle ??= source;
@@ -192,6 +198,14 @@ function findProfiles(
     profiles.push(profilesOf(definition).find(startsNothing) ?? profilesOf(definition)[0] ?? "");
   }
   return profiles;
+}
+
+/**
+ * Returns the directory within which an import reads a file of Compose: the nearest one that also has the project. The
+ * root does not count, so a file of the system, such as /etc/environment, stays outside.
+ */
+export function scopeOf(path: string, directory: string): string {
+  return [...ancestorsOf(directory), directory].findLast((scope) => isWithin(path, scope)) ?? directory;
 }
 
 /** Returns a path of a project as its stack names it. */

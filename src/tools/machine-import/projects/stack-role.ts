@@ -1,74 +1,104 @@
 import { formatYamlString } from "../../../desired/edit/yaml-text.ts";
 import { roleFilesDirectory, roleManifestPath } from "../../../desired/layout.ts";
+import { directoryOf } from "../../../kit/paths.ts";
+import { isRepositorySource } from "../../../model/desired-paths.ts";
+import type { FileContent } from "../../../model/file-content.ts";
 import type { FileWrite } from "../../../ports/desired-editor.ts";
-import { isSystemPath } from "../../../resources/compose/data/moved-data.ts";
-import type { ServiceModel } from "../../../resources/compose/project/stack-model.ts";
+import type { ContainerCommand } from "../../../resources/compose/project/stack-model.ts";
 import { escapeJinjaTags } from "../../../templates/jinja/escape-tags.ts";
-import type { ProposedStack } from "./proposed-stack.ts";
-import type { StackNeeds } from "./stack-needs.ts";
+import type { OuterFile, ProposedStack } from "./proposed-stack.ts";
+import type { StackFindings } from "./stack-findings.ts";
 
-/** What is only known once the role has been loaded and compared with the node. */
-export interface StackFindings extends StackNeeds {
-  readonly mode: "enforce" | "observe";
-  /** The services with a well-known database image. */
-  readonly databases: readonly string[];
-  /** The other services that can write to a mount. */
-  readonly otherStorage: readonly string[];
+export interface RoleMember {
+  readonly stack: ProposedStack;
+  readonly findings: StackFindings;
 }
 
-export function toStackFindings(
-  services: readonly ServiceModel[],
-  needs: StackNeeds,
-  mode: StackFindings["mode"],
-): StackFindings {
-  const canWrite = ({ mounts }: ServiceModel): boolean =>
-    mounts.some(({ kind, source, isWritable }) => isWritable && kind !== "shipped" && !isSystemPath(source));
-  return {
-    ...needs,
-    mode,
-    databases: services.flatMap(({ name, holdsData }) => (holdsData ? name : [])),
-    otherStorage: services.flatMap((service) =>
-      !service.holdsData && !service.isJob && canWrite(service) ? service.name : [],
-    ),
-  };
-}
-
-/** Returns the manifest and the files of a stack's role. */
-export function stackRoleWrites(stack: ProposedStack, findings: StackFindings): readonly FileWrite[] {
-  const { role, name } = stack;
-  const files = [...stack.source].map(([path, text]) => ({
-    path: `${roleFilesDirectory(role)}${name}/${path}`,
-    text,
-    isExecutable: (Number.parseInt(stack.modes.get(path) ?? "0", 8) & 0o100) !== 0,
-    staysInRole: true,
-  }));
-
-  const referenced = [...(stack.tracked?.files ?? [])].map(([path, content]) => ({
-    path: `${roleFilesDirectory(role)}${name}/${path}`,
-    text: content.bytes(),
-    isExecutable: content.isExecutable,
-    isInPlace: true,
-  }));
+/** Returns the manifest and the files of a role of stacks. */
+export function stackRoleWrites(
+  role: string,
+  members: readonly RoleMember[],
+  mode: "enforce" | "observe",
+): readonly FileWrite[] {
+  const stacks = members.map(({ stack }) => stack);
+  const names = stacks.map(({ name }) => name).join(", ");
+  const requires = new Set(members.flatMap(({ findings }) => findings.requires).filter((name) => name !== role));
 
   const lines = [
     `role: ${formatYamlString(role)}`,
     "version: 1",
-    `description: The Compose project ${name}.`,
-    ...(findings.mode === "observe"
-      ? ["# A takeover would have changed something, as the import reported. Once that is settled, write: enforce"]
-      : []),
-    ...(findings.mode === "observe" ? ["mode: observe"] : []),
-    ...(findings.requires.length === 0 ? [] : [`requires: [${findings.requires.map(formatYamlString).join(", ")}]`]),
+    `description: The Compose ${stacks.length === 1 ? `project ${names}` : `projects ${names}, which share a file`}.`,
+    ...(mode === "observe" ? OBSERVE_LINES : []),
+    ...(requires.size === 0 ? [] : [`requires: [${[...requires].map(formatYamlString).join(", ")}]`]),
     "syntax: jinja",
-    ...mapLines("", "vars", stack.templateSecrets, secretReference),
+    ...mapLines("", "vars", new Map(stacks.flatMap(({ templateSecrets }) => [...templateSecrets])), secretReference),
+    ...healthLines(members),
     "resources:",
-    "  - type: compose",
-    ...stackLines(stack, findings),
+    ...outerFileLines(stacks.flatMap(({ outer }) => outer)),
+    ...members.flatMap(({ stack, findings }) => ["  - type: compose", ...stackLines(stack, findings)]),
   ];
-  return [{ path: roleManifestPath(role), text: `${lines.join("\n")}\n` }, ...files, ...referenced];
+  return [{ path: roleManifestPath(role), text: `${lines.join("\n")}\n` }, ...stacks.flatMap(fileWrites)];
 }
 
 const INDENT = "    ";
+
+const OBSERVE_LINES = [
+  "# A takeover would have changed something, as the import reported. Once that is settled, write: enforce",
+  "mode: observe",
+];
+
+function fileWrites({ role, name, source, modes, tracked, outer }: ProposedStack): readonly FileWrite[] {
+  const directory = roleFilesDirectory(role);
+  const inPlace = (path: string, content: FileContent): FileWrite => ({
+    path: directory + path,
+    text: content.bytes(),
+    isExecutable: content.isExecutable,
+    isInPlace: true,
+  });
+
+  const copied = [...source].map(([path, text]) => ({
+    path: `${directory}${name}/${path}`,
+    text,
+    isExecutable: (Number.parseInt(modes.get(path) ?? "0", 8) & 0o100) !== 0,
+    staysInRole: true,
+  }));
+  const referenced = isRepositorySource(tracked?.source) ? [...tracked.files] : [];
+
+  return [
+    ...copied,
+    ...referenced.map(([path, content]) => inPlace(`${name}/${path}`, content)),
+    ...outer.map(({ source: path, content }) =>
+      typeof content === "string"
+        ? { path: directory + path, text: content, staysInRole: true }
+        : inPlace(path, content),
+    ),
+  ];
+}
+
+function healthLines(members: readonly RoleMember[]): readonly string[] {
+  const urls = members
+    .flatMap(({ findings }) => findings.unchecked.map(({ url }) => url))
+    .filter((url) => url !== null);
+  if (urls.length === 0) return [];
+  return [
+    "# Without a health check, a release that runs but does not answer counts as applied. Try the address, then uncomment:",
+    `# health: [${urls.map((url) => `{ http_ok: ${JSON.stringify(url)} }`).join(", ")}]`,
+  ];
+}
+
+/** The directories are declared for a new machine, and stay as they are on this one. */
+function outerFileLines(files: readonly OuterFile[]): readonly string[] {
+  const directories = [...new Set(files.map(({ path }) => directoryOf(path)))].sort();
+  return [
+    ...directories.map(
+      (path) => `  - { type: directory, path: ${literal(path)}, parents: true, preserve: [mode, owner, group] }`,
+    ),
+    ...files.map(
+      ({ path, source, isTemplate, attributes }) =>
+        `  - ${flowMap({ type: "file", path, source, template: isTemplate, ...attributes })}`,
+    ),
+  ];
+}
 
 function stackLines(stack: ProposedStack, findings: StackFindings): readonly string[] {
   const variable = (value: string | { readonly secret: string }): string =>
@@ -78,12 +108,14 @@ function stackLines(stack: ProposedStack, findings: StackFindings): readonly str
     `${INDENT}path: ${literal(stack.directory)}`,
     `${INDENT}source: ${literal(stack.tracked?.source ?? stack.name)}`,
     ...listLines("ship", stack.tracked?.ship ?? []),
+    ...(stack.tracked?.omitted.includes(".env") ? [`${INDENT}dotenv: false`] : []),
     ...listLines("files", stack.files ?? []),
     ...listLines("profiles", stack.profiles),
     ...(stack.addsVariables ? [`${INDENT}project_vars: false`] : []),
     ...listLines("templates", stack.templates),
-    ...listLines("jobs", stack.jobs),
+    ...listLines("oneshots", stack.oneshots),
     ...listLines("build", stack.build),
+    ...reloadLines(findings),
     ...dataLines(findings),
     ...mapLines(INDENT, "ensure_networks", findings.networks, flowMap),
     ...mapLines(INDENT, "env", stack.env, variable),
@@ -92,19 +124,39 @@ function stackLines(stack: ProposedStack, findings: StackFindings): readonly str
   ];
 }
 
+function reloadLines({ reloads }: StackFindings): readonly string[] {
+  const format = (command: ContainerCommand): string =>
+    typeof command === "string" ? literal(command) : `[${command.map(literal).join(", ")}]`;
+
+  const comments: string[] = [];
+  const entries: string[] = [];
+  for (const [service, reload] of reloads) {
+    // The reason can name a path of the node, which must not end the comment.
+    if (typeof reload === "string")
+      comments.push(`# ${service} has no reload_with, because ${reload}.`.replace(/[^ -~]/g, "?"));
+    else
+      entries.push(
+        `  ${literal(service)}:`,
+        `    validate: ${format(reload.validate)}`,
+        `    run: ${format(reload.run)}`,
+      );
+  }
+  return [...comments, ...(entries.length === 0 ? [] : ["reload_with:", ...entries])].map((line) => INDENT + line);
+}
+
 /** Listing an application would end the rollback of its bad tags, and leaving it out would call its data disposable. */
-function dataLines({ databases, otherStorage }: StackFindings): readonly string[] {
+function dataLines({ databases, possibleWriters }: StackFindings): readonly string[] {
   const suggestion = [
     `${INDENT}# With a backup and health checks, a failed migration can go back together with its data.`,
     `${INDENT}# A database outside the stack does not go back: if you have one, use holds_data alone.`,
     `${INDENT}# rollback_data: true`,
   ];
-  if (otherStorage.length === 0)
+  if (possibleWriters.length === 0)
     return [...listLines("holds_data", databases), ...(databases.length > 0 ? suggestion : [])];
 
   return [
-    `${INDENT}# Keep the databases, and the services whose new versions migrate their data. These are never downgraded.`,
-    `${INDENT}# holds_data: [${[...databases, ...otherStorage].map(literal).join(", ")}]`,
+    `${INDENT}# Listed services are never downgraded. Uncomment the list, and remove the services that never migrate data.`,
+    `${INDENT}# holds_data: [${[...databases, ...possibleWriters].map(literal).join(", ")}]`,
     ...suggestion,
   ];
 }
@@ -113,8 +165,10 @@ function literal(text: string): string {
   return formatYamlString(escapeJinjaTags(text));
 }
 
-function flowMap(settings: Readonly<Record<string, string | true>>): string {
-  const entries = Object.entries(settings).map(([key, value]) => `${key}: ${value === true ? value : literal(value)}`);
+function flowMap(settings: Readonly<Record<string, string | boolean>>): string {
+  const entries = Object.entries(settings).map(
+    ([key, value]) => `${key}: ${typeof value === "boolean" ? value : literal(value)}`,
+  );
   return entries.length === 0 ? "{}" : `{ ${entries.join(", ")} }`;
 }
 

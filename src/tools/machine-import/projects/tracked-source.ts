@@ -4,9 +4,13 @@ import { isInDesiredDirectory, keepsEmptyDirectory } from "../../../model/desire
 import type { FileContent } from "../../../model/file-content.ts";
 import { secretReason } from "../../../model/secret/secret.ts";
 import type { SurroundingRepository } from "../../../ports/desired-files.ts";
+import { resolvePath } from "../../../resources/compose/project/compose-value.ts";
 import { evaluateAssignments, parseDotenv } from "../../../resources/compose/project/dotenv.ts";
+import { OVERRIDE_FILES } from "../../../resources/compose/project/read-stack.ts";
+import { type BuildContext, needsOnlyItsFiles } from "./build-contexts.ts";
 import type { ProjectSecrets } from "./find-secrets.ts";
 import type { NodeFiles } from "./node-files.ts";
+import { outerPathsOf } from "./project-groups.ts";
 import { listNames } from "./project-notes.ts";
 import type { ProposedStack, TrackedSource } from "./proposed-stack.ts";
 import { contextFilesOf, nameWithin, type ReadProject } from "./read-project.ts";
@@ -64,7 +68,8 @@ function hashReadFiles(project: ReadProject): readonly { name: string; sha256: s
     ...contextFilesOf(project),
     ...[...project.sources].map(([path, { text }]) => [path, text] as const),
   ]);
-  return [...texts].map(([path, text]) => ({
+  const own = [...texts].filter(([path]) => isWithin(path, project.running.directory));
+  return own.map(([path, text]) => ({
     name: nameWithin(path, project.running.directory),
     sha256: sha256Hex(text),
     isCompose: project.sources.get(path)?.kind === "compose",
@@ -88,7 +93,9 @@ function selectFiles(
     names.some((name) => isWithin(name, root) && !keepsEmptyDirectory(name));
 
   const { sources, mounts, builds } = project;
-  const contexts = builds.filter(({ files }) => !("reason" in files)).map(({ path }) => path);
+  const contexts = builds
+    .filter((build) => !("reason" in build.files) || needsOnlyItsFiles(build))
+    .map(({ path }) => path);
   const contextFiles = [...contextFilesOf(project)].map(([path]) => path);
   const topLevelNames = names.map((name) => name.replace(/\/.*/s, ""));
   const used = [...sources.keys(), ...mounts.copied.keys(), ...mounts.left.keys(), ...contexts, ...contextFiles]
@@ -114,8 +121,29 @@ function selectFiles(
     source: toSource(prefix),
     ship: shipsWholeDirectory ? [] : ship,
     files,
-    omitsDotenv: names.includes(".env") && !files.has(".env"),
+    outer: findOuterFiles(project, prefix, tracked),
+    omitted: names.filter((name) => !files.has(name)),
   };
+}
+
+/** Finds the outer files that the repository has with the same content, at the same place relative to the stack. */
+function findOuterFiles(project: ReadProject, prefix: string, tracked: TrackedFiles): TrackedSource["outer"] {
+  const found = new Map<string, { source: string; content: FileContent }>();
+  for (const path of outerPathsOf(project)) {
+    const source = resolvePath(relativePath(`${project.running.directory}/`, path), toSource(prefix));
+    const content = tracked.get(source.slice(1));
+    if (content?.sha256 === sha256Hex(project.sources.get(path)?.text ?? "")) found.set(path, { source, content });
+  }
+  return found;
+}
+
+/** Returns the builds whose context could not be copied, and which a source supplies instead. */
+export function suppliedBuildsOf(
+  { builds, running }: ReadProject,
+  tracked: TrackedSource | undefined,
+): readonly BuildContext[] {
+  const paths = [...(tracked?.files.keys() ?? [])].map((name) => `${running.directory}/${name}`);
+  return builds.filter((build) => needsOnlyItsFiles(build) && paths.some((path) => isWithin(path, build.path)));
 }
 
 /** Another tracked `.env` has the values of some other place, and one that uses the shell's variables cannot give defaults. */
@@ -136,36 +164,60 @@ function hasSameDotenv(
 export function withoutTrackedSecrets(
   found: ProjectSecrets,
   project: ReadProject,
-  { files }: TrackedSource,
+  { files, outer }: TrackedSource,
 ): ProjectSecrets {
-  const spans = [...found.spans].filter(([path]) => !files.has(nameWithin(path, project.running.directory)));
+  const spans = [...found.spans].filter(
+    ([path]) => !outer.has(path) && !files.has(nameWithin(path, project.running.directory)),
+  );
   const refused = [...project.variables]
     .filter(([name, value]) => secretReason(name, value) !== null)
     .map(([name]) => name);
   return { ...found, spans: new Map(spans), variables: files.has(".env") ? new Set(refused) : found.variables };
 }
 
+/** Lets a stack take its files from a directory of the repository. */
+export function withTrackedSource(stack: ProposedStack, project: ReadProject, tracked: TrackedSource): ProposedStack {
+  // The role has to say that Compose must not find such a file by its name.
+  const omitsOverride = OVERRIDE_FILES.some(
+    (name) => tracked.omitted.includes(name) || (tracked.files.has(name) && !stack.source.has(name)),
+  );
+  const listed = omitsOverride && {
+    files: project.running.files.map((path) => nameWithin(path, stack.directory)),
+    addsVariables: stack.addsVariables || !project.variables.has("COMPOSE_FILE"),
+  };
+
+  return {
+    ...withoutPublicAttributes(stack, tracked.files),
+    ...listed,
+    tracked,
+    build: [...stack.build, ...suppliedBuildsOf(project, tracked).map(({ service }) => service)],
+    env: new Map([...stack.env].filter(([, value]) => typeof value !== "string" || !tracked.files.has(".env"))),
+    source: new Map([...stack.source].filter(([name]) => !tracked.files.has(name))),
+    outer: stack.outer.map((file) => ({ ...file, ...tracked.outer.get(file.path) })),
+  };
+}
+
 /**
- * Lets a stack reference its tracked files. Their modes and owners are stated only if not everybody may read them, or
- * only the node may execute them, so that deleting a file needs no edit of the role.
+ * States the modes and owners of these files only if not everybody may read them, or only the node may execute them, so
+ * that deleting a file needs no edit of the role.
  */
-export function withTrackedSource(stack: ProposedStack, tracked: TrackedSource): ProposedStack {
-  const names = [...tracked.files.keys()];
+export function withoutPublicAttributes(
+  stack: ProposedStack,
+  files: ReadonlyMap<string, Pick<FileContent, "isExecutable">>,
+): ProposedStack {
+  const names = [...files.keys()];
   const isTracked = (path: string): boolean => names.some((name) => isWithin(name, path));
 
   const hasBit = (path: string, bit: number): boolean =>
     (Number.parseInt(stack.modes.get(path) ?? "0644", 8) & bit) !== 0;
   const isPublic = (path: string): boolean => hasBit(path, 0o004);
   const lacksBitInGit = (path: string): boolean =>
-    hasBit(path, 0o100) && tracked.files.has(path) && !tracked.files.get(path)?.isExecutable;
+    hasBit(path, 0o100) && files.has(path) && !files.get(path)?.isExecutable;
   const isStated = ([path]: readonly [string, string]): boolean =>
     path === ".env" || !isTracked(path) || !isPublic(path) || lacksBitInGit(path);
 
   return {
     ...stack,
-    tracked,
-    env: new Map([...stack.env].filter(([, value]) => typeof value !== "string" || !tracked.files.has(".env"))),
-    source: new Map([...stack.source].filter(([name]) => !tracked.files.has(name))),
     modes: new Map([...stack.modes].filter(isStated)),
     owners: new Map([...stack.owners].filter(isStated)),
   };

@@ -20,6 +20,8 @@ interface MachineRole extends ProposedRole {
   readonly isShared: boolean;
   /** The resources that are in Docker's own role instead. */
   readonly engineIds: readonly string[];
+  /** The name of that role, if this import has written it. */
+  readonly engineRole?: string | undefined;
 }
 
 export interface ImportedNodeAnswer {
@@ -36,6 +38,8 @@ export interface ImportedNodeAnswer {
   readonly checkouts: readonly string[];
   /** True in a repository of stacks, whose untracked files may be decrypted secrets. */
   readonly hasSources: boolean;
+  /** True if a run applies only what has been pushed. */
+  readonly hasRemote: boolean;
   readonly scans: readonly NodeScan[];
 }
 
@@ -54,6 +58,7 @@ export function renderImportedNode(answer: ImportedNodeAnswer, paint: Paint): st
   const sections = [
     ...workloadSections(workloads, paint),
     answer.checkouts.flatMap(checkoutLines),
+    role?.engineRole === undefined ? [] : engineLines(role.engineRole),
     role === null ? [] : role.isShared ? sharedRoleLines(role) : ownRoleLines(role),
     rebuildGapLines(gaps, paint),
     changed.length === 0
@@ -69,6 +74,11 @@ function checkoutLines(path: string): readonly string[] {
   const advice =
     "Stop whatever pulls or deploys it before you reconcile, and keep it: deleting it deletes the data in it.";
   return paragraph(`${path} is a git checkout, whose stacks rollcall will write. ${advice}`, "");
+}
+
+function engineLines(role: string): readonly string[] {
+  const risk = "Change Docker's settings there from now on: a run that undoes an edit on the node restarts Docker.";
+  return paragraph(`The role ${role} installs Docker on a new machine, and leaves it running on this one. ${risk}`, "");
 }
 
 function writtenLines(changed: readonly string[], paint: Paint): readonly string[] {
@@ -102,11 +112,19 @@ function ownRoleLines({ name, resources, missed }: MachineRole): readonly string
   ];
 }
 
-function stepsFor({ name, role, isForeign, workloads, changed, hasSources }: ImportedNodeAnswer): readonly string[] {
+function stepsFor({
+  name,
+  role,
+  isForeign,
+  workloads,
+  changed,
+  hasSources,
+  hasRemote,
+}: ImportedNodeAnswer): readonly string[] {
   const adopt = `${formatStep({ do: "adopt", node: name })}   # another fleet manages it: the next run takes it over`;
   const hasStacks = workloads.some(({ status }) => status === "imported" || status === "shared");
   const forStacks = [
-    `git add ${hasSources ? "roster host-roles" : "-A"} && git commit -m "Import ${name}"   # read the files first`,
+    `git add ${hasSources ? "roster host-roles" : "-A"} && git commit -m "Import ${name}"${hasRemote ? " && git push" : ""}   # read the files first`,
     "rollcall reconcile   # takes over the imported projects, and restarts nothing",
   ];
 

@@ -42,9 +42,13 @@ export function paragraph(text: string, indent: string): readonly string[] {
 }
 
 function projectLines(project: ReportedWorkload): readonly string[] {
-  const { name, detail, notes, next } = project;
+  const { name, detail, notes, next, commands = [] } = project;
   const details = [detail, ...notes, ...(next === "" ? [] : [`next: ${next}`])];
-  return [escapeUnprintable(`  ${name}: ${statusOf(project)}`), ...details.flatMap((text) => paragraph(text, "    "))];
+  return [
+    escapeUnprintable(`  ${name}: ${statusOf(project)}`),
+    ...details.flatMap((text) => paragraph(text, "    ")),
+    ...commands.map((command) => `    ${escapeUnprintable(command)}`),
+  ];
 }
 
 function tableLines(workloads: readonly ReportedWorkload[]): readonly string[] {

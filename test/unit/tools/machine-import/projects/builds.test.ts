@@ -55,7 +55,10 @@ it("a second machine shares the role only if its context is equal", async () => 
   const { after } = await importMachine({ files });
   expect((await importMachine({ name: "n2", files }, after)).projects[0].status).toBe("shared");
   const other = await importMachine({ name: "n2", files: { ...files, extra: "1" } }, after);
-  expect(other.projects[0]).toMatchObject({ role: "shop-n2", notes: [expect.stringContaining("differs in extra")] });
+  expect(other.projects[0]).toMatchObject({
+    role: "shop-n2",
+    notes: expect.arrayContaining([expect.stringContaining("differs in extra")]),
+  });
 });
 
 it("placeholders and other dot files are copied, and what git cannot hold is named", async () => {
@@ -68,7 +71,8 @@ it("placeholders and other dot files are copied, and what git cannot hold is nam
   expect(Object.keys(copied).map(source)).toEqual(Object.values(copied));
   expect(Object.keys(omitted).filter((name) => source(name) !== undefined)).toEqual([]);
   expect(projects[0].notes).toEqual([
-    expect.stringContaining("lacks what git cannot hold: .git, .gitattributes, .gitignore, cache, logs."),
+    expect.stringContaining("Nothing checks"),
+    expect.stringContaining("does not get .git, .gitattributes, .gitignore, cache, logs."),
   ]);
 });
 

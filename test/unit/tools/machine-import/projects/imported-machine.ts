@@ -1,3 +1,4 @@
+import { repositoryPackage } from "../../../../../src/simulation/packages/package-repository.ts";
 import { parse } from "yaml";
 import { debianNode } from "../../../../../src/adapters/memory/debian-node.ts";
 import { MemoryTransport } from "../../../../../src/adapters/memory/memory-transport.ts";
@@ -42,6 +43,9 @@ export interface Machine {
   readonly preview?: readonly string[];
   /** The lines of the probe that lists what a rebuild needs. */
   readonly needs?: readonly string[];
+  /** The lines of further probes, by their keys: containers for their main processes, and directories for checkouts. */
+  readonly probes?: Readonly<Record<string, readonly string[]>>;
+  readonly packages?: readonly string[];
   readonly localFiles?: readonly string[];
   /** The nodes of the roster that have this machine's host key, with the number of boots of the machine at their address. */
   readonly sameKey?: Readonly<Record<string, number>>;
@@ -78,7 +82,13 @@ function printedVariables(text: string, key: string, { computed = {} }: Machine)
 function transportTo(machine: Machine, read: string[]) {
   const { name = "n1", containers = [{ service: "app" }], preview = ["compared"] } = machine;
   const files = Object.fromEntries(Object.entries(machine.files).map(([path, text]) => [onNode(path), text]));
-  const node = debianNode({ name, files });
+  const { packages = [] } = machine;
+  const node = debianNode({
+    name,
+    files,
+    repository: packages.map((name) => repositoryPackage({ name, version: "1" })),
+    installed: packages,
+  });
   const links = Object.entries(machine.links ?? {});
   for (const [path, target] of links) putLink(node, onNode(path), target);
   for (const [path, mode] of Object.entries(machine.modes ?? {}))
@@ -88,6 +98,7 @@ function transportTo(machine: Machine, read: string[]) {
   const paths = [...Object.keys(files), ...directories, ...links.map(([path]) => onNode(path))];
   const answer = ({ probe, key }: ProbeQuery): readonly string[] => {
     if (probe.name === "variables") return printedVariables(files[`${key.split(" ")[1]}/.env`], key, machine);
+    if (["mainprocess", "checkout"].includes(probe.name)) return machine.probes?.[key] ?? [];
     if (probe.name === "rebuild") return machine.needs ?? [];
     if (probe.name === "entries") return paths.filter((path) => path.startsWith(`${key}/`));
     return probe.name === "workloads" ? containers.map(containerLine) : probe.name === "preview" ? preview : [];
@@ -140,7 +151,7 @@ export async function importMachine(
     progress: { event() {} },
   };
   const ports = {
-    repository: { workingTree: async () => files },
+    repository: { workingTree: async () => files, remote: async () => null },
     editor: {
       async exclusively(edit) {
         const { writes, result } = edit(files, "0".repeat(32));
@@ -173,7 +184,8 @@ export async function importMachine(
     document: result.document as Record<string, readonly Record<string, string>[]>,
     /** Everything that is committed or shown. */
     plain: [...Object.entries(after).flat(), text, JSON.stringify(result.document)].join("\n"),
-    stack: (name = "shop") => parse(after[`host-roles/${name}.yaml`]).resources[0],
+    role: (name = "shop") => parse(after[`host-roles/${name}.yaml`]),
+    stack: (name = "shop") => parse(after[`host-roles/${name}.yaml`]).resources.find(({ type }) => type === "compose"),
     source: (name: string): string | undefined => after[`host-roles/shop/files/shop/${name}`],
     secret: (name: string) => decode(after[secretFile(name)]),
   };

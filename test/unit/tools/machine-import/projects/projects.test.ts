@@ -107,7 +107,12 @@ it("files, profiles, includes and ended jobs become keys of the stack, which add
       { service: "migrate", status: "exited" },
     ],
   });
-  expect(stack()).toMatchObject({ files: ["prod.yaml"], profiles: ["web"], jobs: ["migrate"], project_vars: false });
+  expect(stack()).toMatchObject({
+    files: ["prod.yaml"],
+    profiles: ["web"],
+    oneshots: ["migrate"],
+    project_vars: false,
+  });
   expect(source("more/db.env")).toBe("TZ=UTC\n");
 });
 
@@ -117,17 +122,21 @@ it("PWD and variables that are not set are written out", async () => {
   expect(source("compose.yaml")).toBe(composeFile(service.replace("${PWD}", "/opt/shop").replace("T}", "T:-}")));
 });
 
-it("holds_data is written if only databases have storage, and otherwise suggested", async () => {
-  const containers = [{ service: "app" }, { service: "db" }];
-  const run = (more: string) => {
-    const db = "  db: { image: postgres:17, restart: always, volumes: [./db:/data] }\n";
-    return importMachine({ files: { "compose.yaml": composeFile(more) + db }, containers });
-  };
-  expect((await run("")).stack().holds_data).toEqual(["db"]);
-  const { stack, after, text } = await run("volumes: [./uploads:/uploads]");
-  expect(stack().holds_data).toBeUndefined();
-  expect(after["host-roles/shop.yaml"]).toContain("# holds_data: [db, app]");
-  expect(text).toContain("Decide rollback_data or holds_data");
+it("holds_data is written for a database alone, and only suggested beside an application, even one without storage", async () => {
+  const db = "  db: { image: postgres:17, restart: always, volumes: [./db:/data] }\n";
+  const alone = await importMachine({ files: { "compose.yaml": `services:\n${db}` }, containers: [{ service: "db" }] });
+  expect(alone.stack().holds_data).toEqual(["db"]);
+
+  for (const more of ["", "volumes: [./uploads:/uploads]"]) {
+    const containers = [{ service: "app" }, { service: "db" }];
+    const { stack, after, text } = await importMachine({
+      files: { "compose.yaml": composeFile(more) + db },
+      containers,
+    });
+    expect(stack().holds_data).toBeUndefined();
+    expect(after["host-roles/shop.yaml"]).toContain("# holds_data: [db, app]");
+    expect(text).toContain("uncomment holds_data");
+  }
 });
 
 it.each([

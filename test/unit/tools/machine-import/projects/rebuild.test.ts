@@ -125,7 +125,24 @@ describe("Docker's settings", () => {
     expect(after["host-roles/n1.yaml"]).not.toContain("docker");
     expect(parse(after["host-roles/shop.yaml"]).requires).toEqual(["docker-engine"]);
     expect(first.document.resources).toContain(`file:${DAEMON}`);
-    expect(document.rebuild_lacks).toEqual([{ kind: "role", name: "docker-engine", detail: "" }]);
+    expect(document.rebuild_lacks).toEqual([]);
+    expect(parse(after["host-roles/docker-engine.yaml"]).mode).toBeUndefined();
+  });
+
+  it("follow the package source and its key, and come before packages that apt only recommended", async () => {
+    const list = "/etc/apt/sources.list.d/docker.list";
+    const key = "/etc/apt/keyrings/docker.asc";
+    const files = {
+      ...host("n1").files,
+      [list]: `deb [signed-by=${key}] https://example.org/docker/ trixie stable\n`,
+      [key]: "a\n",
+    };
+    const needs = [`source ${list}`, `source ${key}`, "package docker-ce"];
+    const { role } = await importMachine({ ...host("n1"), files, needs, packages: ["docker-ce"] });
+
+    const declared = role("docker-engine").resources.filter(({ type }) => type !== "directory");
+    expect(declared.map(({ path, name }) => path ?? name)).toEqual([DAEMON, key, list, "docker-ce"]);
+    expect(role("n1").resources).toEqual([]);
   });
 
   it("are shared by equal machines only", async () => {

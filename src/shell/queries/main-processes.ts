@@ -1,0 +1,38 @@
+import { parseJson } from "../../kit/parse-json.ts";
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import { type Probe, type ProbeQuery, probeAnswerLines } from "../../model/node/probe.ts";
+import script from "./main-processes.sh";
+
+/** What a running container's main process is. */
+export interface MainProcess {
+  /** Whether Docker checks its health, also by a test of its image. */
+  readonly hasHealthCheck: boolean;
+  /** The name of the proxy that it runs. For any other program, this and the following fields are empty. */
+  readonly program: string;
+  /** The first two words of the command that Docker started. */
+  readonly launcher: readonly string[];
+  readonly directory: string;
+  readonly words: readonly string[];
+}
+
+const PROBE: Probe = { name: "mainprocess", script };
+
+export function mainProcessQuery(container: string): ProbeQuery {
+  return { probe: PROBE, key: container };
+}
+
+export function parseMainProcess(container: string, facts: Pick<NodeFacts, "probes">): MainProcess {
+  const lines = probeAnswerLines(mainProcessQuery(container), facts);
+  const read = (key: string): string => lines.find((line) => line.startsWith(`${key} `))?.slice(key.length + 1) ?? "";
+
+  const launcher = parseJson(read("launcher"));
+  return {
+    hasHealthCheck: read("health") === "yes",
+    program: read("program"),
+    launcher: Array.isArray(launcher) ? launcher.map(String) : [],
+    directory: read("directory"),
+    words: read("arguments")
+      .split("\t")
+      .filter((word) => word !== ""),
+  };
+}
