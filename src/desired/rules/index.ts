@@ -38,6 +38,7 @@ import {
 import type { ValidationRule } from "./rule.ts";
 import { checkSchedules } from "./schedules.ts";
 import { checkSharedCertificates } from "./shared-certificates.ts";
+import { checkImplicitFiles } from "./stacks/implicit-files.ts";
 import { checkNodeStacks } from "./stacks/node-stacks.ts";
 import { checkUnshippedMounts } from "./stacks/unshipped-mounts.ts";
 import { checkDrainSelectors, checkStageMembers } from "./stages.ts";
@@ -89,6 +90,7 @@ const RESOURCE_RULES: readonly ValidationRule[] = [
   checkResourceConflicts,
   checkNodeStacks,
   checkUnshippedMounts,
+  checkImplicitFiles,
   checkRestartTargets,
   checkEditsOfManagedFiles,
   checkConflictingEdits,

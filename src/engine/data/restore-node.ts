@@ -48,7 +48,7 @@ import {
 import { withRestoreProgress } from "./restore-progress.ts";
 import { RestoreRun } from "./restore-run.ts";
 import { describeRotatedPassword, describeRotatedSecrets, type FleetWithHistory } from "./rotated-secrets.ts";
-import { listUnaskedData, refuseEmptySelection, selectData } from "./select-data.ts";
+import { describeStoppedData, listUnaskedData, refuseEmptySelection, selectData } from "./select-data.ts";
 
 export interface RestoredData {
   readonly name: string;
@@ -220,7 +220,7 @@ export class NodeRestore {
     const result = this.#resultAfterStart(due, after);
     if (after !== null) await this.#verifyUnchangedRoles(result.data, after);
 
-    const warnings = this.#describeRisks(result, source);
+    const warnings = [...this.#describeRisks(result, source), ...describeStoppedData(this.#order, observed)];
     const backupNotes = await this.#backUp(result.data, repository);
     const lastNotes = await this.#acknowledge(result.data, repository);
     return { ...result, notes: [...result.notes, ...secretNotes, ...warnings, ...backupNotes, ...lastNotes] };

@@ -28,7 +28,7 @@ export function selectData(order: RestoreOrder, observed: ObservedNode): readonl
 }
 
 /** Names the order's data that is left out, because a restore is verified by starting its services. */
-function describeStoppedData({ unit }: RestoreOrder, { work }: ObservedNode): readonly string[] {
+export function describeStoppedData({ unit }: RestoreOrder, { work }: ObservedNode): readonly string[] {
   return dataOf(work.roles)
     .filter(({ role, set }) => set.isStopped && (unit === null || role.unit === unit))
     .map(({ set }) => `${set.name} has state: stopped, so its data can be restored only with state: present`);

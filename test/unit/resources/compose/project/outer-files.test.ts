@@ -163,6 +163,33 @@ it("a service cannot be under both jobs and oneshots", () => {
   expect(diagnostics).toMatchObject([{ severity: "error", message: "a is under both jobs and oneshots" }]);
 });
 
+describe.each(["", JINJA])("a tracked file that Compose reads unasked (%j)", (syntax) => {
+  const files = {
+    "wiki/docker-compose.yml": "include: [db/a.yaml, ../shared/b.yaml]",
+    "wiki/db/a.yaml": app(),
+    "shared/b.yaml": "services: {}",
+  };
+  const shared = "{ type: file, path: /opt/co/shared/b.yaml, source: /stacks/shared/b.yaml }";
+  const shipping = (name = "", keys = "") => stack(`ship: [docker-compose.yml, db/a.yaml, ${name}], ${keys}`);
+
+  it.each([
+    ["wiki/.env", "TAG=2"],
+    ["wiki/db/.env", "TAG=2"],
+    ["shared/.env", "TAG=2"],
+    ["wiki/compose.override.yaml", app()],
+    ["wiki/compose.yaml", app()],
+  ])("is refused as new if %s is left out, and both printed cures work", (path, text) => {
+    const problemsOf = (...entries: string[]) =>
+      load([shared, ...entries], { ...files, [path]: text }, syntax).diagnostics;
+    const [problem, ...others] = problemsOf(shipping());
+    expect([problem, ...others]).toMatchObject([{ code: "mount-unshipped", severity: "warning", isErrorIfNew: true }]);
+
+    const [, waiver, name, entry] = /the stack (.*)\. To deploy it, (?:add (\S+)|.*?(\{.*))/.exec(problem.hint);
+    expect(problemsOf(shipping("", waiver))).toEqual([]);
+    expect(entry ? problemsOf(entry, shipping()) : problemsOf(shipping(name))).toEqual([]);
+  });
+});
+
 it.each([
   ["${PWD}", { PWD: "/opt/co/wiki" }],
   ["${PWD:-.}", {}],

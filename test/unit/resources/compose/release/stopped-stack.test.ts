@@ -80,6 +80,16 @@ describe("on a node with a backup", () => {
     expect(isRunning()).toBe(true);
   });
 
+  it("the restore of a node brings the other data of its role, and names the stopped stack", async () => {
+    const { fleet, desk, node, isRunning } = await start();
+    fleet.above = [{ type: "directory", path: "/var/lib/notes", data: { written_by: [] } }];
+    await ship(fleet, STOPPED);
+    fleet.rebuild(node);
+    const restore = await desk.restore("n1");
+    expect([restore.exit, isRunning()], restore.text).toEqual([0, false]);
+    expect(flat(restore)).toMatch(/directory:\/var\/lib\/notes.*compose:shop has state: stopped/);
+  });
+
   it("a stack that has always been stopped starts without waiting for data", async () => {
     const { fleet, isRunning } = await start(STOPPED);
     expect(isRunning()).toBe(false);
