@@ -1,6 +1,6 @@
-import { presentStack } from "../../resources/compose/find-stack.ts";
 import { isWithin } from "../../kit/paths.ts";
 import { type ComposeSpec, modelOf } from "../../resources/compose/compose-spec.ts";
+import { presentStack } from "../../resources/compose/find-stack.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 
 /** What the fleet's files say about the writers of a file on a node. */

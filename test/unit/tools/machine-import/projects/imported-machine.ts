@@ -1,4 +1,3 @@
-import { repositoryPackage } from "../../../../../src/simulation/packages/package-repository.ts";
 import { parse } from "yaml";
 import { debianNode } from "../../../../../src/adapters/memory/debian-node.ts";
 import { MemoryTransport } from "../../../../../src/adapters/memory/memory-transport.ts";
@@ -9,6 +8,7 @@ import { managedSecret, secretFile } from "../../../../../src/model/secret/manag
 import { PLAIN } from "../../../../../src/render/text/colour.ts";
 import { type Dotenv, evaluateDotenv, parseDotenv } from "../../../../../src/resources/compose/project/dotenv.ts";
 import { putLink } from "../../../../../src/simulation/files/file-operations.ts";
+import { repositoryPackage } from "../../../../../src/simulation/packages/package-repository.ts";
 import {
   type ImportedMachine,
   type ImportPorts,
