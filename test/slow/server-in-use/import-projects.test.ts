@@ -84,7 +84,7 @@ it("each project is imported, or named with the way out, and the server is only 
     ...LEFT,
     edited: expect.stringMatching(/^observed edited Compose would create or replace: app /),
     huge: expect.stringMatching(/^imported .*\.\/files, because it exceeds .*add it to source/),
-    job: expect.stringMatching(/^imported .*Listed under jobs, because it has ended: once/),
+    job: expect.stringMatching(/^imported .*Listed under oneshots, because it has ended: once/),
     odd: expect.stringMatching(/^imported odd .*\.\/key, because it is not world-readable/),
     shop: expect.stringMatching(/^imported shop /),
   });

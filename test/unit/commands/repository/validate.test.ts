@@ -41,7 +41,6 @@ describe("the validate command", () => {
     expect(lines.map((line) => line.replace(/: .*/, ""))).toEqual([
       "host-roles/gone/files/x:1:1 warning unused-file",
       "host-roles/web.yaml:1:1 error missing-key",
-      "host-roles/web.yaml:1:1 error missing-key",
       "host-roles/web.yaml:3:1 error duplicate-key",
       "roster/nodes/a.yaml:1:1 error missing-key",
       "roster/nodes/a.yaml:2:8 error yaml-tag",
