@@ -22,6 +22,8 @@ interface ReleaseFlags {
 /** The token of a GitHub App lasts an hour. */
 const DEFAULT_TIMEOUT_MS = 45 * 60_000;
 
+const REQUEST_EVENTS: readonly string[] = ["workflow_dispatch", "repository_dispatch", "schedule"];
+
 export function addReleaseCommand(program: Command, run: ActionWrapper): void {
   program
     .command("release")
@@ -61,7 +63,7 @@ async function openPorts(fleet: FleetContext): Promise<ReleasePorts> {
   const { memorySimulator } = await import("../adapters/memory/simulator.ts");
 
   for (const directory of [process.cwd(), fleet.directory]) trustWorkspace(directory, process.env);
-  const application = await openApplication(process.cwd(), fleet.directory);
+  const application = await openApplication(process.cwd(), fleet.directory, { isRequested: isRequestedJob() });
 
   // The job's own variable names the application.
   const setup = forgeFromEnvironment({ ...originalEnvironment(), GITHUB_REPOSITORY: await repositoryName(fleet) });
@@ -78,4 +80,10 @@ async function openPorts(fleet: FleetContext): Promise<ReleasePorts> {
     sleep: (milliseconds) => setTimeout(milliseconds),
     report: (line) => writeText(process.stderr, `${line}\n`),
   };
+}
+
+/** A workflow that runs on each push may dispatch this one with its own token, which is no request. */
+function isRequestedJob(): boolean {
+  const { GITHUB_EVENT_NAME: event = "", GITHUB_ACTOR: actor } = originalEnvironment();
+  return REQUEST_EVENTS.includes(event) && actor !== "github-actions[bot]";
 }

@@ -21,6 +21,8 @@ export interface Application {
 interface SharedRepository {
   /** The fleet's directory in the repository, with a trailing slash. It is empty at the root. */
   readonly prefix: string;
+  /** Whether a person, a schedule or another system has started the job, so that no release can be its cause. */
+  readonly isRequested: boolean;
   /** Yields the commit that is checked out, its first parent, and so on. */
   listCommits(): AsyncIterable<ApplicationCommit>;
 }

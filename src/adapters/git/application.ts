@@ -12,7 +12,11 @@ import { fetchRefs } from "./git-remote.ts";
 import { readOrigin } from "./remote-origin.ts";
 
 /** Opens the checkout of an application. Both it and the fleet's checkout need their whole history. */
-export async function openApplication(directory: string, fleetDirectory: string): Promise<Application> {
+export async function openApplication(
+  directory: string,
+  fleetDirectory: string,
+  { isRequested = false } = {},
+): Promise<Application> {
   const root = workTreeOf(directory);
   const areTwoCheckouts =
     gitDirectoryOf(root) !== null && gitDirectoryOf(fleetDirectory) !== null && root !== workTreeOf(fleetDirectory);
@@ -30,7 +34,11 @@ export async function openApplication(directory: string, fleetDirectory: string)
   const name = nameApplication(origin.names[0]);
   const fleetOrigin = await readOrigin(fleetDirectory);
   const sharesRepository = fleetOrigin !== null && nameApplication(fleetOrigin.names[0]) === name;
-  const fleet = { prefix: repositoryPrefixOf(fleetDirectory), listCommits: () => listCommits(root, commit) };
+  const fleet = {
+    prefix: repositoryPrefixOf(fleetDirectory),
+    isRequested,
+    listCommits: () => listCommits(root, commit),
+  };
 
   const described = await gitLine(root, "rev-list", "--max-count=1", "--no-commit-header", "--format=%cI%n%s", commit);
   const [date = "", title = ""] = described.split("\n");

@@ -49,7 +49,8 @@ function codeOf(
   // GitHub uses the same status codes for rate limits and for missing permissions.
   if (status === 403 || status === 429) {
     if (/secondary rate/i.test(message)) return "secondary-limit";
-    return String(headers["x-ratelimit-remaining"]) === "0" ? "rate-limited" : "forbidden";
+    if (String(headers["x-ratelimit-remaining"]) === "0") return "rate-limited";
+    return status === 429 || headers["retry-after"] !== undefined ? "secondary-limit" : "forbidden";
   }
   if (status === 422 && /too long|too large/i.test(message)) return "too-large";
   return status >= 500 ? "server" : (CODES[status] ?? "validation");

@@ -10,7 +10,9 @@ export function gitHubChecksApi({ client, place, me }: GitHubRepo): Checks {
     createCheck: ({ commit, name, title, text }) =>
       callGitHub(async () => {
         const done = { status: "completed", conclusion: "neutral" } as const;
-        await create({ ...place, ...done, name, head_sha: commit, output: { title, summary: text } });
+        // Retrying is safe, because a duplicate stores the same plan.
+        const request = { retries: 3 };
+        await create({ ...place, ...done, name, head_sha: commit, output: { title, summary: text }, request });
         return null;
       }),
 

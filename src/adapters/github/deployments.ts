@@ -44,6 +44,8 @@ export function gitHubDeploymentsApi({ client, place }: GitHubRepo): Deployments
           context,
           description: description.slice(0, DESCRIPTION_LIMIT),
           target_url: url,
+          // Retrying is safe, because only the newest status of a context counts.
+          request: { retries: 3 },
         }),
       ),
     setDeployment: (sha, task, status) =>

@@ -13,7 +13,10 @@ const REFUSALS: readonly (readonly [MergeRefusalReason["kind"], RegExp])[] = [
   ["unsigned", /verified signatures|commits to be signed/i],
   ["rule", /approv|code owner|requested changes|resolved|merge queue|failing|errored|cancell?ed/i],
   ["check-running", /status checks?\b.*\b(in progress|pending|queued)/i],
-  ["not-ready", /status check|branch was modified|out of date|not mergeable|already in progress|waiting for results/i],
+  [
+    "not-ready",
+    /status check|branch was modified|out of date|not mergeable|already in progress|waiting for .*results/i,
+  ],
 ];
 
 export function classifyMergeRefusal(message: string): MergeRefusalReason {

@@ -32,7 +32,9 @@ export async function findFate(
   if (main.writes.length === 0 && firstRival !== undefined) return { kind: "merged", merged: firstRival };
 
   // One checkout may be built again with other values, as for a new base image. The job that runs last then wins.
-  const isRebuild = (merged: MergedBuild): boolean => (merged.checkout ?? merged.commit) === build.checkout;
+  // A later checkout of the same code counts only on request, because each release's merge is such a checkout.
+  const isRebuild = ({ commit, checkout = commit }: MergedBuild): boolean =>
+    ports.application.fleet?.isRequested ? commit === build.commit : checkout === build.checkout;
   const isAfterOwn = (merged: MergedBuild): boolean => own === undefined || all.indexOf(merged) < all.indexOf(own);
   const findSuccessor = ({ declared, rivals }: PartState): MergedBuild | undefined => {
     const rival = merges ? declared : (declared ?? rivals.find(({ commit }) => commit !== build.commit));

@@ -4,6 +4,7 @@ import { stableJson } from "../../kit/stable-json.ts";
 import type { History } from "../../ports/history.ts";
 import type { Repository } from "../../ports/repository.ts";
 import { type BuildRecord, buildRecordPath, FILES_PART, parsePart, readBuildRecords } from "./build-records.ts";
+import type { BuildIdentity } from "./identify-build.ts";
 
 /** A build that main has had. */
 export interface MergedBuild extends BuildRecord {
@@ -23,10 +24,13 @@ interface HistoryPorts {
 export class BuildHistory {
   readonly #ports: HistoryPorts;
   readonly #application: string;
+  readonly #identity: BuildIdentity | undefined;
   readonly #lists = new Map<string, Promise<readonly MergedBuild[]>>();
   readonly #records = new Map<string, Promise<ReadonlyMap<string, BuildRecord>>>();
 
-  constructor(ports: HistoryPorts, application: string) {
+  /** `identity` is that of the build which the others are compared with. */
+  constructor(ports: HistoryPorts, application: string, identity?: BuildIdentity) {
+    this.#identity = identity;
     this.#ports = ports;
     this.#application = application;
   }
@@ -56,6 +60,12 @@ export class BuildHistory {
     return (await this.#readPart(build, part, build.mergedIn)) === (await this.#readPart(build, part, head));
   }
 
+  /** Returns whether a role declares a value, which no build needs to have set. */
+  async hasValue(role: string, head: string, name: string): Promise<boolean> {
+    const files = await this.#ports.repository.at(head);
+    return files !== undefined && readValue(files, { role, stack: null }, name) !== undefined;
+  }
+
   async #readPart({ role, copied }: MergedBuild, part: string, commit: string): Promise<string | undefined> {
     const files = await this.#ports.repository.at(commit);
     const { stack, name } = parsePart(part);
@@ -77,7 +87,14 @@ export class BuildHistory {
     // A record that appears for the second time was restored by `git revert`, and is no new build.
     const builds = new Map<string, MergedBuild>();
     for (const [mergedIn, record] of versions.reverse())
-      if (record !== undefined) cached(builds, stableJson(record), () => ({ ...record, role, mergedIn }));
+      if (record !== undefined)
+        cached(builds, stableJson(record), () => ({ ...this.#identify(record), role, mergedIn }));
     return [...builds.values()].reverse();
+  }
+
+  /** A record of 0.8.0 names its checkout, and would pass for newer code if that commit changed only the fleet. */
+  #identify(record: BuildRecord): BuildRecord {
+    if (!this.#identity?.fleetCommits.includes(record.commit)) return record;
+    return { ...record, commit: this.#identity.commit, checkout: record.checkout ?? record.commit };
   }
 }

@@ -3,6 +3,7 @@ import { parseJson } from "../../kit/parse-json.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import { commitId } from "../../model/recorded-scalar.ts";
 import { ReleaseError } from "../../model/release-error.ts";
+import type { History } from "../../ports/history.ts";
 import type { Repository } from "../../ports/repository.ts";
 
 /** The directory is no desired state, so `revert` leaves it alone, and no node gets it. */
@@ -90,6 +91,15 @@ export async function listBuildsOf(repository: RecordReader, commit: string): Pr
 
   const before = await readBuildRecords(repository, `${commit}^`);
   return after.filter(([path, record]) => !isSameBuild(record, before.get(path))).map(([, record]) => record);
+}
+
+/** Returns the build that `release` has merged with this commit of main, if it has. */
+export async function findUnreadBuild(
+  { repository, history }: { readonly repository: RecordReader; readonly history: Pick<History, "commit"> },
+  commit: string,
+): Promise<BuildRecord | undefined> {
+  const isMarked = (await history.commit(commit))?.body === MERGED_BY_RELEASE;
+  return isMarked ? (await listBuildsOf(repository, commit))[0] : undefined;
 }
 
 export function isSameBuild(build: Pick<BuildRecord, "commit" | "digest">, other: BuildRecord | undefined): boolean {

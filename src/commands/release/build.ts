@@ -7,7 +7,7 @@ import type { Application } from "../../ports/application.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { Repository } from "../../ports/repository.ts";
 import { type BuildRecord, buildRecordPath, FILES_PART, formatPart, readBuildRecord } from "./build-records.ts";
-import { identifyBuild } from "./identify-build.ts";
+import { type BuildIdentity, identifyBuild } from "./identify-build.ts";
 
 export interface BuildArguments {
   /** `role:NAME`, or the name alone. */
@@ -19,9 +19,7 @@ export interface BuildArguments {
 }
 
 /** One commit of an application, on its way to one role. */
-export interface Build
-  extends BuildContent,
-    Pick<BuildRecord, "application" | "commit" | "title" | "digest" | "parts"> {
+export interface Build extends BuildContent, BuildIdentity, Pick<BuildRecord, "application" | "digest" | "parts"> {
   readonly checkout: string;
   readonly unit: string;
 }
@@ -50,7 +48,7 @@ export async function readBuild(
 
   const names = [...values.keys(), ...(files === null ? [] : [FILES_PART])];
   const contents = [...(files ?? [])].map(([path, content]) => [path, content?.sha256]);
-  const { commit, title } = await identifyBuild(application, repository, { role, files: given.files });
+  const { commit, title, fleetCommits } = await identifyBuild(application, repository, { role, files: given.files });
   return {
     role,
     unit: unitId("role", role),
@@ -59,6 +57,7 @@ export async function readBuild(
     files,
     application: application.name,
     commit,
+    fleetCommits,
     checkout: application.commit,
     title: title.slice(0, MAX_TITLE),
     digest: sha256Hex(JSON.stringify([stack, [...values], contents])).slice(0, 12),

@@ -11,7 +11,12 @@ interface BuildPlaces {
   readonly files: string | null;
 }
 
-const DOCKERFILE = /(Docker|Container)file[^/]*$/;
+export interface BuildIdentity extends Pick<ApplicationCommit, "commit" | "title"> {
+  /** The later commits up to the checkout, which changed only the fleet. */
+  readonly fleetCommits: readonly string[];
+}
+
+const COMPOSE_FILE = /compose[^/]*\.ya?ml$/;
 
 /**
  * Returns the newest commit that changed the application. In the fleet's own repository, each release and each revert
@@ -21,16 +26,17 @@ export async function identifyBuild(
   application: Application,
   repository: Repository,
   places: BuildPlaces,
-): Promise<Pick<ApplicationCommit, "commit" | "title">> {
+): Promise<BuildIdentity> {
   const { fleet } = application;
-  if (fleet === undefined) return application;
+  const visited: ApplicationCommit[] = [];
+  if (fleet !== undefined)
+    for await (const candidate of fleet.listCommits()) {
+      visited.push(candidate);
+      if (await changesApplication(repository, fleet.prefix, candidate, places)) break;
+    }
 
-  let oldest: ApplicationCommit | undefined;
-  for await (const candidate of fleet.listCommits()) {
-    if (await changesApplication(repository, fleet.prefix, candidate, places)) return candidate;
-    oldest = candidate;
-  }
-  return oldest ?? application;
+  const { commit, title } = visited.pop() ?? application;
+  return { commit, title, fleetCommits: visited.map((later) => later.commit) };
 }
 
 async function changesApplication(
@@ -59,5 +65,5 @@ async function changesApplication(
   }
 
   const own = referenced.filter(([listed]) => roleOfFile(listed) === role).map(([, real]) => real);
-  return own.some((path) => DOCKERFILE.test(path)) && edited.some((path) => own.includes(inFleet(path)));
+  return edited.some((path) => own.includes(inFleet(path)) && !COMPOSE_FILE.test(path));
 }

@@ -35,7 +35,8 @@ const ENDINGS = {
   ],
   unchanged: [
     "unchanged",
-    "main declares a build of the same code, so this job has released nothing. Only a change outside the fleet's files makes a new build",
+    "main declares a build of the same code, so this job has released nothing",
+    "nothing, unless you want the same code with these values. In that case, start the workflow by hand (workflow_dispatch)",
   ],
   staged: ["waiting", "it is merged, and waits for a stage or for the hours of its rollout"],
   opened: ["opened", "its pull request is open", REVIEW],

@@ -43,7 +43,8 @@ interface Main extends BuildBase {
 /** Runs `release`. Each round starts from what git and GitHub have now, so a job can be killed, repeated or overtaken. */
 export async function runRelease(ports: ReleasePorts, options: ReleaseOptions): Promise<ReleaseResult> {
   const build = await readBuild(ports, options);
-  const release = new Release({ ...ports, builds: new BuildHistory(ports, build.application) }, build, options);
+  const builds = new BuildHistory(ports, build.application, build);
+  const release = new Release({ ...ports, builds }, build, options);
   return options.dryRun ? release.preview() : release.run();
 }
 

@@ -2,6 +2,7 @@ import { parseUnit, unitId } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { type LoggedRollback, rollbacksByUnit } from "../../plan/rollback/rollback-log.ts";
 import { lastRollbackOf } from "../../plan/unattended/needs-person.ts";
+import type { Application } from "../../ports/application.ts";
 import type { Build } from "./build.ts";
 import type { BuildHistory, MergedBuild } from "./build-history.ts";
 import { type BuildRecord, parsePart, readBuildRecords } from "./build-records.ts";
@@ -13,8 +14,8 @@ export type KnownRollbacks = Pick<BuildRecord, "rollback" | "other_rollbacks">;
 /** A part of a build that a person has taken off the nodes of some role. */
 export interface RolledBackPart {
   readonly role: string;
-  /** The part without its stack, because each role may give that another name. */
-  readonly name: string;
+  /** Its names in that role and in the build that is judged. They lack the stack, which each role may name differently. */
+  readonly names: readonly string[];
   /** The application's commit that was rolled back. */
   readonly from: string;
   /** The commit that was restored, or null if no release had set that value. */
@@ -48,26 +49,41 @@ export async function readReviewedRollbacks(
 
 /** Lists what has been rolled back of these parts, in any role. */
 export async function listRolledBackParts(fleet: FleetState, parts: readonly string[]): Promise<RolledBackPart[]> {
-  const { builds, head } = fleet;
+  const { builds } = fleet;
   const names = parts.map((part) => parsePart(part).name);
   const found: RolledBackPart[] = [];
 
   for (const [role, rollbacks] of await listRollbacks(fleet)) {
-    const released = new Set((await builds.list(role, head)).flatMap((build) => build.parts));
-    const shared = [...released].filter((part) => names.includes(parsePart(part).name));
+    const shared = await matchParts(fleet, role, names);
 
     for (const [index, { span }] of rollbacks.entries()) {
       const times = rollbacks.slice(0, index + 1).map(({ request }) => request.at);
-      for (const part of shared) {
+      for (const { part, name } of shared) {
         const from = await builds.findDeclared(role, span.releases.at(-1) ?? span.target, part);
         if (from === undefined || (await builds.isDeclared(from, part, span.target))) continue;
 
         const to = await builds.findDeclared(role, span.target, part);
-        found.push({ role, name: parsePart(part).name, from: from.commit, to: to?.commit ?? null, times });
+        found.push({ role, names: [parsePart(part).name, name], from: from.commit, to: to?.commit ?? null, times });
       }
     }
   }
   return found;
+}
+
+/** Pairs a role's released parts with these names. A name that the role lacks may stand for any of its parts. */
+async function matchParts(
+  { builds, head }: FleetState,
+  role: string,
+  names: readonly string[],
+): Promise<readonly { readonly part: string; readonly name: string }[]> {
+  const released = [...new Set((await builds.list(role, head)).flatMap((build) => build.parts))];
+  const pairs: { part: string; name: string }[] = [];
+  for (const name of names) {
+    const same = released.filter((part) => parsePart(part).name === name);
+    const isKnown = same.length > 0 || (await builds.hasValue(role, head, name));
+    pairs.push(...(isKnown ? same : released).map((part) => ({ part, name })));
+  }
+  return pairs;
 }
 
 export function isProposedAfter(build: BuildRecord, { role, times }: RolledBackPart): boolean {
@@ -95,13 +111,13 @@ async function isSuspect({ application }: BuildPorts, commit: string, { from, to
   if (to === null) return true;
   if ((await application.compare(from, to)) === "older") return false;
 
-  const containsRolledBack = ["older", "same"].includes(await application.compare(from, commit));
-  return containsRolledBack || (await application.compare(to, commit)) === "older";
+  return (await contains(application, commit, from)) || (await application.compare(to, commit)) === "older";
 }
 
 /**
  * A suspect build that was proposed after the rollback reaches main only through a person, or after such a build. It
- * need not descend from the rolled-back commit, whose branch may have been squashed or abandoned.
+ * corrects the rolled-back commit only if it descends from it, which a hotfix of the restored one does not. A build
+ * without that commit needs no such descendant, because its branch may have been squashed or abandoned.
  */
 async function containsFix(
   ports: BuildPorts,
@@ -112,14 +128,21 @@ async function containsFix(
   const { application } = ports;
   const candidates = merged
     .filter((build) => isProposedAfter(build, fault))
-    .filter(({ parts }) => parts.some((part) => parsePart(part).name === fault.name));
+    .filter(({ parts }) => parts.some((part) => fault.names.includes(parsePart(part).name)));
 
+  const hasRolledBack = await contains(application, commit, fault.from);
   for (const { commit: fix } of candidates) {
-    const isContained = ["older", "same"].includes(await application.compare(fix, commit));
-    if (!isContained || (await application.compare(fix, fault.from)) === "older") continue;
-    if (await isSuspect(ports, fix, fault)) return true;
+    if (!(await contains(application, commit, fix))) continue;
+    if (await contains(application, fix, fault.from)) return true;
+
+    const isOnOtherBranch = !hasRolledBack && !(await contains(application, fault.from, fix));
+    if (isOnOtherBranch && (await isSuspect(ports, fix, fault))) return true;
   }
   return false;
+}
+
+async function contains(application: Application, head: string, commit: string): Promise<boolean> {
+  return ["older", "same"].includes(await application.compare(commit, head));
 }
 
 /** Returns the rollbacks of the roles that have had a build of the application, newest first. */

@@ -72,6 +72,8 @@ export class Week implements GitHubListener {
   readonly #brokenCodes = new Set<number>();
   readonly #rollbacks = { staging: 0, shop: 0 };
   readonly #watchers = new Set<() => void>();
+  /** The roles with a revert that was planned while the node lagged behind main, and that has not been deployed. */
+  readonly #earlyReverts = new Set<string>();
   #code = 0;
   #hasDeadRun = false;
 
@@ -195,6 +197,7 @@ export class Week implements GitHubListener {
     if (revert === null) return;
 
     this.log.push(`${edits === null ? "rollcall" : "git"} revert of ${nameJob(job)}`);
+    if (!this.#runsMain(job.role)) this.#earlyReverts.add(job.role);
     this.#github.merge(revert);
     this.laws.noteRevert(job.role, before);
   }
@@ -327,11 +330,12 @@ export class Week implements GitHubListener {
     this.#hasDeadRun = false;
 
     // Only a rollback or a revert can make a job's verdict wrong. A revert that is planned before its build has
-    // reached the node shows too little, and is held if it is merged afterwards.
+    // reached the node shows too little, and is held if the build still gets there.
     for (const [role, facts] of Object.entries(laws.roles)) {
       const [hold] = ran.document.review.escalations.filter(({ unit }) => unit === `role:${role}`);
       const isRace = laws.rollbacks + laws.reverts > 0 && /a release needs a person/.test(hold?.text);
-      const isEarlyRevert = laws.reverts > 0 && /would be restarted|was not in the reviewed plan/.test(hold?.text);
+      const isEarlyRevert =
+        this.#earlyReverts.has(role) && /would be restarted|was not in the reviewed plan/.test(hold?.text);
       if (hold !== undefined) this.log.push(`${role} is held: ${hold.text}`);
       laws.require(
         hold === undefined || isRace || isEarlyRevert || facts.isHeld,
@@ -340,7 +344,10 @@ export class Week implements GitHubListener {
       );
 
       facts.isHeld = hold !== undefined;
-      if (this.#runsMain(role)) laws.noteCaughtUp(role);
+      if (!this.#runsMain(role)) continue;
+
+      laws.noteCaughtUp(role);
+      this.#earlyReverts.delete(role);
     }
   }
 }

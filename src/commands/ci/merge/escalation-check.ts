@@ -43,7 +43,7 @@ const NONE = { escalations: [], moved: [], pullRequests: [], notes: [], fresh: n
  * unreachable, restarts are allowed too, within the limits of `github.direct_pushes` if that is set.
  */
 export async function checkEscalation(ports: ReviewPorts, merge: CheckedMerge): Promise<EscalationCheck> {
-  const { recorded, lineage, commit, branch, observedState } = merge;
+  const { recorded, lineage, commit, observedState } = merge;
   const held = recorded?.unreviewed;
   if (recorded !== null && lineage.same && held === undefined) return { ...NONE, kind: "nothing-new" };
 
@@ -59,7 +59,7 @@ export async function checkEscalation(ports: ReviewPorts, merge: CheckedMerge): 
   }
 
   const since = base ?? recorded.commit;
-  const reviews = await reviewsOf(ports, since, commit, branch.replace(/^origin\//, ""));
+  const reviews = await reviewsOf(ports, since, merge);
   const unread = await listUnreadMerges(ports, merge, reviews, since);
   const evidence = { fresh, reviews, unread, admitted: await readAdmittedWork(ports, observedState, commit) };
 

@@ -110,7 +110,8 @@ async function recheckBuild(
   // The run lacks the application's history, so it cannot order this build against what the job has not seen.
   const isOvertaken = (await builds.list(build.role, parent)).length >= build.sequence;
   const unjudged = (await listRolledBackParts({ builds, observedState, head }, parts))
-    .filter((fault) => !isProposedAfter(build, fault) && fault.to !== build.commit)
+    .filter((fault) => !isProposedAfter(build, fault))
+    .filter(({ from, to }) => build.commit === from || build.commit !== to)
     .map(({ role }) => `${unitId("role", role)} is rolled back`);
   return [
     ...new Set([...reasons, ...unjudged, ...(isOvertaken ? ["another build was merged after its verdict"] : [])]),

@@ -6,6 +6,8 @@ import type { PlanMark } from "../../../render/plan/plan-mark.ts";
 import { isGenerationIncremented } from "../../incremented.ts";
 import type { MergedState } from "../../merged-state.ts";
 import type { Ports } from "../../ports.ts";
+import { findUnreadBuild } from "../../release/build-records.ts";
+import type { CheckedMerge } from "../../rollout/reconcile-options.ts";
 import { type RecomputePorts, recomputePlan } from "../plan/recomputed-plan.ts";
 import { storedPlans } from "../plan/stored-plan.ts";
 import { canTamperWithPlan } from "../plan/workflow-changes.ts";
@@ -38,8 +40,10 @@ export interface Reviews {
 /** The maximum number of merged commits whose reviews are looked up. Older ones count as unreviewed. */
 const MAX_COMMITS = 100;
 
-/** Finds the plans that reviewers saw for the pull requests merged in `since..head`. */
-export async function reviewsOf(ports: ReviewPorts, since: string, head: string, branch: string): Promise<Reviews> {
+/** Finds the plans that reviewers saw for the pull requests merged after the commit `since`. */
+export async function reviewsOf(ports: ReviewPorts, since: string, main: CheckedMerge): Promise<Reviews> {
+  const head = main.commit;
+  const branch = main.branch.replace(/^origin\//, "");
   const commits = await ports.history.changes(since, head, MAX_COMMITS + 1);
   const numbers = new Map<string, number>();
   const listed = (): Reviews["commits"] =>
@@ -79,10 +83,9 @@ export async function reviewsOf(ports: ReviewPorts, since: string, head: string,
   for (const pullRequest of merged.values()) {
     const kept = await storedPlans(ports.forge, pullRequest.headSha);
     if (kept.kind === "failed") return unreachable(kept.message);
-    const seen = await reviewIn(ports, pullRequest, kept.value[0]?.mark ?? null, {
-      before: `${begun.get(pullRequest.number)}^`,
-      head,
-    });
+    const first = begun.get(pullRequest.number) ?? head;
+    const mark = kept.value[0]?.mark ?? (await markUnreadBuild(ports, first, main));
+    const seen = await reviewIn(ports, pullRequest, mark, { before: `${first}^`, head });
     if ("plan" in seen) plans.set(pullRequest.number, seen.plan);
     else unknown.push({ commit: pullRequest.headSha, why: seen.why });
   }
@@ -95,10 +98,19 @@ export async function reviewsOf(ports: ReviewPorts, since: string, head: string,
   return { plans, pullRequests, commits: listed(), unknown, unreachable: null };
 }
 
+type PlanInputs = Pick<PlanMark, "base" | "head" | "observed">;
+
+/** Nobody reads the plan of a build that `release` merges, and the run repeats its verdict. So it needs no stored plan. */
+async function markUnreadBuild(ports: ReviewPorts, commit: string, main: CheckedMerge): Promise<PlanInputs | null> {
+  const base = (await ports.history.commit(commit))?.firstParent;
+  if (!base || (await findUnreadBuild(ports, commit)) === undefined) return null;
+  return { base, head: commit, observed: main.observedState.commit };
+}
+
 async function reviewIn(
   ports: ReviewPorts,
   { number }: PullRequest,
-  mark: PlanMark | null,
+  mark: PlanInputs | null,
   /** `before` is the commit of main that the pull request was merged into. */
   { before, head }: { readonly before: string; readonly head: string },
 ): Promise<{ readonly plan: PlanDocument } | { readonly why: string }> {
@@ -118,7 +130,7 @@ async function reviewIn(
  */
 async function recomputeReviewedPlan(
   ports: ReviewPorts,
-  { base, head, observed }: PlanMark,
+  { base, head, observed }: PlanInputs,
   main: string,
 ): Promise<PlanDocument | { readonly gone: string }> {
   const { commits, history, repository } = ports;

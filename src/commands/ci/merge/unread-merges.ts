@@ -3,7 +3,7 @@ import { unitId } from "../../../model/unit.ts";
 import { planOfUnits } from "../../../plan/document/reviewed-plan.ts";
 import { isHarmlessInItself } from "../../../plan/unattended/unattended-verdict.ts";
 import { ALL_COMMITS } from "../../../ports/history.ts";
-import { type BuildRecord, listBuildsOf, MERGED_BY_RELEASE, readBuildRecords } from "../../release/build-records.ts";
+import { type BuildRecord, findUnreadBuild, readBuildRecords } from "../../release/build-records.ts";
 import type { CheckedMerge } from "../../rollout/reconcile-options.ts";
 import { recomputePlan } from "../plan/recomputed-plan.ts";
 import { isSameLogin } from "../plan/unattended-status.ts";
@@ -42,8 +42,7 @@ export async function listUnreadMerges(
     if (!parent || own[0]?.commit !== commit) continue;
 
     const merge = { parent, commit, pullRequest };
-    const isMarked = (await history.commit(commit))?.body === MERGED_BY_RELEASE;
-    const [build] = isMarked ? await listBuildsOf(repository, commit) : [];
+    const build = await findUnreadBuild(ports, commit);
     if (build !== undefined) {
       merges.push({ ...merge, units: [unitId("role", build.role)], build });
       continue;

@@ -107,7 +107,7 @@ export async function planAndReport(
   for (const annotation of request.fromRun ? [] : planAnnotations(document)) run.annotate(annotation);
 
   // A merge whose plan was not stored counts as unreviewed, and would be held.
-  const problem = await reportUnattended(ports, subject, document, posting.kind !== "failed");
+  const problem = await reportUnattended(ports, subject, document, posting.kind !== "failed" && !posting.isUnsaved);
   if (problem === null) return resultOf(document, posting, request);
 
   const message = `the commit status could not be set: ${problem}`;
@@ -218,7 +218,7 @@ async function reportToPullRequest(
   { number, teller, head }: PlanSubject,
   document: PlanDocument,
   frame: PlanCommentContext,
-): Promise<PostCommentResult> {
+): Promise<PostCommentResult & { readonly isUnsaved?: boolean }> {
   const { forge, run } = ports;
   if (number === null || teller === "nobody") return { kind: "left", why: "there is no pull request to comment on" };
   if (teller === "later-run")
@@ -241,8 +241,7 @@ async function reportToPullRequest(
   const { mark } = frame;
   const before = known.value === null ? undefined : readPlanMark(known.value.body);
   if (mark !== null && before?.digest === mark.digest && before.head === mark.head && frame.rehearsal === undefined) {
-    await keepPlan(ports, forge, mark);
-    return { kind: "left", why: "it is up to date" };
+    return { kind: "left", why: "it is up to date", isUnsaved: !(await keepPlan(ports, forge, mark)) };
   }
 
   const replaces = known.value === null ? null : await commitToCompareWith(forge, before, frame);
@@ -255,21 +254,22 @@ async function reportToPullRequest(
   await run.document("comment.md", body);
 
   const posting = await postPlan(forge, number, body, known.value);
-  if (mark !== null && posting.kind !== "failed") await keepPlan(ports, forge, mark, replaces);
-  return posting;
+  if (mark === null || posting.kind === "failed") return posting;
+  return { ...posting, isUnsaved: !(await keepPlan(ports, forge, mark, replaces)) };
 }
 
-/** Stores the posted plan on the commit. Without it, the merge run treats the change as unreviewed. */
+/** Stores the posted plan on the commit, or returns false. Without it, the merge run treats the change as unreviewed. */
 async function keepPlan(
   { run }: ReportingPorts,
   forge: Forge,
   mark: PlanMark,
   replaces: string | null = null,
-): Promise<void> {
+): Promise<boolean> {
   const kept = await storePlan(forge, mark, replaces);
-  if (kept.kind === "ok") return;
+  if (kept.kind === "ok") return true;
   const text = `the plan could not be saved, so the merge will count as not reviewed: ${kept.code}: ${kept.message}`;
   run.annotate({ level: "warning", text });
+  return false;
 }
 
 /** Returns the commit of the plan that the comment shows. Adding a rehearsal to a plan keeps its earlier comparison. */

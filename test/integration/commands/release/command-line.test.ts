@@ -52,11 +52,11 @@ async function startClones() {
     GITHUB_REPOSITORY: "acme/shop",
     GITHUB_OUTPUT: output,
   };
-  async function run(words: string, directory = shop.root) {
+  async function run(words: string, directory = shop.root, more = {}) {
     writeFileSync(output, "");
     const command = [process.execPath, MAIN, "-C", fleet.root, ...words.split(" ")];
     const { code, stdout, stderr } = await runProcess("sh", ["-c", 'cd "$0" && exec "$@"', directory, ...command], {
-      env,
+      env: { ...env, ...more },
       timeoutMs: LONG,
     });
     return { code, log: stdout + stderr, state: readFileSync(output, "utf8").split("\n")[1] };
@@ -151,6 +151,11 @@ it(
       expect(await release()).toBe("unchanged");
     }
     expect(world.issues.size).toBe(3);
+
+    const dispatch = (actor: string) =>
+      run("release shop --set TAG=rebuilt", inside, { GITHUB_EVENT_NAME: "workflow_dispatch", GITHUB_ACTOR: actor });
+    expect((await dispatch("github-actions[bot]")).state).toBe("unchanged");
+    expect((await dispatch("octocat")).state).toBe("opened");
   },
   LONG,
 );

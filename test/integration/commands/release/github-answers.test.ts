@@ -1,7 +1,8 @@
 import { expect, it } from "vitest";
 import { classifyMergeRefusal } from "../../../../src/adapters/github/releases.ts";
-import { closeServers } from "../../../support/github/forge-fixture.ts";
-import { ApplicationCi } from "../../../support/github/team/application-ci.ts";
+import { MERGED_BY_RELEASE } from "../../../../src/commands/release/build-records.ts";
+import { closeServers, trial } from "../../../support/github/forge-fixture.ts";
+import { ApplicationCi, commitOf, MANIFEST, SHOP } from "../../../support/github/team/application-ci.ts";
 
 closeServers();
 const APPLIED = "0 applied applied";
@@ -17,6 +18,9 @@ const lastComment = ({ team }: ApplicationCi) => [...team.world.comments.values(
 it.each([
   ["502 for the merge", { on: "pulls/merge", status: 502, times: 24 }],
   ["a slow check", { on: "pulls/merge", status: 405, message: 'Required status check "e2e" is expected.', times: 6 }],
+  ["a slow scan", { on: "pulls/merge", status: 405, message: "Waiting for Code Scanning results.", times: 12 }],
+  ["429 without a reason", { on: "pulls/merge", status: 429, message: "Too Many Requests", times: 2 }],
+  ["403 with a time to retry", { on: "pulls/get", status: 403, headers: { "retry-after": "30" }, times: 2 }],
   ["404 for the new pull request", { on: "pulls/get", status: 404, times: 8 }],
   ["a branch that is not visible yet", { on: "pulls/create", status: 422 }],
   ["a rate limit after the merge", { on: "actions/list-workflow-runs", ...LIMIT, times: 2 }],
@@ -24,6 +28,38 @@ it.each([
   const ci = await ApplicationCi.start();
   ci.api.github.fault({ kind: "answer", ...fault });
   expect([(await ci.release(1)).ending, ci.tags()]).toEqual([APPLIED, [1, 1]]);
+});
+
+it.each(["createCheck", "createComment"])(
+  "a build is deployed although %s has failed for its plan",
+  async (request) => {
+    const ci = await ApplicationCi.start();
+    ci.team.forge[request] = async () => ({ kind: "failed", code: "server", message: "502", hint: "" });
+    expect([(await ci.release(1)).ending, ci.tags()]).toEqual([APPLIED, [1, 1]]);
+  },
+);
+
+it("the message of a release's merge does not replace the plan of a pull request without a build", async () => {
+  const ci = await ApplicationCi.start();
+  const { team } = ci;
+  team.forge.createCheck = async () => ({ kind: "failed", code: "server", message: "502", hint: "" });
+  team.merge(await team.open({ [MANIFEST]: SHOP.replace('"0"', '"1"') }));
+  team.git.bodies.set(team.git.main, MERGED_BY_RELEASE);
+  expect([(await team.reconcile()).exitCode, ci.tags()]).toEqual([2, [0, 0]]);
+});
+
+it("a plan is stored after a 502", async () => {
+  const { forge, github } = await trial();
+  github.fault({ on: "checks/create", kind: "answer", status: 502 });
+  await forge.createCheck({ commit: commitOf(1), name: "plan", title: "Plan", text: "its mark" });
+  expect(await forge.findChecks(commitOf(1), "plan")).toMatchObject({ value: [{ text: "its mark" }] });
+});
+
+it("a commit status is set after a 502", async () => {
+  const { forge, github, world } = await trial({ permissions: ["statuses:write"] });
+  github.fault({ on: "repos/create-commit-status", kind: "answer", status: 502 });
+  await forge.setCommitStatus(commitOf(1), { context: "plan", state: "pending", description: "", url: null });
+  expect(world.statuses).toMatchObject([{ state: "pending" }]);
 });
 
 it("a rate limit that outlasts the job does not make a merged build a failure", async () => {

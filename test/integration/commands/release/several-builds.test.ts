@@ -90,10 +90,10 @@ it("one commit can be released with other values, and with the first ones again"
 describe("a rollback in staging", () => {
   const STAGING = { role: "staging" };
   const ELSEWHERE = "2 needs-person rolled-back-elsewhere";
-  const start = () =>
+  const start = (variable = "TAG") =>
     ApplicationCi.start({
-      "host-roles/staging.yaml": SHOP.replace("role: shop", "role: staging"),
-      "host-roles/staging/files/shop/compose.yaml": COMPOSE,
+      "host-roles/staging.yaml": SHOP.replace("role: shop", "role: staging").replace("TAG", variable),
+      "host-roles/staging/files/shop/compose.yaml": COMPOSE.replace("TAG", variable),
       ...node("stg-01", ["staging"]),
     });
 
@@ -114,6 +114,35 @@ describe("a rollback in staging", () => {
     await ci.rollBack((await ci.release(101, STAGING)).number);
     await ci.mergeAsPerson((await ci.release(2, STAGING)).number);
     expect([(await ci.release(3)).ending, ci.tags()]).toEqual([APPLIED, [2, 3]]);
+  });
+
+  it("does not end with a hotfix for production, also when its branch is merged", async () => {
+    const ci = await start();
+    Object.assign(ci.parents, { 101: 2, 5: 101 });
+    await ci.release(2, STAGING);
+    await ci.rollBack((await ci.release(4, STAGING)).number);
+    await ci.mergeAsPerson((await ci.release(101)).number);
+    expect([(await ci.release(5)).ending, ci.tags()]).toEqual([ELSEWHERE, [2, 101]]);
+  });
+
+  it.each(["staging", "shop"])("of a variable with another name holds until a correction in %s", async (role) => {
+    const ci = await start("NEXT_TAG");
+    const stage = (build: number) => ci.release(build, { ...STAGING, set: [`NEXT_TAG=${build}`] });
+    await stage(2);
+    await ci.rollBack((await stage(4)).number);
+    expect([(await ci.release(4)).ending, ci.tags()]).toEqual([ELSEWHERE, [2, 0]]);
+    expect((await ci.release(4, color(4))).ending).toBe(APPLIED);
+
+    await ci.mergeAsPerson((await (role === "staging" ? stage(5) : ci.release(5))).number);
+    expect((await ci.release(6)).ending).toBe(APPLIED);
+  });
+
+  it("of a rebuild, after the verdict for production, makes the run hold that build", async () => {
+    const ci = await start();
+    await ci.release(4, STAGING);
+    const { number } = await ci.release(4, { ...STAGING, set: ["TAG=4.1"] });
+    beforeMerge(ci, () => ci.rollBack(number));
+    expect([(await ci.release(4, { set: ["TAG=4.1"] })).ending, ci.tags()]).toEqual(["1 held stopped", [4, 0]]);
   });
 
   it("after the verdict for production makes the run hold that build", async () => {
@@ -169,6 +198,7 @@ it("a repeated job names a hand edit, and does not blame the rollout", async () 
 
 describe("an application in the fleet's repository", () => {
   const INSIDE = { isInside: true };
+  const REQUESTED = { isInside: true, isRequested: true };
 
   it("is released again neither by its release's merge nor by the revert", async () => {
     const ci = await ApplicationCi.start({ ...STATELESS, "app/main.js": "1" });
@@ -179,15 +209,39 @@ describe("an application in the fleet's repository", () => {
     expect([(await ci.release(3, INSIDE)).ending, ci.tags()]).toEqual([REVERTED, [0, 0]]);
   });
 
-  it("may have its code in the directory of its stack", async () => {
+  it("is built again on request, which starts no further release and undoes no revert", async () => {
+    const ci = await ApplicationCi.start({ ...STATELESS, "app/main.js": "1" });
+    await ci.release(1, INSIDE);
+    expect([(await ci.release(2, REQUESTED)).ending, ci.tags()]).toEqual([APPLIED, [2, 2]]);
+    expect((await ci.release(3, INSIDE)).ending).toBe("0 unchanged unchanged");
+
+    ci.team.push({ "app/main.js": "2" });
+    await ci.mergeAsPerson(await ci.team.openRevert((await ci.release(4, INSIDE)).number));
+    expect([(await ci.release(5, REQUESTED)).ending, ci.tags()]).toEqual(["2 needs-person after-revert", [2, 2]]);
+  });
+
+  it("is built again on request after 0.8.0 has recorded a commit of the fleet as its build", async () => {
+    const ci = await ApplicationCi.start({ ...STATELESS, "app/main.js": "1" });
+    await ci.team.land({ [MANIFEST]: SHOP.replace("red", "blue") });
+    const record = { role: "shop", application: "acme/fleet", commit: ci.team.git.main, title: "", digest: "0" };
+    await ci.team.land({
+      [MANIFEST]: SHOP.replace('"0"', '"1"'),
+      ".releases/shop/acme/fleet.json": JSON.stringify({ ...record, parts: ["TAG"], rollback: null, copied: [] }),
+    });
+
+    expect((await ci.release(2, INSIDE)).ending).toBe("0 unchanged unchanged");
+    expect([(await ci.release(2, REQUESTED)).ending, ci.tags()]).toEqual([APPLIED, [2, 2]]);
+  });
+
+  it("may have its code in the directory of its stack, without a Dockerfile", async () => {
     const ci = await ApplicationCi.start({
       [MANIFEST]: SHOP.replace("source: shop", "source: /shop").replace(/ +TAG.*\n/, ""),
       "host-roles/shop/files/shop/compose.yaml": null,
       "shop/compose.yaml": COMPOSE,
-      "shop/Dockerfile": "FROM scratch\n",
       "shop/.env": "TAG=0\n",
     });
     await ci.release(1, INSIDE);
+    await ci.team.land({ "shop/compose.yaml": COMPOSE.replace("serve", "run") });
     expect((await ci.release(2, INSIDE)).ending).toBe("0 unchanged unchanged");
 
     await ci.team.land({ "shop/main.js": "2" });

@@ -19,6 +19,9 @@ it.each([
   ["Jinja only writes to .env", inVars(""), UNUSED, UNUSED],
   ["only env_file: .env uses", withKey("env_file: .env"), UNUSED, READY],
   ["only an inactive service uses", INACTIVE, UNUSED, READY],
+  ["only a health check uses", inVars('health: ["grep -q {{ TAG }} /etc/hostname"]\n'), READY, READY],
+  ["a label uses", withKey(`labels: { version: "\${TAG}" }`), READY, READY],
+  ["a stopped stack uses", { [MANIFEST]: `${SHOP}    state: stopped\n` }, READY, READY],
   ["a service names in its environment", withKey("environment: [TAG]"), READY, READY],
   [
     "another resource uses",

@@ -46,6 +46,7 @@ export const commitOf = (build: number): string => String(build).padEnd(40, "a")
 interface Job extends Partial<ReleaseOptions>, RunOptions {
   /** Builds the tip of the fleet's own repository. */
   readonly isInside?: boolean;
+  readonly isRequested?: boolean;
   readonly tree?: Readonly<Record<string, string>>;
   /** What happens in each of the job's pauses, before GitHub runs the workflows that are due. */
   readonly pauses?: readonly ((() => unknown) | null)[];
@@ -55,6 +56,8 @@ interface Job extends Partial<ReleaseOptions>, RunOptions {
 export class ApplicationCi {
   team: Team;
   api: Trial;
+  /** Further parents of the application's commits, for branches and merges. */
+  readonly parents: Record<number, number> = {};
 
   static async start(files: Edits = {}): Promise<ApplicationCi> {
     const api = await trial();
@@ -87,13 +90,15 @@ export class ApplicationCi {
   }
 
   /** Runs the job of one commit, and checks that its log could be public. */
-  async release(build: number, { tree, isInside, pauses = [], ...job }: Job = {}) {
+  async release(build: number, { tree, isInside, isRequested, pauses = [], ...job }: Job = {}) {
     const { team } = this;
     const log: string[] = [];
     const events = [...pauses];
     const ports = {
       ...team.job("push", {}),
-      application: isInside ? applicationInFleet(team.git, team.git.main) : applicationAt(build, tree),
+      application: isInside
+        ? applicationInFleet(team.git, team.git.main, isRequested)
+        : applicationAt(build, tree, this.parents),
       branches: team.git.branchWriter(),
       openForge: () => this.api.forge,
       report: (line) => log.push(line),
@@ -162,20 +167,26 @@ export class ApplicationCi {
 }
 
 /** Returns an application that is part of the fleet's repository, as a commit of main has it. */
-export function applicationInFleet(git: MemoryGit, commit: string) {
+export function applicationInFleet(git: MemoryGit, commit: string, isRequested = false) {
   return {
     name: "acme/fleet",
     commit,
     title: "",
     committedAt: new Date(0),
-    fleet: { prefix: "", listCommits: () => git.log(commit) },
+    fleet: { prefix: "", isRequested, listCommits: () => git.log(commit) },
     async compare(first: string, second: string) {
       return ["older", "same", "newer"][Math.sign(git.depthOf(first) - git.depthOf(second)) + 1];
     },
   };
 }
 
-export function applicationAt(build: number, tree?: Job["tree"]) {
+export function applicationAt(build: number, tree?: Job["tree"], parents: ApplicationCi["parents"] = {}) {
+  const isOnLine = (head: number, commit: number) =>
+    commit <= head && Math.floor(commit / 100) === Math.floor(head / 100);
+  const contains = (head: number, commit: number) =>
+    isOnLine(head, commit) ||
+    Object.entries(parents).some(([child, parent]) => isOnLine(head, Number(child)) && contains(parent, commit));
+
   return {
     name: "acme/shop",
     commit: commitOf(build),
@@ -183,8 +194,9 @@ export function applicationAt(build: number, tree?: Job["tree"]) {
     committedAt: new Date(0),
     async compare(...commits: string[]) {
       const [first, second] = commits.map((commit) => Number.parseInt(commit, 10));
-      if (Math.floor(first / 100) !== Math.floor(second / 100)) return "diverged";
-      return ["older", "same", "newer"][Math.sign(first - second) + 1];
+      if (first === second) return "same";
+      if (contains(second, first)) return "older";
+      return contains(first, second) ? "newer" : "diverged";
     },
     readFiles: async () => new Map(Object.entries(tree).map(([path, text]) => [path, textContent(text)])),
   };

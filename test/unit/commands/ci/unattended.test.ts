@@ -134,6 +134,12 @@ it("stays pending if it would overwrite a hand edit, or would not be rolled back
   expect(statusOf(manual, await manual.open(image("1.5"), BOT))).toEqual(pending("not rolled back"));
 });
 
+it("stays pending if its plan cannot be stored, because the merge run could not check it again", async () => {
+  const team = await stackTeam();
+  team.forge.createCheck = async () => ({ kind: "failed", code: "server", message: "502", hint: "" });
+  expect(statusOf(team, await team.open(image("1.5"), BOT))).toEqual(pending("could not be posted"));
+});
+
 it("fails the required check if the status cannot be set, so that no bot merges without it", async () => {
   const team = await stackTeam();
   const number = await team.open(image("1.5"), BOT);

@@ -150,23 +150,33 @@ it("workflows --write stops the job for every bot in an edited comment.yml from 
   expect(directory.files.get("comment.yml")).toContain(now);
 });
 
-it.each(["plain", "unattended"])(
-  "workflows --write keeps edits beside the lines that changed since 0.5.0, in a %s fleet",
-  async (kind) => {
+it.each([
+  ["plain", true],
+  ["unattended", true],
+  ["plain", false],
+])(
+  "workflows --write keeps edits beside the lines that changed since 0.5.0, in a %s fleet (in every job: %s)",
+  async (kind, editsEveryJob) => {
     const [directory, fresh] = [new Directory(), new Directory()];
     const edit = (text: string): string =>
       text
         .replaceAll("runs-on: ubuntu-24.04", "runs-on: self-hosted")
         .replace("            50m", "            40m")
         .replaceAll("    steps:\n", "    steps:\n      - run: wg-quick up fleet\n");
-    // The second job of pull-request.yml would stay if it were edited too.
     for (const [file, text] of releasedWorkflows(kind))
-      directory.files.set(file, text.replace(/^.*?(?=# The one required check|$)/s, edit));
+      directory.files.set(file, editsEveryJob ? edit(text) : text.replace(/^.*?(?=# The one required check|$)/s, edit));
     for (const one of [directory, fresh]) {
       one.more = HOURS + (kind === "plain" ? "" : 'github: { unattended: ["renovate[bot]"], deployments: true }\n');
       const { exitCode, text } = await one.write("0.6.0", at("2"));
       expect([exitCode, text]).toEqual([0, expect.not.stringContaining("take over")]);
     }
+
+    // The second job of pull-request.yml stays if it was edited.
+    const [secondJob] = / {2}# The one required check.*/s.exec(releasedWorkflows(kind).get("pull-request.yml"));
+    const body = fresh.files.get("pull-request.yml").replace(/^.*\n/, "");
+    const twoJobs = `${body.replace(/# The one required check.*\n {2}rollcall:/, "plan:")}\n${secondJob}`;
+    if (editsEveryJob) fresh.files.set("pull-request.yml", withVersionStamp(twoJobs, "0.6.0"));
+
     expect(directory.files.size).toBe(4);
     for (const [file, text] of fresh.files) expect(directory.files.get(file)).toBe(edit(text));
     expect(directory.files.get("comment.yml")).not.toContain("rollcall reconcile");
