@@ -72,9 +72,10 @@ export class Week implements GitHubListener {
   readonly #brokenCodes = new Set<number>();
   readonly #rollbacks = { staging: 0, shop: 0 };
   readonly #watchers = new Set<() => void>();
-  /** The roles with a revert that was planned while the node lagged behind main, and that has not been deployed. */
+  /** The roles with a revert that was planned before a rollout had ended, and that has not been deployed. */
   readonly #earlyReverts = new Set<string>();
   #code = 0;
+  #isRunning = false;
   #hasDeadRun = false;
 
   constructor(seed: number) {
@@ -197,7 +198,7 @@ export class Week implements GitHubListener {
     if (revert === null) return;
 
     this.log.push(`${edits === null ? "rollcall" : "git"} revert of ${nameJob(job)}`);
-    if (!this.#runsMain(job.role)) this.#earlyReverts.add(job.role);
+    if (this.#isRunning || !this.#runsMain(job.role)) this.#earlyReverts.add(job.role);
     this.#github.merge(revert);
     this.laws.noteRevert(job.role, before);
   }
@@ -319,18 +320,20 @@ export class Week implements GitHubListener {
   }
 
   onRunStart(): void {
+    this.#isRunning = true;
     this.laws.noteRunStart();
   }
 
   onRunEnd(ran: Ran | null): void {
     const { laws } = this;
+    this.#isRunning = false;
     this.#hasDeadRun ||= ran === null;
     this.log.push(ran === null ? "a merge run dies" : `a merge run exits ${ran.exitCode}`);
     if (!ran?.document.review) return;
     this.#hasDeadRun = false;
 
     // Only a rollback or a revert can make a job's verdict wrong. A revert that is planned before its build has
-    // reached the node shows too little, and is held if the build still gets there.
+    // been recorded as deployed shows too little, and is held if that rollout continues.
     for (const [role, facts] of Object.entries(laws.roles)) {
       const [hold] = ran.document.review.escalations.filter(({ unit }) => unit === `role:${role}`);
       const isRace = laws.rollbacks + laws.reverts > 0 && /a release needs a person/.test(hold?.text);
