@@ -86,6 +86,7 @@ export const PATHS: Readonly<Record<Tier, readonly string[]>> = {
     "slow/compose/sessions",
     "slow/compose/plain-containers",
     "slow/compose/power-cuts",
+    "slow/data/changed-services",
     "slow/data/checkout",
     "slow/data/classic-server",
     "slow/data/dump-storage",

@@ -74,7 +74,7 @@ export const FAILURE_EXPLANATIONS: Readonly<Record<OperationFailure, string>> = 
   "fetch-failed":
     "A download or the pull of an image failed, and the service was not touched. The message has the cause.",
   "fetch-later":
-    "An upgrade's download server was overloaded or unreachable. Nothing was touched; the next run tries again.",
+    "An upgrade's download server, or the backup repository of a new stack, was overloaded or unreachable. Nothing was touched; the next run tries again.",
   "flush-failed":
     "A disk did not store the change in time, or reported an error. Check the disk that the message names, or raise step_timeout if it is only busy.",
   immutable: "The file is protected with chattr. Remove the attribute (chattr -i), or the declaration.",

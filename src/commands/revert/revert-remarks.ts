@@ -7,6 +7,7 @@ import { checkHold } from "../../engine/releases/check-hold.ts";
 import { withCodeHistories } from "../../engine/releases/code-history.ts";
 import type { GuardFindings } from "../../engine/rollback/revert/guard-revert.ts";
 import type { RevertWrites } from "../../engine/rollback/revert/revert-range.ts";
+import { listUnrecordedReturns } from "../../engine/rollback/revert/unrecorded-returns.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import type { Advice } from "../../model/next-step.ts";
 import type { RoleChange } from "../../model/observed/rollback-events.ts";
@@ -54,12 +55,17 @@ export async function describeReturnsBelowData(
   if (fleet === null) return [];
 
   const state = await withCodeHistories(fleet, "thorough");
-  return listReturnsBelowData({ ...fleet, state })
-    .filter(({ unit }) => !renderAlike([loadDesired(now).state, state], unit, state.nodes))
-    .map(({ unit, nodes, reason }) => ({
+  const main = loadDesired(now).state;
+  const judged = listReturnsBelowData({ ...fleet, state }).filter(
+    ({ unit }) => !renderAlike([main, state], unit, state.nodes),
+  );
+  const unrecorded = main === null ? [] : await listUnrecordedReturns(main, fleet);
+  return [...judged, ...unrecorded.filter(({ unit }) => !judged.some((known) => known.unit === unit))].map(
+    ({ unit, nodes, reason }) => ({
       text: phrase`It ${strong("may start older code on newer data")} in ${code(unit)} on ${abbreviateList(nodes)}: ${reason}. Merge it only if the earlier release can work with that.`,
       advice: [],
-    }));
+    }),
+  );
 }
 
 /** Names the roles that a revert edits in place of the one that the change edited. */

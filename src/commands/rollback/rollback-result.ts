@@ -33,6 +33,8 @@ interface ResultOptions {
   readonly data: readonly ReturnedData[];
   /** The roles whose data could go back too. */
   readonly offersData: readonly string[];
+  /** What to do about each node that keeps an unmerged change. */
+  readonly trialAdvice: readonly Advice[];
   readonly observedState: ObservedState;
 }
 
@@ -50,7 +52,7 @@ export function isRepetition(plans: readonly UnitPlan[], ran: ReconcileResult, {
 export function rollbackResult(
   plans: readonly UnitPlan[],
   ran: ReconcileResult,
-  { preview, preparesRevert, further, data, offersData, observedState }: ResultOptions,
+  { preview, preparesRevert, further, data, offersData, trialAdvice, observedState }: ResultOptions,
 ): CommandResult {
   const roles = plans.flatMap((plan) => summarizeRole(plan, ran, preview, observedState) ?? []);
   const states = new Set(roles.flatMap(({ nodes }) => nodes.map(({ state }) => state)));
@@ -79,6 +81,7 @@ export function rollbackResult(
       ...firstOfEachNode.map(({ finish }) => [finish]),
       ...(further?.length ? [further] : []),
       ...(preview !== null && !hasFailed ? [] : plans.map(adviceOf)),
+      ...trialAdvice,
       ...offersData.map((unit) => [adviseRollbackWithData(unit)]),
     ],
   };

@@ -4,6 +4,7 @@ import { unwrittenStore } from "../../engine/preview/preview-apply.ts";
 import { type PreviewLog, PreviewVisits } from "../../engine/preview/preview-visits.ts";
 import { listChoices } from "../../engine/rollback/prepare-request.ts";
 import { runRollback } from "../../engine/rollback/run-rollback.ts";
+import { adviseOnLeftTrials } from "../../engine/rollback/unmerged-changes.ts";
 import { Visits } from "../../engine/visit/visits.ts";
 import { currentPlan } from "../../plan/fleet/unit-status.ts";
 import { roleRollbacks } from "../../plan/rollback/role-rollback.ts";
@@ -157,12 +158,14 @@ async function runOpened(
   const offersData = rollbacks
     .filter((rollback) => leavesData && rollback.request.irreversible.length > 0 && crossesSavedData(rollback, state))
     .map(({ unit }) => unit);
+  const trials = preview === null ? await Promise.all(rollbacks.map((held) => adviseOnLeftTrials(held, history))) : [];
   const result = rollbackResult(own, ran, {
     preview,
     preparesRevert,
     further,
     data: returned.data,
     offersData,
+    trialAdvice: trials.flat(),
     observedState: recorder.observedState,
   });
   if (result.exitCode === EXIT.ok) notify("completed");

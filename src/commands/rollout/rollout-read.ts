@@ -61,6 +61,7 @@ function lineOf(rollout: Rollout, { wanted, statuses }: RolloutView): RolloutLin
     current,
     ended: FINAL_ROLLOUT_STATES.has(state),
     standing: current === true ? (statuses.get(unit)?.standing ?? null) : null,
+    isUnknown: reason?.code === "no-answer",
     round,
     state,
     reason,

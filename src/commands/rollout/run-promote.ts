@@ -1,14 +1,20 @@
 import { MergeHistory, type MergeHistoryPorts, WITHOUT_GITHUB } from "../../engine/releases/merge-history.ts";
 import { ExpectedError } from "../../kit/expected-error.ts";
 import { formatCommand, formatStep } from "../../model/next-step.ts";
-import { type CarriedChange, describeCarried, describeRest } from "../../render/plan/overview/other-changes.ts";
+import {
+  type CarriedChange,
+  describeCarried,
+  describeRest,
+  describeRevertRisk,
+} from "../../render/plan/overview/other-changes.ts";
 import { phraseText } from "../../render/plan/overview/phrase.ts";
 import { PromotionScopes } from "../ci/status/promotion-scope.ts";
 import { type CommandResult, EXIT } from "../result.ts";
+import type { RevertJudgePorts } from "../revert/judge-reverts.ts";
 import { type OperatorCommand, runRolloutSignal } from "./rollout-signal.ts";
 import { type RolloutPorts, readRollouts } from "./rollout-view.ts";
 
-type PromotePorts = RolloutPorts & Pick<MergeHistoryPorts, "history">;
+type PromotePorts = RolloutPorts & Pick<MergeHistoryPorts, "history"> & RevertJudgePorts;
 
 /** Runs `rollout promote` on the command line, and says first which earlier commits the promotion releases too. */
 export async function runPromote(ports: PromotePorts, command: OperatorCommand): Promise<CommandResult> {
@@ -33,7 +39,7 @@ async function findCarriedCommits(ports: PromotePorts, named: string): Promise<r
 
   const merges = new MergeHistory({ repository, history, forge: WITHOUT_GITHUB }, main);
   try {
-    const scopes = new PromotionScopes(merges, { ...main, state, observedState }, plans ?? []);
+    const scopes = new PromotionScopes(ports, merges, { ...main, state, observedState }, plans ?? []);
     return (await scopes.of([named.replace(/@.*/, "")], null)).carried;
   } catch (error) {
     // A clone that lacks the history can still promote.
@@ -50,6 +56,7 @@ function describeWarning(carried: readonly CarriedChange[], commits: readonly st
     `warning: this promotion ${phraseText(describeCarried(carried))}`,
     ...describeRest(carried).map((sentence) => `  ${phraseText(sentence)}`),
     `  to ship the newest commit alone: ${formatStep({ do: "pause", unit: first.unit })}, merge the result of ${reverts}, then resume and promote`,
+    ...describeRevertRisk(carried).map((sentence) => `  ${phraseText(sentence)}`),
     "",
   ].join("\n");
 }

@@ -148,12 +148,13 @@ async function planOne(
   // The other node of a move may have returned to service since.
   const hasNewSource = source?.isAnswering === true && !source.hasHandedOver;
   const finished = hasNewSource ? null : findRepeatedRestore(order, data, observed, list);
-  if (finished !== null) return planVerification(order, data, list, finished);
+  if (finished !== null) return planVerification(order, data, list, finished, observed.finishedAt);
 
   const overwrites = hasData(data, observed);
   const own = { ...order, unit: data.role.unit };
   const takesLastBackup = source?.isAnswering === true && (choice === null || order.snapshot === LATEST);
-  if (snapshot === null && !takesLastBackup) throw refuseUnknownSnapshot(order, data, list);
+  if (snapshot === null && !takesLastBackup)
+    throw refuseUnknownSnapshot(order, data, list, await findOtherRepositories(observed, setting.history));
   if (status["handed-over"] !== undefined && source === null && choice === null) throw refuseOutdated(own, data);
 
   const hasOthers = dataOf([data.role]).length > 1;
@@ -307,13 +308,18 @@ export async function refuseHalfRollback(
   throw refusal("other-images", message, advice);
 }
 
-function refuseUnknownSnapshot(order: RestoreOrder, { role, set }: RoleData, { repository }: SnapshotList): Error {
-  const message = `the repository of ${repository} has no snapshot ${order.snapshot} of ${set.name}`;
+function refuseUnknownSnapshot(
+  order: RestoreOrder,
+  { role, set }: RoleData,
+  { repository }: SnapshotList,
+  { asked, advice: others }: KnownRepositories,
+): Error {
+  const message = `the repository of ${repository} has no snapshot ${order.snapshot} of ${set.name} at ${asked}`;
   const listing = recommendCommand("backup", role.unit, order.node.name, "--list");
 
   const day = dayResembling(order.snapshot ?? "");
   const byDay = day === null ? [] : [stepOf({ ...order, snapshot: day }, "the last backup up to the end of that day")];
-  return refusal("unknown-snapshot", message, [listing, ...byDay]);
+  return refusal("unknown-snapshot", message, [listing, ...byDay, ...others]);
 }
 
 function refuseOutdated(order: RestoreOrder, { resource, set }: RoleData): Error {

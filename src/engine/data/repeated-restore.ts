@@ -46,15 +46,20 @@ export function isReportedMissing({ role, resource }: RoleData, { entries }: Obs
   );
 }
 
-/** Plans to verify a finished restore. Several backups later, `latest` may as well be meant for a new incident. */
+/** A restore ends with a backup. For this long, one backup after it counts as that one. */
+const OWN_BACKUP_MS = 15 * 60_000;
+
+/** Plans to verify a finished restore. After a later backup, `latest` may as well be meant for a new incident. */
 export function planVerification(
   order: RestoreOrder,
   data: RoleData,
   { repository, snapshots }: SnapshotList,
   finished: RestoreRecord,
+  now: Date,
 ): PlannedRestore {
   const [newest, previous] = countingBackups(snapshots);
-  const isRecent = [newest?.id, previous?.id].includes(finished.snapshot);
+  const isFresh = newest !== undefined && now.getTime() - Date.parse(newest.at) < OWN_BACKUP_MS;
+  const isRecent = newest?.id === finished.snapshot || (isFresh && previous?.id === finished.snapshot);
   if (order.snapshot === LATEST && newest !== undefined && !isRecent) {
     const own = { ...order, unit: data.role.unit };
     const message = `an earlier command has restored ${data.set.name} without seeing the end, and backups have followed`;

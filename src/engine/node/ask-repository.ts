@@ -1,10 +1,11 @@
 import type { RepositoryAnswer } from "../../model/data/snapshot.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { NO_QUERIES } from "../../model/node/node-query.ts";
-import { probeAnswerLines } from "../../model/node/probe.ts";
-import { storageOf } from "../../resources/data/data-set.ts";
+import { type ProbeQuery, probeAnswerLines } from "../../model/node/probe.ts";
+import { type DataSet, lastingStorageOf, storageOf } from "../../resources/data/data-set.ts";
 import { BACKUP_ENV_FILE, installedBackup } from "../../resources/data/node-records.ts";
 import { REPOSITORY_READING } from "../../shell/backup/backup-queries.ts";
+import { IMAGE_VOLUMES } from "../../shell/compose/data/image-volumes.ts";
 import type { Unit } from "../../units/contract.ts";
 import { backupOf, listUnstartedData } from "../../units/node-data.ts";
 import type { NodeWork } from "./node-work.ts";
@@ -35,10 +36,30 @@ export async function withRepositoryAnswer(work: NodeWork, facts: NodeFacts, run
   const read = await run.transport.observe(work.target, { ...NO_QUERIES, probes: [BACKED_UP] });
   const lines = read.kind === "failure" ? [read.message] : probeAnswerLines(BACKED_UP, read.facts);
   const last = lines.at(-1) ?? "it gave no answer";
-  if (last !== "done") return withProblem(facts, run.secrets.redact(last).slice(0, 300));
+  if (last !== "done") {
+    const problem = run.secrets.redact(last).slice(0, 300);
+    return withProblem(facts, problem, await listDataWithoutStorage(work, facts, run));
+  }
 
   const names = lines.filter((line) => line.startsWith("data ")).map((line) => line.slice("data ".length));
   return { ...facts, repository: { settings: identifySettings(facts), backedUp: new Set(names) } };
+}
+
+/** A reading pulls nothing, so the visit inspects the images that are not on the node yet. */
+async function listDataWithoutStorage(work: NodeWork, facts: NodeFacts, run: RunContext): Promise<readonly string[]> {
+  const sets = listUnstartedData(work.everyRole, facts)
+    .map(({ set }) => set)
+    .filter((set) => lastingStorageOf(set).length === 0);
+  if (sets.length === 0) return [];
+
+  const queriesOf = ({ images }: DataSet): readonly ProbeQuery[] =>
+    Array.from(images.values(), (key) => ({ probe: IMAGE_VOLUMES, key }));
+  const read = await run.transport.observe(work.target, { ...NO_QUERIES, probes: sets.flatMap(queriesOf) });
+  if (read.kind === "failure") return [];
+
+  return sets
+    .filter((set) => queriesOf(set).every((query) => probeAnswerLines(query, read.facts).length === 0))
+    .map(({ name }) => name);
 }
 
 /**
@@ -60,8 +81,11 @@ export function withMissingBackup(unit: Unit, { node, everyRole }: NodeWork, fac
   return mustWait ? withProblem(facts, `${backup.unit} is not applied`) : null;
 }
 
-function withProblem(facts: NodeFacts, problem: string): NodeFacts {
-  return { ...facts, repository: { settings: identifySettings(facts), problem } };
+function withProblem(facts: NodeFacts, problem: string, withoutStorage: readonly string[] = []): NodeFacts {
+  return {
+    ...facts,
+    repository: { settings: identifySettings(facts), problem, withoutStorage: new Set(withoutStorage) },
+  };
 }
 
 function identifySettings(facts: NodeFacts): string {

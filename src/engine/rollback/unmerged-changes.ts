@@ -1,7 +1,15 @@
+import { stageNameOf } from "../../desired/stage-of.ts";
 import { abbreviateList } from "../../kit/text.ts";
+import type { Advice } from "../../model/next-step.ts";
 import { withCurrentNodeNames } from "../../observed/observed-state.ts";
+import { moveTo } from "../../plan/record/fleet-moves.ts";
 import { releaseOn } from "../../plan/record/release-on.ts";
-import { UNDO_TRIAL } from "../../plan/record/return-advice.ts";
+import { adviseRemovalOfTrial, UNDO_TRIAL } from "../../plan/record/return-advice.ts";
+import type { RoleRollback } from "../../plan/rollback/role-rollback.ts";
+import { assignmentIn } from "../../units/assignment-in.ts";
+import { TODAY } from "../deployed/earlier-commits.ts";
+import { withHistoryOfMove } from "../releases/code-history.ts";
+import type { FleetHistory } from "../releases/fleet-history.ts";
 import type { RoleReleases } from "./role-releases.ts";
 import { ambiguous, NOTHING_TO_ROLL_BACK, type RollbackAsked, type RollbackRefusal } from "./rollback-request.ts";
 
@@ -27,6 +35,31 @@ export function mentionTrial(refusal: RollbackRefusal, role: RoleReleases, asked
   const needsRevert = role.last?.endedBy === null || asked.pullRequest !== null;
   const isOnlyChange = refusal.code === NOTHING_TO_ROLL_BACK && !needsRevert;
   return { ...(isOnlyChange && { hint: UNDO_TRIAL }), ...refusal, message };
+}
+
+/** Advises on each node that keeps an unmerged change, although the rest of its stage has gone back. */
+export async function adviseOnLeftTrials(
+  { unit, pins, span, isHolding }: RoleRollback,
+  fleet: FleetHistory,
+): Promise<readonly Advice[]> {
+  const { state, observedState, commits } = fleet;
+  const returning = new Set(state.nodes.filter(({ name }) => pins.get(name)?.from));
+  const stages = new Set(Array.from(returning, (node) => stageNameOf(node, state)));
+  const left = state.nodes
+    .filter((node) => !returning.has(node) && stages.has(stageNameOf(node, state)))
+    .filter(({ name }) => releaseOn(name, unit, observedState).present?.commit === null);
+  const target = isHolding && left.length > 0 ? await commits.load(span.target, unit, TODAY) : null;
+  if (target === null) return [];
+
+  const advice: Advice[] = [];
+  for (const { name } of left) {
+    const role = assignmentIn(target, unit, name);
+    if (role === undefined) continue;
+
+    const move = moveTo(role, name, "return", target);
+    advice.push([adviseRemovalOfTrial(move, await withHistoryOfMove(move, fleet))]);
+  }
+  return advice;
 }
 
 function listTrialNodes({ unit, stages, fleet }: RoleReleases): readonly string[] {

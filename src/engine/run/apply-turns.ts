@@ -63,6 +63,7 @@ function whyHeld(
   const refused = asked?.refused.find(({ node }) => node === cell.node);
   if (refused !== undefined) return { why: refused.why, advice: [] };
   if (next.kind === "stopped" && next.hold === "freeze") return { why: next.detail, advice: next.advice };
+  if (next.kind === "stopped" && next.isUnknown) return { why: next.detail, advice: next.advice };
   if (next.kind === "stopped") return { why: `the rollout is ${next.state}: ${next.detail}`, advice: next.advice };
   if (next.kind === "out-of-hours") return { why: `its window opens ${next.opens}`, advice: next.advice };
   if (next.kind === "waiting") return { why: `it waits for ${blockerTexts(next.on).join(", ")}`, advice: [] };

@@ -6,6 +6,7 @@ import { NO_HEALTH_DATA, type StepResult } from "../../model/node/node-facts.ts"
 import { type Step, stepName } from "../../model/node/node-operation.ts";
 import type { NodeOutcome, OutcomeCode } from "../../model/node/node-outcome.ts";
 import { unitKey } from "../../model/node/node-query.ts";
+import { dataWarning } from "../../model/node/planned-container.ts";
 import type { ProbeAnswers } from "../../model/node/probe.ts";
 import { itemName } from "../../model/node/resource-name.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
@@ -115,6 +116,8 @@ export function determineNodeOutcome(given: AppliedStepResults): NodeOutcome {
       ...rotatedSecrets(before.entries.filter(({ item }) => !hasReason(item, WITHHELD)).map(({ item }) => item)).map(
         describeSecretChange,
       ),
+      // Only the node shows an image that was started by hand, so the plan may not have warned.
+      ...before.entries.flatMap(({ finding }) => (finding.params.loses_image ? (dataWarning(finding) ?? []) : [])),
       describeClaim(after),
       ran.length === 0 ? "" : describeEmptyStarts(after.work, (earlier ?? before).facts),
       describeUnwatchedScript((earlier ?? before).facts, after),

@@ -23,7 +23,14 @@ export interface SnapshotList {
 export type RepositoryAnswer = {
   /** Identifies the settings with which it was asked. */
   readonly settings: string;
-} & ({ readonly backedUp: ReadonlySet<string> } | { readonly problem: string });
+} & (
+  | { readonly backedUp: ReadonlySet<string> }
+  | {
+      readonly problem: string;
+      /** The data that declares no storage, and for which no image on the node declares any. */
+      readonly withoutStorage?: ReadonlySet<string>;
+    }
+);
 
 const LINE = /^snapshot ([0-9a-f]{64}) (\d{1,9}-[0-9a-f]{8}) \d+ (\w+) (\d{1,10}) (\d{1,18})$/;
 

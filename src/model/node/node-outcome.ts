@@ -70,6 +70,11 @@ export function isFinalOutcome(outcome: OutcomeCode): boolean {
   return OUTCOMES[outcome].observed && outcome !== "in-work" && outcome !== "not-fetched";
 }
 
+/** Returns whether a visit says nothing about the change, although a rollout counts its node as failed. */
+export function isUnknownOutcome(outcome: OutcomeCode | null): boolean {
+  return outcome === "unreachable" || (outcome !== null && OUTCOMES[outcome].open && !isFinalOutcome(outcome));
+}
+
 /** Returns whether the code of an error says that the result of some steps is unknown. */
 export function isOpenOutcome(code: string): boolean {
   return Object.entries(OUTCOMES).some(([outcome, { open }]) => open && outcome === code);

@@ -108,15 +108,15 @@ function describeOtherStorage(former: DataSet, set: DataSet): readonly Statement
   );
 }
 
-/** Only the node knows which storage has files, so a plan names every likely rename. */
+/** Only the node knows which storage has files, so a plan names every likely rename. A directory's writer may be renamed with it. */
 function describeDroppedData(dropped: readonly DataSet[], set: DataSet): readonly Statement[] {
-  const usesOf = (own: DataSet, { places }: DeclaredStorage): readonly string[] =>
-    places.length === 0 ? own.writers : places.map((place) => place.slice(place.indexOf(":")));
-  const uses = new Set(lastingStorageOf(set).flatMap((storage) => usesOf(set, storage)));
+  const usesOf = ({ places }: DeclaredStorage): readonly string[] =>
+    places.length === 0 ? ["directory"] : places.map((place) => place.slice(place.indexOf(":")));
+  const uses = new Set(lastingStorageOf(set).flatMap(usesOf));
 
   return dropped.flatMap((former): readonly Statement[] => {
     const left = lastingStorageOf(former)
-      .filter((storage) => usesOf(former, storage).some((use) => uses.has(use)))
+      .filter((storage) => usesOf(storage).some((use) => uses.has(use)))
       .filter(({ source }) => source === null || !set.storage.some((storage) => storage.source === source));
     if (left.length === 0) return [];
 

@@ -18,3 +18,16 @@ export function describeUnrecordedCode(earlier: Assignment, later: Assignment): 
       : [`the data of ${set.name}, which the later ${abbreviateList(names)} may have converted`];
   });
 }
+
+/** Warns that the automatic rollback of these changed resources would return a writer of data to its earlier program. */
+export function describeProgramDowngrades(role: Assignment, changedIds: readonly string[]): readonly string[] {
+  const changed = role.resources.filter(({ spec }) => changedIds.includes(spec.id));
+
+  // A stack warns of its own images, so each resource is compared with itself.
+  return dataOf([role]).flatMap(({ resource, set }) => {
+    const names =
+      resourceType(resource.spec.type).data?.listUnrecordedCode(resource, resource, changed, role.resources) ?? [];
+    if (names.length === 0) return [];
+    return `a rollback would downgrade ${abbreviateList(names)}, which may have migrated the data of ${set.name} by then; to prevent that, give the role rollout: { on_failure: print }`;
+  });
+}

@@ -10,8 +10,10 @@ import type { PlanCounts, PlannedGroup, PlannedItem, PlannedUnit } from "../../m
 import { formatAdvice, formatStep } from "../../model/next-step.ts";
 import { ownerOf } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
+import { assignmentIn } from "../../units/assignment-in.ts";
 import type { Unit } from "../../units/contract.ts";
 import { declarationOf } from "../../units/index.ts";
+import { describeProgramDowngrades } from "../data/unrecorded-code.ts";
 import { describeVersion, type VerifiedVersion } from "../deployed/deployed-version.ts";
 import { attemptedWaves, reviewedNodes } from "../fleet/attempts.ts";
 import { blockerTexts } from "../fleet/blocker.ts";
@@ -148,6 +150,7 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
     }),
     notes: [
       ...rollbackNotes(plan),
+      ...(rollsBackAutomatically(unit, next, groups) ? downgradeNotes(unit.id, groups, context) : []),
       ...adoptionNotes(unit.id, context.state, context.observedState),
       ...repairs.flatMap(({ version, groups }) => groups.map((group) => repairNote(version, group))),
       ...predicted.flatMap(({ refusal }) => refusal ?? []),
@@ -181,6 +184,21 @@ function changedRulesNotes({ unit, cells }: UnitPlan, { state, observedState }: 
   return [
     `drain or max_unavailable changes; ${abbreviateList(nodes)} keep the earlier rules until this version reaches them`,
   ];
+}
+
+/** A first install has no earlier program. */
+function downgradeNotes(
+  unit: string,
+  groups: readonly PlannedGroup[],
+  { state, observedState }: UnitContext,
+): readonly string[] {
+  const notes = groups.flatMap(({ nodes, items }) => {
+    const node = nodes.find((name) => verifiedProof(observedState, unit, name));
+    const role = node === undefined ? undefined : assignmentIn(state, unit, node);
+    const changed = items.filter(({ verb }) => verb !== "noop").map(({ resource }) => resource);
+    return role === undefined ? [] : describeProgramDowngrades(role, changed);
+  });
+  return [...new Set(notes)];
 }
 
 function repairNote(version: VerifiedVersion, { nodes, items }: PlannedGroup): string {

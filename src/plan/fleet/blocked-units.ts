@@ -103,7 +103,10 @@ function earlierOn(
 
     const markers = new Map(observedState.states.get(node)?.markers.map((marker) => [marker.unit as string, marker]));
     const own = markers.get(unit.id)?.proved;
-    const isServing = own?.resources.some((resource) => resource.on_release === "remove") === true;
+    // A role that has failed after a rename has the resources of its former name, which is then still leaving.
+    const leaving = (pending.get(node) ?? []).filter(({ target }) => target.action === "release");
+    const proofs = own ? [own] : leaving.map((other) => markers.get(other.unit.id)?.proved);
+    const isServing = proofs.some((proof) => proof?.resources.some((resource) => resource.on_release === "remove"));
 
     const others = (pending.get(node) ?? []).filter((other) => {
       const marker = markers.get(other.unit.id);

@@ -211,6 +211,8 @@ export type NextUnitAction =
       readonly quotedNodes?: readonly string[];
       /** Set if the cause is a hold, and not the result of a visit. */
       readonly hold?: HoldCode;
+      /** Set if no node has failed, and nobody knows how the change has ended on some. */
+      readonly isUnknown?: true;
     }
   /** Some targets are pending, but all are declined or down. This never counts as success. */
   | { readonly kind: "no-node"; readonly detail: string }

@@ -16,6 +16,8 @@ import { planFleet } from "./planner.ts";
 /** A unit's status and next step. Every output prints these values unchanged, so that all outputs agree. */
 export interface UnitStatus {
   readonly standing: UnitStatusCode;
+  /** Set if it counts as `failed` only because the result of a change is not known. */
+  readonly isUnknown?: boolean | undefined;
   /** One line with the reason and the affected nodes, or an empty string. */
   readonly detail: string;
   readonly advice: Advice;
@@ -144,6 +146,7 @@ export function rolloutStatus({ unit, cells, next }: Pick<UnitPlan, "unit" | "ce
         detail: next.detail,
         advice: next.advice,
         quotedNodes: next.quotedNodes,
+        isUnknown: next.isUnknown,
       };
     case "out-of-hours":
       return {

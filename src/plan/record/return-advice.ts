@@ -12,7 +12,7 @@ import { ownerOf, parseUnit } from "../../model/unit.ts";
 import { assignmentIn, nodeIn } from "../../units/assignment-in.ts";
 import { attemptsOf } from "../releases/attempts.ts";
 import { moveTo } from "./fleet-moves.ts";
-import { judgeMove, type Move } from "./judge-move.ts";
+import { describeObjections, judgeMove, type Move } from "./judge-move.ts";
 import { listUnverifiedWriters, releaseOn } from "./release-on.ts";
 import type { RecordedFleet } from "./writers.ts";
 
@@ -29,6 +29,16 @@ export const UNDO_TRIAL: Advice = [
   { do: "reconcile", before: "if it is not merged: " },
   { do: "follow", text: "if it is merged, revert its commit" },
 ];
+
+/** Advises how a node of a held role loses an unmerged change. `move` gives it the release of the rollback, as the revert does. */
+export function adviseRemovalOfTrial(move: Move, fleet: RecordedFleet): NextStep {
+  const { node, unit } = move;
+  const judgment = judgeMove(move, fleet);
+  if (judgment.verdict !== "allowed")
+    return { do: "follow", text: `merge a corrected release for ${node}, because ${describeObjections(judgment)}` };
+
+  return { do: "revert", unit, effect: `once merged, removes the unmerged change from ${node}` };
+}
 
 /** Advises the revert of a failed release, unless the release that it would restore is below the data on any node. */
 export function adviseRevertOfFailure(unit: string, fleet: RecordedFleet): NextStep {

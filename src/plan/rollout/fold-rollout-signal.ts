@@ -5,7 +5,7 @@ import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import { isActionUnit } from "../../model/operator-action.ts";
 import { parseUnit } from "../../model/unit.ts";
 import { isContinuousUnit } from "../../units/kinds.ts";
-import { redirectToRevert, redirectToRollback } from "../record/return-advice.ts";
+import { READ_RESULT, redirectToRevert, redirectToRollback } from "../record/return-advice.ts";
 import type { RequestedSignal, Rollout, SignalCheckResult } from "./rollout.ts";
 import type { RolloutDraft } from "./rollout-draft.ts";
 
@@ -163,6 +163,7 @@ export function unblockAdvice({ unit, hold, state, reason }: Rollout): Advice {
   if (isActionUnit(unit)) return [];
   if (hold !== null) return [{ do: hold.signal === "pause" ? "resume" : "start", unit }];
   if (reason?.code === "inconclusive") return [acceptAlreadyTrueStep(unit)];
+  if (reason?.code === "no-answer") return [READ_RESULT];
   return state === "failed" || reason?.code === "health-unknown" ? [{ do: "retry", unit }] : [];
 }
 

@@ -1,4 +1,5 @@
 import { abbreviateList } from "../../kit/text.ts";
+import { isUnknownOutcome, type OutcomeCode } from "../../model/node/node-outcome.ts";
 import { readRemark } from "../../model/observed/remark-event.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import { actionNameOf, OPERATOR_ACTIONS } from "../../model/operator-action.ts";
@@ -70,7 +71,7 @@ function describeEvent(event: RolloutEvent, left: "unassigned" | "rolled back" |
     case "node-succeeded":
       return left ?? (event.grade === "transition" ? "applied" : "already as declared");
     case "node-failed":
-      return `failed, ${event.outcome}: ${event.message}`;
+      return `${describeBadOutcome(event.outcome)}: ${event.message}`;
     case "drift-found":
       return describeFoundDrift(event.items, event.more);
     case "completed":
@@ -154,4 +155,8 @@ function describeFoundDrift(items: readonly string[], more: number): string {
   const names = [...items, ...(more === 0 ? [] : [`${more} more`])].join(", ");
   if (names === "") return "as applied again";
   return names.startsWith(SECRET_CHANGE_PREFIX) ? names : `found changed on the node: ${names}`;
+}
+
+function describeBadOutcome(outcome: OutcomeCode): string {
+  return isUnknownOutcome(outcome) ? outcome : `failed, ${outcome}`;
 }

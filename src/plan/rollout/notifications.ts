@@ -75,7 +75,10 @@ function notificationsForEvent(
   const ofRollout = (type: CloudEvent["type"]) => {
     const current = rolloutState(draft, draft.supersededBy);
     const next = formatAdvice(unblockAdvice({ ...draft, ...current }));
-    const why = current.reason === null ? {} : { reason: current.reason.detail };
+    const why = {
+      ...(current.reason !== null && { reason: current.reason.detail }),
+      ...(current.reason?.code === "no-answer" && { unknown: true }),
+    };
     return notification(type, draft.id, { state, ...why, ...(next === "" ? {} : { next }), ...rolloutProgress(draft) });
   };
 

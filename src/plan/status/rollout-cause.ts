@@ -40,6 +40,7 @@ export function rolloutCause(behind: PendingTargetContext): PendingCause {
 
 /** Describes a stopped rollout, in the same words for all of its nodes. */
 function describeStoppedRollout({ state, reason }: Pick<Rollout, "state" | "reason">): string {
+  if (reason?.code === "no-answer") return `the rollout waits: ${reason.detail}`;
   return `the rollout is ${state}${reason === null ? "" : `: ${reason.detail}`}`;
 }
 

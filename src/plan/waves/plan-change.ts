@@ -90,7 +90,7 @@ function planDueTargets(situation: ChangeInput, due: readonly DueTarget[], fleet
     if (cutOff.length === 0) return waitingForUnreachable(situation, due, unreachable);
     const names = cutOff.map(({ candidate: { node } }) => node).join(", ");
     const detail = `${names} has not answered since the change started, which may have cut it off`;
-    return { kind: "stopped", state: rollout.state, detail, advice: situation.remedies(unreachable) };
+    return { kind: "stopped", state: rollout.state, detail, advice: situation.remedies(unreachable), isUnknown: true };
   }
   return settled(situation);
 }

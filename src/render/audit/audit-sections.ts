@@ -17,7 +17,7 @@ import { nodeWarnings } from "../../plan/status/node-warnings.ts";
 import { staleFacts } from "../../plan/status/stale-facts.ts";
 import { unmanagedLogins } from "../../plan/trust/unmanaged-logins.ts";
 import { describeUnreachable } from "../board/board-view.ts";
-import { STATUS_LABELS } from "../board/status-labels.ts";
+import { STATUS_LABELS, UNKNOWN_RESULT } from "../board/status-labels.ts";
 import { code, list, nodeNames, type Phrase, phrase, phraseText } from "../plan/overview/phrase.ts";
 import { agingLines, overdueByKind } from "../text/aging-lines.ts";
 import { describeOutcome } from "../text/describe-outcome.ts";
@@ -112,13 +112,14 @@ function changeSections(view: AuditView): readonly AuditSection[] {
   };
 
   const byTitle = groupBy(plans, (plan) => {
-    const { standing } = rolloutStatus(plan);
+    const { standing, isUnknown } = rolloutStatus(plan);
     if (!hadObservedState) return "differs from the repository (no earlier run to compare with)";
+    if (isUnknown) return UNKNOWN_RESULT;
     if (standing === "failed") return awaitsData(plan) ? AWAITING : FAILED;
     return ["rolled-back", "paused", "canceled"].includes(standing) ? "held" : "not rolled out yet";
   });
 
-  const isProblem = (title: string): boolean => title === FAILED || title === AWAITING;
+  const isProblem = (title: string): boolean => [FAILED, AWAITING, UNKNOWN_RESULT].includes(title);
   return [...byTitle]
     .sort(([a], [b]) => Number(isProblem(b)) - Number(isProblem(a)))
     .map(([title, own]) => ({ title, kind: isProblem(title) ? "problem" : "change", causes: own.flatMap(lineOf) }));

@@ -70,7 +70,9 @@ function recordingLines({ recorded }: AuditView, paint: Paint): readonly string[
 function summaryLine(view: AuditView): string {
   const { outcomes, unread, intentional, behind = [], revoked = [] } = view;
   const failed = new Set<string>(
-    view.plans.flatMap((plan) => (rolloutStatus(plan).standing === "failed" ? plan.unit.id : [])),
+    view.plans
+      .filter((plan) => rolloutStatus(plan).standing === "failed" && !rolloutStatus(plan).isUnknown)
+      .map(({ unit }) => unit.id),
   );
 
   const awaiting = new Set<string>(view.plans.flatMap((plan) => (awaitsData(plan) ? plan.unit.id : [])));

@@ -12,7 +12,7 @@ import { agingLines } from "../text/aging-lines.ts";
 import { GRADE_LABELS } from "../text/grade-words.ts";
 import { groupNodeMessages, type NodeGroupMessage, type NodeMessage } from "../text/node-groups.ts";
 import { formatNodeNames } from "../text/node-names.ts";
-import { labelStatus, STATUS_LABELS } from "./status-labels.ts";
+import { labelStatus, STATUS_LABELS, UNKNOWN_RESULT } from "./status-labels.ts";
 
 /** One of a unit's states with the nodes that are in it, as text for a terminal or page. */
 export interface BoardRow {
@@ -217,11 +217,16 @@ function statusOf(unit: BoardUnit): string {
 }
 
 function rolloutStatusOf({ standing, next, pending }: BoardUnit): string {
-  const failed = pending.filter(({ reason }) => reason === "failed" || reason === "cut-off").map(({ node }) => node);
+  const nodesWith = (code: string): readonly string[] =>
+    pending.filter(({ reason }) => reason === code).map(({ node }) => node);
+  const failed = nodesWith("failed");
+  const cutOff = nodesWith("cut-off");
   if (standing === "failed" && failed.length > 0) return `failed on ${formatNodeNames(failed)}`;
+  if (standing === "failed" && cutOff.length > 0) return `${UNKNOWN_RESULT} on ${formatNodeNames(cutOff)}`;
+
   const why = TELLING.has(next.kind) ? next.detail : "";
   const awaitsData = pending.some(({ reason }) => reason === "data-missing");
-  return [labelStatus(standing, awaitsData), why].filter((part) => part !== "").join(": ");
+  return [labelStatus({ standing, awaitsData }), why].filter((part) => part !== "").join(": ");
 }
 
 function loudOf(unit: BoardUnit): BoardBlock["loud"] {

@@ -29,7 +29,16 @@ export function statusColour(standing: UnitStatusCode, paint: Paint): Paint["bol
   return ["observed", "no-targets", "scheduled"].includes(standing) ? paint.dim : paint.yellow;
 }
 
-/** A unit that waits for data counts as failed, so that a person is told, but nothing has gone wrong. */
-export function labelStatus(standing: UnitStatusCode, awaitsData = false): string {
+export const UNKNOWN_RESULT = "result unknown";
+
+interface LabeledStatus {
+  readonly standing: UnitStatusCode;
+  readonly awaitsData?: boolean | undefined;
+  readonly isUnknown?: boolean | undefined;
+}
+
+/** A unit that waits for data or for a result counts as failed, so that a person is told, but nothing need have gone wrong. */
+export function labelStatus({ standing, awaitsData, isUnknown }: LabeledStatus): string {
+  if (standing === "failed" && isUnknown) return UNKNOWN_RESULT;
   return standing === "failed" && awaitsData ? "waiting for data" : STATUS_LABELS[standing];
 }

@@ -5,7 +5,7 @@ import type { Hint } from "../../model/next-step.ts";
 import type { Escalation } from "../../plan/document/escalation.ts";
 import type { AllowedSignal } from "../../plan/fleet/allowed-signals.ts";
 import type { Rollout } from "../../plan/rollout/rollout.ts";
-import { STATUS_LABELS } from "../board/status-labels.ts";
+import { labelStatus } from "../board/status-labels.ts";
 import { markdownCode, markdownText } from "../text/markdown-text.ts";
 import { truncateText } from "../text/truncate-text.ts";
 import { markdownAdvice } from "./comment-advice.ts";
@@ -52,7 +52,7 @@ export function rolloutIssue(view: RolloutIssueView, notified: Notified = NOT_NO
   const { id, title, start, detail } = view;
   const mark = rolloutMark(id);
   const facts = [
-    `**${STATUS_LABELS[view.standing]}**`,
+    `**${labelStatus(view)}**`,
     ...(start === null ? [] : startFacts(start)),
     ...(view.run === null ? [] : [`[newest run](${view.run})`]),
   ];

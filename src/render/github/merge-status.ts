@@ -4,7 +4,7 @@ import { FORGE_BODY_LIMIT } from "../../model/github/forge.ts";
 import type { Hint } from "../../model/next-step.ts";
 import type { Freeze } from "../../observed/freeze.ts";
 import { failuresFirst, isSettledStatus } from "../../plan/fleet/unit-status.ts";
-import { STATUS_LABELS } from "../board/status-labels.ts";
+import { labelStatus } from "../board/status-labels.ts";
 import type { HeldChange } from "../plan/overview/held-changes.ts";
 import { PLAN_COMMENT_MARKER } from "../plan/plan-mark.ts";
 import { markdownCode, markdownText } from "../text/markdown-text.ts";
@@ -255,11 +255,11 @@ function describeFailures(failed: MergeRow["failed"], rows: readonly MergeStatus
   return `failed on ${markdownCode(first)}${others.length > 0 ? " and others" : ""}${limits.length === 0 ? "" : ` (${limits.join(", ")})`}`;
 }
 
-function statusLabel({ standing, isUnreviewed, heldBy }: MergeStatusRow): string {
+function statusLabel({ standing, isUnknown, isUnreviewed, heldBy }: MergeStatusRow): string {
   if (heldBy !== undefined) return `held by the rollback of ${heldBy}`;
   if (isUnreviewed) return "held for a review";
   if (standing === "due") return "in progress";
-  return standing === "staged" ? "waiting for the next stage" : STATUS_LABELS[standing];
+  return standing === "staged" ? "waiting for the next stage" : labelStatus({ standing, isUnknown });
 }
 
 function table(rows: readonly MergeStatusRow[]): readonly string[] {

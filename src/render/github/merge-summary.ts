@@ -6,7 +6,7 @@ import type { Escalation } from "../../plan/document/escalation.ts";
 import type { PlanDifference } from "../../plan/document/plan-diff.ts";
 import type { PackageList } from "../../plan/stages/package-list.ts";
 import type { GateOverride } from "../../units/contract.ts";
-import { STATUS_LABELS } from "../board/status-labels.ts";
+import { labelStatus } from "../board/status-labels.ts";
 import { markdownCode, markdownText } from "../text/markdown-text.ts";
 import { truncateText } from "../text/truncate-text.ts";
 import { markdownAdvice } from "./comment-advice.ts";
@@ -15,6 +15,7 @@ import { markdownAdvice } from "./comment-advice.ts";
 export interface MergeRow {
   readonly unit: string;
   readonly standing: UnitStatusCode;
+  readonly isUnknown?: boolean | undefined;
   /** The one-based number of the current wave, or null if there are no waves. */
   readonly wave: number | null;
   readonly waves: number;
@@ -95,7 +96,7 @@ function table(rows: readonly MergeRow[]): readonly string[] {
       const wave = row.wave === null ? "" : `${row.wave} of ${row.waves}`;
       const cells = [
         markdownCode(row.unit),
-        `**${STATUS_LABELS[row.standing]}**`,
+        `**${labelStatus(row)}**`,
         wave,
         `${row.applied} of ${row.targets}`,
         String(row.failed.length),

@@ -5,6 +5,7 @@ import {
   describeCarried,
   describeRest,
   describeRevert,
+  describeRevertRisk,
   isRevert,
   nameChanges,
 } from "../plan/overview/other-changes.ts";
@@ -38,7 +39,7 @@ export function carriedParagraph(carried: readonly CarriedChange[], isPromoted =
   if (isRevert(carried)) return [warning, ...rest].join(" ");
   const stop: Phrase = isPromoted ? phrase`stop the rollout now with ${code("/rollcall pause")}, ` : [];
   const advice = phrase`To ship this change alone, ${stop}${describeRevert(carried)}. Then ${isPromoted ? phrase`${code("/rollcall resume")} and ` : []}promote there.`;
-  return [`**${warning}**`, ...rest, markdown(advice)].join(" ");
+  return [`**${warning}**`, ...rest, markdown(advice), ...describeRevertRisk(carried).map(markdown)].join(" ");
 }
 
 /**

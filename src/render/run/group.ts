@@ -1,5 +1,5 @@
 import type { GroupStatus } from "../../plan/groups/group-status.ts";
-import { STATUS_LABELS } from "../board/status-labels.ts";
+import { labelStatus } from "../board/status-labels.ts";
 import type { Paint } from "../text/colour.ts";
 import { alignColumns } from "../text/columns.ts";
 import { nextLines } from "../text/next-steps.ts";
@@ -10,9 +10,7 @@ export function renderGroup({ id, state, components, next }: GroupStatus, paint:
     `${component} ${version}`,
     unit,
     `${applied}/${targets} applied`,
-    status === null
-      ? "superseded"
-      : [STATUS_LABELS[status.standing], escapeUnprintable(status.detail)].filter(Boolean).join(": "),
+    status === null ? "superseded" : [labelStatus(status), escapeUnprintable(status.detail)].filter(Boolean).join(": "),
   ]);
   return [
     `${paint.bold(id)}  ${state.replace("_", " ")}`,

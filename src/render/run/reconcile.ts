@@ -8,7 +8,7 @@ import { type NodeOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
 import { failuresFirst } from "../../plan/fleet/unit-status.ts";
 import type { RolloutSummary } from "../../plan/rollout/summarize-rollout.ts";
 import { describePackageList, type PackageList } from "../../plan/stages/package-list.ts";
-import { labelStatus, STATUS_LABELS, statusColour } from "../board/status-labels.ts";
+import { labelStatus, statusColour } from "../board/status-labels.ts";
 import type { Paint } from "../text/colour.ts";
 import { alignColumns } from "../text/columns.ts";
 import { describeOutcome } from "../text/describe-outcome.ts";
@@ -22,6 +22,7 @@ export interface UnitView {
   readonly unit: string;
   readonly standing: UnitStatusCode;
   readonly awaitsData?: boolean;
+  readonly isUnknown?: boolean | undefined;
   readonly detail: string;
   readonly advice: Advice;
   readonly applied: number;
@@ -224,8 +225,11 @@ function warningHeaderLines({ tookOver, units, damaged }: ReconcileView, paint: 
   ];
 }
 
-export function unitCells({ unit, standing, awaitsData, applied, targets }: UnitView, paint: Paint): readonly string[] {
-  const word = statusColour(standing, paint)(labelStatus(standing, awaitsData));
+export function unitCells(
+  { unit, standing, awaitsData, isUnknown, applied, targets }: UnitView,
+  paint: Paint,
+): readonly string[] {
+  const word = statusColour(standing, paint)(labelStatus({ standing, awaitsData, isUnknown }));
   // A recurring parcel has no targets until its first round begins.
   const count = standing === "scheduled" && targets === 0 ? "no round yet" : `${applied} of ${targets} applied`;
   return [paint.bold(unit), word, count];
@@ -257,8 +261,8 @@ function summary({ generation, commit, units, courses, outcomes, silent, left }:
   const isDue = left !== null || units.some(({ standing }) => standing === "due");
 
   const unfinished = units.filter(({ standing }) => !IDLE.has(standing));
-  const open = [...groupBy(unfinished, ({ standing }) => standing)].map(
-    ([standing, those]) => `${plural(those.length, "unit")} ${STATUS_LABELS[standing]}`,
+  const open = [...groupBy(unfinished, labelStatus)].map(
+    ([label, those]) => `${plural(those.length, "unit")} ${label}`,
   );
   const idle = isDue ? "no node changed here" : open.length > 0 ? `no node changed; ${open.join(", ")}` : nothing;
   const done = asked.size === 0 ? idle : `${asked.size - bad.size} of ${plural(asked.size, "node")} converged`;

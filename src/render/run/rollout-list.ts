@@ -1,7 +1,7 @@
 import { formatTimestamp } from "../../kit/format-timestamp.ts";
 import type { UnitStatusCode } from "../../model/document/unit-status-code.ts";
 import type { Rollout } from "../../plan/rollout/rollout.ts";
-import { STATUS_LABELS, statusColour } from "../board/status-labels.ts";
+import { labelStatus, statusColour } from "../board/status-labels.ts";
 import type { Paint } from "../text/colour.ts";
 import { alignColumns } from "../text/columns.ts";
 import { escapeUnprintable } from "../text/printable.ts";
@@ -19,6 +19,7 @@ export interface RolloutLine {
   readonly state: Rollout["state"];
   /** The unit's status from the plan, or null for an older version or if main could not be loaded. */
   readonly standing: UnitStatusCode | null;
+  readonly isUnknown: boolean;
   readonly reason: Rollout["reason"];
   readonly generation: number;
   readonly wave: number;
@@ -42,8 +43,8 @@ export function renderRolloutList(
       line.id,
       line.standing === null
         ? formatRolloutState(line, paint)
-        : statusColour(line.standing, paint)(STATUS_LABELS[line.standing]),
-      `${line.applied}/${line.targets} applied${line.failed === 0 ? "" : `, ${line.failed} failed`}`,
+        : statusColour(line.standing, paint)(labelStatus({ standing: line.standing, isUnknown: line.isUnknown })),
+      `${line.applied}/${line.targets} applied${line.failed === 0 ? "" : `, ${line.failed} ${line.isUnknown ? "unknown" : "failed"}`}`,
       line.ended ? `round ${line.round}` : `wave ${Math.max(line.wave, 1)} of ${line.waves}, round ${line.round}`,
       `${formatTimestamp(line.last_at)}${line.current === false ? paint.dim(" · not the version on main") : ""}`,
     ]),

@@ -1,11 +1,12 @@
 import { formatTimestamp } from "../../kit/format-timestamp.ts";
 import { plural } from "../../kit/text.ts";
 import type { Hint } from "../../model/next-step.ts";
+import { isUnknownOutcome } from "../../model/node/node-outcome.ts";
 import type { AllowedSignal } from "../../plan/fleet/allowed-signals.ts";
 import type { UnitStatus } from "../../plan/fleet/unit-status.ts";
 import type { Rollout, RolloutNode } from "../../plan/rollout/rollout.ts";
 import { currentWarnings } from "../../plan/rollout/summarize-rollout.ts";
-import { STATUS_LABELS, statusColour } from "../board/status-labels.ts";
+import { labelStatus, statusColour } from "../board/status-labels.ts";
 import type { Paint } from "../text/colour.ts";
 import { alignColumns } from "../text/columns.ts";
 import { GRADE_LABELS } from "../text/grade-words.ts";
@@ -62,8 +63,8 @@ export function renderUnitStatus(unit: string, status: UnitStatus, paint: Paint)
   return [...headLines(unit, status, paint), ...adviceLines(status, paint), ""].join("\n");
 }
 
-function headLines(name: string, { standing, detail }: UnitStatus, paint: Paint): readonly string[] {
-  const word = statusColour(standing, paint)(STATUS_LABELS[standing]);
+function headLines(name: string, { standing, detail, isUnknown }: UnitStatus, paint: Paint): readonly string[] {
+  const word = statusColour(standing, paint)(labelStatus({ standing, isUnknown }));
   return [`${paint.bold(name)}  ${word}`, ...(detail === "" ? [] : [`  ${escapeUnprintable(detail)}`])];
 }
 
@@ -143,8 +144,9 @@ const COLOURS: Readonly<Record<Rollout["state"], (paint: Paint) => Paint["bold"]
   superseded: ({ dim }) => dim,
 };
 
-function nodeWord({ state }: RolloutNode, paint: Paint): string {
+function nodeWord({ state, outcome }: RolloutNode, paint: Paint): string {
   if (state === "succeeded") return paint.green("applied");
+  if (state === "failed" && isUnknownOutcome(outcome)) return paint.yellow(outcome ?? state);
   return state === "failed" ? paint.red("failed") : state;
 }
 

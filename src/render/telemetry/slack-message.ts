@@ -41,7 +41,8 @@ function headlineOf({ type, data }: CloudEvent): string | null {
     default: {
       // A canceled or superseded rollout also ends with the event `completed`, so its state is shown instead.
       const what = type === "rollcall.rollout.completed" ? data.state : type.split(".").at(-1);
-      return `${data.unit} ${String(what).replaceAll("_", " ")}, ${data.succeeded} of ${data.nodes} nodes done`;
+      const status = data.unknown === true ? "has an unknown result" : String(what).replaceAll("_", " ");
+      return `${data.unit} ${status}, ${data.succeeded} of ${data.nodes} nodes done`;
     }
   }
 }

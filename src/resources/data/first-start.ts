@@ -21,6 +21,11 @@ export interface Objection {
   readonly isUnknown?: true;
 }
 
+/** Returns whether data may start although the repository gives no list, provided that its pulled images have no volume. */
+export function startsUnasked(name: string, { repository }: NodeFacts): boolean {
+  return repository !== undefined && "problem" in repository && repository.withoutStorage?.has(name) === true;
+}
+
 /** The data of one resource, and what its node has. */
 export class FirstStart<Resource extends DeclaredResource> {
   readonly #resource: Resource;
@@ -88,7 +93,7 @@ export class FirstStart<Resource extends DeclaredResource> {
     const { risk, hasFiles } = this.#describeRisk(this.#saved);
     if ("backedUp" in answer)
       return answer.backedUp.has(this.#set.name) ? { cause: `it has a backup, and ${risk}`, hasFiles } : null;
-    if (hasFiles) return null;
+    if (hasFiles || startsUnasked(this.#set.name, this.#facts)) return null;
     return {
       cause: `it may have a backup, but the repository gives no list: ${answer.problem}`,
       hasFiles,

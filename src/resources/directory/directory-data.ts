@@ -83,9 +83,10 @@ export const DIRECTORY_DATA: DataCapability<Declared> = {
   isDeployed: (resource, facts) => dataStatusOf(nameOf(resource), facts).declared !== undefined,
   leftDataQueries: ({ spec }) => [{ probe: OTHER_DIRECTORIES, key: spec.path }],
   describeLeftData,
+  // A program with its version in its path comes with a new unit file or link, and only that restarts the unit.
   listUnrecordedCode: ({ spec }, _earlier, changed, siblings) =>
-    (spec.data?.written_by ?? []).filter((unit) =>
-      changed.some((other) => isProgram(other) && restartsUnit(other, unit, siblings)),
+    (spec.data?.written_by ?? []).filter(
+      (unit) => changed.some(isProgram) && changed.some((other) => restartsUnit(other, unit, siblings)),
     ),
 };
 
@@ -96,6 +97,8 @@ function isProgram({ spec }: DeclaredResource): boolean {
 }
 
 function restartsUnit({ spec }: DeclaredResource, unit: string, siblings: readonly DeclaredResource[]): boolean {
+  if ("path" in spec && String(spec.path).includes(`/systemd/system/${unit}`)) return true;
+
   const service = siblings.find(
     (other) => other.spec.type === "systemd_unit" && "name" in other.spec && other.spec.name === unit,
   )?.spec;

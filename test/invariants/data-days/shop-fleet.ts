@@ -87,7 +87,10 @@ export class ShopFleet {
     this.desk.nodes.set(node.name, machine);
 
     const getValue = values.get.bind(values);
-    values.get = (key) => (key === "backed-up" ? this.#listBackups(node) : getValue(key));
+    values.get = (key) => {
+      if (key === "volumes app:1" && this.storage === "an image's volume") return "/data";
+      return key === "backed-up" ? this.#listBackups(node) : getValue(key);
+    };
 
     const configure = engine.configurations.set.bind(engine.configurations);
     const mounts = [{ source: "a".repeat(64), target: "/data" }];

@@ -1,10 +1,15 @@
 // The law of the record: after each command, the release that rollcall reports is the one on the machine, or is marked as
 // uncertain. No old code starts on converted data without a person's word, and that includes following the advice.
-import { describe, it } from "vitest";
+
+import { afterAll, describe, it, vi } from "vitest";
+import { LEFT_DATA } from "../../../src/shell/compose/data/left-data.ts";
 import { isDeep } from "../../tiers.ts";
 import { randomNumbers } from "../laws/days.ts";
-import { EVENTS, type History, RecordDays } from "./record-days.ts";
-import { CONVERTERS, FLEETS } from "./shop.ts";
+import { EVENTS, type History, RecordDays, STACK_EVENTS } from "./record-days.ts";
+import { CONVERTERS, FLEETS, listStackData, STACKS } from "./shop.ts";
+
+const probe = vi.spyOn(LEFT_DATA, "simulate").mockImplementation(listStackData);
+afterAll(() => probe.mockRestore());
 
 async function play(history: History): Promise<void> {
   const days = new RecordDays(history);
@@ -58,3 +63,19 @@ it.each([
   ["unhealthy release", "stop or start", "rollback", "restore"],
   ["script dies at step 1", "stop or start", "night", "script dies at step 2", "stop or start"],
 ])("the law holds for a stopped stack after %s, %s, %s and %s", (...events) => play(["one node", "image", ...events]));
+
+function generateStackHistory(seed: number): History {
+  const random = randomNumbers(seed * 104_729);
+  const pick = (items: readonly string[]): string => items[Math.floor(random() * items.length)];
+
+  const events = Array.from({ length: 5 }, () => pick(Object.keys(random() < 0.4 ? STACK_EVENTS : EVENTS)));
+  return [pick(Object.keys(FLEETS)), STACKS[seed % STACKS.length], "good release", ...events] as History;
+}
+
+it.each(Array.from({ length: isDeep ? 60 : 10 }, (_, index) => index + 1))(
+  "the law holds with renames and upgrades by hand in history %i",
+  (seed) => play(generateStackHistory(seed)),
+);
+
+it("a stack keeps running if its role is renamed again after a rename that has failed", () =>
+  play(["one node", "image", "unhealthy release", "renamed role", "renamed stack"]));

@@ -2,9 +2,20 @@ import { expect } from "vitest";
 import { ControllerKilled } from "../../../src/adapters/memory/faults.ts";
 import { sha256Hex } from "../../../src/kit/digest.ts";
 import { putFile } from "../../../src/simulation/files/file-operations.ts";
+import { simulatedImageId } from "../../../src/simulation/stacks/memory-engine.ts";
 import { type Answer, FleetDesk } from "../../support/commands/rollout/fleet-desk.ts";
 import { advisedCommands, typeCommand } from "../../support/commands/rollout/type-command.ts";
-import { type Converter, FLEETS, filesOf, inspect, isStack, newMachine, type Release, savedRecords } from "./shop.ts";
+import {
+  type Converter,
+  FLEETS,
+  filesOf,
+  inspect,
+  isStack,
+  newMachine,
+  type Release,
+  savedRecords,
+  UNDECLARED,
+} from "./shop.ts";
 
 export type History = readonly [keyof typeof FLEETS, Converter, ...string[]];
 
@@ -47,6 +58,18 @@ export const EVENTS = {
   night: (days) => days.night(),
 } satisfies Record<string, (days: RecordDays) => unknown>;
 
+export const STACK_EVENTS = {
+  "upgrade by hand": (days) => days.upgradeByHand(),
+  "renamed service": (days) => days.ship(days.newServiceName()),
+  "unhealthy release under a new name": (days) => days.ship({ ...days.newCode("sick"), ...days.newServiceName() }),
+  "renamed stack": async (days) => {
+    const wasRunning = days.running.get("n1") > 0;
+    await days.ship({ role: `${days.head.role}x`, stack: "store" });
+    expect(days.running.get("n1") > 0 || !wasRunning, "a refused rename has removed the stack").toBe(true);
+    await days.ship({ stack: "shop" });
+  },
+} satisfies Record<string, (days: RecordDays) => unknown>;
+
 /** Plays a history, and checks the law on the machines after each command. */
 export class RecordDays {
   story: string[] = [];
@@ -60,6 +83,8 @@ export class RecordDays {
   running = new Map<string, number>();
   /** The newest schema on which a person has agreed to start each code. */
   accepted = new Map<number, number>();
+  /** The code that someone has started on a node, which no record has. */
+  byHand = new Set<number>();
   #newestCode = 1;
   #generation = 0;
   isCopy = false;
@@ -87,7 +112,7 @@ export class RecordDays {
 
     for (const name of [...events, "night"]) {
       this.story.push(`== ${name}`);
-      await EVENTS[name](this);
+      await (EVENTS[name] ?? STACK_EVENTS[name])(this);
     }
 
     this.story.push("== the way forward");
@@ -115,6 +140,26 @@ export class RecordDays {
     return { setting: `${kind} ${this.story.length}` };
   }
 
+  newServiceName(): Partial<Release> {
+    return { service: `app${this.story.length}` };
+  }
+
+  /** Nobody has agreed to start any earlier code on what this converts. */
+  async upgradeByHand(): Promise<void> {
+    const container = this.desk.nodes
+      .get("n1")
+      .engine.containers.find(({ service, isRunning }) => service.startsWith("app") && isRunning);
+    if (container === undefined) return;
+
+    const { code: recorded } = inspect(this.desk.nodes.get("n1"), this.#converter);
+    this.byHand.add(++this.#newestCode);
+    container.imageId = simulatedImageId(`app:${this.#newestCode}`);
+    // Nothing orders two tags, so a merged one that still waits replaces it.
+    if (this.head.code !== recorded && !this.byHand.has(recorded)) this.#accept([this.head.code]);
+    else if (this.accepted.has(this.head.code)) this.#accept([this.head.code]);
+    await this.night();
+  }
+
   merge(change: Partial<Release>): void {
     const release = { ...this.head, ...change };
     this.desk.merge({});
@@ -138,7 +183,8 @@ export class RecordDays {
   /** Merging is a person's word only if the plan has warned. */
   async shipPlanned(change: Partial<Release>): Promise<void> {
     this.merge({ ...this.newSetting("good"), ...change });
-    const hasWarned = (await this.desk.plan()).text.includes("May start older code on newer data");
+    const warning = this.#isUnrecorded ? /may\s+have\s+migrated/ : /May start older code on newer data/;
+    const hasWarned = warning.test((await this.desk.plan()).text);
     if (this.#converter === "nothing") expect(hasWarned, "a role without data got a warning").toBe(false);
     if (hasWarned) this.#accept([this.head.code]);
     await this.#run(() => this.#reconcile());
@@ -159,12 +205,15 @@ export class RecordDays {
     const generation = this.#generation + (this.#generation % 2);
 
     await this.#run(() => this.desk.applyUnmerged(filesOf(release, this.#converter, this.#history[0], generation)));
+    // Nothing records that code, so main may follow it.
+    if (this.#isUnrecorded) this.#acceptMergedCode();
     return release;
   }
 
   async dropLastCommit(): Promise<void> {
     if (this.main.size < 2) return;
 
+    if (this.#isUnrecorded) this.#acceptMergedCode();
     const dropped = this.desk.commitBefore(0);
     this.desk.foreign.add(dropped);
     this.main.delete(dropped);
@@ -191,7 +240,9 @@ export class RecordDays {
 
     const node = this.desk.nodes.get("n1");
     const id = sha256Hex(isStack(this.#converter) ? "compose:shop" : "directory:/var/lib/shop");
-    const images = isStack(this.#converter) ? [`image app app:${inspect(node, this.#converter).code}`] : [];
+    const images = isStack(this.#converter)
+      ? [`image ${this.head.service ?? "app"} app:${inspect(node, this.#converter).code}`]
+      : [];
     node.values.set(`images ${id}`, [...images, ...(hasRecord ? savedRecords(node) : [])].join("\n"));
     await this.type(`rollcall restore ${this.unit} n1 --snapshot ${id.slice(0, 8)} --reason "…"`);
   }
@@ -205,8 +256,7 @@ export class RecordDays {
 
   async type(command: string): Promise<Answer | undefined> {
     this.story.push(`$ ${command}`);
-    if (/--allow-irreversible|--keep-images/.test(command))
-      this.#accept([...this.main.values()].map(({ code }) => code));
+    if (/--allow-irreversible|--keep-images/.test(command)) this.#acceptMergedCode();
 
     const answer = await this.#run(() => typeCommand(this.desk, command));
     if (/^rollcall (rollout|revert) /.test(command) && answer?.exit === 0) await this.#run(() => this.#reconcile());
@@ -216,6 +266,23 @@ export class RecordDays {
   #accept(codes: readonly number[]): void {
     const schemas = [...this.desk.nodes.values()].map((node) => inspect(node, this.#converter).schema);
     for (const code of codes) this.accepted.set(code, Math.max(...schemas));
+  }
+
+  #acceptMergedCode(): void {
+    this.#accept([...this.main.values()].map(({ code }) => code));
+  }
+
+  /** Without `holds_data`, a failed release goes back, and an application without a volume only gets warnings. */
+  #acceptWhatPolicyAllows(printed: string): void {
+    const text = printed.replace(/\s+/g, " ");
+    const runsByHand = [...this.running.values()].some((code) => this.byHand.has(code));
+    const hasGoneBack = UNDECLARED.includes(this.#converter) && !runsByHand && text.includes("was rolled back");
+    const hasWarned = this.#isUnrecorded && /stays: the data of|loses an image|may start older code/.test(text);
+    if (hasGoneBack || hasWarned) this.#acceptMergedCode();
+  }
+
+  get #isUnrecorded(): boolean {
+    return this.#converter === "undeclared image without a volume";
   }
 
   #reconcile(isScheduled = false): Promise<Answer> {
@@ -237,6 +304,7 @@ export class RecordDays {
     this.desk.nowMs += 3 * 3_600_000;
     for (const node of this.desk.nodes.values()) node.undoFails = false;
 
+    this.#acceptWhatPolicyAllows(answer?.text ?? "");
     this.#checkData();
     if (this.#converter === "nothing")
       expect(answer?.text ?? "", "a role without data got a question").not.toMatch(/step without rollback|older than/);
@@ -282,6 +350,9 @@ export class RecordDays {
       const isTolerated = Math.max(code, this.accepted.get(code) ?? 0) >= schema;
       expect(hasStarted && !isTolerated, `old code started on the converted data of ${name}`).toBe(false);
       this.running.set(name, code);
+
+      const others = node.engine.containers.filter(({ stack }) => stack !== "shop");
+      if (code !== 0) expect(others, `a stack started empty beside its data on ${name}`).toEqual([]);
     }
   }
 
@@ -292,7 +363,10 @@ export class RecordDays {
       const { code, setting, isStopped } = this.main.get(commit);
       // The new code of a stopped stack waits.
       const expected = isStopped && isStack(this.#converter) ? { setting } : { code, setting };
-      for (const name of nodes.filter((node) => !uncertain_nodes.includes(node)))
+      const certain = nodes.filter(
+        (node) => !uncertain_nodes.includes(node) && !this.byHand.has(this.running.get(node)),
+      );
+      for (const name of certain)
         expect(inspect(this.desk.nodes.get(name), this.#converter), `history is wrong about ${name}`).toMatchObject(
           expected,
         );
@@ -302,7 +376,8 @@ export class RecordDays {
   /** Runs an advised command once for each state of main and the machines. */
   async #followOnCopy(command: string): Promise<void> {
     const key = [command, this.#generation, ...this.story.slice(-this.desk.nodes.size)].join();
-    if (this.#followed.has(key)) return;
+    // The command with a placeholder follows a step on the node.
+    if (this.#followed.has(key) || command.includes("apply NODE")) return;
     this.#followed.add(key);
 
     const copy = new RecordDays(this.#history);
@@ -310,6 +385,7 @@ export class RecordDays {
     copy.main = this.main;
     copy.running = new Map(this.running);
     copy.accepted = new Map(this.accepted);
+    copy.byHand = this.byHand;
     copy.isCopy = true;
     try {
       const answer = await copy.type(command);

@@ -12,6 +12,9 @@ export interface Release {
   /** How many further files it has. The removal of one has no rollback. */
   readonly extras: number;
   readonly isStopped?: boolean;
+  /** The names of the application's service and of its stack. */
+  readonly service?: string;
+  readonly stack?: string;
 }
 
 export const FLEETS = {
@@ -22,10 +25,13 @@ export const FLEETS = {
 
 /** What converts the data. A `command` has its database outside the node, and `nothing` is a role without data. */
 export const CONVERTERS = ["command", "command and directory", "job", "image", "nothing"] as const;
-export type Converter = (typeof CONVERTERS)[number];
+/** These have no `holds_data`, so a failed release goes back. The second has no volume, and migrates the database beside it. */
+export const UNDECLARED = ["undeclared image", "undeclared image without a volume"] as const;
+export const STACKS = ["job", "image", "image without a volume", ...UNDECLARED] as const;
+export type Converter = (typeof CONVERTERS)[number] | (typeof STACKS)[number];
 
 export function isStack(converter: Converter): boolean {
-  return converter === "job" || converter === "image";
+  return STACKS.includes(converter);
 }
 
 export function filesOf(release: Release, converter: Converter, fleet: keyof typeof FLEETS, generation: number) {
@@ -77,10 +83,13 @@ export function editableText(document: object): string {
     .join("");
 }
 
-function resourcesOf({ code, setting, extras, isStopped }: Release, converter: Converter): readonly object[] {
+function resourcesOf(
+  { code, setting, extras, isStopped, service = "app", stack: name = "shop" }: Release,
+  converter: Converter,
+): readonly object[] {
   const program = { type: "file", path: "/etc/program", content: String(code) };
   const migration = { type: "command", id: "migrate", run: `migrate ${code}`, creates: `/etc/schema-${code}` };
-  const stack = { type: "compose", name: "shop", source: "shop", ...(isStopped && { state: "stopped" }) };
+  const stack = { type: "compose", name, source: "shop", ...(isStopped && { state: "stopped" }) };
   const own = {
     command: [migration, program],
     "command and directory": [
@@ -89,7 +98,9 @@ function resourcesOf({ code, setting, extras, isStopped }: Release, converter: C
       program,
     ],
     job: [{ ...stack, jobs: ["migrate"], holds_data: [] }],
-    image: [{ ...stack, holds_data: ["app"] }],
+    image: [{ ...stack, holds_data: [service] }],
+    "image without a volume": [{ ...stack, holds_data: [service, "db"] }],
+    ...Object.fromEntries(UNDECLARED.map((kind) => [kind, [stack]])),
     nothing: [program],
   };
   return [
@@ -100,10 +111,22 @@ function resourcesOf({ code, setting, extras, isStopped }: Release, converter: C
   ];
 }
 
-function stackOf({ code }: Release, converter: Converter): object {
+function stackOf({ code, service: name = "app" }: Release, converter: Converter): object {
   const service = { image: `app:${code}`, volumes: ["data:/data"] };
   const app = { ...service, restart: "always" };
-  return { services: converter === "job" ? { migrate: service, app } : { app }, volumes: { data: {} } };
+  const services = converter.endsWith("without a volume")
+    ? { db: { ...app, image: "postgres:17" }, [name]: { ...app, volumes: [] } }
+    : { ...(converter === "job" && { migrate: service }), [name]: app };
+  return { services, volumes: { data: {} } };
+}
+
+/** Answers as a real node does, on which every volume of a stack has files. */
+export function listStackData({ engine }: MemoryNode, key: string): readonly string[] {
+  if (key !== "-") return [];
+  return engine.containers.flatMap(({ stack, service }) => [
+    `${stack} service ${service} ${service === "db" ? "postgres" : "app"}`,
+    `${stack} mount ${service} %2Fdata ${stack}_data`,
+  ]);
 }
 
 export function newMachine(name: string): MemoryNode {
@@ -135,7 +158,7 @@ const CODES = new Map(Array.from({ length: 100 }, (_, code) => [simulatedImageId
 /** Asks the machine what runs, and on which data. It reads nothing that rollcall has recorded. */
 export function inspect(node: MemoryNode, converter: Converter) {
   const codeOf = (name: string) =>
-    CODES.get(node.engine.containers.find(({ service }) => service === name)?.imageId) ?? 0;
+    CODES.get(node.engine.containers.find(({ service }) => service.startsWith(name))?.imageId) ?? 0;
   if (isStack(converter)) convert(node, codeOf(converter === "job" ? "migrate" : "app"));
 
   return {

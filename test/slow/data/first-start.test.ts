@@ -1,7 +1,10 @@
 // Starts a data directory on a new machine, with nothing but main and a repository that does not always answer.
+
 import { afterAll, beforeAll, expect, it } from "vitest";
 import type { FleetNode } from "../../fleet/fleet-node.ts";
+import { isDeep } from "../../tiers.ts";
 import { sh } from "../compose/support/docker-node.ts";
+import { REGISTRY } from "../compose/support/registry.ts";
 import { backupRole, DataFleet, SCRIPT } from "./support/data-fleet.ts";
 import { notesFiles } from "./support/notes.ts";
 
@@ -80,3 +83,30 @@ it("a stack's added volume waits for nothing, even during an outage, and is in t
   await sh(node, `docker exec notes-app-1 sh -c 'echo new >/added/record' && ${SCRIPT} save compose:notes`);
   expect(await sh(node, `${SCRIPT} restic ls --tag complete latest`)).toContain("notes_added/_data/record");
 });
+
+if (isDeep)
+  it("during an outage, a stack without storage starts, and one whose image has a volume waits", async () => {
+    const stack = (name: string, service: object) => ({
+      [`host-roles/${name}.yaml`]: `role: ${name}\nresources: [{ type: compose, name: ${name}, source: stack }]\n`,
+      [`host-roles/${name}/files/stack/compose.yaml`]: JSON.stringify({
+        services: { app: { init: true, command: ["sleep", "6000"], ...service } },
+      }),
+    });
+    await data.registry.pushApp("2.0");
+    const files = {
+      ...stack("plain", { image: `${REGISTRY}/app:2.0` }),
+      ...stack("wiki", { build: "." }),
+      "host-roles/wiki/files/stack/Dockerfile": `FROM ${REGISTRY}/app:1.0\nVOLUME /pages\n`,
+    };
+    const started = () => sh(node, "docker ps -a --format '{{.Names}}' | grep -v notes | sort");
+    data.commit(files, { n1: ["app", "vpn", "backup", "notes", "plain", "wiki"] });
+
+    await sh(data.vault, "mv ~deploy/backups ~deploy/away");
+    expect(await data.run(1, "reconcile")).toContain("declares a volume");
+    expect(await data.run(1, "reconcile")).toContain("restore role:wiki n1 --empty");
+    expect(await started()).toBe("plain-app-1");
+
+    await sh(data.vault, "mv ~deploy/away ~deploy/backups");
+    await data.run(0, "reconcile");
+    expect(await started()).toBe("plain-app-1\nwiki-app-1");
+  });

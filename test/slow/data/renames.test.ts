@@ -44,6 +44,19 @@ it("a renamed stack does not start, and the printed keys keep its data", async (
 });
 
 if (isDeep)
+  it("it does not start either if someone has removed the old containers first", async () => {
+    await onNode("cd /srv/my-notes; docker compose down");
+    expect(await release(1, "memos")).toContain("kept in my-notes_data");
+
+    await onNode("mv /var/lib/docker/volumes/my-notes_data/_data/note /root");
+    expect(await release(1, "memos", { name: "jottings" })).toContain("kept in /srv/my-notes/files");
+    await onNode("mv /root/note /var/lib/docker/volumes/my-notes_data/_data");
+
+    await release(0, "memos", { name: "my-notes", path: "/srv/my-notes" });
+    expect(await served()).toBe("note\nphoto");
+  });
+
+if (isDeep)
   it("an image that was started by hand outlasts a repair, until the printed commands replace it", async () => {
     const version = () => onNode("docker exec my-notes-app-1 sh -c 'echo $VERSION'");
     await data.registry.pushApp("2.0");

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import type { FleetNode } from "../../fleet/fleet-node.ts";
-import { sampled } from "../../tiers.ts";
+import { isDeep, sampled } from "../../tiers.ts";
 import { sh } from "../compose/support/docker-node.ts";
 import { REGISTRY } from "../compose/support/registry.ts";
 import { DataFleet, SCRIPT } from "./support/data-fleet.ts";
@@ -48,7 +48,7 @@ resources: [{ type: compose, name: shop, source: shop, rollback_data: true, mode
 });
 
 beforeAll(async () => {
-  data = await DataFleet.start("data-unknown-results", 1);
+  data = await DataFleet.start("data-unknown-results", isDeep ? 2 : 1);
   [node] = data.nodes;
   data.commit(shopFiles("1"), { n1: ["backup", "shop"] });
   await data.run(0, "reconcile");
@@ -105,7 +105,7 @@ async function followAdvice(words: readonly string[], [pattern, nth], fault: str
     const { code, stdout, stderr } = results.at(-1);
     const story = results.map((result) => result.stdout + result.stderr).join("\n");
     const printed = (stdout + stderr).replace(/\s+/g, " ");
-    if (code === 0 || /rolled (it )?back/.test(printed)) return printed;
+    if (code === 0 || (words[0] === "reconcile" && /rolled (it )?back/.test(printed))) return printed;
 
     const advice = /(?:next|hint): (?:once it answers: )?rollcall (reconcile|restore .*?--reason)/.exec(printed)?.[1];
     expect([advice, results.length < 3], story).toEqual([expect.any(String), true]);
@@ -183,3 +183,41 @@ it.each(casesOf(RELEASE_PHASES, "the return of the data, the controller is kille
     expect(printed.includes("rollcall restore"), printed).toBe(needsRestore);
   },
 );
+
+if (isDeep) {
+  it.each(["the link is cut", "the controller is killed"])(
+    "in the swap of a rollback with data, %s: no later order is lost",
+    async (fault) => {
+      const before = await sh(node, `cat ${LEDGER}/schema`);
+      await data.registry.pushStores(String(++lastTag));
+      data.commit(shopFiles(String(lastTag)));
+      await data.run(0, "reconcile");
+      await sh(node, `touch ${LEDGER}/mistake`);
+
+      const words = ["rollback", "role:shop", "--with-data", "--reason", "a mistake"];
+      const printed = await whileOrdering(() => followAdvice(words, RESTORE_PHASES["the swap"], fault));
+      const undo = /(?:to undo it|writes back): .*? --snapshot (\w+)/.exec(printed)?.[1];
+      expect([await order(), undo], printed).toEqual([`kept by ${before}`, expect.any(String)]);
+      expect(await sh(node, `${SCRIPT} restic ls ${undo}`)).toContain("mistake");
+    },
+  );
+
+  it.each(["the link is cut", "the controller is killed"])(
+    "in the swap of a move, %s: no order is lost",
+    async (fault) => {
+      await data.registry.pushStores(String(++lastTag));
+      data.commit(shopFiles(String(lastTag)));
+      await data.run(0, "reconcile");
+
+      const source = node;
+      node = data.nodes.find((other) => other !== source);
+      await installTraps(node);
+      data.commit({}, { [source.name]: ["backup"], [node.name]: ["backup", "shop"] });
+      await data.run(1, "reconcile");
+
+      const words = ["restore", "role:shop", node.name, "--from", source.name, "--reason", "a move"];
+      await whileOrdering(() => followAdvice(words, RESTORE_PHASES["the swap"], fault));
+      expect(await sh(source, "docker ps -q")).toBe("");
+    },
+  );
+}

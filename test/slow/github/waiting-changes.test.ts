@@ -54,6 +54,7 @@ describe("while a change waits in staging", () => {
       expect.stringContaining(`also releases #${waiting} (role \`web\`), which has not reached production`),
     ]);
     expect(comment).toContain(`comment \`/rollcall revert\` on #${waiting} and merge the revert`);
+    expect(comment).not.toContain("older code");
     expect(comment).toContain("+limit = 20");
     expect(comment).not.toContain("experimental");
 
@@ -119,6 +120,23 @@ describe("rollout promote on the command line", () => {
       "role:web is promoted to production as an override",
     ]);
     expect(document).toMatchObject({ recorded: true, also_releases: [earlier] });
+  });
+
+  it("warns, like the plan and the status, that the advised revert undoes a migration", async () => {
+    const { trial } = await withWaitingChange();
+    const migrating = (engine: string) => ({
+      "host-roles/web.yaml": `${web(engine, 10)["host-roles/web.yaml"]}  - { type: command, id: migrate, run: migrate, creates: /etc/schema }\n`,
+    });
+    const migration = trial.mergeFiles(migrating("experimental"));
+    await trial.reconcile();
+
+    const warning = `The revert of #${migration} **may start older code on newer data**.`;
+    const fix = trial.proposed(migrating("experimental # fixed"));
+    expect(await trial.plan(fix)).toContain(warning);
+    trial.merge(fix);
+    await trial.reconcile();
+    expect(statusOf(trial, fix)).toMatch(new RegExp(`The revert of #${migration}.* older code`));
+    expect((await promote(trial)).text(PLAIN)).toMatch(/The revert of commit .* may start older code/);
   });
 
   it("does not warn when only the newest commit waits", async () => {

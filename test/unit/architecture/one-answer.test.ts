@@ -30,6 +30,12 @@ it.each([
   ["takes a cause from a message", /(?<!function )\bdecodeFailureCause\(/, ["plan/rollout/fold-rollout.ts"]],
   ["advises a revert or a rollback", /(?<!readonly )do: "(revert|roll-back-role)"/, ["plan/record/return-advice.ts"]],
   [
+    "spells the revert of earlier changes without the judge's warning",
+    /^(?![\s\S]*describeRevertRisk\()[\s\S]*(describeRevert\(|Command\("revert")/,
+    // It only lists commands for a mistyped one.
+    ["cli/suggest-command.ts"],
+  ],
+  [
     "advises a restore",
     /Command\("restore"/,
     // The second only repeats the logged words of an unfinished one.

@@ -36,6 +36,7 @@ export async function selectPromotion(
   if (main === null || state === null || plans === null) return { units: current, carried: [] };
 
   const scopes = new PromotionScopes(
+    ports,
     new MergeHistory({ ...ports, forge }, main),
     { ...main, state, observedState },
     plans,

@@ -15,7 +15,7 @@ import type { MergeRow } from "../../../render/github/merge-summary.ts";
 export function mergeSummaryRow(plan: UnitPlan): MergeRow {
   const { unit, standing, applied, targets, detail: status, advice, escapes } = summarizeUnitAfterRun(plan);
   const waves = plan.rollout === null ? { wave: null, waves: 0, failed: [] } : wavesOf(plan.rollout);
-  const { quotedNodes = [] } = unitStatus(plan);
+  const { quotedNodes = [], isUnknown } = unitStatus(plan);
 
   // The row names changed secrets, because they can start a rollout that no commit explains.
   const causes = plan.cells
@@ -41,6 +41,8 @@ export function mergeSummaryRow(plan: UnitPlan): MergeRow {
     escapes,
     packageLists: plan.packageLists,
     ...waves,
+    // The detail names the nodes whose result is unknown.
+    ...(isUnknown && { isUnknown, failed: [] }),
   };
 }
 

@@ -5,7 +5,7 @@ import { adviceOf, RECONCILE } from "../../../model/next-step.ts";
 import { isSettledStatus } from "../../../plan/fleet/unit-status.ts";
 import type { Secrets } from "../../../ports/secrets.ts";
 import type { WorkflowRun } from "../../../ports/workflow-run.ts";
-import { STATUS_LABELS } from "../../../render/board/status-labels.ts";
+import { labelStatus } from "../../../render/board/status-labels.ts";
 import type { ReportProblem } from "../../../render/github/merge-summary.ts";
 import type { Paint } from "../../../render/text/colour.ts";
 import { reportProblemJson, reviewJson } from "../../json/ci.ts";
@@ -198,8 +198,8 @@ function summarizeOutcome(
   const isAway = ({ standing }: (typeof units)[number]): boolean => standing === "silent" || standing === "down";
 
   const parts = [
-    ...groupBy(others, ({ standing }) =>
-      standing === "staged" ? "waiting for the next stage" : STATUS_LABELS[standing],
+    ...groupBy(others, ({ standing, isUnknown }) =>
+      standing === "staged" ? "waiting for the next stage" : labelStatus({ standing, isUnknown }),
     ),
   ].map(([words, those]) => `${words}: ${those.map(({ unit }) => unit).join(", ")}`);
   if (exitCode === EXIT.ok) {

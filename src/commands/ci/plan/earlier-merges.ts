@@ -1,8 +1,10 @@
 import { MergeHistory } from "../../../engine/releases/merge-history.ts";
 import { ExpectedError } from "../../../kit/expected-error.ts";
 import type { PlanDocument, PlannedUnit } from "../../../model/document/plan-document.ts";
+import type { ObservedState } from "../../../observed/observed-state.ts";
 import type { EarlierChange, EarlierChanges } from "../../../render/plan/overview/other-changes.ts";
 import type { Ports } from "../../ports.ts";
+import { createRevertJudge } from "../../revert/judge-reverts.ts";
 import { findUnreleasedChanges, includesChange } from "../status/earlier-changes.ts";
 import type { PlanSubject } from "./pull-request-subject.ts";
 
@@ -14,11 +16,13 @@ export async function findEarlierMerges(
   { repository, history, forge }: Pick<Ports, "repository" | "history" | "forge">,
   { base, merge, into }: PlanSubject,
   { units }: PlanDocument,
+  observedState: ObservedState,
 ): Promise<EarlierChanges> {
   const found = new Map<string, readonly EarlierChange[]>();
   if (forge === null || base === null || into === null) return found;
 
   const merges = new MergeHistory({ repository, history, forge }, { branch: into, commit: base });
+  const judge = createRevertJudge({ repository, history }, merges, { commit: base, observedState });
   try {
     // A repair of drift belongs to no merge.
     for (const { unit, stages = [], unrelated, next } of units) {
@@ -33,7 +37,7 @@ export async function findEarlierMerges(
     }
     for (const unit of units) {
       const changes = await findCarriedChanges(merges, { before: base, after: merge }, unit, units);
-      if (changes !== null) found.set(unit.unit, changes);
+      if (changes !== null) found.set(unit.unit, await Promise.all(changes.map(judge)));
     }
   } catch (error) {
     if (!(error instanceof ExpectedError)) throw error;

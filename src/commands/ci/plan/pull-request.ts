@@ -6,6 +6,7 @@ import type { PlanDocument, PlanFinding } from "../../../model/document/plan-doc
 import { FORGE_BODY_LIMIT } from "../../../model/github/forge.ts";
 import { formatCommand, recommendCommand } from "../../../model/next-step.ts";
 import type { RehearsalSummary } from "../../../model/rehearsal/summary.ts";
+import { EMPTY_OBSERVED_STATE } from "../../../observed/observed-state.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import type { Forge } from "../../../ports/forge.ts";
 import type { WorkflowRun } from "../../../ports/workflow-run.ts";
@@ -88,6 +89,7 @@ export async function planAndReport(
     isNearLimit(ports.forge) ? { ...ports, forge: null } : ports,
     subject,
     document,
+    planned.observedState,
   );
   const frame = { ...frameOf(ports, subject, document), notes: [...subject.notes, ...notes], earlier };
   const posting = await reportToPullRequest(ports, subject, document, { ...frame, rehearsal: request.rehearsal });
@@ -153,7 +155,10 @@ async function plannedAs(ports: ReportingPorts, subject: PlanSubject, { schedule
   const isUnreviewed =
     base !== null && units.length + trust.length > 0 && (await canTamperWithPlan(history, base, subject.head));
   const warnings = [...(isUnreviewed ? [WORKFLOW_CHANGED] : []), ...planned.document.warnings];
-  return { document: withReviewLimit(withDraftsBlocked({ ...planned.document, blocks, warnings }, files)) };
+  return {
+    document: withReviewLimit(withDraftsBlocked({ ...planned.document, blocks, warnings }, files)),
+    observedState: planned.made?.input.observedState ?? EMPTY_OBSERVED_STATE,
+  };
 }
 
 /**

@@ -1,7 +1,7 @@
 import type { DesiredState } from "../../../desired/desired-state.ts";
 import { stageOf } from "../../../desired/stage-of.ts";
 import type { FleetOnMain } from "../../../engine/releases/merge-history.ts";
-import { MergeHistory, type MergeHistoryPorts } from "../../../engine/releases/merge-history.ts";
+import { MergeHistory } from "../../../engine/releases/merge-history.ts";
 import {
   findUndeclaredResources,
   nameOnNode,
@@ -42,7 +42,8 @@ import { type OwnMerge, PromotionScopes } from "./promotion-scope.ts";
 import { findRevertedPullRequests } from "./reverted-merges.ts";
 import { describeRollbackHold, undoesMerge } from "./rollback-holds.ts";
 
-export interface MergeStatusPorts extends Omit<MergeHistoryPorts, "forge">, Pick<Ports, "forge" | "clock"> {
+export interface MergeStatusPorts extends Pick<Ports, "repository" | "forge" | "clock"> {
+  readonly history: Pick<Ports["history"], "commit" | "newestChange" | "merge">;
   readonly reporter: GitHubReporter;
   /** The URL of the workflow run. */
   readonly page: string | null;
@@ -130,7 +131,7 @@ export class MergeStatuses {
   }
 
   async update(fleet: FleetOnMain, plans: readonly UnitPlan[], moment: Moment): Promise<void> {
-    const scopes = this.#history && new PromotionScopes(this.#history, fleet, plans);
+    const scopes = this.#history && new PromotionScopes(this.#ports, this.#history, fleet, plans);
     for (const merge of this.#followed.values()) {
       const now = this.#ports.clock.now().getTime();
       if (merge === null || (moment === "progress" && now - merge.editedAt < EDIT_EVERY)) continue;

@@ -7,6 +7,7 @@ import { staysBehind } from "../../../plan/stages/promotion-readiness.ts";
 import { firstClosedStage } from "../../../plan/waves/plan-stages.ts";
 import type { PromotionChoice, PromotionView } from "../../../render/github/promotion-view.ts";
 import type { CarriedChange, EarlierChange } from "../../../render/plan/overview/other-changes.ts";
+import { createRevertJudge, type RevertJudge, type RevertJudgePorts } from "../../revert/judge-reverts.ts";
 import { findUnreleasedChanges, type UnreleasedChanges } from "./earlier-changes.ts";
 
 /** The merged pull request on which a promotion is asked for. */
@@ -22,12 +23,14 @@ interface WaitingUnit extends UnreleasedChanges {
 /** Decides what promotions would release. The status of a merge and the command both ask it, so that they agree. */
 export class PromotionScopes {
   readonly #merges: MergeHistory;
+  readonly #judge: RevertJudge;
   readonly #fleet: FleetOnMain;
   readonly #plans: ReadonlyMap<string, UnitPlan>;
   readonly #waiting = new Map<string, Promise<WaitingUnit | null>>();
 
-  constructor(merges: MergeHistory, fleet: FleetOnMain, plans: readonly UnitPlan[]) {
+  constructor(ports: RevertJudgePorts, merges: MergeHistory, fleet: FleetOnMain, plans: readonly UnitPlan[]) {
     this.#merges = merges;
+    this.#judge = createRevertJudge(ports, merges, fleet);
     this.#fleet = fleet;
     this.#plans = new Map(plans.map((plan) => [plan.unit.id, plan]));
   }
@@ -102,8 +105,9 @@ export class PromotionScopes {
       const rest = (await this.#unitsWith(change, stage)).filter((unit) => !released.includes(unit));
       const isMeant = !isOwnUnit && isSameChange(change, included[0] ?? change);
       // A direct push has an issue for each unit, and the command line takes one unit, so they are promoted one by one.
-      if (rest.length > 0 && (!isMeant || change.pullRequest !== null)) changes.push({ ...change, rest });
-      else if (!isMeant) changes.push(change);
+      if (rest.length > 0 && (!isMeant || change.pullRequest !== null))
+        changes.push(await this.#judge({ ...change, rest }));
+      else if (!isMeant) changes.push(await this.#judge(change));
     }
 
     const isRevert = changes.length > 0 && undone.some(isOwn) && !included.some(isOwn);

@@ -14,7 +14,7 @@ import {
   findDoubtfulVersion,
   findFailureOutsideRoleFiles,
 } from "./ambiguity.ts";
-import { followLayout } from "./follow-layout.ts";
+import { followLayout, withLaterMoves } from "./follow-layout.ts";
 import type { GitPorts } from "./git-ports.ts";
 import { type CommitRange, NO_FILES, type PreparedRevert, type RevertSource, readRange } from "./prepare-commit.ts";
 import {
@@ -57,7 +57,10 @@ export async function prepareUnitRevert(
   const then = source.isFirst ? NO_FILES : await ports.repository.at(source.commit);
   if (then === undefined) return refuseShallowClone(source.commit);
 
-  const restored = earlier.restored(name, then, now);
+  // A move is undone only if there is nothing else to undo.
+  const moved = await withLaterMoves(ports, unit, then, merge?.after ?? source.commit);
+  const keepsMoves = moved !== then && earlier.content(name, moved) !== earlier.content(name, now);
+  const restored = earlier.restored(name, keepsMoves ? moved : then, now);
   if (restored.kind === "by-hand") return refuseConflicts([restored]);
   if (source.isFirst) return { ...restored, from: source, isExact: true };
 

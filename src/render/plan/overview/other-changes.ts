@@ -15,6 +15,8 @@ export interface EarlierChange {
   readonly isUndone?: true;
   /** Set if the planned change only gives the unit to new nodes, so that its promotion leaves this one waiting. */
   readonly keepsWaiting?: true;
+  /** Set if its revert may start older code on newer data. */
+  readonly revertsBelowData?: true;
 }
 
 /** The earlier changes of each unit, newest first. A unit is missing if they are not known. */
@@ -96,6 +98,13 @@ export function describeRevert(carried: readonly CarriedChange[]): Phrase {
   return phrase`comment ${list(steps)} and merge the revert${steps.length > 1 ? "s" : ""}`;
 }
 
+/** Returns the judge's warning, which must follow every advice to revert these changes. */
+export function describeRevertRisk(carried: readonly CarriedChange[]): readonly Phrase[] {
+  const risky = includedChanges(carried).filter(({ revertsBelowData }) => revertsBelowData);
+  if (risky.length === 0) return [];
+  return [phrase`The revert of ${nameChanges(risky)} ${strong("may start older code on newer data")}.`];
+}
+
 export function keepsWaiting(unit: string, earlier: EarlierChanges): boolean {
   return earlier.get(unit)?.some((change) => change.keepsWaiting) === true;
 }
@@ -114,6 +123,7 @@ export function carriedWarning(units: readonly PlannedUnit[], earlier: EarlierCh
     phrase`${strong("Promoting this")} ${describeCarried(carried)}.`,
     ...describeRest(carried),
     phrase`To ship this change alone, ${describeRevert(carried)} before you promote.`,
+    ...describeRevertRisk(carried),
   ];
 }
 

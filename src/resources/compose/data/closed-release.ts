@@ -10,6 +10,7 @@ import { dataStatusOf } from "../../data/node-records.ts";
 import { type ComposeSpec, modelOf, stackServiceName } from "../compose-spec.ts";
 import { type StackOnNode, stackOnNode } from "../release/stack-state.ts";
 import { dataMounts, isAnonymousVolume } from "./moved-data.ts";
+import { whyNoRecordedImageFits } from "./replaced-images.ts";
 
 type Stack = DeclaredResource<ComposeSpec>;
 
@@ -21,7 +22,8 @@ export function startsClosed(resource: Stack, planned: readonly PlannedContainer
   if (returning || !stack.record?.services.size) return false;
 
   const mayMigrate = planned.some(({ action, to }) => action === "run" || to !== undefined);
-  return (spec.rollback_data === true && mayMigrate) || findCarried(resource, planned, stack).length > 0;
+  const canGoBack = spec.rollback_data === true && whyNoRecordedImageFits(spec, planned, stack) === null;
+  return (canGoBack && mayMigrate) || findCarried(resource, planned, stack).length > 0;
 }
 
 /** Returns the storage with a dump that a service gets together with a new image, in place of other storage. */

@@ -6,6 +6,7 @@ import type { Project } from "../project/service-inputs.ts";
 import type { Mount, ServiceModel } from "../project/stack-model.ts";
 import type { StackOnNode } from "../release/stack-state.ts";
 import { dataPolicyOf } from "./data-policy.ts";
+import { replacesRenamedImage } from "./former-services.ts";
 
 /** The images that convert their data when a newer version starts, and that an older one may then be unable to read. */
 const DATABASE_IMAGE =
@@ -25,10 +26,15 @@ export function isDatabase(image: string, mounts: readonly Mount[]): boolean {
 const SUGGESTION = "with rollback_data: true, a failed release would go back together with its data";
 
 /** Warns that a failure would return a service to its older image, although the new one may have converted its data. */
-export function describeDowngradeRisk(spec: ComposeSpec, planned: readonly PlannedContainer[]): string | undefined {
+export function describeDowngradeRisk(
+  spec: ComposeSpec,
+  planned: readonly PlannedContainer[],
+  stack: StackOnNode,
+): string | undefined {
   const { services, storage } = modelOf(spec);
   const getsImage = (name: string): boolean =>
-    planned.some((container) => container.service === name && container.from && container.to);
+    planned.some((container) => container.service === name && container.from && container.to) ||
+    services.some((service) => service.name === name && replacesRenamedImage(spec, service, stack));
   const stays = (service: ServiceModel): boolean => dataPolicyOf(spec, service).whileOpen === "stays";
 
   const unknown = services.filter(

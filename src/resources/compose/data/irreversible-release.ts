@@ -2,8 +2,8 @@ import { abbreviateList } from "../../../kit/text.ts";
 import { type Code, codePart } from "../../../model/node/release-record.ts";
 import { type ComposeSpec, modelOf, stackServiceName } from "../compose-spec.ts";
 import type { ServiceModel } from "../project/stack-model.ts";
-import type { StackOnNode } from "../release/stack-state.ts";
 import { dataPolicyOf } from "./data-policy.ts";
+import { selectFormerServices } from "./former-services.ts";
 
 /** A service that a change creates or runs again. */
 export interface ChangedService {
@@ -23,31 +23,14 @@ export function whyChangeIsIrreversible(spec: ComposeSpec, changed: readonly Cha
   return `runs the ${jobs.length === 1 ? "job" : "jobs"} ${abbreviateList(jobs)}`;
 }
 
-/** The policy follows the storage, so a service under a new name replaces the image that last had it. */
-export function replacesRenamedImage(
-  spec: ComposeSpec,
-  { name, image, storage }: ServiceModel,
-  { record, containers }: StackOnNode,
-): boolean {
-  if (record === null || record.services.has(name)) return false;
-
-  const mounted = containers.flatMap(({ service, writableMounts }) =>
-    writableMounts.map(({ source }) => ({ service, source })),
-  );
-  return [...mounted, ...record.storage]
-    .filter(({ service }) => !modelOf(spec).services.some((declared) => declared.name === service))
-    .filter(({ source }) => storage.some((own) => own.source === source))
-    .some(({ service }) => record.services.get(service)?.image !== image);
-}
-
 /** Names the services that get another image, and that may have converted data although no record lists them. */
 export function listUnrecordedChanges(spec: ComposeSpec, earlier: ComposeSpec): readonly string[] {
   if (spec.state !== "present" || earlier.state !== "present") return [];
 
-  const before = new Map(modelOf(earlier).services.map(({ name, image }) => [name, image]));
   return modelOf(spec).services.flatMap((service) => {
     const { kind, isRecorded } = dataPolicyOf(spec, service);
-    const isChanged = (before.get(service.name) ?? service.image) !== service.image;
+    const former = selectFormerServices(spec, service, modelOf(earlier).services);
+    const isChanged = former.some(({ image }) => image !== service.image);
     return isChanged && kind === "undeclared" && !isRecorded ? [service.name] : [];
   });
 }

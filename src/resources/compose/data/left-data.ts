@@ -30,12 +30,36 @@ const LEFT_STACKS: ProbeQuery = { probe: LEFT_DATA, key: "-" };
 
 export function leftDataQueries(spec: ComposeSpec): readonly ProbeQuery[] {
   const sources = lastingStorageOf(modelOf(spec)).map(({ source }) => source ?? "");
-  const fillings = sources.filter((source) => /^\P{Cc}+$/u.test(source)).map((source) => fillingQuery(spec, source));
+  const fillings = sources
+    .filter((source) => /^\P{Cc}+$/u.test(source))
+    .flatMap((source) => [fillingQuery(spec, source), ...twinQueries(spec, source)]);
   return [LEFT_STACKS, { probe: LEFT_DATA, key: spec.name }, ...fillings];
 }
 
 function fillingQuery({ name }: ComposeSpec, source: string): ProbeQuery {
   return { probe: LEFT_DATA, key: `${name} ${source}` };
+}
+
+/** Asks for the same volume or relative path of other stacks. Storage that is named otherwise has no such twin. */
+function twinQueries({ name, directory }: ComposeSpec, source: string): readonly ProbeQuery[] {
+  return [`${directory}/`, `${name}_`]
+    .filter((prefix) => source.startsWith(prefix))
+    .map((prefix) => ({ probe: LEFT_DATA, key: `${name} ~${source.slice(prefix.length - 1)}` }));
+}
+
+/** Returns the mounts that a service would have had in a stack whose containers someone has removed. */
+function listTwinMounts(
+  spec: ComposeSpec,
+  { storage }: ServiceModel,
+  { name }: LeftStack,
+  facts: NodeFacts,
+): readonly MountFact[] {
+  return storage.flatMap(({ source, target }) =>
+    twinQueries(spec, source)
+      .flatMap((query) => probeAnswerLines(query, facts))
+      .filter((line) => line.startsWith(`${name} `))
+      .map((line) => ({ source: line.slice(name.length + 1, 1000), target })),
+  );
 }
 
 /**
@@ -76,7 +100,11 @@ function listMissedMounts(
     .flatMap((service) =>
       left.services
         .filter((former) => former.name === service.name || isSameSoftware(former, service))
-        .flatMap((former) => former.mounts.filter((mount) => startsEmpty(spec, service, { former, mount }, facts)))
+        .flatMap((former) =>
+          [...former.mounts, ...listTwinMounts(spec, service, left, facts)].filter((mount) =>
+            startsEmpty(spec, service, { former, mount }, facts),
+          ),
+        )
         .map((mount) => ({ ...mount, service: service.name })),
     );
 }
@@ -89,10 +117,19 @@ function isOtherApplication(services: readonly ServiceModel[], left: LeftStack):
   return !own.some((service) => others.some((former) => isSameSoftware(former, service)));
 }
 
-/** A built image changes its name with its project. */
+/** An image that is built, or that its owner publishes, changes its name with its project. */
 function isSameSoftware(former: LeftService, service: ServiceModel): boolean {
-  const isBuilt = service.build !== null || buildHashOf(former.image) !== null;
-  return isBuilt ? former.name === service.name : repositoryName(former.image) === repositoryName(service.image);
+  const hasSameName = former.name === service.name;
+  if (service.build !== null || buildHashOf(former.image) !== null) return hasSameName;
+
+  const owner = ownerOfImage(service.image);
+  const isRenamed = hasSameName && owner !== "" && owner === ownerOfImage(former.image);
+  return isRenamed || repositoryName(former.image) === repositoryName(service.image);
+}
+
+/** Returns `ghcr.io/acme/` for `ghcr.io/acme/notes:2`, and nothing for an official image. */
+function ownerOfImage(image: string): string {
+  return image.replace(/[^/]*$/, "").replace(/^(docker\.io\/)?(library\/)?/, "");
 }
 
 function startsEmpty(

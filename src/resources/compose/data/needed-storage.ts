@@ -9,6 +9,7 @@ import { type ComposeSpec, modelOf, stackServiceName } from "../compose-spec.ts"
 import type { ServiceModel } from "../project/stack-model.ts";
 import { isStopped, type StackOnNode, stackOnNode } from "../release/stack-state.ts";
 import { findCarried } from "./closed-release.ts";
+import { formerServicesOnNode } from "./former-services.ts";
 import { dataMounts, describeSource, isAnonymousVolume, isSystemPath } from "./moved-data.ts";
 import { guardedStorage } from "./stack-data.ts";
 
@@ -106,7 +107,7 @@ export function describeLostStorage(lost: readonly NeededStorage[], { stacks }: 
   return `${causes.join("; ")}; ${way}, or give the stack start_empty: [${overrides}]`;
 }
 
-/** A renamed service inherits the records of the storage that it mounts, and with a dump also of what its own replaces. */
+/** A renamed service inherits the records of the storage that it mounts, and of what its own replaces. */
 function formerStorage(
   service: ServiceModel,
   spec: ComposeSpec,
@@ -118,8 +119,11 @@ function formerStorage(
   const hasDump = model.storage.some(({ dump }) => dump?.service === service.name);
   const isDropped = ({ source }: MountFact): boolean =>
     !isAnonymousVolume(source) && !model.storage.some((declared) => declared.source === source);
-  const isInherited = (mount: MountFact): boolean =>
-    service.storage.some((own) => own.source === mount.source || (hasDump && isDropped(mount) && overlap(own, mount)));
+  const formerNames = formerServicesOnNode(spec, service, stack).map(({ name }) => name);
+  const isInherited = (mount: MountFact & { readonly service: string }): boolean => {
+    const isReplaced = (hasDump || formerNames.includes(mount.service)) && isDropped(mount);
+    return service.storage.some((own) => own.source === mount.source || (isReplaced && overlap(own, mount)));
+  };
 
   const recorded = (stack.record?.storage ?? []).filter((storage) =>
     isNew ? isInherited(storage) : storage.service === service.name,

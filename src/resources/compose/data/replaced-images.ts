@@ -1,22 +1,37 @@
 import { formatStep } from "../../../model/next-step.ts";
-import type { ComposeSpec } from "../compose-spec.ts";
+import type { PlannedContainer } from "../../../model/node/planned-container.ts";
+import { type ComposeSpec, modelOf } from "../compose-spec.ts";
 import type { ServiceModel } from "../project/stack-model.ts";
 import type { StackOnNode } from "../release/stack-state.ts";
 import { dataPolicyOf } from "./data-policy.ts";
+import { formerServicesOnNode } from "./former-services.ts";
 
 /** Returns whether someone has started another image than the recorded one, which may have converted the service's data. */
-export function keepsReplacedImage(
-  spec: ComposeSpec,
-  service: ServiceModel,
-  { record, containers }: StackOnNode,
-): boolean {
-  const recorded = record?.services.get(service.name)?.imageId;
-  const others = containers.filter((container) => container.service === service.name && container.imageId !== recorded);
-  if (recorded === undefined || others.length === 0 || service.isJob) return false;
+export function keepsReplacedImage(spec: ComposeSpec, service: ServiceModel, stack: StackOnNode): boolean {
+  const others = formerServicesOnNode(spec, service, stack).flatMap(({ name }) =>
+    stack.containers.filter((own) => own.service === name && own.imageId !== stack.record?.services.get(name)?.imageId),
+  );
+  if (others.length === 0 || service.isJob) return false;
 
   // An interrupted change may leave a container that has never run.
   const { kind, whileOpen } = dataPolicyOf(spec, service);
   return whileOpen === "stays" || (kind !== "stateless" && others.some(({ status }) => status !== "created"));
+}
+
+/** A rollback returns to the recorded image, which is below the data of one that was started by hand. */
+export function whyNoRecordedImageFits(
+  spec: ComposeSpec,
+  planned: readonly PlannedContainer[],
+  stack: StackOnNode,
+): string | null {
+  const replaced = modelOf(spec).services.find(
+    (service) =>
+      planned.some(({ service: name, to }) => name === service.name && to !== undefined) &&
+      keepsReplacedImage(spec, service, stack),
+  );
+  return replaced
+    ? `follows an image of ${replaced.name} that was started by hand, and that may have converted its data`
+    : null;
 }
 
 export function describeReplacedImage({ name }: ComposeSpec, service: string): string {

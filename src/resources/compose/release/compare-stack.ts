@@ -20,6 +20,7 @@ import {
 } from "../data/closed-release.ts";
 import { dataPolicyOf } from "../data/data-policy.ts";
 import { describeDowngradeRisk, describeIgnoredPassword } from "../data/data-services.ts";
+import { formerServicesOnNode } from "../data/former-services.ts";
 import { describeMovedData } from "../data/moved-data.ts";
 import { describeLostStorage, isStorageLost, type NeededStorage, neededStorage } from "../data/needed-storage.ts";
 import { describeReplacedImage, keepsReplacedImage } from "../data/replaced-images.ts";
@@ -231,13 +232,15 @@ function decideAboutData(
 
   const switched = withStartFirst(spec, stack, planned, around);
   const containers = switched.map((container) => asStoppedWithEngine(container, facts));
+  const [downgraded] = listDowngrades(spec, stack, planned);
+  if (downgraded !== undefined) {
+    const text = `${downgraded.service} loses an image that was started by hand, and that may have converted the data; to keep it, declare it`;
+    return { containers, params: { data_warning: text, loses_image: true } };
+  }
   if (returning) return { containers, params: {} };
 
-  const [downgraded] = listDowngrades(spec, stack, planned);
   const warning =
-    (downgraded &&
-      `${downgraded.service} loses an image that was started by hand, and that may have converted the data; to keep it, declare it`) ??
-    describeDowngradeRisk(spec, planned) ??
+    describeDowngradeRisk(spec, planned, stack) ??
     describeIgnoredPassword(spec, planned, stack) ??
     describeUnsavedRestart(spec, planned);
   return { containers, params: { data_warning: warning } };
@@ -406,11 +409,15 @@ function listDowngrades(
 ): readonly { readonly service: string; readonly isRefused: boolean }[] {
   return modelOf(spec).services.flatMap((service) => {
     const change = planned.find((container) => container.service === service.name);
-    const getsRecordedImage = change !== undefined && isCreating(change) && change.to === undefined;
-    if (!getsRecordedImage || !keepsReplacedImage(spec, service, stack)) return [];
+    if (change === undefined || !isCreating(change) || !keepsReplacedImage(spec, service, stack)) return [];
+
+    const unchanged = formerServicesOnNode(spec, service, stack).find(({ name, image }) =>
+      name === service.name ? change.to === undefined : image === service.image,
+    );
+    if (unchanged === undefined) return [];
 
     const isRepair = !planned.some(({ reason }) => DECLARED_REASONS.has(reason));
-    return { service: service.name, isRefused: isRepair || dataPolicyOf(spec, service).isRecorded };
+    return { service: unchanged.name, isRefused: isRepair || dataPolicyOf(spec, service).isRecorded };
   });
 }
 

@@ -11,6 +11,7 @@ import type {
 } from "../../../model/node/stack-change.ts";
 import { RESTORES_DATA, TRANSFER_MS } from "../../../shell/backup/backup-operations.ts";
 import { closeStack, tryStack } from "../../../shell/compose/data/closed-release.ts";
+import { refuseImageVolumes } from "../../../shell/compose/data/image-volumes.ts";
 import { restoreStackData } from "../../../shell/compose/data/restore-data.ts";
 import { changeStack } from "../../../shell/compose/release/change-stack.ts";
 import { resumeStack, stopStack } from "../../../shell/compose/release/stop-stack.ts";
@@ -25,12 +26,15 @@ import {
 } from "../../../shell/compose/stack-operations.ts";
 import { encodeBase64Lines } from "../../../shell/text.ts";
 import type { Action, DeclaredResource, ResourceFinding } from "../../contract.ts";
+import { startsUnasked } from "../../data/first-start.ts";
 import { isRestoring } from "../../data/with-data.ts";
 import { type ComposeSpec, modelOf, placeOf, stackServiceName } from "../compose-spec.ts";
 import { closedRelease, openingOf } from "../data/closed-steps.ts";
-import { replacesRenamedImage, whyChangeIsIrreversible } from "../data/irreversible-release.ts";
+import { replacesRenamedImage } from "../data/former-services.ts";
+import { whyChangeIsIrreversible } from "../data/irreversible-release.ts";
 import { isUnshippedFile } from "../data/mounted-files.ts";
 import { neededStorage } from "../data/needed-storage.ts";
+import { whyNoRecordedImageFits } from "../data/replaced-images.ts";
 import { guardedStorage } from "../data/stack-data.ts";
 import { dependenciesOf, type ServiceModel } from "../project/stack-model.ts";
 import { reloadOf } from "../proxy/reloads.ts";
@@ -138,6 +142,10 @@ function planPreparations(
 
   const pulled = created.filter((service) => runningImageId(service, onNode) === undefined);
   if (pulled.length > 0) add("pull", pullImages({ stack: spec.name, images: imagesOf(resource, pulled) }));
+
+  if (onNode.record === null && startsUnasked(stackServiceName(spec.name), facts))
+    for (const image of new Set(pulled.map(({ service }) => service.image)))
+      add("inspect", refuseImageVolumes({ image }));
 
   const check = planSwitchCheck(spec, containers, planned, facts);
   if (check.services.length > 0 || check.reloads.length > 0) add("check", checkSwitches(check));
@@ -391,5 +399,5 @@ function whyIrreversible(
       service,
       replacesImage: change.from !== undefined || replacesRenamedImage(spec, service, onNode),
     }));
-  return whyChangeIsIrreversible(spec, started);
+  return whyChangeIsIrreversible(spec, started) ?? whyNoRecordedImageFits(spec, paramsOf(finding).containers, onNode);
 }

@@ -1,6 +1,6 @@
 # KEY...: a key is a stack, or `STACK SOURCE` for its storage. While one of them has no record, the key `-` gets the lists of all
 # recorded and removed stacks, each line after its stack's name, and without the mounts that have no data. A key does not show
-# that a stack is still declared, because a leaving role shares the reading.
+# that a stack is still declared, because a leaving role shares the reading. For `STACK ~SUFFIX`, see `rc_st_answer_twins`.
 rc_st_read_left_data() {
   local key is_starting='' stacks stack mounts volumes line
   for key; do
@@ -24,7 +24,22 @@ rc_st_read_left_data() {
   done
   for key; do
     [ "$key" != "${key#* }" ] && [ ! -f "$rc_state/stack-${key%% *}" ] || continue
-    if rc_st_has_data "${key#* }" "$volumes"; then rc_answer "$key" filled; fi
+    case ${key#* } in
+      '~'*) rc_st_answer_twins "$key" "$stacks" "$mounts" "$volumes" ;;
+      *) if rc_st_has_data "${key#* }" "$volumes"; then rc_answer "$key" filled; fi ;;
+    esac
+  done
+}
+
+# Without containers, nothing may list a stack's mounts. Answers `STACK SOURCE` for each such stack that has data where it would
+# keep this storage: a suffix such as /data follows its directory, and one such as _data its name.
+rc_st_answer_twins() {
+  local key="$1" stacks="$2" mounts="$3" volumes="$4" suffix="${1#* ?}" stack prefix
+  for stack in $stacks; do
+    ! printf '%s\n' "$mounts" | grep -q "^$stack " || continue
+    prefix=$stack
+    case $suffix in /*) prefix=$(sed -n 's/^path //p' "$rc_state/stack-$stack") ;; esac
+    if [ -n "$prefix" ] && rc_st_has_data "$prefix$suffix" "$volumes"; then rc_answer "$key" "$stack $prefix$suffix"; fi
   done
 }
 

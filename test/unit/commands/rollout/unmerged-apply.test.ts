@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { contentText } from "../../../../src/model/text-content.ts";
+import { editableText, filesOf, newMachine } from "../../../invariants/record-days/shop.ts";
 import { FleetDesk, fleetFiles } from "../../../support/commands/rollout/fleet-desk.ts";
 
 it("an unmerged apply advises the merge, and not the run that would undo it", async () => {
@@ -30,7 +31,7 @@ it.each([[["n1"]], [["n1", "n2"]]])(
   },
 );
 
-it("a rollback names the node that keeps an unmerged change", async () => {
+it("a rollback names the node that keeps an unmerged change, and the command that removes it", async () => {
   const names = ["n1", "n2"];
   const desk = new FleetDesk(names, fleetFiles(names, 1, "first\n"));
   await desk.reconcile();
@@ -38,7 +39,33 @@ it("a rollback names the node that keeps an unmerged change", async () => {
   await desk.reconcile();
   await desk.applyUnmerged(fleetFiles(names, 3, "hotfix\n"), ["n2"]);
 
-  expect((await desk.rollBack("role:web", { to: "v1" })).text).toContain("stays: what was applied unmerged on n2,");
+  const { text } = await desk.rollBack("role:web", { to: "v1" });
+  expect(text).toContain("stays: what was applied unmerged on n2,");
+  expect(text).toContain("rollcall revert role:web (once merged, removes the unmerged change from n2)");
+
+  desk.files = Object.fromEntries(
+    Object.entries(desk.files).map(([path, own]) => [path, editableText(JSON.parse(own))]),
+  );
+  await desk.mergeRevert("role:web");
+  expect(await desk.reconcile()).toMatchObject({ exit: 0 });
+  expect(contentText(desk.nodes.get("n2").files.get("/etc/site").content)).toBe("first\n");
+});
+
+it("a rollback advises no removal of an unmerged change that has migrated data", async () => {
+  const desk = new FleetDesk([], {});
+  desk.secrets = { "env:KEY": "correct-horse" };
+  for (const name of ["n1", "n2"]) desk.nodes.set(name, newMachine(name));
+  const release = (version, code) =>
+    filesOf({ code, setting: `good ${version}`, role: "shop", extras: 0 }, "image", "two nodes", version);
+  for (const version of [1, 2]) {
+    desk.merge(release(version, 1));
+    await desk.reconcile();
+  }
+  await desk.applyUnmerged(release(3, 2), ["n2"]);
+
+  const { text } = await desk.rollBack("role:shop", { to: "v1" });
+  expect(text).toContain("merge a corrected release for n2, because app of an unmerged change");
+  expect(text).not.toContain("removes the unmerged");
 });
 
 describe("a merged hotfix whose rollout has not ended", () => {

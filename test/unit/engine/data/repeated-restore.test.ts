@@ -105,11 +105,20 @@ it("a repeated restore prints the undo of the first", async () => {
   expect([fleet.orders(node), again.text]).toEqual(["saved, and later", expect.stringContaining("to undo it")]);
 });
 
-it("several backups later, latest has two readings", () => {
+it("after a backup other than its own, latest has two readings", () => {
   const snapshots = ["c", "b", "a"].map((id) => ({ id, dataId: "1", state: "complete", at: "2027-01-01T00:00:00Z" }));
   const order = { node: { name: "n1" }, snapshot: "latest", from: null, to: null };
-  const plan = (snapshot) => planVerification(order, { role: { unit }, set: {} }, { snapshots }, { snapshot });
+  const plan = (snapshot, hour = "00") =>
+    planVerification(
+      order,
+      { role: { unit }, set: {} },
+      { snapshots },
+      { snapshot },
+      new Date(`2027-01-01T${hour}:01Z`),
+    );
   expect(plan("b").isRequested).toBe(true);
+  expect(plan("c", "09").isRequested).toBe(true);
+  expect(() => plan("b", "09")).toThrow("backups have followed");
   expect(() => plan("a")).toThrow("backups have followed");
 });
 
@@ -152,4 +161,23 @@ it.each([
   const again = await fleet.desk.reconcile();
   expect([again.exit, fleet.tagOn("n1")], again.text).toEqual([exit, tag]);
   expect(again.text).not.toContain("rollcall restore");
+});
+
+it.each([
+  ["is back", false],
+  ["stays away", true],
+])("no command calls a release failed whose node lost its link and %s", async (_, isAway) => {
+  const fleet = await released("1");
+  const { desk } = fleet;
+  fleet.merge({ tag: "2" });
+  const lost = await interrupt(fleet, (own) => own.reconcile(), { operation: "close-stack" });
+  expect(lost).toMatchObject({ exit: 1, text: expect.stringContaining("result unknown") });
+  expect(lost.document.units).toContainEqual(expect.objectContaining({ unit, standing: "failed" }));
+
+  if (isAway) desk.faults = [{ node: "n1", fault: "unreachable" }];
+  const texts = [lost.text];
+  for (const command of ["board", "plan", "nodeList", "audit", "board", "reconcile"]) {
+    texts.push((await desk[command]()).text, (await desk.status(unit)).text, (await desk.log(unit)).text);
+  }
+  expect([...new Set(texts.filter((text) => /(?<!retries the )failed/i.test(text)))]).toEqual([]);
 });

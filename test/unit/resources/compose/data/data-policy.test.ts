@@ -10,7 +10,7 @@ async function started({ stack = {}, volumes = [], neighbor = "nginx:1" }) {
   const { desk } = fleet;
   const { engine } = desk.nodes.get("n1");
 
-  const release = (tag: number, keys = {}, name = "app") => {
+  const merge = (tag: number, keys = {}, name = "app") => {
     const checked = { restart: "always", healthcheck: { test: "ready" } };
     const services = {
       [name]: { ...checked, image: `app:${tag}`, volumes, ...keys },
@@ -21,6 +21,9 @@ async function started({ stack = {}, volumes = [], neighbor = "nginx:1" }) {
       ...desk.files,
       "host-roles/shop/files/shop/compose.yaml": JSON.stringify({ services, volumes: { data: {} } }),
     };
+  };
+  const release = (...change) => {
+    merge(...change);
     return desk.reconcile();
   };
   const container = () => engine.containers.findLast(({ service }) => service !== "other");
@@ -29,7 +32,7 @@ async function started({ stack = {}, volumes = [], neighbor = "nginx:1" }) {
 
   const first = await release(1);
   expect(first.exit, first.text).toBe(0);
-  return { fleet, desk, engine, release, container, tag, crash };
+  return { fleet, desk, engine, merge, release, container, tag, crash };
 }
 
 const volumes = ["data:/data"];
@@ -60,6 +63,14 @@ describe.each([
     expect([tag(), text.includes("stays: the data of compose:shop")], text).toEqual([rolledBack, warns]);
   });
 
+  it(`has image ${repaired} if image 2 was started by hand, and fails once it is declared`, async () => {
+    const { release, container, tag, crash } = await started(shape);
+    container().imageId = simulatedImageId("app:2");
+    crash();
+    const { exit, text } = await release(2);
+    expect([exit, tag()], text).toEqual([1, repaired]);
+  });
+
   it(`has image ${repaired} after an upgrade by hand and a repair, and image ${rolledBack} after a merged setting`, async () => {
     const { desk, release, container, tag } = await started(shape);
     container().imageId = simulatedImageId("app:2");
@@ -68,35 +79,63 @@ describe.each([
     await desk.apply();
     expect(tag()).toBe(repaired);
 
-    await release(1, { environment: ["A=1"] });
+    const merged = flat(await release(1, { environment: ["A=1"] }));
+    expect(merged.includes("loses an image"), merged).toBe(warns);
     expect(tag()).toBe(rolledBack);
     expect([(await release(2)).exit, tag()]).toEqual([0, 2]);
   });
 });
 
-it("a service under holds_data stays if its new image fails under a new name", async () => {
-  const { fleet, release, tag, crash } = await started({ volumes, stack: { holds_data: ["app"] } });
-  crash();
-  fleet.stack = { holds_data: ["web"] };
-  expect([(await release(2, {}, "web")).exit, tag()]).toEqual([1, 2]);
+describe("a service that gets a new name", () => {
+  it.each([[volumes], [[]]])("stays under holds_data if its new image fails, with the mounts %j", async (volumes) => {
+    const { fleet, release, tag, crash } = await started({ volumes, stack: { holds_data: ["app"] } });
+    crash();
+    fleet.stack = { holds_data: ["web"] };
+    expect([(await release(2, {}, "web")).exit, tag()]).toEqual([1, 2]);
+  });
+
+  it("keeps an image that was started by hand, and the refusal names its container", async () => {
+    const { release, container, tag } = await started({ volumes });
+    container().imageId = simulatedImageId("app:2");
+    expect([flat(await release(1, {}, "web")), tag()]).toEqual([expect.stringContaining("rm -sf app"), 2]);
+    expect((await release(2, {}, "web")).exit).toBe(0);
+  });
+
+  it("beside PostgreSQL has its data named by the plan and by the rollback", async () => {
+    const { desk, merge } = await started({ neighbor: "postgres:17" });
+    merge(2, {}, "web");
+    expect(flat(await desk.plan())).toContain("rollback would downgrade web");
+    await desk.reconcile();
+    expect(flat(await desk.rollBack("role:shop"))).toContain("stays: the data of compose:shop");
+  });
 });
 
 it.each([
-  ["0755", true],
-  ["0644", false],
-])("the rollback of a writer's file with mode %s names the data: %s", async (mode, warns) => {
-  const fleet = new ShopFleet();
-  fleet.add("n1", false);
-  for (const content of ["1", "2"]) {
-    const forge = [
-      { type: "directory", path: "/var/lib/forge", data: { written_by: ["forge.service"] } },
-      { type: "file", path: "/etc/forge", mode, content, restarts: ["forge.service"] },
-      { type: "file", path: "/etc/systemd/system/forge.service", content: "[Service]\nExecStart=/etc/forge\n" },
-      { type: "systemd_unit", name: "forge.service", state: "started" },
-    ];
-    Object.assign(fleet, { others: { forge } }).merge();
-    await fleet.desk.reconcile();
-  }
-  const answer = await fleet.desk.rollBack("role:forge");
-  expect([answer.exit, flat(answer).includes("the data of directory:/var/lib/forge")], answer.text).toEqual([0, warns]);
-});
+  ["an executable file", { mode: "0755" }, true],
+  ["a program with its version in its path", { mode: "0755", isVersioned: true }, true],
+  ["a setting", { mode: "0644" }, false],
+])(
+  "the plan and the rollback of %s of a writer name the data if it is code",
+  async (_, { mode, isVersioned }, warns) => {
+    const fleet = new ShopFleet();
+    fleet.add("n1", false);
+    for (const content of ["1", "2"]) {
+      const path = isVersioned ? `/etc/forge-${content}` : "/etc/forge";
+      const forge = [
+        { type: "directory", path: "/var/lib/forge", data: { written_by: ["forge.service"] } },
+        { type: "file", path, mode, content, ...(!isVersioned && { restarts: ["forge.service"] }) },
+        { type: "file", path: "/etc/systemd/system/forge.service", content: `[Service]\nExecStart=${path}\n` },
+        { type: "systemd_unit", name: "forge.service", state: "started" },
+      ];
+      Object.assign(fleet, { others: { forge } }).merge();
+      const plan = flat(await fleet.desk.plan());
+      expect(plan.split("would downgrade forge.service").length - 1, plan).toBe(warns && content === "2" ? 1 : 0);
+      await fleet.desk.reconcile();
+    }
+    const answer = await fleet.desk.rollBack("role:forge");
+    expect([answer.exit, flat(answer).includes("the data of directory:/var/lib/forge")], answer.text).toEqual([
+      0,
+      warns,
+    ]);
+  },
+);

@@ -54,3 +54,15 @@ it("a second stack of the same software starts beside a declared one", async () 
   const { exit, text } = await fleet.desk.reconcile().finally(() => probe.mockRestore());
   expect(exit, text).toBe(0);
 });
+
+it.each([
+  ["ghcr.io/acme/notes:1", "ghcr.io/acme/memos:1", 1],
+  ["ghcr.io/umami/umami:1", "ghcr.io/acme/memos:1", 0],
+  ["docker.io/library/redmine:1", "docker.io/library/xwiki:1", 0],
+])("beside the database of %s, a new stack with %s exits %i", async (former, image, exit) => {
+  const lines = [...DATABASE, `service app ${former}`].map((line) => `old ${line}`);
+  const probe = vi.spyOn(LEFT_DATA, "simulate").mockImplementation((_node, key) => (key === "-" ? lines : []));
+  const fleet = new MigratingFleet();
+  fleet.merge({ services: { app: { image } } });
+  expect(await fleet.desk.reconcile().finally(() => probe.mockRestore())).toMatchObject({ exit });
+});

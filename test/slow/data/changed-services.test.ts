@@ -1,0 +1,86 @@
+// Services get another image by hand, or another name. The tests depend on their order.
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { sh } from "../compose/support/docker-node.ts";
+import { REGISTRY } from "../compose/support/registry.ts";
+import { backupRole, DataFleet } from "./support/data-fleet.ts";
+
+let data: DataFleet;
+
+const onNode = (script: string) => sh(data.nodes[0], script);
+const served = () =>
+  onNode("for id in $(docker ps -q); do docker exec $id sh -c 'echo $VERSION $(cat /data/note)'; done");
+
+function release(
+  code: number,
+  { role = "notes", service = "app", tag = "1.0", mount = "data", stack = {}, keys = {} },
+) {
+  const app = {
+    image: `${REGISTRY}/app:${tag}`,
+    init: true,
+    restart: "always",
+    command: ["sleep", "6000"],
+    volumes: [`./${mount}:/data`],
+  };
+  const resources = [{ type: "compose", name: role, source: "stack", ...stack }];
+  const files = {
+    [`host-roles/${role}.yaml`]: JSON.stringify({ role, resources, rollout: { health_timeout: "2s" }, ...keys }),
+    [`host-roles/${role}/files/stack/compose.yaml`]: JSON.stringify({ services: { [service]: app } }),
+  };
+  data.commit(files, { n1: ["backup", role] });
+  return data.run(code, "reconcile");
+}
+
+beforeAll(async () => {
+  data = await DataFleet.start("data-changed-services", 1);
+  for (const tag of ["1.0", "2.0"]) await data.registry.pushApp(tag);
+  await release(0, {});
+  await onNode("echo note >/srv/notes/data/note");
+  await data.run(0, "backup", "n1");
+});
+afterAll(() => data?.stop());
+
+it("a service that is renamed together with its storage does not start empty", async () => {
+  expect(await release(1, { service: "web", mount: "web" })).toContain("data-missing");
+  expect(await served()).toBe("1.0 note");
+  await release(0, {});
+});
+
+it("an image that was started by hand outlasts the repair of its stopped container, and a restart", async () => {
+  await onNode("cd /srv/notes; sed -i s/app:1.0/app:2.0/ compose.yaml; docker compose up -d; docker compose stop");
+  await data.run(0, "apply", "n1");
+  expect(await served()).toBe("2.0 note");
+  await data.run(0, "restart", "role:notes");
+  expect(await served()).toBe("2.0 note");
+});
+
+it("it outlasts a stop of its stack", async () => {
+  await release(0, { stack: { state: "stopped" } });
+  await release(0, {});
+  expect(await served()).toBe("2.0 note");
+});
+
+it("it outlasts a new name, and a failure of the release that declares it", async () => {
+  expect(await release(1, { service: "web" })).toContain("image-replaced");
+  expect(await release(1, { tag: "2.0", keys: { health: ["test -e /etc/missing"] } })).toContain("started by hand");
+  expect(await served()).toBe("2.0 note");
+  await release(0, { tag: "2.0" });
+});
+
+it("a snapshot of the former repository is refused with both addresses", async () => {
+  const [id] = await data.snapshotFiles("n1");
+  data.commit({ "host-roles/backup.yaml": backupRole('repository: "sftp:vault:other"') });
+  await data.run(0, "reconcile");
+  await data.run(0, "backup", "n1");
+  expect(await data.run(2, "restore", "role:notes", "n1", "--snapshot", id, "--dry-run")).toMatch(
+    /at sftp:vault:other.*the earlier sftp:vault:backups/,
+  );
+});
+
+it("a renamed stack does not start on a file from git, even in a retry and without the former containers", async () => {
+  data.commit({ "host-roles/memos/files/stack/data/.gitkeep": "" });
+  await onNode("cd /srv/notes; docker compose down");
+  expect(await release(1, { role: "memos", tag: "2.0" })).toContain("data-would-move");
+  await data.run(0, "rollout", "retry", "role:memos");
+  await data.run(1, "reconcile");
+  expect(await onNode("docker ps -aq --filter name=memos")).toBe("");
+});
