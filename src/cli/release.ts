@@ -5,6 +5,7 @@ import { writeText } from "../adapters/system/streams.ts";
 import type { ReleasePorts } from "../commands/release/release-ports.ts";
 import type { CommandResult } from "../commands/result.ts";
 import { ReleaseError } from "../model/release-error.ts";
+import type { JobTrigger } from "../ports/application.ts";
 import type { FleetContext } from "./fleet.ts";
 import { repositoryName } from "./github.ts";
 import { collectOption, parseDurationOption } from "./options.ts";
@@ -21,8 +22,6 @@ interface ReleaseFlags {
 
 /** The token of a GitHub App lasts an hour. */
 const DEFAULT_TIMEOUT_MS = 45 * 60_000;
-
-const REQUEST_EVENTS: readonly string[] = ["workflow_dispatch", "repository_dispatch", "schedule"];
 
 export function addReleaseCommand(program: Command, run: ActionWrapper): void {
   program
@@ -63,7 +62,7 @@ async function openPorts(fleet: FleetContext): Promise<ReleasePorts> {
   const { memorySimulator } = await import("../adapters/memory/simulator.ts");
 
   for (const directory of [process.cwd(), fleet.directory]) trustWorkspace(directory, process.env);
-  const application = await openApplication(process.cwd(), fleet.directory, { isRequested: isRequestedJob() });
+  const application = await openApplication(process.cwd(), fleet.directory, readTrigger());
 
   // The job's own variable names the application.
   const setup = forgeFromEnvironment({ ...originalEnvironment(), GITHUB_REPOSITORY: await repositoryName(fleet) });
@@ -83,7 +82,8 @@ async function openPorts(fleet: FleetContext): Promise<ReleasePorts> {
 }
 
 /** A workflow that runs on each push may dispatch this one with its own token, which is no request. */
-function isRequestedJob(): boolean {
+function readTrigger(): JobTrigger {
   const { GITHUB_EVENT_NAME: event = "", GITHUB_ACTOR: actor } = originalEnvironment();
-  return REQUEST_EVENTS.includes(event) && actor !== "github-actions[bot]";
+  if (event === "schedule") return "schedule";
+  return event.endsWith("_dispatch") && actor !== "github-actions[bot]" ? "dispatch" : "push";
 }

@@ -21,8 +21,7 @@ export interface Application {
 interface SharedRepository {
   /** The fleet's directory in the repository, with a trailing slash. It is empty at the root. */
   readonly prefix: string;
-  /** Whether a person, a schedule or another system has started the job, so that no release can be its cause. */
-  readonly isRequested: boolean;
+  readonly trigger: JobTrigger;
   /** Yields the commit that is checked out, its first parent, and so on. */
   listCommits(): AsyncIterable<ApplicationCommit>;
 }
@@ -33,3 +32,6 @@ export interface ApplicationCommit {
   /** The repository paths that differ from its first parent. */
   readonly paths: readonly string[];
 }
+
+/** What has started a job. A dispatch comes from a person, from another system, or from a workflow with their token. */
+export type JobTrigger = "push" | "dispatch" | "schedule";

@@ -2,7 +2,7 @@ import { posix } from "node:path";
 import { cached } from "../../kit/cached.ts";
 import { withExecutableBit } from "../../model/file-content.ts";
 import { ReleaseError } from "../../model/release-error.ts";
-import type { Application, ApplicationCommit, CommitOrder } from "../../ports/application.ts";
+import type { Application, ApplicationCommit, CommitOrder, JobTrigger } from "../../ports/application.ts";
 import { gitDirectoryOf, repositoryPrefixOf, workTreeOf } from "./git-directory.ts";
 import { gitHistory } from "./git-history.ts";
 import { isAncestor, lacksHistory } from "./git-lineage.ts";
@@ -15,7 +15,7 @@ import { readOrigin } from "./remote-origin.ts";
 export async function openApplication(
   directory: string,
   fleetDirectory: string,
-  { isRequested = false } = {},
+  trigger: JobTrigger = "push",
 ): Promise<Application> {
   const root = workTreeOf(directory);
   const areTwoCheckouts =
@@ -36,7 +36,7 @@ export async function openApplication(
   const sharesRepository = fleetOrigin !== null && nameApplication(fleetOrigin.names[0]) === name;
   const fleet = {
     prefix: repositoryPrefixOf(fleetDirectory),
-    isRequested,
+    trigger,
     listCommits: () => listCommits(root, commit),
   };
 

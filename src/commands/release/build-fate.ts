@@ -1,6 +1,6 @@
 import type { Build, BuildBase } from "./build.ts";
 import type { MergedBuild } from "./build-history.ts";
-import { isSameBuild } from "./build-records.ts";
+import { isSameBuild, listBuildsOf } from "./build-records.ts";
 import type { BuildPorts } from "./release-ports.ts";
 
 /** What has become of a build on main. */
@@ -33,8 +33,9 @@ export async function findFate(
 
   // One checkout may be built again with other values, as for a new base image. The job that runs last then wins.
   // A later checkout of the same code counts only on request, because each release's merge is such a checkout.
+  const isRequested = (ports.application.fleet?.trigger ?? "push") !== "push";
   const isRebuild = ({ commit, checkout = commit }: MergedBuild): boolean =>
-    ports.application.fleet?.isRequested ? commit === build.commit : checkout === build.checkout;
+    isRequested ? commit === build.commit : checkout === build.checkout;
   const isAfterOwn = (merged: MergedBuild): boolean => own === undefined || all.indexOf(merged) < all.indexOf(own);
   const findSuccessor = ({ declared, rivals }: PartState): MergedBuild | undefined => {
     const rival = merges ? declared : (declared ?? rivals.find(({ commit }) => commit !== build.commit));
@@ -57,18 +58,30 @@ export async function findFate(
   return reverted === undefined || mayReopen ? null : { kind: "reverted", merged: reverted };
 }
 
-/** Returns why merging a build could move one of its parts backward, or null if all move forward. */
+/** Returns why merging a build could move one of its parts backward or in a circle, or null if all move forward. */
 export async function findDisorder(
   ports: BuildPorts,
   build: Build,
   main: BuildBase,
-): Promise<"diverged" | "after-revert" | null> {
+): Promise<"diverged" | "after-revert" | "after-release" | null> {
   for (const { rivals, declared, isDiverged } of await readParts(ports, build, main)) {
     const hasNewerBuild = rivals.some(({ commit }) => commit !== build.commit);
     if (hasNewerBuild || (isDiverged && main.record !== undefined)) return "diverged";
     if (rivals.length > 0 && declared === undefined) return "after-revert";
+    if (rivals.length > 0 && (await mayBeStartedByRelease(ports))) return "after-release";
   }
   return null;
+}
+
+/** The time that workflows may take from a push to the release that they dispatch for it. */
+const MAX_DISPATCH_DELAY_MS = 2 * 60 * 60_000;
+
+/** A workflow that dispatches with a person's token after each push differs from that person only by its timing. */
+async function mayBeStartedByRelease({ application, repository, clock }: BuildPorts): Promise<boolean> {
+  if (application.fleet?.trigger !== "dispatch") return false;
+
+  const isRecent = clock.now().getTime() - application.committedAt.getTime() < MAX_DISPATCH_DELAY_MS;
+  return isRecent && (await listBuildsOf(repository, application.commit)).length > 0;
 }
 
 interface PartState {

@@ -60,12 +60,6 @@ export class BuildHistory {
     return (await this.#readPart(build, part, build.mergedIn)) === (await this.#readPart(build, part, head));
   }
 
-  /** Returns whether a role declares a value, which no build needs to have set. */
-  async hasValue(role: string, head: string, name: string): Promise<boolean> {
-    const files = await this.#ports.repository.at(head);
-    return files !== undefined && readValue(files, { role, stack: null }, name) !== undefined;
-  }
-
   async #readPart({ role, copied }: MergedBuild, part: string, commit: string): Promise<string | undefined> {
     const files = await this.#ports.repository.at(commit);
     const { stack, name } = parsePart(part);

@@ -16,7 +16,7 @@ export interface BuildIdentity extends Pick<ApplicationCommit, "commit" | "title
   readonly fleetCommits: readonly string[];
 }
 
-const COMPOSE_FILE = /compose[^/]*\.ya?ml$/;
+const COMPOSE_FILE = /compose([._-][^/]*)?\.ya?ml$/;
 
 /**
  * Returns the newest commit that changed the application. In the fleet's own repository, each release and each revert

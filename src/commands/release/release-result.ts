@@ -90,6 +90,11 @@ const ENDINGS = {
     "it may have the fault of a build that was rolled back, and contains no reviewed correction",
     REVIEW,
   ],
+  "after-release": [
+    "needs-person",
+    "it rebuilds code that is released, and was dispatched so soon after a release that its merge may have started this job",
+    "merge the pull request if you want this rebuild. If a workflow dispatches this one after each push, give it a paths filter",
+  ],
   "after-revert": ["needs-person", "another build of its commit was reverted or edited", REVIEW],
   "unused-value": [
     "needs-person",

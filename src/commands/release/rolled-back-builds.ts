@@ -5,7 +5,7 @@ import { lastRollbackOf } from "../../plan/unattended/needs-person.ts";
 import type { Application } from "../../ports/application.ts";
 import type { Build } from "./build.ts";
 import type { BuildHistory, MergedBuild } from "./build-history.ts";
-import { type BuildRecord, parsePart, readBuildRecords } from "./build-records.ts";
+import { type BuildRecord, parsePart } from "./build-records.ts";
 import type { BuildPorts } from "./release-ports.ts";
 
 /** The rollbacks that had happened when a build was proposed. */
@@ -70,7 +70,7 @@ export async function listRolledBackParts(fleet: FleetState, parts: readonly str
   return found;
 }
 
-/** Pairs a role's released parts with these names. A name that the role lacks may stand for any of its parts. */
+/** Pairs a role's released parts with these names. A name that it never released may stand for any of its parts. */
 async function matchParts(
   { builds, head }: FleetState,
   role: string,
@@ -80,8 +80,7 @@ async function matchParts(
   const pairs: { part: string; name: string }[] = [];
   for (const name of names) {
     const same = released.filter((part) => parsePart(part).name === name);
-    const isKnown = same.length > 0 || (await builds.hasValue(role, head, name));
-    pairs.push(...(isKnown ? same : released).map((part) => ({ part, name })));
+    pairs.push(...(same.length > 0 ? same : released).map((part) => ({ part, name })));
   }
   return pairs;
 }
@@ -93,16 +92,13 @@ export function isProposedAfter(build: BuildRecord, { role, times }: RolledBackP
 
 /** Returns whether a build may have a fault for which some role was rolled back. */
 export async function mayRepeatFault(ports: BuildPorts, fleet: FleetState, build: Build): Promise<boolean> {
-  const faults = await listRolledBackParts(fleet, build.parts);
-  if (faults.length === 0) return false;
+  for (const fault of await listRolledBackParts(fleet, build.parts)) {
+    if (!(await isSuspect(ports, build.commit, fault))) continue;
 
-  const records = (await readBuildRecords(ports.repository, fleet.head)).values();
-  const roles = new Set([build, ...faults, ...records].map(({ role }) => role));
-  const merged = await Promise.all([...roles].map((role) => fleet.builds.list(role, fleet.head)));
-
-  for (const fault of faults)
-    if ((await isSuspect(ports, build.commit, fault)) && !(await containsFix(ports, build, fault, merged.flat())))
-      return true;
+    // A third role may run another service of the repository, so its builds say nothing about this fault.
+    const merged = await Promise.all([fault.role, build.role].map((role) => fleet.builds.list(role, fleet.head)));
+    if (!(await containsFix(ports, build, fault, merged.flat()))) return true;
+  }
   return false;
 }
 

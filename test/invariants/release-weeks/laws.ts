@@ -28,6 +28,8 @@ interface Fault {
   /** Counts the rollbacks of all roles. */
   readonly rollback: number;
   readonly fixes: number[];
+  /** The parts that were never released to the role, and so may be other names of this one. */
+  readonly unreleased: readonly string[];
 }
 
 const zero = () => ({ TAG: 0, WEB: 0 });
@@ -92,8 +94,17 @@ export class ReleaseLaws {
   noteRollback(role: string, from: Codes, to: Codes): void {
     this.rollbacks += 1;
     Object.assign(this.roles[role], { lastRollback: this.rollbacks, isPinned: true });
+    const unreleased = PARTS.filter((name) => this.roles[role].highest[name] === 0);
     for (const part of PARTS.filter((name) => from[name] > to[name]))
-      this.#faults.push({ role, part, from: from[part], to: to[part], rollback: this.rollbacks, fixes: [] });
+      this.#faults.push({
+        role,
+        part,
+        from: from[part],
+        to: to[part],
+        rollback: this.rollbacks,
+        fixes: [],
+        unreleased,
+      });
   }
 
   /** A run reads main once, so its deployments are judged by what had happened when it began. */
@@ -140,7 +151,7 @@ export class ReleaseLaws {
     const isDoubted = (part: string) =>
       reviewed[part] < lastRollback ||
       (highest[part] >= code && declared[part] < code) ||
-      this.#faults.some((fault) => fault.part === part && mayContain(fault, code));
+      this.#faults.some((fault) => [fault.part, ...fault.unreleased].includes(part) && mayContain(fault, code));
     const isHalfOvertaken = parts.some((part) => highest[part] > code) && parts.some((part) => declared[part] < code);
     return isPinned || isHeld || isHalfOvertaken || parts.some(isDoubted);
   }

@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { closeServers } from "../../../support/github/forge-fixture.ts";
 import { ApplicationCi, COMPOSE, commitOf, MANIFEST, SHOP } from "../../../support/github/team/application-ci.ts";
 import { node } from "../../../support/github/team/shop.ts";
+import { HOUR } from "../../../support/github/team/team.ts";
 
 closeServers();
 const APPLIED = "0 applied applied";
@@ -109,6 +110,27 @@ describe("a rollback in staging", () => {
     expect([(await ci.release(7)).ending, ci.tags()]).toEqual([APPLIED, [6, 7]]);
   });
 
+  it("does not end with a build of another service whose variable has the same name", async () => {
+    const ci = await start();
+    await ci.team.land({
+      "host-roles/blog.yaml": SHOP.replaceAll("shop", "blog"),
+      "host-roles/blog/files/blog/compose.yaml": COMPOSE.replace("shop", "blog"),
+      ...node("web-01", ["api", "shop", "blog"]),
+    });
+    await ci.rollBack((await ci.release(4, STAGING)).number);
+    await ci.mergeAsPerson((await ci.release(5, { role: "blog" })).number);
+
+    expect((await ci.release(6, { role: "blog" })).ending).toBe(APPLIED);
+    expect([(await ci.release(6)).ending, ci.tags()]).toEqual([ELSEWHERE, [0, 0]]);
+  });
+
+  it("of copied files holds a value that staging declares but never released", async () => {
+    const ci = await start();
+    const tree = { "compose.yaml": COMPOSE.replace(/app:\S+/, "app:4") };
+    await ci.rollBack((await ci.release(4, { ...STAGING, set: [], tree })).number);
+    expect([(await ci.release(4)).ending, ci.tags()]).toEqual([ELSEWHERE, [0, 0]]);
+  });
+
   it("of a branch that is never merged ends with a correction on main", async () => {
     const ci = await start();
     await ci.rollBack((await ci.release(101, STAGING)).number);
@@ -128,7 +150,7 @@ describe("a rollback in staging", () => {
   it.each(["staging", "shop"])("of a variable with another name holds until a correction in %s", async (role) => {
     const ci = await start("NEXT_TAG");
     const stage = (build: number) => ci.release(build, { ...STAGING, set: [`NEXT_TAG=${build}`] });
-    await stage(2);
+    await ci.release(2, { ...STAGING, set: ["NEXT_TAG=2", "COLOR=c2"] });
     await ci.rollBack((await stage(4)).number);
     expect([(await ci.release(4)).ending, ci.tags()]).toEqual([ELSEWHERE, [2, 0]]);
     expect((await ci.release(4, color(4))).ending).toBe(APPLIED);
@@ -198,7 +220,8 @@ it("a repeated job names a hand edit, and does not blame the rollout", async () 
 
 describe("an application in the fleet's repository", () => {
   const INSIDE = { isInside: true };
-  const REQUESTED = { isInside: true, isRequested: true };
+  const REQUESTED = { isInside: true, trigger: "schedule" };
+  const DISPATCHED = { isInside: true, trigger: "dispatch" };
 
   it("is released again neither by its release's merge nor by the revert", async () => {
     const ci = await ApplicationCi.start({ ...STATELESS, "app/main.js": "1" });
@@ -207,6 +230,18 @@ describe("an application in the fleet's repository", () => {
 
     await ci.mergeAsPerson(await ci.team.openRevert(number));
     expect([(await ci.release(3, INSIDE)).ending, ci.tags()]).toEqual([REVERTED, [0, 0]]);
+  });
+
+  it("is not released again by a workflow that dispatches after each push", async () => {
+    const ci = await ApplicationCi.start({ ...STATELESS, "app/main.js": "1" });
+    expect((await ci.release(1, DISPATCHED)).ending).toBe(APPLIED);
+    expect((await ci.release(1, { ...DISPATCHED, ...color(1) })).ending).toBe(APPLIED);
+    const { ending, number } = await ci.release(2, DISPATCHED);
+    expect([ending, ci.tags()]).toEqual(["2 needs-person after-release", [1, 1]]);
+
+    await ci.mergeAsPerson(number);
+    expect([(await ci.release(3, DISPATCHED)).ending, ci.tags()]).toEqual([ending, [2, 2]]);
+    expect([(await ci.release(4, { ...DISPATCHED, age: 3 * HOUR })).ending, ci.tags()]).toEqual([APPLIED, [4, 4]]);
   });
 
   it("is built again on request, which starts no further release and undoes no revert", async () => {
@@ -244,7 +279,7 @@ describe("an application in the fleet's repository", () => {
     await ci.team.land({ "shop/compose.yaml": COMPOSE.replace("serve", "run") });
     expect((await ci.release(2, INSIDE)).ending).toBe("0 unchanged unchanged");
 
-    await ci.team.land({ "shop/main.js": "2" });
+    await ci.team.land({ "shop/composer.yaml": "version: 2" });
     expect([(await ci.release(3, INSIDE)).ending, ci.tags()]).toEqual([APPLIED, [3, 3]]);
   });
 });

@@ -2,6 +2,7 @@ import { expect } from "vitest";
 import { type ReleaseOptions, runRelease } from "../../../../src/commands/release/release.ts";
 import { releaseFailure } from "../../../../src/commands/release/release-result.ts";
 import { textContent } from "../../../../src/model/text-content.ts";
+import type { JobTrigger } from "../../../../src/ports/application.ts";
 import { PLAIN } from "../../../../src/render/text/colour.ts";
 import { type Trial, trial } from "../forge-fixture.ts";
 import { RELEASE_APP, RELEASE_PERMISSIONS } from "../release-routes.ts";
@@ -46,7 +47,9 @@ export const commitOf = (build: number): string => String(build).padEnd(40, "a")
 interface Job extends Partial<ReleaseOptions>, RunOptions {
   /** Builds the tip of the fleet's own repository. */
   readonly isInside?: boolean;
-  readonly isRequested?: boolean;
+  readonly trigger?: JobTrigger;
+  /** The age of that tip, in milliseconds. */
+  readonly age?: number;
   readonly tree?: Readonly<Record<string, string>>;
   /** What happens in each of the job's pauses, before GitHub runs the workflows that are due. */
   readonly pauses?: readonly ((() => unknown) | null)[];
@@ -90,14 +93,14 @@ export class ApplicationCi {
   }
 
   /** Runs the job of one commit, and checks that its log could be public. */
-  async release(build: number, { tree, isInside, isRequested, pauses = [], ...job }: Job = {}) {
+  async release(build: number, { tree, isInside, trigger, age = 0, pauses = [], ...job }: Job = {}) {
     const { team } = this;
     const log: string[] = [];
     const events = [...pauses];
     const ports = {
       ...team.job("push", {}),
       application: isInside
-        ? applicationInFleet(team.git, team.git.main, isRequested)
+        ? { ...applicationInFleet(team.git, team.git.main, trigger), committedAt: new Date(team.world.now - age) }
         : applicationAt(build, tree, this.parents),
       branches: team.git.branchWriter(),
       openForge: () => this.api.forge,
@@ -167,13 +170,13 @@ export class ApplicationCi {
 }
 
 /** Returns an application that is part of the fleet's repository, as a commit of main has it. */
-export function applicationInFleet(git: MemoryGit, commit: string, isRequested = false) {
+export function applicationInFleet(git: MemoryGit, commit: string, trigger: JobTrigger = "push") {
   return {
     name: "acme/fleet",
     commit,
     title: "",
     committedAt: new Date(0),
-    fleet: { prefix: "", isRequested, listCommits: () => git.log(commit) },
+    fleet: { prefix: "", trigger, listCommits: () => git.log(commit) },
     async compare(first: string, second: string) {
       return ["older", "same", "newer"][Math.sign(git.depthOf(first) - git.depthOf(second)) + 1];
     },
