@@ -13,7 +13,6 @@ import { isUnhealthy } from "../../render/audit/suspects.ts";
 import { renderBoardPage } from "../../render/page/page.ts";
 import { pageView } from "../../render/page/page-view.ts";
 import { reportProblemJson } from "../json/ci.ts";
-import { findKeepOffers } from "../keep/keep-offers.ts";
 import { readMainCommits } from "../main-commits.ts";
 import { type AuditPorts, type FinishedAudit, runAudit } from "../nodes/audit.ts";
 import { WHOLE_FLEET } from "../nodes/selectors.ts";
@@ -50,14 +49,13 @@ async function reportAudit(
   audited: FinishedAudit,
 ): Promise<CommandResult> {
   const { run, clock } = ports;
-  const { view, answer, ofMain, run: context } = audited;
+  const { view, answer, ofMain, keepOffers, run: context } = audited;
   const redact = context.secrets.redactAnswer;
   // Artifacts are written first, so that the findings survive a failure to report them on GitHub.
   await run.document("audit.json", redactSecretsDeep(answer.document, redact));
   const read = await readBoard(ports);
   const fleet = "exitCode" in read ? null : read;
   if (fleet !== null) await saveBoardPage(ports, fleet, context);
-  const keepOffers = fleet === null ? new Map() : await findKeepOffers(ports.repository, fleet, view.corrective);
   const main = view.corrective.some(isUnhealthy) ? await ports.repository.main() : null;
   const suspects =
     main && fleet

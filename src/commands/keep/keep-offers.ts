@@ -1,11 +1,11 @@
-import type { DesiredState, Node } from "../../desired/desired-state.ts";
+import type { DesiredState } from "../../desired/desired-state.ts";
 import { formatCommand } from "../../model/next-step.ts";
 import { parseUnit } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { isAdoptedBy } from "../../plan/keep/adopted-drift.ts";
-import { type KeepOffer, type KeepRefusal, refuseRecordedFile } from "../../plan/keep/keep-refusals.ts";
+import { type KeepOffer, refuseRecordedFile } from "../../plan/keep/keep-refusals.ts";
 import { resourcesOn } from "../../plan/keep/kept-writes.ts";
-import { type ManualChange, manualChangeOf } from "../../plan/keep/manual-change.ts";
+import { manualChangeOf } from "../../plan/keep/manual-change.ts";
 import type { NodeFinding } from "../../plan/status/excluded-findings.ts";
 import type { Repository } from "../../ports/repository.ts";
 import { asReportedFields } from "../../simulation/from-report.ts";
@@ -33,31 +33,16 @@ export async function findKeepOffers(
       continue;
     }
 
-    const why = refuseOnNode(state, node, item, change)?.why ?? (await findWaitingChange(node.name, item));
+    const refusal = refuseRecordedFile(item, change, { login: node.user, resources: resourcesOn(state, node.name) });
+    const why = refusal?.why ?? (await findWaitingChange(node.name, item));
     offers.set(finding, why === null ? { kind: "offered", change } : { kind: "refused", why });
   }
   return offers;
 }
 
 /** Returns the commands that keep the edited files among an audit's findings. */
-export function listKeepCommands(state: DesiredState, findings: readonly NodeFinding[]): readonly string[] {
-  const nodes = new Map(state.nodes.map((node) => [node.name, node]));
-  const isKeepable = ({ node: name, unit, item }: NodeFinding): boolean => {
-    const node = nodes.get(name);
-    const change = parseUnit(unit)?.kind === "role" ? manualChangeOf(item) : null;
-    if (node === undefined || !change?.has("content")) return false;
-    return !isAdoptedBy(state, node, item) && refuseOnNode(state, node, item, change) === null;
-  };
-  return findings
-    .filter(isKeepable)
-    .map(({ node, item }) => formatCommand("keep", node, String(asReportedFields(item.declared).path)));
-}
-
-function refuseOnNode(
-  state: DesiredState,
-  node: Node,
-  item: NodeFinding["item"],
-  change: ManualChange,
-): KeepRefusal | null {
-  return refuseRecordedFile(item, change, { login: node.user, resources: resourcesOn(state, node.name) });
+export function listKeepCommands(offers: ReadonlyMap<NodeFinding, KeepOffer>): readonly string[] {
+  return [...offers]
+    .filter(([, offer]) => offer.kind === "offered" && offer.change.has("content"))
+    .map(([{ node, item }]) => formatCommand("keep", node, String(asReportedFields(item.declared).path)));
 }

@@ -14,7 +14,7 @@ import type { Paint } from "../../render/text/colour.ts";
 import { createAncestorReader } from "../earlier-commits.ts";
 import { auditJson } from "../json/checks.ts";
 import { referencedFilesJson } from "../json/referenced-files.ts";
-import { listKeepCommands } from "../keep/keep-offers.ts";
+import { findKeepOffers, listKeepCommands } from "../keep/keep-offers.ts";
 import { howToReachMainHint } from "../next-step-to-main.ts";
 import { Notifier } from "../notifier.ts";
 import type { Ports } from "../ports.ts";
@@ -67,15 +67,22 @@ export async function runAudit(
       toMain: howToReachMainHint(repositoryStatus),
     };
 
+    const keepOffers = await findKeepOffers(
+      repository,
+      { state, observedState: result.observedState },
+      result.corrective,
+    );
     const answer = {
       exitCode: auditExit(status, result),
       document: { ...auditJson(result, view.leftOut), ...referencedFilesJson(result.reports, files) },
-      text: (paint: Paint) => renderAudit(audited, view, paint, listKeepCommands(state, result.corrective)),
+      text: (paint: Paint) => renderAudit(audited, view, paint, listKeepCommands(keepOffers)),
     };
 
     const notifier = new Notifier(state.fleet, run);
     notifier.notify([auditNotification(audited, answer.exitCode, run)]);
-    return notifier.withDeliveryResult(await report({ view: audited, answer, run, ofMain: objection === null }));
+    return notifier.withDeliveryResult(
+      await report({ view: audited, answer, run, keepOffers, ofMain: objection === null }),
+    );
   });
 }
 
@@ -105,6 +112,7 @@ export interface FinishedAudit {
   readonly view: AuditResult & AuditStatus & { readonly generation: number; readonly toMain: string | null };
   readonly answer: CommandResult;
   readonly run: RunContext;
+  readonly keepOffers: Awaited<ReturnType<typeof findKeepOffers>>;
   /** True if the audit used the unmodified main branch. */
   readonly ofMain: boolean;
 }

@@ -3,6 +3,7 @@ import { declaredService } from "../../resources/declared-services.ts";
 import { resourceType } from "../../resources/index.ts";
 import { declaredPath, isDeclaredPresent, wholeFileContent } from "../../resources/paths/declared-path.ts";
 import { readUnitSettings } from "../../resources/unit-settings.ts";
+import { findClosestName } from "../schema/nearest.ts";
 import { diagnosticAtEntry, nodesByRole, type ValidationRule } from "./rule.ts";
 
 /** The settings with which one unit starts another. */
@@ -11,12 +12,23 @@ const STARTS = [
   ...["Socket.Service", "Timer.Unit", "Path.Unit", "Install.Also"],
 ];
 
+/** The targets of systemd that a boot or a login reaches. */
+const BOOT_TARGETS = [
+  "default basic sysinit multi-user graphical graphical-session timers sockets paths getty machines swap cryptsetup",
+  "network network-pre network-online nss-lookup nss-user-lookup time-set time-sync rpcbind bluetooth printer sound",
+  "local-fs local-fs-pre remote-fs remote-fs-pre",
+].flatMap((names) => names.split(" ").map((name) => `${name}.target`));
+
 /** Warns of a unit that a role starts, and that would stay down after a reboot. */
 export const checkBootStarts: ValidationRule = (draft) =>
   draft.roles.flatMap((entry) =>
     entry.value.resources.flatMap(({ index, declared }) => {
       const unit = unitOf(declared);
-      if (!unit?.isStarted || unit.enabled === true || !/\.(service|socket|timer|path)$/.test(unit.name)) return [];
+      if (!unit?.isStarted || !/\.(service|socket|timer|path)$/.test(unit.name)) return [];
+
+      const own = entry.value.resources.map((resource) => resource.declared);
+      const targets = unit.enabled === true ? listUnknownTargets(unit.name, own) : [];
+      if (unit.enabled === true && targets.length === 0) return [];
 
       const nodes = new Set(nodesByRole(draft).get(entry.stem));
       if (nodes.size === 0) return [];
@@ -29,16 +41,52 @@ export const checkBootStarts: ValidationRule = (draft) =>
         )
         .flatMap(({ value }) => value.resources.map((resource) => resource.declared).filter(isDeclaredPresent));
       const enablesPackages = [...nodes].every(({ value }) => (value.facts.os_family ?? "debian") === "debian");
-      if (startsAtBoot(unit.name, { resources, enablesPackages }, new Set())) return [];
+      const problem =
+        targets.length > 0
+          ? describeUnknownTargets(unit.name, targets, resources)
+          : describeMissingStart(unit.name, { resources, enablesPackages });
+      if (problem === null) return [];
 
-      return diagnosticAtEntry(entry, ["resources", index, "name"], {
-        code: "not-enabled",
-        severity: "warning",
-        message: `${unit.name} is started but not enabled, and nothing else starts it, so it stays down after a reboot`,
-        hint: "Write enabled: true. Its unit file then needs an [Install] section with WantedBy=.",
-      });
+      return diagnosticAtEntry(entry, ["resources", index, "name"], { code: "not-enabled", severity: "warning", ...problem });
     }),
   );
+
+/** Returns what a unit's files name under WantedBy=, unless one of those names is known to start it. */
+function listUnknownTargets(name: string, resources: readonly DeclaredResource[]): readonly string[] {
+  const wanting = resources
+    .filter((resource) => isFileOf(name, resource))
+    .map(wholeFileContent)
+    .flatMap((content) => (content && readUnitSettings(content).get("Install.WantedBy")) ?? [])
+    .flatMap((value) => value.match(/\S+/g) ?? []);
+  const isKnown = (unit: string): boolean =>
+    BOOT_TARGETS.includes(unit) || /%|\.(service|socket|device|mount|timer|path)$/.test(unit);
+  return wanting.some(isKnown) ? [] : wanting;
+}
+
+interface Problem {
+  readonly message: string;
+  readonly hint: string;
+}
+
+function describeMissingStart(name: string, declared: Declared): Problem | null {
+  if (startsAtBoot(name, declared, new Set())) return null;
+  return {
+    message: `${name} is started but not enabled, and nothing else starts it, so it stays down after a reboot`,
+    hint: "Write enabled: true. Its unit file then needs an [Install] section with WantedBy=.",
+  };
+}
+
+function describeUnknownTargets(name: string, targets: readonly string[], resources: readonly DeclaredResource[]): Problem | null {
+  const isDeclared = (target: string): boolean =>
+    resources.some((resource) => isFileOf(target, resource) || unitOf(resource)?.name === target);
+  if (targets.some(isDeclared)) return null;
+
+  const meant = findClosestName(targets[0] ?? "", BOOT_TARGETS) ?? "multi-user.target";
+  return {
+    message: `${name} is wanted only by ${targets.join(", ")}, which neither systemd nor a role starts, so it may stay down after a reboot`,
+    hint: `Write WantedBy=${meant}. If a package has that target, declare it as a systemd_unit.`,
+  };
+}
 
 /** What is declared for the nodes of one role. */
 interface Declared {

@@ -75,6 +75,8 @@ export interface AuditResult extends AuditFindings {
   readonly verdicts: readonly RecheckedDownNode[];
   /** The status of each unit after the audit, in rollout order, as the board will show it. */
   readonly units: readonly (UnitStatus & { readonly unit: string })[];
+  /** The observed state with what this audit has read. */
+  readonly observedState: ObservedState;
   readonly plans: readonly UnitPlan[];
   /** The commands that complete revocations. */
   readonly revocationSteps: Advice;
@@ -203,6 +205,7 @@ export async function audit(all: readonly NodeWork[], run: RunContext, asked: Au
     })),
     revoked,
     revocationSteps: revocationSteps(revoked, units, activeFreeze(observedState, run.clock.now())),
+    observedState: seen,
     plans: units,
     ...findings,
     atWork: all.flatMap(({ node }) => busy.get(node.name) ?? []),

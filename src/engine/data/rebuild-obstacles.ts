@@ -4,7 +4,9 @@ import { ACCOUNT_FILES, accountOf, hasLocalGroup } from "../../model/node/accoun
 import { NO_QUERIES } from "../../model/node/node-query.ts";
 import { requirementsOf } from "../../plan/drift/requirements.ts";
 import { presentStack } from "../../resources/compose/find-stack.ts";
+import type { DeclaredResource } from "../../resources/contract.ts";
 import { directoryQuery, idInDirectory } from "../../resources/directory-accounts.ts";
+import { resourceType } from "../../resources/index.ts";
 import { quoteWords } from "../../shell/text.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
@@ -104,13 +106,14 @@ async function findMissingOwners(
   return [{ cause, cure, blocked: missing.map(({ unit }) => unit) }];
 }
 
-const MAY_CREATE_ACCOUNTS = ["package", "command", "ansible_role", "user", "group"];
+function mayCreateAccounts({ spec }: DeclaredResource): boolean {
+  const { provides, hasSideEffects } = resourceType(spec.type);
+  return hasSideEffects === true || provides === "account" || provides === "group";
+}
 
 /** Lists the owners of stacks that are not on the node, unless a step before the stack may still create them. */
 function listUndeclaredOwners({ work, entries, facts }: ObservedNode): readonly Owner[] {
-  const pending = entries.filter(
-    ({ resource, finding }) => finding.verb !== "noop" && MAY_CREATE_ACCOUNTS.includes(resource.spec.type),
-  );
+  const pending = entries.filter(({ resource, finding }) => finding.verb !== "noop" && mayCreateAccounts(resource));
   if (pending.some(({ role }) => role.mode === "enforce")) return [];
 
   // Docker's package brings its group.

@@ -38,6 +38,8 @@ export interface PlannedContainer {
   /** For `reload`, the commands that run in its containers. */
   readonly validate?: string;
   readonly run?: string;
+  /** For `reload`, set if it mounts a single file. Only a restart shows it such a file that was replaced on the node. */
+  readonly may_restart?: true;
   /** Set if the node builds its new image, unless it has done so before. */
   readonly dockerfile?: string;
 }
@@ -127,7 +129,8 @@ const PAST_TENSE: Readonly<Record<PlannedContainer["action"], string>> = {
 /** Says what happens to a container without naming it, as in `1.4 → 1.5` or `restarted`. */
 function describeContainerChange(container: PlannedContainer): string {
   const what = withInterruption(describeAction(container), container);
-  const { if_replaced } = container;
+  const { if_replaced, may_restart } = container;
+  if (may_restart) return `${what} (restarted if a file that it mounts was replaced on the node)`;
   return if_replaced === undefined ? what : `${what} (if that replaces a container, ${if_replaced})`;
 }
 

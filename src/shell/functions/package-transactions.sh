@@ -189,7 +189,8 @@ rc_my_explain_unknown() {
       return
     fi
     [ -z "$rc_my_update_error" ] || break
-    rc_fail package-unknown "no source of the node offers $rc_my_package${rc_my_pin:+ in version $rc_my_pin}"
+    rc_fail package-unknown \
+      "no source of the node offers $rc_my_package${rc_my_pin:+ in version $rc_my_pin; declare a version that is offered, with hold: true if upgrades must not replace it}"
     return 1
   done
   error=$(rc_my_dpkg_error)

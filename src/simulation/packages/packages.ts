@@ -222,6 +222,7 @@ function wouldRemove(detail: string): OperationResult {
 }
 
 function unknown(name: string, version: string | null): OperationResult {
-  const what = version === null ? name : `${name} in version ${version}`;
+  const advice = "declare a version that is offered, with hold: true if upgrades must not replace it";
+  const what = version === null ? name : `${name} in version ${version}; ${advice}`;
   return { code: "package-unknown", detail: `no source of the node offers ${what}` };
 }

@@ -55,8 +55,8 @@ describe("apt package versions", () => {
     expect(outcomes(results)).toEqual(["package-unknown", "package-unknown", "package-unknown"]);
     expect(results.map(({ detail }) => detail)).toEqual([
       "no source of the node offers no-such-package",
-      "no source of the node offers demo-tool in version 9.9",
-      "no source of the node offers demo-mta in version 1.0",
+      "no source of the node offers demo-tool in version 9.9; declare a version that is offered, with hold: true if upgrades must not replace it",
+      "no source of the node offers demo-mta in version 1.0; declare a version that is offered, with hold: true if upgrades must not replace it",
     ]);
     expect(await know("demo-tool")).toEqual(["install installed 1.2 all"]);
   });

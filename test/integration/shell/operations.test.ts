@@ -151,7 +151,7 @@ UCF_FORCE_CONFFOLD=1
       });
       const operation = { do: "install-package", name: "nothing", version: "1", repair: false } as const;
       expect(await perform(shell, directory, operation, missing)).toBe(
-        "package-unknown no source of the node offers nothing in version 1",
+        "package-unknown no source of the node offers nothing in version 1; declare a version that is offered, with hold: true if upgrades must not replace it",
       );
       expect(said(directory)).toBe("nothing=1\nupdate\nnothing=1\n");
     }));

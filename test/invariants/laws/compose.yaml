@@ -1,11 +1,11 @@
 # A role with a stack whose images have the version as their tag, and whose database never changes. One service starts first,
-# and one is built and reloads its file, on a network that the stack creates.
+# and one is built and reloads its file, on a network that the stack creates. One reads a file above the stack.
 unit: role:NAME
 always:
   roster/nodes/NODE.yaml: { roles: [NAME] }
   host-roles/NAME/files/stack/compose.yaml:
     services:
-      app: { image: "app:TEXT", restart: always, env_file: .env }
+      app: { image: "app:TEXT", restart: always, env_file: [.env, ../NAME.env] }
       web: { image: "app:TEXT", restart: always, ports: ["127.0.0.1:3001:8000"], healthcheck: { test: check } }
       db: { image: "postgres:17", restart: always }
       proxy: { build: { context: image }, restart: always, volumes: ["./site:/etc/site:ro"], networks: [NAME-web] }
@@ -18,6 +18,7 @@ always:
     description: A stack.
     resources:
       - { type: file, path: /srv/NAME, content: TEXT }
+      - { type: file, path: /opt/NAME.env, content: EDITION=TEXT }
       - type: compose
         name: NAME
         path: /opt/NAME

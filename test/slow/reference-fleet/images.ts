@@ -8,13 +8,18 @@ export const CADDY = "2.11.2";
 
 const PATHS = ["PATH=/usr/local/bin:/bin", "LD_LIBRARY_PATH=/usr/local/lib"];
 
+const GIT = ["git", "git-upload-pack", "git-receive-pack"];
+
 /** Like the official image, it writes its settings at the first start, and runs as the account git. */
 const START_GITEA = `set -e
 grep -q ^git: /etc/passwd || { echo git:x:1000:1000::/data:/bin/sh >>/etc/passwd; echo git:x:1000: >>/etc/group; }
+[ -e /usr/bin/env ] || { mkdir -p /usr/bin; ln -s /bin/env /usr/bin/env; }
 if [ ! -e /data/custom/conf/app.ini ]; then
   mkdir -p /data/custom/conf
   cat >/data/custom/conf/app.ini <<END
 RUN_USER = git
+[repository]
+SCRIPT_TYPE = sh
 [server]
 DISABLE_SSH = true
 [database]
@@ -57,7 +62,7 @@ export async function pushImages(registry: Registry): Promise<void> {
   });
 
   for (const version of Object.values(GITEA))
-    await registry.pushLayer("gitea", version, await buildLayer(`gitea=${version}`, "gitea", "git"), {
+    await registry.pushLayer("gitea", version, await buildLayer(`gitea=${version}`, "gitea", ...GIT), {
       Cmd: ["sh", "-c", START_GITEA],
       Env: [...PATHS, "GITEA_WORK_DIR=/data"],
     });

@@ -73,7 +73,8 @@ export function describeJourney(id: string, options: ReferenceOptions = {}): voi
     const before = await snapshot(fleet.server);
     report = await owner.type(line.replace("203.0.113.10", fleet.server.address).replace("admin", "ops"));
     const written = compareSnapshots(before, await snapshot(fleet.server));
-    expect(written.filter((change) => !JSON.stringify(change).includes("/gitea/data"))).toEqual([]);
+    const isOfApplication = (change: string) => /\/gitea\/data|\/volumes\/\w+_db\/_data/.test(change);
+    expect(written.filter((change) => !isOfApplication(change))).toEqual([]);
 
     expect(report.match(/: imported as role:/g)).toHaveLength(7);
     await owner.type(`grep -r -e ${PASSWORDS.gitea} -e ${PASSWORDS.shop} .`, 1);

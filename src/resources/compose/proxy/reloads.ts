@@ -6,6 +6,7 @@ import type { ResourceProblem } from "../../contract.ts";
 import { resourceError } from "../../paths/path-problems.ts";
 import type { Service } from "../../service-contract.ts";
 import type { ComposeSpec } from "../compose-spec.ts";
+import { modelOf } from "../compose-spec.ts";
 import type { ContainerCommand, ServiceModel } from "../project/stack-model.ts";
 
 function commandsOf({ reload_with = {} }: ComposeSpec, name: string): (typeof reload_with)[string] | undefined {
@@ -56,7 +57,12 @@ export function withReloadCommands(spec: ComposeSpec, planned: PlannedContainer)
   if (commands === undefined) return planned;
   const textOf = (command: ContainerCommand): string => commandText(wordsOf(command));
   const { validate, run } = commands;
-  return { ...planned, ...(validate !== undefined && { validate: textOf(validate) }), run: textOf(run) };
+  if (validate === undefined) return { ...planned, run: textOf(run) };
+
+  const { services, shipped } = modelOf(spec);
+  const own = services.filter(({ name }) => name === planned.service);
+  const mountsSingleFile = filesWrittenInPlace(spec, own).some((path) => shipped.includes(path));
+  return { ...planned, validate: textOf(validate), run: textOf(run), ...(mountsSingleFile && { may_restart: true }) };
 }
 
 /** `known` has the names of all services, including those of inactive profiles. */

@@ -42,10 +42,17 @@ export function compareProject(
     ...[...project.sources].map(([path, { text }]) => [path, text] as const),
   ]);
 
+  // A stack that uses PWD gets it in its .env, which changes only the services that load that whole file.
+  const loadsDotenv = Object.values(composeMap(value.services)).some((service) =>
+    /["/]\.env"/.test(stableJson(composeMap(service).env_file ?? [])),
+  );
+  const addsPwd = !loadsDotenv && !project.variables.has("PWD") && variables.get("PWD") === directory;
+  const compared = new Map([...variables].filter(([name]) => name !== "PWD" || !addsPwd));
+
   const describeFiles = (texts: ReadonlyMap<string, string>): Description =>
     [...texts].flatMap(([path, text]) => describeFile(path, text, project));
   return differingNames(
-    [...describeProject(value, stack.profiles ?? [], variables), ...describeFiles(declared)],
+    [...describeProject(value, stack.profiles ?? [], compared), ...describeFiles(declared)],
     [...describeProject(project.value, project.profiles, project.variables), ...describeFiles(found)],
   ).concat(differingAttributes(stack, node));
 }

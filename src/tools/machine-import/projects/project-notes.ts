@@ -139,7 +139,7 @@ export function stackNotes(stack: ProposedStack, findings: StackFindings, guessa
         : "Nothing checks that % answers. Add a healthcheck to the Compose file.",
     ),
     ...note(stack.oneshots, "Listed under oneshots, because it has ended: %."),
-    ...note(stack.rewritten, "Written out in the files, because .env does not set it: %."),
+    ...note([...new Set([...stack.rewritten.values()].flat())], "Written out in the files, because .env does not set it: %."),
     ...note(guessable, "Change the password in %: it equals a name that is committed as plain text."),
   ];
 }

@@ -71,8 +71,8 @@ export interface ProposedStack {
   readonly secrets: ReadonlyMap<string, string>;
   /** The mounts that stay the node's own, by their absolute paths. */
   readonly left: ReadonlyMap<string, Uncopied>;
-  /** The variables whose references were rewritten. */
-  readonly rewritten: readonly string[];
+  /** The variables whose references were rewritten, by file. */
+  readonly rewritten: ReadonlyMap<string, readonly string[]>;
 }
 
 export function proposeStack(
@@ -158,7 +158,7 @@ export function proposeStack(
     owners: new Map(owners.filter(([, owner]) => owner !== "root:root")),
     secrets: new Map([...secretOf].map(([value, secret]) => [secret, value])),
     left,
-    rewritten: [...new Set(allSources.flatMap(({ rewritten }) => rewritten))],
+    rewritten: new Map(allSources.map(({ name, rewritten }) => [name, rewritten])),
   };
 }
 

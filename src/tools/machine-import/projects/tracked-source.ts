@@ -186,13 +186,15 @@ export function withTrackedSource(stack: ProposedStack, project: ReadProject, tr
     addsVariables: stack.addsVariables || !project.variables.has("COMPOSE_FILE"),
   };
 
+  const isUntracked = ([name]: readonly [string, unknown]): boolean => !tracked.files.has(name);
   return {
     ...withoutPublicAttributes(stack, tracked.files),
     ...listed,
     tracked,
+    rewritten: new Map([...stack.rewritten].filter(isUntracked)),
     build: [...stack.build, ...suppliedBuildsOf(project, tracked).map(({ service }) => service)],
     env: new Map([...stack.env].filter(([, value]) => typeof value !== "string" || !tracked.files.has(".env"))),
-    source: new Map([...stack.source].filter(([name]) => !tracked.files.has(name))),
+    source: new Map([...stack.source].filter(isUntracked)),
     outer: stack.outer.map((file) => ({ ...file, ...tracked.outer.get(file.path) })),
   };
 }

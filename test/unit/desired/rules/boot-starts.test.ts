@@ -80,3 +80,14 @@ it.each([
 ])("validate does not warn of a started service if %s", (_why, resources, options) => {
   expect(warnedUnits(resources, options)).toEqual([]);
 });
+
+it.each([
+  ["multiuser.target", [], ["app.service"]],
+  ["multi-user", [], ["app.service"]],
+  ["apps.target", [file("apps.target"), enabled("apps.target")], []],
+  ["typo.target default.target", [], []],
+  ["postgresql.service", [], []],
+])("an enabled unit with WantedBy=%s gets a warning only if nothing is known to start that", (target, other, expected) => {
+  const content = `[Service]\\nExecStart=/bin/app\\n[Install]\\nWantedBy=${target}\\n`;
+  expect(warnedUnits([file("app.service", content), enabled("app.service")], { other })).toEqual(expected);
+});

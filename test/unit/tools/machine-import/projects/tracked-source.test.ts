@@ -57,7 +57,15 @@ it("a tracked .env keeps its values, and an untracked env_file becomes a templat
   expect(plain).not.toContain("hunter2");
 });
 
-const WITH_PWD = { "compose.yaml": composeFile("environment: [DIR=$PWD]") };
+it("a project that uses PWD keeps its tracked source", async () => {
+  const files = { "compose.yaml": composeFile("volumes: [$PWD/data:/data]") };
+  const { stack, text } = await importWith(files, below("shop/", files));
+  expect(stack().source).toBe("/shop");
+  expect(text).not.toContain("Written out");
+});
+
+/** With PWD in its .env, the takeover would recreate this service. */
+const WITH_PWD = { "compose.yaml": composeFile("environment: [DIR=$PWD]\nenv_file: .env"), ".env": "A=1\n" };
 
 it.each([
   ["/shop differs from the node in compose.yaml", below("shop/", { ...FILES, "compose.yaml": composeFile() })],
