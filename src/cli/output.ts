@@ -15,10 +15,10 @@ export type ActionWrapper = <Given extends unknown[]>(
 ) => (...given: Given) => Promise<void>;
 
 /** Prints a command's result as JSON or text, and sets the exit code without exiting. */
-export function printResult(result: CommandResult, json: boolean, isVerbose = false): void {
+export function printResult(result: CommandResult, json: boolean, detail: Pick<Paint, "isVerbose" | "isBrief"> = {}): void {
   process.exitCode = result.exitCode;
   if (json) process.stdout.write(`${jsonOf(result)}\n`);
-  else writeText(process.stdout, result.text({ ...terminalPaint(process.stdout), isVerbose }));
+  else writeText(process.stdout, result.text({ ...terminalPaint(process.stdout), ...detail }));
   if (!json && result.aside !== undefined) writeText(process.stderr, result.aside(terminalPaint(process.stderr)));
 }
 
@@ -55,8 +55,17 @@ function jsonOf({ document }: CommandResult): string {
 export function terminalPaint(stream: NodeJS.WriteStream): Paint {
   const { FORCE_COLOR, NO_COLOR, TERM } = process.env;
   const wanted = FORCE_COLOR === undefined ? stream.isTTY && TERM !== "dumb" : FORCE_COLOR !== "0";
-  if (NO_COLOR || !wanted) return PLAIN;
+  const width = widthOf(stream);
+  if (NO_COLOR || !wanted) return { ...PLAIN, width };
   const colours = pc.createColors(true);
   const { bold, dim, red, green, yellow, cyan } = colours;
-  return { bold, dim, red, green, yellow, cyan };
+  return { bold, dim, red, green, yellow, cyan, width };
+}
+
+const MIN_WIDTH = 40;
+
+/** `COLUMNS` also sets the width of a pipe. A terminal of unknown size reports no columns. */
+function widthOf(stream: NodeJS.WriteStream): number | undefined {
+  const columns = Number.parseInt(process.env.COLUMNS ?? "", 10) || stream.columns;
+  return columns > 0 ? Math.max(columns, MIN_WIDTH) : undefined;
 }

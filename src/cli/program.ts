@@ -51,7 +51,8 @@ export async function runProgram(argv: readonly string[], version: string): Prom
       const options = command.optsWithGlobals<GlobalOptions>();
       const { findFleetContext } = await import("./fleet.ts");
       const fleet = findFleetContext(resolve(options.C), command);
-      printResult(await addMigrationAdvice(await verb(fleet, ...given), command, fleet), options.json, options.verbose);
+      const detail = { isVerbose: options.verbose, isBrief: !options.verbose && command.parent?.name() !== "ci" };
+      printResult(await addMigrationAdvice(await verb(fleet, ...given), command, fleet), options.json, detail);
       const note = await fleet.unpushedNote();
       if (note !== null) process.stderr.write(`note: ${note}\n`);
     };
@@ -104,7 +105,7 @@ export function commandLine(version: string, run: ActionWrapper): Command {
     .version(version)
     .option("-C <dir>", "where to look for the fleet repository, upwards as git does", ".")
     .option("--json", "one JSON document on stdout", false)
-    .option("--verbose", "also show why canaries were chosen, and other detail", false)
+    .option("--verbose", "show every item, wave and reason, in place of a summary", false)
     .configureHelp(FULL_HELP)
     .exitOverride()
     .configureOutput({ writeErr: () => {} });

@@ -26,7 +26,7 @@ export async function refuseCopiedFleet(
       {
         ...recommendCommand("fleet identity", "--new"),
         before: "for a copy with nodes of its own: ",
-        after: `; for a repository that was renamed, or a home that names an SSH alias: set home to ${remote} in roster/fleet.yaml, by pull request`,
+        after: `; for a repository that was renamed, or a home that names an SSH alias: set home to ${remote} in roster/fleet.yaml, and merge that`,
       },
     ],
   };

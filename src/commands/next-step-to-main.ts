@@ -4,14 +4,28 @@ import { formatCommand } from "../model/next-step.ts";
 import type { RepositoryStatus } from "../ports/repository.ts";
 
 /** Returns the next command towards getting this checkout's changes onto main, or null if it already matches main. */
-export function howToReachMainHint({ dirty, merged, mainBranch, unpushed, behind }: RepositoryStatus): string | null {
+export function howToReachMainHint(status: RepositoryStatus): string | null {
+  const { dirty, merged, mainBranch, unpushed, behind, byHand } = status;
   // `rollcall plan` checks that the changes can be merged, and then suggests how.
   if (dirty.length > 0) return formatCommand("plan");
   if (unpushed) return mainBranch === null ? "git push -u origin HEAD" : "git push";
   if (merged) return behind ? "git pull" : null;
   const [, remote, main] = /^(origin\/)?(.+)$/.exec(mainBranch ?? "main") ?? [];
   const merge = `git switch ${main} && git merge -`;
-  return remote === undefined ? merge : `open a pull request, or: ${merge} && git push`;
+  if (remote === undefined) return merge;
+  if (byHand?.isOnMain) return "git pull --rebase && git push";
+  return `${byHand === undefined ? "open a pull request, or: " : ""}${merge} && git push`;
+}
+
+export function hasRemoteMain({ mainBranch }: RepositoryStatus): boolean {
+  return mainBranch?.startsWith("origin/") ?? false;
+}
+
+/** Returns the commands that apply a new commit of this checkout, or none if it has to be merged first. */
+export function deployCommands(status: RepositoryStatus): readonly string[] {
+  const { byHand, merged, unpushed, behind } = status;
+  if (!byHand?.isOnMain || behind !== null || !(merged || unpushed)) return [];
+  return [...(hasRemoteMain(status) ? ["git push"] : []), formatCommand("reconcile")];
 }
 
 /** Returns the git command that commits the changed files, or null if there are none. */

@@ -88,4 +88,6 @@ export interface RepositoryStatus {
   readonly behind: string | null;
   /** True if only a `git push` is needed to get HEAD onto the remote's main branch. */
   readonly unpushed: boolean;
+  /** Set if no workflow on GitHub applies the merges, so that people push and reconcile themselves. */
+  readonly byHand?: { readonly isOnMain: boolean };
 }

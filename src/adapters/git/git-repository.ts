@@ -8,7 +8,7 @@ import type { Lineage, Repository, RepositoryStatus } from "../../ports/reposito
 import { type WorkingTree, workingTreeFiles } from "../files/desired-files.ts";
 import { listDeletedFiles } from "./deleted-files.ts";
 import { DesiredCommits } from "./desired-commits.ts";
-import { gitDirectoryOf } from "./git-directory.ts";
+import { workTreeOf, gitDirectoryOf } from "./git-directory.ts";
 import { fetchMainBranch, fleetFileEdits, lineageOf } from "./git-lineage.ts";
 import { listTree, readBlobs, resolveCommit } from "./git-objects.ts";
 import { gitLine, runGit, tryGit } from "./git-process.ts";
@@ -96,6 +96,16 @@ async function convertsLineEndings(root: string, path: string): Promise<boolean>
   );
 }
 
+function hasReconcileWorkflow(root: string): boolean {
+  return existsSync(join(workTreeOf(root), ".github/workflows/reconcile.yml"));
+}
+
+/** It serves only advice, so it reads a file instead of starting git. */
+function isOnBranch(root: string, branch: string | null): boolean {
+  const head = readFileSync(join(gitDirectoryOf(root) ?? "", "HEAD"), "utf8").trim();
+  return head === `ref: refs/heads/${branch?.replace(/^origin\//, "")}`;
+}
+
 function inGit(directory: string): boolean {
   return gitDirectoryOf(directory) !== null;
 }
@@ -136,6 +146,7 @@ async function readStatus(
     merged,
     behind,
     unpushed,
+    ...(!hasReconcileWorkflow(root) && { byHand: { isOnMain: isOnBranch(root, mainBranch) } }),
     listUnstaged: once(() => new Set(listUnstagedFiles(root))),
     get dirty() {
       return dirty();

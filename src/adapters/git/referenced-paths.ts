@@ -81,6 +81,13 @@ export function listTrackedFiles(root: string, commit?: string): readonly string
   return listPaths(root, words);
 }
 
+/** Lists the repository paths of the files with one of these names that git neither tracks nor ignores. */
+export function listUntrackedFiles(root: string, names: readonly string[]): readonly string[] {
+  const options = ["-z", "--full-name", "--others", "--exclude-standard"];
+  const patterns = names.map((name) => `:(top,glob)**/${name}`);
+  return listPaths(root, ["-c", "core.fsmonitor=false", "ls-files", ...options, "--", ...patterns]);
+}
+
 /** Lists the tracked files that differ from the index, by their paths from the fleet's directory. */
 export function listUnstagedFiles(root: string): readonly string[] {
   return listPaths(root, ["-c", "core.fsmonitor=false", "ls-files", "-z", "--modified", "--", ":/"]);

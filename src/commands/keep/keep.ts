@@ -243,7 +243,7 @@ function refuseKeep(item: DriftItem, { code, why }: KeepRefusal): CommandResult 
   const hint: Advice =
     code === "keep-waiting"
       ? withLead("finish or revert that change first: ", [{ do: "show-status", unit: unitOfItem(item) }])
-      : withLead(`change ${unitOfItem(item)} yourself in a pull request, or undo the edit: `, [
+      : withLead(`change ${unitOfItem(item)} in git yourself, or undo the edit: `, [
           { do: "apply", nodes: [item.host] },
         ]);
   return refused({ code, message: `${itemName(item)} on ${item.host} cannot be kept: ${why}`, hint }, EXIT.refused);

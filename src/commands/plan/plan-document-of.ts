@@ -84,6 +84,7 @@ interface PlanSources {
   readonly observed: ObservedFiles;
   readonly live: ObservedFiles;
   readonly repositoryStatus: RepositoryStatus;
+  readonly files: DesiredFiles;
 }
 
 export type PlanOrRefusal = PlanWithInputs | { readonly refusal: Refusal; readonly exitCode: number };
@@ -193,7 +194,7 @@ async function planChange(
   const unattended = base.side && judgeUnattended(base.side, { state, files: headFiles }, document, observedState);
   return {
     document: { ...document, ...(unattended && { unattended }) },
-    made: { state: answer.state, input: answer.input, observed, live, repositoryStatus },
+    made: { state: answer.state, input: answer.input, observed, live, repositoryStatus, files: headFiles },
   };
 }
 

@@ -1,3 +1,9 @@
+import type { DesiredState } from "../../desired/desired-state.ts";
+import { renderBriefPlan } from "../../render/plan/brief/brief-plan.ts";
+import { modelOf } from "../../resources/compose/compose-spec.ts";
+import { presentStack } from "../../resources/compose/find-stack.ts";
+import { declarationOf } from "../../units/index.ts";
+import { warnOfUnusedStacks } from "./unused-stacks.ts";
 import { simulateReconcile } from "../../engine/predict/simulate.ts";
 import type { PlanDocument, PlanFinding } from "../../model/document/plan-document.ts";
 import { formatAdvice, formatCommand } from "../../model/next-step.ts";
@@ -13,7 +19,7 @@ import { checkGenerationFence } from "../check-merge-fence.ts";
 import { boardJson } from "../json/board.ts";
 import { pickJsonFields } from "../json/fields.ts";
 import { reconcileJson } from "../json/runs.ts";
-import { commitCommand, howToReachMainHint } from "../next-step-to-main.ts";
+import { commitCommand, deployCommands, howToReachMainHint } from "../next-step-to-main.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
 import {
   type PlanOrRefusal,
@@ -28,14 +34,37 @@ export async function runPlan(ports: PlanPorts, request: PlanRequest, view: Plan
   const answer = await answerOf(ports, request);
   if ("refusal" in answer) return refused(answer.refusal, answer.exitCode);
   const { document, made } = answer;
-  return planResult(document, { ...view, next: made === null ? null : nextStep(made.repositoryStatus, document) });
+  if (made === null) return planResult(document, view);
+
+  const readBase = () => ports.repository.at(document.base?.commit ?? "HEAD");
+  const warnings = [...document.warnings, ...(await warnOfUnusedStacks(made.files, readBase))];
+  const next = nextStep(made.repositoryStatus, document);
+  return planResult({ ...document, warnings }, { ...view, next, unchecked: listUncheckedServices(document, made.state) });
+}
+
+/** Databases and jobs are left out, because they end if they cannot work. */
+function listUncheckedServices({ units }: PlanDocument, state: DesiredState): ReadonlySet<string> {
+  const stacks = units
+    .flatMap(({ unit }) => declarationOf(unit, state)?.resources ?? [])
+    .flatMap((resource) => presentStack(resource) ?? []);
+  return new Set(
+    stacks.flatMap((stack) =>
+      modelOf(stack)
+        .services.filter(({ hasHealthCheck, isJob, isDatabase }) => !hasHealthCheck && !isJob && !isDatabase)
+        .map(({ name }) => `compose:${stack.name}/${name}`),
+    ),
+  );
 }
 
 /** Suggests the next command towards applying the plan: commit, get it onto main, or reconcile. */
 function nextStep(repositoryStatus: RepositoryStatus, { counts, freeze, units }: PlanDocument): string | null {
   const isFrozen = freeze !== undefined && !units.some(({ unit }) => isExceptedFromFreeze(freeze, unit));
+  const commit = commitCommand(repositoryStatus);
+  const deploy = isFrozen || counts.units === 0 ? [] : deployCommands(repositoryStatus);
+  if (commit !== null) return [commit, ...deploy].join(" && ");
+  if (repositoryStatus.unpushed && deploy.length > 0) return deploy.join(" && ");
+
   return (
-    commitCommand(repositoryStatus) ??
     howToReachMainHint(repositoryStatus) ??
     (counts.units === 0 ? null : isFrozen ? formatCommand("unfreeze") : formatCommand("reconcile"))
   );
@@ -50,7 +79,7 @@ function planResult(document: PlanDocument, view: PlanView): CommandResult {
   return {
     exitCode: document.blocks.length > 0 ? EXIT.refused : EXIT.ok,
     document,
-    text: (paint) => renderPlan(document, paint, view),
+    text: (paint) => (paint.isBrief ? renderBriefPlan : renderPlan)(document, paint, view),
   };
 }
 

@@ -1,3 +1,4 @@
+import { renderBriefReconcile } from "../../render/run/brief-reconcile.ts";
 import type { RunContext } from "../../engine/node/run-context.ts";
 import { missingSecrets } from "../../engine/node/secret-values.ts";
 import { reconcile } from "../../engine/run/reconcile.ts";
@@ -16,7 +17,7 @@ import { referencedFilesJson } from "../json/referenced-files.ts";
 import { reconcileJson, shardedWaveJson } from "../json/runs.ts";
 import { openLockedRun } from "../locked-run.ts";
 import type { MergedState } from "../merged-state.ts";
-import { howToReachMainHint } from "../next-step-to-main.ts";
+import { hasRemoteMain, howToReachMainHint } from "../next-step-to-main.ts";
 import { withPhaseNotifications } from "../phase-notifications.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
 import { admitMerge } from "./admit-merge.ts";
@@ -116,6 +117,12 @@ function commandResultOf(
   // While other jobs hold the lock, a suggested command would only be refused.
   const units = left === null ? result.units : result.units.map((unit) => ({ ...unit, advice: [] }));
   const toMain = howToReachMainHint(repositoryStatus);
+  const view = { ...result, units, left, tookOver, toMain };
+  const local = {
+    uncommitted: repositoryStatus.dirty,
+    pushesDirectly: repositoryStatus.byHand !== undefined,
+    hasRemote: hasRemoteMain(repositoryStatus),
+  };
   return {
     exitCode: left === null ? reconcileExitCode(result) : EXIT.ok,
     document: {
@@ -124,6 +131,6 @@ function commandResultOf(
       left_to_jobs: shardedWaveJson(left),
       took_over: tookOver,
     },
-    text: (paint) => renderReconcile({ ...result, units, left, tookOver, toMain }, paint),
+    text: (paint) => (paint.isBrief ? renderBriefReconcile(view, local, paint) : renderReconcile(view, paint)),
   };
 }

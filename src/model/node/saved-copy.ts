@@ -36,7 +36,7 @@ export function describeCopies(copies: readonly SavedCopy[]): string {
   const saved = sorted.filter(({ copy }) => copy !== null);
   const skipped = sorted.filter(({ copy }) => copy === null);
 
-  const directory = /^.*?\/saved\/[^/]+/.exec(saved.at(-1)?.copy ?? "")?.[0];
+  const directory = saved.map(directoryOfCopy).at(-1);
   const parts = [
     ...saved.slice(0, MAX_NAMED).map((copy) => `saved ${contentName(copy)} as ${copy.copy}`),
     ...(saved.length > MAX_NAMED ? [`saved ${saved.length - MAX_NAMED} more in ${directory}`] : []),
@@ -44,6 +44,11 @@ export function describeCopies(copies: readonly SavedCopy[]): string {
     ...(skipped.length > MAX_NAMED ? [`did not save ${skipped.length - MAX_NAMED} more`] : []),
   ];
   return parts.length === 0 ? "" : `${SAVED_COPIES_MESSAGE_PREFIX}${parts.join(", ")}`;
+}
+
+/** Returns the directory with all copies of the same run. */
+export function directoryOfCopy({ copy }: SavedCopy): string {
+  return /^.*?\/saved\/[^/]+/.exec(copy ?? "")?.[0] ?? "";
 }
 
 function contentName({ path, isEdit }: SavedCopy): string {

@@ -46,13 +46,15 @@ import { formatTrustChange } from "./trust-words.ts";
 export interface PlanView {
   /** True to show changes to file content. */
   readonly diff: boolean;
+  /** The services whose Compose files declare no health check, as in `compose:shop/app`. */
+  readonly unchecked?: ReadonlySet<string>;
   /** The next command to suggest, if any. */
   readonly next?: string | null;
 }
 
 const TRIGGERS: Triggers = { start: phrase`Next run`, promote: "rollcall rollout promote UNIT" };
 
-/** Renders a plan for the terminal: its overview, and then each unit. */
+/** Renders a plan in full: its overview, and then each unit. */
 export function renderPlan(document: PlanDocument, paint: Paint, view: PlanView = { diff: false }): string {
   const { blocks, warnings } = document;
   const overview = planOverview(document, TRIGGERS);
@@ -155,7 +157,7 @@ function painted(lines: readonly string[], cell: string, colour: (text: string) 
 }
 
 /** Lists a recurring parcel's next rounds and its commands. Rounds need no review, so reviewers must see them here. */
-function scheduleLines({ unit, next, runs }: PlannedSchedule, paint: Paint): string[] {
+export function scheduleLines({ unit, next, runs }: PlannedSchedule, paint: Paint): string[] {
   return [
     `${paint.bold(unit)} · recurring`,
     ...(next.length === 0 ? [] : [`  next rounds  ${next.map((at) => formatTimestamp(at)).join(", ")}`]),
@@ -266,7 +268,7 @@ function groupLines(groups: readonly [PlannedGroup, ...PlannedGroup[]], view: Pl
     ...items.flatMap((item, index) => [
       ...painted(fitted[index] ?? [], itemKindWord(item), kindPaint(item, paint)),
       ...item.runs.flatMap((run) => runLines(run, paint)),
-      ...(view.diff ? contentOf(item, paint) : []),
+      ...(view.diff ? contentLines(item, paint).map((line) => `      ${line}`) : []),
     ]),
   ];
 }
@@ -290,13 +292,11 @@ function explanationOf({ why }: PlannedItem): string {
   return why;
 }
 
-function contentOf({ content }: PlannedItem, paint: Paint): string[] {
+export function contentLines({ content }: PlannedItem, paint: Paint): readonly string[] {
   if (content === null) return [];
-  const lines =
-    content.status === "changed"
-      ? [`${paint.dim("│")} ${paint.dim(escapeUnprintable(content.message))}`]
-      : renderContentComparison(content, paint);
-  return lines.map((line) => `      ${line}`);
+  return content.status === "changed"
+    ? [`${paint.dim("│")} ${paint.dim(escapeUnprintable(content.message))}`]
+    : renderContentComparison(content, paint);
 }
 
 function kindPaint({ kind }: PlannedItem, paint: Paint): (text: string) => string {

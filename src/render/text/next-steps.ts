@@ -22,3 +22,11 @@ export function nextLines(hint: Hint, paint: Paint): readonly string[] {
   if (advice.length === 0 || (paint.startsRun === true && isLeftToNextRun(advice))) return [];
   return [`next: ${escapeUnprintable(adviceText(advice, paint))}`];
 }
+
+/** Renders the best step after a label, and each alternative on a line of its own. */
+export function alternativeLines(hint: Hint, paint: Paint, label = "next"): readonly string[] {
+  return adviceOf(hint).map((step, index) => {
+    const text = escapeUnprintable(adviceText([step], paint));
+    return index === 0 ? paint.bold(`${label}: ${text}`) : `  or: ${text}`;
+  });
+}

@@ -10,29 +10,33 @@ export function clipToWidth(text: string, width: number): string {
 }
 
 /** Wraps text between words into lines of at most `width` code points. A longer word gets its own line. */
-export function wrapWords(text: string, width: number): readonly string[] {
+export function wrapWords(text: string, width: number, firstWidth = width): readonly string[] {
   const lines: string[] = [];
   for (const word of wordsOf(text)) {
     const last = lines.at(-1);
-    if (last !== undefined && codePointLength(last) + 1 + codePointLength(word) <= width)
+    const room = lines.length === 1 ? firstWidth : width;
+    if (last !== undefined && codePointLength(last) + 1 + codePointLength(word) <= room)
       lines[lines.length - 1] = `${last} ${word}`;
     else lines.push(word);
   }
   return lines;
 }
 
-/** Matches a shell command at the start of a message or after a colon, up to the next semicolon. */
-const COMMAND =
-  /(?:^|(?<=:) )((?:rollcall|git|gh|sh|sudo|ssh|ssh-keygen|ssh-keyscan|systemctl|journalctl) (?:"[^"]*"|'[^']*'|[^;])*;?) ?/;
+const PROGRAM = "rollcall|git|gh|sh|sudo|ssh|ssh-keygen|ssh-keyscan|systemctl|journalctl|docker|sed|echo|export|cd";
+/** After these words, the name of a program is the subject of a sentence. */
+const VERB = "cannot|can|could|will|would|does|did|has|had|is|was|never|only|keeps|tracks|and|or|checkout,";
+const COLOUR = String.raw`(?:\u001b\[\d+m)*`;
+const ARGUMENTS = String.raw`(?:"[^"]*"|'[^']*'|(?![;,] |(?<! )\. | \(| +# ).)*`;
+
+/** Matches a command up to the punctuation or comment that ends it, or else one word. */
+const WORD = new RegExp(
+  `(?<=^| )(?:(?<=^|(?::|;|[Rr]un|then|or|[Ss]ee|with|[Aa]fter|in) )${COLOUR}(?:${PROGRAM}) (?!(?:${VERB}) )${ARGUMENTS})?[^ ]*`,
+  "g",
+);
 
 /** Splits text into words. A command counts as one word, so that it stays on one line and can be pasted. */
 function wordsOf(text: string): readonly string[] {
-  const parts = text.split(COMMAND);
-  if (parts.length === 1) return text.split(" ");
-  return parts.flatMap((part, index) => {
-    if (part === "") return [];
-    return index % 2 === 1 ? [part] : part.split(" ");
-  });
+  return text.match(WORD) ?? [];
 }
 
 /** Like `columns`, but wraps the last cell at the page width. Returns the lines of each row. */

@@ -9,13 +9,17 @@ export class MemoryTree {
   readonly repository = { workingTree: async () => this.files };
   readonly editor = {
     exclusively: async (edit) => {
-      const { writes, result } = edit(this.files, "0".repeat(32));
+      const { writes, result } = edit(this.#view(this.files), "0".repeat(32));
       this.files = overlayWrites(this.files, writes);
       return { kind: "done", result };
     },
   };
 
-  constructor(files: Readonly<Record<string, string>>) {
+  readonly #view;
+
+  /** `view` selects the desired state, if the tree has other files too. */
+  constructor(files: Readonly<Record<string, string>>, view = (all) => all) {
+    this.#view = view;
     this.files = textFiles(files);
   }
 

@@ -206,9 +206,15 @@ function otherLines(unit: PlannedUnit, effects: readonly Effect[]): readonly Phr
   return [phrase`${strong("New")} ${name}${title}${items.length === 0 ? [] : phrase`: ${list(items)}`}`];
 }
 
-function itemPhrase({ resource, params, detail, content, kind, verb, reasons }: PlannedItem): Phrase {
+function itemPhrase(item: PlannedItem): Phrase {
+  const facts = itemFacts(item);
+  return facts.length === 0 ? code(item.resource) : phrase`${code(item.resource)} (${facts.join(", ")})`;
+}
+
+/** Returns what an item changes, such as its versions or its mode. */
+export function itemFacts({ params, detail, content, kind, verb, reasons }: PlannedItem): readonly string[] {
   const text = (key: string): readonly string[] => (typeof params[key] === "string" ? [params[key]] : []);
-  const facts = [
+  return [
     ...(kind === "create" ? ["new"] : []),
     [...text("from"), ...text("version").filter((version) => version !== "present")].join(" → "),
     ...(verb === "run" ? text("run") : []),
@@ -220,5 +226,4 @@ function itemPhrase({ resource, params, detail, content, kind, verb, reasons }: 
       ? []
       : [content.status === "changed" ? content.message : describeNonTextComparison(content)]),
   ].filter((fact) => fact !== "");
-  return facts.length === 0 ? code(resource) : phrase`${code(resource)} (${facts.join(", ")})`;
 }

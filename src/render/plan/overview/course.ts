@@ -106,7 +106,21 @@ export function failureSentences(
   units: readonly PlannedUnit[],
   commands: readonly PlannedCommand[],
 ): readonly Phrase[] {
-  const active = units.filter((unit) => affectedNodes(unit).length > 0 && unit.groups.length > 0);
+  const active = units.filter(isActive);
+  const outcomes = groupAlike(active, outcomeOf).map((those, _, all) => {
+    const subject = all.length === 1 ? phrase`it` : phrase`the change of ${unitNames(those.map(({ unit }) => unit))}`;
+    return phrase`If ${subject} fails, ${outcomeOf(those[0])}.`;
+  });
+  return [...checkSentences(units, commands), ...outcomes];
+}
+
+function isActive(unit: PlannedUnit): boolean {
+  return affectedNodes(unit).length > 0 && unit.groups.length > 0;
+}
+
+/** Says which drains, validators and health checks guard a change. */
+export function checkSentences(units: readonly PlannedUnit[], commands: readonly PlannedCommand[]): readonly Phrase[] {
+  const active = units.filter(isActive);
   const validators = distinct(
     commands.flatMap(({ step, text, isRoutine }) => (step === "validate" && isRoutine ? text.trim() : [])),
   );
@@ -124,15 +138,9 @@ export function failureSentences(
         ]),
   ];
 
-  const outcomes = groupAlike(active, outcomeOf).map((those, _, all) => {
-    const subject = all.length === 1 ? phrase`it` : phrase`the change of ${unitNames(those.map(({ unit }) => unit))}`;
-    return phrase`If ${subject} fails, ${outcomeOf(those[0])}.`;
-  });
-
   return [
     ...(commands.some(({ step }) => step === "drain out") ? [phrase`Each node is drained while it changes.`] : []),
     ...(checks.length === 0 ? [] : [phrase`Checked by ${joinPhrases(checks, ", and ")}.`]),
-    ...outcomes,
   ];
 }
 

@@ -23,9 +23,20 @@ export interface Danger {
 
 /** Lists the dangers of these units, most serious first. What several resources or units share is said once. */
 export function dangersOf(document: PlanDocument, units: readonly PlannedUnit[]): readonly Danger[] {
-  const effects = units.flatMap((unit) => effectsOf(unit));
-  const decisions = notableDecisions(document, units);
+  const lines = listLines(units, notableDecisions(document, units));
+  return mergeLines(lines, new Set(units.flatMap(affectedNodes)), MAX_SUBJECTS);
+}
 
+/** Lists one unit's dangers with all their subjects, for a reader who already knows the unit and its nodes. */
+export function dangersWithin(document: PlanDocument, unit: PlannedUnit): readonly Danger[] {
+  const decisions = notableDecisions(document, [unit]).filter((decision) => decision.unit === unit.unit);
+  const affected = new Set(affectedNodes(unit));
+  const lines = listLines([unit], decisions).map((line) => ({ ...line, unit: null }));
+  return mergeLines(lines, affected, Number.POSITIVE_INFINITY, () => []);
+}
+
+function listLines(units: readonly PlannedUnit[], decisions: readonly PlanDecision[]): readonly Line[] {
+  const effects = units.flatMap((unit) => effectsOf(unit));
   const byItem = groupAlike(effects, ({ unit, item }) => [unit.unit, item.resource]);
   const items = new Map(byItem.map((those) => [`${those[0].unit.unit} ${those[0].item.resource}`, those]));
   const decided = decisions.map((decision) => {
@@ -35,15 +46,12 @@ export function dangersOf(document: PlanDocument, units: readonly PlannedUnit[])
   });
 
   const isRemoval = ({ decision }: Line): boolean => decision?.code === "removes";
-  return mergeLines(
-    [
+  return [
       ...decided.filter(isRemoval),
       ...units.flatMap(unitLines),
       ...effects.flatMap(effectLines),
       ...decided.filter((line) => !isRemoval(line)),
-    ],
-    new Set(units.flatMap(affectedNodes)),
-  );
+  ];
 }
 
 /** Leaves out the decisions of other units, and those that any change of the same kind would have. */
@@ -89,6 +97,8 @@ interface Line {
   readonly why: string;
   readonly decision?: PlanDecision;
 }
+
+export const NO_ROLLBACK = "No rollback";
 
 const LABELS: Readonly<Record<DecisionCode, string>> = {
   removes: "Removes",
@@ -152,7 +162,7 @@ function unitLines({ unit, blast_radius, rollback, below_data = [] }: PlannedUni
     ...(blast_radius.reboots
       ? [{ ...line, label: "Reboots", why: "where the system asks for it after the change" }]
       : []),
-    ...(lacksRollback(rollback) ? [{ ...line, label: "No rollback", why: rollback.how.replace(/^none: /, "") }] : []),
+    ...(lacksRollback(rollback) ? [{ ...line, label: NO_ROLLBACK, why: rollback.how.replace(/^none: /, "") }] : []),
   ];
 }
 
@@ -169,7 +179,7 @@ function effectLines({ unit, item, nodes }: Effect): readonly Line[] {
   if (verb === "upgrade" && params.downgrade === true)
     lines.push({ ...line, label: "Downgrades", why: `${String(params.from)} → ${String(params.version)}` });
   if (irreversible !== undefined && kind !== "remove" && !isPurging(item) && !lacksRollback(unit.rollback))
-    lines.push({ ...line, label: "No rollback", why: verb === "run" ? "it has no undo" : `it ${irreversible}` });
+    lines.push({ ...line, label: NO_ROLLBACK, why: verb === "run" ? "it has no undo" : `it ${irreversible}` });
 
   if (item.guarded)
     lines.push({
@@ -183,7 +193,11 @@ function effectLines({ unit, item, nodes }: Effect): readonly Line[] {
 /** A danger names up to this many resources. The details list all of them. */
 const MAX_SUBJECTS = 30;
 
-function mergeLines(lines: readonly Line[], affected: ReadonlySet<string>): readonly Danger[] {
+function onAllNodes(nodes: readonly string[]): Phrase {
+  return phrase` on ${nodes.length > 3 ? `all ${nodes.length} nodes` : nodeNames(nodes)}`;
+}
+
+function mergeLines(lines: readonly Line[], affected: ReadonlySet<string>, maxSubjects: number, onAll = onAllNodes): readonly Danger[] {
   const bySubject = groupAlike(lines, ({ label, subject, why }) => [label, subject, why]).map((those) => ({
     ...those[0],
     nodes: nodesOf(those),
@@ -195,11 +209,11 @@ function mergeLines(lines: readonly Line[], affected: ReadonlySet<string>): read
     const subjects = those.flatMap(({ subject }) => (subject === null ? [] : [subject]));
     const units = those.flatMap((danger) => danger.units);
     const owner = units.length === 0 ? [] : unitNames(units);
-    const what = subjects.length === 0 ? owner : list(subjects, MAX_SUBJECTS);
+    const what = subjects.length === 0 ? owner : list(subjects, maxSubjects);
     const of = subjects.length === 0 || units.length === 0 ? [] : phrase` of ${owner}`;
 
-    const isAll = nodes.length > 3 && nodes.length === affected.size && nodes.every((node) => affected.has(node));
-    const on = nodes.length === 0 ? [] : phrase` on ${isAll ? `all ${nodes.length} nodes` : nodeNames(nodes)}`;
+    const isAll = nodes.length === affected.size && nodes.every((node) => affected.has(node));
+    const on = nodes.length === 0 ? [] : isAll ? onAll(nodes) : phrase` on ${nodeNames(nodes)}`;
     const place = phrase`${what}${of}${on}`;
     const text = why === "" ? place : place.length === 0 ? phrase`${why}` : phrase`${place}: ${why}`;
     return { label, text, decisions: those.flatMap((danger) => danger.decisions) };

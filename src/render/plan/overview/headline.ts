@@ -229,7 +229,7 @@ function unitClauses(units: readonly PlannedUnit[]): readonly Clause[] {
 }
 
 /** Returns the verb for a unit that arrives or leaves as a whole, and null for one that changes. */
-function unitVerb(unit: PlannedUnit): string | null {
+export function unitVerb(unit: PlannedUnit): string | null {
   const isUpgrade = unit.groups.some(({ items }) => items.some(({ verb }) => verb === "upgrade"));
   if (unit.kind === "parcel" && isUpgrade && isNewUnit(unit)) return null;
   if (unit.kind === "parcel") return isNewUnit(unit) ? "applies" : "rolls back";

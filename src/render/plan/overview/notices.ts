@@ -12,7 +12,7 @@ export interface Notice {
 
 /** Lists notes, conflicts, and the nodes and units that are left out. What several units share is said once. */
 export function noticesOf(units: readonly PlannedUnit[]): readonly Notice[] {
-  const all = units.flatMap((unit) => factsOf(unit).map((fact) => ({ ...fact, unit: unit.unit })));
+  const all = units.flatMap((unit) => unitFacts(unit).map((fact) => ({ ...fact, unit: unit.unit })));
   return groupAlike(all, ({ label, text }) => [label, text]).map((those) => {
     const nodes = nodesOf(those);
     const on = nodes.length === 0 ? [] : phrase` on ${nodeNames(nodes)}`;
@@ -26,7 +26,7 @@ interface Fact {
   readonly nodes: readonly string[];
 }
 
-function factsOf(unit: PlannedUnit): readonly Fact[] {
+export function unitFacts(unit: PlannedUnit): readonly Fact[] {
   const { next, notes, routine, conflicts } = unit;
   // The decisions of a stopped unit already name its state and its nodes.
   const isDecided = next.kind === "stopped" || next.kind === "no-node";

@@ -112,6 +112,8 @@ export class FleetDesk {
   commitOf = (count: number): string => String(count).padStart(40, "c");
   /** Whether commands find the stack `shop` outside its role. Set it before the first one. */
   isReferenced = false;
+  /** How the answers are printed. */
+  paint = PLAIN;
   nowMs = Date.parse("2026-11-30T10:00:00Z");
   readonly #clock = { now: () => new Date(this.nowMs) };
   #commits = 1;
@@ -297,7 +299,7 @@ export class FleetDesk {
 
   /** Runs `revert`, and merges what it has written. */
   async mergeRevert(what: string): Promise<Answer> {
-    const tree = new MemoryTree(this.files);
+    const tree = new MemoryTree(this.files, () => parsedOnce(this.files, this.isReferenced));
     const answer = await this.#answer(runRevert({ ...this.#doors(), editor: tree.editor }, { what, generation: null }));
     expect(answer.text, "the test has written a counter that revert cannot edit").not.toContain("edit-not-possible");
     if (answer.exit !== 0) return answer;
@@ -460,7 +462,7 @@ export class FleetDesk {
   async #answer(result: Promise<CommandResult>): Promise<Answer> {
     const { exitCode: exit, document, text } = await result;
     this.nowMs += 60_000;
-    const told = text(PLAIN);
+    const told = text(this.paint);
     const next = [...told.matchAll(/next: (rollcall .*?)(?= {2,}|$)/gm)].map(([, command = ""]) => command);
     return { exit, text: told, document: document as Answer["document"], next: [...new Set(next)] };
   }

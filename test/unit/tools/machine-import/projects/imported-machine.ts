@@ -178,6 +178,7 @@ export async function importMachine(
   const projects: readonly ReportedWorkload[] = (result.document as { workloads: ReportedWorkload[] }).workloads;
   return {
     after,
+    result,
     text,
     read,
     projects,

@@ -1,0 +1,133 @@
+import { groupBy } from "../../kit/group-by.ts";
+import { abbreviateList } from "../../kit/text.ts";
+import { isSameAdvice } from "../../model/combine-advice.ts";
+import { type Advice, RECONCILE } from "../../model/next-step.ts";
+import { OUTCOMES } from "../../model/node/node-outcome.ts";
+import { parseUnit } from "../../model/unit.ts";
+import { describePackageList } from "../../plan/stages/package-list.ts";
+import { labelStatus, statusColour } from "../board/status-labels.ts";
+import type { Paint } from "../text/colour.ts";
+import { fitText } from "../text/fit-lines.ts";
+import { alternativeLines } from "../text/next-steps.ts";
+import { formatNodeNames } from "../text/node-names.ts";
+import { escapeUnprintable } from "../text/printable.ts";
+import { shortUnitName } from "../text/sentences.ts";
+import {
+  describeShardedWave,
+  nextStep,
+  outcomeWords,
+  QUIET,
+  type ReconcileView,
+  stoppedLines,
+  type UnitView,
+  warningHeaderLines,
+  withoutPrinted,
+} from "./reconcile.ts";
+import { failureLines, remarksOf, type UnitOutcome } from "./visit-lines.ts";
+
+/** What the operator's own checkout has that the run has not applied. */
+export interface LocalChanges {
+  readonly uncommitted: readonly string[];
+  /** Set if a push to main is all that a correction needs. */
+  readonly pushesDirectly: boolean;
+  readonly hasRemote: boolean;
+}
+
+/** Renders what a run has changed, what has failed and why, and what is still open. Finished units are left out. */
+export function renderBriefReconcile(view: ReconcileView, local: LocalChanges, paint: Paint): string {
+  const { units, outcomes, left, courses } = view;
+  const failed = outcomes.filter(({ outcome }) => !OUTCOMES[outcome].good);
+  const open = units.filter(({ standing }) => !QUIET.has(standing));
+  const silent = view.silent.filter((name) => !failed.some(({ node }) => node === name));
+  const next = nextStep(view);
+
+  const results = [
+    ...successLines(view, paint),
+    ...failureLines(failed, paint),
+    ...openLines(open, failed, next, paint),
+    ...[...new Set(courses.flatMap(({ waves, warnings }) => (waves.flat().length > 1 ? warnings : [])))].map(
+      (warning) => `${paint.yellow("warning")}: ${escapeUnprintable(warning)}`,
+    ),
+    ...(silent.length === 0 ? [] : [`No answer from ${formatNodeNames(silent)}.`]),
+    ...stoppedLines(view, paint),
+    ...(left === null ? [] : [describeShardedWave(left)]),
+  ];
+
+  const lines = [
+    ...warningHeaderLines(view, paint),
+    ...(results.length > 0 ? results : ["Nothing is due. To find edits on the nodes, run rollcall audit"]),
+    ...uncommittedLines(local, paint),
+    ...alternativeLines(withCorrectionFirst(next, view, local), paint),
+  ];
+  return fitText(lines, paint);
+}
+
+/** Units with the same nodes and no remarks share a line. */
+function successLines({ units, outcomes }: ReconcileView, paint: Paint): readonly string[] {
+  const visits = groupBy(outcomes, ({ unit, node }) => `${unit} ${node}`);
+  const lasting = [...visits.values()].filter((own) => own.every(({ outcome }) => OUTCOMES[outcome].good)).flat();
+
+  const results = [...groupBy(lasting, ({ unit }) => unit)].map(([unit, own]) => {
+    const nodes = [...new Set(own.map(({ node }) => node))];
+    const word = describeSuccess(units.find((view) => view.unit === unit));
+    const remarks = groupBy(
+      own.flatMap((outcome) => remarksOf(outcome).map((text) => ({ node: outcome.node, text }))),
+      ({ text }) => text,
+    );
+    const details = [...remarks].map(([text, those]) =>
+      those.length === nodes.length ? `  ${text}` : `  ${formatNodeNames(those.map(({ node }) => node))}: ${text}`,
+    );
+    return { name: shortUnitName(unit), text: [`on ${formatNodeNames(nodes)}: ${word}`, ...details].join("\n") };
+  });
+
+  return [...groupBy(results, ({ text }) => text)].map(
+    ([text, those]) => `${paint.green("✓")} ${paint.bold(those.map(({ name }) => name).join(", "))} ${text}`,
+  );
+}
+
+/** A visit may also have taken a unit off its node, or have restored an earlier version. */
+function describeSuccess(unit: UnitView | undefined): string {
+  if (unit === undefined || unit.targets === 0) return "no longer managed";
+  return unit.standing === "claimed" ? "claimed, not verified" : "done";
+}
+
+/** Describes the units that are not finished, without repeating a failure or the last line's advice. */
+function openLines(units: readonly UnitView[], failed: readonly UnitOutcome[], next: Advice, paint: Paint): readonly string[] {
+  const described = units.flatMap((view) => {
+    const { unit, standing, applied, targets, advice, packageLists = [] } = view;
+    const printed = failed.filter((own) => own.unit === unit).map((own) => `${own.node} ${outcomeWords(own)}`);
+    const detail = standing === "silent" && printed.length > 0 ? "" : withoutPrinted(view.detail, printed);
+    const steps = isSameAdvice(advice, next) ? [] : alternativeLines(advice, paint, "then");
+    if (printed.length > 0 && targets === 1 && detail === "" && steps.length === 0) return [];
+
+    const status = statusColour(standing, paint)(labelStatus(standing, view.awaitsData));
+    const count = targets > 1 ? `, applied on ${applied} of ${targets} nodes` : "";
+    const packages = standing === "staged" ? packageLists.map(describePackageList).map(escapeUnprintable) : [];
+    const text = [`${status}${count}${detail === "" ? "" : `; ${escapeUnprintable(detail)}`}`, ...packages].join("\n  ");
+    return { name: shortUnitName(unit), text, steps };
+  });
+
+  return [...groupBy(described, ({ text }) => text)].flatMap(([text, those]) => [
+    `• ${paint.bold(those.map(({ name }) => name).join(", "))}: ${text}`,
+    ...new Set(those.flatMap(({ steps }) => steps.map((line) => `  ${line}`))),
+  ]);
+}
+
+function uncommittedLines({ uncommitted }: LocalChanges, paint: Paint): readonly string[] {
+  if (uncommitted.length === 0) return [];
+  return [paint.yellow(`Not applied, because it is not committed: ${escapeUnprintable(abbreviateList(uncommitted))}`)];
+}
+
+/** Wherever the revert of a failed role would help, so does any other commit that corrects it. */
+function withCorrectionFirst(advice: Advice, { units }: ReconcileView, local: LocalChanges): Advice {
+  const [first, ...others] = advice;
+  const hasFailed = (id: string): boolean => units.some(({ unit, standing }) => unit === id && standing === "failed");
+  if (first?.do !== "revert" || parseUnit(first.unit)?.kind !== "role" || !hasFailed(first.unit)) return advice;
+
+  const way = local.hasRemote ? "commit, push" : "commit";
+  return [
+    local.pushesDirectly ? { ...RECONCILE, before: `fix it, ${way}, and run ` } : { do: "follow", text: "merge a fix" },
+    { effect: "undoes the change in git", ...first },
+    ...others.map((step) => (step.do === "retry" ? { effect: "lets the next run try again", ...step } : step)),
+  ];
+}
