@@ -69,6 +69,18 @@ export const FULL_HELP: HelpConfiguration = {
     option.defaultValue === false ? option.description : new Help().optionDescription(option),
 };
 
+/** Messages name these commands of `rollout` in the few situations that need them. */
+const RARE_ROLLOUT_COMMANDS = ["get", "nodes", "cancel", "force", "skip", "approve-canary"];
+
+const SHORT_ROLLOUT_HELP: HelpConfiguration = {
+  ...FULL_HELP,
+  formatHelp(command: Command, helper: Help): string {
+    const everyday = helper.visibleCommands(command).filter((child) => !RARE_ROLLOUT_COMMANDS.includes(child.name()));
+    const short = Object.assign(helper, { visibleCommands: () => everyday });
+    return `${Help.prototype.formatHelp.call(short, command, short)}\nMore: rollcall help rollout --all\n`;
+  },
+};
+
 /** Adds the `help` command and shortens the top-level help. Call it last, because later commands would inherit that. */
 export function addHelp(program: Command): void {
   program
@@ -77,11 +89,13 @@ export function addHelp(program: Command): void {
     .argument("[command...]", "such as plan, or node add")
     .option("--all", "list every command", false)
     .action((names: readonly string[], options: { readonly all: boolean }) => {
-      if (options.all) program.configureHelp(FULL_HELP);
-      findCommand(program, names).help();
+      const command = findCommand(program, names);
+      if (options.all) command.configureHelp(FULL_HELP);
+      command.help();
     });
 
   groupCommands(program);
+  findCommand(program, ["rollout"]).configureHelp(SHORT_ROLLOUT_HELP);
   program.configureHelp({ formatHelp: formatEverydayHelp });
 }
 

@@ -20,7 +20,7 @@ interface BoardFlags {
 export function addPlanCommands(program: Command, run: ActionWrapper): void {
   program
     .command("plan")
-    .description("show what a merge would do: units, waves and every item; contacts no node")
+    .description("show what a merge would do; contacts no node")
     .option("--base <ref>", "commit to compare with (default: main)")
     .option("--live", "read the nodes now instead of using the observed state", false)
     .option("--diff", "also show how file content would change, except secrets", false)

@@ -1,3 +1,4 @@
+import type { RepositoryStatus } from "../../ports/repository.ts";
 import type { EditOutcome, EditRequest } from "../../desired/edit/guarded-edit.ts";
 import { incrementVersions } from "../../desired/edit/increment-versions.ts";
 import { generationOf } from "../../desired/generation-fence.ts";
@@ -11,7 +12,7 @@ import { phraseText } from "../../render/plan/overview/phrase.ts";
 import { renderRevert } from "../../render/repository/revert.ts";
 import { diagnosticJson } from "../json/diagnostics.ts";
 import { pickJsonFields } from "../json/fields.ts";
-import { stageCommands } from "../next-step-to-main.ts";
+import { deployCommands, stageCommands } from "../next-step-to-main.ts";
 import type { Ports } from "../ports.ts";
 import { validationResult } from "../repository/validate.ts";
 import { type CommandResult, EXIT } from "../result.ts";
@@ -44,17 +45,28 @@ export async function writeRevert(
 
   const { now } = prepared;
   const hasRemote = (await ports.repository.remote()) !== null;
+  const deploy = hasRemote ? stepsAfterCommit(await ports.repository.status(now)) : [formatCommand("reconcile")];
   const writes = incrementVersions(now, prepared.writes);
   // With nothing to write, the edit would only increment the generation, so it is skipped.
-  if (writes.length === 0) return answerOf(unchanged(now), prepared, hasRemote);
+  if (writes.length === 0) return answerOf(unchanged(now), prepared, deploy);
 
   const guard = { generation };
   return runEdit(
     ports.editor,
     guard,
     (tree) => editIfUnchanged(tree, now, writes),
-    (outcome) => answerOf(outcome, prepared, hasRemote),
+    (outcome) => answerOf(outcome, prepared, deploy),
   );
+}
+
+/** The commands that apply the revert's commit, or null if a pull request does. */
+type DeploySteps = readonly string[] | null;
+
+function stepsAfterCommit(status: RepositoryStatus): DeploySteps {
+  if (status.byHand === undefined) return null;
+  const commands = deployCommands(status);
+  // A plan says how any other checkout reaches main.
+  return commands.length > 0 ? commands : [formatCommand("plan")];
 }
 
 function unchanged(now: DesiredFiles): EditOutcome {
@@ -73,7 +85,7 @@ function editIfUnchanged(tree: DesiredFiles, seen: DesiredFiles, writes: readonl
   };
 }
 
-function answerOf(outcome: EditOutcome, revert: PlannedRevert, hasRemote: boolean): CommandResult {
+function answerOf(outcome: EditOutcome, revert: PlannedRevert, deploy: DeploySteps): CommandResult {
   const { from, alsoDue = [], removed, staying, remarks } = revert;
   const { ok, generation, writes, diagnostics } = outcome;
   if (!ok) return validationResult(generation, diagnostics);
@@ -84,7 +96,7 @@ function answerOf(outcome: EditOutcome, revert: PlannedRevert, hasRemote: boolea
     ...remarks.map(({ text, advice }) => `${phraseText(text)} ${formatAdvice(advice)}`.trim()),
   ];
 
-  const next = changed.length === 0 ? [] : [...alsoDue, ...nextCommands(revert, changed, hasRemote)];
+  const next = changed.length === 0 ? [] : [...alsoDue, ...nextCommands(revert, changed, deploy)];
   return {
     exitCode: EXIT.ok,
     document: {
@@ -98,12 +110,10 @@ function answerOf(outcome: EditOutcome, revert: PlannedRevert, hasRemote: boolea
       notes,
       next,
     },
-    text: (paint) =>
-      [
-        ...describeAdditions(removed, staying).map(phraseText),
-        ...notes,
-        renderRevert({ generation, writes, why: from.why, next }, paint),
-      ].join("\n"),
+    text: (paint) => {
+      const told = [...describeAdditions(removed, staying).map(phraseText), ...notes];
+      return renderRevert({ generation, writes, why: from.why, notes: told, next }, paint);
+    },
   };
 }
 
@@ -119,11 +129,11 @@ function describeLostChanges({ overwritten = [], returning, rollbacks, now }: Pl
 function nextCommands(
   { from, heirs = [] }: PreparedRevert,
   changed: readonly string[],
-  hasRemote: boolean,
+  deploy: DeploySteps,
 ): readonly string[] {
   const subject = heirs.length === 0 ? from.subject : `${from.subject} in ${heirs.join(", ")}`;
   const commit = [...stageCommands(["roster", "host-roles", ...changed]), `git commit -m "revert: ${subject}"`];
-  if (!hasRemote) return [formatCommand("validate"), ...commit, formatCommand("reconcile")];
+  if (deploy !== null) return [formatCommand("validate"), ...commit, ...deploy];
   return [
     formatCommand("validate"),
     `git switch -c revert-${from.commit.slice(0, 12)}`,

@@ -1,3 +1,4 @@
+import type { BoardCell } from "../../plan/status/cell.ts";
 import type { DriftReport } from "../../model/node/drift-report.ts";
 import { type NodeOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
 import { type ReconciledUnit, summarizeUnitAfterRun, unfinishedNodes } from "../../plan/fleet/unit-after.ts";
@@ -18,6 +19,8 @@ export interface ReconcileResult {
   /** The waves and node states of each rollout that this run worked on. */
   readonly courses: readonly RolloutSummary[];
   readonly outcomes: readonly (NodeOutcome & { readonly unit: string })[];
+  /** What the board says of the visited units afterwards. */
+  readonly cells: readonly { readonly unit: string; readonly node: string; readonly state: BoardCell["state"] }[];
   /** Those of the outcomes that come from restoring a deployed version. */
   readonly repairs: readonly NodeOutcome[];
   readonly reports: readonly DriftReport[];
@@ -53,12 +56,17 @@ export function reconcileResult(
   const unobserved = visits
     .filter(({ outcome }) => !OUTCOMES[outcome.outcome].observed)
     .map(({ outcome }) => outcome.node);
+  const { units } = plans.status();
+  const visited = new Set(visits.map(({ unit }) => unit));
 
   return {
     run_id: runId,
     generation: state.fleet.generation,
     commit,
-    units: plans.status().units.map(summarizeUnitAfterRun),
+    units: units.map(summarizeUnitAfterRun),
+    cells: units
+      .filter(({ unit }) => visited.has(unit.id))
+      .flatMap(({ unit, cells }) => cells.map(({ node, state }) => ({ unit: unit.id, node, state }))),
     courses: plan.units.flatMap(({ unit, rollout }) =>
       rollout !== null && startedUnits.has(unit.id) ? [summarizeRollout(rollout)] : [],
     ),

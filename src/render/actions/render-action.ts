@@ -1,3 +1,4 @@
+import { fitText } from "../text/fit-lines.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { plural } from "../../kit/text.ts";
 import type { Advice } from "../../model/next-step.ts";
@@ -22,8 +23,9 @@ export function renderAction(view: ActionView, paint: Paint): string {
   const done = `${nodes.filter(isNodeDone).length} of ${plural(nodes.length, "node")} ${OPERATOR_ACTIONS[action].done}`;
   const isShown = nodes.some(({ node, message }) => message !== "" && view.quotedNodes?.includes(node));
 
-  const lines = [
-    paint.bold(role === null ? action : `${action} ${unitOfOwner(role)}`),
+  const isSingle = paint.isBrief === true && action === "backup" && nodes.length === 1;
+
+  const details = [
     ...(continues === null
       ? []
       : [
@@ -31,19 +33,22 @@ export function renderAction(view: ActionView, paint: Paint): string {
             `  continues the request of ${escapeUnprintable(continues.by)} from ${continues.at.slice(0, 16).replace("T", " ")} UTC`,
           ),
         ]),
-    ...waves.map((wave, index) => `  wave ${index + 1}: ${formatNodeNames(wave)}`),
+    ...(isSingle ? [] : waves).map((wave, index) => `  wave ${index + 1}: ${formatNodeNames(wave)}`),
     ...groupedLines(nodes, (node) => describeNode(node, action, isDryRun, paint)),
     ...groupedLines(leftOut, ({ reason }) => paint.yellow(`left out: ${reason}`)),
     ...(detail === "" || isShown ? [] : [paint.yellow(`  ${escapeUnprintable(detail)}`)]),
     ...(stopped === null ? [] : [paint.red(escapeUnprintable(stopped))]),
-    "",
-    isDryRun ? "dry run: no node was contacted" : done,
+  ];
+  const heading = paint.bold(role === null ? action : `${action} ${unitOfOwner(role)}`);
+  const lines = [
+    ...(isSingle ? details.map((line) => line.trimStart()) : [heading, ...details, ""]),
+    ...(isDryRun ? ["dry run: no node was contacted"] : isSingle ? [] : [done]),
     ...nextSteps(
       view.next.map((advice) => adviceText(advice, paint)),
       paint,
     ),
   ];
-  return `${lines.join("\n")}\n`;
+  return fitText(lines, paint);
 }
 
 function groupedLines<Item extends { readonly node: string }>(

@@ -1,10 +1,13 @@
+import { failureLines } from "../run/visit-lines.ts";
+import { fitText } from "../text/fit-lines.ts";
+import { shortUnitName } from "../text/sentences.ts";
 import { type Snapshot, shortSnapshotId } from "../../model/data/snapshot.ts";
 import { describeSwap, type SwapResult } from "../../model/data/swap-result.ts";
 import { type Advice, formatStep } from "../../model/next-step.ts";
 import { type NodeOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
 import { describeSnapshot } from "../../plan/data/choose-snapshot.ts";
 import type { Paint } from "../text/colour.ts";
-import { adviceText, nextSteps } from "../text/next-steps.ts";
+import { adviceText, alternativeLines, nextSteps } from "../text/next-steps.ts";
 import { escapeUnprintable } from "../text/printable.ts";
 import { formatSize } from "./render-snapshots.ts";
 
@@ -39,6 +42,8 @@ export function renderRestore(view: RestoreView, paint: Paint): string {
   const { node, from, data, visits, notes, undo, next, isDryRun } = view;
   const verified = [...new Set(visits.filter(({ outcome }) => OUTCOMES[outcome].good).map(({ unit }) => unit))];
   const failed = visits.filter(({ outcome }) => !OUTCOMES[outcome].good);
+  if (paint.isBrief) return fitText(briefLines(view, verified, failed, paint), paint);
+
   const lines = [
     paint.bold(`restore ${node}${from === null ? "" : ` from ${from}`}`),
     ...data.flatMap((restored) => [
@@ -53,6 +58,35 @@ export function renderRestore(view: RestoreView, paint: Paint): string {
     ...nextSteps(next.length === 0 ? [] : [adviceText(next, paint)], paint),
   ];
   return `${lines.join("\n")}\n`;
+}
+
+/** The cause of a failure comes first, and a role with restored data is not named a second time. */
+function briefLines(
+  view: RestoreView,
+  verified: readonly string[],
+  failed: RestoreView["visits"],
+  paint: Paint,
+): readonly string[] {
+  const { node, data, notes, undo, next, isDryRun } = view;
+  const others = verified.filter((unit) => !data.some((restored) => restored.unit === unit));
+  const done = paint.green("✓");
+
+  return [
+    ...failureLines(failed, paint),
+    ...data.flatMap((restored) => {
+      const name = paint.bold(escapeUnprintable(restored.name.replace(/^\w+:/, "")));
+      const result = isDryRun ? describePlanned(restored, view) : describeResult(restored, view, paint);
+      return [
+        `${restored.isDone ? done : "•"} ${name} on ${node}: ${result}`,
+        ...describeSwap(restored.swap).map((sentence) => `  ${escapeUnprintable(sentence)}`),
+      ];
+    }),
+    ...(others.length === 0 ? [] : [`${done} ${paint.bold(others.map(shortUnitName).join(", "))} on ${node}: installed`]),
+    ...notes.map((note) => `${paint.yellow("note")}: ${escapeUnprintable(note)}`),
+    ...(isDryRun ? ["dry run: nothing was changed"] : []),
+    ...undo.map((step) => `to undo it: ${formatStep(step)}`),
+    ...alternativeLines(next, paint),
+  ];
 }
 
 function describeSource({ snapshot }: DataView, { from }: RestoreView): string {

@@ -1,3 +1,6 @@
+import { plural } from "../../kit/text.ts";
+import { fitText } from "../text/fit-lines.ts";
+import { nextSteps } from "../text/next-steps.ts";
 import { quote } from "../../shell/text.ts";
 import type { Paint } from "../text/colour.ts";
 
@@ -12,6 +15,8 @@ const RUNNING_STACKS = [
   "rollcall secret keygen                                 # then set ROLLCALL_AGE_KEY_FILE as it says",
   `${IMPORT} --sources /   # the stacks' files stay where they are`,
 ];
+
+const MAX_NAMES = 6;
 
 /** A repository that had files before `init`. */
 interface ExistingRepository {
@@ -50,6 +55,12 @@ export function renderInit(
     `git add ${existing?.ownPaths.join(" ") ?? "-A"} && git commit -m "first machine"${existing?.hasRemote ? " && git push" : ""}`,
     "rollcall reconcile && rollcall board",
   ];
+
+  if (paint.isBrief) {
+    const names = created.length > MAX_NAMES ? plural(created.length, "file") : created.join(", ");
+    const other = importsStacks || example ? [] : [`For a server that is in use, replace node add with ${IMPORT}`];
+    return fitText([`Wrote ${names}.`, ...nextSteps(steps.map((step) => step.replace(/ +# /, "   # ")), paint), ...other], paint);
+  }
 
   const fresh = "rollcall bootstrap NAME > ../user-data.yaml";
   return [

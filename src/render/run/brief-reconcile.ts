@@ -1,3 +1,5 @@
+import type { BoardCell } from "../../plan/status/cell.ts";
+import { groupAlike } from "../plan/overview/effects.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { isSameAdvice } from "../../model/combine-advice.ts";
@@ -25,6 +27,10 @@ import {
 } from "./reconcile.ts";
 import { failureLines, remarksOf, type UnitOutcome } from "./visit-lines.ts";
 
+interface RunView extends ReconcileView {
+  readonly cells: readonly { readonly unit: string; readonly node: string; readonly state: BoardCell["state"] }[];
+}
+
 /** What the operator's own checkout has that the run has not applied. */
 export interface LocalChanges {
   readonly uncommitted: readonly string[];
@@ -34,7 +40,7 @@ export interface LocalChanges {
 }
 
 /** Renders what a run has changed, what has failed and why, and what is still open. Finished units are left out. */
-export function renderBriefReconcile(view: ReconcileView, local: LocalChanges, paint: Paint): string {
+export function renderBriefReconcile(view: RunView, local: LocalChanges, paint: Paint): string {
   const { units, outcomes, left, courses } = view;
   const failed = outcomes.filter(({ outcome }) => !OUTCOMES[outcome].good);
   const open = units.filter(({ standing }) => !QUIET.has(standing));
@@ -63,13 +69,15 @@ export function renderBriefReconcile(view: ReconcileView, local: LocalChanges, p
 }
 
 /** Units with the same nodes and no remarks share a line. */
-function successLines({ units, outcomes }: ReconcileView, paint: Paint): readonly string[] {
+function successLines({ cells, outcomes }: RunView, paint: Paint): readonly string[] {
   const visits = groupBy(outcomes, ({ unit, node }) => `${unit} ${node}`);
   const lasting = [...visits.values()].filter((own) => own.every(({ outcome }) => OUTCOMES[outcome].good)).flat();
 
-  const results = [...groupBy(lasting, ({ unit }) => unit)].map(([unit, own]) => {
+  const states = new Map(cells.map(({ unit, node, state }) => [`${unit} ${node}`, state]));
+  const wordOf = ({ unit, node }: UnitOutcome): string => SUCCESSES[states.get(`${unit} ${node}`) ?? "declined"];
+
+  const results = groupAlike(lasting, (outcome) => [outcome.unit, wordOf(outcome)]).map((own) => {
     const nodes = [...new Set(own.map(({ node }) => node))];
-    const word = describeSuccess(units.find((view) => view.unit === unit));
     const remarks = groupBy(
       own.flatMap((outcome) => remarksOf(outcome).map((text) => ({ node: outcome.node, text }))),
       ({ text }) => text,
@@ -77,7 +85,7 @@ function successLines({ units, outcomes }: ReconcileView, paint: Paint): readonl
     const details = [...remarks].map(([text, those]) =>
       those.length === nodes.length ? `  ${text}` : `  ${formatNodeNames(those.map(({ node }) => node))}: ${text}`,
     );
-    return { name: shortUnitName(unit), text: [`on ${formatNodeNames(nodes)}: ${word}`, ...details].join("\n") };
+    return { name: shortUnitName(own[0].unit), text: [`on ${formatNodeNames(nodes)}: ${wordOf(own[0])}`, ...details].join("\n") };
   });
 
   return [...groupBy(results, ({ text }) => text)].map(
@@ -86,10 +94,12 @@ function successLines({ units, outcomes }: ReconcileView, paint: Paint): readonl
 }
 
 /** A visit may also have taken a unit off its node, or have restored an earlier version. */
-function describeSuccess(unit: UnitView | undefined): string {
-  if (unit === undefined || unit.targets === 0) return "no longer managed";
-  return unit.standing === "claimed" ? "claimed, not verified" : "done";
-}
+const SUCCESSES: Readonly<Record<BoardCell["state"], string>> = {
+  applied: "applied",
+  claimed: "claimed, not verified",
+  pending: "done for now, but not as main declares",
+  declined: "no longer managed",
+};
 
 /** Describes the units that are not finished, without repeating a failure or the last line's advice. */
 function openLines(units: readonly UnitView[], failed: readonly UnitOutcome[], next: Advice, paint: Paint): readonly string[] {
@@ -100,7 +110,7 @@ function openLines(units: readonly UnitView[], failed: readonly UnitOutcome[], n
     const steps = isSameAdvice(advice, next) ? [] : alternativeLines(advice, paint, "then");
     if (printed.length > 0 && targets === 1 && detail === "" && steps.length === 0) return [];
 
-    const status = statusColour(standing, paint)(labelStatus(standing, view.awaitsData));
+    const status = statusColour(standing, paint)(labelStatus(view));
     const count = targets > 1 ? `, applied on ${applied} of ${targets} nodes` : "";
     const packages = standing === "staged" ? packageLists.map(describePackageList).map(escapeUnprintable) : [];
     const text = [`${status}${count}${detail === "" ? "" : `; ${escapeUnprintable(detail)}`}`, ...packages].join("\n  ");

@@ -27,5 +27,9 @@ const COLOUR_CODE = /\u001b\[\d+m/g;
 
 /** Returns the length of a string in code points, without its colour codes. */
 export function codePointLength(cell: string): number {
-  return /^[ -~]*$/.test(cell) ? cell.length : [...cell.replace(COLOUR_CODE, "")].length;
+  return /^[ -~]*$/.test(cell) ? cell.length : [...withoutColours(cell)].length;
+}
+
+export function withoutColours(text: string): string {
+  return text.replace(COLOUR_CODE, "");
 }

@@ -1,5 +1,5 @@
 import type { Paint } from "./colour.ts";
-import { codePointLength } from "./columns.ts";
+import { codePointLength, withoutColours } from "./columns.ts";
 import { wrapWords } from "./wrap.ts";
 
 /** Starts a line of a file, a script or a log, which is never wrapped. */
@@ -23,6 +23,12 @@ function fitLine(line: string, width: number): readonly string[] {
 
   const text = line.trimStart();
   const indent = " ".repeat(line.length - text.length);
+
+  // A wrapped comment would be pasted as a command, so it goes above the one that it explains.
+  const [, command, comment] = /^(?!next:)(.*\S) {3,}# (.*)$/.exec(withoutColours(text)) ?? [];
+  if (comment !== undefined)
+    return [...wrapWords(comment, width - indent.length - 2).map((part) => `${indent}# ${part}`), indent + command];
+
   const deeper = `${indent}  `;
   const parts = wrapWords(text, width - deeper.length, width - indent.length);
   return parts.map((part, index) => (index === 0 ? indent : deeper) + part.trim());

@@ -13,11 +13,24 @@ export interface ReportedWorkload {
   /** A stable code for why a project is left or only observed. */
   readonly reason: string | null;
   readonly detail: string;
-  readonly notes: readonly string[];
+  readonly notes: readonly WorkloadNote[];
   /** The next step, or an empty string if there is none. */
   readonly next: string;
   /** The commands that vendor and release an application from another repository. */
   readonly commands?: readonly string[];
+}
+
+/** A sentence about one project. Text alone is for what few projects have. */
+export type WorkloadNote =
+  | string
+  | {
+      readonly text: string;
+      /** The same for several projects, with `%` for their names. It is null if the note asks for no decision. */
+      readonly shared: string | null;
+    };
+
+export function noteText(note: WorkloadNote): string {
+  return typeof note === "string" ? note : note.text;
 }
 
 export interface MachineContext {

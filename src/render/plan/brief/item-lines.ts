@@ -1,7 +1,7 @@
 import { baseName, isWithin } from "../../../kit/paths.ts";
 import { abbreviateList } from "../../../kit/text.ts";
 import type { PlannedItem } from "../../../model/document/plan-document.ts";
-import { plannedContainers } from "../../../model/node/planned-container.ts";
+import { plannedContainers, untouchedServices } from "../../../model/node/planned-container.ts";
 import { restartKindOf } from "../../../plan/document/blast-radius.ts";
 import { resourceProvides } from "../../../resources/index.ts";
 import type { Paint } from "../../text/colour.ts";
@@ -58,7 +58,7 @@ function actionOf(item: PlannedItem): string | null {
   const { kind, verb, runs, params } = item;
   const isDanger = ["remove", "keep", "obstacle"].includes(kind) || params.downgrade === true;
   const isCommand = verb === "run" && runs.length > 0;
-  if (isDanger || isCommand || plannedContainers(item).length > 0) return null;
+  if (isDanger || isCommand || [...plannedContainers(item), ...untouchedServices(item)].length > 0) return null;
 
   const restart = restartKindOf(item);
   const action = verb === "install" ? (resourceProvides(item, "package") ? "Installs" : "Creates") : ACTIONS[verb];

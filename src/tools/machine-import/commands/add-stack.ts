@@ -1,3 +1,4 @@
+import type { WorkloadNote } from "../reported-workloads.ts";
 import { recipientsOf } from "../../../commands/secrets/secret.ts";
 import { roleFilesDirectory } from "../../../desired/layout.ts";
 import type { Diagnostic } from "../../../kit/diagnostic.ts";
@@ -42,7 +43,7 @@ export interface RoleDraft {
 export interface AddedStack extends RoleMember {
   readonly draft: ImportDraft;
   readonly loaded: LoadedDraft;
-  readonly notes: readonly string[];
+  readonly notes: readonly WorkloadNote[];
   /** Set if a takeover would change its containers. */
   readonly differing: ProjectObstacle | null;
 }

@@ -1,3 +1,5 @@
+import { renderBriefImport } from "../render/brief-import.ts";
+import { noteText } from "../reported-workloads.ts";
 import { pickJsonFields } from "../../../commands/json/fields.ts";
 import { loadState } from "../../../commands/load-state.ts";
 import type { Ports, RunFactory } from "../../../commands/ports.ts";
@@ -320,12 +322,14 @@ async function writeImport(
         ),
         rebuild_lacks: answer.gaps.map((gap) => pickJsonFields(gap, "kind", "name", "detail")),
         workloads: answer.workloads.map((entry) => ({
-          ...pickJsonFields(entry, "kind", "name", "status", "role", "reason", "detail", "notes", "next"),
+          ...pickJsonFields(entry, "kind", "name", "status", "role", "reason", "detail"),
+          notes: entry.notes.map(noteText),
+          next: entry.next,
           commands: entry.commands ?? [],
         })),
         scanned: scans.map(scanJson),
       },
-      text: (paint) => renderImportedNode({ ...answer, generation, changed, scans, hasRemote }, paint),
+      text: (paint) => (paint.isBrief ? renderBriefImport : renderImportedNode)({ ...answer, generation, changed, scans, hasRemote }, paint),
     };
   });
 }

@@ -1,3 +1,4 @@
+import type { WorkloadNote } from "../reported-workloads.ts";
 import { groupBy } from "../../../kit/group-by.ts";
 import { isWithin } from "../../../kit/paths.ts";
 import { abbreviateList, plural } from "../../../kit/text.ts";
@@ -89,8 +90,14 @@ export function summarizeStack({ directory, source, secrets, tracked }: Proposed
   return `${directory}: ${files}, ${plural(secrets.size, "encrypted value")}`;
 }
 
+const SHARED = {
+  data: "Uncomment holds_data in the role of %. Until then, a failed update is rolled back even if it has migrated data.",
+  health: "Uncomment health in the role of %. Until then, a release that runs but does not answer counts as applied.",
+  healthcheck: "Add a healthcheck to the Compose file of %, so that a release must answer.",
+};
+
 /** Describes what the owner of an imported project should know. `guessable` are the names of weak passwords. */
-export function stackNotes(stack: ProposedStack, findings: StackFindings, guessable: readonly string[]): string[] {
+export function stackNotes(stack: ProposedStack, findings: StackFindings, guessable: readonly string[]): WorkloadNote[] {
   const shown = (path: string): string =>
     nameWithin(path, stack.directory) === path ? path : `.${path.slice(stack.directory.length)}`;
   const note = (names: readonly string[], text: string): string[] =>
@@ -103,6 +110,7 @@ export function stackNotes(stack: ProposedStack, findings: StackFindings, guessa
   const staying = [...stack.left].filter(
     ([path]) => !tracked.some((name) => isWithin(`${stack.directory}/${name}`, path)),
   );
+  const hasProposal = findings.unchecked.some(({ url }) => url !== null);
 
   return [
     ...note(
@@ -117,12 +125,12 @@ export function stackNotes(stack: ProposedStack, findings: StackFindings, guessa
       note(
         mounts.map(([path, uncopied]) => shown(path) + nameCause(uncopied, path)),
         `Stays on the node: %, because ${WHY_LEFT[reason]}.`,
-      ),
+      ).map((text) => (reason === "writable" || reason === "missing" ? { text, shared: null } : text)),
     ),
     ...note(
       findings.possibleWriters,
       "A failed update of % is rolled back, even if it has migrated data. To prevent that, uncomment holds_data in the role.",
-    ),
+    ).map((text) => ({ text, shared: SHARED.data })),
     ...note(
       stack.outer.filter(({ content }) => stack.tracked && typeof content === "string").map(({ path }) => path),
       "Copied into the role, because --sources lacks the node's version: %. Only the copy is deployed.",
@@ -130,15 +138,15 @@ export function stackNotes(stack: ProposedStack, findings: StackFindings, guessa
     ...[...findings.reloads].map(([service, reload]) =>
       typeof reload === "string"
         ? `An edit of its files restarts ${service} without a validation, because ${reload}. See reload_with in rollcall manual docker-host`
-        : `An edit of its files is validated, and reloads ${service} without a restart.`,
+        : { text: `An edit of its files is validated, and reloads ${service} without a restart.`, shared: null },
     ),
     ...note(
       findings.unchecked.map(({ service }) => service),
-      findings.unchecked.some(({ url }) => url !== null)
+      hasProposal
         ? "Nothing checks that % answers. Uncomment health in the role."
         : "Nothing checks that % answers. Add a healthcheck to the Compose file.",
-    ),
-    ...note(stack.oneshots, "Listed under oneshots, because it has ended: %."),
+    ).map((text) => ({ text, shared: hasProposal ? SHARED.health : SHARED.healthcheck })),
+    ...note(stack.oneshots, "Listed under oneshots, because it has ended: %.").map((text) => ({ text, shared: null })),
     ...note([...new Set([...stack.rewritten.values()].flat())], "Written out in the files, because .env does not set it: %."),
     ...note(guessable, "Change the password in %: it equals a name that is committed as plain text."),
   ];

@@ -57,8 +57,8 @@ export function renderImportedNode(answer: ImportedNodeAnswer, paint: Paint): st
   const { generation, role, changed, workloads, gaps, scans } = answer;
   const sections = [
     ...workloadSections(workloads, paint),
-    answer.checkouts.flatMap(checkoutLines),
-    role?.engineRole === undefined ? [] : engineLines(role.engineRole),
+    answer.checkouts.flatMap((path) => paragraph(describeCheckout(path), "")),
+    role?.engineRole === undefined ? [] : paragraph(describeEngineRole(role.engineRole), ""),
     role === null ? [] : role.isShared ? sharedRoleLines(role) : ownRoleLines(role),
     rebuildGapLines(gaps, paint),
     changed.length === 0
@@ -70,15 +70,15 @@ export function renderImportedNode(answer: ImportedNodeAnswer, paint: Paint): st
   return sections.flatMap((lines) => (lines.length === 0 ? [] : `${lines.join("\n")}\n`)).join("\n");
 }
 
-function checkoutLines(path: string): readonly string[] {
+export function describeCheckout(path: string): string {
   const advice =
     "Stop whatever pulls or deploys it before you reconcile, and keep it: deleting it deletes the data in it.";
-  return paragraph(`${path} is a git checkout, whose stacks rollcall will write. ${advice}`, "");
+  return `${path} is a git checkout, whose stacks rollcall will write. ${advice}`;
 }
 
-function engineLines(role: string): readonly string[] {
+export function describeEngineRole(role: string): string {
   const risk = "Change Docker's settings there from now on: a run that undoes an edit on the node restarts Docker.";
-  return paragraph(`The role ${role} installs Docker on a new machine, and leaves it running on this one. ${risk}`, "");
+  return `The role ${role} installs Docker on a new machine, and leaves it running on this one. ${risk}`;
 }
 
 function writtenLines(changed: readonly string[], paint: Paint): readonly string[] {
@@ -112,7 +112,7 @@ function ownRoleLines({ name, resources, missed }: MachineRole): readonly string
   ];
 }
 
-function stepsFor({
+export function stepsFor({
   name,
   role,
   isForeign,

@@ -2,9 +2,9 @@ import { groupBy } from "../../../kit/group-by.ts";
 import type { Paint } from "../../../render/text/colour.ts";
 import { escapeUnprintable } from "../../../render/text/printable.ts";
 import { fittedColumns, PAGE_WIDTH, wrapWords } from "../../../render/text/wrap.ts";
-import type { ReportedWorkload } from "../reported-workloads.ts";
+import { noteText, type ReportedWorkload } from "../reported-workloads.ts";
 
-const HEADINGS: Readonly<Record<ReportedWorkload["kind"], string>> = {
+export const HEADINGS: Readonly<Record<ReportedWorkload["kind"], string>> = {
   project: "Compose projects",
   updater: "Tools that update containers by themselves",
   container: "Other containers",
@@ -32,7 +32,7 @@ export function workloadSections(workloads: readonly ReportedWorkload[], paint: 
   ]);
 }
 
-function statusOf({ status, role }: ReportedWorkload): string {
+export function statusOf({ status, role }: ReportedWorkload): string {
   return role === null ? STATUSES[status] : `${STATUSES[status]} role:${role}`;
 }
 
@@ -43,7 +43,7 @@ export function paragraph(text: string, indent: string): readonly string[] {
 
 function projectLines(project: ReportedWorkload): readonly string[] {
   const { name, detail, notes, next, commands = [] } = project;
-  const details = [detail, ...notes, ...(next === "" ? [] : [`next: ${next}`])];
+  const details = [detail, ...notes.map(noteText), ...(next === "" ? [] : [`next: ${next}`])];
   return [
     escapeUnprintable(`  ${name}: ${statusOf(project)}`),
     ...details.flatMap((text) => paragraph(text, "    ")),

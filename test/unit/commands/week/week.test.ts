@@ -19,9 +19,15 @@ async function changeStacks(fleet: ImportedFleet): Promise<void> {
   fleet.merge("An upgrade", ["gitea"], { "gitea/compose.yaml": ["1.25.4", "1.25.5"] });
   await fleet.deploy();
 
+  fleet.merge("An upgrade with holds_data", ["gitea"], {
+    "gitea/compose.yaml": ["1.25.5", "1.25.6"],
+    "host-roles/gitea.yaml": ["# holds_data:", "holds_data:"],
+  });
+  await fleet.deploy();
+
   fleet.merge("A typo", ["proxy"], { "proxy/Caddyfile": ["respond /edition first", "respnd /edition second"] });
   const detail = "the validation of caddy failed with status 1\nError: /etc/caddy/Caddyfile:2: unrecognized directive: respnd";
-  desk.faults = [{ node: "n1", fault: "effect-fails", step: 2, operation: 0, code: "config-refused", detail, done: false }];
+  desk.faults = [{ node: "n1", fault: "effect-fails", step: 1, operation: 0, code: "config-refused", detail, done: false }];
   await fleet.deploy();
   desk.faults = [];
   fleet.merge("Its fix", ["proxy"], { "proxy/Caddyfile": ["respnd", "respond"] });
