@@ -139,6 +139,7 @@ make_node() { # make_node INDEX: a new disk, identity and host key
   mkdir -p "$upper/etc/ssh" "$node/work" "$node/root"
   cat >"$node/env" <<-ENV
 	index=$index name=$name address=$address veth=rcf${slot}n$index light=$light disk=$disk
+	gets_docker=${ROLLCALL_FLEET_GETS_DOCKER:-}
 	mac=$(printf '02:00:00:00:%02x:%02x' $((index / 256)) $((index % 256)))
 	reach=127.$((128 + slot)).$low.$((($1 - 1) % 250 + 1))
 	ENV

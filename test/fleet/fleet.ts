@@ -13,6 +13,8 @@ export interface FleetOptions {
   readonly extraPackages?: readonly string[] | undefined;
   /** Lists of packages below `extraPackages`. Each is a layer, which images that start with the same lists share. */
   readonly sharedLayers?: readonly (readonly string[])[];
+  /** Mounts the storage that Docker needs, on nodes that install it only after their first boot. */
+  readonly getsDocker?: boolean;
   /** The Debian release. The default is bookworm. */
   readonly suite?: string | undefined;
   /** Gives each node a system disk and one at /data with this file system, so that `kill` loses what was not flushed. */
@@ -53,6 +55,7 @@ export async function startFleet(options: FleetOptions): Promise<Fleet> {
   const id = `${options.id}-${CHECKOUT}`;
   const env: NodeJS.ProcessEnv = { ...process.env, ROLLCALL_FLEET_OWNER: String(process.pid) };
   if (options.suite !== undefined) env.ROLLCALL_FLEET_SUITE = options.suite;
+  if (options.getsDocker) env.ROLLCALL_FLEET_GETS_DOCKER = "yes";
   if (options.disk !== undefined) env.ROLLCALL_FLEET_DISK = options.disk;
   const layers = [...(options.sharedLayers ?? []), options.extraPackages ?? []].filter((names) => names.length > 0);
   if (layers.length > 0) env.ROLLCALL_FLEET_EXTRA_PACKAGES = layers.map((names) => names.join(",")).join("/");

@@ -13,6 +13,7 @@ devices='null zero full random urandom tty fuse net/tun'
 
 has_docker() {
   local layer IFS=:
+  [[ -z ${gets_docker:-} ]] || return 0
   for layer in $lower; do [[ ! -x $layer/usr/sbin/dockerd ]] || return 0; done
   return 1
 }
@@ -60,7 +61,7 @@ mount_tree() { # mount_tree ROOT: disk, kernel views and devices of the node, un
   mount --bind "$apt" "$root/srv/apt"
   mount -o remount,bind,ro "$root/srv/apt"
   # A container engine stacks an overlay of its own, which an overlay cannot carry.
-  if [[ -x $root/usr/sbin/dockerd ]]; then
+  if [[ -x $root/usr/sbin/dockerd || -n ${gets_docker:-} ]]; then
     for x in var/lib/docker var/lib/containerd var/lib/containers; do
       mkdir -p "$directory/system/volumes/$x" "$root/$x"
       mount --bind "$directory/system/volumes/$x" "$root/$x"

@@ -40,7 +40,8 @@ export class ReferenceFleet {
   }
 
   static async start(id: string, options: ReferenceOptions = {}): Promise<ReferenceFleet> {
-    const started = new ReferenceFleet(await startFleet({ id, nodes: 2, suite: options.suite ?? "trixie" }), options);
+    const fleet = await startFleet({ id, nodes: 2, suite: options.suite ?? "trixie", getsDocker: true });
+    const started = new ReferenceFleet(fleet, options);
     try {
       [started.vaultAddress] = (await sh(started.vault, "hostname -I")).split(" ");
       await Promise.all([started.#serveImages(), started.#installDocker()]);
