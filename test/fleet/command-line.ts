@@ -18,6 +18,8 @@ export function fleetFile(generation = 1): string {
 /** The entry point under test. ROLLCALL_FLEET_MAIN selects another build. */
 export const MAIN = process.env.ROLLCALL_FLEET_MAIN ?? fileURLToPath(new URL("../../dist/main.js", import.meta.url));
 
+const SUMMARIZING = /^(init|node import|validate|plan|reconcile|backup|restore|revert)\b/;
+
 export interface Ran {
   readonly code: number;
   readonly stdout: string;
@@ -38,6 +40,8 @@ export class FleetRepository {
   readonly directory = mkdtempSync(join(tmpdir(), "rollcall-repository-"));
   /** The entry point that `start` runs. */
   main = MAIN;
+  /** Whether commands that print a summary by default get `--verbose`. */
+  isVerbose = true;
   readonly #fleet: Fleet;
   readonly #environment: Readonly<Record<string, string>>;
 
@@ -89,7 +93,7 @@ export class FleetRepository {
 
   async rollcall(...words: string[]): Promise<Ran> {
     const host = IDLE.pop() ?? newHost();
-    host.process.send({ words: ["-C", this.directory, ...words], env: this.#env() });
+    host.process.send({ words: this.#arguments(words), env: this.#env() });
     const [ran] = await Promise.race([once(host.process, "message"), host.died]);
     IDLE.push(host);
     lastCommand.text = `rollcall ${words.join(" ")} exited with ${ran.code}:\n${ran.stdout}${ran.stderr}`;
@@ -99,7 +103,7 @@ export class FleetRepository {
   /** Starts rollcall without waiting for it to end. Its PID is written to `pidFile` before it does any work. */
   start(pidFile: string, ...words: string[]): Running {
     const line = 'echo "$$" >"$0"; exec "$@"';
-    const args = ["-c", line, pidFile, process.execPath, this.main, "-C", this.directory, ...words];
+    const args = ["-c", line, pidFile, process.execPath, this.main, ...this.#arguments(words)];
     const child = spawn("/bin/sh", args, { env: this.#env(), stdio: ["ignore", "pipe", "pipe"] });
     const said = { stdout: "", stderr: "" };
     for (const name of ["stdout", "stderr"] as const)
@@ -136,6 +140,11 @@ export class FleetRepository {
     }
     const env = { ...this.#env(), PATH: `${bin}:${process.env.PATH}`, TERM: "xterm", SHELL: "/bin/bash" };
     return spawn("bash", ["-c", script], { env, cwd: join(this.directory, ".git") });
+  }
+
+  #arguments(words: readonly string[]): string[] {
+    const addsFlag = this.isVerbose && this.main === MAIN && SUMMARIZING.test(words.join(" "));
+    return ["-C", this.directory, ...(addsFlag ? ["--verbose"] : []), ...words];
   }
 
   #env(): NodeJS.ProcessEnv {

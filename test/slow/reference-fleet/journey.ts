@@ -24,14 +24,14 @@ export function describeJourney(id: string, options: ReferenceOptions = {}): voi
   let hasFailed = false;
 
   /** Types a line, and then all the advice that follows from it. */
-  async function run(line: string, code = 0): Promise<string> {
-    const output = await owner.type(line, code);
+  async function run(line: string): Promise<string> {
+    const output = await owner.type(line);
     await followAdvice(owner, output);
     return output;
   }
 
   const PUSH = "git add -A && { git diff --quiet HEAD || git commit -qm Change; } && git push -q";
-  const deploy = (code = 0) => run(`${PUSH} && rollcall reconcile`, code);
+  const deploy = () => run(`${PUSH} && rollcall reconcile`);
   const askTiny = (number: number) => ask(`${fleet.origin}:${tinyPort(number)}`);
   const addOrder = () => sh(fleet.server, "docker exec shop-shop-1 app job");
 
@@ -100,22 +100,22 @@ export function describeJourney(id: string, options: ReferenceOptions = {}): voi
   it("a typo in the Caddyfile and its fix lose no request", async () => {
     await expectNoLostRequest(async () => {
       owner.edit("proxy/Caddyfile", "respond /edition first", "respnd /edition second");
-      expect(await deploy(1)).toContain("unrecognized directive: respnd");
+      const failure = await owner.type(`${PUSH} && rollcall reconcile`, 1);
+      expect(failure).toMatch(/│ .*unrecognized directive: respnd\n.*next: fix it/s);
       expect(await fleet.get("/edition")).toBe("first");
 
-      // The advice has prepared a revert on a branch.
-      await owner.type("git switch -q main && git merge -q -");
-      owner.edit("proxy/Caddyfile", "respond /edition first", "respond /edition second");
-      await deploy();
+      owner.edit("proxy/Caddyfile", "respnd", "respond");
+      await owner.type(PUSH);
+      await followAdvice(owner, failure);
     });
     expect(await fleet.get("/edition")).toBe("second");
   });
 
   it("the import's commands release the next commit of the own application", async () => {
     await owner.type("cd ~/notes && echo second >message && git rm -q TODO && git commit -qam Change && git push -q");
-    for (const command of report.match(/rollcall vendor .*/g)) await run(command);
-
-    expect(await fleet.touchedBy(deploy)).toEqual(["notes-notes-1"]);
+    const [add, update] = report.match(/rollcall vendor .*/g);
+    expect(await fleet.touchedBy(() => run(add))).toEqual([]);
+    expect(await fleet.touchedBy(() => run(update))).toEqual(["notes-notes-1"]);
     expect(await fleet.askSite("notes")).toContain("file=second");
     expect(await fleet.get("/notes/data/monday")).toBe("Buy milk.");
   });
@@ -129,9 +129,9 @@ export function describeJourney(id: string, options: ReferenceOptions = {}): voi
       "host-roles/mail.yaml": role,
       "common.env": "GREETING=welcome\n",
     });
-    await run("git add mail && rollcall node set n1 roles+=mail");
 
-    expect(await fleet.touchedBy(deploy)).toEqual(["blog-blog-1", "mail-app-1", "wiki-wiki-1"]);
+    const touched = await fleet.touchedBy(() => run("git add mail && rollcall node set n1 roles+=mail"));
+    expect(touched).toEqual(["blog-blog-1", "mail-app-1", "wiki-wiki-1"]);
     expect(await askTiny(2)).toContain("version=1");
     for (const site of ["blog", "wiki"]) expect(await fleet.askSite(site)).toContain("greeting=welcome");
   });
@@ -142,8 +142,6 @@ export function describeJourney(id: string, options: ReferenceOptions = {}): voi
     const audit = await owner.type("rollcall audit", 1);
     await run(/rollcall keep .*/.exec(audit)[0]);
     expect(owner.read("proxy/Caddyfile")).toContain("/edition third");
-
-    await deploy();
     await vi.waitFor(async () => expect(await fleet.get("/edition")).toBe("third"), SOON);
 
     await fleet.asLogin(`echo '# A note' >>${CHECKOUT}/proxy/Caddyfile`);
@@ -162,9 +160,8 @@ export function describeJourney(id: string, options: ReferenceOptions = {}): voi
     await run("rollcall secret set backup_ssh_key <~/backup_key");
     await run(`echo ${BACKUP_PASSWORD} | rollcall secret set backup_password`);
     owner.write({ "host-roles/backup.yaml": role });
-    await run("rollcall node set n1 roles+=backup");
 
-    expect(await fleet.touchedBy(deploy)).toEqual([]);
+    expect(await fleet.touchedBy(() => run("rollcall node set n1 roles+=backup"))).toEqual([]);
     await useCheapKey(vault, "/home/deploy/backups/n1", BACKUP_PASSWORD);
   });
 

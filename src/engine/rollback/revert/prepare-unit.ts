@@ -1,3 +1,4 @@
+import { formatTimestamp } from "../../../kit/format-timestamp.ts";
 import { readDraft } from "../../../desired/draft.ts";
 import { overlayWrites } from "../../../desired/edit/overlay.ts";
 import { parseUnit, rolloutId } from "../../../model/unit.ts";
@@ -116,11 +117,11 @@ async function sourceOf(
 
   const release = await ports.findLastGoodRelease(observedState);
   if (release !== undefined) {
-    const { unitDigest, at } = release.latest;
+    const { at } = release.latest;
     const commit = await followLayout(ports, unit, release.latest.commit);
     return {
       commit,
-      why: `${unit} returns to ${rolloutId(unit, unitDigest)}, verified ${at}`,
+      why: `${unit} returns to its last working release, which was verified at ${formatTimestamp(at)}`,
       subject: backTo(unit, commit),
     };
   }

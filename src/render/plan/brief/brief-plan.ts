@@ -39,7 +39,7 @@ export function renderBriefPlan(document: PlanDocument, paint: Paint, view: Plan
     ...[...schedules.map(scheduleDanger), ...dangersOf(document, [])].map(
       ({ label, text }) => `${paint.yellow(label)}: ${phraseText(text)}`,
     ),
-    ...trustLines(overview, paint),
+    ...trustLines(overview, view, paint),
     ...(isBlocked ? [] : courseLines(document, overview)),
     ...waiting.map((text) => `Not part of this change: ${phraseText(text)}`),
     ...foldWarnings(warnings).map((warning) => findingLine(warning, paint.yellow("warning"))),
@@ -64,8 +64,11 @@ function describeRollbacks({ held, brings_back = [] }: PlannedUnit): readonly st
   ].map(phraseText);
 }
 
-function trustLines({ trust }: PlanOverview, paint: Paint): readonly string[] {
-  const changes = [...trust.changes.map(formatTrustChange), ...(trust.newNodes === null ? [] : [phraseText(trust.newNodes)])];
+function trustLines({ trust }: PlanOverview, { diff }: PlanView, paint: Paint): readonly string[] {
+  const changes = [
+    ...[...trust.changes, ...(diff ? trust.identities : [])].map(formatTrustChange),
+    ...(trust.newNodes === null || diff ? [] : [`${phraseText(trust.newNodes)} (--diff shows each address and key)`]),
+  ];
   if (changes.length === 0) return [];
   return [paint.yellow("Access and trust:"), ...changes.map((text) => `  ${text.replaceAll("\n", "\n    ")}`)];
 }
