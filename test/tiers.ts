@@ -1,5 +1,4 @@
 import { readdirSync } from "node:fs";
-import { costOf, suiteOf } from "./runner/costs.ts";
 
 /** `npm test` runs the quick tier, `npm run test:ci` the next, and `npm run test:deep` every file with all of its cases. */
 export const TIERS = ["quick", "ci", "deep"] as const;
@@ -25,13 +24,35 @@ export function sampled<Case>(cases: readonly Case[], isKept: (one: Case, index:
   return isDeep ? cases : kept;
 }
 
-/** A unit file that costs more CPU seconds than this is left to the `ci` tier. */
-const MAX_QUICK_COST = 1;
-
-/** The files and directories below test/ whose tier does not follow from their cost. The longest path that matches decides. */
+/** The tiers of the files and directories below test/. The longest path that matches decides, and any other file is in `ci`. */
 export const PATHS: Readonly<Record<Tier, readonly string[]>> = {
-  quick: ["unit/architecture/", "integration/embedded/short-demo"],
+  quick: [
+    // Reading the fleet's files, the planner, the output and the architecture.
+    "unit/",
+    "unit/resources/compose/project/",
+    // The judge of which release may start on which data.
+    "unit/engine/rollback/below-data",
+    "unit/engine/rollback/record-rules",
+    "integration/embedded/short-demo",
+  ],
   ci: [
+    // Whole runs on nodes in memory.
+    "unit/commands/ci/",
+    "unit/commands/restart/",
+    "unit/commands/week/",
+    "unit/engine/",
+    "unit/plan/rounds/",
+    "unit/resources/compose/",
+    "unit/units/",
+    // What the loop does not need: the imports, the rehearsal, the manual, the library and the published schemas.
+    "unit/tools/",
+    "unit/cli/",
+    "unit/commands/manual/",
+    "unit/desired/library",
+    "unit/desired/json-schemas",
+    // Inputs at the limits of size.
+    "unit/desired/limits",
+    "unit/render/plan/plan-comment-large",
     // The sample of other systems.
     "slow/systems/dnf-only-tested",
   ],
@@ -78,7 +99,6 @@ export const PATHS: Readonly<Record<Tier, readonly string[]>> = {
     "slow/ansible/modules",
     "slow/ansible/playbook",
     "slow/compose/engines",
-    "slow/reference-fleet/journey",
     "slow/reference-fleet/newest-docker",
     "slow/compose/live-restore",
     "slow/compose/pairs",
@@ -128,9 +148,7 @@ export function tierOf(file: string): Tier {
   const matches = TIERS.flatMap((tier) => PATHS[tier].map((path) => ({ tier, path })))
     .filter(({ path }) => isBelow(file, path))
     .sort((a, b) => b.path.length - a.path.length);
-  if (matches.length > 0) return matches[0].tier;
-
-  return suiteOf(file) === "unit" && costOf(file) <= MAX_QUICK_COST ? "quick" : "ci";
+  return matches[0]?.tier ?? "ci";
 }
 
 /** Returns the paths of all test files below test/. */

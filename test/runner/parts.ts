@@ -5,6 +5,7 @@ import { COSTS, costliestFirst, costOf } from "./costs.ts";
 export const CORE = [
   // The journeys on real nodes.
   "slow/docs/tutorial",
+  "slow/reference-fleet/journey",
   "slow/server-in-use/import",
   "slow/rollback/services",
   "slow/data/lost-server",
@@ -12,7 +13,6 @@ export const CORE = [
   "slow/github/act",
   "fleet/power/write-order",
   // What earlier releases stored and offered.
-  "unit/compatibility/",
   "integration/compatibility/releases/deprecated",
   "integration/compatibility/releases/newer-state",
   "integration/compatibility/releases/output",
@@ -26,9 +26,8 @@ export const CORE = [
   // The rules by which a node replaces and deletes data.
   "integration/shell/backup-files",
   "integration/shell/retention",
-  // Checks that an edit of any page, script or test can fail.
-  "unit/runner/",
-  "unit/docs/",
+  // Checks that an edit of any script or message can fail.
+  "unit/commands/week/",
   "integration/shell/names",
 ];
 

@@ -12,6 +12,9 @@ const SUBJECTS = new Map([
   ["workflows", "github"],
 ]);
 
+/** The judge in plan/record/ is tested through the runs that ask it. */
+const JUDGE = { source: "src/plan/record/", tests: ["unit/engine/rollback/", "invariants/record-days/"] };
+
 /** Returns the test files for a changed path of the repository. It goes by the names of directories, not by imports. */
 export function relatedFiles(path: string, files: readonly string[]): string[] {
   const directories = path
@@ -23,7 +26,8 @@ export function relatedFiles(path: string, files: readonly string[]): string[] {
 
   const mirrored = MIRRORS.flatMap((suite) => nearestFiles(`${suite}/`, directories, files));
   const bySubject = directories.map((name) => filesAbout(SUBJECTS.get(name) ?? name, files));
-  return [...mirrored, ...(bySubject.findLast((found) => found.length > 0) ?? [])];
+  const ofJudge = files.filter((file) => path.startsWith(JUDGE.source) && JUDGE.tests.some((start) => file.startsWith(start)));
+  return [...mirrored, ...ofJudge, ...(bySubject.findLast((found) => found.length > 0) ?? [])];
 }
 
 /** Returns the files below the deepest of the nested directories that has any. */

@@ -2,7 +2,6 @@ import { readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { expect, it } from "vitest";
 import { RELEASE_COMMITS } from "../compatibility/releases/fixture.ts";
-import { costliestFirst } from "../runner/costs.ts";
 import { isBelow, isDeep, listTestFiles, PATHS, SUITES, sampled, tierOf } from "../tiers.ts";
 
 const files = listTestFiles();
@@ -17,9 +16,10 @@ it("every path in the table of tiers is listed once, and matches a test file", (
   expect(paths.filter((path) => !files.some((file) => isBelow(file, path)))).toEqual([]);
 });
 
-it("a unit file is quick until it is measured to be costly", () => {
-  const [costliest] = costliestFirst(files.filter((file) => file.startsWith("unit/engine/")));
-  expect(tierOf(costliest)).toBe("ci");
+it("the subject decides a file's tier, and the planner and the judge are quick", () => {
+  expect(tierOf("unit/plan/fleet/planner-runs.test.ts")).toBe("quick");
+  expect(tierOf("unit/engine/rollback/record-rules.test.ts")).toBe("quick");
+  expect(tierOf("unit/engine/run/new.test.ts")).toBe("ci");
   expect(tierOf("unit/new.test.ts")).toBe("quick");
   expect(tierOf("integration/new.test.ts")).toBe("ci");
 });

@@ -15,7 +15,7 @@ import { UNIT_OPERATIONS } from "./units.ts";
 import { UPGRADE_OPERATIONS } from "./upgrades.ts";
 
 /** The operations that several resource types, parcels or commands share. */
-const SHARED: OperationDefinitions = {
+export const SHARED_OPERATIONS: OperationDefinitions = {
   ...FILE_OPERATIONS,
   ...ACCOUNT_OPERATIONS,
   ...PACKAGE_OPERATIONS,
@@ -26,7 +26,7 @@ const SHARED: OperationDefinitions = {
 };
 
 function operationOf(operation: NodeOperation): OperationDefinition<object> {
-  return (operation.do === "own" ? operation.operation() : SHARED[operation.do]) as OperationDefinition<object>;
+  return (operation.do === "own" ? operation.operation() : SHARED_OPERATIONS[operation.do]) as OperationDefinition<object>;
 }
 
 function inputOf(operation: NodeOperation): object {

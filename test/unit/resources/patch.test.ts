@@ -42,9 +42,10 @@ it.each([
   const desk = new FleetDesk(NAMES, files(1, "app -t"));
   await desk.reconcile();
   desk.merge(withPatch(role));
-  const { text } = await desk.apply({ units: ["parcel:fix"] });
+  const { text } = await desk.apply({ unit: "parcel:fix" });
   const operations = desk.sent.flatMap(({ steps }) => steps.flatMap((step) => step.operations));
   expect(operations.find((one) => one.do === "patch-packages")?.restarts, text).toEqual(expected);
+  expect(text).not.toContain("role:");
 });
 
 it("the plan says that a patch may restart a service", async () => {

@@ -144,6 +144,10 @@ describe("--changed", () => {
     expect(relatedFiles(path, directories.map(fileIn))).toEqual(expected.map(fileIn));
   });
 
+  it.each(["below-data", "record-rules", "record-days"])("selects %s for a change of the judge", (name) => {
+    expect(relatedFiles("src/plan/record/judge-move.ts", files).join()).toContain(`/${name}.test.ts`);
+  });
+
   it("names the paths for which it has no tests", () => {
     const selection = select("--changed=v1", { changedPaths: () => ["build.mjs", `test/${core[0]}`] });
     expect(selection.files).toEqual([core[0]]);

@@ -1,7 +1,7 @@
 import { formatTimestamp } from "../../../kit/format-timestamp.ts";
 import { readDraft } from "../../../desired/draft.ts";
 import { overlayWrites } from "../../../desired/edit/overlay.ts";
-import { parseUnit, rolloutId } from "../../../model/unit.ts";
+import { parseUnit } from "../../../model/unit.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
 import { nameChanges } from "../../../plan/rollback/role-rollback.ts";
 import { type LoggedRollback, rollbacksByUnit } from "../../../plan/rollback/rollback-log.ts";

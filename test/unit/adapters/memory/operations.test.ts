@@ -1,8 +1,9 @@
+import { defineOperation } from "../../../../src/shell/operations/contract.ts";
 import { describe, expect, it } from "vitest";
 import { answerQueries } from "../../../../src/adapters/memory/answers.ts";
 import type { NodeOperation } from "../../../../src/model/node/node-operation.ts";
 import { textContent } from "../../../../src/model/text-content.ts";
-import { simulateOperation } from "../../../../src/shell/operations/index.ts";
+import { SHARED_OPERATIONS, simulateOperation } from "../../../../src/shell/operations/index.ts";
 import type { MemoryNode } from "../../../../src/simulation/memory-node.ts";
 import { asking, node, path, portrait, unit } from "../../../support/adapters/memory/fixture.ts";
 
@@ -13,6 +14,7 @@ const install = (name: string, version: string | null = null, repair = false): N
 const write = (at: string, text = "hello\n"): NodeOperation & { do: "write-file" } => {
   return { do: "write-file", path: at, content: textContent(text), mode: "0640", ...root };
 };
+const writeOwnFile = defineOperation("write-own-file", { simulate: (on, { at }) => simulateOperation(on, write(at)) });
 const prober = unit("gyrum-prober.service");
 const all = (of: MemoryNode, ...operations: NodeOperation[]): void => {
   for (const operation of operations) expect(simulateOperation(of, operation)).toBeNull();
@@ -88,6 +90,9 @@ const EVERY_OPERATION: readonly NodeOperation[] = [
   { do: "reload-unit", unit: prober },
   { do: "clear-pending", unit: prober },
   { do: "check-config", program: "sshd", path: "/etc/ssh/sshd_config" },
+  { do: "load-config", service: "ssh", reverts: false },
+  { do: "validate-unit", run: "true" },
+  writeOwnFile({ at: "/etc/own" }),
   { do: "run-command", run: "build the index", creates: "/var/lib/index/done" },
   {
     do: "run-step",
@@ -127,58 +132,13 @@ const EVERY_OPERATION: readonly NodeOperation[] = [
   { do: "remove-file", path: "/etc/gyrum/prober.yaml" },
   { do: "remove-directory", path: "/etc/gyrum" },
   { do: "remove-package", name: "gyrum-prober" },
+  { do: "change-packages", changes: [install("gyrum-prober")], reverts: false },
 ];
 
 describe("operations on a simulated node", () => {
   it("the test's examples cover every kind of operation", () => {
-    const kinds: Record<NodeOperation["do"], true> = {
-      "install-package": true,
-      "remove-package": true,
-      "write-file": true,
-      "make-directory": true,
-      "remove-file": true,
-      "remove-directory": true,
-      "set-account": true,
-      "remove-account": true,
-      "reload-daemon": true,
-      "enable-unit": true,
-      "disable-unit": true,
-      "start-unit": true,
-      "stop-unit": true,
-      "restart-unit": true,
-      "reload-unit": true,
-      "note-pending": true,
-      "clear-pending": true,
-      "check-config": true,
-      "run-command": true,
-      "run-step": true,
-      "patch-packages": true,
-      reboot: true,
-      "keep-backup": true,
-      "fetch-program": true,
-      "stage-file": true,
-      "stage-backup": true,
-      "check-program": true,
-      "stop-service": true,
-      "place-staged": true,
-      "drop-staged": true,
-      "watch-service": true,
-      "undo-start": true,
-      "undo-files": true,
-      "undo-stop": true,
-      "keep-container": true,
-      "fetch-image": true,
-      "make-container": true,
-      "drop-container": true,
-      "stop-container": true,
-      "swap-container": true,
-      "start-container": true,
-      "watch-container": true,
-      "undo-container-start": true,
-      "undo-container-swap": true,
-      "undo-container-stop": true,
-    };
-    expect([...new Set(EVERY_OPERATION.map((operation) => operation.do))].sort()).toEqual(Object.keys(kinds).sort());
+    const kinds = [...Object.keys(SHARED_OPERATIONS), "own"];
+    expect([...new Set(EVERY_OPERATION.map((operation) => operation.do))].sort()).toEqual(kinds.sort());
   });
 
   // host-state/5.verb-idempotent
@@ -195,6 +155,8 @@ describe("operations on a simulated node", () => {
       expect(portrait(twice)).toEqual(portrait(once));
       const repeats = [
         "check-config",
+        "load-config",
+        "validate-unit",
         "reboot",
         "reload-daemon",
         "restart-unit",
