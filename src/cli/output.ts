@@ -15,7 +15,11 @@ export type ActionWrapper = <Given extends unknown[]>(
 ) => (...given: Given) => Promise<void>;
 
 /** Prints a command's result as JSON or text, and sets the exit code without exiting. */
-export function printResult(result: CommandResult, json: boolean, detail: Pick<Paint, "isVerbose" | "isBrief"> = {}): void {
+export function printResult(
+  result: CommandResult,
+  json: boolean,
+  detail: Pick<Paint, "isVerbose" | "isBrief"> = {},
+): void {
   process.exitCode = result.exitCode;
   if (json) process.stdout.write(`${jsonOf(result)}\n`);
   else writeText(process.stdout, result.text({ ...terminalPaint(process.stdout), ...detail }));

@@ -1,7 +1,7 @@
-import { fitText } from "../render/text/fit-lines.ts";
 import { findClosestName } from "../desired/schema/nearest.ts";
 import { type Advice, adviceOf, formatAdvice, type Hint, leadOf, type NextStep } from "../model/next-step.ts";
 import type { Paint } from "../render/text/colour.ts";
+import { fitText } from "../render/text/fit-lines.ts";
 import { adviceText } from "../render/text/next-steps.ts";
 import { escapeUnprintable } from "../render/text/printable.ts";
 
@@ -29,7 +29,8 @@ export function refused({ code, message, hint }: Refusal, exitCode: number): Com
   return {
     exitCode,
     document: { ok: false, error: { code, message, hint: formatAdvice(hint) } },
-    text: (paint) => fitText([`${paint.red("error")} ${code}: ${shown(message)}`, `  ${paint.dim(nextWords(hint, paint))}`], paint),
+    text: (paint) =>
+      fitText([`${paint.red("error")} ${code}: ${shown(message)}`, `  ${paint.dim(nextWords(hint, paint))}`], paint),
     ...(typeof hint !== "string" && { advice: hint }),
   };
 }

@@ -26,7 +26,9 @@ export function relatedFiles(path: string, files: readonly string[]): string[] {
 
   const mirrored = MIRRORS.flatMap((suite) => nearestFiles(`${suite}/`, directories, files));
   const bySubject = directories.map((name) => filesAbout(SUBJECTS.get(name) ?? name, files));
-  const ofJudge = files.filter((file) => path.startsWith(JUDGE.source) && JUDGE.tests.some((start) => file.startsWith(start)));
+  const ofJudge = files.filter(
+    (file) => path.startsWith(JUDGE.source) && JUDGE.tests.some((start) => file.startsWith(start)),
+  );
   return [...mirrored, ...ofJudge, ...(bySubject.findLast((found) => found.length > 0) ?? [])];
 }
 

@@ -9,7 +9,7 @@ import type { Lineage, Repository, RepositoryStatus } from "../../ports/reposito
 import { type WorkingTree, workingTreeFiles } from "../files/desired-files.ts";
 import { listDeletedFiles } from "./deleted-files.ts";
 import { DesiredCommits } from "./desired-commits.ts";
-import { workTreeOf, gitDirectoryOf } from "./git-directory.ts";
+import { gitDirectoryOf, workTreeOf } from "./git-directory.ts";
 import { fetchMainBranch, fleetFileEdits, lineageOf } from "./git-lineage.ts";
 import { listTree, readBlobs, resolveCommit } from "./git-objects.ts";
 import { gitLine, runGit, tryGit } from "./git-process.ts";

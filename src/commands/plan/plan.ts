@@ -1,9 +1,4 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
-import { renderBriefPlan } from "../../render/plan/brief/brief-plan.ts";
-import { modelOf } from "../../resources/compose/compose-spec.ts";
-import { presentStack } from "../../resources/compose/find-stack.ts";
-import { declarationOf } from "../../units/index.ts";
-import { warnOfUnusedStacks } from "./unused-stacks.ts";
 import { simulateReconcile } from "../../engine/predict/simulate.ts";
 import type { PlanDocument, PlanFinding } from "../../model/document/plan-document.ts";
 import { formatAdvice, formatCommand } from "../../model/next-step.ts";
@@ -14,7 +9,11 @@ import { boardExitCode, boardOf } from "../../plan/fleet/board.ts";
 import type { MergeRefusal } from "../../plan/fleet/merge-fence.ts";
 import type { Repository, RepositoryStatus } from "../../ports/repository.ts";
 import { renderSimulation } from "../../render/board/simulation.ts";
+import { renderBriefPlan } from "../../render/plan/brief/brief-plan.ts";
 import { type PlanView, renderPlan } from "../../render/plan/plan.ts";
+import { modelOf } from "../../resources/compose/compose-spec.ts";
+import { presentStack } from "../../resources/compose/find-stack.ts";
+import { declarationOf } from "../../units/index.ts";
 import { checkGenerationFence } from "../check-merge-fence.ts";
 import { boardJson } from "../json/board.ts";
 import { pickJsonFields } from "../json/fields.ts";
@@ -28,6 +27,7 @@ import {
   type PlanWithInputs,
   planDocumentOf,
 } from "./plan-document-of.ts";
+import { warnOfUnusedStacks } from "./unused-stacks.ts";
 
 /** Runs `plan`, which shows what a merge would do. It exits with 2 if the plan is blocked. */
 export async function runPlan(ports: PlanPorts, request: PlanRequest, view: PlanView): Promise<CommandResult> {
@@ -39,7 +39,10 @@ export async function runPlan(ports: PlanPorts, request: PlanRequest, view: Plan
   const readBase = () => ports.repository.at(document.base?.commit ?? "HEAD");
   const warnings = [...document.warnings, ...(await warnOfUnusedStacks(made.files, readBase))];
   const next = nextStep(made.repositoryStatus, document);
-  return planResult({ ...document, warnings }, { ...view, next, unchecked: listUncheckedServices(document, made.state) });
+  return planResult(
+    { ...document, warnings },
+    { ...view, next, unchecked: listUncheckedServices(document, made.state) },
+  );
 }
 
 /** Databases and jobs are left out, because they end if they cannot work. */

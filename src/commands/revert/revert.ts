@@ -1,4 +1,3 @@
-import type { RepositoryStatus } from "../../ports/repository.ts";
 import type { EditOutcome, EditRequest } from "../../desired/edit/guarded-edit.ts";
 import { incrementVersions } from "../../desired/edit/increment-versions.ts";
 import { generationOf } from "../../desired/generation-fence.ts";
@@ -7,6 +6,7 @@ import type { PreparedRevert } from "../../engine/rollback/revert/prepare-commit
 import { formatAdvice, formatCommand } from "../../model/next-step.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import { type DesiredFiles, realPathOf } from "../../ports/desired-files.ts";
+import type { RepositoryStatus } from "../../ports/repository.ts";
 import { describeAdditions } from "../../render/github/leftovers.ts";
 import { phraseText } from "../../render/plan/overview/phrase.ts";
 import { renderRevert } from "../../render/repository/revert.ts";

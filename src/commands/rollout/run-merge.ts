@@ -1,4 +1,3 @@
-import { renderBriefReconcile } from "../../render/run/brief-reconcile.ts";
 import type { RunContext } from "../../engine/node/run-context.ts";
 import { missingSecrets } from "../../engine/node/secret-values.ts";
 import { reconcile } from "../../engine/run/reconcile.ts";
@@ -12,6 +11,7 @@ import { withRecordedRounds } from "../../plan/rounds/recorded-rounds.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { HeldLock, ObservedStore } from "../../ports/observed-store.ts";
 import type { RepositoryStatus } from "../../ports/repository.ts";
+import { renderBriefReconcile } from "../../render/run/brief-reconcile.ts";
 import { renderReconcile, type ShardedWaveSummary } from "../../render/run/reconcile.ts";
 import { referencedFilesJson } from "../json/referenced-files.ts";
 import { reconcileJson, shardedWaveJson } from "../json/runs.ts";

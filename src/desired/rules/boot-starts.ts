@@ -47,7 +47,11 @@ export const checkBootStarts: ValidationRule = (draft) =>
           : describeMissingStart(unit.name, { resources, enablesPackages });
       if (problem === null) return [];
 
-      return diagnosticAtEntry(entry, ["resources", index, "name"], { code: "not-enabled", severity: "warning", ...problem });
+      return diagnosticAtEntry(entry, ["resources", index, "name"], {
+        code: "not-enabled",
+        severity: "warning",
+        ...problem,
+      });
     }),
   );
 
@@ -76,7 +80,11 @@ function describeMissingStart(name: string, declared: Declared): Problem | null 
   };
 }
 
-function describeUnknownTargets(name: string, targets: readonly string[], resources: readonly DeclaredResource[]): Problem | null {
+function describeUnknownTargets(
+  name: string,
+  targets: readonly string[],
+  resources: readonly DeclaredResource[],
+): Problem | null {
   const isDeclared = (target: string): boolean =>
     resources.some((resource) => isFileOf(target, resource) || unitOf(resource)?.name === target);
   if (targets.some(isDeclared)) return null;

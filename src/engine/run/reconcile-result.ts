@@ -1,8 +1,8 @@
-import type { BoardCell } from "../../plan/status/cell.ts";
 import type { DriftReport } from "../../model/node/drift-report.ts";
 import { type NodeOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
 import { type ReconciledUnit, summarizeUnitAfterRun, unfinishedNodes } from "../../plan/fleet/unit-after.ts";
 import { type RolloutSummary, summarizeRollout } from "../../plan/rollout/summarize-rollout.ts";
+import type { BoardCell } from "../../plan/status/cell.ts";
 import type { WriteResult } from "../../ports/observed-store.ts";
 import type { ReconcileRequest } from "./reconcile-request.ts";
 import type { FinishedVisit } from "./rollout-run.ts";

@@ -8,6 +8,7 @@ import type { NodeOutcome, OutcomeCode } from "../../model/node/node-outcome.ts"
 import { unitKey } from "../../model/node/node-query.ts";
 import { dataWarning } from "../../model/node/planned-container.ts";
 import type { ProbeAnswers } from "../../model/node/probe.ts";
+import { LOG_INTRODUCTION, type QuotedOutput } from "../../model/node/quoted-output.ts";
 import { itemName } from "../../model/node/resource-name.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import { ENGINE_RESTARTED } from "../../model/observed/failure-messages.ts";
@@ -75,7 +76,8 @@ export function determineNodeOutcome(given: AppliedStepResults): NodeOutcome {
   const failed = results.find((result) => result.state === "failed" || result.state === "cut-off");
   if (failed !== undefined) {
     const code = SOFT.get(failed.code ?? "failed") ?? "failed";
-    const failure = outcome(after, code, failedStep(done, failed), blocked);
+    const { message, quoted } = failedStep(done, failed);
+    const failure = quoting(outcome(after, code, message, blocked), quoted);
     const nodeFault = nodeFaultOf(failed);
     return nodeFault === undefined ? failure : withCause(failure, { nodeFault });
   }
@@ -88,7 +90,9 @@ export function determineNodeOutcome(given: AppliedStepResults): NodeOutcome {
       enforced.find(isBlockingError) ??
       findInapplicableEdits(enforced)[0] ??
       enforced.find((entry) => entry.finding.severity !== "warn" && !blocked.roles.has(entry.role.name));
-    return outcome(after, "not-converged", first === undefined ? "" : stillDiffers(first, done), blocked);
+    if (first === undefined) return outcome(after, "not-converged", "", blocked);
+    const differing = outcome(after, "not-converged", stillDiffers(first, done), blocked);
+    return quoting(differing, { output: serviceLogSummary(first, done) });
   }
 
   const { earlier, before, redact } = done;
@@ -101,7 +105,8 @@ export function determineNodeOutcome(given: AppliedStepResults): NodeOutcome {
   const unhealthy = describeFailedHealthCheck(after, redact);
   if (unhealthy !== null) {
     const message = [describeEndedWait(after, redact), unhealthy.message].filter(Boolean).join("; ");
-    return { ...outcome(after, "not-converged", message, blocked), unhealthyUnit: unhealthy.unit };
+    const failure = { ...outcome(after, "not-converged", message, blocked), unhealthyUnit: unhealthy.unit };
+    return quoting(failure, { output: unhealthy.output });
   }
 
   if (!done.recorded) {
@@ -250,12 +255,16 @@ function outcome(of: ObservedNode, code: OutcomeCode, message: string, blocked?:
   return isEngineAtFault ? withCause(result, { nodeFault: "engine-restarted" }) : result;
 }
 
+function quoting(failure: NodeOutcome, quoted: QuotedOutput): NodeOutcome {
+  return quoted.output === "" ? failure : { ...failure, quoted };
+}
+
 function nodeFaultOf({ code, wasDiskFull }: StepResult): FailureCause["nodeFault"] {
   if (code === "engine-restarted") return code;
   return code === "disk-full" || wasDiskFull ? "disk-full" : undefined;
 }
 
-function failedStep(done: AppliedStepResults, failed: StepResult): string {
+function failedStep(done: AppliedStepResults, failed: StepResult): { message: string; quoted: QuotedOutput } {
   const { steps, results } = done;
   const step = steps[failed.index];
   const role = step?.role;
@@ -266,19 +275,36 @@ function failedStep(done: AppliedStepResults, failed: StepResult): string {
   const logged = failed.code === "unit-failed" && entry !== undefined ? serviceLogSummary(entry, done) : "";
 
   const printed = describeOutput(failed, done.redact);
-  const detail = logged === "" ? printed : logged;
+  const { detail, output, namesSubject }: StepOutput = logged === "" ? printed : { detail: logged, output: logged };
   const rest = skipped === 0 ? "" : `; ${skipped} later ${skipped === 1 ? "step" : "steps"} not run`;
   const code = failed.state === "cut-off" ? "interrupted" : (failed.code ?? "failed");
-  return `${step === undefined ? "?" : stepName(step)}: ${code}${detail === "" ? "" : `: ${detail}`}${rest}`;
+  const name = `${step === undefined ? "?" : stepName(step)}: ${code}`;
+  return {
+    message: `${name}${detail === "" ? "" : `: ${detail}`}${rest}`,
+    quoted: { output, code, ...(namesSubject && { step: `${name}: ` }) },
+  };
 }
 
-function describeOutput({ code, detail }: StepResult, redact: AppliedStepResults["redact"]): string {
-  if (code === "unit-failed" || code === "config-refused") return errorSummary([detail], redact);
+interface StepOutput {
+  readonly detail: string;
+  /** The part of the detail that consists of a program's lines. */
+  readonly output: string;
+  readonly namesSubject?: true;
+}
+
+function describeOutput({ code, detail }: StepResult, redact: AppliedStepResults["redact"]): StepOutput {
+  if (code === "unit-failed" || code === "config-refused") {
+    const output = errorSummary([detail], redact);
+    return { detail: output, output };
+  }
+
   const lines = redact(detail).trim().split("\n");
-  if (code !== "container-failed") return lastMessage(lines);
+  if (code !== "container-failed") return { detail: lastMessage(lines), output: "" };
+
   // The first line says what happened to which container, and its log follows.
   const [what = "", ...log] = lines;
-  return log.length === 0 ? what : `${what}; its log ends with: ${errorSummary(log, (text) => text)}`;
+  const output = errorSummary(log, (text) => text);
+  return { detail: log.length === 0 ? what : `${what}; ${LOG_INTRODUCTION}${output}`, output, namesSubject: true };
 }
 
 function stillDiffers(entry: DriftEntry, done: AppliedStepResults): string {
@@ -295,7 +321,7 @@ function stillDiffers(entry: DriftEntry, done: AppliedStepResults): string {
   const why = entry.finding.reasons.map((reason) => (done.steps.length === 0 ? reason : (explained[reason] ?? reason)));
   const differs = `${what}: ${why.join(", ")}${explainError(entry)}${laterCause(entry, done)}${earlyEndAdvice(entry, done)}`;
   const remarks = declaredService(entry.resource.spec) ? remarksOn(entry.resource, done.after.facts) : [];
-  return [differs, ...remarks.map(done.redact), ...(logged === "" ? [] : [`its log ends with: ${logged}`])].join("; ");
+  return [differs, ...remarks.map(done.redact), ...(logged === "" ? [] : [LOG_INTRODUCTION + logged])].join("; ");
 }
 
 /** A service that exits until something else answers would have needed more time than a crash is given by default. */

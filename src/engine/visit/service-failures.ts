@@ -1,6 +1,7 @@
 import { type NodeFacts, UNIT_RESULT_PREFIX, type UnitFact } from "../../model/node/node-facts.ts";
 import type { Step } from "../../model/node/node-operation.ts";
 import { unitKey } from "../../model/node/node-query.ts";
+import { LINE_SEPARATOR } from "../../model/node/quoted-output.ts";
 import { haltedPartsOf } from "../../plan/isolation/faults.ts";
 import { declaredServices, startedServices } from "../../resources/declared-services.ts";
 import { hasCrashed } from "../../resources/unit-state.ts";
@@ -45,7 +46,9 @@ export function errorSummary(output: readonly string[], redact: Redact): string 
   // The stack trace may be the old process's, so the last error or line follows it.
   const later = cause === -1 ? [] : lines.slice(start + LINES);
   if (later.length > 0) chosen.splice(-1, 1, later.findLast(isError) ?? later.at(-1) ?? "");
-  return [...chosen, ...result].map((line) => (line.length > WIDTH ? `${line.slice(0, WIDTH)}…` : line)).join(" | ");
+  return [...chosen, ...result]
+    .map((line) => (line.length > WIDTH ? `${line.slice(0, WIDTH)}…` : line))
+    .join(LINE_SEPARATOR);
 }
 
 function isError(line: string): boolean {
@@ -69,7 +72,7 @@ export function lastMessage(lines: readonly string[]): string {
 export function describeFailedHealthCheck(
   { work, facts }: ObservedNode,
   redact: Redact,
-): { readonly unit: string; readonly message: string } | null {
+): { readonly unit: string; readonly message: string; readonly output: string } | null {
   const halted = readHaltedServices(work.baseline, facts);
   for (const role of work.everyRole) {
     const isChanged = work.roles.some(({ name }) => name === role.name);
@@ -83,9 +86,9 @@ export function describeFailedHealthCheck(
     if (id === undefined) continue;
 
     const result = facts.checks.get(id);
-    const cause =
-      result?.kind === "ran" ? errorSummary([result.output], redact) || `exit status ${result.exit}` : "it was not run";
-    return { unit: role.unit, message: `${role.unit} is unhealthy: ${id} failed: ${cause}` };
+    const output = result?.kind === "ran" ? errorSummary([result.output], redact) : "";
+    const cause = result?.kind === "ran" ? output || `exit status ${result.exit}` : "it was not run";
+    return { unit: role.unit, message: `${role.unit} is unhealthy: ${id} failed: ${cause}`, output };
   }
   return null;
 }

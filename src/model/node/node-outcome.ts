@@ -1,4 +1,5 @@
 import type { FailureCause } from "./failure-cause.ts";
+import type { QuotedOutput } from "./quoted-output.ts";
 import type { SavedCopy } from "./saved-copy.ts";
 
 /**
@@ -85,6 +86,8 @@ export interface NodeOutcome {
   readonly outcome: OutcomeCode;
   /** One line that says what happened and what to do next. Empty if there is nothing to add. */
   readonly message: string;
+  /** Set if the message of a failure quotes a program. It is not stored. */
+  readonly quoted?: QuotedOutput;
   /** The unit that `message` names as unhealthy. */
   readonly unhealthyUnit?: string;
   /** Absent if nothing special caused the failure. */

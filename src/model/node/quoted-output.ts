@@ -2,6 +2,7 @@
 export interface QuotedOutput {
   /** The name and code of the failed step, if the words after them already say what has failed. */
   readonly step?: string;
+  readonly code?: string;
   /** Lines that a program has printed. */
   readonly output: string;
 }

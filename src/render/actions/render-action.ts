@@ -1,4 +1,3 @@
-import { fitText } from "../text/fit-lines.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { plural } from "../../kit/text.ts";
 import type { Advice } from "../../model/next-step.ts";
@@ -6,6 +5,7 @@ import { type ActionName, OPERATOR_ACTIONS } from "../../model/operator-action.t
 import { unitOfOwner } from "../../model/unit.ts";
 import { type ActionNodeSummary, type ActionSummary, isNodeDone } from "../../plan/actions/action-summary.ts";
 import type { Paint } from "../text/colour.ts";
+import { fitText } from "../text/fit-lines.ts";
 import { adviceText, nextSteps } from "../text/next-steps.ts";
 import { formatNodeNames } from "../text/node-names.ts";
 import { escapeUnprintable } from "../text/printable.ts";

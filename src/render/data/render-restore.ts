@@ -1,14 +1,14 @@
-import { failureLines } from "../run/visit-lines.ts";
-import { fitText } from "../text/fit-lines.ts";
-import { shortUnitName } from "../text/sentences.ts";
 import { type Snapshot, shortSnapshotId } from "../../model/data/snapshot.ts";
 import { describeSwap, type SwapResult } from "../../model/data/swap-result.ts";
 import { type Advice, formatStep } from "../../model/next-step.ts";
 import { type NodeOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
 import { describeSnapshot } from "../../plan/data/choose-snapshot.ts";
+import { failureLines } from "../run/visit-lines.ts";
 import type { Paint } from "../text/colour.ts";
+import { fitText } from "../text/fit-lines.ts";
 import { adviceText, alternativeLines, nextSteps } from "../text/next-steps.ts";
 import { escapeUnprintable } from "../text/printable.ts";
+import { shortUnitName } from "../text/sentences.ts";
 import { formatSize } from "./render-snapshots.ts";
 
 interface DataView {
@@ -81,7 +81,9 @@ function briefLines(
         ...describeSwap(restored.swap).map((sentence) => `  ${escapeUnprintable(sentence)}`),
       ];
     }),
-    ...(others.length === 0 ? [] : [`${done} ${paint.bold(others.map(shortUnitName).join(", "))} on ${node}: installed`]),
+    ...(others.length === 0
+      ? []
+      : [`${done} ${paint.bold(others.map(shortUnitName).join(", "))} on ${node}: installed`]),
     ...notes.map((note) => `${paint.yellow("note")}: ${escapeUnprintable(note)}`),
     ...(isDryRun ? ["dry run: nothing was changed"] : []),
     ...undo.map((step) => `to undo it: ${formatStep(step)}`),

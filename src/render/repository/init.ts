@@ -1,8 +1,8 @@
 import { plural } from "../../kit/text.ts";
-import { fitText } from "../text/fit-lines.ts";
-import { nextSteps } from "../text/next-steps.ts";
 import { quote } from "../../shell/text.ts";
 import type { Paint } from "../text/colour.ts";
+import { fitText } from "../text/fit-lines.ts";
+import { nextSteps } from "../text/next-steps.ts";
 
 const FIRST_NODE = [
   "rollcall node add NAME --class server --address ADDRESS --scan   # compare the key with the machine's console",
@@ -59,7 +59,17 @@ export function renderInit(
   if (paint.isBrief) {
     const names = created.length > MAX_NAMES ? plural(created.length, "file") : created.join(", ");
     const other = importsStacks || example ? [] : [`For a server that is in use, replace node add with ${IMPORT}`];
-    return fitText([`Wrote ${names}.`, ...nextSteps(steps.map((step) => step.replace(/ +# /, "   # ")), paint), ...other], paint);
+    return fitText(
+      [
+        `Wrote ${names}.`,
+        ...nextSteps(
+          steps.map((step) => step.replace(/ +# /, "   # ")),
+          paint,
+        ),
+        ...other,
+      ],
+      paint,
+    );
   }
 
   const fresh = "rollcall bootstrap NAME > ../user-data.yaml";

@@ -1,8 +1,8 @@
 import { formatCommand } from "../../model/next-step.ts";
-import { fitText } from "../text/fit-lines.ts";
-import { nextSteps } from "../text/next-steps.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { Paint } from "../text/colour.ts";
+import { fitText } from "../text/fit-lines.ts";
+import { nextSteps } from "../text/next-steps.ts";
 import { escapeUnprintable } from "../text/printable.ts";
 import { renderEdit } from "./edit.ts";
 

@@ -1,5 +1,3 @@
-import type { BoardCell } from "../../plan/status/cell.ts";
-import { groupAlike } from "../plan/overview/effects.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { isSameAdvice } from "../../model/combine-advice.ts";
@@ -7,7 +5,9 @@ import { type Advice, RECONCILE } from "../../model/next-step.ts";
 import { OUTCOMES } from "../../model/node/node-outcome.ts";
 import { parseUnit } from "../../model/unit.ts";
 import { describePackageList } from "../../plan/stages/package-list.ts";
+import type { BoardCell } from "../../plan/status/cell.ts";
 import { labelStatus, statusColour } from "../board/status-labels.ts";
+import { groupAlike } from "../plan/overview/effects.ts";
 import type { Paint } from "../text/colour.ts";
 import { fitText } from "../text/fit-lines.ts";
 import { alternativeLines } from "../text/next-steps.ts";
@@ -85,7 +85,10 @@ function successLines({ cells, outcomes }: RunView, paint: Paint): readonly stri
     const details = [...remarks].map(([text, those]) =>
       those.length === nodes.length ? `  ${text}` : `  ${formatNodeNames(those.map(({ node }) => node))}: ${text}`,
     );
-    return { name: shortUnitName(own[0].unit), text: [`on ${formatNodeNames(nodes)}: ${wordOf(own[0])}`, ...details].join("\n") };
+    return {
+      name: shortUnitName(own[0].unit),
+      text: [`on ${formatNodeNames(nodes)}: ${wordOf(own[0])}`, ...details].join("\n"),
+    };
   });
 
   return [...groupBy(results, ({ text }) => text)].map(
@@ -102,7 +105,12 @@ const SUCCESSES: Readonly<Record<BoardCell["state"], string>> = {
 };
 
 /** Describes the units that are not finished, without repeating a failure or the last line's advice. */
-function openLines(units: readonly UnitView[], failed: readonly UnitOutcome[], next: Advice, paint: Paint): readonly string[] {
+function openLines(
+  units: readonly UnitView[],
+  failed: readonly UnitOutcome[],
+  next: Advice,
+  paint: Paint,
+): readonly string[] {
   const described = units.flatMap((view) => {
     const { unit, standing, applied, targets, advice, packageLists = [] } = view;
     const printed = failed.filter((own) => own.unit === unit).map((own) => `${own.node} ${outcomeWords(own)}`);
@@ -113,7 +121,9 @@ function openLines(units: readonly UnitView[], failed: readonly UnitOutcome[], n
     const status = statusColour(standing, paint)(labelStatus(view));
     const count = targets > 1 ? `, applied on ${applied} of ${targets} nodes` : "";
     const packages = standing === "staged" ? packageLists.map(describePackageList).map(escapeUnprintable) : [];
-    const text = [`${status}${count}${detail === "" ? "" : `; ${escapeUnprintable(detail)}`}`, ...packages].join("\n  ");
+    const text = [`${status}${count}${detail === "" ? "" : `; ${escapeUnprintable(detail)}`}`, ...packages].join(
+      "\n  ",
+    );
     return { name: shortUnitName(unit), text, steps };
   });
 

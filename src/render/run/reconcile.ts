@@ -127,7 +127,7 @@ function remarkLines(outcomes: ReconcileView["outcomes"], paint: Paint): readonl
 }
 
 /** The unit statuses that need no attention and are summarized on one line. */
-const QUIET: ReadonlySet<UnitStatusCode> = new Set(["applied", "observed", "no-targets"]);
+export const QUIET: ReadonlySet<UnitStatusCode> = new Set(["applied", "observed", "no-targets"]);
 
 function quietLines(units: readonly UnitView[], paint: Paint): readonly string[] {
   const folded = (label: string, standing: UnitStatusCode): readonly string[] => {
@@ -194,20 +194,23 @@ const MAX_FAILED = 10;
 
 /** Renders a unit's status detail and next command, omitting messages that are already in `said`. */
 export function statusLines({ detail, advice }: UnitView, printed: readonly string[], paint: Paint): readonly string[] {
-  // Printed messages are split the same way as the detail, because they may contain semicolons too.
-  const told = new Set(printed.flatMap((words) => words.split("; ")));
-  const why = detail
-    .split("; ")
-    .filter((part) => !told.has(part))
-    .join("; ");
-
+  const why = withoutPrinted(detail, printed);
   return [
     ...(why === "" ? [] : wrapAndIndent(why, "  ", paint.yellow)),
     ...(advice.length === 0 ? [] : wrapAndIndent(`next: ${adviceText(advice, paint)}`, "  ")),
   ];
 }
 
-function warningHeaderLines({ tookOver, units, damaged }: ReconcileView, paint: Paint): readonly string[] {
+/** Printed messages are split the same way as the detail, because they may contain semicolons too. */
+export function withoutPrinted(detail: string, printed: readonly string[]): string {
+  const told = new Set(printed.flatMap((words) => words.split("; ")));
+  return detail
+    .split("; ")
+    .filter((part) => !told.has(part))
+    .join("; ");
+}
+
+export function warningHeaderLines({ tookOver, units, damaged }: ReconcileView, paint: Paint): readonly string[] {
   const loud = (words: string): string => paint.red(paint.bold(words));
   const escapes = units.flatMap(({ unit, escapes: own }) =>
     own.map(
@@ -236,7 +239,7 @@ export function unitCells(
 }
 
 /** Formats an outcome exactly as plan/rollout/fold-rollout.ts does, so that duplicates can be detected. */
-function outcomeWords({ outcome, message }: ReconcileView["outcomes"][number]): string {
+export function outcomeWords({ outcome, message }: ReconcileView["outcomes"][number]): string {
   return `${outcome}${message === "" ? "" : `: ${message}`}`;
 }
 
@@ -278,7 +281,7 @@ function summary({ generation, commit, units, courses, outcomes, silent, left }:
   return `generation ${generation} at ${commit?.slice(0, 12) ?? "an unmerged working tree"}: ${done}${drift}${away}`;
 }
 
-function stoppedLines({ stopped, unrecorded, unpublished }: ReconcileView, paint: Paint): readonly string[] {
+export function stoppedLines({ stopped, unrecorded, unpublished }: ReconcileView, paint: Paint): readonly string[] {
   const changed = unrecordedLines(unrecorded).map((line) => `  ${line}`);
   const live =
     unpublished === null
@@ -305,7 +308,7 @@ export function stopLine(stopped: StopView, paint: Paint): string {
 }
 
 /** Returns the one step to take next. It is printed last, so that it stays on the screen. */
-function nextStep({ units, stopped, toMain, left }: ReconcileView): Advice {
+export function nextStep({ units, stopped, toMain, left }: ReconcileView): Advice {
   if (left !== null) return [];
   if (stopped !== null) return stopped.reason === "unrecorded" ? adviceOf(stopped.hint) : [RECONCILE];
   if (toMain !== null) return [{ do: "run", command: toMain }];

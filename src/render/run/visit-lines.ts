@@ -43,16 +43,23 @@ function describeFailure(failures: readonly UnitOutcome[], paint: Paint): readon
   ];
 }
 
+const CODE_WORDS: Readonly<Record<string, string>> = {
+  "config-refused": " did not pass the check of its configuration",
+  "unit-failed": " failed",
+};
+
 /** Takes every word from the message, which has passed all masks. `quoted` only says where its parts are. */
 function splitMessage(outcome: NodeOutcome): { cause: string; log: readonly string[]; rest: string } {
-  const { step = "", output = "" } = outcome.quoted ?? {};
+  const { step = "", code = "", output = "" } = outcome.quoted ?? {};
   const whole = withoutCopies(outcome);
   const message = whole.startsWith(step) ? whole.slice(step.length) : whole;
 
   const start = output === "" ? -1 : message.lastIndexOf(output);
   if (start === -1) return { cause: message, log: [], rest: "" };
+
+  const cause = message.slice(0, start).replace(new RegExp(`(; ${LOG_INTRODUCTION}|: )$`), "");
   return {
-    cause: message.slice(0, start).replace(new RegExp(`(; ${LOG_INTRODUCTION}|: | \\| )$`), ""),
+    cause: cause.replace(`: ${code}`, (written) => CODE_WORDS[code] ?? written),
     log: output.split(LINE_SEPARATOR),
     rest: message.slice(start + output.length).replace(/^; /, ""),
   };

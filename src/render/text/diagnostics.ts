@@ -1,9 +1,9 @@
-import { groupBy } from "../../kit/group-by.ts";
-import { isInDesiredDirectory } from "../../model/desired-paths.ts";
-import { fitText } from "./fit-lines.ts";
 import type { Diagnostic } from "../../kit/diagnostic.ts";
+import { groupBy } from "../../kit/group-by.ts";
 import { plural } from "../../kit/text.ts";
+import { isInDesiredDirectory } from "../../model/desired-paths.ts";
 import type { Paint } from "./colour.ts";
+import { fitText } from "./fit-lines.ts";
 import { escapeUnprintable } from "./printable.ts";
 
 /** Renders diagnostics with their location, code, message and hint, followed by a count. */

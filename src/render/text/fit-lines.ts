@@ -10,7 +10,9 @@ export const QUOTATION_BAR = "│";
  * Without a terminal, nothing is wrapped.
  */
 export function fitLines(lines: readonly string[], { width }: Pick<Paint, "width">): readonly string[] {
-  return width === undefined ? lines : lines.flatMap((line) => line.split("\n")).flatMap((line) => fitLine(line, width));
+  return width === undefined
+    ? lines
+    : lines.flatMap((line) => line.split("\n")).flatMap((line) => fitLine(line, width));
 }
 
 /** Joins lines into the whole output of a command. */

@@ -26,7 +26,9 @@ export const SHARED_OPERATIONS: OperationDefinitions = {
 };
 
 function operationOf(operation: NodeOperation): OperationDefinition<object> {
-  return (operation.do === "own" ? operation.operation() : SHARED_OPERATIONS[operation.do]) as OperationDefinition<object>;
+  return (
+    operation.do === "own" ? operation.operation() : SHARED_OPERATIONS[operation.do]
+  ) as OperationDefinition<object>;
 }
 
 function inputOf(operation: NodeOperation): object {

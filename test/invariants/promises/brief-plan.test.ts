@@ -11,19 +11,39 @@ const MANY = Array.from({ length: 33 }, (_, index) => `/etc/part-${index}.conf`)
 
 /** Each gives its resources in the versions 1 and 2, and removes them in version 3. */
 const SUBJECTS: ((version: number) => object[])[] = [
-  (version) => [version < 3 ? { type: "file", path: "/etc/site", content: `${version}` } : absent({ type: "file", path: "/etc/site" })],
-  (version) => MANY.map((path) => (version < 3 ? { type: "file", path, content: `${version}` } : absent({ type: "file", path }))),
+  (version) => [
+    version < 3
+      ? { type: "file", path: "/etc/site", content: `${version}` }
+      : absent({ type: "file", path: "/etc/site" }),
+  ],
+  (version) =>
+    MANY.map((path) => (version < 3 ? { type: "file", path, content: `${version}` } : absent({ type: "file", path }))),
   (version) => [{ type: "file", path: "/etc/sudoers.d/ops", mode: "0440", content: `user${version} ALL=ALL\n` }],
-  (version) => [version < 3 ? { type: "user", name: "ana", groups: version === 2 ? ["sudo"] : [] } : absent({ type: "user", name: "ana" })],
-  (version) => (version === 1 ? [] : [{ type: "command", id: "migrate", run: `touch /srv/done-${version}`, creates: `/srv/done-${version}` }]),
-  (version) => [version < 3 ? { type: "compose", name: "shop", source: `shop${version}` } : absent({ type: "compose", name: "shop" })],
+  (version) => [
+    version < 3
+      ? { type: "user", name: "ana", groups: version === 2 ? ["sudo"] : [] }
+      : absent({ type: "user", name: "ana" }),
+  ],
+  (version) =>
+    version === 1
+      ? []
+      : [{ type: "command", id: "migrate", run: `touch /srv/done-${version}`, creates: `/srv/done-${version}` }],
+  (version) => [
+    version < 3
+      ? { type: "compose", name: "shop", source: `shop${version}` }
+      : absent({ type: "compose", name: "shop" }),
+  ],
 ];
 
 const service = (image: string, more = {}) => ({ image, restart: "always", ...more });
 const database = (tag: number) => service(`postgres:${tag}`, { volumes: ["./db:/var/lib/postgresql/data"] });
 const STACKS = {
-  "host-roles/web/files/shop1/compose.yaml": JSON.stringify({ services: { db: database(16), worker: service("app:1") } }),
-  "host-roles/web/files/shop2/compose.yaml": JSON.stringify({ services: { db: database(17), app: service("app:2", { ports: ["80:80"] }) } }),
+  "host-roles/web/files/shop1/compose.yaml": JSON.stringify({
+    services: { db: database(16), worker: service("app:1") },
+  }),
+  "host-roles/web/files/shop2/compose.yaml": JSON.stringify({
+    services: { db: database(17), app: service("app:2", { ports: ["80:80"] }) },
+  }),
 };
 
 const change = fc.record({
@@ -36,7 +56,9 @@ const change = fc.record({
 
 async function planBriefly({ names, versions, on_release, edited }) {
   const filesOf = (side: number) => {
-    const resources = SUBJECTS.flatMap((subject, index) => (versions[index][side] === 0 ? [] : subject(versions[index][side])));
+    const resources = SUBJECTS.flatMap((subject, index) =>
+      versions[index][side] === 0 ? [] : subject(versions[index][side]),
+    );
     return { ...fleetFiles(names, side + 1, "", { resources, on_release }), ...STACKS };
   };
   const desk = new FleetDesk(names, filesOf(0));
@@ -59,7 +81,9 @@ function listObligations({ units, decisions, trust }: PlanDocument): [string, Re
   return [
     ...items.filter(({ kind }) => kind === "remove").map((item) => ["removal", /^Removes:/, nameOf(item)]),
     ...containers.filter(({ action }) => action === "remove").map(({ service }) => ["service", /^Removes:/, service]),
-    ...items.filter((item) => item.irreversible).map((item) => ["irreversible", /^(No rollback|Removes):/, nameOf(item)]),
+    ...items
+      .filter((item) => item.irreversible)
+      .map((item) => ["irreversible", /^(No rollback|Removes):/, nameOf(item)]),
     ...items.flatMap(({ runs }) => runs.map(({ text }) => ["command", /^│/, text])),
     ...decisions.filter(({ code }) => code === "overwrites").map(({ subject }) => ["edit", /^Overwrites/, subject]),
     ...trust.flatMap(({ subject, from, to }) =>
@@ -68,7 +92,9 @@ function listObligations({ units, decisions, trust }: PlanDocument): [string, Re
   ];
 }
 
-it("the short plan names every removal, trust change, overwritten edit, command and irreversible step", { timeout: 600_000 }, async () => {
+it("the short plan names every removal, trust change, overwritten edit, command and irreversible step", {
+  timeout: 600_000,
+}, async () => {
   const seen = new Set<string>();
   await fc.assert(
     fc.asyncProperty(change, async (chosen) => {
@@ -80,7 +106,8 @@ it("the short plan names every removal, trust change, overwritten edit, command 
         seen.add(kind);
         expect(lines.filter((line) => start.test(line)).join("\n"), text).toContain(words);
       }
-      if (document.units.some(({ rollback }) => !rollback.automatic)) expect(text).not.toContain("A failed change is rolled back");
+      if (document.units.some(({ rollback }) => !rollback.automatic))
+        expect(text).not.toContain("A failed change is rolled back");
     }),
     { seed: SEARCH_SEED, numRuns: isDeep ? 200 : 25, endOnFailure: true },
   );

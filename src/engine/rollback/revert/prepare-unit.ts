@@ -1,6 +1,6 @@
-import { formatTimestamp } from "../../../kit/format-timestamp.ts";
 import { readDraft } from "../../../desired/draft.ts";
 import { overlayWrites } from "../../../desired/edit/overlay.ts";
+import { formatTimestamp } from "../../../kit/format-timestamp.ts";
 import { parseUnit } from "../../../model/unit.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
 import { nameChanges } from "../../../plan/rollback/role-rollback.ts";

@@ -1,7 +1,7 @@
-import { formatStep } from "../../../model/next-step.ts";
 import { plural } from "../../../kit/text.ts";
 import { affectedNodes } from "../../../model/document/affected-nodes.ts";
 import type { PlanDocument, PlanFinding, PlannedUnit } from "../../../model/document/plan-document.ts";
+import { formatStep } from "../../../model/next-step.ts";
 import { plannedContainers } from "../../../model/node/planned-container.ts";
 import { describeFreeze } from "../../../observed/freeze.ts";
 import type { Paint } from "../../text/colour.ts";

@@ -119,7 +119,9 @@ function commandLines(
   };
   return groupAlike(shown, describe).flatMap((those) => [
     describe(those[0]),
-    ...those.flatMap(({ text }) => escapeOutputLines(asTyped(text))).map((line) => `${paint.dim(QUOTATION_BAR)} ${line}`),
+    ...those
+      .flatMap(({ text }) => escapeOutputLines(asTyped(text)))
+      .map((line) => `${paint.dim(QUOTATION_BAR)} ${line}`),
   ]);
 }
 
@@ -130,7 +132,11 @@ function asTyped(text: string): string {
   return isPlain ? words.join(" ") : text.trim();
 }
 
-function uncheckedLines({ routine }: PlannedUnit, effects: readonly Effect[], { unchecked }: PlanView): readonly string[] {
+function uncheckedLines(
+  { routine }: PlannedUnit,
+  effects: readonly Effect[],
+  { unchecked }: PlanView,
+): readonly string[] {
   const services = effects.flatMap(({ item }) =>
     plannedContainers(item)
       .filter(({ service, from, to }) => from && to && unchecked?.has(`${item.resource}/${service}`))

@@ -47,10 +47,10 @@ function listLines(units: readonly PlannedUnit[], decisions: readonly PlanDecisi
 
   const isRemoval = ({ decision }: Line): boolean => decision?.code === "removes";
   return [
-      ...decided.filter(isRemoval),
-      ...units.flatMap(unitLines),
-      ...effects.flatMap(effectLines),
-      ...decided.filter((line) => !isRemoval(line)),
+    ...decided.filter(isRemoval),
+    ...units.flatMap(unitLines),
+    ...effects.flatMap(effectLines),
+    ...decided.filter((line) => !isRemoval(line)),
   ];
 }
 
@@ -197,7 +197,12 @@ function onAllNodes(nodes: readonly string[]): Phrase {
   return phrase` on ${nodes.length > 3 ? `all ${nodes.length} nodes` : nodeNames(nodes)}`;
 }
 
-function mergeLines(lines: readonly Line[], affected: ReadonlySet<string>, maxSubjects: number, onAll = onAllNodes): readonly Danger[] {
+function mergeLines(
+  lines: readonly Line[],
+  affected: ReadonlySet<string>,
+  maxSubjects: number,
+  onAll = onAllNodes,
+): readonly Danger[] {
   const bySubject = groupAlike(lines, ({ label, subject, why }) => [label, subject, why]).map((those) => ({
     ...those[0],
     nodes: nodesOf(those),

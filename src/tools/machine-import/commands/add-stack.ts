@@ -1,4 +1,3 @@
-import type { WorkloadNote } from "../reported-workloads.ts";
 import { recipientsOf } from "../../../commands/secrets/secret.ts";
 import { roleFilesDirectory } from "../../../desired/layout.ts";
 import type { Diagnostic } from "../../../kit/diagnostic.ts";
@@ -28,6 +27,7 @@ import {
   withoutTrackedSecrets,
   withTrackedSource,
 } from "../projects/tracked-source.ts";
+import type { WorkloadNote } from "../reported-workloads.ts";
 import type { Candidate, ImportContext } from "./import-context.ts";
 import { draftFiles, type ImportDraft, type LoadedDraft, loadDraft, withRole, withWrites } from "./import-draft.ts";
 import { findEqualFiles, matchLoadedRole } from "./match-role.ts";

@@ -1,5 +1,3 @@
-import { renderBriefImport } from "../render/brief-import.ts";
-import { noteText } from "../reported-workloads.ts";
 import { pickJsonFields } from "../../../commands/json/fields.ts";
 import { loadState } from "../../../commands/load-state.ts";
 import type { Ports, RunFactory } from "../../../commands/ports.ts";
@@ -35,8 +33,9 @@ import { isObstacle } from "../projects/project-obstacle.ts";
 import { findRunningProjects } from "../projects/running-project.ts";
 import type { TrackedFiles } from "../projects/tracked-source.ts";
 import { type ProposedRole, proposedRole, roleWrites } from "../proposed-role.ts";
+import { renderBriefImport } from "../render/brief-import.ts";
 import { type ImportedNodeAnswer, renderImportedNode } from "../render/imported-node.ts";
-import { type MachineContext, reportWorkloads } from "../reported-workloads.ts";
+import { type MachineContext, noteText, reportWorkloads } from "../reported-workloads.ts";
 import {
   checkDraft,
   draftFiles,
@@ -329,7 +328,11 @@ async function writeImport(
         })),
         scanned: scans.map(scanJson),
       },
-      text: (paint) => (paint.isBrief ? renderBriefImport : renderImportedNode)({ ...answer, generation, changed, scans, hasRemote }, paint),
+      text: (paint) =>
+        (paint.isBrief ? renderBriefImport : renderImportedNode)(
+          { ...answer, generation, changed, scans, hasRemote },
+          paint,
+        ),
     };
   });
 }

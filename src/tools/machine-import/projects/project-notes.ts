@@ -1,8 +1,8 @@
-import type { WorkloadNote } from "../reported-workloads.ts";
 import { groupBy } from "../../../kit/group-by.ts";
 import { isWithin } from "../../../kit/paths.ts";
 import { abbreviateList, plural } from "../../../kit/text.ts";
 import type { ServiceModel } from "../../../resources/compose/project/stack-model.ts";
+import type { WorkloadNote } from "../reported-workloads.ts";
 import type { BuildContext } from "./build-contexts.ts";
 import { findKnownSecret, type MountObstacle, type Uncopied } from "./mounted-paths.ts";
 import { MAX_DIRECTORY_ENTRIES } from "./node-files.ts";
@@ -97,7 +97,11 @@ const SHARED = {
 };
 
 /** Describes what the owner of an imported project should know. `guessable` are the names of weak passwords. */
-export function stackNotes(stack: ProposedStack, findings: StackFindings, guessable: readonly string[]): WorkloadNote[] {
+export function stackNotes(
+  stack: ProposedStack,
+  findings: StackFindings,
+  guessable: readonly string[],
+): WorkloadNote[] {
   const shown = (path: string): string =>
     nameWithin(path, stack.directory) === path ? path : `.${path.slice(stack.directory.length)}`;
   const note = (names: readonly string[], text: string): string[] =>
@@ -147,7 +151,10 @@ export function stackNotes(stack: ProposedStack, findings: StackFindings, guessa
         : "Nothing checks that % answers. Add a healthcheck to the Compose file.",
     ).map((text) => ({ text, shared: hasProposal ? SHARED.health : SHARED.healthcheck })),
     ...note(stack.oneshots, "Listed under oneshots, because it has ended: %.").map((text) => ({ text, shared: null })),
-    ...note([...new Set([...stack.rewritten.values()].flat())], "Written out in the files, because .env does not set it: %."),
+    ...note(
+      [...new Set([...stack.rewritten.values()].flat())],
+      "Written out in the files, because .env does not set it: %.",
+    ),
     ...note(guessable, "Change the password in %: it equals a name that is committed as plain text."),
   ];
 }

@@ -73,7 +73,10 @@ function describeMachineRole({ role }: ImportedNodeAnswer): readonly string[] {
   const { name, isShared, missed, resources } = role;
   if (isShared && missed.length === 0) return [`It is as role:${name} says.`];
   if (isShared)
-    return [`It differs from role:${name}, which stays as it is:`, ...missed.map(({ what, detail }) => `  ${what}: ${detail}`)];
+    return [
+      `It differs from role:${name}, which stays as it is:`,
+      ...missed.map(({ what, detail }) => `  ${what}: ${detail}`),
+    ];
 
   const failed = missed.filter(({ reason }) => reason === "failing");
   return [
@@ -84,9 +87,15 @@ function describeMachineRole({ role }: ImportedNodeAnswer): readonly string[] {
 
 /** The gaps count the accounts. */
 function describeOtherWorkloads(workloads: readonly ReportedWorkload[]): readonly string[] {
-  const left = workloads.filter(({ kind, status }) => status === "left" && !["project", "updater", "account"].includes(kind));
+  const left = workloads.filter(
+    ({ kind, status }) => status === "left" && !["project", "updater", "account"].includes(kind),
+  );
   return [...groupBy(left, ({ kind }) => kind)].map(
-    ([kind, those]) => `${HEADINGS[kind]}, left as they are: ${abbreviateList(those.map(({ name }) => name), 8)}`,
+    ([kind, those]) =>
+      `${HEADINGS[kind]}, left as they are: ${abbreviateList(
+        those.map(({ name }) => name),
+        8,
+      )}`,
   );
 }
 

@@ -1,8 +1,8 @@
-import { defineOperation } from "../../../../src/shell/operations/contract.ts";
 import { describe, expect, it } from "vitest";
 import { answerQueries } from "../../../../src/adapters/memory/answers.ts";
 import type { NodeOperation } from "../../../../src/model/node/node-operation.ts";
 import { textContent } from "../../../../src/model/text-content.ts";
+import { defineOperation } from "../../../../src/shell/operations/contract.ts";
 import { SHARED_OPERATIONS, simulateOperation } from "../../../../src/shell/operations/index.ts";
 import type { MemoryNode } from "../../../../src/simulation/memory-node.ts";
 import { asking, node, path, portrait, unit } from "../../../support/adapters/memory/fixture.ts";

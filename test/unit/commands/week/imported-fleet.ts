@@ -1,8 +1,8 @@
 import { managedSecret, secretFile } from "../../../../src/model/secret/managed-secret.ts";
+import { textContent } from "../../../../src/model/text-content.ts";
 import type { Paint } from "../../../../src/render/text/colour.ts";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
 import { CHECKOUT, serverFiles, UNTRACKED_FILES } from "../../../slow/reference-fleet/projects.ts";
-import { textContent } from "../../../../src/model/text-content.ts";
 import { type Answer, FleetDesk } from "../../../support/commands/rollout/fleet-desk.ts";
 import { importMachine, type Machine, NEW_FLEET } from "../../tools/machine-import/projects/imported-machine.ts";
 
@@ -48,7 +48,11 @@ export class ImportedFleet {
 
   static async create(count: number, paint: Paint): Promise<ImportedFleet> {
     const sources = new Map(TRACKED.map(([path, text]) => [path, textContent(text)]));
-    const { after, result } = await importMachine(SERVER, { ...NEW_FLEET, ...Object.fromEntries(TRACKED) }, { sources });
+    const { after, result } = await importMachine(
+      SERVER,
+      { ...NEW_FLEET, ...Object.fromEntries(TRACKED) },
+      { sources },
+    );
 
     const names = Array.from({ length: count }, (_, index) => `n${index + 1}`);
     const roles = Object.keys(SERVICES).join(", ");
@@ -58,7 +62,8 @@ export class ImportedFleet {
     if (count > 1) after["roster/fleet.yaml"] += STAGES;
 
     const desk = Object.assign(new FleetDesk(names, after), { paint, isReferenced: true });
-    const readSecret = (_: object, reference: string) => Buffer.from(desk.files[secretFile(managedSecret(reference).name)], "hex").toString();
+    const readSecret = (_: object, reference: string) =>
+      Buffer.from(desk.files[secretFile(managedSecret(reference).name)], "hex").toString();
     desk.secrets = new Proxy({}, { get: readSecret });
     for (const node of desk.nodes.values()) {
       node.engine.state = "running";

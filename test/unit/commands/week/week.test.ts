@@ -26,8 +26,11 @@ async function changeStacks(fleet: ImportedFleet): Promise<void> {
   await fleet.deploy();
 
   fleet.merge("A typo", ["proxy"], { "proxy/Caddyfile": ["respond /edition first", "respnd /edition second"] });
-  const detail = "the validation of caddy failed with status 1\nError: /etc/caddy/Caddyfile:2: unrecognized directive: respnd";
-  desk.faults = [{ node: "n1", fault: "effect-fails", step: 1, operation: 0, code: "config-refused", detail, done: false }];
+  const detail =
+    "the validation of caddy failed with status 1\nError: /etc/caddy/Caddyfile:2: unrecognized directive: respnd";
+  desk.faults = [
+    { node: "n1", fault: "effect-fails", step: 1, operation: 0, code: "config-refused", detail, done: false },
+  ];
   await fleet.deploy();
   desk.faults = [];
   fleet.merge("Its fix", ["proxy"], { "proxy/Caddyfile": ["respnd", "respond"] });
@@ -35,7 +38,10 @@ async function changeStacks(fleet: ImportedFleet): Promise<void> {
 
   fleet.merge("An image that crashes", ["tiny1"], { "tiny1/compose.yaml": ["app:1", "app:2"] });
   for (const node of desk.nodes.values())
-    node.engine.crashing.set(simulatedImageId(`${REGISTRY}/app:2`), { afterMs: 0, says: "reading the settings\nfatal: PORT is not set" });
+    node.engine.crashing.set(simulatedImageId(`${REGISTRY}/app:2`), {
+      afterMs: 0,
+      says: "reading the settings\nfatal: PORT is not set",
+    });
   await fleet.deploy();
   await fleet.show("revert role:tiny1", desk.mergeRevert("role:tiny1"));
   await fleet.deploy();

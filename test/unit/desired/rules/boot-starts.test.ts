@@ -87,7 +87,10 @@ it.each([
   ["apps.target", [file("apps.target"), enabled("apps.target")], []],
   ["typo.target default.target", [], []],
   ["postgresql.service", [], []],
-])("an enabled unit with WantedBy=%s gets a warning only if nothing is known to start that", (target, other, expected) => {
-  const content = `[Service]\\nExecStart=/bin/app\\n[Install]\\nWantedBy=${target}\\n`;
-  expect(warnedUnits([file("app.service", content), enabled("app.service")], { other })).toEqual(expected);
-});
+])(
+  "an enabled unit with WantedBy=%s gets a warning only if nothing is known to start that",
+  (target, other, expected) => {
+    const content = `[Service]\\nExecStart=/bin/app\\n[Install]\\nWantedBy=${target}\\n`;
+    expect(warnedUnits([file("app.service", content), enabled("app.service")], { other })).toEqual(expected);
+  },
+);
