@@ -12,7 +12,9 @@ export function saveOverwritten(node: MemoryNode, request: ChangeRequest): reado
   return (request.overwrites ?? overwritesOf(request.steps)).flatMap(({ path, sums, saves }) => {
     const file = node.files.get(path);
     const written = node.written.get(path);
-    const known = [...(written ?? []), ...sums];
+    // A rollback may bring the assumed content back, which is no edit.
+    const assumed = file?.type === "file" ? [file.content.sha256] : [];
+    const known = [...(written ?? assumed), ...sums];
     const isEdit = file?.type === "file" && written !== undefined && !known.includes(file.content.sha256);
     if (isEdit && saves === "preserved") return [];
 

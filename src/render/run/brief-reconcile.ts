@@ -74,7 +74,7 @@ function successLines({ cells, outcomes }: RunView, paint: Paint): readonly stri
   const lasting = [...visits.values()].filter((own) => own.every(({ outcome }) => OUTCOMES[outcome].good)).flat();
 
   const states = new Map(cells.map(({ unit, node, state }) => [`${unit} ${node}`, state]));
-  const wordOf = ({ unit, node }: UnitOutcome): string => SUCCESSES[states.get(`${unit} ${node}`) ?? "declined"];
+  const wordOf = ({ unit, node }: UnitOutcome): string => SUCCESSES[states.get(`${unit} ${node}`) ?? "not-for-me"];
 
   const results = groupAlike(lasting, (outcome) => [outcome.unit, wordOf(outcome)]).map((own) => {
     const nodes = [...new Set(own.map(({ node }) => node))];
@@ -101,7 +101,7 @@ const SUCCESSES: Readonly<Record<BoardCell["state"], string>> = {
   applied: "applied",
   claimed: "claimed, not verified",
   pending: "done for now, but not as main declares",
-  declined: "no longer managed",
+  "not-for-me": "no longer managed",
 };
 
 /** Describes the units that are not finished, without repeating a failure or the last line's advice. */
@@ -115,7 +115,7 @@ function openLines(
     const { unit, standing, applied, targets, advice, packageLists = [] } = view;
     const printed = failed.filter((own) => own.unit === unit).map((own) => `${own.node} ${outcomeWords(own)}`);
     const detail = standing === "silent" && printed.length > 0 ? "" : withoutPrinted(view.detail, printed);
-    const steps = isSameAdvice(advice, next) ? [] : alternativeLines(advice, paint, "then");
+    const steps = isSameAdvice(advice, next) ? [] : alternativeLines(advice, paint, "also");
     if (printed.length > 0 && targets === 1 && detail === "" && steps.length === 0) return [];
 
     const status = statusColour(standing, paint)(labelStatus(view));

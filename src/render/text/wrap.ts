@@ -26,11 +26,12 @@ const PROGRAM = "rollcall|git|gh|sh|sudo|ssh|ssh-keygen|ssh-keyscan|systemctl|jo
 /** After these words, the name of a program is the subject of a sentence. */
 const VERB = "cannot|can|could|will|would|does|did|has|had|is|was|never|only|keeps|tracks|and|or|checkout,";
 const COLOUR = String.raw`(?:\u001b\[\d+m)*`;
-const ARGUMENTS = String.raw`(?:"[^"]*"|'[^']*'|(?![;,] |(?<! )\. | \(| +# ).)*`;
+const ARGUMENTS = String.raw`(?:"[^"]*"|'[^']*'|(?![;,] |(?<! )\. | \(| and | +# ).)*`;
+const MAPPING = String.raw`\{ [^{}]* \}`;
 
-/** Matches a command up to the punctuation or comment that ends it, or else one word. */
+/** Matches a command up to the punctuation or comment that ends it, a mapping of YAML, or else one word. */
 const WORD = new RegExp(
-  `(?<=^| )(?:(?<=^|(?::|;|[Rr]un|then|or|[Ss]ee|with|[Aa]fter|in) )${COLOUR}(?:${PROGRAM}) (?!(?:${VERB}) )${ARGUMENTS})?[^ ]*`,
+  `(?<=^| )(?:(?<=^|(?::|;|[Rr]un|then|or|[Ss]ee|with|[Aa]fter|in) )${COLOUR}(?:${PROGRAM}) (?!(?:${VERB}) )${ARGUMENTS}|${MAPPING})?[^ ]*`,
   "g",
 );
 

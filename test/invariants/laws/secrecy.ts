@@ -9,6 +9,7 @@ import type { World } from "./world/world.ts";
 export function leaks({ told, refs, nodes, declared }: World): string[] {
   const result = told?.result;
   const places = [
+    ["the summary", result?.text({ ...PLAIN, isBrief: true }) ?? ""],
     ["the output", result?.text(PLAIN) ?? ""],
     ["the JSON output", JSON.stringify(result?.document ?? null)],
     ...[refs.observed, refs.live].flatMap(({ files }) => [...files.values()].map((text) => ["observed state", text])),

@@ -62,6 +62,7 @@ async function planBriefly({ names, versions, on_release, edited }) {
     return { ...fleetFiles(names, side + 1, "", { resources, on_release }), ...STACKS };
   };
   const desk = new FleetDesk(names, filesOf(0));
+  for (const node of desk.nodes.values()) putFile(node, "/etc/sudoers.d/README", "");
   const first = await desk.reconcile();
   expect(first.exit, first.text).toBe(0);
 

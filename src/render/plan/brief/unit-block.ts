@@ -31,7 +31,7 @@ const SUMMARIES: Readonly<Record<string, string>> = {
   installs: "new",
   applies: "new",
   "rolls back": "will be rolled back",
-  "stops managing": "no longer managed",
+  "stops managing": "no longer assigned",
 };
 
 /** Renders what happens to one unit: a heading, its changes, and what the reader has to weigh. */
@@ -143,7 +143,7 @@ function uncheckedLines(
       .map(({ service }) => service),
   );
   if (services.length === 0 || routine?.health) return [];
-  return [escapeUnprintable(`No health check is declared for ${distinct(services).join(", ")}, so a hang would pass.`)];
+  return [escapeUnprintable(`No declared health check tests that ${distinct(services).join(", ")} answers afterwards.`)];
 }
 
 /** The plan ends with the ordinary case, and a danger may have said already that there is no rollback. */

@@ -114,6 +114,8 @@ export class FleetDesk {
   isReferenced = false;
   /** How the answers are printed. */
   paint = PLAIN;
+  /** Whether a workflow on GitHub applies the merges. */
+  hasWorkflows = true;
   nowMs = Date.parse("2026-11-30T10:00:00Z");
   readonly #clock = { now: () => new Date(this.nowMs) };
   #commits = 1;
@@ -442,6 +444,7 @@ export class FleetDesk {
         merged: this.isMerged,
         behind: null,
         unpushed: false,
+        ...(!this.hasWorkflows && { byHand: { isOnMain: true } }),
       }),
       main: async () => (this.hasHistory ? main : null),
       remote: async () => null,

@@ -61,7 +61,7 @@ export class ImportedFleet {
         `name: ${name}\nclass: server\naddress: ${name}.example.org\nlabels: { env: ${index < 2 ? "staging" : "production"} }\nroles: [${roles}]\n`;
     if (count > 1) after["roster/fleet.yaml"] += STAGES;
 
-    const desk = Object.assign(new FleetDesk(names, after), { paint, isReferenced: true });
+    const desk = Object.assign(new FleetDesk(names, after), { paint, isReferenced: true, hasWorkflows: false });
     const readSecret = (_: object, reference: string) =>
       Buffer.from(desk.files[secretFile(managedSecret(reference).name)], "hex").toString();
     desk.secrets = new Proxy({}, { get: readSecret });

@@ -94,5 +94,7 @@ it.each([
   await endStacks(fleet);
   await loseServer(fleet);
 
+  const isPasted = (line: string) => /^ *(│|\{ |(rollcall|git) )/.test(line);
+  expect(fleet.transcript.split("\n").filter((line) => line.length > WIDTH && !isPasted(line))).toEqual([]);
   await expect(fleet.transcript).toMatchFileSnapshot(`../../../golden/week/${name}.txt`);
 });
