@@ -63,3 +63,11 @@ it.each(["metrics", "node", "node add"])("help %s prints the same as that comman
 it("help for an unknown command is a usage error", () => {
   expect(rollcall("help", "nope")).toEqual({ status: 64, text: expect.stringContaining("unknown command 'nope'") });
 });
+
+it("the short help of rollout hides its rare commands, which --all lists and which keep their own help", () => {
+  const listed = (...words: string[]) => rollcall(...words).text.match(/(?<=^ {2})[a-z][\w-]+/gm);
+  const short = listed("rollout", "--help");
+  const rare = listed("help", "rollout", "--all").filter((name) => !short.includes(name));
+  expect(rare.sort()).toEqual(["approve-canary", "cancel", "force", "get", "nodes", "skip"]);
+  expect(rollcall("rollout", "cancel", "--help").text).toContain("Usage: rollcall rollout cancel");
+});

@@ -43,7 +43,7 @@ it("init creates a valid fleet repository that commands find from any subdirecto
 });
 
 it("init writes an AGENTS.md whose commands work without a key, and keeps one that exists", () => {
-  expect(rollcall(".", "init", "assisted").text).toContain("wrote AGENTS.md");
+  expect(rollcall(".", "init", "assisted", "--verbose").text).toContain("wrote AGENTS.md");
   const notes = readFileSync(join(directory, "assisted/AGENTS.md"), "utf8");
   expect(notes).toContain("can use your SSH agent");
   rollcall("assisted", "node", "add", "n1", "--class", "server", "--address", "203.0.113.10");
