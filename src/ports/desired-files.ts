@@ -27,8 +27,8 @@ export interface SurroundingRepository {
   readonly prefix: string;
   /** Lists the repository paths of all tracked files. Only the first call asks git. */
   listTracked(): readonly string[];
-  /** Lists the files with one of these names that git neither tracks nor ignores. Only a working tree has any. */
-  listUntracked?(names: readonly string[]): readonly string[];
+  /** Lists the files with one of these names, also untracked ones. Only a working tree can. */
+  findNamed?(names: readonly string[]): readonly string[];
   /** Says which rule makes git ignore a path of the fleet, as in `.gitignore has *.env (line 3)`. Only a working tree can. */
   findIgnoreRule?(path: string): string | null;
 }

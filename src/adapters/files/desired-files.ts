@@ -7,7 +7,7 @@ import type { FileContent } from "../../model/file-content.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { gitDirectoryOf, repositoryPrefixOf, workTreeOf } from "../git/git-directory.ts";
 import { runGitOrThrow, tryGit } from "../git/git-process.ts";
-import { listTrackedFiles, listUntrackedFiles, toPathspec } from "../git/referenced-paths.ts";
+import { listTrackedFiles, findFilesNamed, toPathspec } from "../git/referenced-paths.ts";
 import { isStagingFile } from "./atomic-write.ts";
 import { type DesiredEntry, resolveEntries, withReferencedEntries } from "./desired-entries.ts";
 import { executableInGit } from "./executable-files.ts";
@@ -63,7 +63,7 @@ export async function workingTreeFiles(root: string): Promise<WorkingTree> {
     repository: {
       prefix,
       listTracked: once(() => (gitDirectoryOf(root) === null ? [] : listTrackedFiles(root))),
-      listUntracked: (names) => (gitDirectoryOf(root) === null ? [] : listUntrackedFiles(root, names)),
+      findNamed: (names) => (gitDirectoryOf(root) === null ? [] : findFilesNamed(root, names)),
       findIgnoreRule: (path) => findIgnoreRule(root, path),
     },
     read(path) {

@@ -81,9 +81,9 @@ export function listTrackedFiles(root: string, commit?: string): readonly string
   return listPaths(root, words);
 }
 
-/** Lists the repository paths of the files with one of these names that git neither tracks nor ignores. */
-export function listUntrackedFiles(root: string, names: readonly string[]): readonly string[] {
-  const options = ["-z", "--full-name", "--others", "--exclude-standard"];
+/** Lists the repository paths of the files with one of these names, except those that git ignores. */
+export function findFilesNamed(root: string, names: readonly string[]): readonly string[] {
+  const options = ["-z", "--full-name", "--cached", "--others", "--exclude-standard"];
   const patterns = names.map((name) => `:(top,glob)**/${name}`);
   return listPaths(root, ["-c", "core.fsmonitor=false", "ls-files", ...options, "--", ...patterns]);
 }

@@ -18,7 +18,7 @@ export async function warnOfUnusedStacks(
     const directory = real.slice(0, -baseName(real).length);
     return !isInDesiredDirectory(real) && !used.some((file) => file.startsWith(directory));
   };
-  const candidates = [...repository.listTracked(), ...(repository.listUntracked?.(MAIN_FILES) ?? [])];
+  const candidates = repository.findNamed?.(MAIN_FILES) ?? repository.listTracked();
   const unused = candidates.filter((path) => MAIN_FILES.includes(baseName(path)) && isUnused(path));
   if (unused.length === 0) return [];
 
