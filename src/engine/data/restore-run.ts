@@ -184,7 +184,9 @@ export class RestoreRun {
     const result = checks.latest(this.#node, this.#run);
     if (result.outcome !== null) {
       const { outcome, message } = result.outcome;
-      throw refusal(outcome, `${this.#node}: ${message}`, "correct that, and repeat the command");
+      const isAboutHostKey = outcome === "host-key-changed" || outcome === "host-key-unknown";
+      const first = isAboutHostKey ? "commit that edit to main, push it" : "correct that";
+      throw refusal(outcome, `${this.#node}: ${message}`, `${first}, and repeat the command`);
     }
 
     const observation = checks.observation(this.#node);

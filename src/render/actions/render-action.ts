@@ -63,7 +63,9 @@ function groupedLines<Item extends { readonly node: string }>(
 function describeNode(node: ActionNodeSummary, action: ActionName, isDryRun: boolean, paint: Paint): string {
   const { state, outcome, message, stops, drains, isDrained } = node;
   const { done } = OPERATOR_ACTIONS[action];
-  const what = stops.length === 0 ? "" : ` ${stops.join(", ")}`;
+  // The message of a backup names the targets that it has left out.
+  const hasExceptions = paint.isBrief === true && action === "backup" && message !== "";
+  const what = stops.length === 0 || hasExceptions ? "" : ` ${stops.join(", ")}`;
   if (isDryRun && !isNodeDone(node))
     return `would ${OPERATOR_ACTIONS[action].verb}${what}${drains.length === 0 ? "" : `, drained for ${drains.map(unitOfOwner).join(", ")}`}`;
 

@@ -121,7 +121,9 @@ it("an idle reconcile, board or plan runs a fixed few git commands, and neither 
   expect(rollcall("idle", "reconcile").status).toBe(0);
   const counting = ["cat-file", "diff-tree", "rev-list"];
   const local = ["cat-file", "config", "ls-files", ...counting];
-  for (const verb of ["reconcile", "board", "plan"]) expect(asked(verb)).toEqual(local.toSorted());
+  for (const verb of ["reconcile", "board"]) expect(asked(verb)).toEqual(local.toSorted());
+  // A plan also looks for new Compose files.
+  expect(asked("plan")).toEqual([...local, "ls-files"].toSorted());
   git("init", "--quiet", "--bare", "../idle.git");
   git("remote", "add", "origin", "../idle.git");
   git("push", "--quiet", "origin", "main", "observed", "observed-lock");

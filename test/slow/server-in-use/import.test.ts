@@ -105,7 +105,7 @@ docker compose up -d`;
     ({ address, port }) => `rollcall node import ${address} --port ${port} --user ops --scan --stacks`,
   );
   const { code, output } = await inFleet(`git revert --no-edit HEAD; ${imports.join("; ")}
-git add -A; git commit -qm import; rollcall reconcile`);
+git add -A; git commit -qm import; rollcall reconcile --verbose`);
   expect(code, output).toBe(0);
   expect(output).toMatch(/edited: only observed.*equal: shares role:equal.*linked: left.*next: Replace the link/s);
   expect(output).toMatch(/^role:equal +applied +2 of 2/m);
