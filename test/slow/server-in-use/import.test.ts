@@ -58,7 +58,7 @@ it("the guide's five commands end with a green audit, and nothing on the server 
   const before = [await sh(node, CONTAINERS), await sh(node, FILES)];
   const traffic = fleet.startTraffic();
   const [{ text }] = codeBlocks("docs/guides/bring-your-servers.md");
-  const commands = `mkdir fleet; cd fleet\n${text.replace("--sources /", "--stacks").replace(" && git push", "")}`;
+  const commands = `mkdir fleet; cd fleet\n${text.replace("--sources /", "--stacks --verbose").replace(" && git push", "")}`;
   const { code, output } = await runAsReader(
     `${commands.replace("203.0.113.10 --user admin", `${node.address} --port ${node.port} --user ops`)}
 rollcall audit; rollcall check --diff; git log --all -p`,

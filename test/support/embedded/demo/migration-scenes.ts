@@ -58,7 +58,7 @@ async function planRelease(source: string, node: MemoryNode, stage: Stage, audie
   if (first.exitCode !== 0) return `the first release failed:\n${first.text(PLAIN)}`;
   const edit = { path: COMPOSE_FILE, from: `image: ${OLD_IMAGE}`, to: `image: ${NEW_IMAGE}` };
   await propose({ kind: "edit", ...edit }, stage, audience);
-  const plan = await runQuietly(stage, ["plan"], audience.signal);
+  const plan = await runQuietly(stage, ["plan", "--verbose"], audience.signal);
   const [excerpt] = /^ {2}Containers: .*(\n {4}.*)*/m.exec(plan) ?? [];
   if (excerpt === undefined) return `the plan lists no containers:\n${plan}`;
   const say = narrator(audience.stream);
