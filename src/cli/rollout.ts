@@ -111,7 +111,8 @@ function addReconcile(program: Command, run: ActionWrapper): void {
 }
 
 const SIGNAL_DESCRIPTIONS: Readonly<Record<OperatorCommand["say"], string>> = {
-  start: "end a rollback's hold, which can release the bad version again; or start a manual parcel or a canceled rollout",
+  start:
+    "end a rollback's hold, which can release the bad version again; or start a manual parcel or a canceled rollout",
   pause: "start no further wave until resume",
   resume: "continue a paused rollout; failed nodes wait for retry",
   cancel: "start no further wave until start; applied changes stay",

@@ -7,7 +7,7 @@ import type { FileContent } from "../../model/file-content.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { gitDirectoryOf, repositoryPrefixOf, workTreeOf } from "../git/git-directory.ts";
 import { runGitOrThrow, tryGit } from "../git/git-process.ts";
-import { listTrackedFiles, findFilesNamed, toPathspec } from "../git/referenced-paths.ts";
+import { findFilesNamed, listTrackedFiles, toPathspec } from "../git/referenced-paths.ts";
 import { isStagingFile } from "./atomic-write.ts";
 import { type DesiredEntry, resolveEntries, withReferencedEntries } from "./desired-entries.ts";
 import { executableInGit } from "./executable-files.ts";

@@ -33,20 +33,24 @@ it("plan names a new Compose file that no role uses, also an untracked one, and 
   expect(await listUnused()).toBeNull();
 });
 
-it.each([false, true])("revert and plan advise a pull request only if a workflow applies it: %s", async (hasWorkflow) => {
-  if (hasWorkflow) owner.write({ ".github/workflows/reconcile.yml": "# rollcall\n" });
-  owner.edit("host-roles/host.yaml", "Parts of", "All of");
+it.each([false, true])(
+  "revert and plan advise a pull request only if a workflow applies it: %s",
+  async (hasWorkflow) => {
+    if (hasWorkflow) owner.write({ ".github/workflows/reconcile.yml": "# rollcall\n" });
+    owner.edit("host-roles/host.yaml", "Parts of", "All of");
 
-  const revert = await owner.type(`${PUSH} && rollcall revert HEAD`);
-  const plan = await owner.type("git switch -qc topic && git commit -qam Revert && rollcall plan");
-  expect([revert, plan].map((text) => text.includes("pull request"))).toEqual([hasWorkflow, hasWorkflow]);
-  expect(revert.endsWith("  git push\n  rollcall reconcile\n")).toBe(!hasWorkflow);
-});
+    const revert = await owner.type(`${PUSH} && rollcall revert HEAD`);
+    const plan = await owner.type("git switch -qc topic && git commit -qam Revert && rollcall plan");
+    expect([revert, plan].map((text) => text.includes("pull request"))).toEqual([hasWorkflow, hasWorkflow]);
+    expect(revert.endsWith("  git push\n  rollcall reconcile\n")).toBe(!hasWorkflow);
+  },
+);
 
 it("warnings take one line for each stack and code, and --verbose lists all", async () => {
   const role = (name: string) => `role: ${name}\nresources: [{ type: compose, name: ${name}, source: /${name} }]\n`;
   const stack = "services: { a: { image: a }, b: { image: b }, c: { image: c } }\n";
-  for (const name of ["blog", "wiki"]) owner.write({ [`host-roles/${name}.yaml`]: role(name), [`${name}/compose.yaml`]: stack });
+  for (const name of ["blog", "wiki"])
+    owner.write({ [`host-roles/${name}.yaml`]: role(name), [`${name}/compose.yaml`]: stack });
   await owner.type(`git add -A && ${ADD_NODE} && rollcall node set n1 roles+=blog,wiki`);
 
   expect((await owner.type("rollcall plan")).match(/not-enabled.*and 2 more/g)).toHaveLength(2);

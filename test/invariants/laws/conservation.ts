@@ -33,7 +33,9 @@ export function losses(world: World, before: FileTexts, isDisturbed: boolean): s
     const isIn = (said: string): boolean => copies.some(([path]) => said.replace(/\s+/g, "").includes(path));
     if (isDisturbed) return [];
     return [
-      ...([false, true].every((isBrief) => isIn(world.told.result.text({ ...PLAIN, isBrief }))) ? [] : [`the result does not name the copy of ${role} on ${node}`]),
+      ...([false, true].every((isBrief) => isIn(world.told.result.text({ ...PLAIN, isBrief })))
+        ? []
+        : [`the result does not name the copy of ${role} on ${node}`]),
       ...(isIn(loggedCopies(world, node)) ? [] : [`the log does not name the copy of ${role} on ${node}`]),
     ];
   });

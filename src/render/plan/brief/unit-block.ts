@@ -143,7 +143,9 @@ function uncheckedLines(
       .map(({ service }) => service),
   );
   if (services.length === 0 || routine?.health) return [];
-  return [escapeUnprintable(`No declared health check tests that ${distinct(services).join(", ")} answers afterwards.`)];
+  return [
+    escapeUnprintable(`No declared health check tests that ${distinct(services).join(", ")} answers afterwards.`),
+  ];
 }
 
 /** The plan ends with the ordinary case, and a danger may have said already that there is no rollback. */

@@ -80,7 +80,11 @@ function describeMachineRole({ role }: ImportedNodeAnswer): readonly string[] {
 
   const failed = missed.filter(({ reason }) => reason === "failing");
   return [
-    ...(resources.length === 0 ? [] : [`role:${name} lists ${plural(resources.length, "resource")}. It only reports changes until you write mode: enforce.`]),
+    ...(resources.length === 0
+      ? []
+      : [
+          `role:${name} lists ${plural(resources.length, "resource")}. It only reports changes until you write mode: enforce.`,
+        ]),
     ...failed.map(({ what, detail }) => `${what} has failed on the machine (${detail}).`),
   ];
 }
