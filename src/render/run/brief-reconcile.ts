@@ -118,7 +118,7 @@ function openLines(
     const steps = isSameAdvice(advice, next) ? [] : alternativeLines(advice, paint, "also");
     if (printed.length > 0 && targets === 1 && detail === "" && steps.length === 0) return [];
 
-    const status = statusColour(standing, paint)(labelStatus(standing, view.awaitsData));
+    const status = statusColour(standing, paint)(labelStatus(view));
     const count = targets > 1 ? `, applied on ${applied} of ${targets} nodes` : "";
     const packages = standing === "staged" ? packageLists.map(describePackageList).map(escapeUnprintable) : [];
     const text = [`${status}${count}${detail === "" ? "" : `; ${escapeUnprintable(detail)}`}`, ...packages].join(

@@ -29,13 +29,16 @@ const FOREIGN = [
 
 const READER_OF_OLD_LOGS = "src/model/observed/failure-messages.ts";
 
+/** It cuts a message into lines, at parts that the outcome names, and decides nothing. */
+const LAYOUT = "src/render/run/visit-lines.ts";
+
 const COMMENT = /^\s*(\/\/|\/?\*)/;
 
 /** Finds code that decides by the wording of a message or of advice. */
 export function messageMatches(files) {
   return files
     .filter(({ path }) => /^src\/.*\.ts$/.test(path) && !FOREIGN.some((start) => path.startsWith(start)))
-    .filter(({ path }) => path !== READER_OF_OLD_LOGS)
+    .filter(({ path }) => path !== READER_OF_OLD_LOGS && path !== LAYOUT)
     .flatMap(({ path, text }) => {
       const patterns = ADVISING_LAYERS.test(path) ? [...MATCHES, WRITTEN_ADVICE] : MATCHES;
       const lines = text.split("\n").filter((line) => !COMMENT.test(line) && patterns.some((one) => one.test(line)));

@@ -71,10 +71,10 @@ function describeMachineRole({ role }: ImportedNodeAnswer): readonly string[] {
   if (role === null) return [];
 
   const { name, isShared, missed, resources } = role;
-  if (isShared && missed.length === 0) return [`It is as role:${name} says.`];
+  if (isShared && missed.length === 0) return [`It is as the role ${name} says.`];
   if (isShared)
     return [
-      `It differs from role:${name}, which stays as it is:`,
+      `It differs from the role ${name}, which stays as it is:`,
       ...missed.map(({ what, detail }) => `  ${what}: ${detail}`),
     ];
 
@@ -83,7 +83,7 @@ function describeMachineRole({ role }: ImportedNodeAnswer): readonly string[] {
     ...(resources.length === 0
       ? []
       : [
-          `role:${name} lists ${plural(resources.length, "resource")}. It only reports changes until you write mode: enforce.`,
+          `The role ${name} lists ${plural(resources.length, "resource")}. It only reports changes until you write mode: enforce.`,
         ]),
     ...failed.map(({ what, detail }) => `${what} has failed on the machine (${detail}).`),
   ];

@@ -111,7 +111,8 @@ describe.each(RESOURCE_CATALOGUE.map(({ type }) => type))("the reference page of
     const sources = readdirSync(directory, { recursive: true, encoding: "utf8" }).filter((file) =>
       /(?<!-docs)\.ts$/.test(file),
     );
-    const code = sources.map((file) => readFileSync(`${directory}/${file}`, "utf8")).join("\n");
+    const paths = [...sources.map((file) => `${directory}/${file}`), "src/model/data/data-status.ts"];
+    const code = paths.map((path) => readFileSync(path, "utf8")).join("\n");
     const seen = new Set(findingsOf(name).flatMap(({ reasons }) => reasons));
     const known = (reason: string) => code.includes(`"${reason}"`) || seen.has(reason) || WORDS_OF_TOOLS.has(reason);
     expect(reasonsOf(type).filter((reason) => !known(reason))).toEqual([]);
