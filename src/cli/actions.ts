@@ -132,7 +132,9 @@ function addDataCommands(program: Command, run: ActionWrapper): void {
         }
 
         const { runRestore } = await import("../commands/data/restore.ts");
-        return fleet.untilInterrupted((ports) => runRestore({ ...fleet, ...ports }, { ...options, ...caller }));
+        return fleet.untilInterrupted((ports, report) =>
+          runRestore({ ...fleet, ...ports, report }, { ...options, ...caller }),
+        );
       }),
     );
 }

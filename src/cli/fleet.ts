@@ -35,7 +35,10 @@ export type FleetContext = ReturnType<typeof createFleetContext>;
 /** Overrides the SSH keys or known hosts that are used to reach nodes. */
 type ConnectionOverrides = Pick<Partial<ConnectionOptions>, "environment" | "knownHosts">;
 
-type Work<Ports> = (ports: Ports) => Promise<CommandResult>;
+type Work<Ports> = (ports: Ports, report: Report) => Promise<CommandResult>;
+
+/** Prints a result while the nodes are still connected. */
+type Report = (result: CommandResult) => void;
 
 /**
  * Wires up the real adapters for the fleet repository in `directory`, loading and reading everything lazily. `onSecret`
@@ -45,6 +48,7 @@ export function createFleetContext(
   directory: string,
   onSecret: (secret: string) => void = () => {},
   command?: Command,
+  print?: Report,
 ) {
   const protectedHint = command && (() => adviseOnProtectedPush(command));
   const runId = newRunId(systemClock.now());
@@ -73,18 +77,26 @@ export function createFleetContext(
 
     const way = { knownHostsFile: `${directory}/roster/known_hosts`, environment: originalEnvironment(), ...more };
     const transport = withMaskedFailures(await sshTransport(way), secrets);
+    const report: Report = (result) => {
+      progress.end();
+      print?.(answerWithoutSecrets(result, secrets));
+    };
+
     try {
       return answerWithoutSecrets(
-        await work((parallel) => ({
-          runId,
-          transport,
-          secrets,
-          clock: systemClock,
-          progress,
-          parallel,
-          download: fetcher,
-          webhook: postEvent,
-        })),
+        await work(
+          (parallel) => ({
+            runId,
+            transport,
+            secrets,
+            clock: systemClock,
+            progress,
+            parallel,
+            download: fetcher,
+            webhook: postEvent,
+          }),
+          report,
+        ),
         secrets,
       );
     } catch (error) {
@@ -149,14 +161,14 @@ export function createFleetContext(
     /** Like `overNodes`, but lets `work` stop at a safe point when the process is interrupted. */
     async untilInterrupted(work: Work<{ readonly open: RunFactory; readonly interrupted: () => boolean }>) {
       const { untilInterrupted } = await import("../adapters/system/interruption.ts");
-      return untilInterrupted((interrupted) => overNodes((open) => work({ open, interrupted })));
+      return untilInterrupted((interrupted) => overNodes((open, report) => work({ open, interrupted }, report)));
     },
   };
 }
 
 /** Like `createFleetContext`, but first searches upwards from `directory` for the fleet repository. */
-export function findFleetContext(directory: string, command?: Command): FleetContext {
-  return createFleetContext(findFleetDirectory(directory), undefined, command);
+export function findFleetContext(directory: string, command?: Command, print?: Report): FleetContext {
+  return createFleetContext(findFleetDirectory(directory), undefined, command, print);
 }
 
 async function adviseOnProtectedPush(command: Command): Promise<string> {
@@ -181,6 +193,7 @@ function answerWithoutSecrets(result: CommandResult, secrets: Secrets): CommandR
     document: redactSecretsDeep(result.document, secrets.redactAnswer),
     text: (paint) => secrets.redactAnswer(result.text(paint)),
     advice: result.advice,
+    isPrinted: result.isPrinted,
   };
 }
 

@@ -21,7 +21,8 @@ export function printResult(
   detail: Pick<Paint, "isVerbose" | "isBrief"> = {},
 ): void {
   process.exitCode = result.exitCode;
-  if (json) process.stdout.write(`${jsonOf(result)}\n`);
+  if (result.isPrinted) writeText(process.stderr, result.text(PLAIN));
+  else if (json) process.stdout.write(`${jsonOf(result)}\n`);
   else writeText(process.stdout, result.text({ ...terminalPaint(process.stdout), ...detail }));
   if (!json && result.aside !== undefined) writeText(process.stderr, result.aside(terminalPaint(process.stderr)));
 }

@@ -51,5 +51,5 @@ async function rollBack(fleet: FleetContext, units: readonly string[], flags: Ro
     dryRun,
     ...(await fleet.caller()),
   };
-  return fleet.untilInterrupted((ports) => runRollbackCommand({ ...fleet, ...ports }, options));
+  return fleet.untilInterrupted((ports, report) => runRollbackCommand({ ...fleet, ...ports, report }, options));
 }

@@ -12,6 +12,8 @@ export interface CommandResult {
   readonly text: (paint: Paint) => string;
   /** Extra text for stderr, used when stdout holds a file's content. */
   readonly aside?: (paint: Paint) => string;
+  /** Set if the command has printed its result itself. `text` then has only later notes, for stderr. */
+  readonly isPrinted?: true | undefined;
   /** The next steps of a refusal that names commands. The document has them only as text. */
   readonly advice?: Advice | undefined;
 }

@@ -26,6 +26,7 @@ import { type CommandResult, EXIT, type Refusal, refused } from "../result.ts";
 import { recordRollback } from "../rollback/record-rollback.ts";
 import type { RollbackPorts } from "../rollback/rollback.ts";
 import { resolveDataSubject } from "./data-subject.ts";
+import { reportRestores } from "./report-restores.ts";
 import { checkSnapshotOption } from "./snapshot-option.ts";
 
 export interface RestoreOptions extends Omit<RestoreOrder, "node"> {
@@ -99,10 +100,10 @@ async function runOpened(
     interrupted: ports.interrupted,
   };
 
+  let result: RestoreResult;
   try {
     const releases = await earlierReleases(ports, order, state, opened);
-    const result = await new NodeRestore(order, { ...fleet, ...releases }, run).run();
-    return notifier.withDeliveryResult(resultOf(order, result));
+    result = await new NodeRestore(order, { ...fleet, ...releases }, run).run();
   } catch (error) {
     if (!(error instanceof ExpectedError)) throw error;
     const ownHint = error instanceof RestoreRefusal ? error.advice : error.hint;
@@ -114,6 +115,8 @@ async function runOpened(
       await recorder.publish(true);
     }
   }
+
+  return reportRestores(ports, await notifier.withDeliveryResult(resultOf(order, result)), [result]);
 }
 
 /** The rollback of `--to` is tried first without being written, so that its refusal changes nothing. */

@@ -21,7 +21,7 @@ import type { RollbackOrder } from "./record-rollback.ts";
 
 export interface DataRollback {
   readonly data: readonly ReturnedData[];
-  readonly visits: RestoreResult["visits"];
+  readonly restores: readonly RestoreResult[];
 }
 
 export function checkDataOptions({ units, without }: Pick<RollbackOrder, "units" | "without">): Refusal | null {
@@ -49,21 +49,21 @@ export async function rollBackData(
   try {
     const planned = await planDataRollback(rollback, stage, fleet, run);
     const data = planned.map((data) => pendingData(unit, data));
-    if (record === null) return { data, visits: [] };
+    if (record === null) return { data, restores: [] };
 
     for (const { request } of planned) await request();
     await record();
 
-    const visits: RestoreResult["visits"][number][] = [];
+    const restores: RestoreResult[] = [];
     const releases = { findRelease: async () => null, requestRollback: record };
     for (const [node, stacks] of groupBy(planned, (stack) => stack.node)) {
       // One visit of the role restores all that the node has been asked for.
       const result = await new NodeRestore({ ...orderOf(unit, node), reason }, { ...fleet, ...releases }, run).run();
-      visits.push(...result.visits);
+      restores.push(result);
       for (const stack of stacks) data[planned.indexOf(stack)] = returnedData(unit, stack, result);
       if (data.some((returned) => returned.node === node.name && !returned.isDone)) break;
     }
-    return { data, visits };
+    return { data, restores };
   } catch (error) {
     if (!(error instanceof ExpectedError)) throw error;
     return {

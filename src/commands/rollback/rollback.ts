@@ -12,6 +12,7 @@ import { rollbackNotification } from "../../plan/rollback/rollback-notification.
 import type { ObservedStore } from "../../ports/observed-store.ts";
 import { NO_PROGRESS } from "../../ports/progress.ts";
 import { refuseCopiedFleet } from "../copied-fleet.ts";
+import { type ReportPorts, reportRestores } from "../data/report-restores.ts";
 import type { OpenedRun } from "../locked-run.ts";
 import { type MainCommitPorts, readMainCommits } from "../main-commits.ts";
 import { loadMainRun, type MainRun, type MainRunPorts, runOnMain } from "../main-run.ts";
@@ -27,7 +28,7 @@ interface RollbackCaller extends Pick<RollbackOrder, "units" | "actor"> {
   readonly preparesRevert?: boolean;
 }
 
-export type RollbackPorts = MainRunPorts & MainCommitPorts;
+export type RollbackPorts = MainRunPorts & MainCommitPorts & ReportPorts;
 
 type FromComment = "comment" | "pullRequest" | "allowsSeveral";
 
@@ -119,7 +120,7 @@ async function runOpened(
   { units, actor, preparesRevert = false }: RollbackCaller,
   { merged, run, state, recorder, notifier, commits }: OpenedRun & MainRun,
   preview: PreviewLog | null,
-  returned: DataRollback = { data: [], visits: [] },
+  returned: DataRollback = { data: [], restores: [] },
 ): Promise<CommandResult> {
   const { observedState } = recorder;
   const secrets = await secretValues(state, run.secrets);
@@ -144,7 +145,7 @@ async function runOpened(
     interrupted: ports.interrupted,
   };
   const rest = await runRollback(new Set(units), request, run);
-  const ran = { ...rest, outcomes: [...returned.visits, ...rest.outcomes] };
+  const ran = { ...rest, outcomes: [...returned.restores.flatMap(({ visits }) => visits), ...rest.outcomes] };
 
   const plans = currentPlan(state, recorder.observedState, run.clock.now()).units;
   const own = plans.filter(({ unit }) => units.includes(unit.id)).toReversed();
@@ -169,5 +170,5 @@ async function runOpened(
     observedState: recorder.observedState,
   });
   if (result.exitCode === EXIT.ok) notify("completed");
-  return notifier.withDeliveryResult(result);
+  return reportRestores(ports, await notifier.withDeliveryResult(result), returned.restores);
 }

@@ -78,6 +78,8 @@ export interface RestoreResult {
   readonly notes: readonly string[];
   /** Set if the role with the backup could not be installed in the version that the node last ran. */
   readonly lacksBackup?: true;
+  /** Tells the node that the result was reported. From then on, the same command restores again. */
+  readonly acknowledge?: () => Promise<void>;
 }
 
 /** What the command provides for `--to`. */
@@ -222,22 +224,13 @@ export class NodeRestore {
 
     const warnings = [...this.#describeRisks(result, source), ...describeStoppedData(this.#order, observed)];
     const backupNotes = await this.#backUp(result.data, repository);
-    const lastNotes = await this.#acknowledge(result.data, repository);
-    return { ...result, notes: [...result.notes, ...secretNotes, ...warnings, ...backupNotes, ...lastNotes] };
-  }
+    const notes = [...result.notes, ...secretNotes, ...warnings, ...backupNotes];
 
-  /** It comes last, and only if no advice repeats the command, because that would restore again from here on. */
-  async #acknowledge(data: readonly RestoredData[], repository: NodeRepository): Promise<readonly string[]> {
-    if (data.some(({ hasArrived, isUnknown }) => !hasArrived || isUnknown)) return [];
-
-    try {
-      await this.#flush();
-      await repository.send(data.map(({ name }) => acknowledgeRestore({ name })));
-      return [];
-    } catch (error) {
-      if (!(error instanceof ExpectedError)) throw error;
-      return [`the same command may only verify this restore the next time: ${error.message}`];
-    }
+    // The advice for these repeats the command, which must then still find the node's record.
+    if (result.data.some(({ hasArrived, isUnknown }) => !hasArrived || isUnknown)) return { ...result, notes };
+    const acknowledge = (): Promise<void> =>
+      repository.send(result.data.map(({ name }) => acknowledgeRestore({ name })));
+    return { ...result, notes, acknowledge };
   }
 
   #describeRisks(result: RestoreResult, source: DataSource | null): readonly string[] {

@@ -116,6 +116,8 @@ export class FleetDesk {
   paint = PLAIN;
   /** Whether a workflow on GitHub applies the merges. */
   hasWorkflows = true;
+  /** Gets the result that a restore prints before it ends. */
+  report: (() => void) | undefined;
   nowMs = Date.parse("2026-11-30T10:00:00Z");
   readonly #clock = { now: () => new Date(this.nowMs) };
   #commits = 1;
@@ -407,6 +409,7 @@ export class FleetDesk {
     };
     return {
       signatures: parcelVerifier,
+      report: this.report,
       clock,
       repository: this.#repository(),
       history: linearHistory(

@@ -181,3 +181,22 @@ it.each([
   }
   expect([...new Set(texts.filter((text) => /(?<!retries the )failed/i.test(text)))]).toEqual([]);
 });
+
+it.each([
+  ["restore", restoreLatest],
+  ["rollback with data", (desk) => desk.rollBack(unit, { withData: true })],
+])("a %s that is killed before it prints its result is reported by its repetition", async (_, command) => {
+  const fleet = await released("1", "2");
+  fleet.desk.report = () => {
+    throw new Error("killed");
+  };
+  await expect(command(fleet.desk)).rejects.toThrow("killed");
+
+  fleet.desk.report = undefined;
+  const { exit, text } = await command(fleet.desk);
+  expect([exit, countRestores(fleet), text]).toEqual([
+    0,
+    1,
+    expect.stringMatching(/already restored|bring those writes back/),
+  ]);
+});

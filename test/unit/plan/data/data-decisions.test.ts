@@ -42,6 +42,13 @@ it("a plan names the data that a renamed stack does not get", () => {
   expect(decide({ volumes: ["/opt/a:/data"] }, { stack, volumes: ["/opt/a:/data"] })).toEqual([]);
 });
 
+it("a plan names the data of a directory that is renamed together with its writer", () => {
+  const named = (name) => ({
+    beside: [{ type: "directory", path: `/var/lib/${name}`, data: { written_by: [`${name}.service`] } }],
+  });
+  expect(decide(named("gitea"), named("forgejo"))).toEqual([expect.stringContaining("does not get /var/lib/gitea")]);
+});
+
 it("a plan says nothing about storage that stays, also at another target", () => {
   expect(decide({}, { volumes: ["data:/var/data", "next:/more"] })).toEqual([]);
   expect(decide({ backup: BACKUP }, { backup: { ...BACKUP, retention: "9d" } })).toEqual([]);
