@@ -87,7 +87,7 @@ it("a stack's added volume waits for nothing, even during an outage, and is in t
 if (isDeep)
   it("during an outage, a stack without storage starts, and one whose image has a volume waits", async () => {
     const stack = (name: string, service: object) => ({
-      [`host-roles/${name}.yaml`]: `role: ${name}\nresources: [{ type: compose, name: ${name}, source: stack }]\n`,
+      [`host-roles/${name}.yaml`]: `role: ${name}\nresources: [{ type: compose, name: ${name}, source: stack${"build" in service ? ", build: [app]" : ""} }]\n`,
       [`host-roles/${name}/files/stack/compose.yaml`]: JSON.stringify({
         services: { app: { init: true, command: ["sleep", "6000"], ...service } },
       }),
