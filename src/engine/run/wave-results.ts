@@ -118,6 +118,8 @@ export class WaveResults {
     const { recorder, run } = this.#context;
     const marker = recorder.markerOn(node, this.#plan.unit.id);
     if (marker?.result !== "begun" || marker.run_id !== run.runId) return;
+    // An earlier wave of this run may have sent steps, and then lost its link.
+    if (!this.earlierMarkers.has(node)) return;
 
     const { drained, ...undrained } = marker;
     const restored = this.earlierMarkers.get(node) ?? { ...undrained, result: "released" };

@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { planVerification } from "../../../../src/engine/data/repeated-restore.ts";
 import { MigratingFleet } from "../../../invariants/data-days/migrating-fleet.ts";
 import { ShopFleet } from "../../../invariants/data-days/shop-fleet.ts";
+import { advisedCommands, typeCommand } from "../../../support/commands/rollout/type-command.ts";
 
 const unit = "role:shop";
 const flat = ({ text }) => text.replace(/\s+/g, " ");
@@ -199,4 +200,24 @@ it.each([
     1,
     expect.stringMatching(/already restored|bring those writes back/),
   ]);
+});
+
+it.each([
+  ["answers again at once", false],
+  ["stays away until the command ends", true],
+])("the advice finishes a rollback of data whose node loses its link and %s", async (_, isAway) => {
+  const fleet = await released("1", "2");
+  const { desk } = fleet;
+  const cutLink = () => {
+    const hasBegun = desk.sent.at(-1).steps.some(({ operations }) => operations.at(-1)?.name === "restore-stack-data");
+    if (hasBegun) desk.faults.push({ node: "n1", fault: "unreachable" });
+    else desk.afterVisit = cutLink;
+  };
+  const lost = await interrupt(fleet, (own) => {
+    if (own === desk && isAway) desk.afterVisit = cutLink;
+    return own.rollBack(unit, { withData: true });
+  });
+
+  const again = await typeCommand(desk, advisedCommands(lost.text.split("next:")[1])[0]);
+  expect([again.exit, countRestores(fleet), fleet.tagOn("n1")], lost.text + again.text).toEqual([0, 1, "1"]);
 });
