@@ -170,7 +170,10 @@ describe.each([
 
   it("can be made with the printed --empty", async () => {
     const { fleet, node } = declare("an image's volume", fault);
-    const [command] = /rollcall restore \S+ n1 --empty/.exec(await ship(fleet, 1));
+    // The volume shows only once a run has pulled the image.
+    await ship(fleet, 1);
+    expect(fleet.serves(node)).toBe(false);
+    const [command] = /rollcall restore \S+ n1 --empty/.exec((await fleet.desk.reconcile()).text);
     await exits(0, fleet.type(command));
     expect(fleet.serves(node)).toBe(true);
   });
