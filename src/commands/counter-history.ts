@@ -22,7 +22,7 @@ const CACHE_INTERVAL = 200;
 const PAGE_SIZE = 12_000;
 
 /** The number of newest commits whose tallies stay in memory, because plans and reports also read earlier commits. */
-const RECENT_COMMITS = 100;
+const RECENT_COMMITS = 3000;
 
 /** Derives the counters of a fleet with `counters: derived` from its first-parent history. */
 export class CounterHistory {

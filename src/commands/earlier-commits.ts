@@ -6,7 +6,7 @@ import { loadDesired } from "../desired/load-desired.ts";
 import { loadWithCurrentNodes } from "../desired/with-current-nodes.ts";
 import { loadWithPeers, type StateWithPeers } from "../desired/with-peers.ts";
 import { type EarlierCommits, type LoadOptions, TODAY } from "../engine/deployed/earlier-commits.ts";
-import { cached } from "../kit/cached.ts";
+import { cached, once } from "../kit/cached.ts";
 import { managedSecret, SECRETS_DIRECTORY, secretFile } from "../model/secret/managed-secret.ts";
 import { ownerOf, parseUnit } from "../model/unit.ts";
 import { EMPTY_OBSERVED_STATE } from "../observed/observed-state.ts";
@@ -16,6 +16,9 @@ import type { SignatureVerifier } from "../ports/parcel-signatures.ts";
 import type { Repository } from "../ports/repository.ts";
 import { unitsOf } from "../units/index.ts";
 import { withTrustedParcels } from "./trusted-parcels.ts";
+
+/** One call of git lists this many of main's commits, and any other commit takes several. */
+const RECENT_COMMITS = 3000;
 
 interface Main {
   /** The commit whose ancestors may be read, or null if there is none. */
@@ -51,8 +54,14 @@ export function createAncestorReader(
     if (descends || !shallow || (await repository.deepen?.(of)) !== true) return descends;
     return (await repository.lineage(of, commit)).descends;
   };
+  const recentCommits = once(
+    async () => new Set(main.commit === null ? [] : await repository.firstParents?.(main.commit, RECENT_COMMITS)),
+  );
+  const isOnMain = async (commit: string): Promise<boolean> =>
+    main.commit !== null &&
+    (commit === main.commit || (await recentCommits()).has(commit) || isAncestor(commit, main.commit));
   const readAncestor = async (commit: string): Promise<DesiredFiles | undefined> =>
-    main.commit !== null && (await isAncestor(commit, main.commit)) ? repository.at(commit) : undefined;
+    (await isOnMain(commit)) ? repository.at(commit) : undefined;
   const filesAt = (commit: string) => cached(ancestors, commit, () => readAncestor(commit));
   const filesOrMain = async (commit: string) => (commit === TODAY.peers ? main.files : filesAt(commit));
 

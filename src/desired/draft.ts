@@ -1,3 +1,4 @@
+import { cached } from "../kit/cached.ts";
 import type { Diagnostic } from "../kit/diagnostic.ts";
 import type { FileContent } from "../model/file-content.ts";
 import {
@@ -14,7 +15,7 @@ import { withGroups } from "./node-groups.ts";
 import type { Parcel } from "./parcels/parcel.ts";
 import { readParcel } from "./parcels/read-parcel.ts";
 import { fileDiagnostic, problemAt } from "./problem-at.ts";
-import { type RoleFile, readManifest, withShippedFiles } from "./roles/read-role.ts";
+import { type RoleFile, type RoleManifest, readManifest, withShippedFiles } from "./roles/read-role.ts";
 import { type ValidationResult, validateAgainstSchema } from "./schema/check.ts";
 import { withFleetDeprecations, withNodeDeprecations } from "./schema/deprecated.ts";
 import { fleetSchema } from "./schema/fleet.ts";
@@ -61,7 +62,8 @@ export interface FleetDraft {
 /** Jinja roles that are not rendered, each with the digest that rendering would give for each of its nodes. */
 export type SkippedRoles = ReadonlyMap<string, ReadonlyMap<string, string>>;
 
-export function readDraft(files: DesiredFiles): FleetDraft {
+/** With `only`, the other roles have their settings and no resources, and their files are not read. */
+export function readDraft(files: DesiredFiles, only?: readonly string[]): FleetDraft {
   const diagnostics: Diagnostic[] = [];
   const keep = <Value>(read: { value: Value; diagnostics: readonly Diagnostic[] }): Value => {
     diagnostics.push(...read.diagnostics);
@@ -94,7 +96,9 @@ export function readDraft(files: DesiredFiles): FleetDraft {
   const profiles = entries("profile", (path, name) =>
     readCached(files, path, name, (source) => validateAgainstSchema(profileSchema, source.value, source)),
   );
-  const roles = entries("role", (_path, name) => readRoleEntry(files, name));
+  const roles = entries("role", (_path, name) =>
+    only === undefined || only.includes(name) ? readRoleEntry(files, name) : readRoleSettings(files, name),
+  );
   // An invalid fleet.yaml may be meant to have derived counters.
   if (fleet !== null && fleet.source.value.counters !== "derived") diagnostics.push(...missingVersions(roles, files));
 
@@ -158,6 +162,16 @@ export function readRoleEntry(files: DesiredFiles, role: string): Read<RoleFile>
     value: { stem: role, value: whole.value, source: entry.source },
     diagnostics: [...diagnostics, ...whole.diagnostics],
   };
+}
+
+const roleSettings = new WeakMap<RoleManifest, RoleFile>();
+
+function readRoleSettings(files: DesiredFiles, role: string): Read<RoleFile> {
+  const { value: entry, diagnostics } = readCached(files, roleManifestPath(role), role, readManifest);
+  if (entry === null) return { value: null, diagnostics };
+
+  const value = cached(roleSettings, entry.value, () => ({ ...entry.value, resources: [], complete: false }));
+  return { value: { ...entry, value }, diagnostics };
 }
 
 /** Reports the roles without a `version`, including those that have other errors. */

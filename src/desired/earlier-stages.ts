@@ -19,12 +19,12 @@ const stagesOfMain = new WeakMap<DesiredFiles, DesiredState["fleet"]["stages"]>(
 
 /** Reads only the roster, and renders nothing. Returns null if fleet.yaml is not valid. */
 export function readEarlierStages(files: DesiredFiles, main: DesiredFiles): EarlierStages | null {
-  const { fleet, nodes, names } = readDraft(files);
+  const { fleet, nodes, names } = readDraft(files, []);
   if (fleet === null) return null;
 
   const { stages, generation } = fleet.value;
   const indexes = new Map(nodes.map(({ stem, value }) => [stem, stageOf(value, stages, names.roles)]));
-  const today = cached(stagesOfMain, main, () => readDraft(main).fleet?.value.stages ?? []);
+  const today = cached(stagesOfMain, main, () => readDraft(main, []).fleet?.value.stages ?? []);
   const added = today.filter(({ name }) => !stages.some((other) => other.name === name));
   const current = stages.map(({ name, match }) => {
     const hasGone = !today.some((other) => other.name === name);

@@ -60,7 +60,10 @@ export function renderRole(draft: FleetDraft, role: string): RenderedRole | null
   if (hasErrors(checkRolesAlone(roleDraft, expansion))) return null;
 
   const state = assembleDesiredState(draft, expansion);
-  return state && { state, emptySelections: expansion.emptySelections };
+  if (state === null) return null;
+
+  const roles = new Map([...state.roles].map(([name, own]) => [name, name === role ? own : withoutResources(own)]));
+  return { state: { ...state, roles }, emptySelections: expansion.emptySelections };
 }
 
 function withStoredPath(diagnostic: Diagnostic, files: DesiredFiles): Diagnostic {

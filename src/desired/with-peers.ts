@@ -21,7 +21,7 @@ export interface StateWithPeers {
 }
 
 /**
- * Loads one role of an earlier commit with exactly the nodes of a later one, and renders no other Jinja role. Returns null
+ * Loads one role of an earlier commit with exactly the nodes of a later one, and renders no other role. Returns null
  * if the role cannot be rendered. Rules about the roster and about other roles do not apply, because the two commits
  * were never meant to fit together. `keys` are the files whose key pairs the nodes have.
  */
@@ -31,8 +31,8 @@ export function loadWithPeers(
   role: string,
   keys = later,
 ): StateWithPeers | null {
-  const draft = withPublicKeys(readDraft(earlier), readDraft(keys));
-  const today = readDraft(later);
+  const draft = withPublicKeys(readDraft(earlier, [role]), readLaterDraft(keys, role));
+  const today = readLaterDraft(later, role);
   const stageIn = (node: NodeFile): number => stageOf(node, today.fleet?.value.stages ?? [], today.names.roles);
   const hasRole = (node: NodeFile): boolean => roleNamesOf(node, draft.names.roles).includes(role);
 
@@ -82,6 +82,14 @@ export function loadWithPeers(
 
   const state = render(withFormerNames(nodes, draft, role));
   return state && { state, mayLackPeers: hasJoinedUnderNewName(draft, today) };
+}
+
+/** Many earlier commits are loaded with the same later one. */
+const laterDrafts = new WeakMap<DesiredFiles, Map<string, FleetDraft>>();
+
+function readLaterDraft(files: DesiredFiles, role: string): FleetDraft {
+  const byRole = cached(laterDrafts, files, () => new Map<string, FleetDraft>());
+  return cached(byRole, role, () => readDraft(files, [role]));
 }
 
 /** Returns whether a node has joined with a role or label that an older node has got in place of one that is gone. */

@@ -8,13 +8,30 @@ import { gitLine, tryGit } from "./git-process.ts";
 import { deepenOnce } from "./git-remote.ts";
 import { mainBranchOf } from "./git-repository.ts";
 
+/** Plans also ask about earlier commits, which one longer list answers. */
+const LISTED_AT_ONCE = 3000;
+
 /** Reads first-parent history. Replacement objects are ignored, because other clones do not have them. */
 export function gitCommitLog(directory: string): CommitLog {
   const root = resolve(directory);
   const deepen = deepenOnce(root);
   const bases = new Map<string, string>();
+  /** The first parents that have been listed. Those of a commit never change. */
+  const parents = new Map<string, string | null>();
+
+  async function firstParents(head: string, max: number): Promise<readonly LoggedCommit[]> {
+    const known = followParents(head, max, parents);
+    if (known.length === max || known.at(-1)?.parent === null) return known;
+
+    const listed = await listFirstParents(root, head, Math.max(max, LISTED_AT_ONCE));
+    for (const { id, parent } of listed) parents.set(id, parent);
+    return listed.slice(0, max);
+  }
 
   async function findBase(commit: string, main: string): Promise<string> {
+    const isOnMain = followParents(main, Number.POSITIVE_INFINITY, parents).some(({ id }) => id === commit);
+    if (isOnMain) return commit;
+
     const mergeBase = () => tryGit(root, "--no-replace-objects", "merge-base", commit, main);
     // A shallow clone may lack the commit that both lines share.
     return (await mergeBase()) ?? ((await deepen(main)) ? await mergeBase() : undefined) ?? commit;
@@ -29,11 +46,22 @@ export function gitCommitLog(directory: string): CommitLog {
       bases.set(commit + main, base);
       return { commit, base };
     },
-    firstParents: (head, max) => listFirstParents(root, head, max),
+    firstParents,
     changes: (commits, needsContent) => readCommitChanges(root, commits, needsContent),
     deepen,
     cache: commitCache(root, "counters-3"),
   };
+}
+
+function followParents(head: string, max: number, parents: ReadonlyMap<string, string | null>): LoggedCommit[] {
+  const commits: LoggedCommit[] = [];
+  for (let id: string | null = head; id !== null && commits.length < max; ) {
+    const parent = parents.get(id);
+    if (parent === undefined) break;
+    commits.push({ id, parent });
+    id = parent;
+  }
+  return commits;
 }
 
 async function listFirstParents(root: string, head: string, max: number): Promise<readonly LoggedCommit[]> {

@@ -141,7 +141,18 @@ async function loadVersions(versions: readonly DeployedVersion[], context: LoadC
 
   const replaced = new Set(found.map(({ version }) => version.node));
   const targets = [...declared.targets.filter(({ node }) => !replaced.has(node)), ...found.map(({ target }) => target)];
-  const unit = { ...declared, digest, spec, version: number, targets, startsByHand: false, mustFailFirst: false };
+  // A commit that is loaded with other peers does not say which role has the backup.
+  const followsBackups = (hasOtherPeers ? waiting : declared).followsBackups ?? [];
+  const unit = {
+    ...declared,
+    followsBackups,
+    digest,
+    spec,
+    version: number,
+    targets,
+    startsByHand: false,
+    mustFailFirst: false,
+  };
   const read = found.map(({ version, assignment }) => ({ version, waiting: waiting.id, unit, assignment, source }));
   if (first.returnsFrom === undefined) return read;
 

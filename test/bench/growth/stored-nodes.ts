@@ -8,7 +8,21 @@ const DIRECTORY = ".git/simulated-nodes";
 
 function save(
   name: string,
-  { files, owned, runtime, written, passing, fence, authority, lastRun, nowMs, starts, owner, savedTrees }: MemoryNode,
+  {
+    files,
+    owned,
+    runtime,
+    written,
+    passing,
+    fence,
+    authority,
+    lastRun,
+    nowMs,
+    starts,
+    owner,
+    savedTrees,
+    engine,
+  }: MemoryNode,
 ) {
   const entries = files
     .entries()
@@ -29,6 +43,7 @@ function save(
     nowMs,
     starts,
     owner,
+    engine,
     savedTrees: new Map([...savedTrees.keys()].map((key) => [key, []])),
   };
   writeFileSync(`${DIRECTORY}/${name}`, serialize({ entries, rest }));
