@@ -216,6 +216,8 @@ export interface Action {
   readonly undo: readonly NodeOperation[] | null;
   /** Set if it needs no earlier step and interrupts nothing, so that it also runs before the node is drained or changed. */
   readonly isPreparation?: true;
+  /** Whether the result of this preparation still holds after the role's files have been written. */
+  readonly outlastsFiles?: true;
 }
 
 /** The definition of a resource type: its schema, node queries, comparison and actions. All functions are pure. */

@@ -124,7 +124,7 @@ class SimulatedWatch {
 
   #noteRunning(): void {
     const running = this.#list.filter(({ state }) => state === "up");
-    const started = running.filter(({ invocation }) => !this.#wait.known.includes(invocation));
+    const started = running.filter((process) => this.#isNewStart(process));
     this.running = new Set(running.map(({ invocation }) => invocation));
     const mayStart = (running: Process): boolean =>
       running.state === "restarting" && this.#watched(running)?.isOwn === true;
@@ -137,7 +137,7 @@ class SimulatedWatch {
     const list = listProcesses(this.#node);
     const started = list.filter(
       (running) =>
-        running.state === "up" && this.#crashes(running) <= 0 && !this.#wait.known.includes(running.invocation),
+        running.state === "up" && this.#crashes(running) <= 0 && this.#isNewStart(running),
     );
     const mayWait = ({ program }: Process): boolean =>
       this.#watch.isPatient || started.some((running) => running.program !== program);
@@ -163,6 +163,11 @@ class SimulatedWatch {
     this.#crashed = crashed ? { service: crashed.service, isWaiting: mayWait(crashed) } : null;
     this.culprit =
       (list.find((running) => running.state === "failed" && this.#watched(running)) ?? looping)?.service ?? null;
+  }
+
+  #isNewStart({ service, invocation }: Process): boolean {
+    const wasCrashing = this.#watch.crashingStacks?.some((stack) => service === `compose:${stack}`);
+    return !wasCrashing && !this.#wait.known.includes(invocation);
   }
 
   #watched({ service }: Process): CrashWatch["services"][number] | undefined {

@@ -2,6 +2,7 @@ import type { CrashWatch, WatchedService } from "../../model/node/crash-watch.ts
 import { unitKey } from "../../model/node/node-query.ts";
 import { type DeclaredService, startedServices } from "../../resources/declared-services.ts";
 import { healthCheckIds, isSteady } from "../node/health-expectation.ts";
+import { affectedRoles } from "../node/node-work.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
 
 /**
@@ -30,7 +31,21 @@ export function planCrashWatch(
     services: [...new Map(all.map((service) => [service.name, service])).values()],
     isPatient: followsStart || inherited?.isPatient === true || work.roles.some(({ hasOwnTimeout }) => hasOwnTimeout),
     startMs: healthCheckIds(work.roles).length > 0 ? 0 : Math.max(0, ...times),
+    crashingStacks: listCrashingStacks(before, all),
   };
+}
+
+function listCrashingStacks({ work, facts }: ObservedNode, watched: readonly WatchedService[]): readonly string[] {
+  const own = affectedRoles(work).flatMap(startedServices);
+  const atStake = new Set([...watched.map(({ name }) => name), ...own.map(({ key }) => key)]);
+  const isCrashing = (service: DeclaredService): boolean => {
+    const state = service.state(facts);
+    return state !== null && state.restarts > 0 && !state.isInactive && !isSteady(state);
+  };
+  return work.everyRole
+    .flatMap(startedServices)
+    .filter((service) => !atStake.has(service.key) && isCrashing(service))
+    .flatMap(({ stack }) => stack?.name ?? []);
 }
 
 /** A unit stands for its parts too, and the node knows an alias by its real name. */

@@ -25,7 +25,11 @@ export async function prepareVisit(before: ObservedNode, run: RunContext): Promi
   const node = work.node.name;
   if (done.kind === "failure") return { failure: { node, outcome: "unknown", message: done.message }, after: null };
 
-  const { results, after } = done;
+  const { results } = done;
+  const succeeded = results.filter(({ state }) => state === "done");
+  const prepared = new Set(succeeded.flatMap(({ index }) => steps[index]?.preparationKey ?? []));
+  const after = { ...done.after, facts: { ...done.after.facts, prepared } };
+
   const failed = results.filter(({ state }) => state === "failed" || state === "cut-off");
   if (failed.length === 0) return { failure: null, after };
 

@@ -29,6 +29,8 @@ export interface NodeFacts {
   readonly probes?: ProbeAnswers;
   /** Present only if some data was about to start on the machine for the first time. */
   readonly repository?: RepositoryAnswer;
+  /** The preparations that succeeded in the request which read these facts, by `Step.preparationKey`. */
+  readonly prepared?: ReadonlySet<string>;
   /** The Compose projects, present only if a stack was queried. */
   readonly stacks?: StackFacts;
   /** The service whose failure ended the health wait before these facts were read. */

@@ -202,6 +202,8 @@ export interface Step {
   readonly independent?: true;
   /** Set if the step interrupts nothing, and is also run on its own before the node is drained or changed. */
   readonly isPreparation?: true;
+  /** Identifies the work of a preparation that a visit need not repeat. */
+  readonly preparationKey?: string;
   /** Whether the step could lock the controller out, so that a new connection must confirm it. */
   readonly confirm?: boolean;
   /** The timeout for each program of this step, in milliseconds. Defaults to the request's timeout. */

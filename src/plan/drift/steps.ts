@@ -1,4 +1,5 @@
 import { groupBy } from "../../kit/group-by.ts";
+import { stableJson } from "../../kit/stable-json.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation, Step } from "../../model/node/node-operation.ts";
 import { MAX_TEXT_BYTES, type UnitName, unitKey } from "../../model/node/node-query.ts";
@@ -42,7 +43,7 @@ export function planSteps(
   const interleaved = interleaveIndependent(actionableEntries(entries, roles));
   for (const entry of withOrdersLast(interleaved, ({ resource }) => resource)) {
     const notes = pending.before(entry);
-    const own = stepsOf(entry, roles, current, notes);
+    const own = stepsOf(entry, roles, current, notes).filter((step) => !isPrepared(step, steps, facts));
     steps.push(...own);
     current = own.flatMap(({ operations }) => operations).reduce(afterWriting, current);
     lastOf.set(entry, steps.length - 1);
@@ -50,6 +51,16 @@ export function planSteps(
 
   return { steps: withDaemonReloads(withAccessConfigReloads(withPackageTransactions(steps)), facts), lastOf };
 }
+
+/** A package, a command or a restart among the role's earlier steps may undo a preparation, which then runs again. */
+function isPrepared({ role, preparationKey }: Step, earlier: readonly Step[], { prepared }: NodeFacts): boolean {
+  if (preparationKey === undefined || !prepared?.has(preparationKey)) return false;
+  return earlier
+    .filter((step) => step.role === role || step.role === RELEASED_ROLE_PREFIX + role)
+    .every(({ operations }) => operations.every((operation) => FILE_OPERATIONS.has(operation.do)));
+}
+
+const FILE_OPERATIONS: ReadonlySet<NodeOperation["do"]> = new Set(["write-file", "make-directory", "remove-file", "note-pending"]);
 
 /** Updates the facts after a file write, so that later edits of that file build on the new content. */
 function afterWriting(facts: NodeFacts, operation: NodeOperation): NodeFacts {
@@ -135,6 +146,7 @@ function stepsOf(
     ...timeLimitsOf(action),
     ...(action.undo === null ? {} : { undo: action.undo }),
     ...(action.isPreparation ? { isPreparation: true } : {}),
+    ...(action.outlastsFiles && { preparationKey: stableJson([role.name, resource.spec.id, action.name, finding.params]) }),
   }));
 }
 

@@ -6,19 +6,14 @@ import { quote } from "../text.ts";
 import { BACKUP_SCRIPT } from "./backup-script.ts";
 import dataFilesScript from "./data-files.sh";
 import fillingScript from "./filling.sh";
+import readStatusesScript from "./read-statuses.sh";
 
 /** Reads what the node has recorded about all of its data. It does not contact the repository. */
 export const DATA_STATUSES: ProbeQuery = {
   key: "all",
   probe: defineProbe({
     name: "data",
-    script: `for rc_my_own in "$rc_state"/data/*; do
-for rc_my_file in ${DATA_FILES.join(" ")}; do
-[ -f "$rc_my_own/$rc_my_file" ] || continue
-if [ "$rc_my_file" = declared ]; then sha256sum <"$rc_my_own/declared" | cut -c 1-64; else head -n 50 "$rc_my_own/$rc_my_file"; fi |
-while IFS= read -r rc_line; do rc_answer all "\${rc_my_own##*/} $rc_my_file $rc_line"; done
-done
-done`,
+    script: `${readStatusesScript}\nrc_print_data_statuses ${DATA_FILES.join(" ")}`,
     simulate: simulated.readDataFiles,
   }),
 };

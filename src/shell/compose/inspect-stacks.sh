@@ -8,17 +8,17 @@ container {{printf "%.12s" .ID}} {{urlquery (or (index $l "com.docker.compose.pr
 {{- range .Mounts}}{{if .RW}} {{urlquery (or .Name .Source "-")}}:{{urlquery .Destination}}{{end}}{{end}} @{{urlquery (json .HostConfig.PortBindings)}}
 {{- if eq (printf "%.10s" .HostConfig.NetworkMode) "container:"}} follower{{end}}{{end}}'
 
-# [STACK]: prints one line for each container of a Compose project, or of all projects:
+# [STACK [TEMPLATE]]: prints one line for each container of a Compose project, or of all projects:
 # container ID STACK SERVICE STATUS HEALTH RESTARTS EXIT STARTED IMAGE DIRECTORY CONFIGURATION SOURCE:TARGET... @PORTS [follower]
 rc_st_inspect() {
-  local filter="label=com.docker.compose.project${1:+=$1}" ids lines
+  local filter="label=com.docker.compose.project${1:+=$1}" template="${2:-$rc_st_template}" ids lines
   ids=$(rc_ct ps -aq --filter "$filter") || return 1
   [ -n "$ids" ] || return 0
-  if ! lines=$(rc_ct container inspect -f "$rc_st_template" $ids 2>/dev/null); then
+  if ! lines=$(rc_ct container inspect -f "$template" $ids 2>/dev/null); then
     # A container may have been removed between the two calls.
     ids=$(rc_ct ps -aq --filter "$filter") || return 1
     [ -n "$ids" ] || return 0
-    lines=$(rc_ct container inspect -f "$rc_st_template" $ids) || return 1
+    lines=$(rc_ct container inspect -f "$template" $ids) || return 1
   fi
   printf '%s\n' "$lines"
 }

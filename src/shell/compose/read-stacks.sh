@@ -85,14 +85,15 @@ RC_ALL
 
 # STACK FILE...: prints the services that Compose now reads differently, or nothing if it cannot tell.
 rc_st_print_reread() {
-  local stack="$1" hashes
+  local stack="$1" file hashes
   shift
   [ "$rc_st_engine" = running ] || return 0
   rc_st_select "$stack" || return 0
   [ -n "$rc_st_hashed_by" ] || return 0
   [ -n "$rc_st_program" ] || rc_st_find_compose
   [ "$rc_st_hashed_by" = "$rc_st_version" ] || return 0
-  rc_st_files=$(printf ' -f %s' "$@")
+  rc_st_files=''
+  for file; do rc_st_files="$rc_st_files -f $file"; done
   if [ "$(rc_st_sum_sources)" != "$rc_st_hashed_sum" ]; then
     hashes=$(rc_st_ask_compose config --hash '*') || return 0
     rc_st_reread "$hashes" | sed "s/^/record $stack reread /"

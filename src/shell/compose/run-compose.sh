@@ -5,7 +5,7 @@ rc_st_open() {
   rc_st_name=$1
   rc_st_directory=$2
   rc_st_record=$rc_state/stack-$rc_st_name
-  rc_st_files='' rc_st_profiles='' rc_st_has_timeout=''
+  rc_st_files='' rc_st_profiles='' rc_st_has_timeout='' rc_st_lacks_dependencies=''
   shift 2
   for word; do
     case $word in
@@ -132,6 +132,7 @@ rc_st_hashes_dependencies() {
 # [OPTION] SERVICE...: succeeds if they depend on other services, and a dry run leaves the containers of those as they are.
 rc_st_spares_dependencies() {
   local label=com.docker.compose others service names events
+  [ -z "${rc_st_lacks_dependencies-}" ] || return 1
   others=$(rc_st_ask_compose config $(printf '%s\n' "$@" | grep -v '^-') | awk -v named=" $* " '
     /^[^ ]/ { section = $0 }
     section == "services:" && /^  [^ ]/ { gsub(/[ ":]/, ""); if (!index(named, " " $0 " ")) print }')
@@ -274,6 +275,8 @@ rc_st_settle() {
     rc_st_judge "$own" "$jobs" "$is_lenient" "$seen" || return
     counts=$(printf '%s\n' "$own" | rc_st_containers_awk '{ print id, restarts }')
     if [ "$counts" = "$seen" ]; then calm_rounds=$((calm_rounds + 1)); else calm_rounds=0; fi
+    # Containers that all ran before, as in a takeover, have nothing to settle.
+    [ "$counts" != "${rc_st_earlier_restarts-}" ] || calm_rounds=2
     seen=$counts
     if [ -n "$rc_st_waiting" ]; then
       if [ -z "$limit" ] && [ "$age" -ge "$rc_timeout" ]; then

@@ -19,6 +19,7 @@ import { parseServers, SERVER_FUNCTIONS } from "../services/servers.ts";
 import { cleanLogLine } from "../services/service-logs.ts";
 import { latin1ToText, quoteWords } from "../text.ts";
 import listHidden from "./data/list-hidden.sh";
+import readAllStorage from "./data/read-all-storage.sh";
 import readStorage from "./data/read-storage.sh";
 import findEngine from "./find-engine.sh";
 import inspectStacks from "./inspect-stacks.sh";
@@ -42,7 +43,7 @@ ${askCompose}`;
 
 type StackQueries = Pick<NodeQueries, "stacks" | "stackFiles" | "stackStorage" | "stackLists" | "stackNetworks">;
 
-/** Renders the query for these stacks, which calls the engine twice however many containers there are, and once for each volume with data. Compose reads only files that have changed since the last deployment. */
+/** Renders the query for these stacks, which calls the engine twice for all containers, and once for all volumes. Compose reads only files that have changed since the last deployment. */
 export function renderStackQuery({
   stacks = [],
   stackFiles = {},
@@ -50,11 +51,12 @@ export function renderStackQuery({
   stackLists = {},
   stackNetworks = [],
 }: StackQueries): string {
+  const withStorage = Object.keys(stackStorage).join(" ");
   const calls = [
     `rc_st_read ${quoteWords(...stacks)}`,
     ...Object.entries(stackLists).map(([name, digest]) => `rc_st_print_source ${quoteWords(name, digest)}`),
     ...Object.entries(stackFiles).map(([name, own]) => `rc_st_print_reread ${quoteWords(name, ...own)}`),
-    ...Object.entries(stackStorage).map(([name, own]) => `rc_st_print_storage ${quoteWords(name, ...own)}`),
+    ...(withStorage === "" ? [] : [`rc_st_print_storage ${quoteWords(withStorage, ...Object.values(stackStorage).flat())}`]),
     ...(stackNetworks.length === 0 ? [] : [networks, `rc_st_print_networks ${quoteWords(...stackNetworks)}`]),
   ];
   return [
@@ -64,6 +66,7 @@ export function renderStackQuery({
     shippedFile,
     readSource,
     readStorage,
+    readAllStorage,
     listHidden,
     ...calls,
   ].join("\n");

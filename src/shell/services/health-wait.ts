@@ -85,7 +85,7 @@ rc_least_centiseconds=${centiseconds(LEAST_WATCH_MS)}
 rc_list_services() {
 rc_list=''
 ${renderForEachManager(units, "rc_list_units") || ":"}
-${stacks === undefined ? "" : `rc_st_list_containers ${quoteWords(...stacks)}`}
+${stacks === undefined ? "" : `rc_st_list_containers ${quoteWords(...stacks.filter((stack) => !watch.crashingStacks?.includes(stack)))}`}
 }
 case $rc_results in *'
 end '*' failed '*) rc_has_failed=yes ;; *) rc_has_failed='' ;; esac

@@ -2,9 +2,10 @@
 # The health wait. `rc_list_services` sets rc_list to `ID SERVICE STATE INVOCATION CRASHES PROGRAM` for each unit and container.
 # STATE is up, warming, restarting, failed, ended, exited (an init script without a daemon) or -.
 # rc_watched has the lines `SERVICE own|other RESTARTS_BEFORE`, with - for a service that did not run steadily.
+# rc_is_staying is set once the services have started, and only the end of a process matters.
 # rc_culprit is set to the service whose failure ends the wait.
 rc_begin_watch() {
-  rc_seen_exits=''
+  rc_seen_exits='' rc_is_staying=''
   rc_list_services
   rc_first_list=$rc_list rc_verdict='' rc_culprit='' rc_started='' rc_recovered='' rc_last_woken=0 rc_is_suspicious=''
   rc_read_centiseconds
@@ -104,6 +105,7 @@ rc_may_retry() {
 # if it has not been calm yet, or within the first `patience` of a role that has no check to tell.
 rc_stay_up() {
   local length="$1" patience="$2" is_starting="$rc_verdict" end left
+  rc_is_staying=yes
   rc_start_staying "$length"
   end=$rc_centiseconds
   while rc_read_centiseconds && [ "$rc_centiseconds" -lt "$end" ]; do

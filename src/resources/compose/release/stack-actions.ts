@@ -131,7 +131,9 @@ function planPreparations(
 
   const actions: Action[] = [];
   const add = (name: string, operation: NodeOperation, isPreparation = !awaits_engine): void => {
-    actions.push({ ...buildAction(spec, name, [operation]), ...(isPreparation && { isPreparation }) });
+    // The check asks the proxies about their files.
+    const outlastsFiles = isPreparation && name !== "check";
+    actions.push({ ...buildAction(spec, name, [operation]), ...(isPreparation && { isPreparation }), ...(outlastsFiles && { outlastsFiles }) });
   };
 
   // This needs the old files and no engine, so it is a preparation in any case.

@@ -1,5 +1,25 @@
-# Sets rc_st_program, and rc_st_version, which is empty without Compose.
+# Sets rc_st_program, and rc_st_version, which is empty without Compose. A run that changes the node keeps the answer
+# until one of the programs is replaced.
 rc_st_find_compose() {
+  local note="$rc_state/runs/${rc_run:--}/compose" programs noted
+  if [ ! -d "${note%/*}" ]; then
+    rc_st_ask_version
+    return
+  fi
+
+  programs=$(rc_st_identify_programs)
+  if { IFS=, read -r rc_st_program rc_st_version noted <"$note"; } 2>/dev/null && [ "$noted" = "$programs" ]; then return 0; fi
+  rc_st_ask_version || return
+  { printf '%s\n' "$rc_st_program,$rc_st_version,$programs" >"$note"; } 2>/dev/null || :
+}
+
+rc_st_identify_programs() {
+  local plugin=docker/cli-plugins/docker-compose
+  stat -L -c %i.%s.%Z -- "$(command -v docker)" "$(command -v docker-compose)" \
+    /root/.$plugin /usr/local/lib*/$plugin /usr/lib*/$plugin 2>/dev/null | tr '\n' /
+}
+
+rc_st_ask_version() {
   if rc_st_version=$(rc_ct compose version --short 2>/dev/null); then
     rc_st_program='docker compose'
     rc_st_version=${rc_st_version:-unknown}
@@ -41,15 +61,19 @@ rc_st_select() {
 
 # Prints one checksum of the selected Compose files' names, and of the files that the record lists as sources.
 rc_st_sum_sources() {
-  sed -n 's/^source //p' "$rc_st_record" | rc_st_sum_files
+  local line
+  set --
+  while IFS= read -r line; do
+    case $line in 'source '*) set -- "$@" "${line#source }" ;; esac
+  done <"$rc_st_record"
+  rc_st_sum_files "$@"
 }
 
+# PATH...
 rc_st_sum_files() {
-  local path
-  {
-    echo "$rc_st_files"
-    while IFS= read -r path; do sha256sum -- "$path" 2>/dev/null; done
-  } | sha256sum | cut -c1-64
+  local sum
+  sum=$({ echo "$rc_st_files"; [ $# = 0 ] || sha256sum -- "$@" 2>/dev/null; } | sha256sum)
+  printf '%s\n' "${sum%% *}"
 }
 
 # Prints the services whose hash in Compose's answer is neither the recorded one nor that of their containers.

@@ -1,5 +1,6 @@
 # Fails if Compose gives a service an image, privilege or mount that the plan did not know. The grants are lines of
 # SERVICE GRANT. The place is real or staged. Staged files are in another directory, so their mounts are not compared.
+# It sets rc_st_lacks_dependencies if no service depends on another.
 rc_st_check_grants() {
   local place="$1" grants="$2" config unplanned
   [ -n "$grants" ] || return 0
@@ -8,6 +9,7 @@ rc_st_check_grants() {
     rc_fail config-refused "$rc_st_said"
     return
   fi
+  case $config in *'"depends_on"'*) rc_st_lacks_dependencies='' ;; *) rc_st_lacks_dependencies=yes ;; esac
   unplanned=$(printf '%s\n\n%s\n' "$grants" "$config" | awk -v place="$place" "$rc_st_grants_program") ||
     unplanned='something that could not be read'
   [ -z "$unplanned" ] ||

@@ -1,6 +1,16 @@
 # Sets rc_st_hashes. A change asks before it stops anything, because the answer would lengthen the interruption.
 rc_st_ask_hashes() { rc_st_hashes=$(rc_st_ask_compose config --hash '*') || rc_st_hashes=''; }
 
+# SOURCE...: records the hashes of the selected stack's present files, unless its record has them.
+rc_st_renew_hashes() {
+  rc_st_find_compose || return
+  if [ "$rc_st_hashed_by" = "$rc_st_version" ] && [ "$(sed -n 's/^source //p' "$rc_st_record")" = "$(printf '%s\n' "$@")" ]; then
+    [ "$rc_st_hashed_sum" != "$(rc_st_sum_files "$@")" ] || return 0
+  fi
+  rc_st_ask_hashes
+  rc_st_note_hashes '' "$@"
+}
+
 # SERVICE...: succeeds if each has containers that have never run, and that have the hash of the present files.
 rc_st_are_current() {
   { printf '%s\n' "$rc_st_hashes" && rc_st_containers "$@"; } | rc_st_containers_awk '
@@ -25,7 +35,7 @@ rc_st_note_hashes() {
       done
       ;;
   esac
-  [ -n "$stale" ] || sum=$(printf '%s\n' "$@" | rc_st_sum_files)
+  [ -n "$stale" ] || sum=$(rc_st_sum_files "$@")
   lines=$(
     awk -v stale="$stale" "$rc_st_service_fields"'
       kind !~ /^(hash|hashed|source)$/ || (kind == "hash" && index(stale, " " service " "))' "$rc_st_record"

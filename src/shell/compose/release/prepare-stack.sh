@@ -14,12 +14,13 @@ rc_st_stage() {
 
 rc_st_validate() {
   local grants="$1" status
-  if rc_st_compose config -q; then
+  if [ -n "$grants" ]; then
     rc_st_check_grants staged "$grants"
   else
-    rc_fail config-refused "$(printf '%s\n' "$rc_st_said" | sed "s|$rc_st_record.staged||g")"
+    rc_st_compose config -q || rc_fail config-refused "$rc_st_said"
   fi
   status=$?
+  [ "$status" = 0 ] || rc_detail=$(printf '%s\n' "$rc_detail" | sed "s|$rc_st_record.staged||g")
   rm -rf -- "$rc_st_record.staged"
   return "$status"
 }

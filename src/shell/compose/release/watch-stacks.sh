@@ -1,10 +1,12 @@
 # STACK...: adds a line to rc_list for each container of any project, as `watch-services.sh` reads it. Only these stacks are named.
 rc_st_list_containers() {
-  local containers id stack status health restarts started image service state
+  local id stack status health restarts started image service state
   rc_st_find_engine
   [ "$rc_st_engine" = running ] || return 0
-  containers=$(rc_st_inspect 2>/dev/null) || return 0
-  while read -r _ id stack _ status health restarts _ started image _; do
+  if [ -z "$rc_is_staying" ] || ! rc_st_have_kept_processes; then
+    rc_st_last_seen=$(rc_st_inspect '' "{{.State.Pid}} $rc_st_template" 2>/dev/null) || return 0
+  fi
+  while read -r _ _ id stack _ status health restarts _ started image _; do
     [ -n "$id" ] || continue
     case " $* " in *" $stack "*) service=compose:$stack ;; *) service=- ;; esac
     case "$status $health" in
@@ -17,8 +19,34 @@ rc_st_list_containers() {
     started=${started#\"}
     rc_add_to_list "$id" "$service" "$state" "$id@${started%\"}" "$restarts" "$image" rc_judge_container_exit docker "$id"
   done <<RC_ALL
-$containers
+$rc_st_last_seen
 RC_ALL
+}
+
+# Succeeds if no container has ended since the engine was last asked, which the kernel tells without a process. A
+# container's id is in the name of its control group; where it is not, this fails.
+rc_st_have_kept_processes() {
+  local pid id status health
+  [ -n "${rc_st_last_seen-}" ] || return 1
+  while read -r pid _ id _ _ status health _; do
+    case "$status $health" in
+      ' ' | 'exited '* | 'created '*) continue ;;
+      'running starting') return 1 ;;
+      'running '*) ;;
+      *) return 1 ;;
+    esac
+    rc_st_is_in_group "$pid" "$id" 2>/dev/null || return 1
+  done <<RC_ALL
+$rc_st_last_seen
+RC_ALL
+}
+
+rc_st_is_in_group() {
+  local pid="$1" id="$2" group
+  while read -r group; do
+    case $group in *"$id"*) return 0 ;; esac
+  done <"/proc/$pid/cgroup"
+  return 1
 }
 
 # After a boot the engine starts all containers at once, so some crash until the others answer. They get time to settle.
