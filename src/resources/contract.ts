@@ -387,6 +387,10 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
   images?(resource: DeclaredResource<R>, siblings: readonly DeclaredResource[]): DeclaredImages;
   /** Returns how a change interrupts a service, or null if it does not. Types without this hook never interrupt. */
   interrupts?(change: Pick<ResourceFinding, "verb" | "reasons" | "params">): Interruption | null;
+  /** Returns whether a change only starts a stack that the node does not have, and touches nothing that runs. */
+  isFirstStart?(spec: R, finding: ResourceFinding, facts: NodeFacts): boolean;
+  /** Returns whether a change takes over a stack that runs already. */
+  takesOver?(spec: R, facts: NodeFacts): boolean;
   /** Returns what the result of a successful apply must tell the operator. */
   remarks?(resource: DeclaredResource<R>, facts: NodeFacts): readonly string[];
   /**

@@ -43,7 +43,8 @@ export function factsAfterWait(
   if (!hasFailed || run.undo !== null || !plan.skipsAfterFailure) {
     watch.awaitChecks(() => pass(hasFailed ? checks?.onFailure : checks?.onSuccess), checks?.timeoutMs);
     if (checks?.slower) watch.awaitChecks(() => pass(checks.slower?.keys), checks.slower.timeoutMs);
-    if ((plan.marksRestarts && watch.hasStarted) || (checks?.alwaysWaits && !hasFailed)) watch.stayUp(ms);
+    if ((plan.marksRestarts && watch.hasStarted) || (checks?.alwaysWaits && !checks.isTakeover && !hasFailed))
+      watch.stayUp(ms);
   }
 
   const facts = answerQueries(node, request.queries);
@@ -136,8 +137,7 @@ class SimulatedWatch {
     advanceTime(this.#node, ms);
     const list = listProcesses(this.#node);
     const started = list.filter(
-      (running) =>
-        running.state === "up" && this.#crashes(running) <= 0 && this.#isNewStart(running),
+      (running) => running.state === "up" && this.#crashes(running) <= 0 && this.#isNewStart(running),
     );
     const mayWait = ({ program }: Process): boolean =>
       this.#watch.isPatient || started.some((running) => running.program !== program);

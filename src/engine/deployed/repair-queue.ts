@@ -1,8 +1,11 @@
+import type { DesiredState } from "../../desired/desired-state.ts";
+import { rolesOf } from "../../desired/roles/roles-of.ts";
 import { withBackupsFirst } from "../../plan/data/backups-first.ts";
 import { isReturning } from "../../plan/deployed/deployed-version.ts";
-import { attemptedWaves } from "../../plan/fleet/attempts.ts";
+import { attemptedWaves, followsAny } from "../../plan/fleet/attempts.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { visitKey } from "../../plan/waves/purpose.ts";
+import { nodeIn } from "../../units/assignment-in.ts";
 
 /** Decides when a run restores deployed versions, and makes sure that it tries each node and unit once. */
 export class RepairQueue {
@@ -26,8 +29,24 @@ export class RepairQueue {
     );
   }
 
-  /** Returns the first unit with repairs to run now. Rollbacks come first. On each node, units keep their order. */
-  next(plans: readonly UnitPlan[]): UnitPlan | undefined {
+  /** Returns the units with repairs to run now: one, or consecutive roles that one machine lacks and that do not wait for each other. */
+  next(plans: readonly UnitPlan[], state: DesiredState): readonly UnitPlan[] {
+    const first = this.#findFirst(plans, new Set());
+    if (first === undefined) return [];
+
+    const node = findInstalledNode(first, state);
+    const selected = [first];
+    while (node !== null) {
+      const ids = new Set(selected.map(({ unit }) => unit.id));
+      const plan = this.#findFirst(plans, ids);
+      if (plan === undefined || findInstalledNode(plan, state) !== node || followsAny(plan.unit, ids)) break;
+      selected.push(plan);
+    }
+    return selected;
+  }
+
+  /** Rollbacks come first. On each node, units keep their order. */
+  #findFirst(plans: readonly UnitPlan[], selected: ReadonlySet<string>): UnitPlan | undefined {
     if (plans.every(({ repairs }) => repairs.length === 0)) return undefined;
 
     for (const plan of plans.toReversed()) {
@@ -42,7 +61,7 @@ export class RepairQueue {
     for (const plan of withBackupsFirst(plans)) {
       const follows = plan.unit.policy.after?.some((unit) => coming.has(unit)) === true;
       const repairs = plan.repairs.filter((version) => {
-        const wasTried = this.#finished.has(visitKey(plan.unit.id, version.node));
+        const wasTried = selected.has(plan.unit.id) || this.#finished.has(visitKey(plan.unit.id, version.node));
         const waitsForEarlierUnit = version.isInstall && (follows || busy.has(version.node));
         return !isReturning(version) && !wasTried && !waitsForEarlierUnit;
       });
@@ -69,6 +88,16 @@ export class RepairQueue {
   finish(plan: UnitPlan, nodes: readonly string[]): void {
     for (const node of nodes) this.#finished.add(visitKey(plan.unit.id, node)).add(rollbackKey(plan, node));
   }
+}
+
+/** Returns the one node that gets the role for the first time, or null. A node with a drain returns to service after its last install, so it gets them one by one. */
+function findInstalledNode({ unit, repairs }: UnitPlan, state: DesiredState): string | null {
+  const [version] = repairs;
+  if (repairs.length > 1 || version?.condition !== "missing" || isReturning(version)) return null;
+
+  const node = nodeIn(state, version.node);
+  const isUndrained = node !== undefined && rolesOf(node, state).every(({ drain }) => drain === undefined);
+  return unit.kind === "role" && unit.reboot === "never" && isUndrained ? version.node : null;
 }
 
 /** Each request gets its own attempt, also on a node that this run has just changed. */

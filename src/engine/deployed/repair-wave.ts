@@ -26,30 +26,85 @@ import { announceWave } from "../run/announce-wave.ts";
 import type { DrainContext, FinishedVisit, RolloutRun } from "../run/rollout-run.ts";
 import { runWaves } from "../run/run-waves.ts";
 import { RunningWave } from "../run/running-wave.ts";
-import type { LoadedVersion } from "./deployed-fleet.ts";
+import type { Visits } from "../visit/visits.ts";
+import type { DeployedFleet, LoadedVersion } from "./deployed-fleet.ts";
 import { loadDeployedFleet } from "./deployed-fleet.ts";
 import { visitsForDeployedFleet } from "./deployed-visits.ts";
 import type { EarlierCommits } from "./earlier-commits.ts";
 import { findOutdatedVariables } from "./outdated-variables.ts";
 
+type RepairContext = RolloutRun & { readonly drains: DrainContext };
+
+/** What the repairs of one wave share. */
+interface RepairSetting {
+  readonly fleet: DeployedFleet;
+  readonly commits: EarlierCommits;
+  readonly options: PlanOptions | undefined;
+  openVisits(state: DeployedFleet["state"]): Promise<Visits>;
+}
+
+interface AnnouncedRepair {
+  /** Missing if the repair was refused or is held. */
+  readonly wave?: { readonly running: RunningWave; readonly nodes: readonly string[]; readonly context: RolloutRun };
+  /** Returns the nodes that need no further attempt in this run, once the wave has ended. */
+  listFinished(): readonly string[];
+}
+
 /**
- * Restores one deployed version of a unit, on as many of its due nodes as may be changed at once. It is an ordinary wave
+ * Restores one deployed version of each unit, on as many of its due nodes as may be changed at once. It is an ordinary wave
  * of that version's rollout. Returns the nodes that need no further attempt in this run.
  */
-export async function runRepairWave(
-  due: UnitPlan,
+export async function runRepairWaves(
+  due: readonly UnitPlan[],
   commits: EarlierCommits,
   options: PlanOptions | undefined,
-  context: RolloutRun & { readonly drains: DrainContext },
-): Promise<readonly string[]> {
-  const { unit: waiting, repairs } = due;
-  const { recorder, run, drains } = context;
-
+  context: RepairContext,
+): Promise<ReadonlyMap<UnitPlan, readonly string[]>> {
   // Units that were not selected also have to be compared at their deployed versions.
-  const plans = [due, ...drains.allPlans().filter(({ unit }) => unit.id !== waiting.id)];
+  const others = context.drains.allPlans().filter(({ unit }) => !due.some((plan) => plan.unit.id === unit.id));
+  const names = new Set(due.flatMap((plan) => selectVersions(plan, context)).map(({ node }) => node));
+  const fleet = await loadDeployedFleet(context.state, [...due, ...others], names, commits, !options?.isExplicit);
+
+  let visits: Promise<Visits> | undefined;
+  const openVisits: RepairSetting["openVisits"] = (state) => {
+    visits ??= visitsForDeployedFleet({ state, loaded: fleet.loaded }, context);
+    return visits;
+  };
+  const repairs = new Map<UnitPlan, AnnouncedRepair>();
+  for (const plan of due)
+    repairs.set(plan, await announceRepair(plan, { fleet, commits, options, openVisits }, context));
+
+  const waves = [...repairs.values()].flatMap(({ wave }) => wave ?? []);
+  const [first] = waves;
+  if (first !== undefined) {
+    await runWaves(
+      waves.map(({ running }) => running),
+      first.context,
+    );
+    await first.context.visits.forgetRollbacks(context.run);
+    context.visits.checks.forget(waves.flatMap(({ nodes }) => nodes));
+  }
+  return new Map([...repairs].map(([plan, repair]) => [plan, repair.listFinished()]));
+}
+
+function selectVersions({ repairs }: UnitPlan, context: RolloutRun): readonly DeployedVersion[] {
   const [versions = []] = groupBy(mostUrgentFirst(repairs, context), versionKey).values();
+  return versions;
+}
+
+function withoutWave(finished: readonly string[]): AnnouncedRepair {
+  return { listFinished: () => finished };
+}
+
+async function announceRepair(
+  due: UnitPlan,
+  { fleet, commits, options, openVisits }: RepairSetting,
+  context: RepairContext,
+): Promise<AnnouncedRepair> {
+  const { unit: waiting } = due;
+  const { recorder, run, drains } = context;
+  const versions = selectVersions(due, context);
   const names = new Set(versions.map(({ node }) => node));
-  const fleet = await loadDeployedFleet(context.state, plans, names, commits, !options?.isExplicit);
   const own = fleet.loaded.filter(({ version }) => versions.includes(version));
 
   const refused = [
@@ -64,7 +119,7 @@ export async function runRepairWave(
   }
   for (const visit of refused) context.onNode(visit);
   const [first] = own;
-  if (first === undefined || refused.length > 0) return refused.map(({ outcome }) => outcome.node);
+  if (first === undefined || refused.length > 0) return withoutWave(refused.map(({ outcome }) => outcome.node));
 
   const { unit, version, source } = first;
   const { observedState } = recorder;
@@ -74,16 +129,16 @@ export async function runRepairWave(
     holds: new Holds(context.state, observedState, now),
     availability: new Availability(context.state, observedState, now),
   });
-  if (next.kind !== "start") return [...names];
+  if (next.kind !== "start") return withoutWave([...names]);
 
   const plan = { ...planned, next };
   const state = { ...fleet.state, fleet: { ...fleet.state.fleet, generation: source.fleet.generation } };
-  const visits = await visitsForDeployedFleet({ state, loaded: fleet.loaded }, context);
+  const visits = await openVisits(state);
   const lacking = unit.isReturning
     ? own.flatMap((version) => incompleteReturn(version, visits.checks.secrets) ?? [])
     : [];
   for (const visit of lacking) context.onNode(visit);
-  if (lacking.length > 0) return lacking.map(({ outcome }) => outcome.node);
+  if (lacking.length > 0) return withoutWave(lacking.map(({ outcome }) => outcome.node));
 
   const outcomes: OutcomeCode[] = [];
   const repair: RolloutRun = {
@@ -105,16 +160,15 @@ export async function runRepairWave(
   };
 
   const wave = await announceWave(plan, repair);
-  if (wave === null) return [...names];
+  if (wave === null) return withoutWave([...names]);
 
   const running = new RunningWave(plan, wave, repair);
-  await runWaves([running], repair);
-  await visits.forgetRollbacks(run);
-  context.visits.checks.forget(wave.nodes);
-
-  // A node that does not answer must not keep a bad release on the others.
-  const hasFailed = unit.isReturning ? outcomes.some(isFinalFailure) : running.hasFailed;
-  return hasFailed ? [...names] : wave.nodes.filter((node) => repair.visited.has(visitKey(unit.id, node)));
+  const listFinished = (): readonly string[] => {
+    // A node that does not answer must not keep a bad release on the others.
+    const hasFailed = unit.isReturning ? outcomes.some(isFinalFailure) : running.hasFailed;
+    return hasFailed ? [...names] : wave.nodes.filter((node) => repair.visited.has(visitKey(unit.id, node)));
+  };
+  return { wave: { running, nodes: wave.nodes, context: repair }, listFinished };
 }
 
 /** A repair of a node's own version is left out, because the log already has that node with that commit. */

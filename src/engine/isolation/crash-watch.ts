@@ -1,8 +1,8 @@
 import type { CrashWatch, WatchedService } from "../../model/node/crash-watch.ts";
 import { unitKey } from "../../model/node/node-query.ts";
 import { type DeclaredService, startedServices } from "../../resources/declared-services.ts";
+import type { Assignment } from "../../units/contract.ts";
 import { healthCheckIds, isSteady } from "../node/health-expectation.ts";
-import { affectedRoles } from "../node/node-work.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
 
 /**
@@ -23,20 +23,35 @@ export function planCrashWatch(
 
   // The first role's list says how a service was before that role changed it.
   const all = [...others, ...(inherited?.services ?? []), ...own];
-  const times = work.roles.map(({ hasOwnTimeout, healthTimeoutMs = 0, healthWaitMs }) =>
-    hasOwnTimeout ? healthTimeoutMs : healthWaitMs,
-  );
 
   return {
     services: [...new Map(all.map((service) => [service.name, service])).values()],
     isPatient: followsStart || inherited?.isPatient === true || work.roles.some(({ hasOwnTimeout }) => hasOwnTimeout),
-    startMs: healthCheckIds(work.roles).length > 0 ? 0 : Math.max(0, ...times),
+    startMs: Math.max(0, ...work.roles.map(startMsOf)),
     crashingStacks: listCrashingStacks(before, all),
   };
 }
 
+/** Plans the wait that several new roles share. Each may be waiting for another, and gets the longest time of any. */
+export function planSharedWatch(before: ObservedNode): CrashWatch {
+  const startMs = Math.max(0, ...before.work.roles.map(startMsOf));
+  return { services: [], isShared: true, isPatient: true, startMs, crashingStacks: listCrashingStacks(before, []) };
+}
+
+/** Keeps the stacks of roles that have failed and stay from lengthening the wait of the others. */
+export function withFailedRoles(watch: CrashWatch, failed: readonly Assignment[]): CrashWatch {
+  const stacks = failed.flatMap(startedServices).flatMap(({ stack }) => stack?.name ?? []);
+  return { ...watch, crashingStacks: [...(watch.crashingStacks ?? []), ...stacks] };
+}
+
+function startMsOf(role: Assignment): number {
+  const { hasOwnTimeout, healthTimeoutMs = 0, healthWaitMs } = role;
+  if (healthCheckIds([role]).length > 0) return 0;
+  return hasOwnTimeout ? healthTimeoutMs : healthWaitMs;
+}
+
 function listCrashingStacks({ work, facts }: ObservedNode, watched: readonly WatchedService[]): readonly string[] {
-  const own = affectedRoles(work).flatMap(startedServices);
+  const own = work.roles.flatMap(startedServices);
   const atStake = new Set([...watched.map(({ name }) => name), ...own.map(({ key }) => key)]);
   const isCrashing = (service: DeclaredService): boolean => {
     const state = service.state(facts);

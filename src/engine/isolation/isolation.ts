@@ -1,4 +1,5 @@
 import type { Baseline, ClosedAddress } from "../../model/node/baseline.ts";
+import type { CrashWatch } from "../../model/node/crash-watch.ts";
 import { mergeQueries, NO_QUERIES } from "../../model/node/node-query.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import { ownerOf, parseUnit, unitOfOwner } from "../../model/unit.ts";
@@ -23,7 +24,7 @@ import type { Assignment, Unit } from "../../units/contract.ts";
 import type { NodeWork } from "../node/node-work.ts";
 import { type ObservedNode, observeNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
-import { planCrashWatch } from "./crash-watch.ts";
+import { planCrashWatch, planSharedWatch } from "./crash-watch.ts";
 import { type IsolationPolicy, isolationPolicyOf } from "./isolation-policy.ts";
 import { findDeployedRoles, type Neighbors } from "./neighbors.ts";
 
@@ -99,10 +100,15 @@ export class Isolation {
     this.#tolerated = faultsNotedAs("tolerated", notes);
 
     const queries = mergeQueries([work.queries, { ...NO_QUERIES, probes: [baselineLossesQuery(name)] }]);
-    const { followsStart } = visit;
-    const watch = followsStart !== undefined && planCrashWatch(before, this.#servicesAtStake(), followsStart);
+    const watch = this.#planWatch(before);
     const isolated = { ...work, queries, baseline: this.baseline, ...(watch && { crashWatch: watch }) };
     this.before = work.node.os === "linux" ? { ...before, work: isolated } : before;
+  }
+
+  #planWatch(before: ObservedNode): CrashWatch | null {
+    const { unit, others, followsStart } = this.#visit;
+    if (others !== undefined) return unit.independent === true ? null : planSharedWatch(before);
+    return followsStart === undefined ? null : planCrashWatch(before, this.#servicesAtStake(), followsStart);
   }
 
   /** Returns the services of other roles that the visit would be blamed for. */

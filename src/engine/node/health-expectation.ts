@@ -31,6 +31,18 @@ export function withHealthExpectation(observed: ObservedNode, earlier?: Marker, 
   return { ...observed, work: { ...work, health } };
 }
 
+/** Records the same for several units that share a visit. */
+export function withSharedHealthExpectation(
+  observed: ObservedNode,
+  changes: readonly { readonly earlier: Marker | undefined; readonly digest: string }[],
+): ObservedNode {
+  const { work, facts } = observed;
+  const running = serviceKeysWhere(affectedRoles(work), facts, isSteady);
+  const { passed } = healthExpectation(work.everyRole, facts);
+  const tolerated = new Set(changes.flatMap(({ earlier, digest }) => listTolerated(passed, earlier, digest)));
+  return { ...observed, work: { ...work, health: { passed, tolerated, running } } };
+}
+
 export function isSteady({ isUp, lacksDaemon, isCrashLooping, crashed }: ServiceState): boolean {
   return isUp && !lacksDaemon && !isCrashLooping && crashed === null;
 }
@@ -68,14 +80,12 @@ function healthExpectation(
   digest?: string,
 ): HealthExpectation {
   const passed = new Set(healthCheckIds(roles).filter((id) => healthCheckPasses(id, facts)));
+  return { passed, tolerated: new Set(listTolerated(passed, earlier, digest)) };
+}
+
+function listTolerated(passed: ReadonlySet<string>, earlier?: Marker, digest?: string): readonly string[] {
   // After an interrupted or failed attempt at the same change, that attempt may be why a check fails.
   const isRetry = earlier?.result !== "converged" && (earlier?.digest === digest || hasLeftUnverified(earlier, digest));
   const known = isRetry || earlier?.result === "released" ? [] : (earlier?.proved?.resources ?? []);
-
-  return {
-    passed,
-    tolerated: new Set(
-      known.flatMap((resource) => (isHealthCheck(resource) && !passed.has(resource.id) ? resource.id : [])),
-    ),
-  };
+  return known.flatMap((resource) => (isHealthCheck(resource) && !passed.has(resource.id) ? resource.id : []));
 }

@@ -8,7 +8,7 @@ import { countSignals } from "../../plan/rollout/holder.ts";
 import { withUpgradePaths } from "../../plan/upgrades/recorded-paths.ts";
 import { visitKey } from "../../plan/waves/purpose.ts";
 import { RepairQueue } from "../deployed/repair-queue.ts";
-import { runRepairWave } from "../deployed/repair-wave.ts";
+import { runRepairWaves } from "../deployed/repair-wave.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { shouldShardWave, startShardedWave } from "../shards/sharded-wave.ts";
 import type { NodeCheckResult } from "../visit/node-check.ts";
@@ -227,12 +227,12 @@ class Reconciliation {
     context: RolloutRun & { readonly drains: DrainContext },
   ): Promise<boolean> {
     const { commits, options } = this.#request;
-    const plan = repairs.next(units);
-    if (plan === undefined || commits === undefined) return false;
+    const plans = repairs.next(units, context.state);
+    if (plans.length === 0 || commits === undefined) return false;
 
-    const nodes = await runRepairWave(plan, commits, options, context);
-    repairs.finish(plan, nodes);
-    await this.#checkNodes(nodes);
+    const finished = await runRepairWaves(plans, commits, options, context);
+    for (const [plan, nodes] of finished) repairs.finish(plan, nodes);
+    await this.#checkNodes([...new Set([...finished.values()].flat())]);
     return true;
   }
 

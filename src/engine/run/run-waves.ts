@@ -47,9 +47,7 @@ export async function runWaves(waves: readonly RunningWave[], context: WaveConte
       const due = own.filter(({ wave }) => !wave.isHeld);
       if (due.length === 0 || !(await stopCheck.mayContinue())) return;
 
-      const isShared = waves.length > 1 && !due.some(({ wave }) => wave.drains(node));
-      const visited = isShared ? await visitTogether(node, due, context) : await visitInTurn(due, context);
-      for (const part of visited) begun.add(part);
+      for (const part of await visitNode(node, due, context)) begun.add(part);
       await progress.afterNode();
     });
 
@@ -68,30 +66,40 @@ export async function runWaves(waves: readonly RunningWave[], context: WaveConte
   return parts.length > 0;
 }
 
-/** Applies the units in one visit if they cannot affect each other. Returns the parts that were visited. */
-async function visitTogether(node: string, parts: readonly Part[], context: WaveContext): Promise<readonly Part[]> {
-  const visit = parts.map(({ wave, target }) => ({ wave, target, unit: wave.unit, attempt: wave.attemptOn(target) }));
-  const ended = await context.visits.applyTogether(visit, node, context.run);
-  if (ended === null) return visitInTurn(parts, context);
-
-  for (const part of visit) {
-    const result = ended.get(part);
-    if (result !== undefined) part.wave.recordVisit(part.target, part.attempt, result);
-  }
-  return parts;
-}
-
-async function visitInTurn(parts: readonly Part[], { stopCheck }: WaveContext): Promise<readonly Part[]> {
-  const visited: Part[] = [];
-  for (const part of parts) {
+/** Applies the units in their order. Consecutive ones share a visit if they cannot affect each other. Returns the parts that were visited. */
+async function visitNode(node: string, parts: readonly Part[], context: WaveContext): Promise<ReadonlySet<Part>> {
+  const visited = new Set<Part>();
+  for (const [index, part] of parts.entries()) {
+    if (visited.has(part)) continue;
     // The caller has already made these checks for the first part.
-    const mayStart = visited.length === 0 || (!part.wave.isHeld && (await stopCheck.mayContinue()));
+    const mayStart = index === 0 || (!part.wave.isHeld && (await context.stopCheck.mayContinue()));
     if (!mayStart) continue;
 
-    visited.push(part);
-    await part.wave.visit(part.target);
+    const together = await visitTogether(node, parts.slice(index), context);
+    if (together.length === 0) await part.wave.visit(part.target);
+    for (const done of [part, ...together]) visited.add(done);
   }
   return visited;
+}
+
+/** Returns the first parts, which it has visited together, or none. */
+async function visitTogether(node: string, parts: readonly Part[], context: WaveContext): Promise<readonly Part[]> {
+  const end = parts.findIndex(({ wave }) => wave.isHeld || wave.drains(node));
+  const candidates = end === -1 ? parts : parts.slice(0, end);
+  if (candidates.length < 2) return [];
+
+  const visit = candidates.map(({ wave, target }) => ({
+    wave,
+    target,
+    unit: wave.unit,
+    attempt: wave.attemptOn(target),
+  }));
+  const ended = await context.visits.applyTogether(visit, node, context.run);
+  for (const part of visit) {
+    const result = ended?.get(part);
+    if (result !== undefined) part.wave.recordVisit(part.target, part.attempt, result);
+  }
+  return candidates.slice(0, ended?.size ?? 0);
 }
 
 /** Pushes what the waves have done, and brings them the signals that operators have sent meanwhile. */

@@ -1,72 +1,32 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation, Step, UnitRollback } from "../../model/node/node-operation.ts";
 import { type NodeOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
-import { unitKey } from "../../model/node/node-query.ts";
 import type { SavedCopy } from "../../model/node/saved-copy.ts";
 import type { RolloutTarget } from "../../model/observed/rollout-event.ts";
 import { ownerOf } from "../../model/unit.ts";
-import { planRollback } from "../../plan/drift/rollback.ts";
-import { planSteps } from "../../plan/drift/steps.ts";
-import { revokesAccess } from "../../plan/isolation/revokes-access.ts";
-import { assetsOf } from "../../resources/assets.ts";
-import { resourceType } from "../../resources/index.ts";
+import { planRollback, whyWithheld } from "../../plan/drift/rollback.ts";
 import { overwritesOf } from "../../shell/operations/index.ts";
-import type { Assignment, Unit } from "../../units/contract.ts";
+import type { Unit } from "../../units/contract.ts";
 import { confirmDamage } from "../isolation/confirm-damage.ts";
+import { withFailedRoles } from "../isolation/crash-watch.ts";
 import { withDamage } from "../isolation/describe-damage.ts";
 import type { Isolation } from "../isolation/isolation.ts";
-import type { HealthExpectation } from "../node/node-work.ts";
-import { affectedRoles } from "../node/node-work.ts";
+import { type HealthExpectation, type NodeWork, narrowToRoles } from "../node/node-work.ts";
 import { compareWithFacts, type ObservedNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
-import { type ConvergeResult, convergeNode } from "./converge-node.ts";
+import { applySteps, type ConvergeResult, convergeNode } from "./converge-node.ts";
 import { determineNodeOutcome } from "./determine-node-outcome.ts";
 import type { ApplyAttemptContext } from "./markers.ts";
 import { judgeRollback, settleChange, withSavedLogs } from "./rollback.ts";
 import { findLostResources } from "./side-effects.ts";
 import { NO_EFFECTS, type VisitEffects } from "./visit-result.ts";
+import { waitAfterPass } from "./waits.ts";
 
 /** One unit's part in a visit that applies several units. */
 export interface JointVisitPart {
   readonly unit: Unit;
   readonly target: RolloutTarget;
   readonly attempt: ApplyAttemptContext;
-}
-
-/**
- * Operations without side effects. Packages and commands are excluded because they may change what another unit manages
- * or rolls back.
- */
-const PLAIN: ReadonlySet<NodeOperation["do"]> = new Set([
-  ...(["write-file", "make-directory", "note-pending", "clear-pending"] as const),
-  ...(["reload-daemon", "enable-unit", "start-unit", "restart-unit"] as const),
-]);
-
-/**
- * Returns the observed node prepared for one joint visit, or null if its units might affect each other and need
- * separate visits.
- */
-export function asIndependentUnits(observed: ObservedNode): ObservedNode | null {
-  const { entries, facts, work } = observed;
-  if (entries.some(revokesAccess)) return null;
-  if (work.roles.every(({ independent }) => independent === true)) return observed;
-  const assets = work.roles.flatMap(({ resources }) => [...new Set(resources.flatMap(assetsOf))]);
-  const units = new Map(work.roles.map((role) => [role.name, unitsOf(role)]));
-  const { steps } = planSteps(entries, affectedRoles(work), facts);
-  if (new Set(assets).size < assets.length || !steps.every((step) => isPlain(step, units.get(step.role)))) return null;
-  const roles = work.roles.map((role) => ({ ...role, independent: true as const }));
-  return compareWithFacts({ ...work, roles }, facts, observed.startedAt, observed.finishedAt);
-}
-
-/** Returns whether a step needs no other role, has no side effects, and touches only its role's own systemd `units`. */
-function isPlain({ role, needs, operations, confirm }: Step, units: ReadonlySet<string> | undefined): boolean {
-  const isOwn = (operation: NodeOperation) => !("unit" in operation) || units?.has(unitKey(operation.unit)) === true;
-  const isAlone = units !== undefined && confirm !== true && needs.every((name) => name === role);
-  return isAlone && operations.every((operation) => PLAIN.has(operation.do) && isOwn(operation));
-}
-
-function unitsOf({ resources }: Assignment): ReadonlySet<string> {
-  return new Set(resources.flatMap(({ spec }) => resourceType(spec.type).queries(spec).units.map(unitKey)));
 }
 
 /** The result of a joint visit for one of its units. */
@@ -104,40 +64,130 @@ export async function runJointVisit(
       ends: parts.map((part) => ({ ...ended, ...NO_EFFECTS, part, saved: copiesFor(part.unit, made) })),
     };
 
-  const ends: UnitEnd[] = [];
-  const damage = await confirmDamage(isolation, met, run, (entry) => !isolation.isDue(entry));
-  let latest = damage.after;
-  for (const part of parts) {
-    const { unit } = part;
-    const rollbacks = made.rollbacks.flatMap((rollback) =>
-      rollback.unit === unit.id ? { ...rollback, onFailure: unit.onFailure === "rollback" } : [],
-    );
-    const after = ofUnit(latest, unit);
-    const own = outcomeFor(unit, before, { ...ended, after: met }, run);
+  const settlement = new JointSettlement(before, { ...ended, after: met }, made, run);
+  const isAnswered = await settlement.settleAll(parts, isolation);
+  const ends = parts.flatMap((part) => settlement.ends.get(part) ?? []);
+  if (!isAnswered) return { after: null, ends: ends.map((end) => ({ ...end, ...NO_EFFECTS })) };
 
-    // Nothing tells which of the units did the damage, so each one that had steps answers for it.
-    const hasSteps = made.done?.steps.some(({ role }) => role === ownerOf(unit.id)) === true;
-    const outcome = hasSteps ? withDamage(own, damage, { unit, first: met }, run) : own;
-    const alone = { ...ended, outcome, after, rollbacks };
-    const end = await withSavedLogs(await settleChange(ofUnit(before, unit), alone, unit, false, run), run);
-    ends.push({ ...end, part, saved: copiesFor(unit, made) });
-    if (end.after !== null && end.after !== after)
-      latest = compareWithFacts(before.work, end.after.facts, end.after.startedAt, end.after.finishedAt);
-  }
-
+  let { latest } = settlement;
   // Health is judged last, because a unit that was not rolled back yet may have been why a check failed.
   const judged: UnitEnd[] = [];
   for (const end of ends) {
     const { unit } = end.part;
     const last = await judgeRollback({ ...end, after: ofUnit(latest, unit) }, { unit, isolation }, run);
-    const { facts, startedAt, finishedAt } = last.after;
-    if (facts !== latest.facts) latest = compareWithFacts(before.work, facts, startedAt, finishedAt);
+    if (last.after.facts !== latest.facts) latest = withWork(before.work, last.after);
     judged.push({ ...last, after: end.after });
   }
 
   const stopped = isolation.findStopped(latest);
   const lost = findLostResources(isolation, latest);
   return { after: latest, ends: judged.map((end) => ({ ...end, stopped, lost })) };
+}
+
+type AnsweredResult = ConvergeResult & { readonly after: ObservedNode };
+
+/** Decides about each unit of a joint visit. Those that have failed are rolled back first, so that they fail no other. */
+class JointSettlement {
+  readonly ends = new Map<JointVisitPart, UnitEnd>();
+  /** The newest observation of the node. */
+  latest: ObservedNode;
+  readonly #before: ObservedNode;
+  readonly #made: ConvergeResult;
+  readonly #run: RunContext;
+  /** The result with the observation that ended the last wait. */
+  #watched: AnsweredResult;
+
+  constructor(before: ObservedNode, ended: AnsweredResult, made: ConvergeResult, run: RunContext) {
+    this.latest = ended.after;
+    this.#before = before;
+    this.#watched = ended;
+    this.#made = made;
+    this.#run = run;
+  }
+
+  /** Returns false if the node has stopped answering. */
+  async settleAll(parts: readonly JointVisitPart[], isolation: Isolation): Promise<boolean> {
+    const listOpen = (): readonly JointVisitPart[] => parts.filter((part) => !this.ends.has(part));
+
+    for (const part of parts.filter(({ unit }) => this.#hasFailedStep(unit)))
+      await this.#settle(part, this.#judge(part));
+    if (this.ends.size > 0 && !(await this.#waitFor(listOpen()))) return false;
+
+    const outcomes = listOpen().map((part) => ({ part, outcome: this.#judge(part) }));
+    const succeeded = outcomes.filter(({ outcome }) => outcome.outcome === "converged");
+    for (const { part, outcome } of outcomes) if (outcome.outcome !== "converged") await this.#settle(part, outcome);
+    if (succeeded.length === 0) return true;
+
+    const first = this.latest;
+    const damage = await confirmDamage(isolation, first, this.#run, (entry) => !isolation.isDue(entry));
+    this.latest = damage.after;
+    for (const { part, outcome } of succeeded) {
+      const { unit } = part;
+      // Nothing tells which of the units did the damage, so each one that had steps answers for it.
+      const hasSteps = this.#stepsOf(unit).length > 0;
+      await this.#settle(part, hasSteps ? withDamage(outcome, damage, { unit, first }, this.#run) : outcome);
+    }
+    return true;
+  }
+
+  #stepsOf({ id }: Unit): readonly Step[] {
+    return this.#made.done?.steps.filter(({ role }) => role === ownerOf(id)) ?? [];
+  }
+
+  #hasFailedStep({ id }: Unit): boolean {
+    const { steps = [], results = [] } = this.#made.done ?? {};
+    return results.some(({ state, index }) => state === "failed" && steps[index]?.role === ownerOf(id));
+  }
+
+  #judge({ unit }: JointVisitPart): NodeOutcome {
+    return outcomeFor(unit, this.#before, this.#watched, this.#run);
+  }
+
+  /** Gives these roles the wait that another's failed step has cut short. Returns false, with their results unknown, if the node does not answer. */
+  async #waitFor(parts: readonly JointVisitPart[]): Promise<boolean> {
+    const { work, facts } = this.#before;
+    const steps = parts.flatMap(({ unit }) => this.#stepsOf(unit));
+    if (work.crashWatch === undefined || steps.length === 0) return true;
+
+    const remaining = narrowToRoles(work, new Set(parts.map(({ unit }) => ownerOf(unit.id))));
+    const failed = work.roles.filter((role) => !remaining.roles.includes(role));
+    const crashWatch = withFailedRoles(work.crashWatch, failed);
+    const wait = waitAfterPass({ ...remaining, crashWatch }, { steps: [], deferred: [] }, { facts, steps });
+
+    const waited = await applySteps(withWork(remaining, this.latest), [], this.#run, wait);
+    if (waited.kind === "done") {
+      this.latest = withWork(work, waited.after);
+      this.#watched = { ...this.#watched, after: this.latest };
+      return true;
+    }
+
+    const outcome = { node: work.node.name, outcome: "unknown", message: waited.message } as const;
+    for (const part of parts)
+      this.ends.set(part, { ...this.#watched, outcome, after: null, part, saved: copiesFor(part.unit, this.#made) });
+    return false;
+  }
+
+  async #settle(part: JointVisitPart, outcome: NodeOutcome): Promise<void> {
+    const { unit, target, attempt } = part;
+    const before = ofUnit(this.#before, unit);
+    const after = ofUnit(this.latest, unit);
+    const rollbacks = this.#made.rollbacks
+      .filter((rollback) => rollback.unit === unit.id)
+      .map((rollback) => ({ ...rollback, onFailure: unit.onFailure === "rollback" }));
+
+    const steps = unit.independent === true ? [] : this.#stepsOf(unit);
+    const policy = { unit, digest: target.digest, earlier: attempt.earlier };
+    const withheld = steps.length === 0 ? undefined : (whyWithheld(steps, before.facts, policy) ?? undefined);
+
+    const alone = { ...this.#watched, outcome, after, rollbacks, withheld };
+    const end = await withSavedLogs(await settleChange(before, alone, unit, false, this.#run), this.#run);
+    this.ends.set(part, { ...end, part, saved: copiesFor(unit, this.#made) });
+    if (end.after !== null && end.after !== after) this.latest = withWork(this.#before.work, end.after);
+  }
+}
+
+function withWork(work: NodeWork, { facts, startedAt, finishedAt }: ObservedNode): ObservedNode {
+  return compareWithFacts(work, facts, startedAt, finishedAt);
 }
 
 function copiesFor(unit: Unit, { saved = [], done }: ConvergeResult): readonly SavedCopy[] {
@@ -175,7 +225,7 @@ function rollback(
 function outcomeFor(
   unit: Unit,
   before: ObservedNode,
-  { after, done, outcome }: ConvergeResult & { readonly after: ObservedNode },
+  { after, done, outcome }: AnsweredResult,
   { secrets }: RunContext,
 ): NodeOutcome {
   // Another run was active on the node, so none of this run's steps started.

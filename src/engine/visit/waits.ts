@@ -1,7 +1,8 @@
 import { watchAfterRollback } from "../../model/node/crash-watch.ts";
-import type { ChangeRequest, HealthWait } from "../../model/node/node-operation.ts";
+import type { ChangeRequest, HealthWait, NodeOperation } from "../../model/node/node-operation.ts";
 import { RELOAD_TIMEOUT_MS, type Reload } from "../../model/node/reloads.ts";
 import { runningInvocations } from "../../model/node/watched-processes.ts";
+import { resourceType } from "../../resources/index.ts";
 import { reloadsOf } from "../../shell/operations/index.ts";
 import { healthCheckIds } from "../node/health-expectation.ts";
 import type { NodeWork } from "../node/node-work.ts";
@@ -15,7 +16,11 @@ type Wait = Pick<ChangeRequest, "healthWait">;
  * Returns the health wait that follows a pass. Only the last pass waits, for the longest time that any changed role
  * requires.
  */
-export function waitAfterPass(work: NodeWork, pass: ApplyPass, { facts, steps }: EarlierPasses): Wait {
+export function waitAfterPass(
+  work: NodeWork,
+  pass: Pick<ApplyPass, "steps" | "deferred">,
+  { facts, steps }: Pick<EarlierPasses, "facts" | "steps">,
+): Wait {
   if (pass.deferred.length > 0) return {};
 
   const roles = affectedRoles(work).filter(({ name }) => steps.some(({ role }) => role === name));
@@ -31,6 +36,7 @@ export function waitAfterPass(work: NodeWork, pass: ApplyPass, { facts, steps }:
     timeoutMs: isInForceAtOnce(work, own, reloads) ? Math.min(timeoutMs, RELOAD_TIMEOUT_MS) : timeoutMs,
     ...(slower.timeoutMs > timeoutMs && { slower }),
     alwaysWaits: own.length > 0,
+    ...(isPlainTakeover(work, own, { facts, steps }) && { isTakeover: true as const }),
   };
 
   const { crashWatch: watch, deferral, inheritedWait } = work;
@@ -45,6 +51,25 @@ export function waitAfterPass(work: NodeWork, pass: ApplyPass, { facts, steps }:
       ...(deferral && { deferral }),
     },
   };
+}
+
+/** Returns whether the change takes healthy stacks over, and writes nothing that a running container could read again. */
+function isPlainTakeover(
+  { roles, health, inheritedWait }: NodeWork,
+  own: readonly string[],
+  { facts, steps }: Pick<EarlierPasses, "facts" | "steps">,
+): boolean {
+  const specs = roles.flatMap(({ resources }) => resources).map(({ spec }) => spec);
+  const taken = specs.filter((spec) => resourceType(spec.type).takesOver?.(spec, facts));
+  if (taken.length === 0 || inheritedWait || !own.every((id) => health?.passed.has(id))) return false;
+
+  // A container reads its variables only when it is created.
+  const inert = new Set([...taken, ...specs.filter(({ type }) => type === "env")].map(({ id }) => id));
+  const keepsContent = (operation: NodeOperation): boolean =>
+    operation.do === "write-file"
+      ? operation.content.sha256 === facts.paths.get(operation.path)?.found?.sha256
+      : operation.do === "make-directory" || operation.do === "note-pending";
+  return steps.every(({ resource, operations }) => inert.has(resource) || operations.every(keepsContent));
 }
 
 /** Returns whether the change consists of proven reloads, and nothing that its checks ask can still be starting. */

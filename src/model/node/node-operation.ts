@@ -283,6 +283,8 @@ export interface HealthWait {
     readonly slower?: { readonly keys: readonly string[]; readonly timeoutMs: number };
     /** Whether to wait even if no service started, since old workers may still answer a check right after a reload. */
     readonly alwaysWaits: boolean;
+    /** Set if the steps only take running stacks over. They then wait only if a container has started. */
+    readonly isTakeover?: true;
   };
 }
 

@@ -63,7 +63,7 @@ function isLeaving({ next }: ReadyUnitPlan): boolean {
  * unit that is still due.
  */
 export function sharedVisitKey(
-  { unit, next, asked }: ReadyUnitPlan,
+  { unit, next, asked, replaced = [] }: ReadyUnitPlan,
   due: ReadonlySet<string>,
   markerOn: (node: string, unit: string) => Marker | undefined,
 ): string | null {
@@ -72,7 +72,12 @@ export function sharedVisitKey(
     unit.repeats &&
     next.together !== true &&
     unit.reboot === "never" &&
-    ![...unit.requires, ...(unit.policy.after ?? []), ...(unit.followsBackups ?? [])].some((id) => due.has(id)) &&
-    wave.every((node) => markerOn(node, unit.id) === undefined);
+    !followsAny(unit, due) &&
+    wave.every((node) => markerOn(node, unit.id) === undefined || replaced.includes(node));
   return joins ? stableJson([unit.kind, wave, asked?.attempt ?? null]) : null;
+}
+
+/** Returns whether a unit has to come after one of these. */
+export function followsAny(unit: UnitPlan["unit"], ids: ReadonlySet<string>): boolean {
+  return [...unit.requires, ...(unit.policy.after ?? []), ...(unit.followsBackups ?? [])].some((id) => ids.has(id));
 }

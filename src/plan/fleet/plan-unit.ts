@@ -117,7 +117,13 @@ export function planUnit(declared: Unit, context: UnitPlanContext, earlier: Bloc
     hold?.kind === "unreviewed-plan" ||
     (hold?.kind === "window" && next.kind === "out-of-hours");
 
+  const replaced = due
+    .filter(({ because }) => because === "joined")
+    .map(({ candidate }) => candidate.node)
+    .filter((node) => markerOf(unit.id, node, context)?.result === "converged");
+
   const plan = {
+    ...(replaced.length > 0 && { replaced }),
     unit: withPathNotes(withFirstInstallNote(unit, firstInstalls), cells, context),
     ...(firstInstalls.length > 0 && { firstInstalls }),
     cells: withVersionConditions(

@@ -28,10 +28,11 @@ import { startsFirst, switchCheck } from "./proxy/start-first.ts";
 import { compareStack, compareStackInPlace, secretRefsOfServices, secretRefsOfStack } from "./release/compare-stack.ts";
 import { formerFiles } from "./release/former-files.ts";
 import { registryOf } from "./release/image-registry.ts";
-import { stackActions } from "./release/stack-actions.ts";
+import { isFirstStart, stackActions } from "./release/stack-actions.ts";
 import { stackImages } from "./release/stack-images.ts";
 import { existsOnNode, observeStack, stackOnNode, stackState } from "./release/stack-state.ts";
 import { triggeredServices, triggerProblems } from "./release/stack-triggers.ts";
+import { isTakeover } from "./release/takeover.ts";
 import { completeStack, expandStack } from "./stack-parts.ts";
 
 const stack: ResourceType<ComposeSpec> = {
@@ -74,6 +75,8 @@ const stack: ResourceType<ComposeSpec> = {
   compare: compareStack,
   compareInPlace: compareStackInPlace,
   actions: stackActions,
+  isFirstStart,
+  takesOver: ({ name }, facts) => isTakeover(stackOnNode(name, facts)),
   remarks: ({ spec }, facts) => describeHiddenFiles(spec, stackOnNode(spec.name, facts)),
   describe: (_spec, finding) => describeContainers(finding),
   seed: (node, { name, directory }, isLeaving) => {

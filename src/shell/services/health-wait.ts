@@ -7,6 +7,7 @@ import {
 import type { NodeFacts, UnitFact } from "../../model/node/node-facts.ts";
 import type { ChangeRequest, HealthWait } from "../../model/node/node-operation.ts";
 import { NO_QUERIES } from "../../model/node/node-query.ts";
+import { START_GRACE_SECONDS } from "../../model/node/stack-facts.ts";
 import { withProcessesStartedSince } from "../../model/node/watched-processes.ts";
 import { WATCH_STACKS } from "../compose/stack-query.ts";
 import { mayStartServices } from "../operations/index.ts";
@@ -96,14 +97,14 @@ if [ -z "$rc_has_failed" ] && ${renderDeferral(request)}; then
 rc_section ${DEFERRED}
 elif ${skipsAfterFailure ? `[ -z "$rc_has_failed" ] || printf '%s\\n' "$rc_results" | grep -q '^undo '` : ":"}; then
 rc_deadline=${renderDeadline(checks?.timeoutMs)}${checks?.slower ? ` rc_later_deadline=${renderDeadline(checks.slower.timeoutMs)}` : ""}
-${stacks !== undefined && marksRestarts ? "rc_st_await_calm" : ""}
+${stacks !== undefined && marksRestarts ? `rc_st_await_calm ${calmSeconds(watch)}` : ""}
 if [ -n "$rc_has_failed" ]; then
 ${awaited(checks?.onFailure)}
 else
 ${awaited(checks?.onSuccess)}
 fi
 ${marksRestarts ? '[ -n "$rc_culprit" ] || rc_note_running' : "rc_started=''"}
-${checks?.alwaysWaits ? '[ -n "$rc_has_failed" ] || rc_started=yes' : ""}
+${checks?.alwaysWaits && !checks.isTakeover ? '[ -n "$rc_has_failed" ] || rc_started=yes' : ""}
 [ -n "$rc_culprit" ] || [ -z "$rc_started" ] || rc_stay_up ${centiseconds(ms)} ${centiseconds(watch.startMs)}
 if [ -z "$rc_culprit" ] && [ -n "$rc_recovered" ]; then
 ${renderForEachManager(units, "rc_forget_restarts") || ":"}
@@ -116,6 +117,11 @@ ${marksRestarts ? `rc_section ${RUNNING}\nprintf '%s\\n' $rc_ran` : "unset rc_ra
 }
 
 const NO_WATCH: CrashWatch = { services: [], isPatient: true, startMs: 0 };
+
+/** A shared wait does not start again for a service that is still starting, so that one gets its time beforehand. */
+function calmSeconds({ isShared, startMs }: CrashWatch): number {
+  return Math.max(START_GRACE_SECONDS, isShared ? Math.ceil(startMs / 1000) : 0);
+}
 
 function renderDeadline(ms = 0): string {
   return ms === 0 ? "0" : `$(($(date +%s) + ${Math.ceil(ms / 1000)}))`;

@@ -45,7 +45,7 @@ import { missingNetworks } from "./ensured-networks.ts";
 import { buildFileList, isListOutdated } from "./former-files.ts";
 import { DOCKER_HUB, registryOf } from "./image-registry.ts";
 import { isCreating, secretsHash } from "./service-changes.ts";
-import { isStopped, type StackOnNode, stackOnNode, stackState } from "./stack-state.ts";
+import { existsOnNode, isStopped, type StackOnNode, stackOnNode, stackState } from "./stack-state.ts";
 import { planStop } from "./stopped-stack.ts";
 import { foundImage, foundPlace, isTakeover } from "./takeover.ts";
 
@@ -108,6 +108,13 @@ export function stackActions(resource: Stack, finding: ResourceFinding, facts: N
   return [...preparations, ...restoring, { ...start, waitMs }];
 }
 
+export function isFirstStart({ name }: ComposeSpec, finding: ResourceFinding, facts: NodeFacts): boolean {
+  if (facts.stacks?.engine !== "running" || existsOnNode(stackOnNode(name, facts))) return false;
+
+  const { containers = [], closed } = paramsOf(finding);
+  return !closed && containers.every(({ reloads = [] }) => reloads.length === 0);
+}
+
 function paramsOf(finding: ResourceFinding): StackParams {
   return finding.params as unknown as StackParams;
 }
@@ -133,7 +140,11 @@ function planPreparations(
   const add = (name: string, operation: NodeOperation, isPreparation = !awaits_engine): void => {
     // The check asks the proxies about their files.
     const outlastsFiles = isPreparation && name !== "check";
-    actions.push({ ...buildAction(spec, name, [operation]), ...(isPreparation && { isPreparation }), ...(outlastsFiles && { outlastsFiles }) });
+    actions.push({
+      ...buildAction(spec, name, [operation]),
+      ...(isPreparation && { isPreparation }),
+      ...(outlastsFiles && { outlastsFiles }),
+    });
   };
 
   // This needs the old files and no engine, so it is a preparation in any case.

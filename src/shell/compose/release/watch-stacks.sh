@@ -51,8 +51,8 @@ rc_st_is_in_group() {
 
 # After a boot the engine starts all containers at once, so some crash until the others answer. They get time to settle.
 rc_st_await_calm() {
-  local seen='' calm_rounds=0 deadline is_busy has_crashed service state invocation restarts
-  deadline=$(($(date +%s) + rc_st_grace))
+  local seconds="$1" seen='' calm_rounds=0 deadline is_busy has_crashed service state invocation restarts
+  deadline=$(($(date +%s) + seconds))
   while :; do
     is_busy='' has_crashed=''
     while read -r _ service state invocation restarts _; do
