@@ -34,8 +34,6 @@ async function createFleet(updates: number): Promise<BenchRepository> {
   if (updates === 0) return repository;
 
   addEarlierUpdates(repository, NAMES, updates);
-  repository.write(NAMES.flatMap((name) => Object.entries(stackFile(name, 2))));
-  repository.commit();
   await reconcile();
   return repository;
 }

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { startFleet } from "../fleet/fleet.ts";
 import { serviceResources } from "../fleet/resources/two-services.ts";
+import { listBuilds } from "./builds.ts";
 import { withLatency } from "./latency.ts";
 import { LOGIN, median, RUNS } from "./measured-fleet.ts";
 import { ansibleTools } from "./tools/ansible.ts";
@@ -85,7 +86,7 @@ test("time of rollcall, pyinfra, Ansible and a shell script for a first apply, a
   const fleet = LATENCY_MS === 0 ? direct : await withLatency(direct, LATENCY_MS, directory);
   const tools = [
     scriptTool(fleet),
-    ...rollcallTools(fleet),
+    ...rollcallTools(fleet, listBuilds(directory)),
     ...pyinfraTools(fleet, directory),
     ...ansibleTools(fleet, directory),
   ];

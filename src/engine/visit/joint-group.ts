@@ -28,7 +28,7 @@ const PLAIN: ReadonlySet<string> = new Set([
 const MAX_VISIT_MS = 24 * 3_600_000;
 
 /** The units that share a visit, and the node compared with them. */
-export interface JointGroup {
+interface JointGroup {
   readonly first: JointVisitPart;
   readonly parts: readonly JointVisitPart[];
   readonly before: ObservedNode;

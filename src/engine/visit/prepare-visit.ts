@@ -9,8 +9,6 @@ import { determineNodeOutcome } from "./determine-node-outcome.ts";
 export interface PreparedVisit {
   /** Why the visit cannot go on, or null if it can. */
   readonly failure: NodeOutcome | null;
-  /** The role whose step has failed. The roles after it have not been prepared. */
-  readonly failedRole?: string | undefined;
   /** The observation after the steps, or null if there were none or the node did not answer. */
   readonly after: ObservedNode | null;
 }
@@ -18,10 +16,7 @@ export interface PreparedVisit {
 /** Runs those steps of a visit that can fail without having changed anything, such as the pull of an image. */
 export async function prepareVisit(before: ObservedNode, run: RunContext): Promise<PreparedVisit> {
   const { work, entries, facts } = before;
-  const names = work.roles.map(({ name }) => name);
-  const steps = planSteps(entries, affectedRoles(work), facts)
-    .steps.filter(({ isPreparation }) => isPreparation)
-    .map((step) => ({ ...step, needs: [...new Set([...step.needs, ...names])] }));
+  const steps = planSteps(entries, affectedRoles(work), facts).steps.filter(({ isPreparation }) => isPreparation);
   if (steps.length === 0) return { failure: null, after: null };
 
   // The request selects no role, but a failure is theirs.
@@ -36,14 +31,9 @@ export async function prepareVisit(before: ObservedNode, run: RunContext): Promi
   const after = { ...done.after, facts: { ...done.after.facts, prepared } };
 
   const failed = results.filter(({ state }) => state === "failed" || state === "cut-off");
-  const [first] = failed;
-  if (first === undefined) return { failure: null, after };
+  if (failed.length === 0) return { failure: null, after };
 
   const redact = (text: string): string => run.secrets.redact(text);
   const outcome = determineNodeOutcome({ before, after, steps, results: failed, recorded: true, redact });
-  return {
-    failure: { ...outcome, message: `${outcome.message}; nothing was changed` },
-    failedRole: steps[first.index]?.role,
-    after,
-  };
+  return { failure: { ...outcome, message: `${outcome.message}; nothing was changed` }, after };
 }

@@ -1,5 +1,4 @@
 import { inParallel } from "../../kit/in-parallel.ts";
-import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import type { RolloutTarget } from "../../model/observed/rollout-event.ts";
 import { ownerOf } from "../../model/unit.ts";
@@ -20,7 +19,7 @@ import { CheckCache, rolesToCheck } from "./check-cache.ts";
 import { asCompanion } from "./companion-visit.ts";
 import { attemptsAtChange } from "./decide-rollback.ts";
 import { withHealthBeforeInterruption } from "./interrupted-change.ts";
-import { type JointGroup, selectJointGroup } from "./joint-group.ts";
+import { selectJointGroup } from "./joint-group.ts";
 import { type JointVisitPart, ofUnit, runJointVisit } from "./joint-visit.ts";
 import { keepValidations } from "./keep-validations.ts";
 import type { LateCheckScope } from "./late-failures.ts";
@@ -29,7 +28,7 @@ import { type ApplyAttemptContext, isResumed, isUnfinishedAttempt, type VisitRes
 import { type NodeCheckResult, uncontactedNodeCheck } from "./node-check.ts";
 import type { CommandFailure, ServedRole } from "./node-commands.ts";
 import { isServing, runNodeCommand } from "./node-commands.ts";
-import { type PreparedVisit, prepareVisit } from "./prepare-visit.ts";
+import { prepareVisit } from "./prepare-visit.ts";
 import { forgetRollbacks } from "./rollback.ts";
 import { SelfCheckRecords } from "./self-check-records.ts";
 import { uploadMissingPayloads } from "./shipped-payloads.ts";
@@ -117,15 +116,13 @@ export class Visits {
     const observed = check?.outcome === null ? this.checks.observedFor(unit, node) : null;
     if (observed === null) return null;
 
-    const { failure } = await this.#prepare(observed, run);
-    return failure && notPrepared(unit, failure, observed, run);
-  }
+    const { failure, after } = await prepareVisit(observed, run);
+    if (after !== null) this.checks.keep(after, run);
+    if (failure === null) return null;
 
-  async #prepare(observed: ObservedNode, run: RunContext): Promise<PreparedVisit> {
-    const prepared = await prepareVisit(observed, run);
-    if (prepared.after !== null) this.checks.keep(prepared.after, run);
-    else if (prepared.failure !== null) this.checks.forget([observed.work.node.name]);
-    return prepared;
+    if (after === null) this.checks.forget([node]);
+    run.progress.event({ kind: "finished", node, outcome: failure.outcome });
+    return { outcome: withWayToOutput(failure, unit.id, observed.work), marker: null, newReport: null, drift: [] };
   }
 
   /**
@@ -224,43 +221,24 @@ export class Visits {
    * results. Returns null if the first needs its own visit.
    */
   async applyTogether(
-    parts: readonly JointVisitPart[],
+    candidates: readonly JointVisitPart[],
     name: string,
     run: RunContext,
   ): Promise<ReadonlyMap<JointVisitPart, VisitResult> | null> {
-    const [check] = await this.checks.check([name], run, rolesToCheck(...parts.map(({ unit }) => unit)));
-    if (check === undefined || check.outcome !== null)
-      return new Map(parts.map((part) => [part, notVisited(name, check)]));
+    const [check] = await this.checks.check([name], run, rolesToCheck(...candidates.map(({ unit }) => unit)));
+    if (check === undefined || check.outcome !== null) return new Map(candidates.map((part) => [part, notVisited(name, check)]));
 
-    const candidates = selectJointGroup(parts, name, this.checks);
-    if (candidates === null) return null;
+    const group = selectJointGroup(candidates, name, this.checks);
+    if (group === null) return null;
 
-    const { failure, failedRole, after } = await this.#prepare(candidates.before, run);
-    if (failure === null && after === null) return this.#visitGroup(candidates, check, run);
-
-    // A later role is prepared again in its turn, because an earlier one may serve its images.
-    const { first } = candidates;
-    const count =
-      failure === null ? candidates.parts.length : parts.findIndex(({ unit }) => ownerOf(unit.id) === failedRole);
-    if (failure !== null && count <= 0)
-      return new Map([[first, notPrepared(first.unit, failure, candidates.before, run)]]);
-
-    const group = selectJointGroup(parts.slice(0, count), name, this.checks);
-    return group && this.#visitGroup(group, check, run);
-  }
-
-  async #visitGroup(
-    { first, parts, before }: JointGroup,
-    check: NodeCheckResult,
-    run: RunContext,
-  ): Promise<ReadonlyMap<JointVisitPart, VisitResult>> {
+    const { first, parts, before } = group;
     const { earlier, neighbors } = first.attempt;
     const others = parts.slice(1).map(({ unit }) => unit);
     const isolated = { unit: first.unit, others, digest: first.target.digest, earlier, neighbors };
     const { after, ends } = await runJointVisit(await this.checks.isolate(before, isolated, run), parts, run);
 
     for (const { part, outcome } of ends)
-      run.progress.event({ kind: "finished", node: check.node, outcome: outcome.outcome, unit: part.unit.id });
+      run.progress.event({ kind: "finished", node: name, outcome: outcome.outcome, unit: part.unit.id });
     const isConverged = ends.every(({ outcome }) => outcome.outcome === "converged");
     if (after !== null && isConverged) await keepValidations(after, run);
 
@@ -324,11 +302,6 @@ export class Visits {
 
 function mayReboot({ reboot }: Unit, { facts }: ObservedNode): boolean {
   return reboot !== "never" && facts.identity.rebootRequired;
-}
-
-function notPrepared({ id }: Unit, failure: NodeOutcome, { work }: ObservedNode, run: RunContext): VisitResult {
-  run.progress.event({ kind: "finished", node: failure.node, outcome: failure.outcome });
-  return { outcome: withWayToOutput(failure, id, work), marker: null, newReport: null, drift: [] };
 }
 
 export function notVisited(node: string, check: NodeCheckResult | undefined): VisitResult {

@@ -52,11 +52,10 @@ export function planSteps(
   return { steps: withDaemonReloads(withAccessConfigReloads(withPackageTransactions(steps)), facts), lastOf };
 }
 
-/** A package, a command or a restart among the role's earlier steps may undo a preparation, which then runs again. */
-function isPrepared({ role, preparationKey }: Step, earlier: readonly Step[], { prepared }: NodeFacts): boolean {
+/** An earlier step may undo a preparation, as the removal of a stack deletes its images. It then runs again. */
+function isPrepared({ preparationKey }: Step, earlier: readonly Step[], { prepared }: NodeFacts): boolean {
   if (preparationKey === undefined || !prepared?.has(preparationKey)) return false;
   return earlier
-    .filter((step) => step.role === role || step.role === RELEASED_ROLE_PREFIX + role)
     .every(({ operations }) => operations.every((operation) => FILE_OPERATIONS.has(operation.do)));
 }
 

@@ -141,7 +141,7 @@ export interface UnitPlan {
   readonly ignoredRotations?: readonly string[];
   /** The due nodes of each stage that gets the unit for the first time, if `first_install: together` applies. */
   readonly firstInstalls?: readonly (readonly string[])[];
-  /** The due nodes whose machine has been replaced since the unit was verified there. */
+  /** The nodes whose machine has been replaced since the unit was verified there. */
   readonly replaced?: readonly string[];
   /** For an upgrade, the nodes from whose version no path leads to it. */
   readonly stranded?: readonly string[];

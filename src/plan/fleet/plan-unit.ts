@@ -117,10 +117,7 @@ export function planUnit(declared: Unit, context: UnitPlanContext, earlier: Bloc
     hold?.kind === "unreviewed-plan" ||
     (hold?.kind === "window" && next.kind === "out-of-hours");
 
-  const replaced = due
-    .filter(({ because }) => because === "joined")
-    .map(({ candidate }) => candidate.node)
-    .filter((node) => markerOf(unit.id, node, context)?.result === "converged");
+  const replaced = unit.targets.filter((_, index) => proofs[index]?.kind === "other-machine").map(({ node }) => node);
 
   const plan = {
     ...(replaced.length > 0 && { replaced }),

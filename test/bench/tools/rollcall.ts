@@ -1,10 +1,14 @@
 import { expect } from "vitest";
 import { FleetRepository, MAIN } from "../../fleet/command-line.ts";
+import type { Build } from "../builds.ts";
 import { LOGIN } from "../measured-fleet.ts";
 
 /** Returns rollcall with its default settings, and without the canary and waits that the other tools lack. */
-export function rollcallTools(fleet) {
-  return [rollcallTool(fleet, "rollcall", {}, MAIN), rollcallWithoutWaits(fleet)];
+export function rollcallTools(fleet, builds: readonly Build[] = [{ name: "main", main: MAIN }]) {
+  return builds.flatMap(({ name, main }) => {
+    const tools = [rollcallTool(fleet, "rollcall", {}, main), rollcallWithoutWaits(fleet, main)];
+    return name === "main" ? tools : tools.map((tool) => ({ ...tool, name: `${tool.name} (${name})` }));
+  });
 }
 
 /** `main` is the entry point of the build to measure. */

@@ -11,6 +11,10 @@ const HOUR_MS = 3_600_000;
 /** Templates have several lines, so each call ends with a zero byte. */
 const LOG_CALL = `#!/bin/sh\nprintf '%s\\0' "$*" >>${CALLS}\nexec /usr/bin/docker "$@"\n`;
 
+export function volumeOf(stack: string): string {
+  return `/var/lib/docker/volumes/${stack}_data/_data`;
+}
+
 export interface Cost {
   readonly seconds: number;
   /** The CPU seconds of the whole node, including the engine and the containers. */
@@ -72,6 +76,15 @@ done`);
     const format = '{{.Label "com.docker.compose.project"}} {{.Image}}';
     const listed = await this.sh(`docker ps --filter status=running --filter health=healthy --format '${format}'`);
     return Object.fromEntries([...listed.matchAll(/^(\S+) .*:(\S+)$/gm)].map(([, name, tag]) => [name, tag]));
+  }
+
+  /** Writes each stack's name into its volume. */
+  async writeData(names: readonly string[]): Promise<void> {
+    await this.sh(names.map((name) => `echo ${name} >${volumeOf(name)}/name`).join("\n"));
+  }
+
+  async readData(names: readonly string[]): Promise<string[]> {
+    return (await this.sh(names.map((name) => `docker exec ${name}-app-1 cat /data/name`).join("\n"))).split("\n");
   }
 
   async replaceMachine(): Promise<void> {

@@ -188,3 +188,31 @@ describe("a mount that leaves source", () => {
     expect(problems({ shop: mounting("../wiki/compose.yaml:/a:ro"), wiki: app({}) })).toEqual([]);
   });
 });
+
+describe("Docker's address pools", () => {
+  const many = (count: number) => Object.fromEntries(Array.from({ length: count }, (_, index) => [`s${index}`, app({})]));
+  const settings = (content: object) => [{ type: "file", path: "/etc/docker/daemon.json", content: JSON.stringify(content) }];
+  const pools = settings({ "default-address-pools": [{ base: "10.200.0.0/16", size: 24 }] });
+  const subnet = (range: string) => ({ networks: { default: { ipam: { config: [{ subnet: range }] } } } });
+  const shared = (web: object) =>
+    app({ networks: ["web"] }, { networks: { web: { external: true } }, stack: { ensure_networks: { web } } });
+
+  it.each([
+    ["a default network", true, app({})],
+    ["a shared network", true, shared({})],
+    ["only an IPv6 subnet", true, app({}, subnet("fd00::/64"))],
+    ["other settings of Docker", true, app({}, { above: settings({ "live-restore": true }) })],
+    ["its own subnet", false, app({}, subnet("10.9.0.0/24"))],
+    ["a shared network with a subnet", false, shared({ subnet: "10.9.0.0/24" })],
+    ["the host's network", false, app({ network_mode: "host" })],
+    ["larger pools", false, app({}, { above: pools })],
+    ["larger pools in a Jinja role", false, app({}, { above: pools, role: { syntax: "jinja" } })],
+  ])("a 26th stack with %s is warned of: %s", (_what, isWarned, last) => {
+    const warning = "address-pools: on n1, the stacks need 26 networks, and Docker's default address pools have room for at most 30";
+    expect(problems({ ...many(25), last })).toEqual(isWarned ? [warning] : []);
+  });
+
+  it("larger pools in a Jinja role also count for the stacks of other roles", () => {
+    expect(problems({ ...many(30), engine: app({}, { above: pools, role: { syntax: "jinja" } }) })).toEqual([]);
+  });
+});

@@ -10,13 +10,13 @@ import {
   type StackProblem,
 } from "./placed-service.ts";
 
-const BUILT_IN = new Set(["bridge", "host", "none", "podman"]);
+export const BUILT_IN_NETWORKS = new Set(["bridge", "host", "none", "podman"]);
 
 /** Finds the external networks that nothing on the node creates before a stack joins them. */
 export function findNetworkProblems(node: NodeDeclarations): readonly StackProblem[] {
   return node.services.flatMap(({ at, stack, claims }) =>
     claims.networks.flatMap(({ name, isExternal }): readonly StackProblem[] => {
-      if (!isExternal || BUILT_IN.has(name)) return [];
+      if (!isExternal || BUILT_IN_NETWORKS.has(name)) return [];
 
       const creators = findCreators(name, node);
       const earlier = rolesBefore(at.role.stem, node);

@@ -7,6 +7,7 @@ import type { FleetDraft } from "../../draft.ts";
 import { roleNamesOf } from "../../roles/roles-of.ts";
 import { resourceAppliesToNode } from "../../selectors.ts";
 import { diagnosticAtEntry, type ValidationRule } from "../rule.ts";
+import { findFullAddressPools } from "./address-pools.ts";
 import { findContainerNameCollisions, findPortCollisions, findTraefikCollisions } from "./collisions.ts";
 import { findEncryptedMounts } from "./encrypted-mounts.ts";
 import { findMissingVolumes } from "./external-volumes.ts";
@@ -22,6 +23,7 @@ const CHECKS: readonly ((node: NodeDeclarations) => readonly StackProblem[])[] =
   findTraefikCollisions,
   findNetworkProblems,
   findAmbiguousNames,
+  findFullAddressPools,
   findMissingMounts,
   findMissingVolumes,
   findSharedFileProblems,

@@ -18,6 +18,7 @@ export function claimsOf(model: ServiceModel, project: Project, relativeSources:
       key,
       name: engineName(project, "networks", key),
       isExternal: isTrue(composeMap(composeMap(project.value.networks)[key]).external),
+      hasSubnet: hasSubnet(project, key),
       aliases: [
         ...composeList(composeMap(composeMap(definition.networks)[key]).aliases).map(asText),
         ...(containerName === null ? [] : [containerName]),
@@ -31,4 +32,9 @@ export function claimsOf(model: ServiceModel, project: Project, relativeSources:
 function traefikNames(labels: ComposeMap): readonly string[] {
   if (labels["traefik.enable"] === "false") return [];
   return [...new Set(Object.keys(labels).flatMap((label) => TRAEFIK_LABEL.exec(label)?.[1] ?? []))];
+}
+
+function hasSubnet(project: Project, network: string): boolean {
+  const { ipam } = composeMap(composeMap(project.value.networks)[network]);
+  return composeList(composeMap(ipam).config).some((range) => asText(composeMap(range).subnet).includes("."));
 }

@@ -157,6 +157,8 @@ export interface JoinedNetwork {
   /** The name that the engine gives it. */
   readonly name: string;
   readonly isExternal: boolean;
+  /** Whether the stack gives it an IPv4 subnet, so that it takes none from the engine's pools. */
+  readonly hasSubnet: boolean;
   /** The service's names there, besides its own. */
   readonly aliases: readonly string[];
 }
