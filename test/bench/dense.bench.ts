@@ -74,7 +74,7 @@ async function measureByHand(trial: Trial): Promise<void> {
     await server.replaceMachine();
     await trial.measure("rebuild", async () => {
       await server.composeByHand(names, 1, "create");
-      await server.sh(`${RESTIC} restore latest --target /; sync`);
+      await server.byHand(`${RESTIC} restore latest --target /; sync`);
       await server.composeByHand(names, 1);
     });
     expect(await server.readData(names)).toEqual(names);

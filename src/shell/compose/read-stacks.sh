@@ -1,7 +1,7 @@
 # STACK...: prints the records and containers of all stacks, and the logs of the named stacks' troubled containers. It
 # keeps the containers in rc_st_found.
 rc_st_read() {
-  rc_st_found='' rc_st_program=''
+  rc_st_found='' rc_st_program='' rc_st_sums='' rc_st_origins=''
   rc_st_find_engine
   if [ "$rc_st_engine" = running ]; then
     rc_st_found=$(rc_st_inspect 2>/dev/null) || rc_st_engine=unreachable
@@ -83,6 +83,13 @@ $rc_st_found
 RC_ALL
 }
 
+# Succeeds if `rc_st_sum_stacks` has found this checksum for the selected stack's list or sources.
+rc_st_has_sum() {
+  local kind="$1" sum="$2"
+  [ "${#sum}" = 64 ] || return 1
+  case $rc_st_sums in *"$sum  $rc_st_name.$kind"*) ;; *) return 1 ;; esac
+}
+
 # STACK FILE...: prints the services that Compose now reads differently, or nothing if it cannot tell.
 rc_st_print_reread() {
   local stack="$1" file hashes
@@ -94,7 +101,7 @@ rc_st_print_reread() {
   [ "$rc_st_hashed_by" = "$rc_st_version" ] || return 0
   rc_st_files=''
   for file; do rc_st_files="$rc_st_files -f $file"; done
-  if [ "$(rc_st_sum_sources)" != "$rc_st_hashed_sum" ]; then
+  if ! rc_st_has_sum sources "$rc_st_hashed_sum" && [ "$(rc_st_sum_sources)" != "$rc_st_hashed_sum" ]; then
     hashes=$(rc_st_ask_compose config --hash '*') || return 0
     rc_st_reread "$hashes" | sed "s/^/record $stack reread /"
   fi

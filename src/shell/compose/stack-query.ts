@@ -27,6 +27,7 @@ import askCompose from "./project/ask-compose.sh";
 import { parseOrigins, parseShippedLists } from "./project/parse-source.ts";
 import readSource from "./project/read-source.sh";
 import shippedFile from "./project/shipped-file.sh";
+import sumStacks from "./project/sum-stacks.sh";
 import readStacks from "./read-stacks.sh";
 import networks from "./release/networks.sh";
 import watchStacks from "./release/watch-stacks.sh";
@@ -41,6 +42,9 @@ ${inspectStacks}
 ${sharedNetworks}
 ${askCompose}`;
 
+/** Fewer stacks take fewer processes if each is read by itself. */
+const SUMMED_TOGETHER = 3;
+
 type StackQueries = Pick<NodeQueries, "stacks" | "stackFiles" | "stackStorage" | "stackLists" | "stackNetworks">;
 
 /** Renders the query for these stacks, which calls the engine twice for all containers, and once for all volumes. Compose reads only files that have changed since the last deployment. */
@@ -52,8 +56,10 @@ export function renderStackQuery({
   stackNetworks = [],
 }: StackQueries): string {
   const withStorage = Object.keys(stackStorage).join(" ");
+  const withFiles = Object.entries(stackFiles).map(([name, own]) => [name, ...own].join(" "));
   const calls = [
     `rc_st_read ${quoteWords(...stacks)}`,
+    ...(withFiles.length < SUMMED_TOGETHER ? [] : [sumStacks, `rc_st_sum_stacks ${quoteWords(...withFiles)}`]),
     ...Object.entries(stackLists).map(([name, digest]) => `rc_st_print_source ${quoteWords(name, digest)}`),
     ...Object.entries(stackFiles).map(([name, own]) => `rc_st_print_reread ${quoteWords(name, ...own)}`),
     ...(withStorage === "" ? [] : [`rc_st_print_storage ${quoteWords(withStorage, ...Object.values(stackStorage).flat())}`]),

@@ -63,11 +63,18 @@ export class DenseServer {
     return sh(this.node, script, HOUR_MS);
   }
 
+  /** Runs a script as root over SSH, so that it counts for the node's CPU time. */
+  async byHand(script: string): Promise<void> {
+    const stdin = `{ ${script}\n} </dev/null`;
+    const { code, stdout, stderr } = await this.node.ssh("sudo -H sh -e", { stdin, timeoutMs: HOUR_MS });
+    expect(code, stdout + stderr).toBe(0);
+  }
+
   /** Writes the file of each stack, and runs Compose there. */
   async composeByHand(names: readonly string[], tag: number, command = "up -d --wait"): Promise<void> {
     const [text] = Object.values(stackFile("any", tag));
-    await this.sh(`for name in ${names.join(" ")}; do
-mkdir -p /srv/$name; cd /srv/$name; printf %s '${text}' >compose.yaml; docker compose ${command} </dev/null 2>&1
+    await this.byHand(`for name in ${names.join(" ")}; do
+mkdir -p /srv/$name; cd /srv/$name; printf %s '${text}' >compose.yaml; docker compose ${command}
 done`);
   }
 

@@ -41,7 +41,7 @@ it("a takeover that restarts nothing does not wait, although its role has a heal
   await server.data.run(0, "reconcile");
 
   expect(await takePauses()).toEqual([]);
-  expect(await countAuditCalls()).toEqual([6, 1]);
+  expect(await countAuditCalls()).toEqual([5, 1]);
 });
 
 it("new stacks share one wait, and add no call to a reading", async () => {
@@ -50,7 +50,7 @@ it("new stacks share one wait, and add no call to a reading", async () => {
 
   expect(await server.healthyTags()).toEqual({ s001: "1", s002: "1", s003: "1" });
   expect(await takePauses()).toHaveLength(1);
-  expect(await countAuditCalls()).toEqual([6, 1]);
+  expect(await countAuditCalls()).toEqual([5, 1]);
 });
 
 it("an update calls Compose seven times, and its wait asks Docker once", async () => {

@@ -5,7 +5,6 @@ rc_st_storage() {
   case $source in /*) ;; *) volumes=$(rc_st_inspect_volumes "$source") ;; esac
   rc_st_locate_storage "$source" "$volumes"
   rc_st_describe_storage "$rc_st_location"
-  echo
 }
 
 # VOLUME...: prints NAME DRIVER OPTIONS DIRECTORY for those that exist.
@@ -27,18 +26,17 @@ rc_st_locate_storage() {
   done
 }
 
-# LOCATION [IDENTITY]: prints STATE IDENTITY, without a line break.
 rc_st_describe_storage() {
-  local path="$1" identity="${2-}"
+  local path="$1" identity
   if [ "$path" = "${path#/}" ]; then
-    printf '%s -' "$path"
-  elif [ -z "$identity" ] && ! identity=$(timeout -k 5 20 stat -L -c %i.%W -- "$path" 2>/dev/null); then
-    printf 'missing -'
+    echo "$path -"
+  elif ! identity=$(timeout -k 5 20 stat -L -c %i.%W -- "$path" 2>/dev/null); then
+    echo 'missing -'
   elif [ ! -d "$path" ]; then
-    printf 'other -'
+    echo 'other -'
   elif [ -n "$(timeout -k 5 20 find "$path/" -mindepth 1 -name pgsql_tmp_rollcall -prune -o ! -type d -print -quit 2>/dev/null)" ]; then
-    printf 'filled %s' "$identity"
+    echo "filled $identity"
   else
-    printf 'empty %s' "$identity"
+    echo "empty $identity"
   fi
 }
