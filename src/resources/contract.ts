@@ -387,10 +387,10 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
   images?(resource: DeclaredResource<R>, siblings: readonly DeclaredResource[]): DeclaredImages;
   /** Returns how a change interrupts a service, or null if it does not. Types without this hook never interrupt. */
   interrupts?(change: Pick<ResourceFinding, "verb" | "reasons" | "params">): Interruption | null;
-  /** Returns whether a change only starts a stack that the node does not have, and touches nothing that runs. */
+  /** Returns whether a change starts a stack that the node does not have, so that its failure takes nothing down. */
   isFirstStart?(spec: R, finding: ResourceFinding, facts: NodeFacts): boolean;
-  /** Returns whether a change takes over a stack that runs already. */
-  takesOver?(spec: R, facts: NodeFacts): boolean;
+  /** If a change takes over a running stack, returns the files that are read only when its containers are created. */
+  sourcesInTakeover?(spec: R, facts: NodeFacts): readonly string[] | null;
   /** Returns what the result of a successful apply must tell the operator. */
   remarks?(resource: DeclaredResource<R>, facts: NodeFacts): readonly string[];
   /**

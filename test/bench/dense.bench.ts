@@ -80,12 +80,16 @@ async function measureByHand(trial: Trial): Promise<void> {
     expect(await server.readData(names)).toEqual(names);
   }
 
-  await trial.measure("update", () => server.composeByHand([names[0]], trial.tag), RUNS, () => trial.pushNextTag());
+  await trial.measure(
+    "update",
+    () => server.composeByHand([names[0]], trial.tag),
+    RUNS,
+    () => trial.pushNextTag(),
+  );
 }
 
 async function installBackup({ server }: Trial, main: string): Promise<void> {
   server.data.repository.main = main;
-  server.declare([]);
   await server.run(0, "reconcile");
 }
 
@@ -128,7 +132,9 @@ async function measureLife(trial: Trial): Promise<void> {
 test.each(SIZES)("a server with %i stacks", { timeout: 3 * BENCH_TIMEOUT_MS }, async (count) => {
   if (CASES.includes("hand")) await withTrial(count, "by hand", measureByHand);
 
-  const parts = Object.entries({ takeover: measureTakeover, install: measureLife }).filter(([name]) => CASES.includes(name));
+  const parts = Object.entries({ takeover: measureTakeover, install: measureLife }).filter(([name]) =>
+    CASES.includes(name),
+  );
   for (const { name, main } of listBuilds(directory))
     for (const [, measure] of parts)
       await withTrial(count, name, async (trial) => {

@@ -8,6 +8,7 @@ import { planSteps } from "../../plan/drift/steps.ts";
 import { storedAttempts } from "../../plan/drift/stored-attempts.ts";
 import { revokesAccess } from "../../plan/isolation/revokes-access.ts";
 import { assetsOf } from "../../resources/assets.ts";
+import { declaredServices } from "../../resources/declared-services.ts";
 import { resourceType } from "../../resources/index.ts";
 import type { Assignment } from "../../units/contract.ts";
 import { withSharedHealthExpectation } from "../node/health-expectation.ts";
@@ -109,14 +110,15 @@ function listFirstStarts({ entries, facts }: ObservedNode): readonly DriftEntry[
   );
 }
 
-/** Returns whether an operation has no side effects, and touches only its role's own systemd `units`. */
+/** Returns whether an operation has no side effects, and touches only its role's own `units` and stacks. */
 function isPlain(operation: NodeOperation, units: ReadonlySet<string>): boolean {
   const isOwn = !("unit" in operation) || units.has(unitKey(operation.unit));
   return isOwn && PLAIN.has(operation.do === "own" ? operation.name : operation.do);
 }
 
-function unitsOf({ resources }: Assignment): ReadonlySet<string> {
-  return new Set(resources.flatMap(({ spec }) => resourceType(spec.type).queries(spec).units.map(unitKey)));
+function unitsOf(role: Assignment): ReadonlySet<string> {
+  const queried = role.resources.flatMap(({ spec }) => resourceType(spec.type).queries(spec).units.map(unitKey));
+  return new Set([...queried, ...declaredServices(role).map(({ key }) => key)]);
 }
 
 /** Lists the roles that declare something which an earlier one declares too, unless the node has it already. */

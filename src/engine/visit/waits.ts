@@ -1,7 +1,10 @@
+import { isWithin } from "../../kit/paths.ts";
 import { watchAfterRollback } from "../../model/node/crash-watch.ts";
 import type { ChangeRequest, HealthWait, NodeOperation } from "../../model/node/node-operation.ts";
 import { RELOAD_TIMEOUT_MS, type Reload } from "../../model/node/reloads.ts";
+import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import { runningInvocations } from "../../model/node/watched-processes.ts";
+import type { ResourceSpec } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { reloadsOf } from "../../shell/operations/index.ts";
 import { healthCheckIds } from "../node/health-expectation.ts";
@@ -60,16 +63,22 @@ function isPlainTakeover(
   { facts, steps }: Pick<EarlierPasses, "facts" | "steps">,
 ): boolean {
   const specs = roles.flatMap(({ resources }) => resources).map(({ spec }) => spec);
-  const taken = specs.filter((spec) => resourceType(spec.type).takesOver?.(spec, facts));
+  const sourcesOf = (spec: ResourceSpec) => resourceType(spec.type).sourcesInTakeover?.(spec, facts) ?? null;
+  const taken = specs.filter((spec) => sourcesOf(spec) !== null);
   if (taken.length === 0 || inheritedWait || !own.every((id) => health?.passed.has(id))) return false;
 
-  // A container reads its variables only when it is created.
-  const inert = new Set([...taken, ...specs.filter(({ type }) => type === "env")].map(({ id }) => id));
-  const keepsContent = (operation: NodeOperation): boolean =>
-    operation.do === "write-file"
-      ? operation.content.sha256 === facts.paths.get(operation.path)?.found?.sha256
-      : operation.do === "make-directory" || operation.do === "note-pending";
-  return steps.every(({ resource, operations }) => inert.has(resource) || operations.every(keepsContent));
+  const sources = new Set(taken.flatMap((spec) => sourcesOf(spec) ?? []));
+  const isInert = (operation: NodeOperation): boolean => {
+    if (operation.do !== "write-file") return operation.do === "make-directory" || operation.do === "note-pending";
+
+    const { path, content } = operation;
+    return (
+      sources.has(path) || isWithin(path, STATE_DIRECTORY) || content.sha256 === facts.paths.get(path)?.found?.sha256
+    );
+  };
+  return steps.every(
+    ({ resource, operations }) => taken.some(({ id }) => id === resource) || operations.every(isInert),
+  );
 }
 
 /** Returns whether the change consists of proven reloads, and nothing that its checks ask can still be starting. */

@@ -76,7 +76,7 @@ const stack: ResourceType<ComposeSpec> = {
   compareInPlace: compareStackInPlace,
   actions: stackActions,
   isFirstStart,
-  takesOver: ({ name }, facts) => isTakeover(stackOnNode(name, facts)),
+  sourcesInTakeover: (spec, facts) => (isTakeover(stackOnNode(spec.name, facts)) ? modelOf(spec).sources : null),
   remarks: ({ spec }, facts) => describeHiddenFiles(spec, stackOnNode(spec.name, facts)),
   describe: (_spec, finding) => describeContainers(finding),
   seed: (node, { name, directory }, isLeaving) => {

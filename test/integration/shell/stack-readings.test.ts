@@ -8,8 +8,6 @@ import STORAGE from "../../../src/shell/compose/data/read-storage.sh";
 import ASK from "../../../src/shell/compose/project/ask-compose.sh";
 import SUMS from "../../../src/shell/compose/project/sum-stacks.sh";
 
-const isLinux = process.platform === "linux";
-
 function runShell(script: string): string[] {
   const cwd = mkdtempSync(`${tmpdir()}/rollcall-readings-`);
   onTestFinished(() => rmSync(cwd, { recursive: true }));
@@ -17,8 +15,9 @@ function runShell(script: string): string[] {
   return execFileSync("sh", ["-c", whole], { cwd, encoding: "utf8" }).trim().split("\n");
 }
 
-it.runIf(isLinux)("all storage is read as each is by itself", () => {
-  const lines = runShell(`mkdir -p a 'b c/x' d/x e/pgsql_tmp_rollcall f; touch 'b c/x/1' e/pgsql_tmp_rollcall/1 f/.1 g; ln -s f h
+it("all storage is read as each is by itself", () => {
+  const lines =
+    runShell(`mkdir -p a 'b c/x' d/x e/pgsql_tmp_rollcall f; touch 'b c/x/1' e/pgsql_tmp_rollcall/1 f/.1 g; ln -s f h
 rc_ct() {
   [ "$2" != ls ] || { printf 'v2\\nv3\\n'; return; }
   shift 4
@@ -36,7 +35,7 @@ for source in "$@" v3; do echo "storage $(rc_st_storage "$source") $source"; don
   );
 });
 
-it.runIf(isLinux)("the checksums of all stacks are those of each, also beside a stack without a record", () => {
+it("the checksums of all stacks are those of each, also beside a stack without a record", () => {
   const [sources, list, ...together] = runShell(`echo 1 >one; echo 2 >'t wo'
 printf 'source %s\\n' "$PWD/t wo" "$PWD/one" >stack-shop
 sha256sum "$PWD/one" | tr -s ' ' >stack-shop.shipped
@@ -50,7 +49,7 @@ echo "$rc_st_sums"`);
   expect(together).toEqual(expect.arrayContaining([`${sources}  shop.sources`, `${list}  shop.list`]));
 });
 
-it.runIf(isLinux)("a run asks Compose for its version again only after the program was replaced", () => {
+it("a run asks Compose for its version again only after the program was replaced", () => {
   const lines = runShell(`mkdir -p runs/r bin; PATH=$PWD/bin:$PATH rc_run=r
 rc_ct() { return 1; }
 for version in 2.9.0 2.40.0; do
@@ -58,5 +57,10 @@ for version in 2.9.0 2.40.0; do
   for step in 1 2; do (rc_st_find_compose; echo "$rc_st_program $rc_st_version $(wc -l <calls)"); done
 done`);
 
-  expect(lines.map((line) => line.replace("docker-compose ", ""))).toEqual(["2.9.0 1", "2.9.0 1", "2.40.0 2", "2.40.0 2"]);
+  expect(lines.map((line) => line.replace("docker-compose ", ""))).toEqual([
+    "2.9.0 1",
+    "2.9.0 1",
+    "2.40.0 2",
+    "2.40.0 2",
+  ]);
 });

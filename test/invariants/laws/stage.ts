@@ -1,6 +1,6 @@
 import type { Search } from "./search.ts";
 import { fleetOf } from "./world/declared.ts";
-import { AGENT, COMPOSE, type Kind, REFERENCED_COMPOSE, VARIABLES } from "./world/kind.ts";
+import { AGENT, COMPOSE, type Kind, PORTLESS_COMPOSE, REFERENCED_COMPOSE, VARIABLES } from "./world/kind.ts";
 
 interface NamedSearch extends Search {
   readonly name: string;
@@ -142,6 +142,7 @@ export const DAYS: readonly Days[] = [
     seeds: 20,
   },
   { fleet: "n1 n2 d1 | a | remove healthy", kind: COMPOSE, length: 10, seeds: 10 },
+  { fleet: "n1 n2 | a b c | healthy", kind: PORTLESS_COMPOSE, length: 10, seeds: 10 },
   { fleet: "n1 n2 d1 | a | healthy remove", kind: REFERENCED_COMPOSE, length: 10, seeds: 10 },
   { fleet: "n1 d1 | a | checked secret remove heal", length: 10, seeds: 8 },
   { fleet: "n1 n2 d1 | a b", kind: AGENT, length: 12, seeds: 10 },

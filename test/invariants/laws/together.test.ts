@@ -1,8 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { faultBoundariesOf } from "../../../src/adapters/memory/faults.ts";
+import { sampled } from "../../tiers.ts";
 import { findingText, Judge } from "./search.ts";
 import { fleetOf } from "./world/declared.ts";
-import { AGENT } from "./world/kind.ts";
+import { AGENT, PORTLESS_COMPOSE } from "./world/kind.ts";
 import { deleteOrRestore, editRole } from "./world/merges.ts";
 import { World } from "./world/world.ts";
 
@@ -109,6 +110,22 @@ describe("several new roles on one node", () => {
     const applied = world.board.units.map((unit) => unit.applied.length);
     expect(applied[0]).toBeLessThan(8);
     expect(applied[1]).toBe(8);
+  });
+
+  it("break no invariant if they are stacks, one of which dies in a run that is killed", async () => {
+    const judge = new Judge();
+    const begin = new World(fleetOf("n1 | a b c | healthy", PORTLESS_COMPOSE));
+    editRole(begin, "b", "dies");
+    const straight = begin.clone();
+    await straight.reconcile();
+    const [{ steps }] = straight.told.changes;
+    expect(new Set(steps.map(({ role }) => role)).size).toBe(3);
+
+    for (const at of sampled(["end", ...faultBoundariesOf(steps)], (_at, index) => index % 12 === 0)) {
+      const world = begin.clone();
+      await world.reconcile({ node: "n1", nth: 0, at, orphan: "dies" });
+      expect((await judge.findings(world, [JSON.stringify(at)])).map(findingText)).toEqual([]);
+    }
   });
 
   it("break no invariant, however one role fails and wherever the run is killed", async () => {

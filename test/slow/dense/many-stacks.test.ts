@@ -21,6 +21,7 @@ async function takePauses(): Promise<string[]> {
   return (await server.sh("cat /run/pauses; : >/run/pauses")).match(/^\d+\.\d\d$/gm) ?? [];
 }
 
+/** One call of Docker is the health check. */
 const countAuditCalls = async () => {
   const { docker, compose } = await server.measure(() => server.data.run(0, "audit"));
   return [docker.length, compose.length];
@@ -29,7 +30,6 @@ const countAuditCalls = async () => {
 beforeAll(async () => {
   server = await DenseServer.start("dense");
   server.setRollout(HEALTH_WAIT);
-  server.declare([]);
   await server.data.run(0, "reconcile");
   await logPauses();
 });
@@ -41,7 +41,7 @@ it("a takeover that restarts nothing does not wait, although its role has a heal
   await server.data.run(0, "reconcile");
 
   expect(await takePauses()).toEqual([]);
-  expect(await countAuditCalls()).toEqual([5, 1]);
+  expect(await countAuditCalls()).toEqual([6, 1]);
 });
 
 it("new stacks share one wait, and add no call to a reading", async () => {
@@ -50,20 +50,20 @@ it("new stacks share one wait, and add no call to a reading", async () => {
 
   expect(await server.healthyTags()).toEqual({ s001: "1", s002: "1", s003: "1" });
   expect(await takePauses()).toHaveLength(1);
-  expect(await countAuditCalls()).toEqual([5, 1]);
+  expect(await countAuditCalls()).toEqual([6, 1]);
 });
 
-it("an update calls Compose seven times, and its wait asks Docker once", async () => {
+it("an update calls Compose seven times, and lists the containers only before and after the health checks", async () => {
   server.data.commit({ ...stackFile("s002", 2), ...stackRole("s002", "rollout: { health_wait: 4s }") });
   const { compose, docker } = await server.measure(() => server.data.run(0, "reconcile"));
 
   expect(await server.healthyTags()).toMatchObject({ s002: "2" });
   expect(compose).toHaveLength(7);
-  expect(docker.filter((call) => call.includes("{{.State.Pid}}"))).toHaveLength(1);
+  expect(docker.filter((call) => call.includes("{{.State.Pid}}"))).toHaveLength(2);
   expect(docker.filter((call) => call.startsWith("volume "))).toHaveLength(5);
 });
 
-it("a crashing neighbor does not lengthen the wait", async () => {
+if (isDeep) it("a crashing neighbor does not lengthen the wait", async () => {
   await server.sh(`docker exec s003-app-1 sed -i '2i exit 1' /bin/app; docker restart s003-app-1`);
   const restarts = async () => Number(await server.sh("docker inspect -f '{{.RestartCount}}' s003-app-1"));
   await vi.waitFor(async () => expect(await restarts()).toBeGreaterThan(7), { timeout: 120_000, interval: 1000 });
@@ -87,7 +87,7 @@ if (isDeep) {
 
     expect(output).toContain("cannot load module payments");
     expect(output).toContain("out of memory");
-    expect(await server.sh("docker ps -a --format '{{.Names}}' | cut -c 1-4 | sort | xargs; ls /srv | xargs")).toBe(
+    expect(await server.sh("docker ps -a --format '{{.Names}}' | cut -c 1-4 | sort | xargs; cd /srv; echo s0*")).toBe(
       "s001 s002 s003 s006\ns001 s002 s003 s006",
     );
   });

@@ -109,10 +109,7 @@ export function stackActions(resource: Stack, finding: ResourceFinding, facts: N
 }
 
 export function isFirstStart({ name }: ComposeSpec, finding: ResourceFinding, facts: NodeFacts): boolean {
-  if (facts.stacks?.engine !== "running" || existsOnNode(stackOnNode(name, facts))) return false;
-
-  const { containers = [], closed } = paramsOf(finding);
-  return !closed && containers.every(({ reloads = [] }) => reloads.length === 0);
+  return facts.stacks?.engine === "running" && !existsOnNode(stackOnNode(name, facts)) && !paramsOf(finding).closed;
 }
 
 function paramsOf(finding: ResourceFinding): StackParams {

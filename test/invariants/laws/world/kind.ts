@@ -71,3 +71,8 @@ export function merged(one: Value | undefined, other: Value): Value {
   for (const [key, value] of Object.entries(other)) both[key] = merged(both[key], value);
   return both;
 }
+
+/** The same without a published port, so that a node can have several. */
+export const PORTLESS_COMPOSE: Kind = JSON.parse(
+  JSON.stringify(COMPOSE).replace('"ports":["127.0.0.1:3001:8000"],', "").replace('"start_first":["web"],', ""),
+);

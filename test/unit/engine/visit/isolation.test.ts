@@ -146,7 +146,7 @@ it("a role that follows services which were installed in one visit gets its whol
     name === "p1" && steps.length > 0 ? [[new Set(steps.map(({ role }) => role)), healthWait?.watch?.isPatient]] : [],
   );
   expect(requests).toEqual([
-    [new Set(["cache", "db"]), undefined],
+    [new Set(["cache", "db"]), true],
     [new Set(["app"]), true],
   ]);
 });
