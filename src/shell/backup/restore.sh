@@ -284,7 +284,7 @@ spare_shared_storage() {
   local file path
   [ "$(values_of overwrites "$own/request")" != yes ] || return 0
   # shellcheck disable=SC2013 # The names contain no spaces.
-  for file in $(cut -f 7 "$work/pairs" | grep -lsxFf - "$state"/data/*/filled); do
+  for file in $(cut -f 7 "$work/pairs" | grep -lsxF -f - "$state"/data/*/filled); do
     [ "$file" != "$own/filled" ] || continue
     while IFS= read -r path; do ! has_files "$path" || printf '%s\n' "$path"; done <"$file" |
       awk -F "$tab" -v unused="$work/unused" 'FILENAME == "-" { filled[$0]; next } $7 in filled { print $6 >>unused; next } { print }' \

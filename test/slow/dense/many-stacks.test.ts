@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import { stackFile, stackNames, stackRole } from "../../support/desired/many-stacks.ts";
 import { isDeep } from "../../tiers.ts";
-import { DenseServer } from "./dense-server.ts";
+import { DenseServer, volumeOf } from "./dense-server.ts";
 
 const NAMES = stackNames(6);
 const HEALTH_WAIT = "health_wait: 800ms";
@@ -107,5 +107,30 @@ if (isDeep) {
     expect(await server.healthyTags()).toEqual(tags);
     expect(await server.readData(NAMES)).toEqual(NAMES);
     expect(await takePauses()).toHaveLength(1);
+  });
+
+  it("a rebuild that is cut off by a reboot is finished by the same command, and keeps later writes", async () => {
+    await server.replaceMachine();
+    const running = server.data.repository.start("/dev/null", "restore", "n1", "--reason", "lost again");
+    await running.says(/compose:s005 restore/);
+    running.process.kill("SIGKILL");
+    await server.sh("docker exec s001-app-1 sh -c 'echo later >/data/name'");
+    await server.node.reboot();
+
+    await server.data.run(0, "restore", "n1", "--reason", "lost again");
+    expect(await server.readData(NAMES)).toEqual(["later", ...NAMES.slice(1)]);
+  });
+
+  it("a stack that crashes in a rebuild keeps its data, and fails no other", async () => {
+    await server.data.registry.pushApp("3", { mode: "crash" });
+    await server.replaceMachine();
+    const output = await server.data.run(1, "restore", "n1", "--reason", "lost once more");
+
+    expect(output).toContain("cannot load module payments");
+    expect(await server.sh(`cat ${volumeOf("s002")}/name`)).toBe("s002");
+    const { units } = JSON.parse((await server.data.repository.rollcall("board", "--json")).stdout);
+    // The update of s003 still waits.
+    expect(units.filter(({ applied }) => applied.length === 0).map(({ unit }) => unit)).toEqual(["role:s002", "role:s003"]);
+    expect(Object.keys(await server.healthyTags())).toHaveLength(5);
   });
 }
