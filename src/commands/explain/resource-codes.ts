@@ -33,6 +33,8 @@ export const RESOURCE_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "mount-missing": "A stack mounts a relative path that nothing provides. The engine would create an empty directory.",
   "stack-collision":
     "Two services of a node have the same published port, container name, or router or service of Traefik.",
+  "address-pools":
+    "A node's stacks need nearly all subnets of Docker's default address pools. Set default-address-pools.",
   "network-missing": "A stack joins an external network that nothing on the node creates before it.",
   "ambiguous-service":
     "Services of two stacks answer to one name on a shared network, so a caller may reach the wrong one.",

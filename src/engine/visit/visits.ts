@@ -226,7 +226,8 @@ export class Visits {
     run: RunContext,
   ): Promise<ReadonlyMap<JointVisitPart, VisitResult> | null> {
     const [check] = await this.checks.check([name], run, rolesToCheck(...candidates.map(({ unit }) => unit)));
-    if (check === undefined || check.outcome !== null) return new Map(candidates.map((part) => [part, notVisited(name, check)]));
+    if (check === undefined || check.outcome !== null)
+      return new Map(candidates.map((part) => [part, notVisited(name, check)]));
 
     const group = selectJointGroup(candidates, name, this.checks);
     if (group === null) return null;

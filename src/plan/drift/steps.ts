@@ -55,11 +55,15 @@ export function planSteps(
 /** An earlier step may undo a preparation, as the removal of a stack deletes its images. It then runs again. */
 function isPrepared({ preparationKey }: Step, earlier: readonly Step[], { prepared }: NodeFacts): boolean {
   if (preparationKey === undefined || !prepared?.has(preparationKey)) return false;
-  return earlier
-    .every(({ operations }) => operations.every((operation) => FILE_OPERATIONS.has(operation.do)));
+  return earlier.every(({ operations }) => operations.every((operation) => FILE_OPERATIONS.has(operation.do)));
 }
 
-const FILE_OPERATIONS: ReadonlySet<NodeOperation["do"]> = new Set(["write-file", "make-directory", "remove-file", "note-pending"]);
+const FILE_OPERATIONS: ReadonlySet<NodeOperation["do"]> = new Set([
+  "write-file",
+  "make-directory",
+  "remove-file",
+  "note-pending",
+]);
 
 /** Updates the facts after a file write, so that later edits of that file build on the new content. */
 function afterWriting(facts: NodeFacts, operation: NodeOperation): NodeFacts {
@@ -145,7 +149,9 @@ function stepsOf(
     ...timeLimitsOf(action),
     ...(action.undo === null ? {} : { undo: action.undo }),
     ...(action.isPreparation ? { isPreparation: true } : {}),
-    ...(action.outlastsFiles && { preparationKey: stableJson([role.name, resource.spec.id, action.name, finding.params]) }),
+    ...(action.outlastsFiles && {
+      preparationKey: stableJson([role.name, resource.spec.id, action.name, finding.params]),
+    }),
   }));
 }
 

@@ -283,7 +283,7 @@ list_declared() {
 spare_shared_storage() {
   local file path
   [ "$(values_of overwrites "$own/request")" != yes ] || return 0
-  # shellcheck disable=SC2013 # The names contain no spaces.
+  # shellcheck disable=SC2013,SC2062 # The names contain no spaces, and are no pattern.
   for file in $(cut -f 7 "$work/pairs" | grep -lsxF -f - "$state"/data/*/filled); do
     [ "$file" != "$own/filled" ] || continue
     while IFS= read -r path; do ! has_files "$path" || printf '%s\n' "$path"; done <"$file" |

@@ -62,7 +62,9 @@ export function renderStackQuery({
     ...(withFiles.length < SUMMED_TOGETHER ? [] : [sumStacks, `rc_st_sum_stacks ${quoteWords(...withFiles)}`]),
     ...Object.entries(stackLists).map(([name, digest]) => `rc_st_print_source ${quoteWords(name, digest)}`),
     ...Object.entries(stackFiles).map(([name, own]) => `rc_st_print_reread ${quoteWords(name, ...own)}`),
-    ...(withStorage === "" ? [] : [`rc_st_print_storage ${quoteWords(withStorage, ...Object.values(stackStorage).flat())}`]),
+    ...(withStorage === ""
+      ? []
+      : [`rc_st_print_storage ${quoteWords(withStorage, ...Object.values(stackStorage).flat())}`]),
     ...(stackNetworks.length === 0 ? [] : [networks, `rc_st_print_networks ${quoteWords(...stackNetworks)}`]),
   ];
   return [

@@ -137,7 +137,7 @@
   says: { a: m1 failed }
   ends: alone
 - name: another machine at the address is noticed for every unit, also when the run that mends the first one dies
-  fleet: n1 n2 n3 d1 | a b
+  fleet: n1 n2 n3 d1 | a b | chain
   do: [reinstall n1, audit, reconcile killed after record 1]
   says: { a: n1 unfinished, b: n1 other-machine }
   ends: alone

@@ -63,17 +63,18 @@ it("an update calls Compose seven times, and lists the containers only before an
   expect(docker.filter((call) => call.startsWith("volume "))).toHaveLength(5);
 });
 
-if (isDeep) it("a crashing neighbor does not lengthen the wait", async () => {
-  await server.sh(`docker exec s003-app-1 sed -i '2i exit 1' /bin/app; docker restart s003-app-1`);
-  const restarts = async () => Number(await server.sh("docker inspect -f '{{.RestartCount}}' s003-app-1"));
-  await vi.waitFor(async () => expect(await restarts()).toBeGreaterThan(7), { timeout: 120_000, interval: 1000 });
-  await takePauses();
+if (isDeep)
+  it("a crashing neighbor does not lengthen the wait", async () => {
+    await server.sh(`docker exec s003-app-1 sed -i '2i exit 1' /bin/app; docker restart s003-app-1`);
+    const restarts = async () => Number(await server.sh("docker inspect -f '{{.RestartCount}}' s003-app-1"));
+    await vi.waitFor(async () => expect(await restarts()).toBeGreaterThan(7), { timeout: 120_000, interval: 1000 });
+    await takePauses();
 
-  server.data.commit({ ...stackFile("s002", 3), ...stackRole("s002") });
-  await server.data.repository.rollcall("reconcile");
-  expect(await server.healthyTags()).toMatchObject({ s002: "3" });
-  expect(await takePauses()).toHaveLength(1);
-});
+    server.data.commit({ ...stackFile("s002", 3), ...stackRole("s002") });
+    await server.data.repository.rollcall("reconcile");
+    expect(await server.healthyTags()).toMatchObject({ s002: "3" });
+    expect(await takePauses()).toHaveLength(1);
+  });
 
 if (isDeep) {
   it("of three new stacks, only those are rolled back that crash at the start and within the wait", async () => {
@@ -130,7 +131,10 @@ if (isDeep) {
     expect(await server.sh(`cat ${volumeOf("s002")}/name`)).toBe("s002");
     const { units } = JSON.parse((await server.data.repository.rollcall("board", "--json")).stdout);
     // The update of s003 still waits.
-    expect(units.filter(({ applied }) => applied.length === 0).map(({ unit }) => unit)).toEqual(["role:s002", "role:s003"]);
+    expect(units.filter(({ applied }) => applied.length === 0).map(({ unit }) => unit)).toEqual([
+      "role:s002",
+      "role:s003",
+    ]);
     expect(Object.keys(await server.healthyTags())).toHaveLength(5);
   });
 }

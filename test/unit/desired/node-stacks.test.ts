@@ -190,8 +190,11 @@ describe("a mount that leaves source", () => {
 });
 
 describe("Docker's address pools", () => {
-  const many = (count: number) => Object.fromEntries(Array.from({ length: count }, (_, index) => [`s${index}`, app({})]));
-  const settings = (content: object) => [{ type: "file", path: "/etc/docker/daemon.json", content: JSON.stringify(content) }];
+  const many = (count: number) =>
+    Object.fromEntries(Array.from({ length: count }, (_, index) => [`s${index}`, app({})]));
+  const settings = (content: object) => [
+    { type: "file", path: "/etc/docker/daemon.json", content: JSON.stringify(content) },
+  ];
   const pools = settings({ "default-address-pools": [{ base: "10.200.0.0/16", size: 24 }] });
   const subnet = (range: string) => ({ networks: { default: { ipam: { config: [{ subnet: range }] } } } });
   const shared = (web: object) =>
@@ -208,7 +211,8 @@ describe("Docker's address pools", () => {
     ["larger pools", false, app({}, { above: pools })],
     ["larger pools in a Jinja role", false, app({}, { above: pools, role: { syntax: "jinja" } })],
   ])("a 26th stack with %s is warned of: %s", (_what, isWarned, last) => {
-    const warning = "address-pools: on n1, the stacks need 26 networks, and Docker's default address pools have room for at most 30";
+    const warning =
+      "address-pools: on n1, the stacks need 26 networks, and Docker's default address pools have room for at most 30";
     expect(problems({ ...many(25), last })).toEqual(isWarned ? [warning] : []);
   });
 

@@ -35,5 +35,7 @@ export function findFullAddressPools({ resources, services }: NodeDeclarations):
 
 function setsPools({ declared }: PlacedResource): boolean {
   const { content } = declared;
-  return declaredPath(declared) === "/etc/docker/daemon.json" && content !== null && contentText(content).includes(SETTING);
+  return (
+    declaredPath(declared) === "/etc/docker/daemon.json" && content !== null && contentText(content).includes(SETTING)
+  );
 }

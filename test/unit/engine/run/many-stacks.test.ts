@@ -31,7 +31,9 @@ class Server {
   }
 
   get running(): string[] {
-    return [...new Set(this.machine.engine.containers.filter(({ isRunning }) => isRunning).map(({ stack }) => stack))].sort();
+    return [
+      ...new Set(this.machine.engine.containers.filter(({ isRunning }) => isRunning).map(({ stack }) => stack)),
+    ].sort();
   }
 
   merge(roles: Record<string, Role>, names = NAMES): void {
@@ -64,9 +66,16 @@ class Server {
     expect(answer.exit, answer.text).toBe(exit);
 
     const started = desk.sent.map(({ steps }) =>
-      steps.filter(({ operations }) => operations.some(({ name }) => name === "change-stack")).map(({ role }) => role).join(""),
+      steps
+        .filter(({ operations }) => operations.some(({ name }) => name === "change-stack"))
+        .map(({ role }) => role)
+        .join(""),
     );
-    return { ...answer, visits: started.filter(Boolean).join(" "), waits: Math.floor(((machine.nowMs - startMs) % CALL_MS) / WAIT_MS) };
+    return {
+      ...answer,
+      visits: started.filter(Boolean).join(" "),
+      waits: Math.floor(((machine.nowMs - startMs) % CALL_MS) / WAIT_MS),
+    };
   }
 
   async applied(): Promise<string[]> {
@@ -85,7 +94,11 @@ describe("a first install", () => {
     ["a service that ends", { b: ONESHOT }, "abcd"],
     ["a stopped stack", { b: { stack: { state: "stopped" } } }, "acd"],
     ["stacks that require another", { a: { keys: { requires: ["d"] } }, b: { keys: { requires: ["d"] } } }, "dc ab"],
-    ["a role with a command", { b: { above: [{ type: "command", id: "x", run: "touch /x", creates: "/x" }] } }, "a b cd"],
+    [
+      "a role with a command",
+      { b: { above: [{ type: "command", id: "x", run: "touch /x", creates: "/x" }] } },
+      "a b cd",
+    ],
     ["a file that all declare", { a: COMMON, b: COMMON, c: COMMON, d: COMMON }, "a bcd"],
     ["a role with a drain", { b: { keys: { drain: { out: "lb out", in: "lb in" } } } }, "abcd"],
   ])("of %s has one wait for each visit", async (_what, roles, visits) => {
@@ -131,7 +144,10 @@ describe("a first install", () => {
   it("is rolled back if it breaks a neighbor", async () => {
     const roles = { a: { keys: { health: ["test -e /ready"] } } };
     const server = new Server(roles, ["a"]);
-    server.machine.program = (_node, run) => ({ exitCode: Number(run.includes("/ready") && server.running.includes("c")), output: "" });
+    server.machine.program = (_node, run) => ({
+      exitCode: Number(run.includes("/ready") && server.running.includes("c")),
+      output: "",
+    });
     await server.reconcile();
 
     const { files } = server.desk;
@@ -143,7 +159,9 @@ describe("a first install", () => {
 
   const boundaries = ["begin", "end", ...[5, 8, 13].map((step) => ({ step, operation: 0 }))];
   const kills = [0, 1, 2].flatMap((nth) =>
-    boundaries.slice(0, nth === 0 ? undefined : 2).flatMap((at) => ["dies", "finishes"].map((orphan) => ({ nth, at, orphan }))),
+    boundaries
+      .slice(0, nth === 0 ? undefined : 2)
+      .flatMap((at) => ["dies", "finishes"].map((orphan) => ({ nth, at, orphan }))),
   );
   it.each(kills)("with a bad stack ends alike if the controller is killed: %j", async ({ nth, at, orphan }) => {
     const server = new Server();
@@ -169,7 +187,8 @@ it("a replaced machine gets its stacks in one visit", async () => {
 });
 
 describe("updates", () => {
-  const listActions = ({ desk }: Server) => desk.sent.flatMap(({ steps }) => steps.flatMap(({ action }) => action ?? []));
+  const listActions = ({ desk }: Server) =>
+    desk.sent.flatMap(({ steps }) => steps.flatMap(({ action }) => action ?? []));
 
   it("go one by one, and each is prepared once", async () => {
     const server = new Server();
