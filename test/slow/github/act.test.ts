@@ -18,6 +18,8 @@ const WHOLE = [
   ],
   ["take one person through the guide, an incident and the files of 0.5.0", "guide-scenario.ts", "earlierWorkflows"],
   ["take a team through the guide and two incidents", "guide-scenario.ts", "membersIncident", "team"],
+  ["pass the owner's first day", "first-day-scenario.ts", "refusal"],
+  ["pass the owner's first day on the free plan", "first-day-scenario.ts", "refusal", "free"],
   ["take a fleet with written counters through five merged pull requests", "scenario.ts", "cancelledRun"],
   [
     "let a team edit, roll back, overlap, revert, keep, register and cancel without a clone or a number",

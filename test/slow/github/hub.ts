@@ -75,6 +75,7 @@ export class Hub {
     const isPush = request.url?.includes("receive-pack") === true;
     if (token !== undefined && (!isPush || token.permissions.includes("contents:write")))
       serve(this.#directory, request, response, false, token.login);
+    else if (password === "") response.writeHead(401, { "www-authenticate": 'Basic realm="GitHub"' }).end();
     else response.writeHead(403).end();
   });
 
@@ -106,6 +107,10 @@ export class Hub {
     this.#server.close();
     this.#sshd?.close();
     await this.#api?.close();
+  }
+
+  get serverUrl(): string {
+    return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
   }
 
   get apiUrl(): string {
@@ -213,7 +218,7 @@ export class Hub {
     writeFileSync(join(directory, file), text);
     writeFileSync(join(directory, "event.json"), JSON.stringify({ ref, repository, ...payload }));
     const variables = {
-      GITHUB_SERVER_URL: `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`,
+      GITHUB_SERVER_URL: this.serverUrl,
       GITHUB_API_URL: this.apiUrl,
       GITHUB_GRAPHQL_URL: `${this.apiUrl}/graphql`,
       GITHUB_REPOSITORY: name,

@@ -41,7 +41,7 @@ export function addedOperations(saved: Paths): Paths {
       },
     },
     [`${REPO}/actions/runs`]: {
-      get: operation("actions/list-workflow-runs-for-repo", [...PAGES, inQuery("head_sha")], runs),
+      get: operation("actions/list-workflow-runs-for-repo", [...PAGES, inQuery("head_sha"), inQuery("branch")], runs),
     },
     [`${REPO}/actions/workflows/{workflow_id}/runs`]: {
       get: operation("actions/list-workflow-runs", [...PAGES, inQuery("branch")], runs),
