@@ -150,7 +150,7 @@ export function addCiCommands(program: Command, run: ActionWrapper): void {
       }),
     );
 
-  verb("audit", "check the whole fleet, read-only, and report in one issue").action(
+  verb("audit", "check the whole fleet, record the result, and report in one issue; changes no node").action(
     run(async (fleet, _options: object, command: Command) => {
       const { runCiAudit } = await import("../commands/ci/audit.ts");
       const ports = await inWorkflow(fleet, command);

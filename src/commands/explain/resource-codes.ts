@@ -13,7 +13,8 @@ export const RESOURCE_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "compose-invalid": "A Compose file has a mistake. The message says which.",
   "compose-outside":
     "A Compose file reads a file that is neither in the stack's source nor declared above the stack, so a plan could not show its changes.",
-  "compose-unsupported": "A stack uses something that rollcall cannot plan, such as build. The hint has the way out.",
+  "compose-unsupported":
+    "A stack uses something that rollcall cannot plan, such as a file that sops has encrypted. The hint has the way out.",
   "compose-variable":
     "A Compose file uses a variable that the stack's env does not set. Add it, or write $$ for a dollar sign.",
   "content-of-absent": "A file that must be absent has no content.",

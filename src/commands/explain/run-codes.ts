@@ -39,7 +39,7 @@ export const RUN_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "not-restorable":
     "The earlier version needs a secret that main has removed, or a file that another role has now. Merge a correction.",
   "irreversible-release":
-    "The release may have changed data. If the earlier version can work with that, add --allow-irreversible.",
+    "The release may have changed data. If the earlier version can work with that, add --allow-irreversible. Under rollback_data, --with-data restores the earlier data instead, which discards later writes.",
   "unreadable-version":
     "A commit that nodes were verified with is not in main's history, or cannot be rendered with today's nodes. Fetch the whole history, or merge a correction.",
   "request-expired":
