@@ -17,10 +17,10 @@ const EVERYDAY_COMMANDS: Readonly<Record<string, Readonly<Record<string, string>
     revert: "prepare a change that undoes an earlier one",
   },
   Inspect: {
+    ps: "show what runs on the nodes now, and whether it is healthy",
     board: "show where each change is applied, and what to do next",
     audit: "find what has changed on the nodes; see also check",
-    history: "show what happened",
-    logs: "show the logs of a role's services",
+    logs: "show the logs of a role's services; see also history",
   },
   Operate: {
     apply: "repair drift on a node",
@@ -57,7 +57,7 @@ const GROUPS: readonly (readonly [heading: string, names: readonly string[]])[] 
     ],
   ],
   ["Data:", ["backup", "restore"]],
-  ["Inspection:", ["board", "check", "audit", "keep", "ask", "history", "metrics"]],
+  ["Inspection:", ["ps", "board", "check", "audit", "keep", "ask", "history", "metrics"]],
   ["Logs and shells:", ["logs", "ssh", "exec", "ssh-config"]],
   ["One-time changes and terminal agents:", ["parcel", "agent"]],
 ];

@@ -17,6 +17,13 @@ export function addNodeCommands(program: Command, run: ActionWrapper): void {
       }),
     );
 
+  addNodeSelectingCommand(program, "ps", "show what runs on the nodes now: versions, health, backups and disks").action(
+    run(async (fleet, nodes: string[], options: SelectionFlags) => {
+      const { runPs } = await import("../commands/nodes/ps.ts");
+      return fleet.overNodes((open) => runPs({ ...fleet, open }, selectionFromFlags(nodes, options)));
+    }),
+  );
+
   addAsk(program, run);
   addKeep(program, run);
   addKey(program, run);

@@ -2,12 +2,14 @@ import { addToGroup } from "../kit/group-by.ts";
 import type { NodeOutcome } from "../model/node/node-outcome.ts";
 import { type Heartbeat, type NodeProxies, type NodeReport, nodeReportSchema } from "../model/observed/node-record.ts";
 import { HEARTBEATS_FILE, liveReportPath } from "../model/observed/observed-layout.ts";
+import type { StackReading } from "../model/observed/stack-reading.ts";
 import { NO_FILES } from "../ports/no-files.ts";
 import type { ObservedFiles, ObservedWrites } from "../ports/observed-store.ts";
 import { mergedReport, type NewReport } from "./merge-report.ts";
 import { isNewerHeartbeat, nextHeartbeat } from "./next-heartbeat.ts";
 import { readObservedState } from "./read-observed-state.ts";
 import { proxiesWrites } from "./reported-proxies.ts";
+import { stackReadingWrites } from "./stack-readings.ts";
 import { heartbeatsText, nodeReportText, pathsOfRemovedNodes } from "./stored-files.ts";
 
 /** Collects a run's heartbeats and reports, and merges them with what others wrote to the `observed-live` branch. */
@@ -19,6 +21,7 @@ export class LiveBranchUpdates {
   /** The reports of each node, oldest first. */
   readonly #reports = new Map<string, NewReport[]>();
   readonly #proxies = new Map<string, NodeProxies>();
+  readonly #stacks = new Map<string, StackReading>();
 
   /** `nodes` are the nodes to keep. The files of all other nodes are deleted. */
   constructor(nodes: Pick<ReadonlySet<string>, "has">) {
@@ -42,8 +45,9 @@ export class LiveBranchUpdates {
     addToGroup(this.#reports, node, newReport);
   }
 
-  proxies(node: string, proxies: NodeProxies): void {
-    this.#proxies.set(node, proxies);
+  containers(node: string, { proxies, stacks }: NewReport): void {
+    if (proxies !== undefined) this.#proxies.set(node, proxies);
+    if (stacks !== undefined) this.#stacks.set(node, stacks);
   }
 
   /** Returns whether any collected report of a node covers a unit, or null if the node has no report. */
@@ -65,7 +69,11 @@ export class LiveBranchUpdates {
       heartbeats.set(node, newerOf(heartbeats.get(node), own, this.#seen.get(node), now));
     for (const node of heartbeats.keys()) if (!this.#nodes.has(node)) heartbeats.delete(node);
     if (heartbeats.size > 0) writes.set(HEARTBEATS_FILE, heartbeatsText(heartbeats));
-    return new Map([...writes, ...proxiesWrites(files, this.#proxies, this.#nodes)]);
+    return new Map([
+      ...writes,
+      ...proxiesWrites(files, this.#proxies, this.#nodes),
+      ...stackReadingWrites(files, this.#stacks, this.#nodes, now),
+    ]);
   }
 }
 

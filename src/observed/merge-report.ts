@@ -1,4 +1,5 @@
 import type { NodeProxies, NodeReport } from "../model/observed/node-record.ts";
+import type { StackReading } from "../model/observed/stack-reading.ts";
 import { withLastKnownBackups } from "./last-known-backups.ts";
 import { itemKey, meaningOf, type RecordedItem, recordedItems, rotatedSecrets, unitOfItem } from "./recorded-items.ts";
 
@@ -7,6 +8,7 @@ export interface NewReport {
   readonly report: NodeReport;
   readonly isCompared: (unit: string) => boolean;
   readonly proxies?: NodeProxies | undefined;
+  readonly stacks?: StackReading | undefined;
 }
 
 /**

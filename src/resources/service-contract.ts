@@ -40,6 +40,7 @@ export interface Service {
     readonly services: readonly {
       readonly name: string;
       readonly replicas: number;
+      readonly isJob: boolean;
       readonly ports: readonly PublishedPort[];
     }[];
     /** Returns the selected services that are not jobs, and those that must restart when they do. */

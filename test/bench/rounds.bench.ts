@@ -62,7 +62,7 @@ async function repositoryAfter(rounds: number): Promise<string> {
 
 function timeBoard(root: string, round: number): number {
   const start = performance.now();
-  const output = execFileSync(process.execPath, [MAIN, "-C", root, "board"], { encoding: "utf8" });
+  const output = execFileSync(process.execPath, [MAIN, "-C", root, "board", "--verbose"], { encoding: "utf8" });
   expect(output).toContain(`parcel:backup round ${round} `);
   return performance.now() - start;
 }

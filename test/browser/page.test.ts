@@ -1,7 +1,9 @@
 import { readFileSync } from "node:fs";
 import type { Browser, BrowserContextOptions, Page } from "playwright-core";
 import { afterAll, beforeAll, expect, it } from "vitest";
+import { backupAction } from "../../src/engine/data/backup-action.ts";
 import { renderBoardPage as pageOf } from "../../src/render/page/page.ts";
+import { BACKUP, startStackDesk } from "../support/commands/stack-desk.ts";
 import { largeView, troubledFleet, viewOf } from "../support/render/page/page-fleet.ts";
 import { launchChromium } from "./launch-chromium.ts";
 
@@ -89,4 +91,14 @@ it("the HTML board renders 10,000 nodes with a few times the work of a small fle
   expect(await found.allInnerTexts()).toEqual([expect.stringMatching(/nodes of class db.*\n+db-osl-0120$/s)]);
   await page.keyboard.press("Escape");
   expect(await found.count()).toBeGreaterThan(30);
+});
+
+it("a phone shows each stack's tags, backup and reading without scrolling sideways", async () => {
+  const desk = await startStackDesk({ stacks: ["shop", "customer-documentation"], backup: BACKUP });
+  await desk.restart(null, ["n1"], { action: backupAction(false) });
+  const { page } = await opened((await desk.board("text")).text, { viewport: { width: 390, height: 800 } });
+
+  expect(await page.textContent("#stacks")).toMatch(/app 1\.1, db 17\.2\s*backed up 30 Nov [\d:]+\s*read 30 Nov/);
+  expect(await page.textContent("#todo")).toContain("n2 not backed up yet");
+  expect(await page.$eval("#stacks .scroll", (table) => table.scrollWidth - table.clientWidth)).toBe(0);
 });

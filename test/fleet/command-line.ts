@@ -18,7 +18,7 @@ export function fleetFile(generation = 1): string {
 /** The entry point under test. ROLLCALL_FLEET_MAIN selects another build. */
 export const MAIN = process.env.ROLLCALL_FLEET_MAIN ?? fileURLToPath(new URL("../../dist/main.js", import.meta.url));
 
-const SUMMARIZING = /^(init|node import|validate|plan|reconcile|backup|restore|revert)\b/;
+const SUMMARIZING = /^(init|node import|validate|plan|reconcile|backup|restore|revert|board)\b/;
 
 export interface Ran {
   readonly code: number;

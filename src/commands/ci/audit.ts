@@ -101,7 +101,13 @@ async function reportAudit(
 
 /** Saves the board as an HTML artifact of the workflow run. */
 async function saveBoardPage(ports: CiAuditPorts, fleet: RecordedFleet, { secrets }: RunContext): Promise<void> {
-  const view = pageView(fleet.state, fleet.observedState, fleet.board, ports.clock.now(), fleet.readUpdates());
+  const view = pageView(
+    fleet.state,
+    fleet.observedState,
+    fleet.readFullBoard(),
+    ports.clock.now(),
+    fleet.readUpdates(),
+  );
   await ports.run.document("board.html", renderBoardPage(redactSecretsDeep(view, secrets.redactAnswer)));
 }
 

@@ -26,7 +26,10 @@ export function auditJson(result: AuditResult, leftOut: UncheckedScope): JsonObj
   return {
     reports: result.reports.map(reportJson),
     outcomes: result.outcomes.map(outcomeJson),
-    corrective: result.corrective.map(findingJson),
+    corrective: result.corrective.map((finding) => ({
+      ...findingJson(finding),
+      ...(finding.cause !== undefined && { cause: finding.cause }),
+    })),
     intentional: result.intentional.map(findingJson),
     unchecked: result.unchecked.map((resource) => pickJsonFields(resource, "node", "unit", "resource", "why")),
     aside: result.aside.map(excludedFindingJson),
@@ -36,6 +39,7 @@ export function auditJson(result: AuditResult, leftOut: UncheckedScope): JsonObj
     drained: result.drained.map((cause) => pickJsonFields(withHint(cause), "node", "unit", "since", "detail", "hint")),
     differing_images: result.differingImages.map((warning) => pickJsonFields(warning, "node", "resource", "detail")),
     undeclared_stacks: result.undeclaredStacks.map((stack) => pickJsonFields(stack, "node", "resource", "detail")),
+    full_disks: result.fullDisks.map((disk) => pickJsonFields(disk, "node", "path", "bytes", "percent")),
     leftover_files: result.leftoverFiles.map((file) => pickJsonFields(file, "node", "resource", "detail")),
     failed_jobs: result.failedJobs.map((job) => pickJsonFields(job, "node", "unit", "detail")),
     revoked_access: result.revoked.map((access) => pickJsonFields(access, "node", "unit", "detail")),

@@ -1,15 +1,15 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { type AuditResult, audit } from "../../engine/audit/audit.ts";
 import type { AuditScope } from "../../engine/audit/audit-scope.ts";
+import { redactSecretsDeep } from "../../engine/node/masked.ts";
 import type { NodeWork } from "../../engine/node/node-work.ts";
 import type { RunContext } from "../../engine/node/run-context.ts";
-import { abbreviateList } from "../../kit/text.ts";
 import { OUTCOMES } from "../../model/node/node-outcome.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { awaitsData } from "../../plan/data/awaiting-cause.ts";
 import type { Notification } from "../../plan/rollout/notifications.ts";
 import { renderAudit } from "../../render/audit/audit.ts";
-import { overdueByKind } from "../../render/text/aging-lines.ts";
+import { auditAlert } from "../../render/audit/audit-alert.ts";
 import type { Paint } from "../../render/text/colour.ts";
 import { createAncestorReader } from "../earlier-commits.ts";
 import { auditJson } from "../json/checks.ts";
@@ -87,22 +87,20 @@ export async function runAudit(
 }
 
 /** Builds the notification sent after every audit, so that a monitor can detect when audits stop. */
-function auditNotification(view: FinishedAudit["view"], exitCode: number, { runId, clock }: RunContext): Notification {
-  const { outcomes, corrective, unread, drained, failedJobs, behind, aging } = view;
-  const problems = [
-    ...[...view.revoked, ...drained, ...failedJobs, ...behind].map(({ node, detail }) => `${node}: ${detail}`),
-    ...overdueByKind(aging).flatMap(({ kind, overdue }) =>
-      overdue.map(({ node, name }) => `${node}: the ${kind.noun} ${name} was ${kind.lapse}`),
-    ),
-  ];
-
+function auditNotification(
+  view: FinishedAudit["view"],
+  exitCode: number,
+  { runId, clock, secrets }: RunContext,
+): Notification {
+  const { outcomes, corrective, unread, fullDisks } = view;
   const data = {
     run_id: runId,
     nodes: outcomes.length,
     drift: corrective.length,
     not_observed: unread.length,
     exit_code: exitCode,
-    ...(problems.length > 0 && { message: abbreviateList(problems, 5, "; ") }),
+    full_disks: fullDisks.length,
+    ...redactSecretsDeep(auditAlert(view), (text) => secrets.redact(text)),
   };
   return { id: `${runId}/audit`, type: "rollcall.audit.completed", time: clock.now().toISOString(), data };
 }

@@ -2,6 +2,7 @@ import type { Board } from "../../model/document/board.ts";
 import { boardExitCode } from "../../plan/fleet/board.ts";
 import { renderBoard } from "../../render/board/board.ts";
 import { boardMarkdown } from "../../render/board/board-markdown.ts";
+import { renderBriefBoard } from "../../render/board/brief-board.ts";
 import { renderBoardPage } from "../../render/page/page.ts";
 import { pageView } from "../../render/page/page-view.ts";
 import { boardJson } from "../json/board.ts";
@@ -29,7 +30,7 @@ export async function runBoard(ports: BoardPorts, options: BoardOptions): Promis
   const read = await readBoard(ports);
   if ("exitCode" in read) return read;
 
-  const whole = read.board;
+  const whole = read.readFullBoard();
   const board = options.unit === null ? whole : ofUnit(whole, options.unit);
   if (board.units.length === 0 && options.unit !== null) {
     const known = whole.units.map(({ unit }) => unit);
@@ -49,7 +50,13 @@ export async function runBoard(ports: BoardPorts, options: BoardOptions): Promis
     document: boardJson(board),
     text: (paint) => {
       if (place === "text") return html;
-      return options.markdown ? boardMarkdown(board) : renderBoard(board, exitCode, paint);
+      if (options.markdown) return boardMarkdown(board);
+
+      // A past board has no images, and ages would mislead there.
+      const isBrief = paint.isBrief && board.at === null;
+      return isBrief
+        ? renderBriefBoard(board, exitCode, ports.clock.now(), paint)
+        : renderBoard(board, exitCode, paint);
     },
   };
 }

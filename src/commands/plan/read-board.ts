@@ -5,8 +5,11 @@ import type { Board } from "../../model/document/board.ts";
 import { EMPTY_OBSERVED_STATE, type ObservedState } from "../../observed/observed-state.ts";
 import { readPendingUpdates } from "../../observed/pending-updates.ts";
 import { readObservedState } from "../../observed/read-observed-state.ts";
+import { readStackReadings } from "../../observed/stack-readings.ts";
 import { boardOf } from "../../plan/fleet/board.ts";
+import { withStacks } from "../../plan/fleet/board-stacks.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
+import { NO_FILES } from "../../ports/no-files.ts";
 import type { Repository } from "../../ports/repository.ts";
 import type { NodePendingUpdates } from "../../render/text/pending-updates.ts";
 import { checkMergeFence } from "../check-merge-fence.ts";
@@ -30,6 +33,8 @@ export interface RecordedFleet {
   readonly commits: EarlierCommits;
   /** Reads the pending updates that audits found. Most commands do not show them, and so do not parse them. */
   readonly readUpdates: () => readonly NodePendingUpdates[];
+  /** Returns the board with its stacks, which only its own displays need. */
+  readonly readFullBoard: () => Board;
 }
 
 /** Builds the board from the repository and the observed state, without contacting any node. */
@@ -63,7 +68,10 @@ export async function readBoard(ports: BoardPorts): Promise<RecordedFleet | Comm
     const active = state.nodes.filter(({ inactive }) => inactive === undefined);
     return [...readPendingUpdates(stored.live, active)].map(([node, pending]) => ({ node, ...pending }));
   };
-  return { board: ports.isPast ? asPastBoard(board, now) : board, state, observedState, commits, readUpdates };
+  const shown = ports.isPast ? asPastBoard(board, now) : board;
+  const readFullBoard = (): Board =>
+    ports.isPast ? shown : withStacks(shown, state, readStackReadings(stored?.live ?? NO_FILES));
+  return { board: shown, state, observedState, commits, readUpdates, readFullBoard };
 }
 
 /**

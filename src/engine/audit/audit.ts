@@ -4,10 +4,12 @@ import { inParallel } from "../../kit/in-parallel.ts";
 import type { Advice } from "../../model/next-step.ts";
 import { formatAdvice } from "../../model/next-step.ts";
 import type { DriftReport } from "../../model/node/drift-report.ts";
+import type { FullDisk } from "../../model/node/machine-usage.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import type { LockHolder } from "../../model/observed/lock-record.ts";
 import type { Heartbeat, NodeProxies, NodeReport } from "../../model/observed/node-record.ts";
 import type { PendingUpdates } from "../../model/observed/pending-updates.ts";
+import type { StackReading } from "../../model/observed/stack-reading.ts";
 import { ownerOf } from "../../model/unit.ts";
 import { activeFreeze } from "../../observed/freeze.ts";
 import { mergedReport } from "../../observed/merge-report.ts";
@@ -22,7 +24,6 @@ import {
   workingCopy,
 } from "../../observed/recorded-change.ts";
 import { unitOfItem } from "../../observed/recorded-items.ts";
-import { proxiesOf } from "../../observed/reported-proxies.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { newerStateRefusal } from "../../plan/fleet/merge-fence.ts";
 import { currentPlan, type UnitStatus, unitStatus } from "../../plan/fleet/unit-status.ts";
@@ -61,6 +62,8 @@ import { withHistory } from "../releases/with-history.ts";
 import { checkOutcome } from "../run/check.ts";
 import type { AuditSaveResult, AuditScope } from "./audit-scope.ts";
 import { observedUpdates, withUpdateQueries } from "./audit-updates.ts";
+import { withCauses } from "./finding-causes.ts";
+import { findFullDisks, withUsageQuery } from "./full-disks.ts";
 import { findLeftoverFiles, listLeftoverCandidates, withLeftoverQueries } from "./leftover-files.ts";
 import { publishAudit } from "./publish-audit.ts";
 import { type RecheckedDownNode, recheckDownNodes } from "./recheck-down-nodes.ts";
@@ -94,6 +97,7 @@ export interface AuditResult extends AuditFindings {
   /** The files that were deleted from the source of a stack, and are still on a node. */
   readonly leftoverFiles: readonly NodeWarning[];
   readonly undeclaredStacks: readonly NodeWarning[];
+  readonly fullDisks: readonly FullDisk[];
   readonly damaged: ObservedState["damaged"];
   /** Whether observed state existed. Without it, drift cannot be told apart from a change that was never applied. */
   readonly hadObservedState: boolean;
@@ -123,7 +127,7 @@ export async function audit(all: readonly NodeWork[], run: RunContext, asked: Au
   const leftovers = await listLeftoverCandidates(works, scope.commits);
   const observations = await observeFleet(
     works.map((work) =>
-      withUpdateQueries(withLeftoverQueries(withUndeclaredStackQuery(work), leftovers), knownUpdates),
+      withUpdateQueries(withLeftoverQueries(withUndeclaredStackQuery(withUsageQuery(work)), leftovers), knownUpdates),
     ),
     run,
   );
@@ -134,14 +138,12 @@ export async function audit(all: readonly NodeWork[], run: RunContext, asked: Au
   const newest = new Map<string, NodeReport>();
 
   const proxies = new Map<string, NodeProxies>();
+  const stacks = new Map<string, StackReading>();
   for (const observation of observations) {
     if (observation.kind === "left") {
       outcomes.push(observation.outcome);
       continue;
     }
-
-    const found = proxiesOf(observation.observed.facts);
-    if (found !== undefined) proxies.set(observation.observed.work.node.name, found);
 
     const { observed } = observation;
     const outcome = checkOutcome(observed);
@@ -150,6 +152,9 @@ export async function audit(all: readonly NodeWork[], run: RunContext, asked: Au
     reports.push(driftReport(observed, run, { dryRun: true }));
 
     const built = buildNodeReport(observed, run.secrets);
+    if (built.proxies !== undefined) proxies.set(outcome.node, built.proxies);
+    if (built.stacks !== undefined) stacks.set(outcome.node, built.stacks);
+
     const newNodeReport = withMarkerIds(
       { ...built, report: withSelfCheckTimes(built.report, observed) },
       observedState,
@@ -208,6 +213,7 @@ export async function audit(all: readonly NodeWork[], run: RunContext, asked: Au
     observedState: seen,
     plans: units,
     ...findings,
+    corrective: await withCauses(findings.corrective, works, run),
     atWork: all.flatMap(({ node }) => busy.get(node.name) ?? []),
     verdicts,
     unreachable: unreachableNodes(nodes, heartbeats, scope.state, units, run.clock.now()),
@@ -235,6 +241,7 @@ export async function audit(all: readonly NodeWork[], run: RunContext, asked: Au
     ),
     leftoverFiles: await findLeftoverFiles(checked, leftovers),
     undeclaredStacks: checked.flatMap(findUndeclaredStacks),
+    fullDisks: checked.flatMap(findFullDisks),
     damaged: observedState.damaged,
     hadObservedState: observedState.commit !== null,
     recorded:
@@ -245,6 +252,7 @@ export async function audit(all: readonly NodeWork[], run: RunContext, asked: Au
         reports: nodeReports,
         updates,
         proxies,
+        stacks,
         doubts,
         states: observedState.states,
         observed,

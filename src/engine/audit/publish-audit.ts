@@ -1,5 +1,6 @@
 import type { Heartbeat, NodeProxies, NodeReport } from "../../model/observed/node-record.ts";
 import { HEARTBEATS_FILE, liveReportPath, UPDATES_FILE } from "../../model/observed/observed-layout.ts";
+import type { StackReading } from "../../model/observed/stack-reading.ts";
 import { isNewerHeartbeat } from "../../observed/next-heartbeat.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { filesWithWrites } from "../../observed/overlaid-files.ts";
@@ -7,6 +8,7 @@ import { type PendingUpdatesByNode, pendingUpdatesText, readPendingUpdates } fro
 import { readObservedState } from "../../observed/read-observed-state.ts";
 import { type MarkerInvalidation, markerInvalidationWrites } from "../../observed/recorded-change.ts";
 import { proxiesWrites } from "../../observed/reported-proxies.ts";
+import { stackReadingWrites } from "../../observed/stack-readings.ts";
 import { heartbeatsText, nodeReportText, pathsOfRemovedNodes } from "../../observed/stored-files.ts";
 import { NO_FILES } from "../../ports/no-files.ts";
 import type { ObservedFiles, ObservedWrites, WriteResult } from "../../ports/observed-store.ts";
@@ -22,6 +24,7 @@ interface AuditResults {
   readonly reports: ReadonlyMap<string, NodeReport>;
   readonly updates: PendingUpdatesByNode;
   readonly proxies: ReadonlyMap<string, NodeProxies>;
+  readonly stacks: ReadonlyMap<string, StackReading>;
   readonly doubts: readonly MarkerInvalidation[];
   readonly states: ObservedState["states"];
   /** The files of observed state when the audit began. */
@@ -37,14 +40,14 @@ interface AuditResults {
  */
 export async function publishAudit(
   { state, store, main }: AuditScope,
-  { heartbeats, seen, reports, updates, proxies, doubts, states, observed, startedAt, run }: AuditResults,
+  { heartbeats, seen, reports, updates, proxies, stacks, doubts, states, observed, startedAt, run }: AuditResults,
 ): Promise<AuditSaveResult> {
   if (store === null) return { ok: null, why: "this directory has no git history, so there is no record" };
   if (!main.is) return { ok: null, why: `${main.why}; the observed state is of main only` };
 
   const known = new Set(state.nodes.map(({ name }) => name));
   const live = await store.publish((files) =>
-    liveWrites(files, { known, heartbeats, seen, reports, updates, proxies, now: run.clock.now() }),
+    liveWrites(files, { known, heartbeats, seen, reports, updates, proxies, stacks, now: run.clock.now() }),
   );
 
   const finder = { at: startedAt, run_id: run.runId, actor: "audit" };
@@ -71,7 +74,7 @@ function toSaveResult(answer: WriteResult): AuditSaveResult {
   return { ok: false, code, message, hint };
 }
 
-interface LiveUpdate extends Pick<AuditResults, "heartbeats" | "seen" | "reports" | "updates" | "proxies"> {
+interface LiveUpdate extends Pick<AuditResults, "heartbeats" | "seen" | "reports" | "updates" | "proxies" | "stacks"> {
   readonly known: ReadonlySet<string>;
   readonly now: Date;
 }
@@ -79,11 +82,11 @@ interface LiveUpdate extends Pick<AuditResults, "heartbeats" | "seen" | "reports
 /** Merges the audit's results into the current live files. If two runs contacted a node, the later attempt wins. */
 function liveWrites(
   live: ObservedFiles,
-  { known, heartbeats, seen, reports, updates, proxies, now }: LiveUpdate,
+  { known, heartbeats, seen, reports, updates, proxies, stacks, now }: LiveUpdate,
 ): ObservedWrites {
   const before = readObservedState(NO_FILES, live);
   const merged = new Map([...before.heartbeats].filter(([node]) => known.has(node)));
-  const writes = new Map(proxiesWrites(live, proxies, known));
+  const writes = new Map([...proxiesWrites(live, proxies, known), ...stackReadingWrites(live, stacks, known, now)]);
   for (const [node, heartbeat] of heartbeats) {
     const other = before.heartbeats.get(node);
     if (other !== undefined && isNewerHeartbeat(other, heartbeat, seen.get(node), now)) continue;

@@ -14,6 +14,7 @@ import {
   unitOfItem,
 } from "../../observed/recorded-items.ts";
 import { proxiesOf } from "../../observed/reported-proxies.ts";
+import { stackReadingOf } from "../../observed/stack-readings.ts";
 import type { Secrets } from "../../ports/secrets.ts";
 import { isAwaiting } from "../../resources/data/awaited-data.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
@@ -87,7 +88,8 @@ export function buildNodeReport(observed: ObservedNode, secrets: Pick<Secrets, "
     })),
     items: recordedItems(entries.map(({ item }) => redactItemSecrets(item, secrets))),
   };
-  return { report, isCompared, proxies: proxiesOf(facts) };
+  const stacks = stackReadingOf(facts, observed.finishedAt, (text) => secrets.redact(text));
+  return { report, isCompared, proxies: proxiesOf(facts), stacks };
 }
 
 function lacksSecret({ resources }: Assignment): boolean {

@@ -219,7 +219,7 @@ export function driftReport(
   };
 }
 
-function reasonToSkip(work: NodeWork): { outcome: OutcomeCode; message: string } | null {
+export function reasonToSkip(work: NodeWork): { outcome: OutcomeCode; message: string } | null {
   const { node } = work;
   if (node.inactive !== undefined) return { outcome: "skipped", message: `it is ${node.inactive} in its node file` };
   if (node.os === "macos" && work.everyRole.length === 0)

@@ -205,7 +205,7 @@ export class RunRecorder {
 
   /** Records the report of a node that was just read. */
   report(node: string, newReport: NewReport): void {
-    if (newReport.proxies !== undefined) this.#live.proxies(node, newReport.proxies);
+    this.#live.containers(node, newReport);
     const held = withMarkerIds(withRecordedDrift(newReport, this.#known), this.#known);
     const { reports, states } = this.#known;
     const at = this.#context.clock.now().toISOString();

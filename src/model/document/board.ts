@@ -32,6 +32,16 @@ const rolloutSchema = z.strictObject({
   waves: count,
 });
 
+const stackSchema = z.strictObject({
+  node: name,
+  name: label,
+  /** When its containers were last read, or null if no reading is stored. */
+  read_at: moment.nullable(),
+  /** One entry for each container, except those of jobs. */
+  services: z.array(z.strictObject({ service: label, image: storedMessage, running: z.boolean() })),
+});
+export type BoardStack = z.output<typeof stackSchema>;
+
 const unitSchema = z.strictObject({
   unit: unitIdSchema,
   kind: z.enum(UNIT_KINDS),
@@ -100,6 +110,10 @@ const unitSchema = z.strictObject({
   packages: z.array(z.strictObject({ title: storedMessage, entries: z.array(storedMessage) })).optional(),
   /** The aging facts of its nodes when they were last read, the earliest first. */
   ...agingListSchemas(moment, (fields) => ({ node: name, name: label, ...fields, overdue: z.boolean() })),
+  /** Its Compose stacks on each node. A past board has none. */
+  stacks: z.array(stackSchema).optional(),
+  /** Its stacks and directories that hold data on a node which declares no `backup`. */
+  without_backup: z.array(z.strictObject({ node: name, name: storedMessage })).optional(),
   escapes: z.array(z.strictObject({ gate: label, reason: storedMessage, by: label, at: moment })),
   /** The signals that the rollout ignored, with the reasons. */
   ignored: z.array(z.strictObject({ event: label, why: storedMessage })),

@@ -16,6 +16,7 @@ export const BOARD_FILE = "board.md";
 export const METRICS_FILE = "metrics.prom";
 export const HEARTBEATS_FILE = "heartbeats.json";
 export const PROXIES_FILE = "proxies.json";
+export const STACKS_FILE = "stacks.json";
 export const UPDATES_FILE = "updates.json";
 
 /** Returns two hex digits of the name's SHA-256, which spread a large fleet over many small git trees. */

@@ -7,6 +7,8 @@ import { type DriftIgnoreMatcher, driftIgnoreMatcher } from "./ignored-drift.ts"
 
 /** One difference between a node and its declaration. */
 export interface NodeFinding {
+  /** The services at fault and why, if an audit has asked the node. It is not stored. */
+  readonly cause?: string;
   readonly node: string;
   readonly unit: string;
   readonly item: RecordedItem;

@@ -15,7 +15,7 @@ export interface AgentsView {
 }
 
 const NO_AGENTS =
-  "These nodes have no terminal agents, which is all that this command shows.\nnext: rollcall board, for the state of the fleet\n";
+  "These nodes have no terminal agents, which is all that this command shows.\nnext: rollcall ps, for what runs, or rollcall board, for the state of the fleet\n";
 
 /** Renders the output of `agent status`, `doctor` and `verify`: one line per agent, followed by its findings. */
 export function renderAgents({ agents, unread, explains }: AgentsView, paint: Paint): string {

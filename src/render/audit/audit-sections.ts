@@ -4,6 +4,7 @@ import { plural } from "../../kit/text.ts";
 import { AGING_KINDS } from "../../model/aging/aging-facts.ts";
 import { adviceForNodes, adviceKey, firstAdvice } from "../../model/combine-advice.ts";
 import { type Advice, formatAdvice, recommendCommand } from "../../model/next-step.ts";
+import type { FullDisk } from "../../model/node/machine-usage.ts";
 import { itemName } from "../../model/node/resource-name.ts";
 import { describeSecretChange, hasReason, rotatedSecrets } from "../../observed/recorded-items.ts";
 import { awaitsData } from "../../plan/data/awaiting-cause.ts";
@@ -18,6 +19,7 @@ import { staleFacts } from "../../plan/status/stale-facts.ts";
 import { unmanagedLogins } from "../../plan/trust/unmanaged-logins.ts";
 import { describeUnreachable } from "../board/board-view.ts";
 import { STATUS_LABELS, UNKNOWN_RESULT } from "../board/status-labels.ts";
+import { formatSize } from "../data/render-snapshots.ts";
 import { code, list, nodeNames, type Phrase, phrase, phraseText } from "../plan/overview/phrase.ts";
 import { agingLines, overdueByKind } from "../text/aging-lines.ts";
 import { describeOutcome } from "../text/describe-outcome.ts";
@@ -28,6 +30,7 @@ import { driftCauses, type NodeAdvice, nodeAdviceOf, nodesOf, unhealthyCauses } 
 import { isUnhealthy, type Suspect } from "./suspects.ts";
 
 export const UNREACHABLE_TITLE = "not responding";
+export const FULL_DISKS_TITLE = "almost full disks";
 export const DRIFT_TITLE = "changed on the node";
 
 /** Arranges an audit's findings for the terminal and for the issue, the most urgent first. Each step is named once. */
@@ -122,7 +125,18 @@ function changeSections(view: AuditView): readonly AuditSection[] {
   const isProblem = (title: string): boolean => [FAILED, AWAITING, UNKNOWN_RESULT].includes(title);
   return [...byTitle]
     .sort(([a], [b]) => Number(isProblem(b)) - Number(isProblem(a)))
-    .map(([title, own]) => ({ title, kind: isProblem(title) ? "problem" : "change", causes: own.flatMap(lineOf) }));
+    .map(([title, own]) => ({
+      title,
+      kind: isProblem(title) ? "problem" : "change",
+      causes: own.flatMap((plan) => [lineOf(plan)].flat().map((cause) => withAlertWords(cause, plan))),
+    }));
+}
+
+/** The message of a failure can quote an application's log, so an alert has only its outcome. */
+function withAlertWords(cause: AuditCause, plan: UnitPlan): AuditCause {
+  const [failure] = plan.rollout?.failures.values() ?? [];
+  if (failure === undefined || awaitsData(plan)) return cause;
+  return { ...cause, withoutLog: phrase`${code(plan.unit.id)}: ${describeOutcome(failure.node, failure.outcome, "")}` };
 }
 
 const AWAITING = "waiting for data";
@@ -169,6 +183,7 @@ function noteSections(view: AuditView): readonly AuditSection[] {
   );
 
   return sectionsOf("note", {
+    [FULL_DISKS_TITLE]: (view.fullDisks ?? []).map(diskCause),
     "ignored, but reset by a repair": grouped(
       view.ignoredBesideDrift,
       ({ unit, resource }) =>
@@ -198,6 +213,15 @@ function noteSections(view: AuditView): readonly AuditSection[] {
       ),
     ),
   });
+}
+
+function diskCause({ node, path, percent, bytes }: FullDisk): AuditCause {
+  return {
+    words: phrase`${code(node)}: the disk at ${code(path)} is ${percent}% full, of ${formatSize(bytes)}`,
+    nodes: [node],
+    advice: [recommendCommand("ssh", node, "--sudo", "--", "du", "-xhd2", path)],
+    purpose: "to see what fills it",
+  };
 }
 
 function agingRemarks({ aging }: AuditView): readonly Record<"node" | "resource" | "detail", string>[] {

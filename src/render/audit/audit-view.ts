@@ -1,5 +1,6 @@
 import type { Advice } from "../../model/next-step.ts";
 import type { DriftReport } from "../../model/node/drift-report.ts";
+import type { FullDisk } from "../../model/node/machine-usage.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import type { UnreachableNode } from "../../plan/fleet/unreachable-nodes.ts";
@@ -30,6 +31,7 @@ export interface AuditView extends AuditFindings {
   readonly differingImages?: readonly NodeWarning[];
   readonly leftoverFiles?: readonly NodeWarning[];
   readonly undeclaredStacks?: readonly NodeWarning[];
+  readonly fullDisks?: readonly FullDisk[];
   readonly revocationSteps: Advice;
   readonly aging: readonly AgingStatus[];
   readonly updates: readonly NodePendingUpdates[];
@@ -59,6 +61,8 @@ interface VerdictView {
 export interface AuditCause {
   /** A sentence that names the nodes, without its full stop. */
   readonly words: Phrase;
+  /** The sentence for an alert, if `words` may quote a program. */
+  readonly withoutLog?: Phrase;
   readonly nodes: readonly string[];
   readonly advice: Advice;
   /** What the step achieves, as in "to undo that". */

@@ -7,6 +7,7 @@ import { abbreviateNodes, type FleetView } from "../run/fleet-result.ts";
 import { excludedFindingLines } from "../run/set-aside.ts";
 import { overdueByKind } from "../text/aging-lines.ts";
 import type { Paint } from "../text/colour.ts";
+import { fitText } from "../text/fit-lines.ts";
 import { nextLines } from "../text/next-steps.ts";
 import { escapeUnprintable } from "../text/printable.ts";
 import { auditSections } from "./audit-sections.ts";
@@ -27,7 +28,7 @@ export function renderAudit(
       ? sections.flatMap(({ causes }) => causes.map(({ advice }) => advice)).filter(({ length }) => length > 0)
       : [[{ do: "run", command: view.toMain }]];
 
-  return [
+  const lines = [
     ...sections.flatMap((section) => sectionLines(section, steps.length > 1, paint)),
     ...keepLines(keepCommands),
     ...(view.aside.length === 0 ? [] : [...excludedFindingLines(view.aside, paint), ""]),
@@ -36,8 +37,8 @@ export function renderAudit(
     ...(leftOut.nodes.length === 0 ? [] : [paint.dim(`not selected: ${plural(leftOut.nodes.length, "node")}`)]),
     summaryLine(view),
     ...nextLines(steps[0] ?? [], paint).map(paint.bold),
-    "",
-  ].join("\n");
+  ];
+  return fitText(lines, paint);
 }
 
 function sectionLines({ title, kind, causes }: AuditSection, hasSteps: boolean, paint: Paint): readonly string[] {

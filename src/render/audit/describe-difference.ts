@@ -42,6 +42,8 @@ const WORDS: Readonly<Record<string, string>> = {
   unhealthy: "is unhealthy",
   replaced: "has a container that someone replaced",
   extra: "has a container that someone added",
+  "engine-stopped": "is down, because Docker is stopped",
+  "engine-unreachable": "cannot be read, because Docker does not answer",
   "has-not-run": "has to run again",
   "verify-fails": "no longer passes its verification",
 };
@@ -59,8 +61,8 @@ export function nameResource(item: RecordedItem): Phrase {
   return phrase`${noun}${code(name.slice(type.length + 1))}`;
 }
 
-/** Says how a resource differs, as in "`/etc/motd` has mode 0666, not 0644". Reasons without words keep their codes. */
-export function describeDifference(item: RecordedItem): Phrase {
+/** Says how a resource differs, as in "`/etc/motd` has mode 0666, not 0644". Reasons without words keep their codes, unless a cause follows. */
+export function describeDifference(item: RecordedItem, { hasCause = false } = {}): Phrase {
   const all = reasonList(item);
   const own = all.filter((reason) => !TRIGGERED_REASONS.has(reason));
   const reasons = own.length > 0 ? own : all;
@@ -68,7 +70,7 @@ export function describeDifference(item: RecordedItem): Phrase {
   const said = known.filter((words) => words !== null);
 
   const codes = [
-    ...reasons.filter((_, index) => known[index] === null),
+    ...reasons.filter((_, index) => known[index] === null && !(hasCause && said.length > 0)),
     ...rotatedSecrets([item]).map(describeSecretChange),
   ];
   const predicate = said.length > 0 ? joinPhrases(said, " and ") : phrase`is not as declared`;

@@ -1,7 +1,7 @@
 import { formatTimestamp } from "../../kit/format-timestamp.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { adviceForNodes, adviceKey, firstAdvice } from "../../model/combine-advice.ts";
-import type { Advice } from "../../model/next-step.ts";
+import { type Advice, recommendCommand } from "../../model/next-step.ts";
 import { repairAdvice } from "../../plan/deployed/repairs.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { adviseTriedRollback } from "../../plan/record/return-advice.ts";
@@ -58,12 +58,20 @@ export function driftCauses(findings: readonly NodeFinding[], adviceOn: NodeAdvi
       .map((finding) => {
         const { unit, node, item } = finding;
         // The repair of one cause must not undo another role's edit, which may be worth keeping.
-        const advice = adviceOn(unit, node).map((step) => (isShared && step.do === "apply" ? { ...step, unit } : step));
+        const steps = adviceOn(unit, node).map((step) => (isShared && step.do === "apply" ? { ...step, unit } : step));
+        const needsLog =
+          finding.cause !== undefined && reasonList(item).includes("crash-loop") && steps[0]?.do === "check";
+        const advice = needsLog ? [recommendCommand("logs", unit, node)] : steps;
         const effect = describeEffect(
           isRepair(advice) && isEdit(finding),
           followers.filter((other) => follows(other, finding)),
         );
-        return { ...finding, advice, effect, what: describeDifference(item) };
+        return {
+          ...finding,
+          advice,
+          effect: phrase`${describeCause(finding)}${effect}`,
+          what: describeDifference(item, { hasCause: finding.cause !== undefined }),
+        };
       });
   });
   const alike = groupBy(described, ({ unit, node, what, effect, advice }) =>
@@ -84,6 +92,10 @@ export function driftCauses(findings: readonly NodeFinding[], adviceOn: NodeAdvi
       ...(isRepair(advice) && { purpose: "to repair that" }),
     };
   });
+}
+
+function describeCause({ cause }: NodeFinding): Phrase {
+  return cause === undefined ? [] : phrase`: ${cause}`;
 }
 
 function follows(finding: NodeFinding, cause: NodeFinding): boolean {
@@ -147,7 +159,12 @@ export function unhealthyCauses(
 }
 
 function describeUnhealthy(unit: string, findings: readonly NodeFinding[]): Phrase {
-  const symptoms = new Map(findings.map(({ item }) => [item.resource.id, describeDifference(item)]));
+  const symptoms = new Map(
+    findings.map(({ item, cause }) => [
+      `${item.resource.id} ${cause}`,
+      cause === undefined ? describeDifference(item) : phrase`${describeDifference(item)} (${cause})`,
+    ]),
+  );
   return phrase`${code(unit)} is unhealthy on ${nodeNames(nodesOf(findings))}: ${list([...symptoms.values()], 3)}`;
 }
 

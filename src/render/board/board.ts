@@ -25,7 +25,8 @@ export function renderBoard(board: Board, exit: number, paint: Paint): string {
   const summary = boardSummary(board);
 
   return [
-    ...top(board, paint),
+    top(board, paint),
+    ...boardWarningLines(board, paint),
     ...blocksText(enforced, paint),
     ...(observed.length === 0 ? [] : ["", paint.dim("Only observed, never changed, not counted:")]),
     ...blocksText(observed, paint),
@@ -37,7 +38,7 @@ export function renderBoard(board: Board, exit: number, paint: Paint): string {
 }
 
 /** Lists unreachable nodes, whose units still count as applied based on the last check. */
-function unreachableLines(board: Board, paint: Paint): readonly string[] {
+export function unreachableLines(board: Board, paint: Paint): readonly string[] {
   const unreachable = unlistedUnreachableNodes(board);
   if (unreachable.length === 0) return [];
 
@@ -59,7 +60,7 @@ function unreachableLines(board: Board, paint: Paint): readonly string[] {
 
 const MAX_UNREACHABLE = 20;
 
-function top({ generation, desired, at: then, observed, damaged, freeze }: Board, paint: Paint): readonly string[] {
+function top({ generation, desired, at: then, observed }: Board, paint: Paint): string {
   const at = desired.commit === null ? "" : ` at ${desired.commit.slice(0, 7)}`;
   const seen =
     observed.commit === null
@@ -70,8 +71,11 @@ function top({ generation, desired, at: then, observed, damaged, freeze }: Board
   const read =
     observed.read_at === null ? "no node has answered yet" : `last answer ${shortTimestamp(observed.read_at)}`;
   const when = then === null ? read : `as it was known at ${shortTimestamp(then)}; when nodes answered is not kept`;
+  return [`generation ${generation}${at}`, ...(isWorthShowing ? [seen] : []), when].join(" · ");
+}
+
+export function boardWarningLines({ freeze, desired, damaged }: Board, paint: Paint): readonly string[] {
   return [
-    [`generation ${generation}${at}`, ...(isWorthShowing ? [seen] : []), when].join(" · "),
     ...(freeze === undefined ? [] : [paint.yellow(escapeUnprintable(describeFreeze(freeze)))]),
     ...boardSourceWarnings(desired).map((line) => paint.yellow(line)),
     ...damagedLines(damaged).map((line) => paint.red(escapeUnprintable(line))),

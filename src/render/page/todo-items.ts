@@ -3,6 +3,7 @@ import { plural } from "../../kit/text.ts";
 import { adviceForNodes, isLeftToNextRun, isSameAdvice, MAX_NAMED_NODES } from "../../model/combine-advice.ts";
 import type { Board, BoardUnit, PendingNode } from "../../model/document/board.ts";
 import { type Advice, formatAdvice } from "../../model/next-step.ts";
+import { listBackupTodos } from "../board/backup-todos.ts";
 import { boardBlock, describeNodesBehind, pendingReasonLabel } from "../board/board-view.ts";
 import { STATUS_LABELS } from "../board/status-labels.ts";
 import { groupNodeMessages, type NodeGroupMessage } from "../text/node-groups.ts";
@@ -43,7 +44,8 @@ export function pendingSymbolOf({ reason, advice }: Pick<PendingNode, "reason" |
 export function todoItemsOf({ board, silent }: Pick<PageView, "board" | "silent">): readonly TodoItem[] {
   const units = board.units.filter(({ enforced }) => enforced).flatMap(causesOfUnit);
   const byCommand = groupBy(units, (cause) => formatAdvice(cause.advice) || cause);
-  return [...[...byCommand.values()].map(merged), ...silence(silent), ...damage(board)];
+  const backups = listBackupTodos(board).map((todo) => ({ ...todo, units: [], since: null }));
+  return [...[...byCommand.values()].map(merged), ...silence(silent), ...backups, ...damage(board)];
 }
 
 /** Removes the error messages that the list of causes already shows, so that the page gives each of them once. */

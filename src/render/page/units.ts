@@ -5,7 +5,7 @@ import type { PageView } from "./page-view.ts";
 import { stripRepeatedErrors, type TodoItem } from "./todo-items.ts";
 import { formatCount, renderCommands, textWithTimes } from "./words.ts";
 
-/** Renders the section that describes each unit, with the same text as `rollcall board`. */
+/** Renders the section that describes each unit, with the same text as `rollcall board --verbose`. */
 export function unitsSection({ board }: PageView, causes: readonly TodoItem[]): Html {
   return html`<section id=units><h2>Units</h2>
 ${board.units.map((unit) => article(boardBlock(unit, false), causes))}</section>
@@ -19,8 +19,10 @@ function article({ unit, name, targets, standing, rows, loud, next }: BoardBlock
     [...filled].reverse().flatMap(({ lines }) => [...lines].reverse().map((line) => [formatAdvice(line.advice), line])),
   );
 
+  // Backups and certificates that are in time have sections of their own.
+  const warnings = loud.filter(({ isQuiet }) => !isQuiet);
   return html`<article class="f unit" id="${unit.unit}"><h3>${name} <small>${unit.title}</small></h3><p>${standing} <small>${targets}</small></p>
-${loud.map(({ label, text }) => html`<p class=you><b>${label}</b> ${text}</p>`)}<dl>${filled.map(
+${warnings.map(({ label, text }) => html`<p class=you><b>${label}</b> ${text}</p>`)}<dl>${filled.map(
     ({ label, count, lines }) =>
       html`<dt>${label} ${formatCount(count)}${lines.map(
         (line) =>

@@ -1,4 +1,5 @@
 import { formatTimestamp } from "../../kit/format-timestamp.ts";
+import { plural } from "../../kit/text.ts";
 import type { CloudEvent } from "../../model/document/cloud-event.ts";
 
 /** The body that a Slack incoming webhook expects. Mattermost accepts it too. */
@@ -9,23 +10,24 @@ export interface SlackMessage {
 }
 
 /** Slack truncates long messages, which could hide the next command. */
-const MAX_DETAIL_LENGTH = 1000;
+const MAX_DETAIL_LENGTH = 3000;
 
-/** Describes an event in a few lines of plain text. Returns null for an audit that passed, which is not worth a message. */
+/** Describes an event in a few lines of plain text. Returns null for an audit that passed and found no full disk. */
 export function slackMessage(event: CloudEvent): SlackMessage | null {
   const headline = headlineOf(event);
   if (headline === null) return null;
   const { reason, message, next } = event.data;
   const detail = String(reason ?? message ?? "").slice(0, MAX_DETAIL_LENGTH);
-  const lines = [`${event.source}: ${headline}`, detail, next === undefined ? "" : `next: ${next}`];
+  const steps = next === undefined ? [] : String(next).split("\n");
+  const lines = [`${event.source}: ${headline}`, detail, ...steps.map((step) => `next: ${step}`)];
   return { text: escapeForSlack(lines.filter(Boolean).join("\n")), mrkdwn: false, unfurl_links: false };
 }
 
 function headlineOf({ type, data }: CloudEvent): string | null {
   switch (type) {
     case "rollcall.audit.completed":
-      if (data.exit_code === 0) return null;
-      return `audit of ${data.nodes} nodes: differences ${data.drift}, nodes not observed ${data.not_observed}`;
+      if (data.exit_code === 0 && !data.full_disks) return null;
+      return `the audit of ${plural(Number(data.nodes), "node")} ${data.exit_code === 0 ? "has a warning" : "found problems"}`;
     case "rollcall.fleet.frozen": {
       const until = typeof data.until === "string" ? ` until ${formatTimestamp(data.until)}` : "";
       const except =

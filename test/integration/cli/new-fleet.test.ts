@@ -36,7 +36,7 @@ it("init creates a valid fleet repository that commands find from any subdirecto
   expect(rollcall(inside, "node", "list").text).toContain("203.0.113.10");
   expect(rollcall(inside, "status")).toMatchObject({
     status: 0,
-    text: expect.stringContaining("next: rollcall board"),
+    text: expect.stringContaining("next: rollcall ps, for what runs, or rollcall board"),
   });
   for (const at of ["fleet", inside]) expect(rollcall(at, "init").text).toContain("already-a-fleet");
   expect(rollcall(inside, "validate")).toMatchObject({ status: 0 });

@@ -49,13 +49,13 @@ it.each([
   [
     "rollcall.audit.completed",
     { nodes: 4, drift: 2, not_observed: 0, exit_code: 1 },
-    ["rollcall: audit of 4 nodes: differences 2, nodes not observed 0"],
+    ["rollcall: the audit of 4 nodes found problems"],
   ],
   ["rollcall.audit.completed", { nodes: 4, drift: 0, not_observed: 0, exit_code: 0 }, []],
   [
     "rollcall.audit.completed",
     { nodes: 4, drift: 0, not_observed: 0, exit_code: 1, message: "n1: backup.service failed" },
-    ["rollcall: audit of 4 nodes: differences 0, nodes not observed 0\nn1: backup.service failed"],
+    ["rollcall: the audit of 4 nodes found problems\nn1: backup.service failed"],
   ],
 ])("Slack gets the right messages for %s with %j", async (type, data, texts) => {
   expect((await posted(SLACK, type, data)).map(({ body }) => body.text)).toEqual(texts);

@@ -10,6 +10,7 @@ export type FleetState = (typeof STATES)[number];
 /** The calls that show or change every resource. The format is that of `JSON_COMMANDS`. */
 const BROAD_CALLS: CommandGroups = [
   ["render n1", "render n3", "board --verbose", "node show n3", "history --most 1000", "check --diff", "audit"],
+  ["ps", "board"],
   ["plan --diff --verbose", "apply --dry-run --diff", "rollback role:store --dry-run", "reconcile"],
 ];
 

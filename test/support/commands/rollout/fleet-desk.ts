@@ -19,6 +19,7 @@ import { runApply } from "../../../../src/commands/nodes/apply.ts";
 import { runFactQuery } from "../../../../src/commands/nodes/ask.ts";
 import { runAudit } from "../../../../src/commands/nodes/audit.ts";
 import { runCheck } from "../../../../src/commands/nodes/check.ts";
+import { runPs } from "../../../../src/commands/nodes/ps.ts";
 import { WHOLE_FLEET } from "../../../../src/commands/nodes/selectors.ts";
 import { runBoard } from "../../../../src/commands/plan/board.ts";
 import { runPlan } from "../../../../src/commands/plan/plan.ts";
@@ -196,8 +197,12 @@ export class FleetDesk {
     return this.#answer(runReconcile({ ...this.#doors(), interrupted: () => this.isInterrupted }, options));
   }
 
-  board(): Promise<Answer> {
-    return this.#answer(runBoard(this.#doors(), { unit: null, markdown: false, page: null }));
+  board(page: "text" | null = null): Promise<Answer> {
+    return this.#answer(runBoard(this.#doors(), { unit: null, markdown: false, page }));
+  }
+
+  ps(selection: Partial<typeof WHOLE_FLEET> = {}): Promise<Answer> {
+    return this.#answer(runPs(this.#doors(), { ...WHOLE_FLEET, ...selection }));
   }
 
   plan(): Promise<Answer> {

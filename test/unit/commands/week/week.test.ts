@@ -18,6 +18,7 @@ async function changeStacks(fleet: ImportedFleet): Promise<void> {
   const { desk } = fleet;
   fleet.merge("An upgrade", ["gitea"], { "gitea/compose.yaml": ["1.25.4", "1.25.5"] });
   await fleet.deploy();
+  await fleet.show("board", desk.board());
 
   fleet.merge("An upgrade with holds_data", ["gitea"], {
     "gitea/compose.yaml": ["1.25.5", "1.25.6"],
@@ -43,6 +44,7 @@ async function changeStacks(fleet: ImportedFleet): Promise<void> {
       says: "reading the settings\nfatal: PORT is not set",
     });
   await fleet.deploy();
+  await fleet.show("board", desk.board());
   await fleet.show("revert role:tiny1", desk.mergeRevert("role:tiny1"));
   await fleet.deploy();
 
@@ -53,7 +55,7 @@ async function changeStacks(fleet: ImportedFleet): Promise<void> {
 
   fleet.merge("An edit on the server meets one in git", ["proxy"], { "proxy/Caddyfile": ["second", "third"] });
   putFile(desk.nodes.get("n1"), `${CHECKOUT}/proxy/Caddyfile`, ":80\n");
-  await desk.audit();
+  await fleet.show("audit", desk.audit());
   await fleet.deploy();
 }
 
@@ -66,6 +68,24 @@ async function endStacks(fleet: ImportedFleet): Promise<void> {
   await fleet.deploy();
 }
 
+async function inspectOutage(fleet: ImportedFleet): Promise<void> {
+  const { desk } = fleet;
+  const { engine, values } = desk.nodes.get("n1");
+  const database = engine.containers.find(({ service }) => service === "db");
+  fleet.transcript += "# A stopped database and a full disk. With several nodes, the second is off.\n\n";
+  database.isRunning = false;
+  values.set("machine-usage", "uptime 3600000\nMemTotal: 100\nMemAvailable: 38\ndisk /dev/vda 78125000 1 1 91% /");
+  desk.faults = [{ node: "n2", fault: "unreachable" }];
+
+  await fleet.show("ps --label env=staging", desk.ps({ labels: ["env=staging"] }));
+  await fleet.show("audit", desk.audit());
+  await fleet.show("board", desk.board());
+
+  desk.faults = [];
+  database.isRunning = true;
+  await desk.audit();
+}
+
 async function loseServer(fleet: ImportedFleet): Promise<void> {
   const { desk } = fleet;
   fleet.merge("Backups, and a lost server", [], {
@@ -75,8 +95,10 @@ async function loseServer(fleet: ImportedFleet): Promise<void> {
   });
   await fleet.deploy();
   await fleet.show("backup n1", desk.restart(null, ["n1"], { action: backupAction(false) }));
+  await inspectOutage(fleet);
 
   const machine = debianNode({ name: "replacement" });
+  machine.nowMs = desk.nodes.get("n1").nowMs;
   machine.engine.state = "running";
   for (const [key, value] of desk.nodes.get("n1").engine.configurations) machine.engine.configurations.set(key, value);
   desk.nodes.set("n1", machine);
@@ -89,6 +111,7 @@ it.each([
   ["twelve-nodes", 12],
 ])("the week after an import reads as golden/week/%s.txt", { timeout: 300_000 }, async (name, count) => {
   const fleet = await ImportedFleet.create(count, { ...PLAIN, isBrief: true, width: WIDTH });
+  for (const node of fleet.desk.nodes.values()) node.nowMs = fleet.desk.nowMs;
   await fleet.deploy();
   await changeStacks(fleet);
   await endStacks(fleet);
