@@ -73,6 +73,8 @@ async function inspectOutage(fleet: ImportedFleet): Promise<void> {
   const { engine, values } = desk.nodes.get("n1");
   const database = engine.containers.find(({ service }) => service === "db");
   fleet.transcript += "# A stopped database and a full disk. With several nodes, the second is off.\n\n";
+  // A simulated node's clock advances with its requests, whose number must not show in the ages.
+  for (const container of engine.containers) container.startedMs -= 3 * 86_400_000;
   database.isRunning = false;
   values.set("machine-usage", "uptime 3600000\nMemTotal: 100\nMemAvailable: 38\ndisk /dev/vda 78125000 1 1 91% /");
   desk.faults = [{ node: "n2", fault: "unreachable" }];
