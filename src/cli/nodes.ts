@@ -65,7 +65,7 @@ export function addNodeCommands(program: Command, run: ActionWrapper): void {
   addNodeSelectingCommand(
     program,
     "audit",
-    "check the whole fleet: drift, nodes not responding, nodes marked down; read-only",
+    "check the whole fleet: drift, nodes not responding, nodes marked down; records the result, on which heal acts",
   ).action(
     run(async (fleet, nodes: string[], options: SelectionFlags) => {
       const { runAudit } = await import("../commands/nodes/audit.ts");

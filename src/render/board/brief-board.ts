@@ -1,12 +1,13 @@
 import { formatTimestamp } from "../../kit/format-timestamp.ts";
 import type { Board, BoardUnit } from "../../model/document/board.ts";
-import { formatAdvice } from "../../model/next-step.ts";
+import { type Advice, formatAdvice } from "../../model/next-step.ts";
+import { cutBeforeLog } from "../../model/node/quoted-output.ts";
 import { unitId } from "../../model/unit.ts";
 import type { Paint } from "../text/colour.ts";
-import { fitText } from "../text/fit-lines.ts";
+import { fitText, QUOTATION_BAR } from "../text/fit-lines.ts";
 import { fitTable, type TableRow } from "../text/fit-table.ts";
 import { formatTimeAgo } from "../text/format-age.ts";
-import { nextLines } from "../text/next-steps.ts";
+import { alternativeLines, nextLines, withCorrectionFirst } from "../text/next-steps.ts";
 import { formatNodeNames } from "../text/node-names.ts";
 import { escapeUnprintable } from "../text/printable.ts";
 import { listBackupTodos } from "./backup-todos.ts";
@@ -91,18 +92,22 @@ function detailLines(unit: BoardUnit, paint: Paint): readonly string[] {
     .filter(({ label }) => label !== "applied")
     .flatMap(({ label, lines }) => lines.map((line) => ({ ...line, label })));
   const lastWithAdvice = new Map(entries.map((entry) => [formatAdvice(entry.advice), entry]));
+  const adviceLines = (advice: Advice): readonly string[] =>
+    alternativeLines(unit.standing === "failed" ? withCorrectionFirst(advice) : advice, paint);
 
   const lines = entries.flatMap((entry) => {
     const { label, names, what, advice } = entry;
     const state = label === "claimed" || label === "declined" ? `${label} ${what}` : what;
-    const steps = lastWithAdvice.get(formatAdvice(advice)) === entry ? nextLines(advice, paint) : [];
-    return [escapeUnprintable([names, state].filter(Boolean).join(": ")), ...steps.map(paint.cyan)];
+    const steps = lastWithAdvice.get(formatAdvice(advice)) === entry ? adviceLines(advice) : [];
+    const { cause, rest } = cutBeforeLog(state);
+    const told = [[names, cause].filter(Boolean).join(": "), ...rest.map((line) => `${QUOTATION_BAR} ${line}`)];
+    return [...told.map(escapeUnprintable), ...steps];
   });
   const warnings = loud
     .filter(({ isQuiet }) => !isQuiet)
     .map(({ label, text }) => `${paint.yellow(label)}: ${escapeUnprintable(text)}`);
 
-  const details = [...lines, ...warnings, ...nextLines(next, paint).map(paint.cyan)];
+  const details = [...lines, ...warnings, ...adviceLines(next)];
   if (details.length === 0 && unit.schedule === undefined) return [];
 
   const isSaidBelow = entries.some(({ what }) => what.startsWith(standing));

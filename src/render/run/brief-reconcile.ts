@@ -3,14 +3,13 @@ import { abbreviateList } from "../../kit/text.ts";
 import { isSameAdvice } from "../../model/combine-advice.ts";
 import { type Advice, RECONCILE } from "../../model/next-step.ts";
 import { OUTCOMES } from "../../model/node/node-outcome.ts";
-import { parseUnit } from "../../model/unit.ts";
 import { describePackageList } from "../../plan/stages/package-list.ts";
 import type { BoardCell } from "../../plan/status/cell.ts";
 import { labelStatus, statusColour } from "../board/status-labels.ts";
 import { groupAlike } from "../plan/overview/effects.ts";
 import type { Paint } from "../text/colour.ts";
 import { fitText } from "../text/fit-lines.ts";
-import { alternativeLines } from "../text/next-steps.ts";
+import { alternativeLines, withCorrectionFirst } from "../text/next-steps.ts";
 import { formatNodeNames } from "../text/node-names.ts";
 import { escapeUnprintable } from "../text/printable.ts";
 import { shortUnitName } from "../text/sentences.ts";
@@ -63,7 +62,7 @@ export function renderBriefReconcile(view: RunView, local: LocalChanges, paint: 
     ...warningHeaderLines(view, paint),
     ...(results.length > 0 ? results : ["Nothing is due. To find edits on the nodes, run rollcall audit"]),
     ...uncommittedLines(local, paint),
-    ...alternativeLines(withCorrectionFirst(next, view, local), paint),
+    ...alternativeLines(lastAdvice(next, view, local), paint),
   ];
   return fitText(lines, paint);
 }
@@ -138,16 +137,10 @@ function uncommittedLines({ uncommitted }: LocalChanges, paint: Paint): readonly
   return [paint.yellow(`Not applied, because it is not committed: ${escapeUnprintable(abbreviateList(uncommitted))}`)];
 }
 
-/** Wherever the revert of a failed role would help, so does any other commit that corrects it. */
-function withCorrectionFirst(advice: Advice, { units }: ReconcileView, local: LocalChanges): Advice {
-  const [first, ...others] = advice;
-  const hasFailed = (id: string): boolean => units.some(({ unit, standing }) => unit === id && standing === "failed");
-  if (first?.do !== "revert" || parseUnit(first.unit)?.kind !== "role" || !hasFailed(first.unit)) return advice;
+function lastAdvice(next: Advice, { units }: ReconcileView, { hasRemote, pushesDirectly }: LocalChanges): Advice {
+  const isAboutFailure = units.some(({ standing, advice }) => standing === "failed" && isSameAdvice(advice, next));
+  if (!isAboutFailure) return next;
 
-  const way = local.hasRemote ? "commit, push" : "commit";
-  return [
-    local.pushesDirectly ? { ...RECONCILE, before: `fix it, ${way}, and run ` } : { do: "follow", text: "merge a fix" },
-    { effect: "undoes the change in git", ...first },
-    ...others.map((step) => (step.do === "retry" ? { effect: "lets the next run try again", ...step } : step)),
-  ];
+  const before = `fix it, commit${hasRemote ? ", push" : ""}, and run `;
+  return withCorrectionFirst(next, pushesDirectly ? { ...RECONCILE, before } : undefined);
 }

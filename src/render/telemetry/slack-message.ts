@@ -1,6 +1,8 @@
 import { formatTimestamp } from "../../kit/format-timestamp.ts";
 import { plural } from "../../kit/text.ts";
 import type { CloudEvent } from "../../model/document/cloud-event.ts";
+import { formatStep } from "../../model/next-step.ts";
+import { cutBeforeLog } from "../../model/node/quoted-output.ts";
 
 /** The body that a Slack incoming webhook expects. Mattermost accepts it too. */
 export interface SlackMessage {
@@ -16,11 +18,19 @@ const MAX_DETAIL_LENGTH = 3000;
 export function slackMessage(event: CloudEvent): SlackMessage | null {
   const headline = headlineOf(event);
   if (headline === null) return null;
-  const { reason, message, next } = event.data;
-  const detail = String(reason ?? message ?? "").slice(0, MAX_DETAIL_LENGTH);
+  const { next } = event.data;
+  const detail = describeWithoutLog(event);
   const steps = next === undefined ? [] : String(next).split("\n");
   const lines = [`${event.source}: ${headline}`, detail, ...steps.map((step) => `next: ${step}`)];
   return { text: escapeForSlack(lines.filter(Boolean).join("\n")), mrkdwn: false, unfurl_links: false };
+}
+
+/** A channel has more readers than the repository, and an application's log can hold its users' data. */
+function describeWithoutLog({ data: { unit, reason, message } }: CloudEvent): string {
+  const whole = String(reason ?? message ?? "").slice(0, MAX_DETAIL_LENGTH);
+  const { cause, rest } = cutBeforeLog(whole);
+  if (typeof unit !== "string" || rest.length === 0) return whole;
+  return `${cause}\nThe log and further details: ${formatStep({ do: "show-status", unit })}`;
 }
 
 function headlineOf({ type, data }: CloudEvent): string | null {

@@ -1,5 +1,6 @@
 import { isLeftToNextRun } from "../../model/combine-advice.ts";
-import { adviceOf, formatStep, type Hint } from "../../model/next-step.ts";
+import { type Advice, adviceOf, formatStep, type Hint, type NextStep } from "../../model/next-step.ts";
+import { parseUnit } from "../../model/unit.ts";
 import type { Paint } from "./colour.ts";
 import { escapeUnprintable } from "./printable.ts";
 
@@ -29,4 +30,17 @@ export function alternativeLines(hint: Hint, paint: Paint, label = "next"): read
     const text = escapeUnprintable(adviceText([step], paint));
     return index === 0 ? paint.bold(`${label}: ${text}`) : `  or: ${text}`;
   });
+}
+
+const MERGE_FIX: NextStep = { do: "follow", text: "fix it, and get that commit onto main" };
+
+/** Wherever the revert of a failed role would help, so does any other commit that corrects it. */
+export function withCorrectionFirst(advice: Advice, correction: NextStep = MERGE_FIX): Advice {
+  const [first, ...others] = advice;
+  if (first?.do !== "revert" || parseUnit(first.unit)?.kind !== "role") return advice;
+  return [
+    correction,
+    { effect: "undoes the change in git", ...first },
+    ...others.map((step) => (step.do === "retry" ? { effect: "lets the next run try again", ...step } : step)),
+  ];
 }

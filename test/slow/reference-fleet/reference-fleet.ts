@@ -107,7 +107,7 @@ export class ReferenceFleet {
 
   /** Stands in for the Internet: a mirror of Debian, and the name of the registry. */
   async #provideServer(): Promise<void> {
-    await offerDebianPackages([this.server], [...DOCKER_LAYER, "docker-buildx", "restic"]);
+    await offerDebianPackages([this.server], [...DOCKER_LAYER, "docker-buildx", "restic", "openssh-client"]);
     await sh(this.server, `echo '${this.vaultAddress} ${REGISTRY.split(":")[0]}' >>/etc/hosts`);
     if (this.#options.compose !== undefined) await useCompose(this.server, this.#options.compose);
   }
