@@ -37,7 +37,9 @@ export async function describeRotatedSecrets(
   if (changed.length > 0)
     notes.push(`changed ${since}, whose data may need the earlier value: ${changed.map(withoutRevision).join(", ")}`);
   if (unknown.length > 0)
-    notes.push(`git cannot tell whether ${abbreviateList(unknown.map(withoutRevision))} changed ${since}`);
+    notes.push(
+      `git cannot tell whether ${abbreviateList(unknown.map(withoutRevision))} changed ${since}; if so, its data may need the earlier value`,
+    );
   return notes;
 }
 

@@ -130,7 +130,7 @@ const PAST_TENSE: Readonly<Record<PlannedContainer["action"], string>> = {
 function describeContainerChange(container: PlannedContainer): string {
   const what = withInterruption(describeAction(container), container);
   const { if_replaced, may_restart } = container;
-  if (may_restart) return `${what} (restarted if a file that it mounts was replaced on the node)`;
+  if (may_restart) return `${what} (restarted only if someone has replaced a mounted file by hand)`;
   return if_replaced === undefined ? what : `${what} (if that replaces a container, ${if_replaced})`;
 }
 

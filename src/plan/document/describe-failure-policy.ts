@@ -31,7 +31,7 @@ function describeOutcome(unit: FailurePolicy, next: NextUnitAction, items: reado
     next,
     items.filter(({ irreversible }) => irreversible !== RUNS_COMMAND),
   );
-  if (lasting !== null) return `the node stays as it is, because ${lasting}`;
+  if (lasting !== null) return `the node is not rolled back, because ${lasting}`;
   if (unit.onFailure === "print") return "the node stays as it is, and the rollback steps are printed";
   if (command === undefined) return "the node is rolled back";
 

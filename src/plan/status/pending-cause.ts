@@ -1,5 +1,6 @@
 import { startsWithCommand } from "../../model/combine-advice.ts";
 import { type Advice, formatAdvice, formatStep } from "../../model/next-step.ts";
+import { withoutRevision } from "../../model/secret/managed-secret.ts";
 import { describeSecretChange } from "../../observed/recorded-items.ts";
 import type { Unit } from "../../units/contract.ts";
 import { hasLostResources } from "../isolation/lost-resources.ts";
@@ -285,7 +286,9 @@ function lost(
   const advice = (heal && unit.repeats && mayHeal(drift)) || isSkipped || isHeld ? next : own;
   // The operator's shell may lack the secrets that scheduled runs have, so name them.
   const isAsked = startsWithCommand(advice, "apply") && unit.secrets.length > 0;
-  const needs = isAsked ? `the apply needs ${unit.secrets.join(", ")}` : "";
+  const needs = isAsked
+    ? `whoever repairs it must be able to read the secret ${unit.secrets.map(withoutRevision).join(", ")}`
+    : "";
   const alsoResets = isFixable ? describeIgnoredResources(ignored) : "";
   return { ...of("proof-lost", since, joinNotes(what, alsoResets, needs)), advice };
 }

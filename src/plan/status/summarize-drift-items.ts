@@ -8,8 +8,12 @@ import type { RecordedItem } from "../../observed/recorded-items.ts";
 export function summarizeDriftItems(items: readonly RecordedItem[]): string {
   const descriptions = items
     .slice(0, 2)
-    .map((item) => `${itemName(item)} (${isUnfixableByApply(item) ? why(item) : verb(item)})`);
+    .map((item) => `${itemName(item)} (${isUnfixableByApply(item) ? why(item) : describeRepair(item)})`);
   return `${descriptions.join(", ")}${items.length > 2 ? ` and ${items.length - 2} more` : ""}`;
+}
+
+function describeRepair(item: RecordedItem): string {
+  return verb(item) === "start" ? "needs a start" : verb(item);
 }
 
 /** Returns the earliest discovery time (RFC 3339) among the items, or null if none has one. */

@@ -67,8 +67,9 @@ function describeFacts(backups: readonly BackupFact[]): readonly string[] {
   return lines.length > MAX_LINES ? [...lines.slice(0, MAX_LINES), `and ${lines.length - MAX_LINES} more`] : lines;
 }
 
-function adviseBackup([first]: readonly Data[]): Advice {
-  return first === undefined ? [] : [recommendCommand("backup", first.node)];
+function adviseBackup(data: readonly Data[]): Advice {
+  const nodes = [...new Set(data.map(({ node }) => node))];
+  return nodes.length === 0 ? [] : [recommendCommand("backup", ...nodes)];
 }
 
 function adviseGuide(action: string): Advice {

@@ -16,7 +16,7 @@ import { boardBlock, boardSummary } from "./board-view.ts";
 import { stackRows } from "./stack-rows.ts";
 import { labelStatus } from "./status-labels.ts";
 
-const HEADINGS = ["UNIT", "NODES", "STATUS", "IMAGES", "BACKUP", "READ"];
+const HEADINGS = ["UNIT", "NODES", "STATUS", "IMAGES", "BACKUP", "LAST READ"];
 
 /** Renders the board with one row for each stack or other unit, followed by what is not simply applied. */
 export function renderBriefBoard(board: Board, exit: number, now: Date, paint: Paint): string {
@@ -61,18 +61,26 @@ function unitRows(unit: BoardUnit, now: Date, paint: Paint): readonly TableRow[]
   });
   const colour = enforced && behind ? paint.yellow : undefined;
 
+  const done = new Set(enforced ? applied : []);
+  const failed = pending.filter(({ reason }) => reason === "failed").map(({ node }) => node);
+  const describeStatus = (nodes: readonly string[]): string =>
+    standing === "failed" && failed.length > 0 && nodes.some((node) => !failed.includes(node))
+      ? `${status} on ${formatNodeNames(failed, 2)}`
+      : status;
+
   const stacks = stackRows(unit);
   if (stacks.length === 0) {
-    const nodes = formatNodeNames([...applied, ...claimed, ...pending.map(({ node }) => node)]);
-    return [{ cells: [unit.unit, nodes, status, "", "", ago(unit.oldest_read)], colour }];
+    const nodes = [...applied, ...claimed, ...pending.map(({ node }) => node)];
+    return [
+      { cells: [unit.unit, formatNodeNames(nodes), describeStatus(nodes), "", "", ago(unit.oldest_read)], colour },
+    ];
   }
 
-  const done = new Set(enforced ? applied : []);
   return stacks.map(({ name, nodes, images, backedUpAt, backupNote, readAt }) => ({
     cells: [
       unit.unit,
       formatNodeNames(nodes),
-      nodes.every((node) => done.has(node)) ? "applied" : status,
+      nodes.every((node) => done.has(node)) ? "applied" : describeStatus(nodes),
       unit.unit === unitId("role", name) ? images : `${name}: ${images}`,
       [ago(backedUpAt), backupNote].filter(Boolean).join(", "),
       ago(readAt),
@@ -83,9 +91,14 @@ function unitRows(unit: BoardUnit, now: Date, paint: Paint): readonly TableRow[]
 
 /** Returns what a unit's row leaves out and a person should know. Backups have a list of their own. */
 function detailLines(unit: BoardUnit, paint: Paint): readonly string[] {
-  // A unit with one node has no canaries to warn of.
+  // Warnings about canaries say nothing of one node, or of a rollout that has already failed.
   const pending = unit.pending.map((node) => ({ ...node, since: node.since && formatTimestamp(node.since) }));
-  const shown = { ...unit, pending, backups: undefined, warnings: unit.targets > 1 ? unit.warnings : [] };
+  const shown = {
+    ...unit,
+    pending,
+    backups: undefined,
+    warnings: unit.targets > 1 && unit.standing !== "failed" ? unit.warnings : [],
+  };
   const { standing, rows, loud, next } = boardBlock(shown, false);
 
   const entries = rows

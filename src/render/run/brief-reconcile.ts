@@ -1,5 +1,5 @@
 import { groupBy } from "../../kit/group-by.ts";
-import { abbreviateList } from "../../kit/text.ts";
+import { abbreviateList, plural } from "../../kit/text.ts";
 import { isSameAdvice } from "../../model/combine-advice.ts";
 import { type Advice, RECONCILE } from "../../model/next-step.ts";
 import { OUTCOMES } from "../../model/node/node-outcome.ts";
@@ -114,11 +114,11 @@ function openLines(
     const { unit, standing, applied, targets, advice, packageLists = [] } = view;
     const printed = failed.filter((own) => own.unit === unit).map((own) => `${own.node} ${outcomeWords(own)}`);
     const detail = standing === "silent" && printed.length > 0 ? "" : withoutPrinted(view.detail, printed);
-    const steps = isSameAdvice(advice, next) ? [] : alternativeLines(advice, paint, "also");
+    const steps = isSameAdvice(advice, next) ? [] : alternativeLines(advice, paint, `for ${shortUnitName(unit)}`);
     if (printed.length > 0 && targets === 1 && detail === "" && steps.length === 0) return [];
 
     const status = statusColour(standing, paint)(labelStatus(view));
-    const count = targets > 1 ? `, applied on ${applied} of ${targets} nodes` : "";
+    const count = targets > 1 && applied < targets ? `, with ${plural(targets - applied, "node")} to go` : "";
     const packages = standing === "staged" ? packageLists.map(describePackageList).map(escapeUnprintable) : [];
     const text = [`${status}${count}${detail === "" ? "" : `; ${escapeUnprintable(detail)}`}`, ...packages].join(
       "\n  ",

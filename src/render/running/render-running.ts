@@ -32,7 +32,9 @@ function machineLine({ node, usage, isBusy }: AnsweringNode, paint: Paint): stri
 
   const parts = [
     uptimeMs !== null && `up ${formatAge(uptimeMs)}`,
-    ...shown.map((disk) => (isAlmostFull(disk) ? paint.yellow(describeDisk(disk)) : describeDisk(disk))),
+    ...shown.map((disk) =>
+      isAlmostFull(disk) ? paint.yellow(`${describeDisk(disk)}, almost full`) : describeDisk(disk),
+    ),
     memoryPercent !== null && `memory ${memoryPercent}%`,
     isBusy && paint.yellow("a run is changing it"),
   ];

@@ -29,7 +29,10 @@ function fitLine(line: string, width: number): readonly string[] {
   // A wrapped comment would be pasted as a command, so it goes above the one that it explains.
   const [, command, comment] = /^(?!next:)(.*\S) {3,}# (.*)$/.exec(withoutColours(text)) ?? [];
   if (comment !== undefined)
-    return [...wrapWords(comment, width - indent.length - 2).map((part) => `${indent}# ${part}`), indent + command];
+    return [
+      ...wrapWords(`${comment}:`, width - indent.length - 2).map((part) => `${indent}# ${part}`),
+      indent + command,
+    ];
 
   const deeper = `${indent}  `;
   const parts = wrapWords(text, width - deeper.length, width - indent.length);

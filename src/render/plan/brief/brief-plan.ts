@@ -20,7 +20,7 @@ import { scheduleDanger } from "../overview/schedules.ts";
 import { type PlanView, scheduleLines } from "../plan.ts";
 import { hasPlainRollback } from "../plan-words.ts";
 import { formatTrustChange } from "../trust-words.ts";
-import { changesNodes, unitBlock } from "./unit-block.ts";
+import { changesNodes, dangerLine, unitBlock } from "./unit-block.ts";
 
 /** Renders a plan as one block for each unit, followed by what concerns them all. It leaves out nothing that needs a decision. */
 export function renderBriefPlan(document: PlanDocument, paint: Paint, view: PlanView): string {
@@ -28,19 +28,21 @@ export function renderBriefPlan(document: PlanDocument, paint: Paint, view: Plan
   const overview = planOverview(document, { start: phrase`Next run`, promote: promotionOf(document.units) });
   const { headline, units, carried, causes, waiting } = overview;
   const isBlocked = blocks.length > 0;
+  // A hold decides what the blocks mean, whereas a warning about promotion needs them first.
+  const isHeld = units.some(({ held }) => held !== undefined);
+  const earlier = carried.map(phraseText);
 
   const lines = [
     ...(units.length === 0 && !isBlocked ? [paint.bold(phraseText(headline.action))] : []),
     ...(freeze === undefined ? [] : [`${paint.yellow("Freeze")}: ${escapeUnprintable(describeFreeze(freeze))}`]),
-    ...[...units.flatMap(describeRollbacks), ...carried.map(phraseText)].map(paint.yellow),
+    ...[...units.flatMap(describeRollbacks), ...(isHeld ? earlier : [])].map(paint.yellow),
     ...causes.values.map(phraseText),
     ...units.flatMap((unit) => unitBlock(unit, document, view, paint)),
     ...schedules.flatMap((schedule) => scheduleLines(schedule, paint)),
-    ...[...schedules.map(scheduleDanger), ...dangersOf(document, [])].map(
-      ({ label, text }) => `${paint.yellow(label)}: ${phraseText(text)}`,
-    ),
+    ...[...schedules.map(scheduleDanger), ...dangersOf(document, [])].map((danger) => dangerLine(danger, paint)),
     ...trustLines(overview, view, paint),
     ...(isBlocked ? [] : courseLines(document, overview)),
+    ...(isHeld ? [] : earlier).map(paint.yellow),
     ...waiting.map((text) => `Not part of this change: ${phraseText(text)}`),
     ...foldWarnings(warnings).map((warning) => findingLine(warning, paint.yellow("warning"))),
     ...blocks.map((block) => findingLine(block, paint.red("error"))),

@@ -15,7 +15,7 @@ import { formatNodeNames } from "../../text/node-names.ts";
 import { escapeOutputLines, escapeUnprintable } from "../../text/printable.ts";
 import { shortUnitName, toSentence } from "../../text/sentences.ts";
 import { commandsOf, type PlannedCommand } from "../overview/commands.ts";
-import { dangersWithin, NO_ROLLBACK } from "../overview/dangers.ts";
+import { type Danger, dangersWithin, NO_ROLLBACK } from "../overview/dangers.ts";
 import { distinct, type Effect, effectsOf, groupAlike, nodesOf } from "../overview/effects.ts";
 import { unitVerb } from "../overview/headline.ts";
 import { unitFacts } from "../overview/notices.ts";
@@ -31,7 +31,7 @@ const SUMMARIES: Readonly<Record<string, string>> = {
   installs: "new",
   applies: "new",
   "rolls back": "will be rolled back",
-  "stops managing": "no longer assigned",
+  "stops managing": "no longer managed",
 };
 
 /** Renders what happens to one unit: a heading, its changes, and what the reader has to weigh. */
@@ -56,7 +56,7 @@ export function unitBlock(unit: PlannedUnit, document: PlanDocument, view: PlanV
     ...(view.diff ? diffLines(effects, placeOf, paint) : []),
     ...(headsWithStack ? [] : stacks.map((text) => `Containers: ${text}`)),
     ...commandLines(commandsOf({ ...document, schedules: [] }, [unit]), effects, placeOf, view, paint),
-    ...dangers.map(({ label, text }) => `${paint.yellow(label)}: ${phraseText(text).trim()}`),
+    ...dangers.map((danger) => dangerLine(danger, paint)),
     ...uncheckedLines(unit, effects, view),
     ...failureLines(unit, dangers),
     ...distinct(effects.flatMap(({ item }) => dataWarning(item) ?? [])).map(
@@ -65,6 +65,17 @@ export function unitBlock(unit: PlannedUnit, document: PlanDocument, view: PlanV
     ...noteLines(unit, summary, placeOf),
   ];
   return [`${paint.bold(heading)}${summary === "" ? "" : `: ${summary}`}`, ...lines.map((line) => `  ${line}`)];
+}
+
+/** Without the heading of the full plan, these labels would read as done. */
+const FUTURE_LABELS: Readonly<Record<string, string>> = {
+  "Backed up": "Will be backed up",
+  "Not backed up": "Will not be backed up",
+  "No longer managed": "Stays on the node",
+};
+
+export function dangerLine({ label, text }: Danger, paint: Paint): string {
+  return `${paint.yellow(FUTURE_LABELS[label] ?? label)}: ${phraseText(text).trim()}`;
 }
 
 function summarize(unit: PlannedUnit, verb: string | undefined): string {

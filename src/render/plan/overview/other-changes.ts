@@ -94,7 +94,7 @@ export function describeRevert(carried: readonly CarriedChange[]): Phrase {
       ? code(`/rollcall revert ${commit.slice(0, 12)}`)
       : phrase`${code("/rollcall revert")} on ${pullRequestLink(pullRequest)}`,
   );
-  if (steps.length === 0) return phrase`undo it with ${code("rollcall revert COMMIT")} and merge that`;
+  if (steps.length === 0) return phrase`undo the earlier commit with ${code("rollcall revert COMMIT")} and merge that`;
   return phrase`comment ${list(steps)} and merge the revert${steps.length > 1 ? "s" : ""}`;
 }
 

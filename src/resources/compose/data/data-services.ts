@@ -23,7 +23,7 @@ export function isDatabase(image: string, mounts: readonly Mount[]): boolean {
   );
 }
 
-const SUGGESTION = "with rollback_data: true, a failed release would go back together with its data";
+const SUGGESTION = "to roll a failed release back together with its data, set rollback_data: true";
 
 /** Warns that a failure would return a service to its older image, although the new one may have converted its data. */
 export function describeDowngradeRisk(
@@ -43,7 +43,7 @@ export function describeDowngradeRisk(
   if (unknown.length > 0) {
     const known = services.filter(stays);
     const names = (those: readonly ServiceModel[]): string => those.map(({ name }) => name).join(", ");
-    return `a rollback would downgrade ${names(unknown)}, which may have migrated its data by then: set holds_data: [${names([...known, ...unknown])}] to prevent that, or holds_data: [${names(known)}] if it is safe; ${SUGGESTION}`;
+    return `a rollback would downgrade ${names(unknown)}, which may have migrated its data by then. In the role, give the stack holds_data: [${names([...known, ...unknown])}] to prevent that, or holds_data: [${names(known)}] if it never migrates, or rollback_data: true to roll its data back too`;
   }
 
   const dumped = storage.find(({ dump }) => dump && getsImage(dump.service));

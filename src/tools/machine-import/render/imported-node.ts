@@ -71,9 +71,8 @@ export function renderImportedNode(answer: ImportedNodeAnswer, paint: Paint): st
 }
 
 export function describeCheckout(path: string): string {
-  const advice =
-    "Stop whatever pulls or deploys it before you reconcile, and keep it: deleting it deletes the data in it.";
-  return `${path} is a git checkout, whose stacks rollcall will write. ${advice}`;
+  const advice = "Turn off whatever pulls or deploys there. Keep the directory, because it holds your data.";
+  return `${path} is a git checkout, in which rollcall will write the files. ${advice}`;
 }
 
 export function describeEngineRole(role: string): string {
@@ -124,7 +123,7 @@ export function stepsFor({
   const adopt = `${formatStep({ do: "adopt", node: name })}   # another fleet manages it: the next run takes it over`;
   const hasStacks = workloads.some(({ status }) => status === "imported" || status === "shared");
   const forStacks = [
-    `git add ${hasSources ? "roster host-roles" : "-A"} && git commit -m "Import ${name}"${hasRemote ? " && git push" : ""}   # read the files first`,
+    `git add ${hasSources ? "roster host-roles" : "-A"} && git commit -m "Import ${name}"${hasRemote ? " && git push" : ""}   # after you have read the new files`,
     "rollcall reconcile   # takes over the imported projects, and restarts nothing",
   ];
 

@@ -455,7 +455,7 @@ export class FleetDesk {
         ...(!this.hasWorkflows && { byHand: { isOnMain: true } }),
       }),
       main: async () => (this.hasHistory ? main : null),
-      remote: async () => null,
+      remote: async () => (this.hasWorkflows ? null : "/srv/git/fleet"),
       firstParents: async (head, count) => {
         const commits = [...this.#history.keys(), commit].filter((id) => !this.foreign.has(id)).reverse();
         return commits.slice(commits.indexOf(head)).slice(0, count);
