@@ -12,7 +12,7 @@
   fleet: n1 n2 n3 | a
   steps:
     - do: [cutting a, reconcile]
-      answers: { exits: 1 1 4 4 1, says: failed, next: "once it answers: rollcall reconcile (reads the result from the node), or if it stays cut off: rollcall revert a, or rollcall rollout retry a" }
+      answers: { exits: 1 1 4 4 1, says: result unknown, next: "once it answers: rollcall reconcile (reads the result from the node), or if it stays cut off: rollcall revert a, or rollcall rollout retry a" }
 - name: too many failures
   fleet: n1 n2 n3 | a | safe
   steps:
