@@ -114,10 +114,14 @@ function newAssignment(role: Role, digest: string, healthWaitMs: number, retryMs
   };
 }
 
+/** Returns whether a role has a stopped stack, and starts nothing else. */
+export function isStoppedRole({ resources }: Pick<Assignment, "resources">): boolean {
+  return resources.some(isStoppedStack) && startedServices({ resources }).length === 0;
+}
+
 /** Health checks can only fail while all that their role runs is a stopped stack. */
 function withoutIdleChecks(resources: readonly DeclaredResource[]): readonly DeclaredResource[] {
-  const isIdle = resources.some(isStoppedStack) && startedServices({ resources }).length === 0;
-  return isIdle ? resources.filter(({ spec }) => !isHealthCheck(spec)) : resources;
+  return isStoppedRole({ resources }) ? resources.filter(({ spec }) => !isHealthCheck(spec)) : resources;
 }
 
 /** Returns the role units in run order: `host` first, each role after those it requires, and otherwise by name. */

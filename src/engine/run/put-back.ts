@@ -8,6 +8,7 @@ import { Availability } from "../../plan/waves/availability.ts";
 import { drainEntries, hasFailedReboot, roleOfDrainEntry } from "../../plan/waves/drain-record.ts";
 import type { RoleVersions } from "../../plan/waves/role-versions.ts";
 import { assignmentsOf } from "../../units/index.ts";
+import { isStoppedRole } from "../../units/role.ts";
 import { loadDeployedFleet } from "../deployed/deployed-fleet.ts";
 import { visitsForDeployedFleet } from "../deployed/deployed-visits.ts";
 import type { Visits } from "../visit/visits.ts";
@@ -43,7 +44,11 @@ export async function putBackNode(name: string, context: DrainContext): Promise<
       remaining.set(role, []);
       continue;
     }
-    if (!(await isHealthy(node, drained.servedRole, context))) continue;
+
+    // A stopped role stays out without holding other nodes up. Its start drains the node again, and puts it back.
+    const condition = await judgeRole(node, drained.servedRole, context);
+    if (condition === "stopped") remaining.set(role, []);
+    if (condition !== "healthy") continue;
 
     const { failed, failure, hasRun } = await runFirstThatWorks(versions, { node, drained, availability }, context);
     const isLast = !canBeCorrected(drained, availability.versions);
@@ -158,15 +163,25 @@ async function runFirstThatWorks(
 }
 
 /** A node that waits for a change is judged by the services and health checks of the version that it runs. */
-async function isHealthy(node: Node, role: string, context: DrainContext): Promise<boolean> {
+async function judgeRole(
+  node: Node,
+  role: string,
+  context: DrainContext,
+): Promise<"healthy" | "unhealthy" | "stopped"> {
   const { state, recorder, visits, run } = context;
   const marker = recorder.markerOn(node.name, unitOfOwner(role));
   const declared = assignmentsOf(node, state).find(({ name }) => name === role);
   const isWaiting = marker?.proved && marker.proved.digest !== declared?.digest;
 
-  const judge = isWaiting ? await visitsOfDeployedVersion(node.name, marker, context) : null;
+  const deployed = isWaiting ? await visitsOfDeployedVersion(node.name, marker, context) : null;
+  const judge = deployed ?? visits;
   const isExact = hasFailedReboot(recorder.observedState, node.name);
-  return (judge ?? visits).isServing(node.name, { role, marker, isExact }, run);
+  if (!(await judge.isServing(node.name, { role, marker, isExact }, run))) return "unhealthy";
+
+  const observed = judge.checks.observed(node.name, new Set([role]));
+  const isDeclaredStopped = observed?.work.roles.some((own) => own.name === role && isStoppedRole(own));
+  const isStillRunning = observed?.entries.some(({ finding }) => finding.verb === "stop");
+  return isDeclaredStopped && !isStillRunning ? "stopped" : "healthy";
 }
 
 async function visitsOfDeployedVersion(

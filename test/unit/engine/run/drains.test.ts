@@ -4,9 +4,10 @@ import { withHints } from "../../../support/with-hints.ts";
 import { desiredFleet, file, killed, World } from "./reconcile-world.ts";
 
 const NAMES = ["lb1", "lb2", "w1", "w2", "w3"];
+const COMPOSE = "services: { app: { image: app:1, restart: always } }\n";
 const DOWN = { exitCode: 1, output: "refused" };
 
-function fleet(text, more = {}, nodeKeys = {}) {
+function fleet(text, more = {}, nodeKeys = {}, stacks = []) {
   const nodes = NAMES.map((name, index) => [
     name,
     { address: `192.0.2.${index + 1}`, roles: [name.startsWith("w") ? "web" : "lb"], ...nodeKeys[name] },
@@ -16,9 +17,10 @@ function fleet(text, more = {}, nodeKeys = {}) {
     rollout: { max_unavailable: "1" },
     health: ["pg_isready"],
     drain: { on: ["role:lb"], out: "out", in: "in" },
-    resources: [file("/etc/app", text, more)],
+    resources: [...stacks, file("/etc/app", text, more)],
   };
-  return desiredFleet({ nodes: Object.fromEntries(nodes), roles: { web, lb: { resources: [] } } });
+  const files = stacks.length === 0 ? {} : { "host-roles/web/files/app/compose.yaml": COMPOSE };
+  return desiredFleet({ files, nodes: Object.fromEntries(nodes), roles: { web, lb: { resources: [] } } });
 }
 
 async function settled() {
@@ -154,4 +156,20 @@ it("a node that stays unhealthy ends its wave, even if max_unavailable allows an
   ]);
   const beforeChange = (node) => void (node === "w1" && world.node("w1").commands.set("pg_isready", DOWN));
   expect(await run({ ...state, roles }, { beforeChange })).toBe("out w1, w1");
+});
+
+it("a node whose stack is stopped stays out of the load balancer until the stack starts", async () => {
+  const withStack = (state: string, text = "one", more = {}) =>
+    fleet(text, more, {}, [{ type: "compose", name: "app", source: "app", state }]);
+  const { world, run, cells } = await settled();
+  for (const name of NAMES) world.node(name).engine.state = "running";
+  const drains = async (state) => (await run(state)).match(/(out|in) w\d/g).join(", ");
+  await run(withStack("present"));
+
+  expect(await drains(withStack("stopped"))).toBe("out w1, out w2, out w3");
+  expect(cells(withStack("stopped")).map(({ state }) => state)).toEqual(["applied", "applied", "applied"]);
+  expect(await drains(withStack("stopped", "two"))).toBe("out w1, out w2, out w3");
+  expect(await drains(withStack("present", "bad", { owner: "nosuch" }))).toBe("out w1");
+  expect(await drains(withStack("present"))).toBe("out w1, in w1, out w2, in w2, out w3, in w3");
+  expect(await drains(withStack("stopped", "bad", { owner: "nosuch" }))).toBe("out w1, in w1");
 });

@@ -31,6 +31,8 @@ import { textFiles } from "../../../support/desired/text-files.ts";
 import { givenSecrets } from "../../../support/engine/given-secrets.ts";
 
 export interface FleetText {
+  /** Further files of the repository. */
+  readonly files?: Readonly<Record<string, string>>;
   readonly fleet?: Readonly<Record<string, unknown>>;
   /** Each node's keys other than its name, keyed by name. */
   readonly nodes: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
@@ -39,8 +41,9 @@ export interface FleetText {
 }
 
 /** Builds the desired state by loading repository files, and throws if they are invalid. */
-export function desiredFleet({ fleet = {}, nodes, roles }: FleetText): DesiredState {
+export function desiredFleet({ fleet = {}, nodes, roles, files: others }: FleetText): DesiredState {
   const files: Record<string, string> = {
+    ...others,
     "roster/fleet.yaml": JSON.stringify({ version: "2", generation: "42", ...fleet }),
   };
   for (const [name, more] of Object.entries(nodes))
