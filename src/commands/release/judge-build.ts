@@ -1,7 +1,9 @@
 import { roleManifestPath } from "../../desired/layout.ts";
 import type { PlanDocument } from "../../model/document/plan-document.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
+import { hasReason, unitOfItem } from "../../observed/recorded-items.ts";
 import { needsPerson, type Objection } from "../../plan/unattended/needs-person.ts";
+import { WAITING_REASONS } from "../../resources/compose/release/stopped-stack.ts";
 import { readAdmittedWork } from "../ci/plan/admitted-work.ts";
 import { recomputePlan } from "../ci/plan/recomputed-plan.ts";
 import { type RecordedFleet, readBoard } from "../plan/read-board.ts";
@@ -135,13 +137,22 @@ function findHold({ board, observedState }: RecordedFleet, unit: string): Releas
   return isUnreviewed || isStopped ? "stopped" : null;
 }
 
+/** The board calls a stopped stack applied, although it has neither the new files nor the new image. */
+function hasWaitingEdits({ state, observedState }: RecordedFleet, unit: string): boolean {
+  return state.nodes
+    .flatMap(({ name }) => observedState.reports.get(name)?.items ?? [])
+    .filter((item) => unitOfItem(item) === unit)
+    .some((item) => WAITING_REASONS.some((reason) => hasReason(item, reason)));
+}
+
 const NO_ANSWER: readonly string[] = ["unreachable", "never-reported", "stale", "down"];
 
 /** A run's conclusion covers all roles, so it only says whether another run will continue by itself. */
 function readResult(fleet: RecordedFleet, unit: string, { isBusy, hasFailed }: EndedRun): ReleaseEnding | null {
   const row = fleet.board.units.find((candidate) => candidate.unit === unit);
   if (row === undefined || !row.enforced) return "no-nodes";
-  if (row.pending.length === 0) return row.applied.length > 0 ? "applied" : "no-nodes";
+  if (row.pending.length === 0 && row.applied.length === 0) return "no-nodes";
+  if (row.pending.length === 0) return hasWaitingEdits(fleet, unit) ? "stack-stopped" : "applied";
 
   const hold = findHold(fleet, unit);
   if (hold !== null) return hold;

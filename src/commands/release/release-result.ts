@@ -39,6 +39,11 @@ const ENDINGS = {
     "nothing, unless you want the same code with these values. In that case, start the workflow by hand (workflow_dispatch)",
   ],
   staged: ["waiting", "it is merged, and waits for a stage or for the hours of its rollout"],
+  "stack-stopped": [
+    "waiting",
+    "it is merged, but edits of a stack with state: stopped wait for its start",
+    "to deploy them, delete that key from the role",
+  ],
   opened: ["opened", "its pull request is open", REVIEW],
   ready: ["ready", "its plan needs no review"],
   merged: ["ready", "it is already merged"],

@@ -54,3 +54,8 @@ it("a dry run names the variable of a tag that Docker would refuse, and does not
     expect(text).not.toContain("without --dry-run");
   }
 });
+
+it("a release to a stopped stack waits, and is not called applied", async () => {
+  const ci = await ApplicationCi.start({ [MANIFEST]: `${SHOP}    state: stopped\n` });
+  expect((await ci.release(1)).ending).toBe("0 waiting stack-stopped");
+});
