@@ -101,6 +101,8 @@ export interface EnsuredNetwork {
   readonly subnet?: string | undefined;
   readonly internal?: boolean | undefined;
   readonly ipv6?: boolean | undefined;
+  /** `STACK/KEY`, if that stack's Compose file defines the network without `external`. */
+  readonly defined_by?: string | undefined;
 }
 
 export interface NetworkCreation {

@@ -174,11 +174,19 @@ export const composeSchema = z
     ensure_networks: z
       .record(
         z.string().regex(SERVICE_NAME, "must be the name of a network"),
-        z.strictObject({ subnet: subnet.optional(), internal: boolean.optional(), ipv6: boolean.optional() }),
+        z.strictObject({
+          subnet: subnet.optional(),
+          internal: boolean.optional(),
+          ipv6: boolean.optional(),
+          defined_by: z
+            .string()
+            .regex(/^[a-z0-9][a-z0-9_-]*\/[\w.-]+$/, "must be a stack and a key of its networks, as in edge/default")
+            .optional(),
+        }),
       )
       .optional()
       .describe(
-        "External network → `{}`, or `{ subnet, internal, ipv6 }`. It is created if it is missing, and never changed or removed.",
+        "External network → `{}`, or `{ subnet, internal, ipv6, defined_by }`. It is created if it is missing, and never changed or removed.",
       ),
     rollback_after_jobs: boolean
       .prefault("false")

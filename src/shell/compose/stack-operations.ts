@@ -81,16 +81,24 @@ export const pullImages = defineOperation<ImagePull>("pull-images", {
   runsProgram: true,
 });
 
+/** Compose refuses a network that its file defines, unless the labels name that definition. */
+function labelOptions(definedBy: string | undefined): readonly string[] {
+  if (definedBy === undefined) return [];
+
+  const [project, key] = definedBy.split("/");
+  return [`--label=com.docker.compose.project=${project}`, `--label=com.docker.compose.network=${key}`];
+}
+
 /** A network stays in a rollback, because another stack may have joined it. */
 export const createNetworks = defineOperation<NetworkCreation>("create-networks", {
   shell: ({ networks }) =>
     inTurn([
       "rc_st_await_engine",
-      ...networks.map(({ name, subnet, internal, ipv6 }) => {
+      ...networks.map(({ name, subnet, internal, ipv6, defined_by }) => {
         const options = Object.entries({ subnet, internal, ipv6 })
           .filter(([, value]) => value !== undefined)
           .map(([key, value]) => `--${key}=${value}`);
-        return `rc_st_ensure_network ${quoteWords(name, ...options)}`;
+        return `rc_st_ensure_network ${quoteWords(name, ...options, ...labelOptions(defined_by))}`;
       }),
     ]),
   functions: [...COMPOSE, networksScript],

@@ -41,14 +41,17 @@ export function findNetworkProblems(node: NodeDeclarations): readonly StackProbl
 
 /**
  * Returns the stacks that create a network, and the commands that seem to. Compose refuses a network of its project that
- * something else has created, so a stack that defines it must come first.
+ * something else has created, so a stack that defines it must come first, unless `defined_by` names it.
  */
 function findCreators(network: string, { resources, services }: NodeDeclarations): readonly PlacedResource[] {
   const defining = services.filter(({ stack }) =>
     modelOf(stack).objects.some(({ kind, name }) => kind === "network" && name === network),
   );
   const ensuring = services.filter(({ stack }) => Object.hasOwn(stack.ensure_networks ?? {}, network));
-  const stacks = defining.length > 0 ? defining : ensuring;
+  const labelling = ensuring.filter(({ stack }) =>
+    defining.some((owner) => stack.ensure_networks?.[network]?.defined_by?.startsWith(`${owner.stack.name}/`)),
+  );
+  const stacks = defining.length > 0 ? [...defining, ...labelling] : ensuring;
   return [...stacks.map(({ at }) => at), ...findCreatingCommands("network", network, resources)];
 }
 

@@ -1,9 +1,9 @@
 import type { RunContext } from "../../../engine/node/run-context.ts";
-import type { FoundNetwork } from "../../../model/node/rebuild-needs.ts";
 import type { SecretCipher } from "../../../ports/secret-cipher.ts";
 import type { ProjectReading } from "../engine/read-projects.ts";
 import type { NodeFiles } from "../projects/node-files.ts";
 import type { TrackedSource } from "../projects/proposed-stack.ts";
+import type { JoinedNetwork } from "../projects/proxy-networks.ts";
 import type { ReadProject } from "../projects/read-project.ts";
 import type { TrackedFiles } from "../projects/tracked-source.ts";
 import type { LoadedDraft } from "./import-draft.ts";
@@ -12,7 +12,7 @@ export interface ImportContext {
   readonly run: RunContext;
   readonly cipher: SecretCipher;
   readonly node: NodeFiles;
-  readonly networks: readonly FoundNetwork[];
+  readonly networks: readonly JoinedNetwork[];
   readonly checkouts: readonly string[];
   readonly sources: TrackedFiles | undefined;
   /** All projects that could be read. */

@@ -11,6 +11,7 @@ import { listVendoredPaths, vendorCommandsOf } from "../projects/own-application
 import { groupProjects, nameGroup, sharedPathsOf } from "../projects/project-groups.ts";
 import { listNames, summarizeStack } from "../projects/project-notes.ts";
 import { isObstacle, type ProjectObstacle } from "../projects/project-obstacle.ts";
+import { detachFromProxy } from "../projects/proxy-networks.ts";
 import { stackRoleWrites } from "../projects/stack-role.ts";
 import { findTrackedSource } from "../projects/tracked-source.ts";
 import { isUpdater, type ReportedWorkload } from "../reported-workloads.ts";
@@ -50,9 +51,10 @@ export async function importProjects(
     else candidates.push(candidate);
   }
 
+  const networks = given.networks.map((network) => detachFromProxy(network, candidates));
   let progress: Progress = { draft: start, loaded: before };
-  for (const group of groupProjects(candidates, given.networks)) {
-    const outcome = await importGroup(group, progress, context);
+  for (const group of groupProjects(candidates, networks)) {
+    const outcome = await importGroup(group, progress, { ...context, networks });
     progress = outcome.added ?? progress;
     outcomes.push(outcome);
   }

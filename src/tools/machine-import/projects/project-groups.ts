@@ -1,5 +1,6 @@
 import { baseName, directoryOf, isWithin } from "../../../kit/paths.ts";
 import type { FoundNetwork } from "../../../model/node/rebuild-needs.ts";
+import { hasLateProxy, type ProjectWithProcesses } from "./proxy-networks.ts";
 import type { ReadProject } from "./read-project.ts";
 import { networksNamedBy } from "./stack-needs.ts";
 
@@ -14,9 +15,10 @@ export function outerPathsOf({ sources, running }: ReadProject): readonly string
 
 /**
  * Groups the projects that read a common file, because only one role can roll that file back in all of them. The creator
- * of a network comes before the projects that join it, whose roles require its role.
+ * of a network comes before the projects that join it, whose roles require its role. Otherwise a proxy such as nginx is the
+ * last of its group, because it needs the others to start.
  */
-export function groupProjects<Reading extends Member>(
+export function groupProjects<Reading extends ProjectWithProcesses>(
   readings: readonly Reading[],
   networks: readonly FoundNetwork[],
 ): readonly (readonly Reading[])[] {
@@ -36,7 +38,8 @@ export function groupProjects<Reading extends Member>(
   const ordered = withNeededFirst(groups, (group, other) =>
     group.some((one) => other.some((creator) => joins(one, creator))),
   );
-  return ordered.map((group) => withNeededFirst(group, joins));
+  const proxiesLast = (one: Reading, other: Reading): number => Number(hasLateProxy(one)) - Number(hasLateProxy(other));
+  return ordered.map((group) => withNeededFirst(group.toSorted(proxiesLast), joins));
 }
 
 function withNeededFirst<Item>(items: readonly Item[], needs: (item: Item, other: Item) => boolean): readonly Item[] {

@@ -1,10 +1,10 @@
 import type { Role } from "../../../desired/desired-state.ts";
-import type { FoundNetwork } from "../../../model/node/rebuild-needs.ts";
 import { type ComposeSpec, modelOf } from "../../../resources/compose/compose-spec.ts";
 import { findStack } from "../../../resources/compose/find-stack.ts";
 import { composeMap } from "../../../resources/compose/project/compose-value.ts";
 import { engineName } from "../../../resources/compose/project/service-inputs.ts";
 import { isEngineResource } from "../engine-resources.ts";
+import type { JoinedNetwork } from "./proxy-networks.ts";
 import type { ReadProject } from "./read-project.ts";
 
 /** What must exist before a stack can start on a new machine. */
@@ -32,7 +32,7 @@ function externalNetworksOf(stack: ComposeSpec): readonly string[] {
 export function findStackNeeds(
   stack: ComposeSpec,
   roles: readonly Pick<Role, "name" | "mode" | "resources">[],
-  found: readonly FoundNetwork[],
+  found: readonly JoinedNetwork[],
   projects: readonly ReadProject[],
 ): StackNeeds {
   const joined = found.filter(({ name }) => externalNetworksOf(stack).includes(name));
@@ -56,7 +56,7 @@ export function findStackNeeds(
 
 /** Docker usually chooses the subnet, and would choose another on a new machine. It is stated only if a project names it. */
 function settingsOf(
-  { subnets, isInternal, hasIpv6 }: FoundNetwork,
+  { subnets, isInternal, hasIpv6, definedBy }: JoinedNetwork,
   projects: readonly ReadProject[],
 ): Readonly<Record<string, string | true>> {
   const subnet = subnets.find((candidate) => !candidate.includes(":"));
@@ -70,6 +70,7 @@ function settingsOf(
     ...(subnet !== undefined && texts.some((text) => text.includes(prefix)) && { subnet }),
     ...(isInternal && { internal: true }),
     ...(hasIpv6 && { ipv6: true }),
+    ...(definedBy !== undefined && { defined_by: definedBy }),
   };
 }
 

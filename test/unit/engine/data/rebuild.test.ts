@@ -63,6 +63,32 @@ it("one refusal lists every role that only observes and every missing owner, and
 });
 
 it.each([
+  ["edge/web", false],
+  ["other/web", true],
+  [undefined, true],
+])(
+  "a stack that ensures the network of edge with defined_by: %s is told to require edge: %s",
+  async (defined_by, warns) => {
+    const fleet = Object.assign(new ShopFleet(), {
+      storage: "a mount",
+      stack: { ensure_networks: { web: { defined_by } } },
+      others: { edge: [{ type: "compose", name: "edge", source: "edge" }] },
+    });
+    fleet.add("n1", true);
+    const service = { image: "app:1", restart: "always", networks: ["web"] };
+    merge(fleet, {
+      "host-roles/edge/files/edge/compose.yaml": () => ({
+        networks: { web: { name: "web" } },
+        services: { proxy: service },
+      }),
+      "host-roles/shop/files/shop/compose.yaml": () => ({ ...WEB, services: { app: service } }),
+    });
+    const { text } = await fleet.desk.plan();
+    expect(text.includes("network-missing"), text).toBe(warns);
+  },
+);
+
+it.each([
   ["nginx:1", ["shop", "edge"]],
   ["caddy:2", ["edge", "shop"]],
 ])("a rebuild with the proxy %s starts the stacks in the order %j", async (image, order) => {

@@ -182,6 +182,36 @@ describe("an external network", () => {
     expect([parse(after["host-roles/shop.yaml"]).requires, stack().ensure_networks]).toEqual([["traefik"], undefined]);
   });
 
+  function importBehind(program: string, definition: string, key = "") {
+    const proxy = composeFile(`networks: [sites]\nports: ["80:80"]\n${key}`).replace("app:\n", "proxy:\n");
+    return importMachine({
+      files: {
+        "compose.yaml": `${composeFile(`networks: [web]\n${key}`)}networks: { web: { external: true } }\n`,
+        "/opt/edge/compose.yaml": `${proxy}networks: { sites: { name: web, ${definition} } }\n`,
+        "/opt/common.env": "TZ=UTC\n",
+      },
+      containers: [{ service: "proxy", project: "edge" }, { service: "app" }],
+      probes: {
+        "edge-proxy-1": [`program ${program}`, `launcher ["${program}"]`, "directory /", `arguments ${program}`],
+      },
+      needs: [network("bridge", "edge")],
+    });
+  }
+
+  it.each([
+    ["nginx", "driver: bridge", undefined, { web: { defined_by: "edge/sites" } }],
+    ["nginx", "driver_opts: { com.docker.network.driver.mtu: 1400 }", ["edge"], undefined],
+    ["caddy", "driver: bridge", ["edge"], undefined],
+  ])("that %s defines with %s makes its stacks require %j", async (program, definition, requires, ensured) => {
+    const { role, stack } = await importBehind(program, definition);
+    expect([role("shop").requires, stack().ensure_networks]).toEqual([requires, ensured]);
+  });
+
+  it("of an nginx that shares a file leaves nginx the last stack of the role", async () => {
+    const { role } = await importBehind("nginx", "driver: bridge", "env_file: ../common.env");
+    expect(role("common-stacks").resources.flatMap(({ name }) => name ?? [])).toEqual(["shop", "edge"]);
+  });
+
   it("with another driver is named", async () => {
     const { document } = await importMachine({ files: { "compose.yaml": joining() }, needs: [network("macvlan")] });
     expect(document.rebuild_lacks).toEqual([{ kind: "network", name: "web", detail: "" }]);
