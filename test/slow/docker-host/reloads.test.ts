@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { isDeep, sampled } from "../../tiers.ts";
 import { sh } from "../compose/support/docker-node.ts";
@@ -41,6 +41,23 @@ describe.each(sampled(["caddy", "nginx"] as const, (name) => name === "caddy"))(
     const migrates = "cat /proc/sys/net/ipv4/tcp_migrate_req";
     expect(await sh(host.node, `docker exec edge-proxy-1 ${migrates}; ${migrates}`)).toBe("1\n0");
     await host.run(0, "check");
+  });
+
+  it("an edit on the node counts as deployed once it is merged, so releases behind the proxy go on", async () => {
+    writeFileSync(`${host.node.root}${path}`, text("kept"));
+    commitEdition("kept");
+    await host.run(0, "reconcile");
+    expect(await host.edition()).toBe("kept");
+    await sh(host.node, "sha256sum -c /var/lib/rollcall/stack-edge.shipped");
+
+    // Only nginx must be reloaded in a release.
+    if (proxy === "nginx") {
+      host.commit({ wiki: { stack: { env: { VERSION: "kept" } } } });
+      await host.run(0, "reconcile");
+      expect(await ask(host.origin, "/wiki")).toContain("kept");
+    }
+    commitEdition("second");
+    await host.run(0, "reconcile");
   });
 
   it("a wrong file is never loaded, and the result quotes the proxy", async () => {

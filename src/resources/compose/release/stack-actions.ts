@@ -37,7 +37,7 @@ import { neededStorage } from "../data/needed-storage.ts";
 import { whyNoRecordedImageFits } from "../data/replaced-images.ts";
 import { guardedStorage } from "../data/stack-data.ts";
 import { dependenciesOf, type ServiceModel } from "../project/stack-model.ts";
-import { reloadOf } from "../proxy/reloads.ts";
+import { canReload, reloadOf } from "../proxy/reloads.ts";
 import { splitAtSwitches, startsFirst, switchCheck } from "../proxy/start-first.ts";
 import { displacedService, lingeringServices } from "../proxy/switch-neighbors.ts";
 import type { StackParams } from "./compare-stack.ts";
@@ -75,7 +75,10 @@ export function stackActions(resource: Stack, finding: ResourceFinding, facts: N
 
   const networks = missingNetworks(spec, facts.stacks);
   const creatingNetworks = containers.length === 0 || networks.length === 0 ? [] : [createNetworks({ networks })];
-  const listing = isListOutdated(spec, facts) ? [listFiles(buildFileList(resource, facts))] : [];
+
+  // A kept edit is on the node already, so no write records its checksum. Without that, no release may reload the proxy.
+  const changesProxy = planned.some(({ service }) => canReload(spec, service.name));
+  const listing = changesProxy || isListOutdated(spec, facts) ? [listFiles(buildFileList(resource, facts))] : [];
 
   const unit = { name: stackServiceName(spec.name), user: null };
   const mayBePending =
