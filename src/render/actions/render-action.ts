@@ -63,15 +63,16 @@ function groupedLines<Item extends { readonly node: string }>(
 function describeNode(node: ActionNodeSummary, action: ActionName, isDryRun: boolean, paint: Paint): string {
   const { state, outcome, message, stops, drains, isDrained } = node;
   const { done } = OPERATOR_ACTIONS[action];
-  // The message of a backup names the targets that it has left out.
-  const hasExceptions = paint.isBrief === true && action === "backup" && message !== "";
-  const what = stops.length === 0 || hasExceptions ? "" : ` ${stops.join(", ")}`;
+  const what = stops.length === 0 ? "" : ` ${stops.join(", ")}`;
   if (isDryRun && !isNodeDone(node))
     return `would ${OPERATOR_ACTIONS[action].verb}${what}${drains.length === 0 ? "" : `, drained for ${drains.map(unitOfOwner).join(", ")}`}`;
 
   const out = isDrained ? "; it stays out of service until a run finds it healthy" : "";
   switch (state) {
     case "done":
+      // The message of a backup names the targets that it has left out.
+      if (paint.isBrief && action === "backup" && message !== "")
+        return `${escapeUnprintable(message)}; all other data is ${paint.green(done)}${out}`;
       return `${paint.green(done)}${what}${message === "" ? "" : `; ${escapeUnprintable(message)}`}${out}`;
     case "done-earlier":
       return `already ${done}, and not again${out}`;

@@ -44,7 +44,7 @@ function describeFailure(failures: readonly UnitOutcome[], paint: Paint): readon
 }
 
 const CODE_WORDS: Readonly<Record<string, string>> = {
-  "config-refused": " did not pass the check of its configuration",
+  "config-refused": ": its configuration was refused",
   "unit-failed": " failed",
 };
 

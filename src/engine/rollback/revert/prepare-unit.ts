@@ -1,7 +1,7 @@
 import { readDraft } from "../../../desired/draft.ts";
 import { overlayWrites } from "../../../desired/edit/overlay.ts";
 import { formatTimestamp } from "../../../kit/format-timestamp.ts";
-import { parseUnit } from "../../../model/unit.ts";
+import { parseUnit, rolloutId } from "../../../model/unit.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
 import { nameChanges } from "../../../plan/rollback/role-rollback.ts";
 import { type LoggedRollback, rollbacksByUnit } from "../../../plan/rollback/rollback-log.ts";
@@ -117,11 +117,11 @@ async function sourceOf(
 
   const release = await ports.findLastGoodRelease(observedState);
   if (release !== undefined) {
-    const { at } = release.latest;
+    const { unitDigest, at } = release.latest;
     const commit = await followLayout(ports, unit, release.latest.commit);
     return {
       commit,
-      why: `${unit} returns to its last working release, which was verified at ${formatTimestamp(at)}`,
+      why: `${unit} returns to its last working release, ${rolloutId(unit, unitDigest)}, verified ${formatTimestamp(at)}`,
       subject: backTo(unit, commit),
     };
   }

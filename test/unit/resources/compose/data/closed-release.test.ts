@@ -83,7 +83,9 @@ it("the plan says that the stack stops, what is saved and what is not, and other
   const plan = await planOf(await started({ stack: { ...stack, rollback_data: "true" }, services }), { tag: "2" });
   expect(plan).toMatch(/Containers: .* the stack stops.* by a rollback: pg; not restored: .\/cache/);
   expect(plan).toContain("If it fails, the node is rolled back");
-  expect(await planOf(await started({ stack: {} }), { tag: "2" })).toContain("rollback_data: true to roll its data back");
+  expect(await planOf(await started({ stack: {} }), { tag: "2" })).toContain(
+    "rollback_data: true to roll its data back",
+  );
 });
 
 it.each<[string, Partial<MigratingOptions>, boolean]>([
