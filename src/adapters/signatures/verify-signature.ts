@@ -92,7 +92,7 @@ function problemOf(
   return {
     kind: "problem",
     detail,
-    hint: "Let somebody sign it whom roster/allowed_signers of the main branch lists.",
+    hint: "Ask someone in main's roster/allowed_signers to sign it.",
   };
 }
 

@@ -289,7 +289,7 @@ function refuseUnsafe(
   // The first request has passed the remaining checks.
   if (isContinued) return null;
   if (leavesEverything(reviewed))
-    return { code: NOTHING_TO_ROLL_BACK, message: `nothing of ${unit} can go back: ${stays.join("; ")}` };
+    return { code: NOTHING_TO_ROLL_BACK, message: `cannot roll back ${unit}: ${stays.join("; ")}` };
   if (irreversible.length === 0 || asked.allowsIrreversible) return null;
 
   const override = commandOf({
