@@ -113,6 +113,15 @@ class JointSettlement {
       await this.#settle(part, this.#judge(part));
     if (this.ends.size > 0 && !(await this.#waitFor(listOpen()))) return false;
 
+    // A neighbor's check may pass again once the units with a failure of their own are rolled back.
+    const failures = listOpen()
+      .map((part) => ({ part, outcome: this.#judge(part) }))
+      .filter(({ outcome }) => outcome.outcome !== "converged");
+    const own = failures.filter(({ part, outcome }) => (outcome.unhealthyUnit ?? part.unit.id) === part.unit.id);
+    for (const { part, outcome } of own) await this.#settle(part, outcome);
+    const mayRecover = own.length > 0 && own.length < failures.length;
+    if (mayRecover && !(await this.#waitFor(listOpen()))) return false;
+
     const outcomes = listOpen().map((part) => ({ part, outcome: this.#judge(part) }));
     const succeeded = outcomes.filter(({ outcome }) => outcome.outcome === "converged");
     for (const { part, outcome } of outcomes) if (outcome.outcome !== "converged") await this.#settle(part, outcome);
@@ -143,7 +152,7 @@ class JointSettlement {
     return outcomeFor(unit, this.#before, this.#watched, this.#run);
   }
 
-  /** Gives these roles the wait that another's failed step has cut short. Returns false, with their results unknown, if the node does not answer. */
+  /** Gives these roles a whole wait after another's failure. Returns false, with their results unknown, if the node does not answer. */
   async #waitFor(parts: readonly JointVisitPart[]): Promise<boolean> {
     const { work, facts } = this.#before;
     const steps = parts.flatMap(({ unit }) => this.#stepsOf(unit));

@@ -141,9 +141,9 @@ describe("a first install", () => {
     expect(server.machine.files.get(`/srv/${name}`)).toBeUndefined();
   });
 
-  it("is rolled back if it breaks a neighbor", async () => {
-    const roles = { a: { keys: { health: ["test -e /ready"] } } };
-    const server = new Server(roles, ["a"]);
+  /** Installs a, whose check fails while c has a container, and merges the other roles. */
+  async function besideNeighbor(): Promise<Server> {
+    const server = new Server({ a: { keys: { health: ["test -e /ready"] } } }, ["a"]);
     server.machine.program = (_node, run) => ({
       exitCode: Number(run.includes("/ready") && server.running.includes("c")),
       output: "",
@@ -153,8 +153,42 @@ describe("a first install", () => {
     const { files } = server.desk;
     server.merge({});
     server.desk.files = { ...server.desk.files, "host-roles/a.yaml": files["host-roles/a.yaml"] };
+    return server;
+  }
+
+  it.each([
+    ["", null],
+    [", although another stack crashes", "b:1"],
+  ])("is rolled back if it breaks a neighbor%s", async (_what, crashing) => {
+    const server = await besideNeighbor();
+    if (crashing !== null) server.crash(crashing, 6000);
+
     expect((await server.reconcile(1)).text).toMatch(/role:a\s+is\s+unhealthy/);
     expect(server.running).not.toContain("c");
+  });
+
+  it.each([0, 6000])("keeps the others if a stack breaks a neighbor and crashes after %i ms", async (afterMs) => {
+    const server = await besideNeighbor();
+    server.crash("c:1", afterMs);
+
+    await server.reconcile(1);
+    expect(server.running).toEqual(["a", "b", "d"]);
+    expect(await server.applied()).toEqual(["a", "b", "d"]);
+  });
+
+  it("keeps only the stack that crashes from the next stage", async () => {
+    const server = new Server();
+    const stages = [{ name: "staging", match: ["n1"] }, { name: "production" }];
+    const production = debianNode({ name: "n2" });
+    server.desk.nodes.set("n2", production);
+    server.desk.merge({
+      "roster/fleet.yaml": JSON.stringify({ version: 2, generation: 2, stages }),
+      "roster/nodes/n2.yaml": JSON.stringify({ name: "n2", class: "server", address: "n2.example.org", roles: NAMES }),
+    });
+    server.crash("b:1", 6000);
+
+    expect((await server.reconcile(1)).visits).toBe("abcd acd");
+    expect(production.engine.containers.map(({ stack }) => stack)).toEqual(["a", "c", "d"]);
   });
 
   const boundaries = ["begin", "end", ...[5, 8, 13].map((step) => ({ step, operation: 0 }))];
