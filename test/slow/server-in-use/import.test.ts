@@ -85,7 +85,7 @@ it("the next tag rolls out, and leaves the database alone", async () => {
 it("a bad tag is rolled back, and the backup still works", async () => {
   const [node] = fleet.nodes;
   const { code, output } = await deploy("app:1.1", "app:1.2");
-  expect([code, output]).toEqual([1, expect.stringMatching(/was rolled back.*cannot load module payments/s)]);
+  expect([code, output]).toEqual([1, expect.stringMatching(/cannot load module payments.*was rolled back/s)]);
   expect(await sh(node, "curl -sS 127.0.0.1:8080")).toBe("version=1.1 greeting=hello file=uploaded rows=1");
   expect(await sh(node, BACKUP)).toBe("1");
 });
