@@ -438,8 +438,12 @@ export interface DataCapability<Resource> {
     changed: readonly DeclaredResource[],
     siblings: readonly DeclaredResource[],
   ): readonly string[];
+  /** Returns the images that may convert its data, although records do not count them as code. */
+  listUnrecordedImages?(resource: Resource): Code["parts"];
   /** Returns the queries that `describeLeftData` needs. */
   leftDataQueries(resource: Resource): readonly ProbeQuery[];
   /** Describes the undeclared data beside which its first start would be empty, as after a rename, or returns null. */
   describeLeftData(resource: Resource, facts: NodeFacts, isDeclared: (name: string) => boolean): string | null;
+  /** Describes such data for the result of a first start, if nothing shows that it is its own. */
+  describePossibleRename?(resource: Resource, facts: NodeFacts, isDeclared: (name: string) => boolean): string | null;
 }

@@ -13,6 +13,8 @@ import { isMarkedDown } from "../../plan/status/down-verdict.ts";
 import { type UnappliedUpgrade, unappliedUpgrades } from "../../plan/upgrades/unapplied-upgrades.ts";
 import { obeys } from "../../plan/waves/hold-table.ts";
 import type { SecretValues } from "../../resources/contract.ts";
+import { assignmentIn } from "../../units/assignment-in.ts";
+import { dataOf } from "../../units/node-data.ts";
 import { recordDeployedDrift } from "../deployed/audit-deployed.ts";
 import type { EarlierCommits } from "../deployed/earlier-commits.ts";
 import type { RunContext } from "../node/run-context.ts";
@@ -211,11 +213,11 @@ function outcomeOf(name: string, summary: ApplySummary): NodeOutcome {
   const saved = own.flatMap((outcome) => outcome.saved ?? []);
   if (failed === undefined) {
     const repairs = result.repairs.filter(({ node }) => node === name);
-    // On a new machine, a role says which data it lacks.
+    // On a new machine, a role says which data it lacks. A role with data may warn about it on any machine.
     const isTold = ({ message }: NodeOutcome): boolean => repairs.some((outcome) => outcome.message === message);
-    const installs = replaced.has(name)
-      ? own.filter((outcome) => !isTold(outcome) && parseUnit(outcome.unit)?.kind !== "parcel")
-      : [];
+    const installs = own
+      .filter(({ unit }) => replaced.has(name) || hasData(state, unit, name))
+      .filter((outcome) => !isTold(outcome) && parseUnit(outcome.unit)?.kind !== "parcel");
 
     // These messages already describe their own copies.
     const described = new Set([...repairs, ...installs].flatMap((outcome) => outcome.saved ?? []));
@@ -238,6 +240,11 @@ function outcomeOf(name: string, summary: ApplySummary): NodeOutcome {
   const stopped = describeStopped(stoppedOn(own.filter((outcome) => outcome !== failed)));
   const message = [cause, ...waits, stopped, others].filter(Boolean).join("; ");
   return { node: name, outcome: failed.outcome, message, ...(saved.length === 0 ? {} : { saved }) };
+}
+
+function hasData(state: DesiredState, unit: string, node: string): boolean {
+  const role = assignmentIn(state, unit, node);
+  return role !== undefined && dataOf([role]).length > 0;
 }
 
 function stoppedOn(outcomes: readonly NodeOutcome[]): readonly string[] {

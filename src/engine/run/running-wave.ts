@@ -216,15 +216,24 @@ export class RunningWave {
   }
 
   async visit(target: RolloutTarget): Promise<void> {
-    const { visits, run } = this.#context;
     const { node } = target;
     const attempt = this.#attemptWithCompanions(target);
 
     const failure = await this.#prepareAndDrain(target, attempt);
-    if (failure === null) this.recordVisit(target, attempt, await visits.apply(this.unit, target, attempt, run));
+    if (failure === null) this.recordVisit(target, attempt, await this.#apply(target, attempt));
     else this.#results.record(node, failure);
 
     await this.#drains?.finish(node, attempt.earlier, failure === null);
+  }
+
+  async #apply(target: RolloutTarget, attempt: ApplyAttemptContext): Promise<VisitResult> {
+    const { visits, run } = this.#context;
+    const warnings = this.#moves.listWarnings(target);
+    const done = await visits.apply(this.unit, target, attempt, run);
+    if (warnings.length === 0 || done.outcome.outcome !== "converged") return done;
+
+    const message = [...warnings, done.outcome.message].filter(Boolean).join("; ");
+    return { ...done, outcome: { ...done.outcome, message } };
   }
 
   #attemptWithCompanions(target: RolloutTarget): ApplyAttemptContext {
@@ -274,7 +283,7 @@ export class RunningWave {
     }
 
     const failure = await this.#prepareAndDrain(target, attempt);
-    const done = failure ?? (await visits.apply(this.unit, target, attempt, run));
+    const done = failure ?? (await this.#apply(target, attempt));
 
     // Checks that failed before this role was applied say nothing against it, so only the first role counts as failed.
     const isBlameless = done.outcome.outcome === "rolled-back" && done.isHealthFailure === true;

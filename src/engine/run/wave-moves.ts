@@ -3,6 +3,7 @@ import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import type { RecordCopy } from "../../model/node/release-record.ts";
 import type { RolloutTarget } from "../../model/observed/rollout-event.ts";
 import { parseUnit } from "../../model/unit.ts";
+import { describeUnmergedCode } from "../../plan/data/unrecorded-code.ts";
 import { isReturnAccepted } from "../../plan/record/accepted-return.ts";
 import { moveTo } from "../../plan/record/fleet-moves.ts";
 import { describeObjections, judgeMove, type Move } from "../../plan/record/judge-move.ts";
@@ -45,6 +46,20 @@ export class WaveMoves {
     const wayOut = purpose === "rollout" ? "" : "; merge a corrected release";
     const message = `nothing was changed, because this release may be older than the data: ${describeObjections(judgment)}${wayOut}`;
     return { node, outcome: "not-converged", message, cause: { kind: "below-data" } };
+  }
+
+  /** Lists the warnings about code that the judge does not count. Call it before the visit changes the node. */
+  listWarnings(target: RolloutTarget): readonly string[] {
+    const { node } = target;
+    const role = this.#roleFor(target);
+    const known = this.#context.visits.checks.observation(node);
+    if (role === undefined || this.#context.commit === null || known?.kind !== "observed") return [];
+
+    const changed = known.observed.entries
+      .filter((entry) => entry.role.name === role.name && entry.finding.verb !== "noop")
+      .map(({ resource }) => resource.spec.id);
+    const record = releaseOn(node, role.unit, this.#fleet.observedState, this.#factsOf(node));
+    return describeUnmergedCode(role, record, changed);
   }
 
   /** Call it before the node's marker is replaced. Only roles have a record. */

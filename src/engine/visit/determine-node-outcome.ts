@@ -121,8 +121,8 @@ export function determineNodeOutcome(given: AppliedStepResults): NodeOutcome {
       ...rotatedSecrets(before.entries.filter(({ item }) => !hasReason(item, WITHHELD)).map(({ item }) => item)).map(
         describeSecretChange,
       ),
-      // Only the node shows an image that was started by hand, so the plan may not have warned.
-      ...before.entries.flatMap(({ finding }) => (finding.params.loses_image ? (dataWarning(finding) ?? []) : [])),
+      // Only the node shows an image that was started by hand, or data that was left, so the plan may not have warned.
+      ...before.entries.flatMap(({ finding }) => (finding.params.warns_in_result ? (dataWarning(finding) ?? []) : [])),
       describeClaim(after),
       ran.length === 0 ? "" : describeEmptyStarts(after.work, (earlier ?? before).facts),
       describeUnwatchedScript((earlier ?? before).facts, after),

@@ -1,4 +1,5 @@
 import { abbreviateList } from "../../kit/text.ts";
+import type { ReleaseRecord } from "../../model/node/release-record.ts";
 import { resourceType } from "../../resources/index.ts";
 import type { Assignment } from "../../units/contract.ts";
 import { dataOf } from "../../units/node-data.ts";
@@ -29,5 +30,27 @@ export function describeProgramDowngrades(role: Assignment, changedIds: readonly
       resourceType(resource.spec.type).data?.listUnrecordedCode(resource, resource, changed, role.resources) ?? [];
     if (names.length === 0) return [];
     return `a rollback would downgrade ${abbreviateList(names)}, which may have migrated the data of ${set.name} by then; to prevent that, give the role rollout: { on_failure: print }`;
+  });
+}
+
+/** Warns that a merged release replaces such code of an unmerged change, and so may be older than the data. */
+export function describeUnmergedCode(
+  role: Assignment,
+  { present, writers }: ReleaseRecord,
+  changedIds: readonly string[],
+): readonly string[] {
+  if (present?.commit !== null || present.digest === role.digest) return [];
+
+  const changed = role.resources.filter(({ spec }) => changedIds.includes(spec.id));
+  return dataOf([role]).flatMap(({ resource, set }) => {
+    const { data } = resourceType(resource.spec.type);
+    const ran = writers.flatMap(({ code }) => (code?.data === set.name ? [code.parts] : []));
+    const images = (data?.listUnrecordedImages?.(resource) ?? [])
+      .filter(({ hash }) => ran.some((parts) => parts.every((part) => part.hash !== hash)))
+      .map(({ name }) => name);
+
+    const names = [...images, ...(data?.listUnrecordedCode(resource, resource, changed, role.resources) ?? [])];
+    if (names.length === 0) return [];
+    return `this release may downgrade ${abbreviateList(names)}: it replaces an unmerged change, which may have converted the data of ${set.name}; to keep that change, merge it`;
   });
 }

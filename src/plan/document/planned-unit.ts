@@ -13,13 +13,15 @@ import type { ObservedState } from "../../observed/observed-state.ts";
 import { assignmentIn } from "../../units/assignment-in.ts";
 import type { Unit } from "../../units/contract.ts";
 import { declarationOf } from "../../units/index.ts";
-import { describeProgramDowngrades } from "../data/unrecorded-code.ts";
+import { dataOf } from "../../units/node-data.ts";
+import { describeProgramDowngrades, describeUnmergedCode } from "../data/unrecorded-code.ts";
 import { describeVersion, type VerifiedVersion } from "../deployed/deployed-version.ts";
 import { attemptedWaves, reviewedNodes } from "../fleet/attempts.ts";
 import { blockerTexts } from "../fleet/blocker.ts";
 import type { Companion } from "../fleet/companions.ts";
 import { type NextUnitAction, overridesOf, type UnitPlan } from "../fleet/fleet-plan.ts";
 import { adoptionNotes } from "../keep/adoption-notes.ts";
+import { releaseOn } from "../record/release-on.ts";
 import { redirectToRevert } from "../record/return-advice.ts";
 import { returnsToPins, rollbackFields, rollbackNotes } from "../rollback/rollback-status.ts";
 import { verifiedProof } from "../stages/carried-change.ts";
@@ -196,7 +198,12 @@ function downgradeNotes(
     const node = nodes.find((name) => verifiedProof(observedState, unit, name));
     const role = node === undefined ? undefined : assignmentIn(state, unit, node);
     const changed = items.filter(({ verb }) => verb !== "noop").map(({ resource }) => resource);
-    return role === undefined ? [] : describeProgramDowngrades(role, changed);
+    const unmerged = nodes.flatMap((name) => {
+      const own = assignmentIn(state, unit, name);
+      const hasData = own !== undefined && dataOf([own]).length > 0;
+      return hasData ? describeUnmergedCode(own, releaseOn(name, unit, observedState), changed) : [];
+    });
+    return [...unmerged, ...(role === undefined ? [] : describeProgramDowngrades(role, changed))];
   });
   return [...new Set(notes)];
 }

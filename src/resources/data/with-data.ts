@@ -61,7 +61,11 @@ export function withData<R extends ResourceSpec>(
     const isDeclared = (name: string): boolean =>
       alike.some((other) => data.nameOf(other) === name && data.setOf(other) !== null);
     const left = data.describeLeftData(resource, facts, isDeclared);
-    return left === null ? finding : unsatisfiableFinding("data-would-move", left);
+    if (left !== null) return unsatisfiableFinding("data-would-move", left);
+
+    const warning = data.describePossibleRename?.(resource, facts, isDeclared) ?? null;
+    if (finding === null || warning === null) return finding;
+    return { ...finding, params: { ...finding.params, data_warning: warning, warns_in_result: true } };
   };
 
   return {

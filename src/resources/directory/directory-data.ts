@@ -1,4 +1,5 @@
 import * as z from "zod";
+import { abbreviateList } from "../../kit/text.ts";
 import { DATA_NAME, RESTORE, wasSavedEmpty } from "../../model/data/data-status.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { type ProbeQuery, probeAnswerLines } from "../../model/node/probe.ts";
@@ -83,6 +84,7 @@ export const DIRECTORY_DATA: DataCapability<Declared> = {
   isDeployed: (resource, facts) => dataStatusOf(nameOf(resource), facts).declared !== undefined,
   leftDataQueries: ({ spec }) => [{ probe: OTHER_DIRECTORIES, key: spec.path }],
   describeLeftData,
+  describePossibleRename,
   // A program with its version in its path comes with a new unit file or link, and only that restarts the unit.
   listUnrecordedCode: ({ spec }, _earlier, changed, siblings) =>
     (spec.data?.written_by ?? []).filter(
@@ -106,14 +108,38 @@ function restartsUnit({ spec }: DeclaredResource, unit: string, siblings: readon
   return watched.includes(spec.id) || spec.restarts?.some((name) => [name, `${name}.service`].includes(unit)) === true;
 }
 
-function describeLeftData({ spec }: Declared, facts: NodeFacts, isDeclared: (name: string) => boolean): string | null {
-  const { path, data } = spec;
-  if (data === undefined || fillingOf(path, facts) === "filled") return null;
+/** Lists the data that is no longer declared, while a new directory has none. */
+function listLeftDirectories(
+  path: string,
+  facts: NodeFacts,
+  isDeclared: (name: string) => boolean,
+): readonly { readonly writer: string; readonly former: string }[] {
+  if (fillingOf(path, facts) === "filled") return [];
 
-  const left = probeAnswerLines({ probe: OTHER_DIRECTORIES, key: path }, facts)
+  return probeAnswerLines({ probe: OTHER_DIRECTORIES, key: path }, facts)
     .map((line) => line.slice(0, 500).split(" "))
     .map(([writer = "", former = ""]) => ({ writer, former }))
-    .filter(({ writer, former }) => data.written_by.includes(writer) && !isDeclared(`directory:${former}`));
+    .filter(({ former }) => !isDeclared(`directory:${former}`));
+}
+
+/** A directory that is renamed together with its writer looks like that of an unrelated service, so it is not refused. */
+function describePossibleRename(
+  { spec }: Declared,
+  facts: NodeFacts,
+  isDeclared: (name: string) => boolean,
+): string | null {
+  const left = listLeftDirectories(spec.path, facts, isDeclared)
+    .map(({ former }) => former)
+    .filter((former) => !spec.data?.start_empty?.includes(former));
+  if (left.length === 0) return null;
+  return `${spec.path} starts empty, and the data in ${abbreviateList([...new Set(left)])} is no longer declared; if this is a rename, stop the service and copy the data`;
+}
+
+function describeLeftData({ spec }: Declared, facts: NodeFacts, isDeclared: (name: string) => boolean): string | null {
+  const { path, data } = spec;
+  if (data === undefined) return null;
+
+  const left = listLeftDirectories(path, facts, isDeclared).filter(({ writer }) => data.written_by.includes(writer));
   const first = left.find(({ former }) => !data.start_empty?.includes(former));
   if (first === undefined) return null;
 

@@ -18,6 +18,7 @@ function release(
     image: `${REGISTRY}/app:${tag}`,
     init: true,
     restart: "always",
+    healthcheck: { test: "true", interval: "1s" },
     command: ["sleep", "6000"],
     volumes: [`./${mount}:/data`],
   };
@@ -64,6 +65,17 @@ it("it outlasts a new name, and a failure of the release that declares it", asyn
   expect(await release(1, { tag: "2.0", keys: { health: ["test -e /etc/missing"] } })).toContain("started by hand");
   expect(await served()).toBe("2.0 note");
   await release(0, { tag: "2.0" });
+});
+
+it("with rollback_data, the release that follows such an image saves the data first", async () => {
+  await release(0, { tag: "2.0" });
+  await data.registry.pushApp("3.0");
+  await onNode("cd /srv/notes; sed -i s/app:2.0/app:3.0/ compose.yaml; docker compose up -d");
+  const before = await data.snapshotFiles("n1");
+
+  expect(await release(0, { tag: "3.0", stack: { rollback_data: true } })).toContain("gets a backup first");
+  expect((await data.snapshotFiles("n1")).filter((id) => !before.includes(id))).toHaveLength(1);
+  expect(await served()).toBe("3.0 note");
 });
 
 it("a snapshot of the former repository is refused with both addresses", async () => {

@@ -28,11 +28,23 @@ export function listUnrecordedChanges(spec: ComposeSpec, earlier: ComposeSpec): 
   if (spec.state !== "present" || earlier.state !== "present") return [];
 
   return modelOf(spec).services.flatMap((service) => {
-    const { kind, isRecorded } = dataPolicyOf(spec, service);
     const former = selectFormerServices(spec, service, modelOf(earlier).services);
     const isChanged = former.some(({ image }) => image !== service.image);
-    return isChanged && kind === "undeclared" && !isRecorded ? [service.name] : [];
+    return isChanged && isUnrecorded(spec, service) ? [service.name] : [];
   });
+}
+
+export function listUnrecordedImages(spec: ComposeSpec): Code["parts"] {
+  if (spec.state !== "present") return [];
+
+  return modelOf(spec)
+    .services.filter((service) => isUnrecorded(spec, service))
+    .map(({ name, image }) => codePart("other-image", name, image));
+}
+
+function isUnrecorded(spec: ComposeSpec, service: ServiceModel): boolean {
+  const { kind, isRecorded } = dataPolicyOf(spec, service);
+  return kind === "undeclared" && !isRecorded;
 }
 
 /** Judges the change from one declaration of a stack to a later one, without knowing the node. */

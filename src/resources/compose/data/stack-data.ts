@@ -11,7 +11,7 @@ import { declaredFilesIn } from "../../data/declared-files.ts";
 import { dataStatuses, dataStatusOf, hasRecordOf } from "../../data/node-records.ts";
 import { type ComposeSpec, modelOf, stackServiceName } from "../compose-spec.ts";
 import { type ContainerCommand, dependenciesOf, type Mount, type ServiceModel } from "../project/stack-model.ts";
-import { listUnrecordedChanges } from "./irreversible-release.ts";
+import { listUnrecordedChanges, listUnrecordedImages } from "./irreversible-release.ts";
 import { describeLeftData, leftDataQueries } from "./left-data.ts";
 import { isAnonymousVolume, isSystemPath } from "./moved-data.ts";
 
@@ -73,6 +73,7 @@ export const STACK_DATA: DataCapability<Stack> = {
     const isComplete = services.every(({ name }) => containers.some(({ service }) => service === name));
     return isComplete ? false : null;
   },
+  listUnrecordedImages: ({ spec }) => listUnrecordedImages(spec),
   listUnrecordedCode: ({ spec }, earlier) => listUnrecordedChanges(spec, earlier.spec),
   leftDataQueries: ({ spec }) => leftDataQueries(spec),
   describeLeftData: ({ spec }, facts, isDeclared) => describeLeftData(spec, facts, isDeclared),

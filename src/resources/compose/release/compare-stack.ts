@@ -23,7 +23,7 @@ import { describeDowngradeRisk, describeIgnoredPassword } from "../data/data-ser
 import { formerServicesOnNode } from "../data/former-services.ts";
 import { describeMovedData } from "../data/moved-data.ts";
 import { describeLostStorage, isStorageLost, type NeededStorage, neededStorage } from "../data/needed-storage.ts";
-import { describeReplacedImage, keepsReplacedImage } from "../data/replaced-images.ts";
+import { describeReplacedImage, keepsReplacedImage, whyNoRecordedImageFits } from "../data/replaced-images.ts";
 import { findRestoreThatHolds, withRestore } from "../data/stack-data.ts";
 import { isStoppedStack } from "../find-stack.ts";
 import { describeReportedProxy, type Surroundings } from "../proxy/callers.ts";
@@ -51,6 +51,8 @@ export interface StackParams {
   readonly untouched: readonly string[];
   /** Set if the stack stops, its data is saved, and it starts closed. */
   readonly closed?: true;
+  /** Set if a release with `rollback_data` has no image to return to, so that it only takes a backup. */
+  readonly backs_up?: true;
   /** Set if an earlier resource may install or configure the engine, so that nothing can be pulled before it. */
   readonly awaits_engine?: true;
   /** Set if only the node's Compose can tell which services change, once the new files are in place. */
@@ -235,9 +237,16 @@ function decideAboutData(
   const [downgraded] = listDowngrades(spec, stack, planned);
   if (downgraded !== undefined) {
     const text = `${downgraded.service} loses an image that was started by hand, and that may have converted the data; to keep it, declare it`;
-    return { containers, params: { data_warning: text, loses_image: true } };
+    return { containers, params: { data_warning: text, warns_in_result: true } };
   }
   if (returning) return { containers, params: {} };
+
+  const returnsWithData = modelOf(spec).services.some((one) => dataPolicyOf(spec, one).kind === "returns-with-data");
+  const whyOpen = returnsWithData ? whyNoRecordedImageFits(spec, planned, stack) : null;
+  if (whyOpen !== null) {
+    const text = `${stackServiceName(spec.name)} gets a backup first, but no closed start and no rollback, because it ${whyOpen}`;
+    return { containers, params: { data_warning: text, warns_in_result: true, backs_up: true } };
+  }
 
   const warning =
     describeDowngradeRisk(spec, planned, stack) ??

@@ -9,7 +9,7 @@ import type {
   StackChange,
   SwitchCheck,
 } from "../../../model/node/stack-change.ts";
-import { RESTORES_DATA, TRANSFER_MS } from "../../../shell/backup/backup-operations.ts";
+import { RESTORES_DATA, runBackupCommand, TRANSFER_MS } from "../../../shell/backup/backup-operations.ts";
 import { closeStack, tryStack } from "../../../shell/compose/data/closed-release.ts";
 import { refuseImageVolumes } from "../../../shell/compose/data/image-volumes.ts";
 import { restoreStackData } from "../../../shell/compose/data/restore-data.ts";
@@ -131,7 +131,7 @@ function planPreparations(
   facts: NodeFacts,
 ): readonly Action[] {
   const { spec } = resource;
-  const { containers, closed, awaits_engine, awaits_files } = paramsOf(finding);
+  const { containers, closed, backs_up, awaits_engine, awaits_files } = paramsOf(finding);
   const onNode = stackOnNode(spec.name, facts);
   const created = planned.filter(({ change }) => isCreating(change));
   const readsFiles = created.length > 0 || finding.reasons.includes("unverified") || awaits_files;
@@ -163,8 +163,15 @@ function planPreparations(
   const check = planSwitchCheck(spec, containers, planned, facts);
   if (check.services.length > 0 || check.reloads.length > 0) add("check", checkSwitches(check));
 
+  if (backs_up) actions.push(planBackup(spec));
   if (onNode.wasStopped) add("resume", resumeStack(planStop(spec)), false);
   return actions;
+}
+
+/** As a preparation, it saves the data before the node records the new code, and its failure changes nothing. */
+function planBackup({ name }: ComposeSpec): Action {
+  const operations = [runBackupCommand({ command: "save", names: [stackServiceName(name)] })];
+  return { name: "save", operations, timeoutMs: TRANSFER_MS, undo: [], isPreparation: true, outlastsFiles: true };
 }
 
 function planSwitchCheck(

@@ -139,3 +139,48 @@ it.each([
     ]);
   },
 );
+
+it("with rollback_data, the release after an upgrade by hand takes one backup first, and says that it is not closed", async () => {
+  const { desk, release, container } = await started({ volumes, stack: { rollback_data: true } });
+  container().imageId = simulatedImageId("app:2");
+  const node = Object.assign(desk.nodes.get("n1"), { journal: [] });
+  expect(flat(await release(3))).toContain("gets a backup first, but no closed start");
+
+  const names = node.journal.map(({ operation }) => operation.name);
+  expect(names.filter((name) => /backup|change-stack/.test(name))).toEqual(["run-backup-command", "change-stack"]);
+});
+
+it.each([
+  ["an image beside PostgreSQL", "postgres:17", ["app:1", "app:2"], true],
+  ["an image under another name", "postgres:17", [/"app"(.*)app:1/, '"web"$1app:2'], true],
+  ["a setting beside PostgreSQL", "postgres:17", ["always", "unless-stopped"], false],
+  ["an image beside Redis", "redis:8", ["app:1", "app:2"], false],
+])("main replaces %s that was not merged, and names any data at risk", async (_, neighbor, edit, warns) => {
+  const { desk, tag } = await started({ neighbor });
+  const path = "host-roles/shop/files/shop/compose.yaml";
+  await desk.applyUnmerged({ ...desk.files, [path]: desk.files[path].replace(...edit) });
+
+  for (const answer of [await desk.plan(), await desk.clone().apply(), await desk.reconcile()]) {
+    const hasWarning = /may downgrade app: .* the data of compose:shop/.test(flat(answer));
+    expect([answer.exit, hasWarning], answer.text).toEqual([0, warns]);
+  }
+  expect(tag()).toBe(1);
+});
+
+it("main replaces a writer's unmerged program, and names its data", async () => {
+  const forge = [
+    { type: "directory", path: "/var/lib/forge", data: { written_by: ["forge.service"] } },
+    { type: "file", path: "/etc/forge", mode: "0755", content: "merged", restarts: ["forge.service"] },
+    { type: "file", path: "/etc/systemd/system/forge.service", content: "[Service]\nExecStart=/etc/forge\n" },
+    { type: "systemd_unit", name: "forge.service", state: "started" },
+  ];
+  const fleet = Object.assign(new ShopFleet(), { others: { forge } });
+  const { desk } = fleet;
+  fleet.add("n1", false);
+  fleet.merge();
+  await desk.reconcile();
+
+  const path = "host-roles/forge.yaml";
+  await desk.applyUnmerged({ ...desk.files, [path]: desk.files[path].replace("merged", "hotfix") });
+  expect(flat(await desk.reconcile())).toContain("converted the data of directory:/var/lib/forge");
+});

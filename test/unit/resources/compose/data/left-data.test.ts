@@ -1,4 +1,5 @@
 import { expect, it, vi } from "vitest";
+import { OTHER_DIRECTORIES } from "../../../../../src/shell/backup/backup-queries.ts";
 import { LEFT_DATA } from "../../../../../src/shell/compose/data/left-data.ts";
 import { MigratingFleet } from "../../../../invariants/data-days/migrating-fleet.ts";
 import { ShopFleet } from "../../../../invariants/data-days/shop-fleet.ts";
@@ -65,4 +66,23 @@ it.each([
   const fleet = new MigratingFleet();
   fleet.merge({ services: { app: { image } } });
   expect(await fleet.desk.reconcile().finally(() => probe.mockRestore())).toMatchObject({ exit });
+});
+
+it.each([
+  ["is refused if it has the same writer", { written_by: ["notes.service"] }, [1, true]],
+  ["names that data if it has another writer", { written_by: ["memos.service"] }, [0, true]],
+  [
+    "says nothing if it may start empty",
+    { written_by: ["memos.service"], start_empty: ["/var/lib/notes"] },
+    [0, false],
+  ],
+])("a new directory beside data that is no longer declared %s", async (_, data, expected) => {
+  const probe = vi.spyOn(OTHER_DIRECTORIES, "simulate").mockReturnValue(["notes.service /var/lib/notes"]);
+  const memos = [{ type: "directory", path: "/var/lib/memos", data }];
+  const fleet = Object.assign(new ShopFleet(), { others: { memos } });
+  fleet.add("n1", false);
+  fleet.merge();
+
+  const { exit, text } = await fleet.desk.reconcile().finally(() => probe.mockRestore());
+  expect([exit, text.includes("/var/lib/notes")], text).toEqual(expected);
 });
