@@ -148,6 +148,7 @@ describe("gitRepository.status", () => {
       merged: false,
       behind: null,
       unpushed: false,
+      byHand: { isOnMain: false },
     });
     const first = fleet.commit();
     expect(await repository.status()).toEqual({
@@ -159,11 +160,13 @@ describe("gitRepository.status", () => {
       merged: true,
       behind: null,
       unpushed: false,
+      byHand: { isOnMain: true },
     });
     fleet.git("switch", "--quiet", "--create", "work");
     expect((await repository.status()).merged).toBe(true);
     const second = fleet.commit({ "roster/fleet.yaml": "b" });
     expect(await repository.status()).toMatchObject({ head: second, mainBranch: "main", merged: false });
+    expect((await repository.status()).byHand).toEqual({ isOnMain: false });
     fleet.git("switch", "--quiet", "--detach", first);
     expect(await repository.status()).toMatchObject({ head: first, merged: true });
   });
