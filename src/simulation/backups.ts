@@ -227,8 +227,9 @@ export function readRepository(node: MemoryNode, key: string): readonly string[]
   const ids = [sha256Hex(name), ...releasesOf(node, name).map((line) => line.slice(0, 64))];
   const closed = textOf(node, dataFilePath(name, "request"))?.includes(IS_CLOSED) ? [requestOf(node, name)] : [];
   const restored = /^snapshot (.*)/m.exec(textOf(node, dataFilePath(name, "finished")) ?? "")?.slice(1) ?? [];
+  const timeAndSize = node.values.get("snapshot-time-and-size") ?? "0 0";
   const snapshots = [...new Set([...ids, ...closed, ...restored])].map(
-    (id) => `snapshot ${id} 1-00000000 1 complete 0 0`,
+    (id) => `snapshot ${id} 1-00000000 1 complete ${timeAndSize}`,
   );
   const replaced = textOf(node, dataFilePath(name, "replaced"))?.trim();
   if (replaced !== undefined) snapshots.push(`snapshot ${replaced} 1-00000000 1 replaced 0 0`);

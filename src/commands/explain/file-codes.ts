@@ -97,8 +97,9 @@ export const FILE_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "stray-file": "rollcall does not read this file. Rename it, or move it out of the directory.",
   "backup-needs-data":
     "The role with the backup, or one that it requires or follows, holds data. A restore needs those roles first, so move the data to another.",
-  "backed-up":
-    "The change adds storage to the backups, or starts a first backup. Services that write data stall for a moment.",
+  "backed-up": "The change adds storage to the backups. Services that write data stall for a moment in each backup.",
+  "first-backup":
+    "The node gets a new repository, and takes a backup about ten minutes later. Services that write data stall for a moment.",
   "not-backed-up": "No backup covers this storage, or its last backup or drill has failed. The board says which.",
   "untracked-bit": "Only an executable bit changed. Add executable_bits: tracked to roster/fleet.yaml to release it.",
   "too-deep": "Lists and maps are nested too deeply.",

@@ -39,6 +39,8 @@ const stackSchema = z.strictObject({
   read_at: moment.nullable(),
   /** One entry for each container, except those of jobs. */
   services: z.array(z.strictObject({ service: label, image: storedMessage, running: z.boolean() })),
+  /** Present if the role declares the stack as stopped or absent. */
+  declared_down: z.literal(true).optional(),
 });
 export type BoardStack = z.output<typeof stackSchema>;
 

@@ -60,6 +60,8 @@ export const DECISION_CODES = [
   "not-backed-up",
   /** A node's backup will have further storage, whose writers it stalls. */
   "backed-up",
+  /** A node gets a new repository, and takes its first backup there soon. */
+  "first-backup",
   /** A resource cannot be applied as declared. */
   "obstacle",
   /** A rollout is stopped until an operator sends a signal. */

@@ -79,7 +79,7 @@ function announceFirstBackup(
 
   const left = former === null ? "" : `; the earlier snapshots stay in ${former}, which a restore no longer reads`;
   const text = `a first backup starts about ten minutes later, and stalls the services that write data for a moment${left}`;
-  return [{ code: "backed-up", unit, subject: address, nodes: [node.name], text }];
+  return [{ code: "first-backup", unit, subject: address, nodes: [node.name], text }];
 }
 
 function describeOtherStorage(former: DataSet, set: DataSet): readonly Statement[] {

@@ -76,7 +76,7 @@ function findAbandonedStacks({ unit, node, items }: Visit, source: Source): read
       return {
         code: "stack-stays",
         message: `compose:${name} ${describeUndeclaredStack(ports.map(({ published }) => published))}`,
-        hint: `To end it, first ${adviseOnUndeclaredStack(name, stack?.directory ?? `/srv/${name}`)}.`,
+        hint: `To end it, ${adviseOnUndeclaredStack(name, stack?.directory ?? `/srv/${name}`)}.`,
       };
     });
 }

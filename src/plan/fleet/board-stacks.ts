@@ -33,15 +33,15 @@ export function withStacks(board: Board, state: DesiredState, readings: Readonly
 }
 
 function listStacks(role: Assignment, node: string, reading: StackReading | undefined): readonly BoardStack[] {
-  const stacks = declaredServices(role)
-    .map(({ stack }) => stack)
-    .filter((stack) => stack !== undefined);
-  return stacks.map(({ name, services: declared }) => {
+  return declaredServices(role).flatMap(({ stack: declaredStack, isStarted }) => {
+    if (declaredStack === undefined) return [];
+
+    const { name, services: declared } = declaredStack;
     const positionOf = (service: string): number => declared.findIndex((own) => own.name === service);
     const services = (reading?.services ?? [])
       .filter(({ stack, service }) => stack === name && !declared[positionOf(service)]?.isJob)
       .sort((a, b) => positionOf(a.service) - positionOf(b.service))
       .map(({ service, image, running }) => ({ service, image, running }));
-    return { node, name, read_at: reading?.read_at ?? null, services };
+    return { node, name, read_at: reading?.read_at ?? null, services, ...(!isStarted && { declared_down: true }) };
   });
 }

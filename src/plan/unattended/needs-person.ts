@@ -24,7 +24,13 @@ export interface UnreadChange {
   readonly admitted?: readonly PlanDocument[];
 }
 
-const STORAGE_DECISIONS: readonly DecisionCode[] = ["other-storage", "data-missing", "not-backed-up", "backed-up"];
+const STORAGE_DECISIONS: readonly DecisionCode[] = [
+  "other-storage",
+  "data-missing",
+  "not-backed-up",
+  "backed-up",
+  "first-backup",
+];
 
 /** Lists the reasons why a change must not reach the nodes before a person has read its plan. */
 export function needsPerson(

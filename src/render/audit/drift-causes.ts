@@ -63,7 +63,8 @@ export function driftCauses(findings: readonly NodeFinding[], adviceOn: NodeAdvi
           finding.cause !== undefined && reasonList(item).includes("crash-loop") && steps[0]?.do === "check";
         const advice = needsLog ? [recommendCommand("logs", unit, node)] : steps;
         const effect = describeEffect(
-          isRepair(advice) && isEdit(finding),
+          advice,
+          isEdit(finding),
           followers.filter((other) => follows(other, finding)),
         );
         return {
@@ -112,13 +113,15 @@ function isEdit({ item }: NodeFinding): boolean {
   return reasonList(item).some((reason) => reason === "content" || reason === "vars");
 }
 
-function describeEffect(overwrites: boolean, followers: readonly NodeFinding[]): Phrase {
+function describeEffect(advice: Advice, isEdited: boolean, followers: readonly NodeFinding[]): Phrase {
+  const overwrites = isEdited && isRepair(advice);
   const restarted = followers.filter(({ item }) => reasonList(item).includes("restart-due"));
   const effects = [
     ...(overwrites ? [phrase`overwrites the edit`] : []),
     ...(restarted.length === 0 ? [] : [phrase`restarts ${list(restarted.map(({ item }) => nameResource(item)))}`]),
   ];
-  return effects.length === 0 ? [] : phrase`; a repair ${joinPhrases(effects, " and ")}`;
+  const actor = advice[0]?.do === "reconcile" ? "the next reconcile" : "a repair";
+  return effects.length === 0 ? [] : phrase`; ${actor} ${joinPhrases(effects, " and ")}`;
 }
 
 /** Describes each unhealthy unit once for each change that preceded it, newest first, and once for its other nodes. */

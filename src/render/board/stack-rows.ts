@@ -41,12 +41,15 @@ export function stackRows({ stacks = [], backups = [], without_backup = [] }: Bo
   }));
 }
 
-function describeImages({ read_at, services }: BoardStack): string {
+function describeImages({ read_at, services, declared_down }: BoardStack): string {
   if (read_at === null) return "unknown until the next audit";
+  if (services.length === 0) return declared_down ? "none, as declared" : "no containers";
+
+  const down = declared_down ? " (stopped, as declared)" : " (not running)";
   const described = services.map(
-    ({ service, image, running }) => `${service} ${formatImageTag(image)}${running ? "" : " (not running)"}`,
+    ({ service, image, running }) => `${service} ${formatImageTag(image)}${running ? "" : down}`,
   );
-  return [...new Set(described)].join(", ") || "no containers";
+  return [...new Set(described)].join(", ");
 }
 
 function qualifyBackup({ state, failure, overdue, backed_up_at }: NonNullable<BoardUnit["backups"]>[number]): string {

@@ -110,11 +110,15 @@ function openLines(
   next: Advice,
   paint: Paint,
 ): readonly string[] {
+  // Among the commands of several units, a missing one would suggest that the last line covers them all.
+  const hasOtherAdvice = units.some(({ advice }) => advice.length > 0 && !isSameAdvice(advice, next));
+
   const described = units.flatMap((view) => {
     const { unit, standing, applied, targets, advice, packageLists = [] } = view;
     const printed = failed.filter((own) => own.unit === unit).map((own) => `${own.node} ${outcomeWords(own)}`);
     const detail = standing === "silent" && printed.length > 0 ? "" : withoutPrinted(view.detail, printed);
-    const steps = isSameAdvice(advice, next) ? [] : alternativeLines(advice, paint, `for ${shortUnitName(unit)}`);
+    const isSaidLast = isSameAdvice(advice, next) && !(hasOtherAdvice && standing === "staged");
+    const steps = isSaidLast ? [] : alternativeLines(advice, paint, `for ${shortUnitName(unit)}`);
     if (printed.length > 0 && targets === 1 && detail === "" && steps.length === 0) return [];
 
     const status = statusColour(standing, paint)(labelStatus(view));

@@ -37,10 +37,16 @@ function describeFailure(failures: readonly UnitOutcome[], paint: Paint): readon
   return [
     `${mark} ${paint.bold(units)} on ${nodes}${cause === "" ? "" : `: ${escapeUnprintable(cause)}`}`,
     ...log.map((line) => `  ${paint.dim(QUOTATION_BAR)} ${escapeUnprintable(line)}`),
-    `  ${escapeUnprintable(describeOutcome(nodes, first.outcome, rest))}`,
+    `  ${escapeUnprintable(describeEnd(nodes, first.outcome, rest))}`,
     ...describeSaved(saved).map((text) => `  ${escapeUnprintable(text)}`),
     ...(logs === null ? [] : [`  ${paint.dim(`Its logs: ${escapeUnprintable(logs)}`)}`]),
   ];
+}
+
+/** The heading has said that the change failed. Below a cause such as a crash, the reader asks whether that lasts. */
+function describeEnd(nodes: string, outcome: NodeOutcome["outcome"], message: string): string {
+  if (outcome !== "rolled-back" || message !== "") return describeOutcome(nodes, outcome, message);
+  return `The change was rolled back, which left ${nodes} as healthy as before [${outcome}]`;
 }
 
 const CODE_WORDS: Readonly<Record<string, string>> = {

@@ -18,5 +18,5 @@ export function describeUndeclaredStack(ports: readonly string[]): string {
 
 export function adviseOnUndeclaredStack(name: string, directory: string): string {
   const entry = `{ type: compose, name: ${name}, path: ${JSON.stringify(directory)}, state: absent }`;
-  return `declare it again with state: stopped, or remove its containers by giving a role ${entry}; its data stays in both cases`;
+  return `declare it again with state: stopped, or add ${entry} to the resources of a role, which removes its containers; its data stays in both cases`;
 }

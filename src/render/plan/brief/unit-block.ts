@@ -80,7 +80,10 @@ export function dangerLine({ label, text }: Danger, paint: Paint): string {
 
 function summarize(unit: PlannedUnit, verb: string | undefined): string {
   if (affectedNodes(unit).length === 0) return escapeUnprintable(`not applied now (${describeNextAction(unit)})`);
-  if (unit.groups.length === 0 && unit.repairs === undefined) return verb ?? "verified again; no change is expected";
+
+  const isUnchanged = unit.groups.length === 0 && unit.repairs === undefined;
+  const expectation = unit.rechecked === undefined ? "; no change is expected" : "";
+  if (isUnchanged) return verb ?? `will be checked again${expectation}`;
   return verb ?? (unit.next.because === "heal" ? "repairs drift" : "");
 }
 

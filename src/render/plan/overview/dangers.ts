@@ -106,6 +106,7 @@ const LABELS: Readonly<Record<DecisionCode, string>> = {
   "data-missing": "Data missing",
   "not-backed-up": "Not backed up",
   "backed-up": "Backed up",
+  "first-backup": "New repository",
   overwrites: "Overwrites manual changes",
   "last-healthy": "Last healthy node",
   "second-canary-missing": "No second canary",
@@ -131,12 +132,13 @@ function decisionLine(decision: PlanDecision, item: PlannedItem | undefined): Li
       return { ...line, subject: phrase`${name}${extent}`, why: item === undefined ? text : whyRemoved(item) };
     }
     case "overwrites":
-      return { ...line, subject: name, why: "changed on the node since the last run; the manual change is lost" };
+      return { ...line, subject: name, why: "changed on the node since the last run; the manual change will be lost" };
     case "escape":
     case "other-storage":
     case "data-missing":
     case "not-backed-up":
     case "backed-up":
+    case "first-backup":
       return { ...line, subject: code(subject) };
     case "node-leaves":
       return { ...line, nodes: [] };

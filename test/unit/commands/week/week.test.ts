@@ -62,6 +62,7 @@ async function changeStacks(fleet: ImportedFleet): Promise<void> {
 async function endStacks(fleet: ImportedFleet): Promise<void> {
   fleet.merge("A stop", ["tiny1"], { "host-roles/tiny1.yaml": ["    name: tiny1\n", "$&    state: stopped\n"] });
   await fleet.deploy();
+  await fleet.show("board", fleet.desk.board());
   fleet.merge("A removal", ["tiny1"], { "host-roles/tiny1.yaml": ["stopped", "absent"] });
   await fleet.deploy();
   fleet.merge("A role that leaves its nodes", [], { "roster/nodes/": [", mail", ""] });
@@ -102,6 +103,7 @@ async function loseServer(fleet: ImportedFleet): Promise<void> {
   const machine = debianNode({ name: "replacement" });
   machine.nowMs = desk.nodes.get("n1").nowMs;
   machine.engine.state = "running";
+  machine.values.set("snapshot-time-and-size", `${Math.floor(machine.nowMs / 1000)} 52000000`);
   for (const [key, value] of desk.nodes.get("n1").engine.configurations) machine.engine.configurations.set(key, value);
   desk.nodes.set("n1", machine);
   await fleet.show("restore n1", desk.restore("n1"));
