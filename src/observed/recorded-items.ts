@@ -127,12 +127,13 @@ const NEWLY_DETECTED: ReadonlySet<unknown> = new Set([
 ]);
 
 /**
- * Returns whether drift must wait for a commit or an explicit apply because only newer builds detect it. Upgrading
- * rollcall alone must never change a node, even with `drift.heal`.
+ * Returns whether drift must wait for a commit or an explicit apply, even with `drift.heal`. Upgrading rollcall alone
+ * must never change a node, and no older program may start on converted data unasked.
  */
 export function needsExplicitApply(items: readonly RecordedItem[]): boolean {
   return items.some(
     ({ action_to_apply: { params } }) =>
-      Array.isArray(params?.reasons) && params.reasons.some((reason) => NEWLY_DETECTED.has(reason)),
+      params?.replaces_program === true ||
+      (Array.isArray(params?.reasons) && params.reasons.some((reason) => NEWLY_DETECTED.has(reason))),
   );
 }

@@ -4,7 +4,7 @@ import { abbreviateList } from "../../kit/text.ts";
 import { type Advice, formatCommand } from "../../model/next-step.ts";
 import type { DriftItem } from "../../model/node/drift-item.ts";
 import { OUTCOMES } from "../../model/node/node-outcome.ts";
-import { plannedContainers, withInterruption } from "../../model/node/planned-container.ts";
+import { nodeDataWarning, plannedContainers, withInterruption } from "../../model/node/planned-container.ts";
 import { itemName } from "../../model/node/resource-name.ts";
 import type { RollbackPin } from "../../model/observed/rollback-events.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
@@ -21,6 +21,7 @@ import {
   type RolledBackRole,
   renderRollback,
 } from "../../render/run/render-rollback.ts";
+import { reasonList } from "../../render/text/reason-list.ts";
 import { serviceInterruptionOf } from "../../resources/due-restart.ts";
 import { rollbackJson } from "../json/rollbacks.ts";
 import { type CommandResult, EXIT } from "../result.ts";
@@ -105,7 +106,7 @@ function summarizeRole(
   const nodes = [...rollback.pins].flatMap(([node, { from, to }]) => {
     if (from === null || !targets.has(node)) return [];
     const own = items.filter((item) => item.host === node && unitOfItem(item) === unit.id);
-    const changes = own.flatMap(describeChanges);
+    const changes = [...own.flatMap(describeChanges), ...(preview === null ? [] : own.flatMap(describeRisk))];
     return { node, from, to, changes: [...new Set(changes)], ...stateOf(node, plan, ran) };
   });
 
@@ -140,6 +141,15 @@ function describeChanges(item: DriftItem): readonly string[] {
 
   const reasons = Array.isArray(params.reasons) ? params.reasons.map(String) : [];
   return [`${serviceInterruptionOf({ verb, params, reasons }) ?? verb} ${itemName(item)}`];
+}
+
+/** A dry run assumes that each visit succeeds, so it has no outcome that would say this. */
+function describeRisk(item: DriftItem): readonly string[] {
+  const isObstacle = item.severity === "error" && item.action_to_apply.verb === "noop";
+  if (isObstacle) return [`${itemName(item)} is in the way: ${reasonList(item).join(", ")}`];
+
+  const warning = nodeDataWarning(item.action_to_apply);
+  return warning === null ? [] : [warning];
 }
 
 const NOT_READ = `returned in an earlier run, and was not read again; ${formatCommand("audit")} reads it`;

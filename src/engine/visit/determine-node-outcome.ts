@@ -6,7 +6,7 @@ import { NO_HEALTH_DATA, type StepResult } from "../../model/node/node-facts.ts"
 import { type Step, stepName } from "../../model/node/node-operation.ts";
 import type { NodeOutcome, OutcomeCode } from "../../model/node/node-outcome.ts";
 import { unitKey } from "../../model/node/node-query.ts";
-import { dataWarning } from "../../model/node/planned-container.ts";
+import { nodeDataWarning } from "../../model/node/planned-container.ts";
 import type { ProbeAnswers } from "../../model/node/probe.ts";
 import { LOG_INTRODUCTION, type QuotedOutput } from "../../model/node/quoted-output.ts";
 import { itemName } from "../../model/node/resource-name.ts";
@@ -121,8 +121,7 @@ export function determineNodeOutcome(given: AppliedStepResults): NodeOutcome {
       ...rotatedSecrets(before.entries.filter(({ item }) => !hasReason(item, WITHHELD)).map(({ item }) => item)).map(
         describeSecretChange,
       ),
-      // Only the node shows an image that was started by hand, or data that was left, so the plan may not have warned.
-      ...before.entries.flatMap(({ finding }) => (finding.params.warns_in_result ? (dataWarning(finding) ?? []) : [])),
+      ...before.entries.flatMap(({ finding }) => nodeDataWarning(finding) ?? []),
       describeClaim(after),
       ran.length === 0 ? "" : describeEmptyStarts(after.work, (earlier ?? before).facts),
       describeUnwatchedScript((earlier ?? before).facts, after),

@@ -110,6 +110,11 @@ export function dataWarning({ params: { data_warning } }: Pick<Change, "params">
   return typeof data_warning === "string" ? data_warning : null;
 }
 
+/** Returns that warning if it concerns something that only the node shows, so that the plan may not have had it. */
+export function nodeDataWarning(change: Pick<Change, "params">): string | null {
+  return change.params.warns_in_result === true ? dataWarning(change) : null;
+}
+
 export const ADOPTION_NOTE =
   "a project of this name that already runs is taken over, and keeps its unchanged containers, modes and owners";
 

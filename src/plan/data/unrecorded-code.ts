@@ -1,5 +1,6 @@
 import { abbreviateList } from "../../kit/text.ts";
 import type { ReleaseRecord } from "../../model/node/release-record.ts";
+import type { CompareContext, DeclaredResource, ResourceFinding } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import type { Assignment } from "../../units/contract.ts";
 import { dataOf } from "../../units/node-data.ts";
@@ -31,6 +32,30 @@ export function describeProgramDowngrades(role: Assignment, changedIds: readonly
     if (names.length === 0) return [];
     return `a rollback would downgrade ${abbreviateList(names)}, which may have migrated the data of ${set.name} by then; to prevent that, give the role rollout: { on_failure: print }`;
   });
+}
+
+/** The reasons with which a file, download, checkout, link or package has another version. */
+const OTHER_VERSION = ["content", "modified", "commit", "target", "version"];
+
+/** Marks the repair of a program that someone has replaced, and whose service may have converted its data since. */
+export function withReplacedProgram(
+  finding: ResourceFinding,
+  program: DeclaredResource,
+  { isApplied, siblings }: CompareContext,
+): ResourceFinding {
+  const hasOtherVersion = finding.verb !== "noop" && finding.reasons.some((reason) => OTHER_VERSION.includes(reason));
+  if (isApplied !== true || !hasOtherVersion) return finding;
+
+  const warnings = siblings.flatMap((resource) => {
+    const { data } = resourceType(resource.spec.type);
+    const names = data?.listUnrecordedCode(resource, resource, [program], siblings) ?? [];
+    if (data === undefined || names.length === 0) return [];
+    return `${abbreviateList(names)} loses a program that was installed by hand, and that may have converted the data of ${data.nameOf(resource)}`;
+  });
+  if (warnings.length === 0) return finding;
+
+  const data_warning = `${warnings.join("; ")}; to keep it, declare it`;
+  return { ...finding, params: { ...finding.params, data_warning, warns_in_result: true, replaces_program: true } };
 }
 
 /** Warns that a merged release replaces such code of an unmerged change, and so may be older than the data. */

@@ -12,6 +12,7 @@ import { declaredPath, isDeclaredPresent } from "../../resources/paths/declared-
 import { resourcesAt } from "../../resources/paths/resources-by-path.ts";
 import { triggerAssets } from "../../resources/unit-notices.ts";
 import type { ApplicableUnit } from "../../units/contract.ts";
+import { withReplacedProgram } from "../data/unrecorded-code.ts";
 import { driftItem } from "./drift-item.ts";
 import { lazyResourceNeeds, refuseRemovalIfInUse } from "./resource-needs.ts";
 import { withSecretHistory } from "./secret-history.ts";
@@ -139,7 +140,8 @@ function compareResource(
   const missingSecret = missingSecretFinding(resource);
   if (missingSecret) return missingSecret;
 
-  const finding = resourceType(resource.spec.type).compare(resource, facts, context);
+  const compared = resourceType(resource.spec.type).compare(resource, facts, context);
+  const finding = compared && withReplacedProgram(compared, resource, context);
   return withSecretHistory(refuseRemovalIfInUse(finding, resource, facts, context), resource, facts);
 }
 

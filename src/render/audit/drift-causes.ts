@@ -2,6 +2,7 @@ import { formatTimestamp } from "../../kit/format-timestamp.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { adviceForNodes, adviceKey, firstAdvice } from "../../model/combine-advice.ts";
 import { type Advice, recommendCommand } from "../../model/next-step.ts";
+import { nodeDataWarning } from "../../model/node/planned-container.ts";
 import { repairAdvice } from "../../plan/deployed/repairs.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { adviseTriedRollback } from "../../plan/record/return-advice.ts";
@@ -70,7 +71,7 @@ export function driftCauses(findings: readonly NodeFinding[], adviceOn: NodeAdvi
         return {
           ...finding,
           advice,
-          effect: phrase`${describeCause(finding)}${effect}`,
+          effect: phrase`${describeCause(finding)}${effect}${describeDataRisk(finding)}`,
           what: describeDifference(item, { hasCause: finding.cause !== undefined }),
         };
       });
@@ -97,6 +98,11 @@ export function driftCauses(findings: readonly NodeFinding[], adviceOn: NodeAdvi
 
 function describeCause({ cause }: NodeFinding): Phrase {
   return cause === undefined ? [] : phrase`: ${cause}`;
+}
+
+function describeDataRisk({ item }: NodeFinding): Phrase {
+  const warning = nodeDataWarning({ params: item.action_to_apply.params ?? {} });
+  return warning === null ? [] : phrase`; with apply, ${warning}`;
 }
 
 function follows(finding: NodeFinding, cause: NodeFinding): boolean {

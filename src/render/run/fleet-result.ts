@@ -4,7 +4,7 @@ import type { ContentDiff } from "../../model/node/content-diff.ts";
 import type { DriftItem } from "../../model/node/drift-item.ts";
 import type { DriftReport, UncheckedScope } from "../../model/node/drift-report.ts";
 import { type NodeOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
-import { plannedContainers } from "../../model/node/planned-container.ts";
+import { nodeDataWarning, plannedContainers } from "../../model/node/planned-container.ts";
 import { itemName } from "../../model/node/resource-name.ts";
 import type { ExcludedFinding } from "../../plan/status/excluded-findings.ts";
 import type { Paint } from "../text/colour.ts";
@@ -147,7 +147,9 @@ function reasons(item: DriftItem): string {
   const { reason, removes } = item.action_to_apply.params;
   const lost = Array.isArray(removes) ? [`removes ${removes.join(", ")}`] : [];
   const all = [...reasonList(item).map((reason) => withValues(reason, item)), ...lost].join(", ");
-  return typeof reason === "string" ? `${all}: ${reason}` : all;
+  const text = typeof reason === "string" ? `${all}: ${reason}` : all;
+  const warning = nodeDataWarning(item.action_to_apply);
+  return warning === null ? text : `${text}; ${warning}`;
 }
 
 /** Adds the old and the new value to a differing attribute, as in `mode 0755 → 0644`. */

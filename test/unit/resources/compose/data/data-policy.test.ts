@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { putFile, removeFile } from "../../../../../src/simulation/files/file-operations.ts";
 import { simulatedImageId } from "../../../../../src/simulation/stacks/memory-engine.ts";
 import { ShopFleet } from "../../../../invariants/data-days/shop-fleet.ts";
 
@@ -84,6 +85,14 @@ describe.each([
     expect(tag()).toBe(rolledBack);
     expect([(await release(2)).exit, tag()]).toEqual([0, 2]);
   });
+
+  it("has an image that was started by hand named by the dry run of a rollback, unless it is stateless", async () => {
+    const { desk, release, container } = await started(shape);
+    await release(1, { environment: ["A=1"] });
+    container().imageId = simulatedImageId("app:2");
+    const text = flat(await desk.rollBack("role:shop", { dryRun: true }));
+    expect(/may have converted (its|the) data/.test(text), text).toBe(repaired === 2);
+  });
 });
 
 describe("a service that gets a new name", () => {
@@ -167,20 +176,44 @@ it.each([
   expect(tag()).toBe(1);
 });
 
-it("main replaces a writer's unmerged program, and names its data", async () => {
+async function startedWriter() {
   const forge = [
     { type: "directory", path: "/var/lib/forge", data: { written_by: ["forge.service"] } },
     { type: "file", path: "/etc/forge", mode: "0755", content: "merged", restarts: ["forge.service"] },
+    { type: "file", path: "/etc/forge.ini", content: "setting", restarts: ["forge.service"] },
     { type: "file", path: "/etc/systemd/system/forge.service", content: "[Service]\nExecStart=/etc/forge\n" },
     { type: "systemd_unit", name: "forge.service", state: "started" },
   ];
   const fleet = Object.assign(new ShopFleet(), { others: { forge } });
-  const { desk } = fleet;
   fleet.add("n1", false);
   fleet.merge();
-  await desk.reconcile();
+  await fleet.desk.reconcile();
+  return fleet.desk;
+}
 
+it("main replaces a writer's unmerged program, and names its data", async () => {
+  const desk = await startedWriter();
   const path = "host-roles/forge.yaml";
   await desk.applyUnmerged({ ...desk.files, [path]: desk.files[path].replace("merged", "hotfix") });
   expect(flat(await desk.reconcile())).toContain("converted the data of directory:/var/lib/forge");
+});
+
+it.each([
+  ["a program that was upgraded by hand", "/etc/forge", "newer", true],
+  ["a program that was deleted", "/etc/forge", null, false],
+  ["a program with another mode", "/etc/forge", "merged", false],
+  ["an edited setting", "/etc/forge.ini", "edited", false],
+])("heal leaves %s of a writer to apply only if that may downgrade it", async (_, path, text, isLeft) => {
+  const desk = await startedWriter();
+  const node = desk.nodes.get("n1");
+  if (text === null) removeFile(node, path);
+  else putFile(node, path, text);
+
+  const namesData = (answer) => flat(answer).includes("may have converted the data of directory:/var/lib/forge");
+  expect(namesData(await desk.audit())).toBe(isLeft);
+  await desk.reconcile(true);
+  expect((await desk.check()).exit).toBe(isLeft ? 1 : 0);
+
+  expect([namesData(await desk.apply({ dryRun: true })), namesData(await desk.apply())]).toEqual([isLeft, isLeft]);
+  expect((await desk.check()).exit).toBe(0);
 });
