@@ -1,5 +1,7 @@
+import { listUntouchedStacks } from "../../desired/builds/build-edit.ts";
 import { roleManifestPath } from "../../desired/layout.ts";
 import type { PlanDocument } from "../../model/document/plan-document.ts";
+import { itemName } from "../../model/node/resource-name.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { hasReason, unitOfItem } from "../../observed/recorded-items.ts";
 import { needsPerson, type Objection } from "../../plan/unattended/needs-person.ts";
@@ -93,7 +95,7 @@ async function hasFormerRole({ repository }: ReleasePorts, application: string, 
 export async function judgeRollout(
   ports: ReleasePorts,
   build: Build,
-  main: { readonly branch: string; readonly commit: string },
+  main: BuildBase & { readonly branch: string },
 ): Promise<ReleaseEnding | null> {
   // Until a run has ended, the board has earlier results, and nodes whose health is still being watched.
   const merged = await ports.history.newestChange([buildRecordPath(build)], main.commit);
@@ -102,7 +104,9 @@ export async function judgeRollout(
 
   const fleet = requireValidFleet(await readBoard(ports));
   if (fleet.board.desired.commit !== main.commit) return null;
-  return readResult(fleet, build.unit, run);
+
+  const ending = readResult(fleet, build.unit, run);
+  return ending === "applied" && waitsForStart(fleet, build, main) ? "stack-stopped" : ending;
 }
 
 interface EndedRun {
@@ -138,10 +142,11 @@ function findHold({ board, observedState }: RecordedFleet, unit: string): Releas
 }
 
 /** The board calls a stopped stack applied, although it has neither the new files nor the new image. */
-function hasWaitingEdits({ state, observedState }: RecordedFleet, unit: string): boolean {
+function waitsForStart({ state, observedState }: RecordedFleet, build: Build, main: BuildBase): boolean {
+  const untouched = listUntouchedStacks(main.files, build).map((stack) => `compose:${stack}`);
   return state.nodes
     .flatMap(({ name }) => observedState.reports.get(name)?.items ?? [])
-    .filter((item) => unitOfItem(item) === unit)
+    .filter((item) => unitOfItem(item) === build.unit && !untouched.includes(itemName(item)))
     .some((item) => WAITING_REASONS.some((reason) => hasReason(item, reason)));
 }
 
@@ -152,7 +157,7 @@ function readResult(fleet: RecordedFleet, unit: string, { isBusy, hasFailed }: E
   const row = fleet.board.units.find((candidate) => candidate.unit === unit);
   if (row === undefined || !row.enforced) return "no-nodes";
   if (row.pending.length === 0 && row.applied.length === 0) return "no-nodes";
-  if (row.pending.length === 0) return hasWaitingEdits(fleet, unit) ? "stack-stopped" : "applied";
+  if (row.pending.length === 0) return "applied";
 
   const hold = findHold(fleet, unit);
   if (hold !== null) return hold;

@@ -11,7 +11,7 @@ import { incrementVersions } from "../edit/increment-versions.ts";
 import { overlayWrites } from "../edit/overlay.ts";
 import { referencesOf, toRealWrites } from "../edit/referenced-writes.ts";
 import { roleFilesDirectory, roleManifestPath } from "../layout.ts";
-import { setValue, TEMPLATE_SYNTAX } from "./set-value.ts";
+import { readValue, setValue, TEMPLATE_SYNTAX } from "./set-value.ts";
 
 /** What one commit of an application brings to a role. */
 export interface BuildContent {
@@ -69,6 +69,16 @@ export function editForBuild(files: DesiredFiles, build: BuildContent, copiedBef
 /** Returns a view of the files in which one value of a build is replaced. */
 export function overlayValue(files: DesiredFiles, build: BuildContent, name: string, value: string): DesiredFiles {
   return overlayWrites(files, [setValue(files, { role: build.role, stacks: selectStacks(files, build), name, value })]);
+}
+
+/** Names the role's stacks that a build leaves alone. Without `--stack`, a value in `vars` may reach any of them. */
+export function listUntouchedStacks(files: DesiredFiles, build: BuildContent): readonly string[] {
+  const names = selectStacks(files, { ...build, stack: null }).map(({ name }) => name);
+  if (build.stack !== null) return names.filter((name) => name !== build.stack);
+  if (build.files !== null) return [];
+
+  const variables = [...build.values.keys()];
+  return names.filter((stack) => variables.every((name) => readValue(files, { ...build, stack }, name) === undefined));
 }
 
 function selectStacks(files: DesiredFiles, { role, stack }: BuildContent): readonly WrittenStack[] {

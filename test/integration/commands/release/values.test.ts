@@ -59,3 +59,14 @@ it("a release to a stopped stack waits, and is not called applied", async () => 
   const ci = await ApplicationCi.start({ [MANIFEST]: `${SHOP}    state: stopped\n` });
   expect((await ci.release(1)).ending).toBe("0 waiting stack-stopped");
 });
+
+it("only a release to the stopped one of a role's two stacks waits", async () => {
+  const ci = await ApplicationCi.start({
+    [MANIFEST]: `${SHOP}  - { type: compose, id: former, name: old, source: old, state: stopped, env: { OLD: "0" } }\n`,
+    "host-roles/shop/files/old/compose.yaml": `services: { app: { image: "old:\${OLD}", restart: always } }\n`,
+  });
+  expect((await ci.release(1, { set: ["OLD=1"] })).ending).toBe("0 waiting stack-stopped");
+  expect([(await ci.release(2)).ending, ci.tags()]).toEqual(["0 applied applied", [2, 2]]);
+  expect((await ci.release(3, { stack: "shop" })).ending).toBe("0 applied applied");
+  expect((await ci.release(4, { stack: "old", set: ["OLD=4"] })).ending).toBe("0 waiting stack-stopped");
+});
