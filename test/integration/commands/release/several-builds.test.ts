@@ -268,6 +268,46 @@ describe("an application in the fleet's repository", () => {
     expect([(await ci.release(2, REQUESTED)).ending, ci.tags()]).toEqual([APPLIED, [2, 2]]);
   });
 
+  it("is released again after an empty commit, but not after the merge of that release", async () => {
+    const ci = await ApplicationCi.start({ ...STATELESS, "app/main.js": "1" });
+    await ci.release(1, INSIDE);
+    ci.team.push({});
+    expect([(await ci.release(2, INSIDE)).ending, ci.tags()]).toEqual([APPLIED, [2, 2]]);
+    expect((await ci.release(3, INSIDE)).ending).toBe("0 unchanged unchanged");
+  });
+
+  it("may have its code in the directory of another role's stack", async () => {
+    const ci = await ApplicationCi.start({
+      ...STATELESS,
+      ...node("web-01", ["api", "shop", "web"]),
+      "host-roles/web.yaml": "role: web\nresources: [{ type: compose, name: web, source: /app }]\n",
+      "app/compose.yaml": "services: { web: { image: 'web:1', restart: always } }\n",
+      "app/main.js": "1",
+    });
+    await ci.release(1, INSIDE);
+    await ci.team.land({ "app/compose.yaml": "services: { web: { image: 'web:2', restart: always } }\n" });
+    expect((await ci.release(2, INSIDE)).ending).toBe("0 unchanged unchanged");
+
+    await ci.team.land({ "app/main.js": "2" });
+    expect([(await ci.release(3, INSIDE)).ending, ci.tags()]).toEqual([APPLIED, [3, 3]]);
+  });
+
+  it("is not released again by the revert of files that it has copied to a referenced stack", async () => {
+    const ci = await ApplicationCi.start({
+      [MANIFEST]: SHOP.replace("source: shop", "source: /shop"),
+      "host-roles/shop/files/shop/compose.yaml": null,
+      "shop/compose.yaml": COMPOSE.replace(/ +volumes.*/s, ""),
+      "shop/app.conf": "0",
+    });
+    const job = { ...INSIDE, tree: { "app.conf": "1" } };
+    const { number } = await ci.release(1, job);
+    expect((await ci.release(2, job)).ending).toBe("0 unchanged unchanged");
+
+    await ci.mergeAsPerson(await ci.team.openRevert(number));
+    expect(ci.team.git.files()["shop/app.conf"]).toBe("0");
+    for (const later of [job, INSIDE]) expect((await ci.release(3, later)).ending).toBe(REVERTED);
+  });
+
   it("may have its code in the directory of its stack, without a Dockerfile", async () => {
     const ci = await ApplicationCi.start({
       [MANIFEST]: SHOP.replace("source: shop", "source: /shop").replace(/ +TAG.*\n/, ""),

@@ -97,11 +97,16 @@ export class ApplicationCi {
     const { team } = this;
     const log: string[] = [];
     const events = [...pauses];
+    const outside = applicationAt(build, tree, this.parents);
     const ports = {
       ...team.job("push", {}),
       application: isInside
-        ? { ...applicationInFleet(team.git, team.git.main, trigger), committedAt: new Date(team.world.now - age) }
-        : applicationAt(build, tree, this.parents),
+        ? {
+            ...outside,
+            ...applicationInFleet(team.git, team.git.main, trigger),
+            committedAt: new Date(team.world.now - age),
+          }
+        : outside,
       branches: team.git.branchWriter(),
       openForge: () => this.api.forge,
       report: (line) => log.push(line),
