@@ -115,6 +115,7 @@ main() {
     # Another run may have finished the restore since this one read the node, and nothing would release the services.
     hold) select_data "$1" && { [ ! -f "$own/request" ] || hold_services; } ;;
     prepare-restore) begin_step && prepare_restore "$@" ;;
+    create-volumes) begin_step && select_data "$1" && shift && create_saved_volumes "$@" ;;
     put-back) begin_step && put_back_in_turn "$1" ;;
     finish-restore) finish_restore "$@" ;;
     complete-restore) complete_restore "$@" ;;

@@ -197,6 +197,16 @@ exclude_spared_paths() {
     fail_to_write
 }
 
+# VOLUME...: creates those that the node lacks, if the snapshot has them as plain local volumes. Any other may be a share.
+create_saved_volumes() {
+  local volume
+  open_source || return
+  for volume; do
+    list_saved "$work/record" | cut -f 7 | sed 's,^.*/volumes/,,' | grep -qxF -- "$volume/_data" || continue
+    timeout 60 docker volume create -- "$volume" >/dev/null || fail "Docker has not created the volume $volume" || return
+  done
+}
+
 put_back_in_turn() {
   local name="$1" earlier
   select_data "$name" || return

@@ -102,6 +102,18 @@ it("a dump and a check use a volume's subpath, and the rest of the volume is sav
   expect(await onNode(`docker exec parts-db-1 redis-cli get order; cat ${root}/uploads/*`)).toBe("first\nphoto");
 });
 
+it("a restore creates an external volume that the node lacks, as a new machine does", async () => {
+  await onNode("docker volume create certificates");
+  const app = { ...COMMON, entrypoint: ["sleep", "9999"], volumes: ["data:/data"] };
+  await deploy("vault", { app }, {}, { external: true, name: "certificates" });
+  await onNode("docker exec vault-app-1 sh -c 'echo key >/data/records'");
+  await data.run(0, "backup", "role:vault");
+
+  await onNode("docker rm -f vault-app-1; docker volume rm certificates");
+  await restore(0, "vault");
+  expect(await onNode("docker exec vault-app-1 cat /data/records")).toBe("key");
+});
+
 it("a health check that writes to the storage does not fail the backup", async () => {
   const healthcheck = { test: "date >>/data/probes", interval: "1s" };
   await deploy("probed", { app: { ...COMMON, entrypoint: ["sleep", "9999"], healthcheck, volumes: ["data:/data"] } });

@@ -1,4 +1,5 @@
 import { modelOf } from "../../../resources/compose/compose-spec.ts";
+import { externalVolumesOf } from "../../../resources/compose/project/stack-model.ts";
 import { findCreatingCommands, type NodeDeclarations, type StackProblem } from "./placed-service.ts";
 
 /** Finds the external volumes that nothing on the node creates. */
@@ -7,9 +8,7 @@ export function findMissingVolumes({ resources, services }: NodeDeclarations): r
   const defined = new Set(objects.filter(({ kind }) => kind === "volume").map(({ name }) => name));
 
   return services.flatMap(({ at, stack }) => {
-    const mounts = modelOf(stack).services.flatMap((service) => service.mounts);
-    const names = new Set(mounts.filter(({ kind }) => kind === "volume").map(({ source }) => source));
-    const missing = [...names].filter(
+    const missing = externalVolumesOf(modelOf(stack)).filter(
       (name) =>
         /^\w[\w.-]*$/.test(name) && !defined.has(name) && findCreatingCommands("volume", name, resources).length === 0,
     );

@@ -180,6 +180,13 @@ export const EMPTY_STACK: StackModel = {
   problems: [],
 };
 
+/** Returns the volumes that a stack mounts and does not define. */
+export function externalVolumesOf({ services, objects }: StackModel): readonly string[] {
+  const mounted = services.flatMap(({ mounts }) => mounts).filter(({ kind }) => kind === "volume");
+  const isDefined = (volume: string): boolean => objects.some(({ kind, name }) => kind === "volume" && name === volume);
+  return [...new Set(mounted.map(({ source }) => source))].filter((volume) => !isDefined(volume));
+}
+
 /** Returns these services and all that they depend on. */
 export function dependenciesOf(roots: readonly string[], services: readonly ServiceModel[]): ReadonlySet<string> {
   const names = new Set(roots);

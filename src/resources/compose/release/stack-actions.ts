@@ -36,7 +36,7 @@ import { isUnshippedFile } from "../data/mounted-files.ts";
 import { neededStorage } from "../data/needed-storage.ts";
 import { whyNoRecordedImageFits } from "../data/replaced-images.ts";
 import { guardedStorage } from "../data/stack-data.ts";
-import { dependenciesOf, type ServiceModel } from "../project/stack-model.ts";
+import { dependenciesOf, externalVolumesOf, type ServiceModel } from "../project/stack-model.ts";
 import { canReload, reloadOf } from "../proxy/reloads.ts";
 import { splitAtSwitches, startsFirst, switchCheck } from "../proxy/start-first.ts";
 import { displacedService, lingeringServices } from "../proxy/switch-neighbors.ts";
@@ -105,7 +105,14 @@ export function stackActions(resource: Stack, finding: ResourceFinding, facts: N
     ];
   }
 
-  const restoring = isRestoring(finding) ? [buildTransfer(RESTORE, restoreStackData(buildChange()))] : [];
+  const restoring = isRestoring(finding)
+    ? [
+        buildTransfer(
+          RESTORE,
+          restoreStackData({ ...buildChange(), externalVolumes: externalVolumesOf(modelOf(spec)) }),
+        ),
+      ]
+    : [];
   const changing = containers.length === 0 ? [] : [changeStack(buildChange())];
   const start = buildAction(spec, "start", [...creatingNetworks, ...changing, ...listing, ...clearing]);
   return [...preparations, ...restoring, { ...start, waitMs }];

@@ -2,24 +2,31 @@ import type { StackChange } from "../../../model/node/stack-change.ts";
 import { stackRecordHeader } from "../../../model/node/stack-facts.ts";
 import { BACKUP_STEPS, INSTALL_SCRIPT, RESTORES_DATA } from "../../backup/backup-operations.ts";
 import { defineOperation } from "../../operations/contract.ts";
-import { quote } from "../../text.ts";
+import { quote, quoteWords } from "../../text.ts";
 import { CHANGE_FUNCTIONS, replaceAll } from "../release/change-stack.ts";
 import { inTurn, open } from "../stack-script.ts";
+
+interface StackRestore extends StackChange {
+  /** The volumes that the stack mounts, and that Compose does not create. */
+  readonly externalVolumes: readonly string[];
+}
 
 /**
  * Puts the requested snapshot in place, before the change that starts the stack. Its containers are created first, because
  * Docker sets the owner of a new volume, and because no boot starts a container that has never run.
  */
-export const restoreStackData = defineOperation<StackChange>("restore-stack-data", {
+export const restoreStackData = defineOperation<StackRestore>("restore-stack-data", {
   shell: (change) => {
-    const { stack, role } = change;
+    const { stack, role, externalVolumes } = change;
+    const data = `compose:${stack.name}`;
     return inTurn([
       open(stack),
       `rc_st_begin ${quote(stackRecordHeader({ ...stack, role }))} no`,
       INSTALL_SCRIPT,
-      `rc_my_backup prepare-restore ${quote(`compose:${stack.name}`)}`,
+      `rc_my_backup prepare-restore ${quote(data)}`,
+      ...(externalVolumes.length === 0 ? [] : [`rc_my_backup create-volumes ${quoteWords(data, ...externalVolumes)}`]),
       ...replaceAll(change),
-      `rc_my_backup put-back ${quote(`compose:${stack.name}`)}`,
+      `rc_my_backup put-back ${quote(data)}`,
     ]);
   },
   functions: [...CHANGE_FUNCTIONS, BACKUP_STEPS],
