@@ -7,7 +7,7 @@ import { parsePreview, previewQuery } from "../../../shell/compose/project/previ
 import { parseVariables, variablesQuery } from "../../../shell/compose/project/read-variables.ts";
 import { type CheckoutOrigin, checkoutQuery, parseCheckout } from "../../../shell/queries/checkout-origin.ts";
 import { type MainProcess, mainProcessQuery, parseMainProcess } from "../../../shell/queries/main-processes.ts";
-import { comparableVariables, findMisreadVariables } from "../projects/misread-variables.ts";
+import { comparableVariables, findMisreadHome, findMisreadVariables } from "../projects/misread-variables.ts";
 import { NodeFiles } from "../projects/node-files.ts";
 import { possibleCheckoutsOf } from "../projects/own-application.ts";
 import { isObstacle, type ProjectObstacle } from "../projects/project-obstacle.ts";
@@ -17,7 +17,7 @@ import { isRunning, type RunningProject } from "../projects/running-project.ts";
 export interface ProjectReading {
   readonly running: RunningProject;
   readonly project: ReadProject | ProjectObstacle;
-  /** Set if Compose reads other variables than rollcall does. */
+  /** Set if Compose reads other variables or another home than rollcall does. */
   readonly misread: ProjectObstacle | null;
   /** The containers that Compose would create, replace or remove, or null if it could not tell. */
   readonly preview: readonly string[] | null;
@@ -83,15 +83,14 @@ function withAnswers(
   const uncompared = { running, project, processes, checkouts, misread: null, preview: null };
   if (isObstacle(project)) return uncompared;
 
-  const preview = previewOf(project);
   const variables = variablesOf(project);
   const computed = variables === null ? new Map<string, string>() : parseVariables(variables, facts);
   if (computed === null) return uncompared;
-  return {
-    ...uncompared,
-    misread: findMisreadVariables(project, computed),
-    preview: preview && parsePreview(preview, facts),
-  };
+
+  const query = previewOf(project);
+  const preview = query && parsePreview(query, facts);
+  const misread = findMisreadVariables(project, computed) ?? findMisreadHome(project, preview);
+  return { ...uncompared, misread, preview };
 }
 
 function variablesOf(project: ReadProject): ProbeQuery | null {

@@ -1,3 +1,4 @@
+import { isWithin } from "../../../kit/paths.ts";
 import { listNames } from "./project-notes.ts";
 import type { ProjectObstacle } from "./project-obstacle.ts";
 import { ambientVariable, type ReadProject } from "./read-project.ts";
@@ -23,5 +24,23 @@ export function findMisreadVariables(
     reason: "variables-differ",
     detail: `Compose reads ${listNames(differing)} in ${project.running.directory}/.env differently from rollcall`,
     next: "Look for invisible characters and CR line ends with cat -A. Write the value that the containers have in single quotes. Then import again.",
+  };
+}
+
+/**
+ * A role reads `~` as root's home, so it mounts other directories than a person's `docker compose up`. `preview` are the
+ * containers that Compose would replace when root runs it.
+ */
+export function findMisreadHome(
+  { mounts, sources, variables }: ReadProject,
+  preview: readonly string[] | null,
+): ProjectObstacle | null {
+  const text = [...Array.from(sources.values(), (source) => source.text), ...variables.values()].join("\n");
+  const paths = [...mounts.left.keys()].filter((path) => isWithin(path, "/root") && !text.includes(`${path}:`));
+  if (!preview?.length || paths.length === 0 || !text.includes("~")) return null;
+  return {
+    reason: "invalid",
+    detail: `it mounts ${listNames(paths.map((path) => path.replace("/root", "~")))}, and ~ depends on who runs Compose`,
+    next: "Write the directory out on the node, which restarts nothing. Then import again.",
   };
 }

@@ -125,12 +125,13 @@ export function stackNotes(
       tracked.filter((name) => writable.some((mount) => isWithin(name, mount))),
       "A container can write to %. Its edits count as drift, and the next change of the role replaces them.",
     ),
-    ...[...groupBy(staying, ([, { reason }]) => reason)].flatMap(([reason, mounts]) =>
-      note(
-        mounts.map(([path, uncopied]) => shown(path) + nameCause(uncopied, path)),
-        `Stays on the node: %, because ${WHY_LEFT[reason]}.`,
-      ).map((text) => (reason === "writable" || reason === "missing" ? { text, shared: null } : text)),
-    ),
+    ...[...groupBy(staying, ([, { reason }]) => reason)].flatMap(([reason, mounts]): WorkloadNote[] => {
+      const names = mounts.map(([path, uncopied]) => shown(path) + nameCause(uncopied, path));
+      const sentence = `Stays on the node: %, because ${WHY_LEFT[reason]}.`;
+      return reason === "writable" || reason === "missing"
+        ? note(names, sentence).map((text) => ({ text, shared: null }))
+        : note(names, `${sentence} No backup has it, so keep a copy for a rebuilt machine.`);
+    }),
     ...note(
       findings.possibleWriters,
       "A failed update of % is rolled back, even if it has migrated data. To prevent that, uncomment holds_data in the role.",

@@ -39,8 +39,8 @@ export function findTrackedSource(
   // A project's place in a checkout identifies its directory, even if another machine's has the same files.
   const placed = prefixes.filter((prefix) => checkouts.some((checkout) => checkout + toSource(prefix) === directory));
   const candidates = (placed.length > 0 ? placed : prefixes).map((prefix) => {
-    const differing = read.filter(({ name, sha256, isCompose }) =>
-      tracked.has(prefix + name) ? tracked.get(prefix + name)?.sha256 !== sha256 : isCompose,
+    const differing = read.filter(({ name, sha256, mustBeTracked }) =>
+      tracked.has(prefix + name) ? tracked.get(prefix + name)?.sha256 !== sha256 : mustBeTracked,
     );
     return { prefix, differing: differing.map(({ name }) => name) };
   });
@@ -62,18 +62,19 @@ function toSource(prefix: string): string {
   return `/${prefix.slice(0, -1)}`;
 }
 
-function hashReadFiles(project: ReadProject): readonly { name: string; sha256: string; isCompose: boolean }[] {
+function hashReadFiles(project: ReadProject): readonly { name: string; sha256: string; mustBeTracked: boolean }[] {
   const texts = new Map([
     ...[...project.mounts.copied.values()].flatMap((copies) => [...copies]),
     ...contextFilesOf(project),
     ...[...project.sources].map(([path, { text }]) => [path, text] as const),
   ]);
   const own = [...texts].filter(([path]) => isWithin(path, project.running.directory));
-  return own.map(([path, text]) => ({
-    name: nameWithin(path, project.running.directory),
-    sha256: sha256Hex(text),
-    isCompose: project.sources.get(path)?.kind === "compose",
-  }));
+  return own.map(([path, text]) => {
+    const name = nameWithin(path, project.running.directory);
+    // An override usually has one server's settings, and is kept out of git on purpose.
+    const mustBeTracked = project.sources.get(path)?.kind === "compose" && !OVERRIDE_FILES.includes(name);
+    return { name, sha256: sha256Hex(text), mustBeTracked };
+  });
 }
 
 /** Selects what the project reads, so that the takeover writes no other file of the directory. */

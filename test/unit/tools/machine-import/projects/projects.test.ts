@@ -150,6 +150,18 @@ it.each([
   expect(after["host-roles/shop.yaml"]).toContain("\nmode: observe\n");
 });
 
+it.each([
+  ["~/a", "differs", "left", "it mounts ~/a"],
+  ["${DATA}/a", "differs", "left", "it mounts ~/b/a"],
+  ["~/a", "agrees", "imported", ""],
+  ["/root/a", "differs", "observed", "Compose would create or replace"],
+])("if a project mounts %s and root's Compose %s, it is %s", async (path, verdict, status, words) => {
+  const files = { "compose.yaml": composeFile(`volumes: ["${path}:/a"]`), ".env": "DATA=~/b\n" };
+  const preview = verdict === "differs" ? ["compared", "container shop-app-1"] : ["compared"];
+  const { projects } = await importMachine({ files, preview });
+  expect(projects[0]).toMatchObject({ status, detail: expect.stringContaining(words) });
+});
+
 it("a server that is named after its project leaves that name to the project's role", async () => {
   const { after } = await importMachine({ name: "shop", files: { "compose.yaml": composeFile() } });
   expect(after["roster/nodes/shop.yaml"]).toContain("roles: [shop-machine, shop]");

@@ -178,6 +178,7 @@ it("the file of a Compose secret stays on the node, and is not read", async () =
   const compose = `${composeFile("secrets: [db]")}secrets: { db: { file: ./db.txt } }\n`;
   const { text, read } = await importMachine({ files: { "compose.yaml": compose, "db.txt": "opensesame" } });
   expect(text).toContain("Stays on the node: ./db.txt, because it seems to hold a secret");
+  expect(text.replace(/\s+/g, " ")).toContain("No backup has it, so keep a copy");
   expect(read).not.toContain("/opt/shop/db.txt");
 });
 

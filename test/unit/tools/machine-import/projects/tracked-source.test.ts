@@ -41,6 +41,23 @@ it.each(["", "shop/"])("ship leaves out what the project in %j does not read", a
   expect([stack().ship, stack().env]).toEqual([["compose.yaml", "conf", "site.ini"], { TAG: expect.anything() }]);
 });
 
+it("an override that only the node has goes into the role, and the tracked files are still referenced", async () => {
+  const override = 'services: { app: { ports: ["8080:80"] } }\n';
+  const { stack, source } = await importMachine(
+    {
+      files: { ...FILES, "compose.override.yaml": override },
+      containers: [{ service: "app", files: ["compose.yaml", "compose.override.yaml"] }],
+    },
+    { ...NEW_FLEET, ...below("shop/", FILES) },
+    { sources: new Map(Object.entries(below("shop/", FILES)).map(([path, text]) => [path, textContent(text)])) },
+  );
+  expect([stack().source, source("compose.yaml"), source("compose.override.yaml")]).toEqual([
+    "/shop",
+    undefined,
+    override,
+  ]);
+});
+
 it("a tracked .env keeps its values, and an untracked env_file becomes a template of the role", async () => {
   const tracked = {
     "compose.yaml": composeFile("env_file: [app.env, db.env]"),
