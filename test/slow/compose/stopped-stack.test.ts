@@ -116,6 +116,8 @@ it("a stopped stack with rollback_data survives a prune, and starts with a relea
     node.writeRole("notes", [{ type: "compose", name: "notes", source: "/stacks/notes", rollback_data: true, state }]);
     return node.merge(0, release(tag));
   };
+  // Beside the volumes that wiki has left, a new stack with the same image would look like its rename.
+  await node.sh("docker volume rm $(docker volume ls -q)");
   await node.fleet.registry.pushApp("2");
   await merge("present", "1");
   await node.sh("echo text >/srv/notes/data/page");
