@@ -8,6 +8,8 @@ import { RECORDS_DIRECTORY, readBuildRecords } from "./build-records.ts";
 export interface BuildIdentity extends Pick<ApplicationCommit, "commit" | "title"> {
   /** The later commits up to the checkout, which changed only the fleet. */
   readonly fleetCommits: readonly string[];
+  /** Whether someone has asked for another build of the same code, by the workflow's event or with an empty commit. */
+  readonly isRequested: boolean;
 }
 
 const COMPOSE_FILE = /compose([._-][^/]*)?\.ya?ml$/;
@@ -30,8 +32,9 @@ export async function identifyBuild(
       if (await changesApplication(repository, fleet.prefix, candidate, files)) break;
     }
 
+  const isRequested = (fleet?.trigger ?? "push") !== "push" || visited[0]?.paths.length === 0;
   const { commit, title } = visited.pop() ?? application;
-  return { commit, title, fleetCommits: visited.map((later) => later.commit) };
+  return { commit, title, fleetCommits: visited.map((later) => later.commit), isRequested };
 }
 
 async function changesApplication(
@@ -40,9 +43,6 @@ async function changesApplication(
   { commit, paths }: ApplicationCommit,
   files: string | null,
 ): Promise<boolean> {
-  // People push an empty commit to get another build.
-  if (paths.length === 0) return true;
-
   const inFleet = (path: string): string => relativePath(prefix, path);
   const isRecord = (path: string): boolean => isWithin(inFleet(path), RECORDS_DIRECTORY);
   const outside = paths.filter((path) => !isRecord(path) && !isInDesiredDirectory(inFleet(path)));

@@ -276,6 +276,13 @@ describe("an application in the fleet's repository", () => {
     expect((await ci.release(3, INSIDE)).ending).toBe("0 unchanged unchanged");
   });
 
+  it("does not get reverted code back through an empty commit", async () => {
+    const ci = await ApplicationCi.start({ ...STATELESS, "app/main.js": "1" });
+    await ci.mergeAsPerson(await ci.team.openRevert((await ci.release(1, INSIDE)).number));
+    ci.team.push({});
+    expect([(await ci.release(2, INSIDE)).ending, ci.tags()]).toEqual(["2 needs-person after-revert", [0, 0]]);
+  });
+
   it("may have its code in the directory of another role's stack", async () => {
     const ci = await ApplicationCi.start({
       ...STATELESS,
