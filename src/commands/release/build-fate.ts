@@ -33,8 +33,9 @@ export async function findFate(
 
   // One checkout may be built again with other values, as for a new base image. The job that runs last then wins.
   // A later checkout of the same code counts only on request, because each release's merge is such a checkout.
+  const isRequested = (ports.application.fleet?.trigger ?? "push") !== "push";
   const isRebuild = ({ commit, checkout = commit }: MergedBuild): boolean =>
-    build.isRequested ? commit === build.commit : checkout === build.checkout;
+    isRequested ? commit === build.commit : checkout === build.checkout;
   const isAfterOwn = (merged: MergedBuild): boolean => own === undefined || all.indexOf(merged) < all.indexOf(own);
   const findSuccessor = ({ declared, rivals }: PartState): MergedBuild | undefined => {
     const rival = merges ? declared : (declared ?? rivals.find(({ commit }) => commit !== build.commit));

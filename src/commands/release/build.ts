@@ -48,7 +48,7 @@ export async function readBuild(
 
   const names = [...values.keys(), ...(files === null ? [] : [FILES_PART])];
   const contents = [...(files ?? [])].map(([path, content]) => [path, content?.sha256]);
-  const { commit, title, fleetCommits, isRequested } = await identifyBuild(application, repository, given.files);
+  const { commit, title, fleetCommits } = await identifyBuild(application, repository, { role, files: given.files });
   return {
     role,
     unit: unitId("role", role),
@@ -58,7 +58,6 @@ export async function readBuild(
     application: application.name,
     commit,
     fleetCommits,
-    isRequested,
     checkout: application.commit,
     title: title.slice(0, MAX_TITLE),
     digest: sha256Hex(JSON.stringify([stack, [...values], contents])).slice(0, 12),

@@ -36,7 +36,7 @@ const ENDINGS = {
   unchanged: [
     "unchanged",
     "main declares a build of the same code, so this job has released nothing",
-    "nothing, unless you want the same code with these values. In that case, push an empty commit, or start the workflow by hand (workflow_dispatch)",
+    "nothing, unless you want the same code with these values. In that case, start the workflow by hand (workflow_dispatch)",
   ],
   staged: ["waiting", "it is merged, and waits for a stage or for the hours of its rollout"],
   "stack-stopped": [

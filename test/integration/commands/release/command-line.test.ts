@@ -147,7 +147,7 @@ it(
 
       const { pull } = Object.assign(world.issues.get(world.issues.size), { state: "closed" });
       fleet.git("merge", "--quiet", "--no-edit", method, pull.headSha);
-      commit({ "../stacks/shop/compose.yaml": `${COMPOSE}# After ${method}\n` });
+      commit({});
       expect(await release()).toBe("unchanged");
     }
     expect(world.issues.size).toBe(3);
@@ -156,9 +156,6 @@ it(
       run("release shop --set TAG=rebuilt", inside, { GITHUB_EVENT_NAME: "workflow_dispatch", GITHUB_ACTOR: actor });
     expect((await dispatch("github-actions[bot]")).state).toBe("unchanged");
     expect((await dispatch("octocat")).state).toBe("opened");
-
-    commit({});
-    expect(await release()).toBe("opened");
   },
   LONG,
 );

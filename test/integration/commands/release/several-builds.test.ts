@@ -268,35 +268,21 @@ describe("an application in the fleet's repository", () => {
     expect([(await ci.release(2, REQUESTED)).ending, ci.tags()]).toEqual([APPLIED, [2, 2]]);
   });
 
-  it("is released again after an empty commit, but not after the merge of that release", async () => {
-    const ci = await ApplicationCi.start({ ...STATELESS, "app/main.js": "1" });
-    await ci.release(1, INSIDE);
-    ci.team.push({});
-    expect([(await ci.release(2, INSIDE)).ending, ci.tags()]).toEqual([APPLIED, [2, 2]]);
-    expect((await ci.release(3, INSIDE)).ending).toBe("0 unchanged unchanged");
-  });
-
-  it("does not get reverted code back through an empty commit", async () => {
-    const ci = await ApplicationCi.start({ ...STATELESS, "app/main.js": "1" });
-    await ci.mergeAsPerson(await ci.team.openRevert((await ci.release(1, INSIDE)).number));
-    ci.team.push({});
-    expect([(await ci.release(2, INSIDE)).ending, ci.tags()]).toEqual(["2 needs-person after-revert", [0, 0]]);
-  });
-
-  it("may have its code in the directory of another role's stack", async () => {
+  it("does not get reverted code back through an empty commit, or an edit of another role's file", async () => {
     const ci = await ApplicationCi.start({
       ...STATELESS,
       ...node("web-01", ["api", "shop", "web"]),
-      "host-roles/web.yaml": "role: web\nresources: [{ type: compose, name: web, source: /app }]\n",
-      "app/compose.yaml": "services: { web: { image: 'web:1', restart: always } }\n",
+      "host-roles/web.yaml": "role: web\nresources: [{ type: compose, name: web, source: /web }]\n",
+      "web/compose.yaml": "services: { web: { image: 'web:1', restart: always } }\n",
+      "web/Caddyfile": "1",
       "app/main.js": "1",
     });
-    await ci.release(1, INSIDE);
-    await ci.team.land({ "app/compose.yaml": "services: { web: { image: 'web:2', restart: always } }\n" });
-    expect((await ci.release(2, INSIDE)).ending).toBe("0 unchanged unchanged");
+    await ci.mergeAsPerson(await ci.team.openRevert((await ci.release(1, INSIDE)).number));
 
-    await ci.team.land({ "app/main.js": "2" });
-    expect([(await ci.release(3, INSIDE)).ending, ci.tags()]).toEqual([APPLIED, [3, 3]]);
+    ci.team.push({});
+    expect((await ci.release(2, INSIDE)).ending).toBe(REVERTED);
+    await ci.team.land({ "web/Caddyfile": "2" });
+    expect([(await ci.release(3, INSIDE)).ending, ci.tags()]).toEqual([REVERTED, [0, 0]]);
   });
 
   it("is not released again by the revert of files that it has copied to a referenced stack", async () => {
@@ -312,7 +298,7 @@ describe("an application in the fleet's repository", () => {
 
     await ci.mergeAsPerson(await ci.team.openRevert(number));
     expect(ci.team.git.files()["shop/app.conf"]).toBe("0");
-    for (const later of [job, INSIDE]) expect((await ci.release(3, later)).ending).toBe(REVERTED);
+    expect((await ci.release(3, job)).ending).toBe(REVERTED);
   });
 
   it("may have its code in the directory of its stack, without a Dockerfile", async () => {
