@@ -1,6 +1,7 @@
 import type { Build, BuildBase } from "./build.ts";
 import type { MergedBuild } from "./build-history.ts";
 import { isSameBuild, listBuildsOf } from "./build-records.ts";
+import { findSameCode } from "./identify-build.ts";
 import type { BuildPorts } from "./release-ports.ts";
 
 /** What has become of a build on main. */
@@ -64,13 +65,22 @@ export async function findDisorder(
   build: Build,
   main: BuildBase,
 ): Promise<"diverged" | "after-revert" | "after-release" | null> {
-  for (const { rivals, declared, isDiverged } of await readParts(ports, build, main)) {
+  for (const { part, rivals, isDiverged } of await readParts(ports, build, main)) {
     const hasNewerBuild = rivals.some(({ commit }) => commit !== build.commit);
     if (hasNewerBuild || (isDiverged && main.record !== undefined)) return "diverged";
-    if (rivals.length > 0 && declared === undefined) return "after-revert";
+    if (await mayRepeatReverted(ports, build, main, part)) return "after-revert";
     if (rivals.length > 0 && (await mayBeStartedByRelease(ports))) return "after-release";
   }
   return null;
+}
+
+/** Returns whether main has lost the last build of a part that may have had the same code. */
+async function mayRepeatReverted(ports: BuildPorts, build: Build, main: BuildBase, part: string): Promise<boolean> {
+  const merged = await ports.builds.listOfPart(build.role, main.commit, part);
+  const commits = merged.map(({ commit }) => commit);
+  const sameCode = await findSameCode(ports, commits);
+  const last = merged.find(({ commit }) => commit === sameCode);
+  return last !== undefined && !(await ports.builds.isDeclared(last, part, main.commit));
 }
 
 /** The time that workflows may take from a push to the release that they dispatch for it. */

@@ -48,7 +48,7 @@ export async function readBuild(
 
   const names = [...values.keys(), ...(files === null ? [] : [FILES_PART])];
   const contents = [...(files ?? [])].map(([path, content]) => [path, content?.sha256]);
-  const { commit, title, fleetCommits } = await identifyBuild(application, repository, { role, files: given.files });
+  const { commit, title, fleetCommits } = await identifyBuild({ application, repository }, given.files);
   return {
     role,
     unit: unitId("role", role),

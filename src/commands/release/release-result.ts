@@ -100,7 +100,7 @@ const ENDINGS = {
     "it rebuilds code that is released, and was dispatched so soon after a release that its merge may have started this job",
     "merge the pull request if you want this rebuild. If a workflow dispatches this one after each push, give it a paths filter",
   ],
-  "after-revert": ["needs-person", "another build of its commit was reverted or edited", REVIEW],
+  "after-revert": ["needs-person", "a build that may have the same code was reverted or edited", REVIEW],
   "unused-value": [
     "needs-person",
     "it sets a value that changes no active service and no other resource",

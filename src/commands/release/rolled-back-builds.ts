@@ -107,7 +107,11 @@ async function isSuspect({ application }: BuildPorts, commit: string, { from, to
   if (to === null) return true;
   if ((await application.compare(from, to)) === "older") return false;
 
-  return (await contains(application, commit, from)) || (await application.compare(to, commit)) === "older";
+  // The restored commit may be on another branch, as a hotfix is.
+  const isTakenBack = (await contains(application, from, commit)) && !(await contains(application, to, commit));
+  return (
+    isTakenBack || (await contains(application, commit, from)) || (await application.compare(to, commit)) === "older"
+  );
 }
 
 /**

@@ -138,6 +138,18 @@ describe("a rollback in staging", () => {
     expect([(await ci.release(3)).ending, ci.tags()]).toEqual([APPLIED, [2, 3]]);
   });
 
+  it("to a hotfix holds the commits between the hotfix's branch point and the rolled-back one", async () => {
+    const ci = await start();
+    ci.parents[101] = 2;
+    await ci.release(101, STAGING);
+    const { number } = await ci.release(4, STAGING);
+    await ci.mergeAsPerson(number);
+    await ci.rollBack(number);
+
+    expect((await ci.release(2)).ending).toBe(APPLIED);
+    expect([(await ci.release(3)).ending, ci.tags()]).toEqual([ELSEWHERE, [101, 2]]);
+  });
+
   it("does not end with a hotfix for production, also when its branch is merged", async () => {
     const ci = await start();
     Object.assign(ci.parents, { 101: 2, 5: 101 });
@@ -222,6 +234,21 @@ describe("an application in the fleet's repository", () => {
   const INSIDE = { isInside: true };
   const REQUESTED = { isInside: true, trigger: "schedule" };
   const DISPATCHED = { isInside: true, trigger: "dispatch" };
+  const AFTER_REVERT = "2 needs-person after-revert";
+  const WITH_PROXY = {
+    ...STATELESS,
+    ...node("web-01", ["api", "shop", "web"]),
+    "host-roles/web.yaml": "role: web\nresources: [{ type: compose, name: web, source: /web }]\n",
+    "web/compose.yaml": "services: { web: { image: 'web:1', restart: always } }\n",
+    "web/Caddyfile": "1",
+    "app/main.js": "1",
+  };
+  const REFERENCED = {
+    [MANIFEST]: SHOP.replace("source: shop", "source: /shop"),
+    "host-roles/shop/files/shop/compose.yaml": null,
+    "shop/compose.yaml": COMPOSE.replace(/ +volumes.*/s, ""),
+    "shop/app.conf": "0",
+  };
 
   it("is released again neither by its release's merge nor by the revert", async () => {
     const ci = await ApplicationCi.start({ ...STATELESS, "app/main.js": "1" });
@@ -252,7 +279,7 @@ describe("an application in the fleet's repository", () => {
 
     ci.team.push({ "app/main.js": "2" });
     await ci.mergeAsPerson(await ci.team.openRevert((await ci.release(4, INSIDE)).number));
-    expect([(await ci.release(5, REQUESTED)).ending, ci.tags()]).toEqual(["2 needs-person after-revert", [2, 2]]);
+    expect([(await ci.release(5, REQUESTED)).ending, ci.tags()]).toEqual([AFTER_REVERT, [2, 2]]);
   });
 
   it("is built again on request after 0.8.0 has recorded a commit of the fleet as its build", async () => {
@@ -268,37 +295,57 @@ describe("an application in the fleet's repository", () => {
     expect([(await ci.release(2, REQUESTED)).ending, ci.tags()]).toEqual([APPLIED, [2, 2]]);
   });
 
+  it("needs a person for another rebuild after a rebuild was reverted", async () => {
+    const ci = await ApplicationCi.start({ ...STATELESS, "app/main.js": "1" });
+    await ci.release(1, INSIDE);
+    await ci.mergeAsPerson(await ci.team.openRevert((await ci.release(2, REQUESTED)).number));
+    expect([(await ci.release(3, REQUESTED)).ending, ci.tags()]).toEqual([AFTER_REVERT, [1, 1]]);
+  });
+
   it("does not get reverted code back through an empty commit, or an edit of another role's file", async () => {
-    const ci = await ApplicationCi.start({
-      ...STATELESS,
-      ...node("web-01", ["api", "shop", "web"]),
-      "host-roles/web.yaml": "role: web\nresources: [{ type: compose, name: web, source: /web }]\n",
-      "web/compose.yaml": "services: { web: { image: 'web:1', restart: always } }\n",
-      "web/Caddyfile": "1",
-      "app/main.js": "1",
-    });
+    const ci = await ApplicationCi.start(WITH_PROXY);
     await ci.mergeAsPerson(await ci.team.openRevert((await ci.release(1, INSIDE)).number));
 
     ci.team.push({});
     expect((await ci.release(2, INSIDE)).ending).toBe(REVERTED);
-    await ci.team.land({ "web/Caddyfile": "2" });
-    expect([(await ci.release(3, INSIDE)).ending, ci.tags()]).toEqual([REVERTED, [0, 0]]);
+    for (const build of [3, 4]) {
+      await ci.team.land({ "web/Caddyfile": `${build}` });
+      expect([(await ci.release(build, INSIDE)).ending, ci.tags()]).toEqual([AFTER_REVERT, [0, 0]]);
+    }
+
+    ci.team.push({ "app/main.js": "2" });
+    await ci.team.land({ "web/Caddyfile": "5" });
+    expect([(await ci.release(5, INSIDE)).ending, ci.tags()]).toEqual([APPLIED, [5, 5]]);
   });
 
-  it("is not released again by the revert of files that it has copied to a referenced stack", async () => {
-    const ci = await ApplicationCi.start({
-      [MANIFEST]: SHOP.replace("source: shop", "source: /shop"),
-      "host-roles/shop/files/shop/compose.yaml": null,
-      "shop/compose.yaml": COMPOSE.replace(/ +volumes.*/s, ""),
-      "shop/app.conf": "0",
-    });
+  it("may have its code in a directory that only another role references", async () => {
+    const ci = await ApplicationCi.start({ ...WITH_PROXY, "web/main.js": "1" });
+    await ci.release(1, INSIDE);
+    await ci.team.land({ "web/compose.yaml": WITH_PROXY["web/compose.yaml"].replace("web:1", "web:2") });
+    expect((await ci.release(2, INSIDE)).ending).toBe("0 unchanged unchanged");
+
+    await ci.team.land({ "web/main.js": "2" });
+    expect([(await ci.release(3, INSIDE)).ending, ci.tags()]).toEqual([APPLIED, [3, 3]]);
+  });
+
+  it("is not released again by the files that it has copied to a referenced stack, or by their revert", async () => {
+    const ci = await ApplicationCi.start(REFERENCED);
     const job = { ...INSIDE, tree: { "app.conf": "1" } };
     const { number } = await ci.release(1, job);
-    expect((await ci.release(2, job)).ending).toBe("0 unchanged unchanged");
+    for (const next of [job, INSIDE]) expect((await ci.release(2, next)).ending).toBe("0 unchanged unchanged");
 
     await ci.mergeAsPerson(await ci.team.openRevert(number));
-    expect(ci.team.git.files()["shop/app.conf"]).toBe("0");
-    expect((await ci.release(3, job)).ending).toBe(REVERTED);
+    for (const next of [job, INSIDE]) expect((await ci.release(3, next)).ending).toBe(AFTER_REVERT);
+    expect([ci.team.git.files()["shop/app.conf"], ci.tags()]).toEqual(["0", [0, 0]]);
+  });
+
+  it("is released again after a correction that was pushed to the pull request of a release", async () => {
+    const ci = await ApplicationCi.start(REFERENCED);
+    const { number } = await ci.release(1, { ...INSIDE, merge: false });
+    await ci.team.edit(number, { "shop/main.js": "2" });
+    await ci.runWorkflows();
+    await ci.mergeAsPerson(number);
+    expect([(await ci.release(2, INSIDE)).ending, ci.tags()]).toEqual([APPLIED, [2, 2]]);
   });
 
   it("may have its code in the directory of its stack, without a Dockerfile", async () => {
