@@ -14,7 +14,7 @@ const PAYLOADS = {
   pull_request: z.object({
     number,
     pull_request: z.object({
-      state: z.enum(["open", "closed"]).optional(),
+      merged: z.boolean().nullish(),
       draft: z.boolean().optional(),
       head: side,
       base: side,

@@ -85,7 +85,8 @@ const STACK = "It is part of a stack. Its merge also merges the pull requests be
 
 async function ownRun(payload: WorkflowPayload<"pull_request">, ports: SubjectPorts): Promise<PlanSubjectResult> {
   const { number, pull_request: pull } = payload;
-  if (pull.state === "closed") return { kind: "nothing", why: `pull request ${number} is closed` };
+  // One that is only closed may be reopened, and the result of this run would then count as its required check.
+  if (pull.merged === true) return { kind: "nothing", why: `pull request ${number} is closed` };
 
   const merge = await ports.history.commit("HEAD");
   if (merge === undefined) return { kind: "refused", refusal: NO_COMMIT };

@@ -100,13 +100,14 @@ export class PullRequestTrial {
     return { head, merge, files };
   }
 
-  payload({ head }: Pick<Change, "head">, more: ChangeOptions & { readonly state?: "open" | "closed" } = {}) {
+  payload({ head }: Pick<Change, "head">, more: ChangeOptions & { state?: "open" | "closed"; merged?: boolean } = {}) {
     const base = { sha: this.main, ref: "main", repo: { full_name: "acme/fleet" } };
     const full_name = more.fork === true ? "mallory/fleet" : "acme/fleet";
-    const { draft = false, state = "open" } = more;
+    const { draft = false, state = "open", merged = false } = more;
     const pull_request = {
       number: this.number,
       state,
+      merged,
       draft,
       head: { sha: head, ref: "topic", repo: { full_name } },
       base,
@@ -156,7 +157,7 @@ export class PullRequestTrial {
   }
 
   /** Runs the job of `pull-request.yml` for a pull request from the same repository. */
-  own(change: Change, more: { draft?: boolean; state?: "open" | "closed" } = {}) {
+  own(change: Change, more: { draft?: boolean; state?: "open" | "closed"; merged?: boolean } = {}) {
     return this.job({ name: "pull_request", payload: this.payload(change, more) }, { checkout: change.merge });
   }
 

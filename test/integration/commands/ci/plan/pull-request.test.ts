@@ -136,10 +136,15 @@ describe("ci pull-request", () => {
     expect(trial.comments().filter((body) => body.startsWith(PLAN_COMMENT_MARKER))).toHaveLength(1);
   });
 
+  it("keeps the check of a blocked plan red when the closed pull request is edited", async () => {
+    const trial = await PullRequestTrial.begin();
+    expect((await trial.own(trial.propose(NO_BUMP), { state: "closed" })).exitCode).toBe(2);
+  });
+
   it("does not comment on a pull request that is closed or has newer commits", async () => {
     const trial = await PullRequestTrial.begin();
     const change = trial.propose(CHANGE);
-    expect((await trial.own(change, { state: "closed" })).text).toContain("is closed");
+    expect((await trial.own(change, { state: "closed", merged: true })).text).toContain("is closed");
     const issue = trial.forge.world.issues.get(trial.number);
     if (issue === undefined) throw new Error("no issue");
     issue.state = "closed";
