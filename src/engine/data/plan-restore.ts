@@ -14,7 +14,7 @@ import {
   parseSnapshotChoice,
 } from "../../plan/data/choose-snapshot.ts";
 import { describeObjections } from "../../plan/record/judge-move.ts";
-import { storageOf, unsavedStorageOf } from "../../resources/data/data-set.ts";
+import { selectTelling, storageOf, unsavedStorageOf } from "../../resources/data/data-set.ts";
 import { dataStatusOf, requestedSnapshot } from "../../resources/data/node-records.ts";
 import { resourceType } from "../../resources/index.ts";
 import { dataOf, firstStartOf, type RoleData } from "../../units/node-data.ts";
@@ -221,7 +221,9 @@ function hasData({ resource, set }: RoleData, { facts }: ObservedNode): boolean 
   if (covered.length === 0 && isDeployed) return true;
 
   const saved = isDeployed ? covered : storageOf(set, "covered", "possible");
-  return saved.some(({ source }) => source !== null && data?.fillingOf(source, facts, resource) === "filled");
+  return selectTelling(saved).some(
+    ({ source }) => source !== null && data?.fillingOf(source, facts, resource) === "filled",
+  );
 }
 
 async function refuseOtherImages(

@@ -30,6 +30,8 @@ export interface DeclaredStorage {
   readonly dump?: { readonly service: string } | undefined;
   /** `possible` is covered too, but may hold nothing except settings that the role ships. */
   readonly use: "covered" | "possible" | "disposable" | "external" | "uncovered";
+  /** Set if no service of the stack can write to it. */
+  readonly isOnlyRead?: boolean;
 }
 
 export const BACKUP_ASSET = "backup:node";
@@ -79,6 +81,12 @@ export function storageOf(
   ...uses: readonly DeclaredStorage["use"][]
 ): readonly DeclaredStorage[] {
   return storage.filter(({ use }) => uses.includes(use));
+}
+
+/** Returns the storage whose files show that the data is there. A password file beside an empty volume does not. */
+export function selectTelling(storage: readonly DeclaredStorage[]): readonly DeclaredStorage[] {
+  const written = storage.filter(({ isOnlyRead }) => !isOnlyRead);
+  return written.length > 0 ? written : storage;
 }
 
 /** Returns the storage that is lost with a machine, and that is not `disposable`. A share has no source, and outlives it. */

@@ -7,6 +7,7 @@ import {
   type DeclaredStorage,
   hasRepository,
   lastingStorageOf,
+  selectTelling,
   storageOf,
   unsavedStorageOf,
 } from "./data-set.ts";
@@ -64,7 +65,9 @@ export class FirstStart<Resource extends DeclaredResource> {
     // A directory that has only now been marked as data may always have been empty.
     const covered = storageOf(this.#set, "covered");
     const required = covered.length > 0 ? covered : unsavedStorageOf(this.#set);
-    const exists = required.some(({ source }) => source !== null && this.#fillingOf(source) !== "missing");
+    const exists = selectTelling(required).some(
+      ({ source }) => source !== null && this.#fillingOf(source) !== "missing",
+    );
     if (this.#isSameMachine && (required.length === 0 || exists)) return null;
 
     // Nothing fills storage that holds only settings, so that counts only if there is no other.
@@ -112,7 +115,8 @@ export class FirstStart<Resource extends DeclaredResource> {
 
   /** A stack may return to the files that it has left here. The ID alone proves nothing, because a reinstalled VM can keep it. */
   get #isKnownHere(): boolean {
-    const hasFiles = this.selectEmpty(this.#saved).length < this.#saved.length;
+    const telling = selectTelling(this.#saved);
+    const hasFiles = this.selectEmpty(telling).length < telling.length;
     const lacksNothing = hasFiles || wasSavedEmpty(dataStatusOf(this.#set.name, this.#facts));
     return this.#isSameMachine && hasRecordOf(this.#set.name, this.#facts) && lacksNothing;
   }

@@ -116,6 +116,7 @@ main() {
     hold) select_data "$1" && { [ ! -f "$own/request" ] || hold_services; } ;;
     prepare-restore) begin_step && prepare_restore "$@" ;;
     create-volumes) begin_step && select_data "$1" && shift && create_saved_volumes "$@" ;;
+    create-paths) begin_step && select_data "$1" && shift && create_placeholders "$@" ;;
     put-back) begin_step && put_back_in_turn "$1" ;;
     finish-restore) finish_restore "$@" ;;
     complete-restore) complete_restore "$@" ;;

@@ -46,7 +46,7 @@ save_before_release() {
   mv -f -- "$work/adding" "$work/added" && list_storage || return
   [ -s "$work/storage" ] || fail "it has no storage that a backup covers" || return
   # A database's backup may not be empty, but a release must not wait for the first write.
-  if ! storage_has_files && ! had_files; then
+  if ! has_telling_files && ! had_files; then
     save_replaced
     return
   fi

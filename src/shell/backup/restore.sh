@@ -207,6 +207,27 @@ create_saved_volumes() {
   done
 }
 
+# PATH...: Docker creates no container with a missing file of `secrets`, or a missing source of `type: bind`. So each that the
+# snapshot has exists, empty, until put_back. The mode of a file's directory is not saved, and may have kept it private.
+create_placeholders() {
+  local path type
+  open_source || return
+  for path; do
+    type=$(list_saved "$work/record" | path=$path awk -F "$tab" '$1 == ENVIRON["path"] { print $3 == "file" ? "file" : "directory"; exit }')
+    if [ -z "$type" ] || [ -e "$path" ] || [ -L "$path" ]; then continue; fi
+    add_line "$own/placeholders" "$path" || return
+    { [ "$type" != file ] || (umask 077 && mkdir -p -- "${path%/*}"); } && (umask 022 && create_place "$type" "$path") ||
+      fail "$path cannot be created; is its disk full?" || return
+  done
+}
+
+remove_placeholders() {
+  local path
+  [ -f "$own/placeholders" ] || return 0
+  while IFS= read -r path; do find "$path" -maxdepth 0 -empty -delete 2>/dev/null; done <"$own/placeholders"
+  rm -f -- "$own/placeholders"
+}
+
 put_back_in_turn() {
   local name="$1" earlier
   select_data "$name" || return
@@ -219,6 +240,7 @@ put_back_in_turn() {
 
 # Replaces the content of the storage. The stack's containers must exist, and must not have started since they were created.
 put_back() {
+  remove_placeholders
   if [ ! -f "$own/restored" ]; then
     list_target && need_same_disks && stop_listed_writers && note_begun intact || return
     can_resume_swap && exclude_spared_paths || begin_swap || return
@@ -268,6 +290,7 @@ note_restored() {
 }
 
 end_swap() {
+  remove_placeholders
   close_swap
   forget_file_lists
   rm -f -- "$own/begun" "$own/disks" "$own/yielded" "$own/listed" "$own/stages-later" "$own/preceding" "$(pending_file)" "$(pending_file).new"

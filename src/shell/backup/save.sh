@@ -67,13 +67,14 @@ list_leaving_links() {
 # Prints the mounts of each service that has no file in any of them, as when it writes somewhere else.
 list_empty_services() {
   local key mount path
+  select_telling <"$work/covered" >"$work/telling"
   while IFS=$tab read -r key mount _ path; do
     if has_files "$path" || is_dumpable "$key"; then
       printf 'filled\t%s\n' "$mount"
     elif ! has_shipped_files "$path"; then
       printf 'empty\t%s\n' "$mount"
     fi
-  done <"$work/covered" | awk -F "$tab" '
+  done <"$work/telling" | awk -F "$tab" '
     { service = $2; sub(/:.*/, "", service) }
     $1 == "filled" { filled[service]; next }
     { empty[$2] = service }
@@ -110,8 +111,25 @@ has_shipped_files() {
 
 storage_has_files() { [ -n "$(walk_storage ! -type d ! -type s -print -quit)" ]; }
 
+# Passes on the storage whose files show that the data is there. A password file beside an empty volume does not.
+select_telling() {
+  awk -F "$tab" 'FILENAME != "-" { if ($6 == "true") written[$8]; else mounted[$8]; next }
+    { all = all $0 "\n" }
+    ($3 in written) || !($3 in mounted) { print; count++ }
+    END { if (!count) printf "%s", all }' "$work/mounts" -
+}
+
+has_telling_files() {
+  local path
+  select_telling <"$work/storage" >"$work/telling"
+  while IFS=$tab read -r _ _ _ path; do
+    if has_files "$path"; then return 0; fi
+  done <"$work/telling"
+  return 1
+}
+
 need_files() {
-  if storage_has_files; then return 0; fi
+  if has_telling_files || { [ -f "$own/may-be-empty" ] && storage_has_files; }; then return 0; fi
   if may_be_empty; then
     need_repository_disk && list_snapshots || return
     # After a restore or on a new machine, only the repository knows of earlier files.
@@ -137,7 +155,7 @@ may_be_empty() {
 
 describe_no_files() {
   local keys
-  keys=$(cut -f 1 "$work/storage" | paste -sd ' ' -)
+  keys=$(select_telling <"$work/storage" | cut -f 1 | paste -sd ' ' -)
   if had_files || [ -f "$own/may-be-empty" ]; then
     echo "$keys is missing or has become empty, so nothing was saved"
   else

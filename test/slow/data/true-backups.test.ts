@@ -114,6 +114,19 @@ it("a restore creates an external volume that the node lacks, as a new machine d
   expect(await onNode("docker exec vault-app-1 cat /data/records")).toBe("key");
 });
 
+it("a file that a database only reads does not pass for its data", async () => {
+  await onNode("mkdir /srv/ledger; echo sesame >/srv/ledger/password");
+  const db = { ...COMMON, entrypoint: ["sleep", "9999"], volumes: ["data:/data", "./password:/password:ro"] };
+  await deploy("ledger", { db }, { holds_data: ["db"], data: { "./password": "include" } });
+  expect(await data.run(1, "backup", "role:ledger")).toContain("there is no file in ledger_data;");
+
+  await onNode("docker exec ledger-db-1 sh -c 'echo entry >/data/records'");
+  await data.run(0, "backup", "role:ledger");
+  await onNode("docker rm -f ledger-db-1; rm /srv/ledger/password");
+  await restore(0, "ledger");
+  expect(await onNode("docker exec ledger-db-1 cat /password /data/records")).toBe("sesame\nentry");
+});
+
 it("a health check that writes to the storage does not fail the backup", async () => {
   const healthcheck = { test: "date >>/data/probes", interval: "1s" };
   await deploy("probed", { app: { ...COMMON, entrypoint: ["sleep", "9999"], healthcheck, volumes: ["data:/data"] } });

@@ -77,7 +77,7 @@ export function describeJourney(id: string, options: ReferenceOptions = {}): voi
     expect(written.filter((change) => !isOfApplication(change))).toEqual([]);
 
     expect(report.match(/: imported as role:/g)).toHaveLength(7);
-    await owner.type(`grep -r -e ${PASSWORDS.gitea} -e ${PASSWORDS.shop} .`, 1);
+    await owner.type(`grep -r -e ${PASSWORDS.gitea} -e ${PASSWORDS.shop} -e ${PASSWORDS.token} .`, 1);
   });
 
   it("the takeover restarts nothing, and loses no request", async () => {
@@ -207,6 +207,8 @@ export function describeJourney(id: string, options: ReferenceOptions = {}): voi
     await expectGitea(GITEA.new);
     expect(await fleet.get("/edition")).toBe("third");
     expect(await fleet.askSite("shop")).toContain("rows=2");
+    expect(await sh(fleet.server, "docker exec shop-shop-1 cat /run/secrets/token")).toBe(PASSWORDS.token);
+    expect(await sh(fleet.server, `stat -c %a ${CHECKOUT}/shop/secrets`)).toBe("700");
     expect(await fleet.askSite("wiki")).toContain("greeting=welcome");
     expect(await fleet.askSite("notes")).toContain("file=second");
     expect(await fleet.get("/notes/data/monday")).toBe("Buy milk.");

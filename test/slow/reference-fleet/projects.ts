@@ -8,7 +8,7 @@ export const CHECKOUT = "/home/ops/server";
 export const NOTES_CHECKOUT = "/home/ops/notes";
 export const NOTES_URL = "https://git.invalid/notes.git";
 
-export const PASSWORDS = { gitea: "qV7xk29LmT4wZr", shop: "Hn38dKq0pLx7Ve" };
+export const PASSWORDS = { gitea: "qV7xk29LmT4wZr", shop: "Hn38dKq0pLx7Ve", token: "Zt61cWm8yRb4Qa" };
 
 const WEB = "networks: { web: { external: true } }";
 
@@ -61,7 +61,7 @@ export function serverFiles(tinyStacks: number): Files {
     tinyStack(index + 1),
   ]);
   return {
-    ".gitignore": ".env\ndata/\n",
+    ".gitignore": ".env\ndata/\nsecrets/\n",
     "README.md": "Run `docker compose up -d` in each directory.\n",
     "common.env": "GREETING=hello\n",
     "blog/compose.yaml": readerOfCommonFile("blog"),
@@ -84,6 +84,7 @@ ${WEB}
     image: ${REGISTRY}/app:1
     restart: unless-stopped
     env_file: .env
+    secrets: [token]
     networks: [default, web]
     depends_on: [db]
   seed:
@@ -91,6 +92,7 @@ ${WEB}
     restart: on-failure
     command: [sh, -c, "until wget -qO- shop:8000/cgi-bin/index.cgi; do sleep 1; done"]
 ${DATABASE}
+secrets: { token: { file: ./secrets/token } }
 ${WEB}
 `,
     "proxy/README.md": "Add each site to the Caddyfile.\n",
@@ -121,7 +123,7 @@ export const NOTES_FILES: Files = {
     build: .
     restart: unless-stopped
     networks: [web]
-    volumes: ["./data:/www/data"]
+    volumes: [{ type: bind, source: ./data, target: /www/data }]
 ${WEB}
 `,
 };
@@ -130,5 +132,6 @@ ${WEB}
 export const UNTRACKED_FILES: Files = {
   [`${CHECKOUT}/gitea/.env`]: `DB_PASSWORD=${PASSWORDS.gitea}\n`,
   [`${CHECKOUT}/shop/.env`]: `DB_HOST=db\nDB_PASSWORD=${PASSWORDS.shop}\n`,
+  [`${CHECKOUT}/shop/secrets/token`]: PASSWORDS.token,
   [`${NOTES_CHECKOUT}/data/monday`]: "Buy milk.\n",
 };

@@ -30,7 +30,7 @@ export function missingMountProblems(
   { spec }: DeclaredResource<ComposeSpec>,
   siblings: readonly DeclaredResource[],
 ): readonly ResourceProblem[] {
-  const { services } = modelOf(spec);
+  const { services, storage } = modelOf(spec);
   // Besides `path`, keys such as `creates` and `webroot` name what a resource provides.
   const declared = siblings
     .filter(({ isImplied }) => !isImplied)
@@ -44,6 +44,7 @@ export function missingMountProblems(
   const declaredParents = declared.filter((path) => path !== spec.directory && isInStack(path));
   const writtenPaths = written.map(({ source }) => source).filter(isInStack);
   const isFilled = ({ source }: Mount): boolean =>
+    storage.some(({ nodeKey, stated }) => nodeKey === source && stated === "include") ||
     [...declared, ...writtenPaths].some((path) => isWithin(path, source)) ||
     [...declaredParents, ...writtenPaths].some((path) => isWithin(source, path));
 
@@ -56,7 +57,7 @@ export function missingMountProblems(
           severity: "warning",
           key: "source",
           message: `${name} mounts .${source.slice(spec.directory.length)}, which is not in source`,
-          hint: "Add it there, fix its name, or declare it above the stack.",
+          hint: "Add it there, fix its name, or declare it above the stack. If only the node has it, include it under data.",
         }),
       ),
   );

@@ -25,10 +25,11 @@ export const STACK_DATA: DataCapability<Stack> = {
     const { storage, services } = modelOf(spec);
     const saved = storage.filter(({ use }) => use === "covered" || use === "possible");
     const stalledPlaces = saved.filter(({ dump }) => !dump).flatMap(({ places }) => places);
+    const written = saved.filter(({ isOnlyRead }) => !isOnlyRead);
     // A database without a volume of its own is usually a cache.
     const isMeantToLast = (service: string): boolean =>
       spec.holds_data?.includes(service) === true ||
-      saved.some(({ use, places }) => use === "covered" && places.some((place) => place.startsWith(`${service}:`)));
+      written.some(({ use, places }) => use === "covered" && places.some((place) => place.startsWith(`${service}:`)));
     const lasting = services.filter(({ name, isJob }) => !isJob && isMeantToLast(name));
     const needsFiles =
       lasting.some(({ holdsData, isDatabase }) => holdsData || isDatabase) || saved.some(({ dump }) => dump);

@@ -51,7 +51,7 @@ export function readStackStorage(
       const key = volumes.get(mount.source);
       const definition = composeMap(composeMap(project.value.volumes)[key ?? ""]);
       add(
-        `${service.name}:${mount.target}`,
+        placeOf(service, mount),
         mount.kind === "volume" ? ofVolume(mount, key, definition) : ofPath(mount, service, spec),
       );
     }
@@ -73,7 +73,7 @@ export function readStackStorage(
       found.set(nodeKey, { key, nodeKey, source: null, use, stated: use, places: [] });
   }
 
-  const storage = [...found.values()];
+  const storage = [...found.values()].map((one) => (isOnlyRead(one, services) ? { ...one, isOnlyRead: true } : one));
   const unknown = [...stated].filter(([nodeKey]) => !found.has(nodeKey));
   return {
     storage,
@@ -89,9 +89,19 @@ export function readStackStorage(
  * The directory behind a volume has no target, and is known by that volume. What is only read, or holds sockets and
  * process ids, counts only if `data` states it.
  */
-function mayHoldData({ kind, source, target, isWritable }: Mount, isStated: boolean): boolean {
-  if (kind === "shipped" || target === "" || (kind === "path" && isSystemPath(source))) return false;
+function mayHoldData({ kind, source, target, isWritable, isObjectFile }: Mount, isStated: boolean): boolean {
+  const isBehindVolume = target === "" && !isObjectFile;
+  if (kind === "shipped" || isBehindVolume || (kind === "path" && isSystemPath(source))) return false;
   return isStated || (isWritable && !RUNTIME_TARGET.test(target));
+}
+
+function placeOf({ name }: ServiceModel, { isObjectFile, source, target }: Mount): string {
+  return `${name}:${isObjectFile ? source : target}`;
+}
+
+function isOnlyRead({ nodeKey }: StackStorage, services: readonly ServiceModel[]): boolean {
+  const own = services.flatMap(({ mounts }) => mounts).filter(({ source }) => source === nodeKey);
+  return own.length > 0 && !own.some(({ isWritable }) => isWritable);
 }
 
 type Unstated = Omit<StackStorage, "stated" | "places">;

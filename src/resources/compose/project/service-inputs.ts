@@ -72,9 +72,9 @@ export function mountsOf(service: ComposeMap, project: Project): readonly Mount[
   });
 
   const files = (["configs", "secrets"] as const).flatMap((kind) =>
-    usedObjects(service)[kind].flatMap((key) => {
+    usedObjects(service)[kind].flatMap((key): Mount[] => {
       const { file } = objectOf(project, kind, key);
-      return file === undefined ? [] : ofPath(asText(file), "", false);
+      return file === undefined ? [] : [{ ...ofPath(asText(file), "", false), isObjectFile: true }];
     }),
   );
   return [...volumes, ...files];

@@ -113,7 +113,7 @@ export interface StackBuild extends ImageBuild {
   readonly paths: readonly string[];
 }
 
-/** A stack's writable storage. The node sorts its containers' mounts by the same rule, and also knows the images' volumes. */
+/** A stack's storage. The node sorts its containers' mounts by the same rule, and also knows the images' volumes. */
 export interface StackStorage extends DeclaredStorage {
   /** The engine's name of the volume, the path, or `SERVICE:TARGET`. */
   readonly nodeKey: string;
@@ -139,6 +139,8 @@ export interface Mount {
   readonly source: string;
   readonly target: string;
   readonly isWritable: boolean;
+  /** Set for the file of one of Compose's `configs` or `secrets`, whose target is left empty. */
+  readonly isObjectFile?: true;
 }
 
 /** What a service shares with the other stacks of its node, besides its ports. */

@@ -109,7 +109,11 @@ export function stackActions(resource: Stack, finding: ResourceFinding, facts: N
     ? [
         buildTransfer(
           RESTORE,
-          restoreStackData({ ...buildChange(), externalVolumes: externalVolumesOf(modelOf(spec)) }),
+          restoreStackData({
+            ...buildChange(),
+            externalVolumes: externalVolumesOf(modelOf(spec)),
+            paths: modelOf(spec).storage.flatMap(({ nodeKey }) => (nodeKey.startsWith("/") ? nodeKey : [])),
+          }),
         ),
       ]
     : [];

@@ -9,6 +9,8 @@ import { inTurn, open } from "../stack-script.ts";
 interface StackRestore extends StackChange {
   /** The volumes that the stack mounts, and that Compose does not create. */
   readonly externalVolumes: readonly string[];
+  /** The paths of the node that are its storage. */
+  readonly paths: readonly string[];
 }
 
 /**
@@ -17,7 +19,7 @@ interface StackRestore extends StackChange {
  */
 export const restoreStackData = defineOperation<StackRestore>("restore-stack-data", {
   shell: (change) => {
-    const { stack, role, externalVolumes } = change;
+    const { stack, role, externalVolumes, paths } = change;
     const data = `compose:${stack.name}`;
     return inTurn([
       open(stack),
@@ -25,6 +27,7 @@ export const restoreStackData = defineOperation<StackRestore>("restore-stack-dat
       INSTALL_SCRIPT,
       `rc_my_backup prepare-restore ${quote(data)}`,
       ...(externalVolumes.length === 0 ? [] : [`rc_my_backup create-volumes ${quoteWords(data, ...externalVolumes)}`]),
+      ...(paths.length === 0 ? [] : [`rc_my_backup create-paths ${quoteWords(data, ...paths)}`]),
       ...replaceAll(change),
       `rc_my_backup put-back ${quote(data)}`,
     ]);

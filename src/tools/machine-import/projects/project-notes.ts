@@ -7,7 +7,7 @@ import type { BuildContext } from "./build-contexts.ts";
 import { findKnownSecret, type MountObstacle, type Uncopied } from "./mounted-paths.ts";
 import { MAX_DIRECTORY_ENTRIES } from "./node-files.ts";
 import type { ProjectObstacle } from "./project-obstacle.ts";
-import type { ProposedStack } from "./proposed-stack.ts";
+import { listIncludedMounts, listStayingMounts, type ProposedStack } from "./proposed-stack.ts";
 import { nameWithin, type ReadProject } from "./read-project.ts";
 import { isRunning, type RunningProject } from "./running-project.ts";
 import type { StackFindings } from "./stack-findings.ts";
@@ -96,6 +96,9 @@ const SHARED = {
   healthcheck: "Add a healthcheck to the Compose file of %, so that a release must answer.",
 };
 
+const IN_BACKUP = "Once the node has a backup, it saves that too.";
+const NOT_IN_BACKUP = "No backup has it until you include it under data, so a rebuilt machine would lack it.";
+
 /** Describes what the owner of an imported project should know. `guessable` are the names of weak passwords. */
 export function stackNotes(
   stack: ProposedStack,
@@ -111,9 +114,7 @@ export function stackNotes(
     .map(([path]) => nameWithin(path, stack.directory));
 
   const tracked = [...(stack.tracked?.files.keys() ?? [])];
-  const staying = [...stack.left].filter(
-    ([path]) => !tracked.some((name) => isWithin(`${stack.directory}/${name}`, path)),
-  );
+  const included = listIncludedMounts(stack);
   const hasProposal = findings.unchecked.some(({ url }) => url !== null);
 
   return [
@@ -125,13 +126,17 @@ export function stackNotes(
       tracked.filter((name) => writable.some((mount) => isWithin(name, mount))),
       "A container can write to %. Its edits count as drift, and the next change of the role replaces them.",
     ),
-    ...[...groupBy(staying, ([, { reason }]) => reason)].flatMap(([reason, mounts]): WorkloadNote[] => {
-      const names = mounts.map(([path, uncopied]) => shown(path) + nameCause(uncopied, path));
-      const sentence = `Stays on the node: %, because ${WHY_LEFT[reason]}.`;
-      return reason === "writable" || reason === "missing"
-        ? note(names, sentence).map((text) => ({ text, shared: null }))
-        : note(names, `${sentence} No backup has it, so keep a copy for a rebuilt machine.`);
-    }),
+    ...[...groupBy(listStayingMounts(stack), ([, { reason }]) => reason)].flatMap(
+      ([reason, mounts]): WorkloadNote[] => {
+        const names = mounts.map(([path, uncopied]) => shown(path) + nameCause(uncopied, path));
+        const sentence = `Stays on the node: %, because ${WHY_LEFT[reason]}.`;
+        if (reason === "writable" || reason === "missing")
+          return note(names, sentence).map((text) => ({ text, shared: null }));
+
+        const isIncluded = mounts.every(([path]) => included.includes(path));
+        return note(names, `${sentence} ${isIncluded ? IN_BACKUP : NOT_IN_BACKUP}`);
+      },
+    ),
     ...note(
       findings.possibleWriters,
       "A failed update of % is rolled back, even if it has migrated data. To prevent that, uncomment holds_data in the role.",

@@ -6,7 +6,7 @@ import type { FileContent } from "../../../model/file-content.ts";
 import type { FileWrite } from "../../../ports/desired-editor.ts";
 import type { ContainerCommand } from "../../../resources/compose/project/stack-model.ts";
 import { escapeJinjaTags } from "../../../templates/jinja/escape-tags.ts";
-import type { OuterFile, ProposedStack } from "./proposed-stack.ts";
+import { listIncludedMounts, type OuterFile, type ProposedStack } from "./proposed-stack.ts";
 import type { StackFindings } from "./stack-findings.ts";
 
 export interface RoleMember {
@@ -117,6 +117,7 @@ function stackLines(stack: ProposedStack, findings: StackFindings): readonly str
     ...listLines("build", stack.build),
     ...reloadLines(findings),
     ...dataLines(findings),
+    ...includedLines(stack),
     ...mapLines(INDENT, "ensure_networks", findings.networks, flowMap),
     ...mapLines(INDENT, "env", stack.env, variable),
     ...mapLines(INDENT, "modes", stack.modes, literal),
@@ -158,6 +159,16 @@ function dataLines({ databases, possibleWriters }: StackFindings): readonly stri
     `${INDENT}# Listed services are never downgraded. Uncomment the list, and remove the services that never migrate data.`,
     `${INDENT}# holds_data: [${[...databases, ...possibleWriters].map(literal).join(", ")}]`,
     ...suggestion,
+  ];
+}
+
+function includedLines(stack: ProposedStack): readonly string[] {
+  const keys = listIncludedMounts(stack).map((path) => literal(`.${path.slice(stack.directory.length)}`));
+  if (keys.length === 0) return [];
+  return [
+    `${INDENT}# The services only read these, and git does not have them.`,
+    `${INDENT}data:`,
+    ...keys.map((key) => `${INDENT}  ${key}: include`),
   ];
 }
 

@@ -80,8 +80,10 @@ describe("a mount", () => {
     ["with a binary file", "./conf:/c:ro", { "conf/a": "", "conf/b": "\0" }, "it is not all text"],
     ["with a certificate", "./conf:/c:ro", { "conf/a": "-----BEGIN CERTIFICATE-----" }, "it holds a certificate"],
     ["with a .gitattributes", "./conf:/c:ro", { "conf/.gitattributes": "" }, "it has a name that cannot"],
-  ])("stays on the node and is named if it is %s", async (_title, mount, files, reason) => {
-    const { projects, after } = await mounting(mount, files);
+  ])("stays on the node and is named if it is %s", async (title, mount, files, reason) => {
+    const { projects, after, stack } = await mounting(mount, files);
+    const isIncluded = !["writable", "outside the project"].includes(title);
+    expect(stack().data).toEqual(isIncluded ? { "./conf": "include" } : undefined);
     expect(projects[0].status).toBe("imported");
     expect(projects[0].notes[0]).toMatch(new RegExp(`/conf( \\(.+\\))?, because ${reason}`));
     expect(Object.keys(after).join()).not.toContain("conf");

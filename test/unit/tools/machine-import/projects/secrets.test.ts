@@ -174,11 +174,11 @@ it("a project whose .env Compose reads differently is left, and no value is show
   expect(unanswered.projects[0]).toMatchObject({ status: "observed", reason: "not-compared" });
 });
 
-it("the file of a Compose secret stays on the node, and is not read", async () => {
+it("the file of a Compose secret is not read, and goes into the backups", async () => {
   const compose = `${composeFile("secrets: [db]")}secrets: { db: { file: ./db.txt } }\n`;
-  const { text, read } = await importMachine({ files: { "compose.yaml": compose, "db.txt": "opensesame" } });
+  const { text, read, stack } = await importMachine({ files: { "compose.yaml": compose, "db.txt": "opensesame" } });
   expect(text).toContain("Stays on the node: ./db.txt, because it seems to hold a secret");
-  expect(text.replace(/\s+/g, " ")).toContain("No backup has it, so keep a copy");
+  expect(stack().data).toEqual({ "./db.txt": "include" });
   expect(read).not.toContain("/opt/shop/db.txt");
 });
 
