@@ -2,7 +2,7 @@ import { cpSync } from "node:fs";
 import { vi } from "vitest";
 import { DOCKER_LAYER, type Fleet, startFleet } from "../../fleet/fleet.ts";
 import type { FleetNode } from "../../fleet/fleet-node.ts";
-import { sh, useCompose } from "../compose/support/docker-node.ts";
+import { sh, usePlugin } from "../compose/support/docker-node.ts";
 import { buildLayers, REGISTRY, Registry, serveRegistry } from "../compose/support/registry.ts";
 import { offerDebianPackages } from "../debian-packages.ts";
 import { pushImages } from "./images.ts";
@@ -13,8 +13,8 @@ export interface ReferenceOptions {
   readonly tinyStacks?: number;
   /** The Debian release, which decides the version of Docker. The default is trixie. */
   readonly suite?: string;
-  /** A version of conda-forge's Compose, to use instead of Debian's. */
-  readonly compose?: string;
+  /** The versions of conda-forge's plugins that replace Debian's, by their names. */
+  readonly plugins?: Readonly<Record<string, string>>;
 }
 
 const INSTALL = "apt-get -qq update; DEBIAN_FRONTEND=noninteractive apt-get -qq install";
@@ -109,7 +109,8 @@ export class ReferenceFleet {
   async #provideServer(): Promise<void> {
     await offerDebianPackages([this.server], [...DOCKER_LAYER, "docker-buildx", "restic", "openssh-client"]);
     await sh(this.server, `echo '${this.vaultAddress} ${REGISTRY.split(":")[0]}' >>/etc/hosts`);
-    if (this.#options.compose !== undefined) await useCompose(this.server, this.#options.compose);
+    for (const [name, version] of Object.entries(this.#options.plugins ?? {}))
+      await usePlugin(this.server, name, version);
   }
 
   async #serveImages(): Promise<void> {
@@ -140,7 +141,7 @@ usermod -aG docker ops; chmod 700 /home/ops`;
     await sh(server, `chown -R ops: /home/ops; chmod -R g+w ${CHECKOUT} ${NOTES_CHECKOUT}`);
 
     await this.asLogin(`docker network create web
-for project in ${CHECKOUT}/*/ ${NOTES_CHECKOUT}; do (cd "$project" && docker compose up -d </dev/null); done
+for project in ${CHECKOUT}/*/ ${NOTES_CHECKOUT}; do (cd "$project" && docker compose up -d --quiet-pull </dev/null); done
 docker wait shop-seed-1`);
     await vi.waitFor(() => this.get("/gitea/api/healthz"), { timeout: 300_000, interval: 1000 });
   }
