@@ -155,7 +155,7 @@ it("machines from OpenTofu get a firewall, a mesh, a database and an application
   edit(
     "roster/fleet.yaml",
     "defaults: {",
-    "rollout: { health_wait: 1s, health_timeout: 10s }\ndefaults: { confirm_wait: 15s, connect_timeout: 10s,",
+    "rollout: { health_wait: 1s, health_timeout: 10s }\ndefaults: { confirm_wait: 2m, connect_timeout: 10s,",
   );
   const synced = provision({ "db-1": db, "app-1": app }, "--scan");
   expect(synced).toContain((await sh(app, "ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub")).split(" ")[1]);
@@ -313,6 +313,8 @@ if (isDeep) {
     const passwordAndOwner =
       "select rolpassword, datdba from pg_authid, pg_database where rolname = 'shop' and datname = 'shop'";
     const database = await sql(passwordAndOwner);
+    // Only the two lockouts wait for this limit to expire.
+    edit("roster/fleet.yaml", "confirm_wait: 2m", "confirm_wait: 15s");
     edit(
       "roster/groups/app.yaml",
       "docker_settings: {",
