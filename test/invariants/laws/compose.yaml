@@ -1,5 +1,5 @@
 # A role with a stack whose images have the version as their tag, and whose database never changes. One service starts first,
-# and one is built and reloads its file, on a network that the stack creates. One reads a file above the stack.
+# and one is built and reloads its file, on a network that the stack creates. One reads a file above the stack, and one ends.
 unit: role:NAME
 always:
   roster/nodes/NODE.yaml: { roles: [NAME] }
@@ -8,6 +8,7 @@ always:
       app: { image: "app:TEXT", restart: always, env_file: [.env, ../NAME.env] }
       web: { image: "app:TEXT", restart: always, ports: ["127.0.0.1:3001:8000"], healthcheck: { test: check } }
       db: { image: "postgres:17", restart: always }
+      seed: { image: "seed:1" }
       proxy: { build: { context: image }, restart: always, volumes: ["./site:/etc/site:ro"], networks: [NAME-web] }
     networks: { NAME-web: { external: true } }
   host-roles/NAME/files/stack/site: TEXT
@@ -24,6 +25,7 @@ always:
         path: /opt/NAME
         source: stack
         start_first: [web]
+        oneshots: [seed]
         build: [proxy]
         reload_with: { proxy: { run: reload } }
         ensure_networks: { NAME-web: {} }
