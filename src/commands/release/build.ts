@@ -48,13 +48,16 @@ export async function readBuild(
 
   const names = [...values.keys(), ...(files === null ? [] : [FILES_PART])];
   const contents = [...(files ?? [])].map(([path, content]) => [path, content?.sha256]);
-  const { commit, title, fleetCommits } = await identifyBuild({ application, repository }, given.files);
+  const directory = given.files === null ? null : toPrefix(given.files);
+  const { commit, title, fleetCommits } = await identifyBuild({ application, repository }, directory);
   return {
     role,
     unit: unitId("role", role),
     stack,
     values,
     files,
+    origin:
+      directory === null || application.fleet === undefined ? null : { directory, fleet: application.fleet.prefix },
     application: application.name,
     commit,
     fleetCommits,
@@ -74,6 +77,11 @@ export async function readBuildBase(
   const edit = editForBuild(files, build, record?.copied ?? []);
   const names = [...edit.changedValues, ...(edit.changesCopies ? [FILES_PART] : [])];
   return { ...edit, commit, files, record, changedParts: names.map((name) => formatPart(build.stack, name)) };
+}
+
+function toPrefix(directory: string): string {
+  const names = directory.split("/").filter((name) => name !== "" && name !== ".");
+  return names.map((name) => `${name}/`).join("");
 }
 
 function parseValues(assignments: readonly string[]): ReadonlyMap<string, string> {

@@ -1,5 +1,7 @@
 import { baseName, isWithin, relativePath } from "../../kit/paths.ts";
 import { isInDesiredDirectory } from "../../model/desired-paths.ts";
+import type { FileContent } from "../../model/file-content.ts";
+import { contentText } from "../../model/text-content.ts";
 import type { Application, ApplicationCommit } from "../../ports/application.ts";
 import type { Repository } from "../../ports/repository.ts";
 import { listBuildsOf, RECORDS_DIRECTORY, readBuildRecords } from "./build-records.ts";
@@ -20,13 +22,16 @@ export interface BuildIdentity extends Pick<ApplicationCommit, "commit" | "title
 
 const COMPOSE_FILE = /compose([._-][^/]*)?\.ya?ml$/;
 
-/** Returns the newest commit that may have changed the application. `copiedDirectory` is that of `--files`. */
+/** Returns the newest commit that may have changed the application. `copiedDirectory` is that of `--files`, as a prefix of paths. */
 export async function identifyBuild(ports: IdentityPorts, copiedDirectory: string | null): Promise<BuildIdentity> {
   const visited: ApplicationCommit[] = [];
-  for await (const candidate of ports.application.fleet?.listCommits() ?? []) {
-    visited.push(candidate);
-    if ((await classifyCommit(ports, candidate, copiedDirectory)) !== "fleet") break;
-  }
+  const { fleet } = ports.application;
+  if (fleet !== undefined)
+    for await (const candidate of fleet.listCommits()) {
+      visited.push(candidate);
+      if (changesCopiedFiles(candidate, fleet.prefix, copiedDirectory)) break;
+      if ((await classifyCommit(ports, candidate)) !== "fleet") break;
+    }
 
   const { commit, title } = visited.pop() ?? ports.application;
   return { commit, title, fleetCommits: visited.map((later) => later.commit) };
@@ -40,7 +45,7 @@ export async function findSameCode(ports: IdentityPorts, commits: readonly strin
 
   for await (const candidate of application.fleet.listCommits()) {
     if (commits.includes(candidate.commit)) return candidate.commit;
-    if ((await classifyCommit(ports, candidate, null)) === "application") break;
+    if ((await classifyCommit(ports, candidate)) === "application") break;
   }
   return undefined;
 }
@@ -48,25 +53,40 @@ export async function findSameCode(ports: IdentityPorts, commits: readonly strin
 async function classifyCommit(
   { application, repository }: IdentityPorts,
   { commit, paths }: ApplicationCommit,
-  copiedDirectory: string | null,
 ): Promise<"fleet" | "referenced" | "application"> {
-  const inFleet = (path: string): string => relativePath(application.fleet?.prefix ?? "", path);
-  const outside = paths.filter(
-    (path) => !isWithin(inFleet(path), RECORDS_DIRECTORY) && !isInDesiredDirectory(inFleet(path)),
-  );
+  const outside = paths
+    .map((path) => relativePath(application.fleet?.prefix ?? "", path))
+    .filter((path) => !isWithin(path, RECORDS_DIRECTORY) && !isInDesiredDirectory(path));
   if (outside.length === 0) return "fleet";
 
   // Only the parent references a file that this commit deletes.
   const trees = [await repository.at(commit), await repository.at(`${commit}^`)];
-  const references = trees.flatMap((tree) => [...(tree?.storedAs ?? [])]);
-  const referenced = new Set(references.map(([, real]) => real));
-  if (outside.some((path) => !referenced.has(inFleet(path)))) return "application";
+  const references = trees
+    .flatMap((tree) => [...(tree?.storedAs ?? [])].map(([listed, real]) => ({ tree, listed, real })))
+    .filter(({ real }) => outside.includes(real));
+  if (outside.some((path) => !references.some(({ real }) => real === path))) return "application";
 
   const listedCopies = await listCopies(repository, commit);
-  const copies = new Set(references.filter(([listed]) => listedCopies.has(listed)).map(([, real]) => real));
-  const isWrittenByRelease = (path: string): boolean => baseName(path) === ".env" || copies.has(inFleet(path));
-  const isStackDefinition = (path: string): boolean => COMPOSE_FILE.test(path) && !isBelow(path, copiedDirectory);
-  return outside.every((path) => isWrittenByRelease(path) || isStackDefinition(path)) ? "fleet" : "referenced";
+  const copies = references.filter(({ listed }) => listedCopies.has(listed)).map(({ real }) => real);
+  const belongsToFleet = ({ tree, listed, real }: (typeof references)[number]): boolean =>
+    isDotenv(real) || copies.includes(real) || (COMPOSE_FILE.test(real) && !definesBuild(tree?.read(listed)));
+  return references.every(belongsToFleet) ? "fleet" : "referenced";
+}
+
+/** Releases write their values there. */
+function isDotenv(path: string): boolean {
+  return baseName(path) === ".env";
+}
+
+/** The job may build its image from that definition. */
+function definesBuild(composeFile: FileContent | undefined): boolean {
+  return composeFile !== undefined && /\bbuild["']?\s*:/.test(contentText(composeFile));
+}
+
+/** Returns whether a commit other than a release has changed what the job copies. */
+function changesCopiedFiles({ paths }: ApplicationCommit, fleet: string, directory: string | null): boolean {
+  const isRelease = paths.some((path) => isWithin(path, fleet + RECORDS_DIRECTORY));
+  return directory !== null && !isRelease && paths.some((path) => path.startsWith(directory) && !isDotenv(path));
 }
 
 /** Lists the files that the builds of a commit may have copied or deleted. */
@@ -75,9 +95,4 @@ async function listCopies(repository: Repository, commit: string): Promise<Reado
   const earlier = [...(await readBuildRecords(repository, `${commit}^`)).values()];
   const replaced = earlier.filter(({ role }) => builds.some((build) => build.role === role));
   return new Set([...builds, ...replaced].flatMap(({ copied }) => copied));
-}
-
-function isBelow(path: string, directory: string | null): boolean {
-  const names = directory?.split("/").filter((name) => name !== "" && name !== ".");
-  return names !== undefined && (names.length === 0 || isWithin(path, names.join("/")));
 }

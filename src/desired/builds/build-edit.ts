@@ -21,6 +21,8 @@ export interface BuildContent {
   readonly values: ReadonlyMap<string, string>;
   /** The files for the stack's source, or null to leave that alone. Links and submodules have no content. */
   readonly files: ReadonlyMap<string, FileContent | undefined> | null;
+  /** Set if those files are in the fleet's repository: their directory and the fleet's, each empty or ending with a slash. */
+  readonly origin: { readonly directory: string; readonly fleet: string } | null;
 }
 
 export interface BuildEdit {
@@ -116,6 +118,14 @@ function copyFiles(
       "the directory of --files has no committed file to copy",
       "name the directory of the Compose file, from the root of the application's repository",
     );
+
+  // Main has its own files already, and a late job would replace them with older ones.
+  const { origin } = build;
+  const isOwnOrigin = (name: string): boolean =>
+    origin !== null &&
+    origin.directory + name ===
+      (repositoryPathOf(references, `${directory}/${name}`) ?? `${origin.fleet}${directory}/${name}`);
+  if (wanted.every(([name]) => isOwnOrigin(name))) return [];
 
   const copies = wanted.map(([name, content]): FileWrite => {
     if (content === undefined) refuseFiles(`${name} is a link or a submodule`, "commit the file itself");

@@ -339,6 +339,27 @@ describe("an application in the fleet's repository", () => {
     expect([ci.team.git.files()["shop/app.conf"], ci.tags()]).toEqual(["0", [0, 0]]);
   });
 
+  it("is released again after an edit of a build's definition, or of the files that the job copies", async () => {
+    const compose = (version: number) =>
+      REFERENCED["shop/compose.yaml"].replace("    restart", `    x-ci: { build: ${version} }\n$&`);
+    const ci = await ApplicationCi.start({ ...REFERENCED, "shop/compose.yaml": compose(1) });
+    await ci.release(1, INSIDE);
+    await ci.team.land({ "shop/compose.yaml": compose(2) });
+    expect((await ci.release(2, INSIDE)).ending).toBe(APPLIED);
+
+    const files = "host-roles/api/files/conf";
+    await ci.team.land({ [`${files}/app.conf`]: "3" });
+    expect((await ci.release(3, INSIDE)).ending).toBe("0 unchanged unchanged");
+    expect((await ci.release(3, { ...INSIDE, files, tree: { "app.conf": "3" } })).ending).toBe(APPLIED);
+  });
+
+  it("keeps main's newer files if a late job copies the stack's own source", async () => {
+    const ci = await ApplicationCi.start(REFERENCED);
+    await ci.team.land({ "shop/app.conf": "newer" });
+    expect((await ci.release(1, { ...INSIDE, files: "./shop/", tree: { "app.conf": "0" } })).ending).toBe(APPLIED);
+    expect(ci.team.read("web-01", "/srv/shop/app.conf")).toBe("newer");
+  });
+
   it("is released again after a correction that was pushed to the pull request of a release", async () => {
     const ci = await ApplicationCi.start(REFERENCED);
     const { number } = await ci.release(1, { ...INSIDE, merge: false });

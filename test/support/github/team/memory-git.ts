@@ -197,7 +197,7 @@ export class MemoryGit {
           .slice(0, max);
       },
       changedFiles: async (since, head, directory) => {
-        const base = this.#mergeBase(since, head);
+        const base = this.#mergeBase(resolve(since)?.id ?? since, head);
         return this.#changed(base, head)
           .filter((path) => directory === "." || path.startsWith(`${directory}/`))
           .map((path) => ({ path, before: this.files(base)[path] ?? null, after: this.files(head)[path] ?? null }));
