@@ -2,7 +2,7 @@ import { cpSync } from "node:fs";
 import { vi } from "vitest";
 import { DOCKER_LAYER, type Fleet, startFleet } from "../../fleet/fleet.ts";
 import type { FleetNode } from "../../fleet/fleet-node.ts";
-import { sh, usePlugin } from "../compose/support/docker-node.ts";
+import { sh, useCompose } from "../compose/support/docker-node.ts";
 import { buildLayers, REGISTRY, Registry, serveRegistry } from "../compose/support/registry.ts";
 import { offerDebianPackages } from "../debian-packages.ts";
 import { pushImages } from "./images.ts";
@@ -13,8 +13,8 @@ export interface ReferenceOptions {
   readonly tinyStacks?: number;
   /** The Debian release, which decides the version of Docker. The default is trixie. */
   readonly suite?: string;
-  /** The versions of conda-forge's plugins that replace Debian's, by their names. */
-  readonly plugins?: Readonly<Record<string, string>>;
+  /** A version of conda-forge's Compose, to use instead of Debian's. */
+  readonly compose?: string;
 }
 
 const INSTALL = "apt-get -qq update; DEBIAN_FRONTEND=noninteractive apt-get -qq install";
@@ -107,10 +107,12 @@ export class ReferenceFleet {
 
   /** Stands in for the Internet: a mirror of Debian, and the name of the registry. */
   async #provideServer(): Promise<void> {
-    await offerDebianPackages([this.server], [...DOCKER_LAYER, "docker-buildx", "restic", "openssh-client"]);
+    // Compose 5 refuses Debian 13's buildx and conda-forge's, which has no version. Without one, it uses the classic builder.
+    const { compose, suite = "trixie" } = this.#options;
+    const buildx = compose !== undefined && suite === "trixie" ? [] : ["docker-buildx"];
+    await offerDebianPackages([this.server], [...DOCKER_LAYER, ...buildx, "restic", "openssh-client"]);
     await sh(this.server, `echo '${this.vaultAddress} ${REGISTRY.split(":")[0]}' >>/etc/hosts`);
-    for (const [name, version] of Object.entries(this.#options.plugins ?? {}))
-      await usePlugin(this.server, name, version);
+    if (compose !== undefined) await useCompose(this.server, compose);
   }
 
   async #serveImages(): Promise<void> {

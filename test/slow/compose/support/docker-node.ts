@@ -75,15 +75,11 @@ systemctl -q enable --now podman.socket`,
 }
 
 /** Installs conda-forge's Compose as the plugin that `docker compose` finds before Debian's. Its version reads `dev`. */
-export function useCompose(node: FleetNode, version: string): Promise<void> {
-  return usePlugin(node, "docker-compose", version);
-}
-
-export async function usePlugin(node: FleetNode, name: string, version: string): Promise<void> {
-  const prefix = await installCondaPackages([`${name}=${version}`]);
+export async function useCompose(node: FleetNode, version: string): Promise<void> {
+  const prefix = await installCondaPackages([`docker-compose=${version}`]);
   if (prefix === null)
-    throw new Error(`could not install ${name} ${version} from conda-forge with micromamba or conda`);
+    throw new Error(`could not install Compose ${version} from conda-forge with micromamba or conda`);
   const plugins = `${node.root}/usr/local/lib/docker/cli-plugins`;
   mkdirSync(plugins, { recursive: true });
-  copyFileSync(`${prefix}/bin/${name}`, `${plugins}/${name}`);
+  copyFileSync(`${prefix}/bin/docker-compose`, `${plugins}/docker-compose`);
 }
