@@ -75,9 +75,10 @@ has_identity() {
 }
 
 # Prints the storage whose directory is no longer that of the last backup. A database fills a new volume with files at once.
+# What is only read gets a new directory from any tool that builds or renews it.
 find_recreated() {
   local key path former
-  list_subpaths | cat -- "$work/covered" - | while IFS=$tab read -r key _ _ path; do
+  list_subpaths | cat -- "$work/covered" - | select_written | while IFS=$tab read -r key _ _ path; do
     has_identity "$path" || continue
     former=$(values_of identity "$own/saved-record" | key=$key awk 'substr($0, length($1) + 2) == ENVIRON["key"] { print $1; exit }')
     if [ -n "$former" ]; then

@@ -207,24 +207,34 @@ create_saved_volumes() {
   done
 }
 
-# PATH...: Docker creates no container with a missing file of `secrets`, or a missing source of `type: bind`. So each that the
-# snapshot has exists, empty, until put_back. The mode of a file's directory is not saved, and may have kept it private.
+# PATH...: Docker creates no container with a missing file of `secrets`, or a missing source of `type: bind`, and looks at the
+# type only when it starts one. So each of these paths that the snapshot may have is an empty directory until put_back.
 create_placeholders() {
-  local path type
+  local path top
   open_source || return
+  list_saved "$work/record" | cut -f 1 | grep '^/' | sort >"$work/saved-paths"
   for path; do
-    type=$(list_saved "$work/record" | path=$path awk -F "$tab" '$1 == ENVIRON["path"] { print $3 == "file" ? "file" : "directory"; exit }')
-    if [ -z "$type" ] || [ -e "$path" ] || [ -L "$path" ]; then continue; fi
-    add_line "$own/placeholders" "$path" || return
-    { [ "$type" != file ] || (umask 077 && mkdir -p -- "${path%/*}"); } && (umask 022 && create_place "$type" "$path") ||
-      fail "$path cannot be created; is its disk full?" || return
+    top=$(path=$path awk 'index(ENVIRON["path"] "/", $0 "/") == 1 { print; exit }' "$work/saved-paths")
+    if [ -z "$top" ] || [ -e "$path" ] || [ -L "$path" ]; then continue; fi
+    [ ! -e "$top" ] || top=$path
+    add_line "$own/placeholders" "$top" || return
+    create_saved_parents "$top" && (umask 022 && mkdir -p -- "$path") || fail "$path cannot be created; is its disk full?" || return
+  done
+}
+
+# The directory above a key may be all that keeps it private.
+create_saved_parents() {
+  local path="$1" mode owner parent
+  values_of parent "$work/record" | grep -E "^[0-7]+${tab}[0-9]+:[0-9]+$tab/" | while IFS=$tab read -r mode owner parent; do
+    is_within "${path%/*}" "$parent" && [ ! -e "$parent" ] || continue
+    mkdir -m "$mode" -- "$parent" && chown -h -- "$owner" "$parent" || exit
   done
 }
 
 remove_placeholders() {
   local path
   [ -f "$own/placeholders" ] || return 0
-  while IFS= read -r path; do find "$path" -maxdepth 0 -empty -delete 2>/dev/null; done <"$own/placeholders"
+  while IFS= read -r path; do find "$path" -depth -type d -empty -delete 2>/dev/null; done <"$own/placeholders"
   rm -f -- "$own/placeholders"
 }
 

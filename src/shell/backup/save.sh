@@ -67,7 +67,7 @@ list_leaving_links() {
 # Prints the mounts of each service that has no file in any of them, as when it writes somewhere else.
 list_empty_services() {
   local key mount path
-  select_telling <"$work/covered" >"$work/telling"
+  select_telling "$work/covered" >"$work/telling"
   while IFS=$tab read -r key mount _ path; do
     if has_files "$path" || is_dumpable "$key"; then
       printf 'filled\t%s\n' "$mount"
@@ -111,17 +111,26 @@ has_shipped_files() {
 
 storage_has_files() { [ -n "$(walk_storage ! -type d ! -type s -print -quit)" ]; }
 
-# Passes on the storage whose files show that the data is there. A password file beside an empty volume does not.
-select_telling() {
+# Passes on the storage that is more than only read.
+select_written() {
   awk -F "$tab" 'FILENAME != "-" { if ($6 == "true") written[$8]; else mounted[$8]; next }
-    { all = all $0 "\n" }
-    ($3 in written) || !($3 in mounted) { print; count++ }
-    END { if (!count) printf "%s", all }' "$work/mounts" -
+    ($3 in written) || !($3 in mounted)' "$work/mounts" -
+}
+
+# FILE: prints the storage whose files show that the data is there. A password file beside an empty volume does not. An image's
+# own volume may stay empty.
+select_telling() {
+  local list="$1"
+  if select_written <"$list" | awk -F "$tab" '$1 != $2 { found = 1 } END { exit !found }'; then
+    select_written <"$list"
+  else
+    cat -- "$list"
+  fi
 }
 
 has_telling_files() {
   local path
-  select_telling <"$work/storage" >"$work/telling"
+  select_telling "$work/storage" >"$work/telling"
   while IFS=$tab read -r _ _ _ path; do
     if has_files "$path"; then return 0; fi
   done <"$work/telling"
@@ -155,7 +164,7 @@ may_be_empty() {
 
 describe_no_files() {
   local keys
-  keys=$(select_telling <"$work/storage" | cut -f 1 | paste -sd ' ' -)
+  keys=$(select_telling "$work/storage" | cut -f 1 | paste -sd ' ' -)
   if had_files || [ -f "$own/may-be-empty" ]; then
     echo "$keys is missing or has become empty, so nothing was saved"
   else
@@ -271,7 +280,7 @@ find_changed() {
 }
 
 # Each snapshot contains this record of itself: storage KEY MOUNT TYPE FILES BYTES KILOBYTES PATH, the keys that are
-# filled with data, identities, dumps, disks and their sizes, exclusions, releases, images and owners. A dump has its snapshot and its load in the place of TYPE and FILES.
+# filled with data, identities, parents, dumps, disks and their sizes, exclusions, releases, images and owners. A dump has its snapshot and its load in the place of TYPE and FILES.
 write_record() {
   local key mount path type
   {
@@ -282,6 +291,7 @@ write_record() {
     done <"$work/storage"
     list_filled
     list_identities
+    list_parents
     [ ! -f "$work/dumped" ] || cat -- "$work/dumped"
     list_disks | while IFS= read -r path; do
       printf 'disk %s\n' "$path"
@@ -297,6 +307,13 @@ write_record() {
       walk_storage -printf 'user %U %u\ngroup %G %g\n' 2>/dev/null | awk '!seen[$0]++'
     fi
   } >"$own/record" || fail "$state cannot be written; is its disk full?"
+}
+
+# Prints `parent MODE OWNER PATH` for the directories above mounted paths, each before those in it.
+list_parents() {
+  [ -n "$stack" ] || return 0
+  awk -F "$tab" '$1 ~ /^\// { path = $1; while (sub(/\/[^\/]*$/, "", path) && path != "") print path }' "$work/storage" | sort -u |
+    tr '\n' '\0' | xargs -0 -r stat -L -c "parent %a$tab%u:%g$tab%n" -- 2>/dev/null
 }
 
 list_filled() {

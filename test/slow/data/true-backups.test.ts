@@ -114,17 +114,33 @@ it("a restore creates an external volume that the node lacks, as a new machine d
   expect(await onNode("docker exec vault-app-1 cat /data/records")).toBe("key");
 });
 
-it("a file that a database only reads does not pass for its data", async () => {
-  await onNode("mkdir /srv/ledger; echo sesame >/srv/ledger/password");
-  const db = { ...COMMON, entrypoint: ["sleep", "9999"], volumes: ["data:/data", "./password:/password:ro"] };
-  await deploy("ledger", { db }, { holds_data: ["db"], data: { "./password": "include" } });
+it("files that a database only reads do not pass for its data, and return as private as they were", async () => {
+  await onNode(`mkdir -p /srv/ledger/private/tls /srv/ledger/state; cd /srv/ledger
+echo key >private/tls/key; echo token >state/token; chown ops: private; chmod 750 private`);
+  const volumes = ["data:/data", "./private/tls:/tls:ro"];
+  const db = { ...COMMON, entrypoint: ["sleep", "9999"], volumes };
+  const keys = { holds_data: ["db"], data: { "./private/tls": "include" } };
+  await deploy("ledger", { db }, keys);
   expect(await data.run(1, "backup", "role:ledger")).toContain("there is no file in ledger_data;");
 
+  const token = { type: "bind", source: "./state/token", target: "/token", read_only: true };
+  await deploy("ledger", { db: { ...db, volumes: [...volumes, "./state:/state", token] } }, keys);
   await onNode("docker exec ledger-db-1 sh -c 'echo entry >/data/records'");
   await data.run(0, "backup", "role:ledger");
-  await onNode("docker rm -f ledger-db-1; rm /srv/ledger/password");
+  await onNode("cd /srv/ledger/private; mv tls old; mkdir tls; echo renewed >tls/key");
+  await data.run(0, "backup", "role:ledger");
+
+  await onNode("docker rm -f ledger-db-1; cd /srv/ledger; rm -r private state");
   await restore(0, "ledger");
-  expect(await onNode("docker exec ledger-db-1 cat /password /data/records")).toBe("sesame\nentry");
+  expect(await onNode("docker exec ledger-db-1 cat /tls/key /token /data/records")).toBe("renewed\ntoken\nentry");
+  expect(await onNode("stat -c '%a %U' /srv/ledger/private")).toBe("750 ops");
+});
+
+it("a cache with a password file and an empty volume of its image is backed up", async () => {
+  await onNode("mkdir /srv/cache; echo sesame >/srv/cache/password");
+  const db = { ...COMMON, entrypoint: ["sleep", "9999"], volumes: ["/data", "./password:/password:ro"] };
+  await deploy("cache", { db }, { holds_data: ["db"], data: { "./password": "include" } });
+  expect(await data.run(0, "backup", "role:cache")).toContain("compose:cache");
 });
 
 it("a health check that writes to the storage does not fail the backup", async () => {

@@ -189,6 +189,12 @@ export function externalVolumesOf({ services, objects }: StackModel): readonly s
   return [...new Set(mounted.map(({ source }) => source))].filter((volume) => !isDefined(volume));
 }
 
+/** Lists the mounted paths that the stack's files do not provide. */
+export function mountedPathsOf({ services }: StackModel): readonly string[] {
+  const mounted = services.flatMap(({ mounts }) => mounts).filter(({ kind }) => kind === "path");
+  return [...new Set(mounted.map(({ source }) => source))];
+}
+
 /** Returns these services and all that they depend on. */
 export function dependenciesOf(roots: readonly string[], services: readonly ServiceModel[]): ReadonlySet<string> {
   const names = new Set(roots);

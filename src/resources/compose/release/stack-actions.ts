@@ -36,7 +36,7 @@ import { isUnshippedFile } from "../data/mounted-files.ts";
 import { neededStorage } from "../data/needed-storage.ts";
 import { whyNoRecordedImageFits } from "../data/replaced-images.ts";
 import { guardedStorage } from "../data/stack-data.ts";
-import { dependenciesOf, externalVolumesOf, type ServiceModel } from "../project/stack-model.ts";
+import { dependenciesOf, externalVolumesOf, mountedPathsOf, type ServiceModel } from "../project/stack-model.ts";
 import { canReload, reloadOf } from "../proxy/reloads.ts";
 import { splitAtSwitches, startsFirst, switchCheck } from "../proxy/start-first.ts";
 import { displacedService, lingeringServices } from "../proxy/switch-neighbors.ts";
@@ -112,7 +112,7 @@ export function stackActions(resource: Stack, finding: ResourceFinding, facts: N
           restoreStackData({
             ...buildChange(),
             externalVolumes: externalVolumesOf(modelOf(spec)),
-            paths: modelOf(spec).storage.flatMap(({ nodeKey }) => (nodeKey.startsWith("/") ? nodeKey : [])),
+            paths: mountedPathsOf(modelOf(spec)),
           }),
         ),
       ]

@@ -9,7 +9,7 @@ import { inTurn, open } from "../stack-script.ts";
 interface StackRestore extends StackChange {
   /** The volumes that the stack mounts, and that Compose does not create. */
   readonly externalVolumes: readonly string[];
-  /** The paths of the node that are its storage. */
+  /** The paths of the node that its services mount. */
   readonly paths: readonly string[];
 }
 

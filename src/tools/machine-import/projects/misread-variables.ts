@@ -32,12 +32,15 @@ export function findMisreadVariables(
  * containers that Compose would replace when root runs it.
  */
 export function findMisreadHome(
-  { mounts, sources, variables }: ReadProject,
+  { mounts, sources, variables, running }: ReadProject,
   preview: readonly string[] | null,
 ): ProjectObstacle | null {
   const text = [...Array.from(sources.values(), (source) => source.text), ...variables.values()].join("\n");
-  const paths = [...mounts.left.keys()].filter((path) => isWithin(path, "/root") && !text.includes(`${path}:`));
-  if (!preview?.length || paths.length === 0 || !text.includes("~")) return null;
+  const paths = [...mounts.left]
+    .filter(([path]) => isWithin(path, "/root") && !isWithin(path, running.directory) && !text.includes(path))
+    .filter(([, { reason }]) => Boolean(preview?.length) || reason === "missing")
+    .map(([path]) => path);
+  if (paths.length === 0 || !/~([/:"']|$)/m.test(text)) return null;
   return {
     reason: "invalid",
     detail: `it mounts ${listNames(paths.map((path) => path.replace("/root", "~")))}, and ~ depends on who runs Compose`,

@@ -2,6 +2,7 @@ import { isWithin } from "../../../kit/paths.ts";
 import { isSystemPath } from "../../../resources/compose/data/moved-data.ts";
 import { asText, type ComposeMap, composeMap } from "../../../resources/compose/project/compose-value.ts";
 import { mountsOf, type Project } from "../../../resources/compose/project/service-inputs.ts";
+import type { Mount } from "../../../resources/compose/project/stack-model.ts";
 import { ancestorsOf } from "../proposed-role.ts";
 import { findSecretInFile } from "../secrets/secret-in-file.ts";
 import type { NodeFiles, ReadObstacle } from "./node-files.ts";
@@ -23,6 +24,8 @@ export type Copies = ReadonlyMap<string, string>;
 export interface MountsRead {
   readonly copied: ReadonlyMap<string, Copies>;
   readonly left: ReadonlyMap<string, Uncopied>;
+  /** The project's mounts that a backup has only on request, each with some of its files. */
+  readonly unsaved: ReadonlyMap<string, readonly string[]>;
 }
 
 const MAX_DIRECTORY_BYTES = 1024 * 1024;
@@ -43,7 +46,9 @@ export function readMounts(
 
   const secrets = Object.values(composeMap(value.secrets)).map((secret) => asText(composeMap(secret).file));
   const read = (path: string): Copies | Uncopied => {
-    if (!isWithin(path, directory)) return { reason: "outside", path };
+    // This shows whether `~` in such a name has meant another home, which no container's hash does.
+    const isMissingSecret = secrets.includes(path) && node.stat(path, "/root") === "missing";
+    if (!isWithin(path, directory)) return { reason: isMissingSecret ? "missing" : "outside", path };
     const overlaps = (other: string): boolean => other !== "" && (isWithin(path, other) || isWithin(other, path));
     if (written.some(overlaps) || path === directory) return { reason: "writable", path };
     return secrets.some(overlaps) ? { reason: "secret", path } : readMount(path, directory, sources, node);
@@ -57,7 +62,19 @@ export function readMounts(
     if ("reason" in result) left.set(path, result);
     else copied.set(path, result);
   }
-  return { copied, left };
+
+  const unsaved = listUnsaved(mounts, directory).filter((path) => !sources.has(path));
+  return { copied, left, unsaved: new Map(unsaved.map((path) => [path, node.sampleFiles(path, directory)])) };
+}
+
+/** Other writable mounts below /run hold sockets, and a mount without a target is the directory behind a volume. */
+function listUnsaved(mounts: readonly Mount[], directory: string): readonly string[] {
+  const written = mounts.filter(({ isWritable, target }) => isWritable && !isWithin(target, "/run/secrets"));
+  return mounts
+    .filter(({ target, isObjectFile }) => target !== "" || isObjectFile)
+    .map(({ source }) => source)
+    .filter((path) => isWithin(path, directory) && path !== directory && !isSystemPath(path))
+    .filter((path) => !written.some(({ source }) => isWithin(path, source) && isWithin(source, directory)));
 }
 
 function readMount(mount: string, directory: string, sources: ReadonlySet<string>, node: NodeFiles): Copies | Uncopied {

@@ -26,6 +26,11 @@ while IFS= read -r rc_line; do rc_answer "$rc_path" "$rc_line"; done
 done`,
 };
 
+const MOUNT_POINT: Probe = {
+  name: "mount-point",
+  script: `for rc_path; do rc_answer "$rc_path" "$(stat -c %m -- "$rc_path")"; done`,
+};
+
 /**
  * The part of a node's file system that has been read so far. Asking for anything else notes a query, so a caller
  * repeats its work until {@link takeQueries} has none. A file is requested only once its path is known to hold no link.
@@ -34,7 +39,7 @@ export class NodeFiles {
   readonly #paths = new Map<string, FoundPath | null>();
   readonly #texts = new Map<string, Uint8Array | null>();
   readonly #probes = new Map<string, readonly string[]>();
-  readonly #wanted = { paths: new Set<string>(), texts: new Set<string>(), entries: new Set<string>() };
+  readonly #wanted = { paths: new Set<string>(), texts: new Set<string>(), probes: new Map<string, ProbeQuery>() };
   #bytesLeft = MAX_TOTAL_BYTES;
 
   /** Returns what is at a path of the project in `directory`. */
@@ -72,27 +77,44 @@ export class NodeFiles {
 
   /** Returns all paths below a directory that {@link stat} has found. */
   list(path: string): readonly string[] | ReadObstacle {
-    const query = entriesQuery(path);
-    if (!this.#probes.has(probeKey(query))) {
-      this.#wanted.entries.add(path);
-      return "limit";
-    }
-    const entries = probeAnswerLines(query, { probes: this.#probes });
+    const entries = this.#ask({ probe: ENTRIES, key: path });
+    if (entries === undefined) return "limit";
     if (entries.length > MAX_DIRECTORY_ENTRIES) return "too-large";
     return entries.every((entry) => isWithin(entry, path)) ? entries.toSorted() : "odd-name";
   }
 
+  /** Returns the files at or below a path, or the first of them if there are many. Another disk or a share counts as empty. */
+  sampleFiles(path: string, directory: string): readonly string[] {
+    const top = this.stat(path, directory);
+    if (typeof top === "string") return [];
+
+    const [mountPoint = "/"] = this.#ask({ probe: MOUNT_POINT, key: path }) ?? [];
+    if (!isWithin(directory, mountPoint) && isWithin(mountPoint, directory)) return [];
+
+    const paths = top.type === "directory" ? (this.#ask({ probe: ENTRIES, key: path }) ?? []) : [path];
+    return paths.filter((entry) => {
+      const found = this.stat(entry, directory);
+      return typeof found === "string" || found.type === "file";
+    });
+  }
+
+  #ask(query: ProbeQuery): readonly string[] | undefined {
+    if (this.#probes.has(probeKey(query))) return probeAnswerLines(query, { probes: this.#probes });
+    this.#wanted.probes.set(probeKey(query), query);
+    return undefined;
+  }
+
   takeQueries(): NodeQueries | null {
-    const { paths, texts, entries } = this.#wanted;
-    if (paths.size + texts.size + entries.size === 0) return null;
+    const { paths, texts, probes } = this.#wanted;
+    if (paths.size + texts.size + probes.size === 0) return null;
 
     const queries = {
       ...NO_QUERIES,
       paths: [...paths].map((path) => ({ path, hash: false, entries: false })),
       texts: [...texts],
-      ...(entries.size > 0 && { probes: [...entries].map(entriesQuery) }),
+      ...(probes.size > 0 && { probes: [...probes.values()] }),
     };
-    for (const wanted of [paths, texts, entries]) wanted.clear();
+    for (const wanted of [paths, texts, probes]) wanted.clear();
     return queries;
   }
 
@@ -101,8 +123,4 @@ export class NodeFiles {
     for (const path of queries.texts) this.#texts.set(path, facts.texts.get(path) ?? null);
     for (const query of queries.probes ?? []) this.#probes.set(probeKey(query), probeAnswerLines(query, facts));
   }
-}
-
-function entriesQuery(path: string): ProbeQuery {
-  return { probe: ENTRIES, key: path };
 }

@@ -7,7 +7,7 @@ import type { BuildContext } from "./build-contexts.ts";
 import { findKnownSecret, type MountObstacle, type Uncopied } from "./mounted-paths.ts";
 import { MAX_DIRECTORY_ENTRIES } from "./node-files.ts";
 import type { ProjectObstacle } from "./project-obstacle.ts";
-import { listIncludedMounts, listStayingMounts, type ProposedStack } from "./proposed-stack.ts";
+import { listIncludedMounts, type ProposedStack } from "./proposed-stack.ts";
 import { nameWithin, type ReadProject } from "./read-project.ts";
 import { isRunning, type RunningProject } from "./running-project.ts";
 import type { StackFindings } from "./stack-findings.ts";
@@ -96,8 +96,7 @@ const SHARED = {
   healthcheck: "Add a healthcheck to the Compose file of %, so that a release must answer.",
 };
 
-const IN_BACKUP = "Once the node has a backup, it saves that too.";
-const NOT_IN_BACKUP = "No backup has it until you include it under data, so a rebuilt machine would lack it.";
+const NOT_IN_BACKUP = "No backup has % until you include it under data, so a rebuilt machine would lack it.";
 
 /** Describes what the owner of an imported project should know. `guessable` are the names of weak passwords. */
 export function stackNotes(
@@ -115,6 +114,8 @@ export function stackNotes(
 
   const tracked = [...(stack.tracked?.files.keys() ?? [])];
   const included = listIncludedMounts(stack);
+  const isTracked = (path: string): boolean => tracked.some((name) => isWithin(`${stack.directory}/${name}`, path));
+  const staying = [...stack.left].filter(([path]) => included.includes(path) || !isTracked(path));
   const hasProposal = findings.unchecked.some(({ url }) => url !== null);
 
   return [
@@ -126,16 +127,16 @@ export function stackNotes(
       tracked.filter((name) => writable.some((mount) => isWithin(name, mount))),
       "A container can write to %. Its edits count as drift, and the next change of the role replaces them.",
     ),
-    ...[...groupBy(listStayingMounts(stack), ([, { reason }]) => reason)].flatMap(
-      ([reason, mounts]): WorkloadNote[] => {
-        const names = mounts.map(([path, uncopied]) => shown(path) + nameCause(uncopied, path));
-        const sentence = `Stays on the node: %, because ${WHY_LEFT[reason]}.`;
-        if (reason === "writable" || reason === "missing")
-          return note(names, sentence).map((text) => ({ text, shared: null }));
-
-        const isIncluded = mounts.every(([path]) => included.includes(path));
-        return note(names, `${sentence} ${isIncluded ? IN_BACKUP : NOT_IN_BACKUP}`);
-      },
+    ...[...groupBy(staying, ([, { reason }]) => reason)].flatMap(([reason, mounts]): WorkloadNote[] => {
+      const names = mounts.map(([path, uncopied]) => shown(path) + nameCause(uncopied, path));
+      const unsaved = mounts.filter(([path]) => !included.includes(path)).map(([path]) => shown(path));
+      const stays = note(names, `Stays on the node: %, because ${WHY_LEFT[reason]}.`);
+      const isWarned = reason !== "writable" && reason !== "missing" && unsaved.length > 0;
+      return stays.map((text) => (isWarned ? `${text} ${note(unsaved, NOT_IN_BACKUP)}` : { text, shared: null }));
+    }),
+    ...note(
+      included.map(shown),
+      "Git lacks %, so the role includes that in backups. A restore of the stack replaces it too.",
     ),
     ...note(
       findings.possibleWriters,

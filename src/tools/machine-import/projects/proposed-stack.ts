@@ -2,12 +2,11 @@ import { toValidName } from "../../../desired/edit/imported-node.ts";
 import { cached } from "../../../kit/cached.ts";
 import { isWithin } from "../../../kit/paths.ts";
 import type { FileContent } from "../../../model/file-content.ts";
-import { isSystemPath } from "../../../resources/compose/data/moved-data.ts";
 import { asText, composeMap } from "../../../resources/compose/project/compose-value.ts";
 import { MAIN_FILES, OVERRIDE_FILES } from "../../../resources/compose/project/read-stack.ts";
 import { ancestorsOf } from "../proposed-role.ts";
 import type { ProjectSecrets } from "./find-secrets.ts";
-import { findKnownSecret, type MountObstacle, type MountsRead, type Uncopied } from "./mounted-paths.ts";
+import { findKnownSecret, type MountsRead, type Uncopied } from "./mounted-paths.ts";
 import type { FoundPath, NodeFiles } from "./node-files.ts";
 import { contextFilesOf, nameWithin, type ReadProject, scopeOf } from "./read-project.ts";
 import { toStackSource } from "./stack-source.ts";
@@ -72,6 +71,7 @@ export interface ProposedStack {
   readonly secrets: ReadonlyMap<string, string>;
   /** The mounts that stay the node's own, by their absolute paths. */
   readonly left: ReadonlyMap<string, Uncopied>;
+  readonly unsaved: MountsRead["unsaved"];
   /** The variables whose references were rewritten, by file. */
   readonly rewritten: ReadonlyMap<string, readonly string[]>;
 }
@@ -159,24 +159,15 @@ export function proposeStack(
     owners: new Map(owners.filter(([, owner]) => owner !== "root:root")),
     secrets: new Map([...secretOf].map(([value, secret]) => [secret, value])),
     left,
+    unsaved: project.mounts.unsaved,
     rewritten: new Map(allSources.map(({ name, rewritten }) => [name, rewritten])),
   };
 }
 
-/** Lists the mounts with files that neither the role nor its source has. */
-export function listStayingMounts({ left, tracked, directory }: ProposedStack): readonly [string, Uncopied][] {
-  const trackedPaths = [...(tracked?.files.keys() ?? [])].map((name) => `${directory}/${name}`);
-  return [...left].filter(([, cause]) => !trackedPaths.some((path) => isWithin(path, cause.path)));
-}
-
-/** A backup has the writable mounts anyway. What lies elsewhere may be a share, or terabytes of media. */
-const NOT_INCLUDED: readonly MountObstacle[] = ["writable", "missing", "outside", "link"];
-
-/** Lists those of them that a rebuilt machine gets only if the role has them under `data`. */
-export function listIncludedMounts(stack: ProposedStack): readonly string[] {
-  return listStayingMounts(stack)
-    .filter(([path, { reason }]) => !NOT_INCLUDED.includes(reason) && !isSystemPath(path) && !/\p{Cc}/u.test(path))
-    .map(([path]) => path);
+/** Lists the mounts with files that a rebuilt machine would get neither from the role nor from a backup, unless `data` has them. */
+export function listIncludedMounts({ left, unsaved, tracked, directory }: ProposedStack): readonly string[] {
+  const isUntracked = (path: string): boolean => !tracked?.files.has(nameWithin(path, directory));
+  return [...unsaved].filter(([path, files]) => left.has(path) && files.some(isUntracked)).map(([path]) => path);
 }
 
 /** A new machine has no other account than root and the login, so the others are written as numbers. */
@@ -205,7 +196,7 @@ function newSecretName(
   return name;
 }
 
-function withoutKnownSecrets({ copied, left }: MountsRead, values: readonly string[]): MountsRead {
+function withoutKnownSecrets({ copied, left }: MountsRead, values: readonly string[]): Omit<MountsRead, "unsaved"> {
   const secret = new Map(
     [...copied].flatMap(([mount, copies]) => {
       const found = findKnownSecret(copies, values);

@@ -166,7 +166,7 @@ function includedLines(stack: ProposedStack): readonly string[] {
   const keys = listIncludedMounts(stack).map((path) => literal(`.${path.slice(stack.directory.length)}`));
   if (keys.length === 0) return [];
   return [
-    `${INDENT}# The services only read these, and git does not have them.`,
+    `${INDENT}# Git lacks files of these mounts. A backup saves them, and a restore replaces them.`,
     `${INDENT}data:`,
     ...keys.map((key) => `${INDENT}  ${key}: include`),
   ];

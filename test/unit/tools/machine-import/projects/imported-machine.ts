@@ -43,7 +43,7 @@ export interface Machine {
   readonly preview?: readonly string[];
   /** The lines of the probe that lists what a rebuild needs. */
   readonly needs?: readonly string[];
-  /** The lines of further probes, by their keys: containers for their main processes, and directories for checkouts. */
+  /** The lines of further probes, by their keys: containers for their main processes, and directories for checkouts and mount points. */
   readonly probes?: Readonly<Record<string, readonly string[]>>;
   readonly packages?: readonly string[];
   readonly localFiles?: readonly string[];
@@ -98,7 +98,7 @@ function transportTo(machine: Machine, read: string[]) {
   const paths = [...Object.keys(files), ...directories, ...links.map(([path]) => onNode(path))];
   const answer = ({ probe, key }: ProbeQuery): readonly string[] => {
     if (probe.name === "variables") return printedVariables(files[`${key.split(" ")[1]}/.env`], key, machine);
-    if (["mainprocess", "checkout"].includes(probe.name)) return machine.probes?.[key] ?? [];
+    if (["mainprocess", "checkout", "mount-point"].includes(probe.name)) return machine.probes?.[key] ?? [];
     if (probe.name === "rebuild") return machine.needs ?? [];
     if (probe.name === "entries") return paths.filter((path) => path.startsWith(`${key}/`));
     return probe.name === "workloads" ? containers.map(containerLine) : probe.name === "preview" ? preview : [];

@@ -89,6 +89,31 @@ describe("a mount", () => {
     expect(Object.keys(after).join()).not.toContain("conf");
   });
 
+  it.each([
+    ["./keys:/run/secrets", {}, ["./keys"]],
+    ["./keys:/run/app", {}, []],
+    ['./keys:/k:ro", "./keys/new:/k/new', {}, ["./keys"]],
+    ['./keys:/k", "./keys/a:/a:ro', {}, []],
+    ["./keys:/k:ro", { probes: { "/opt/shop/keys": ["/opt/shop/keys"] } }, []],
+    ["./keys:/k:ro", { probes: { "/opt/shop/keys": ["/opt"] } }, ["./keys"]],
+  ])(
+    "is included in backups only if none has it, and it is on the project's disk: %s %j",
+    async (mount, more, keys) => {
+      const { stack } = await mounting(mount, { "keys/a": "\0", "keys/new/b": "b" }, more);
+      expect(Object.keys(stack().data ?? {})).toEqual(keys);
+    },
+  );
+
+  it("is not included by its path if a volume is bound to it", async () => {
+    const volumes = "volumes: { site: { driver_opts: { type: none, o: bind, device: /opt/shop/site } } }\n";
+    const files = { "compose.yaml": composeFile('volumes: ["site:/c:ro"]') + volumes, "site/a": "\0" };
+    const { projects } = await importMachine({ files });
+    expect(projects[0]).toMatchObject({
+      status: "imported",
+      notes: expect.arrayContaining([expect.stringContaining("No backup has ./site")]),
+    });
+  });
+
   it("is not followed through a link", async () => {
     const links = { "conf/b": "/etc/outside" };
     const { projects, read } = await mounting("./conf:/c:ro", { "conf/a": "", "/etc/outside": "" }, { links });
@@ -162,6 +187,21 @@ it.each([
   const preview = verdict === "differs" ? ["compared", "container shop-app-1"] : ["compared"];
   const { projects } = await importMachine({ files, preview });
   expect(projects[0]).toMatchObject({ status, detail: expect.stringContaining(words) });
+});
+
+it("a secret in a person's home is not taken for root's, and a tilde in a comment means nothing", async () => {
+  const secret = `${composeFile("secrets: [db]")}secrets: { db: { file: ~/db.txt } }\n`;
+  const inHome = await importMachine({ files: { "compose.yaml": secret } });
+  expect(inHome.projects[0]).toMatchObject({ status: "left", detail: expect.stringContaining("it mounts ~/db.txt") });
+  const ofRoot = await importMachine({ files: { "compose.yaml": secret, "/root/db.txt": "x" } });
+  expect(ofRoot.projects[0].status).toBe("imported");
+
+  const files = {
+    "compose.yaml": `# It needs ~2 GB.\n${composeFile('volumes: ["${DATA}/a:/a"]')}`,
+    ".env": "DATA=/root\n",
+  };
+  const { projects } = await importMachine({ files, preview: ["compared", "container shop-app-1"] });
+  expect(projects[0].status).toBe("observed");
 });
 
 it("a server that is named after its project leaves that name to the project's role", async () => {

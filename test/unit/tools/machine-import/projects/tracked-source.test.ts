@@ -41,6 +41,15 @@ it.each(["", "shop/"])("ship leaves out what the project in %j does not read", a
   expect([stack().ship, stack().env]).toEqual([["compose.yaml", "conf", "site.ini"], { TAG: expect.anything() }]);
 });
 
+it.each([
+  [{}, undefined],
+  [{ "conf/server.key": "k" }, { "./conf": "include" }],
+])("a tracked mount is included in backups if the node has other files in it: %j", async (untracked, data) => {
+  const tracked = { ...FILES, "conf/ca.crt": "-----BEGIN CERTIFICATE-----" };
+  const { stack } = await importWith({ ...tracked, ...untracked }, below("shop/", tracked));
+  expect(stack().data).toEqual(data);
+});
+
 it("an override that only the node has goes into the role, and the tracked files are still referenced", async () => {
   const override = 'services: { app: { ports: ["8080:80"] } }\n';
   const { stack, source } = await importMachine(
