@@ -208,7 +208,7 @@ export function describeJourney(id: string, options: ReferenceOptions = {}): voi
     expect(await fleet.get("/edition")).toBe("third");
     expect(await fleet.askSite("shop")).toContain("rows=2");
     expect(await sh(fleet.server, "docker exec shop-shop-1 cat /run/secrets/token")).toBe(PASSWORDS.token);
-    expect(await sh(fleet.server, `stat -c %U ${CHECKOUT}/shop/secrets`)).toBe("ops");
+    expect(await sh(fleet.server, `stat -c %U ${CHECKOUT}/shop/private`)).toBe("ops");
     expect(await fleet.askSite("wiki")).toContain("greeting=welcome");
     expect(await fleet.askSite("notes")).toContain("file=second");
     expect(await fleet.get("/notes/data/monday")).toBe("Buy milk.");

@@ -61,7 +61,7 @@ export function serverFiles(tinyStacks: number): Files {
     tinyStack(index + 1),
   ]);
   return {
-    ".gitignore": ".env\ndata/\nsecrets/\n",
+    ".gitignore": ".env\ndata/\nprivate/\n",
     "README.md": "Run `docker compose up -d` in each directory.\n",
     "common.env": "GREETING=hello\n",
     "blog/compose.yaml": readerOfCommonFile("blog"),
@@ -92,7 +92,7 @@ ${WEB}
     restart: on-failure
     command: [sh, -c, "until wget -qO- shop:8000/cgi-bin/index.cgi; do sleep 1; done"]
 ${DATABASE}
-secrets: { token: { file: ./secrets/token } }
+secrets: { token: { file: ./private/token } }
 ${WEB}
 `,
     "proxy/README.md": "Add each site to the Caddyfile.\n",
@@ -132,6 +132,6 @@ ${WEB}
 export const UNTRACKED_FILES: Files = {
   [`${CHECKOUT}/gitea/.env`]: `DB_PASSWORD=${PASSWORDS.gitea}\n`,
   [`${CHECKOUT}/shop/.env`]: `DB_HOST=db\nDB_PASSWORD=${PASSWORDS.shop}\n`,
-  [`${CHECKOUT}/shop/secrets/token`]: PASSWORDS.token,
+  [`${CHECKOUT}/shop/private/token`]: PASSWORDS.token,
   [`${NOTES_CHECKOUT}/data/monday`]: "Buy milk.\n",
 };
