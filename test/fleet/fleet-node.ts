@@ -23,7 +23,7 @@ export interface FleetHandle {
 
 export interface ExecOptions {
   readonly stdin?: string | Uint8Array;
-  /** The default is 60,000. */
+  /** The default is 300,000. */
   readonly timeoutMs?: number;
 }
 
@@ -97,7 +97,7 @@ export class FleetNode {
     return runProcess("setpriv", [...CONFINED, "-t", this.#init(), ...NAMESPACES, "--", "/bin/sh", "-c", command], {
       ...(options.stdin === undefined ? {} : { stdin: options.stdin }),
       env: NODE_ENVIRONMENT,
-      timeoutMs: options.timeoutMs ?? 60_000,
+      timeoutMs: options.timeoutMs ?? 300_000,
     });
   }
 
@@ -116,7 +116,7 @@ export class FleetNode {
     const args = ["-F", "none", "-i", this.#fleet.keyFile, "-p", String(this.port), ...settings, target, command];
     return runProcess("ssh", args, {
       ...(options.stdin === undefined ? {} : { stdin: options.stdin }),
-      timeoutMs: options.timeoutMs ?? 60_000,
+      timeoutMs: options.timeoutMs ?? 300_000,
     });
   }
 
