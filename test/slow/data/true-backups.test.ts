@@ -146,7 +146,16 @@ it("a cache with a password file and an empty volume of its image is backed up",
 it("a health check that writes to the storage does not fail the backup", async () => {
   const healthcheck = { test: "date >>/data/probes", interval: "1s" };
   await deploy("probed", { app: { ...COMMON, entrypoint: ["sleep", "9999"], healthcheck, volumes: ["data:/data"] } });
-  await onNode(`printf '#!/bin/sh\\n! grep -q stall /proc/self/cgroup || sleep 8\\nexec /usr/bin/restic "$@"\\n' >/usr/local/sbin/restic
+  // A check that was frozen with its container delays the next one until its timeout.
+  await onNode(`cat >/usr/local/sbin/restic <<'END'
+#!/bin/sh
+grep -q stall /proc/self/cgroup || exec /usr/bin/restic "$@"
+sleep 8
+if mkdir /run/stalled 2>/dev/null; then
+  timeout 60 sh -c 'until [ /var/lib/docker/volumes/probed_data/_data/probes -nt /run/stalled ]; do sleep 1; done'
+fi
+exec /usr/bin/restic "$@"
+END
 chmod +x /usr/local/sbin/restic`);
   await data.run(0, "backup", "role:probed");
   expect(await onNode("cat /var/lib/rollcall/backup/changed")).toContain("_data/probes");
