@@ -83,10 +83,15 @@ function definesBuild(composeFile: FileContent | undefined): boolean {
   return composeFile !== undefined && /\bbuild["']?\s*:/.test(contentText(composeFile));
 }
 
-/** Returns whether a commit other than a release has changed what the job copies. */
+/** Returns whether a commit other than a release has changed what the job copies. With `--files .`, the fleet stays the fleet. */
 function changesCopiedFiles({ paths }: ApplicationCommit, fleet: string, directory: string | null): boolean {
   const isRelease = paths.some((path) => isWithin(path, fleet + RECORDS_DIRECTORY));
-  return directory !== null && !isRelease && paths.some((path) => path.startsWith(directory) && !isDotenv(path));
+  if (directory === null || isRelease) return false;
+
+  const isDesired = (path: string): boolean => isInDesiredDirectory(relativePath(fleet, path));
+  return paths.some(
+    (path) => path.startsWith(directory) && !isDotenv(path) && (isDesired(directory) || !isDesired(path)),
+  );
 }
 
 /** Lists the files that the builds of a commit may have copied or deleted. */

@@ -234,7 +234,10 @@ create_saved_parents() {
 remove_placeholders() {
   local path
   [ -f "$own/placeholders" ] || return 0
-  while IFS= read -r path; do find "$path" -depth -type d -empty -delete 2>/dev/null; done <"$own/placeholders"
+  # After a failed restore, someone may have copied a database there, which needs its empty directories.
+  while IFS= read -r path; do
+    [ -n "$(find "$path" ! -type d -print -quit 2>/dev/null)" ] || find "$path" -depth -type d -empty -delete 2>/dev/null
+  done <"$own/placeholders"
   rm -f -- "$own/placeholders"
 }
 

@@ -63,18 +63,24 @@ export function readMounts(
     else copied.set(path, result);
   }
 
+  // The project's own directory also has the role's files, which are no reason to include it.
+  const sample = (path: string): readonly string[] => (path === directory ? [] : node.sampleFiles(path, directory));
   const unsaved = listUnsaved(mounts, directory).filter((path) => !sources.has(path));
-  return { copied, left, unsaved: new Map(unsaved.map((path) => [path, node.sampleFiles(path, directory)])) };
+  return { copied, left, unsaved: new Map(unsaved.map((path) => [path, sample(path)])) };
 }
 
-/** Other writable mounts below /run hold sockets, and a mount without a target is the directory behind a volume. */
+/** A mount without a target is the directory behind a volume. */
 function listUnsaved(mounts: readonly Mount[], directory: string): readonly string[] {
-  const written = mounts.filter(({ isWritable, target }) => isWritable && !isWithin(target, "/run/secrets"));
-  return mounts
-    .filter(({ target, isObjectFile }) => target !== "" || isObjectFile)
+  const own = mounts.filter(({ source }) => isWithin(source, directory) && !isSystemPath(source));
+  const isRuntime = ({ target }: Mount): boolean => isWithin(target, "/run") || isWithin(target, "/var/run");
+  const holdsSockets = (mount: Mount): boolean =>
+    mount.isWritable && isRuntime(mount) && !isWithin(mount.target, "/run/secrets");
+  const saved = own.filter((mount) => mount.isWritable && !isRuntime(mount));
+
+  return own
+    .filter((mount) => (mount.target !== "" || mount.isObjectFile) && !holdsSockets(mount))
     .map(({ source }) => source)
-    .filter((path) => isWithin(path, directory) && path !== directory && !isSystemPath(path))
-    .filter((path) => !written.some(({ source }) => isWithin(path, source) && isWithin(source, directory)));
+    .filter((path) => !saved.some(({ source }) => isWithin(path, source)));
 }
 
 function readMount(mount: string, directory: string, sources: ReadonlySet<string>, node: NodeFiles): Copies | Uncopied {

@@ -129,10 +129,11 @@ export function stackNotes(
     ),
     ...[...groupBy(staying, ([, { reason }]) => reason)].flatMap(([reason, mounts]): WorkloadNote[] => {
       const names = mounts.map(([path, uncopied]) => shown(path) + nameCause(uncopied, path));
-      const unsaved = mounts.filter(([path]) => !included.includes(path)).map(([path]) => shown(path));
+      const isLost = (path: string): boolean =>
+        !included.includes(path) && reason !== "missing" && (reason !== "writable" || stack.unsaved.has(path));
+      const lost = mounts.filter(([path]) => isLost(path)).map(([path]) => shown(path));
       const stays = note(names, `Stays on the node: %, because ${WHY_LEFT[reason]}.`);
-      const isWarned = reason !== "writable" && reason !== "missing" && unsaved.length > 0;
-      return stays.map((text) => (isWarned ? `${text} ${note(unsaved, NOT_IN_BACKUP)}` : { text, shared: null }));
+      return stays.map((text) => (lost.length > 0 ? `${text} ${note(lost, NOT_IN_BACKUP)}` : { text, shared: null }));
     }),
     ...note(
       included.map(shown),

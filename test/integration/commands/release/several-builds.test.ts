@@ -349,7 +349,8 @@ describe("an application in the fleet's repository", () => {
 
     const files = "host-roles/api/files/conf";
     await ci.team.land({ [`${files}/app.conf`]: "3" });
-    expect((await ci.release(3, INSIDE)).ending).toBe("0 unchanged unchanged");
+    for (const job of [INSIDE, { ...INSIDE, files: ".", tree: { "app.conf": "0" }, dryRun: true }])
+      expect((await ci.release(3, job)).ending).toBe("0 unchanged unchanged");
     expect((await ci.release(3, { ...INSIDE, files, tree: { "app.conf": "3" } })).ending).toBe(APPLIED);
   });
 

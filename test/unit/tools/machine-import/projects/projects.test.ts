@@ -92,6 +92,7 @@ describe("a mount", () => {
   it.each([
     ["./keys:/run/secrets", {}, ["./keys"]],
     ["./keys:/run/app", {}, []],
+    ['./keys:/run/app", "./keys/a:/a:ro', {}, ["./keys/a"]],
     ['./keys:/k:ro", "./keys/new:/k/new', {}, ["./keys"]],
     ['./keys:/k", "./keys/a:/a:ro', {}, []],
     ["./keys:/k:ro", { probes: { "/opt/shop/keys": ["/opt/shop/keys"] } }, []],
@@ -103,6 +104,11 @@ describe("a mount", () => {
       expect(Object.keys(stack().data ?? {})).toEqual(keys);
     },
   );
+
+  it("of the whole project gets a warning if it is only read", async () => {
+    const { projects, stack } = await mounting(".:/app:ro", { "a.png": "\0" });
+    expect([stack().data, projects[0].notes[0]]).toEqual([undefined, expect.stringContaining("No backup has")]);
+  });
 
   it("is not included by its path if a volume is bound to it", async () => {
     const volumes = "volumes: { site: { driver_opts: { type: none, o: bind, device: /opt/shop/site } } }\n";
