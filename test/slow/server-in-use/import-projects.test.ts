@@ -53,7 +53,7 @@ afterAll(async () => {
 
 it("an import that fails writes nothing, not even the host key", async () => {
   const { code, stderr } = await importNode(fleet.nodes[0], "--stacks");
-  expect([code === 0, stderr]).toEqual([false, expect.stringContaining("next: rollcall secret keygen")]);
+  expect([code === 0, stderr]).toEqual([false, expect.stringContaining("run rollcall secret keygen")]);
   expect(repository.git("status", "--porcelain")).toBe("");
   await repository.rollcall("secret", "keygen", "--output", `${keys}/key`);
 });
