@@ -78,8 +78,13 @@ export async function follow(world: World, command: string): Promise<void> {
   else if (verb === "revert") await mergeRevert(world, role);
   else if (verb === "node" && first === "up") editNode(world, unit, { down: null });
   else if (verb === "node" && first === "down") editNode(world, unit, { down: new Date(world.nowMs).toISOString() });
-  else if (verb === "rollout" && isSignal(first)) await world.signal(first, role, nodes);
+  else if (verb === "rollout" && isSignal(first)) await sendSignal(world, first, role, nodes);
   else throw new Error(`nobody knows how to play: ${command}`);
+}
+
+function sendSignal(world: World, say: Parameters<World["signal"]>[0], role: string, words: readonly string[]) {
+  if (!words.includes("--allow-irreversible")) return world.signal(say, role, words);
+  return world.signal(say, role, [], { allowIrreversible: true, reason: "agreed" });
 }
 
 function rollbackOrder([unit, flag, stage]: readonly string[]) {

@@ -233,10 +233,11 @@ export class World {
     say: OperatorSignal["say"] | "promote",
     role: string,
     nodes: readonly string[] = [],
+    flags: Partial<OperatorSignal> = {},
   ): Promise<CommandResult> {
     const ports = this.operatorPorts();
     const word = { unit: unitOf(this.declared, role), say, nodes, reason: null, acceptAlreadyTrue: false, by: "o" };
-    const result = await runRolloutSignal(ports, { ...word, runId: `signal-${this.count}` });
+    const result = await runRolloutSignal(ports, { ...word, ...flags, runId: `signal-${this.count}` });
     if (result.exitCode === 0 && (say === "retry" || say === "start")) this.harm.decided(role);
     if (result.exitCode === 0 && say === "start") this.rolledBack = null;
     if (result.exitCode === 0) this.rounds = roundsAfterSignal(this.rounds, say, role);
