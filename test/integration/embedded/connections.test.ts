@@ -30,7 +30,7 @@ describe("connecting to an embedded demo node with both SSH transports", () => {
     become: "sudo",
     transport: "ssh2",
     jump: null,
-    connectTimeoutMs: 20_000,
+    connectTimeoutMs: 120_000,
     stepTimeoutMs: 20_000,
     visitTimeoutMs: 600_000,
     ...other,

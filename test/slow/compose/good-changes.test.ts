@@ -59,7 +59,7 @@ function commit(name: string, { role, services, stack, files }: Partial<Workload
   repository.write({
     "roster/fleet.yaml": `version: 2
 generation: ${generation}
-defaults: { user: ops, connect_timeout: 10s, step_timeout: 120s }
+defaults: { user: ops, connect_timeout: 60s, step_timeout: 120s }
 rollout: { health_wait: 7s }
 `,
     [`host-roles/${name}.yaml`]: JSON.stringify({ ...manifest, resources: [...resources, ...stacks] }),

@@ -24,7 +24,7 @@ function merge(code: number, edit: Partial<typeof settings>): Promise<string> {
   repository.write({
     "roster/fleet.yaml": `version: 2
 generation: ${++version}
-defaults: { user: ops, connect_timeout: 10s, step_timeout: 120s }
+defaults: { user: ops, connect_timeout: 60s, step_timeout: 120s }
 rollout: { health_wait: 300ms, health_timeout: 6s }
 `,
     "host-roles/shop.yaml": `role: shop

@@ -63,7 +63,7 @@ async function release(
   repository.write({
     "roster/fleet.yaml": `version: 2
 generation: ${++commits}
-defaults: { user: ops, connect_timeout: 10s, step_timeout: 120s }
+defaults: { user: ops, connect_timeout: 60s, step_timeout: 120s }
 rollout: { health_wait: 300ms }
 `,
     "host-roles/work.yaml": JSON.stringify({ role: "work", description: "Test.", version: commits, resources }),

@@ -40,7 +40,7 @@ function commit(env: object = ENV, stack: object = {}): void {
   repository.write({
     "roster/fleet.yaml": `version: 2
 generation: ${++version}
-defaults: { user: ops, connect_timeout: 10s, step_timeout: 120s }
+defaults: { user: ops, connect_timeout: 60s, step_timeout: 120s }
 rollout: { health_wait: 300ms, health_timeout: 20s }
 secrets: { env: [KEY] }
 `,

@@ -142,7 +142,7 @@ export class DockerHost {
       "roster/fleet.yaml": `version: 2
 generation: ${++this.#generation}
 executable_bits: tracked
-defaults: { user: ops, connect_timeout: 10s, step_timeout: 120s }
+defaults: { user: ops, connect_timeout: 60s, step_timeout: 120s }
 rollout: { health_wait: 300ms, health_timeout: 3s }
 secrets: { env: [DB_PASSWORD, TOKEN] }
 `,

@@ -54,7 +54,7 @@ describe.each(["caddy", "traefik"] as const)("with %s", (proxy) => {
     host = await DockerHost.start("guide", proxy);
     await Promise.all(["1.4", "1.5"].map((tag) => host.fleet.registry.pushApp(tag)));
     Object.assign(host.secrets, { ROLLCALL_AGE_KEY_FILE: `${keys}/key` });
-    const defaults = "{ user: ops, connect_timeout: 10s, step_timeout: 120s }";
+    const defaults = "{ user: ops, connect_timeout: 60s, step_timeout: 120s }";
     host.repository.write({
       "roster/fleet.yaml": `version: 2\ngeneration: 1\ncounters: derived\ndefaults: ${defaults}\nrollout: { health_wait: 300ms }\n`,
     });

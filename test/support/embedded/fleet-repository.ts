@@ -2,7 +2,7 @@ import { execFile } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { parseDocument } from "yaml";
+import { type Document, parseDocument } from "yaml";
 import type { EmbeddedNode } from "./fleet.ts";
 
 /** Names of the nodes that a fleet repository declares, sorted. */
@@ -19,15 +19,24 @@ export function copyFleetRepository(from: string, to: string, nodes: readonly Em
     if (existsSync(join(from, directory))) cpSync(join(from, directory), join(to, directory), { recursive: true });
   }
   writeKnownHosts(to, nodes);
+
+  // All embedded nodes share one event loop, so a login waits for the scripts that the other nodes run.
+  editYaml(join(to, "roster", "fleet.yaml"), (document) => document.setIn(["defaults", "connect_timeout"], "5m"));
+
   for (const node of nodes) {
-    const file = join(to, "roster", "nodes", `${node.name}.yaml`);
-    // The failsafe schema keeps all values as written, so only the connection settings change.
-    const document = parseDocument(readFileSync(file, "utf8"), { schema: "failsafe" });
-    document.set("address", "127.0.0.1");
-    document.set("port", String(node.port));
-    for (const key of ["jump", "user", "machine_id"]) document.delete(key);
-    writeFileSync(file, document.toString({ lineWidth: 0 }));
+    editYaml(join(to, "roster", "nodes", `${node.name}.yaml`), (document) => {
+      document.set("address", "127.0.0.1");
+      document.set("port", String(node.port));
+      for (const key of ["jump", "user", "machine_id"]) document.delete(key);
+    });
   }
+}
+
+function editYaml(file: string, edit: (document: Document) => void): void {
+  // The failsafe schema keeps all other values as written.
+  const document = parseDocument(readFileSync(file, "utf8"), { schema: "failsafe" });
+  edit(document);
+  writeFileSync(file, document.toString({ lineWidth: 0 }));
 }
 
 function writeKnownHosts(repository: string, nodes: readonly EmbeddedNode[]): void {
