@@ -20,8 +20,8 @@ function restoredByNode(groups: string): string {
   return lines.sort().join("");
 }
 
-/** The number of a pull request decides where this paragraph wraps. */
-const HOLD = /^( +)Held by .*(?:\n\1(?!next:)\S.*)*/gm;
+/** The number of a pull request decides where these paragraphs wrap. */
+const WRAPPED = /^( +)(?:Held by|next:) .*(?:\n\1(?!next:)\S.*)*/gm;
 
 /** These lines of a run sum up all roles, or only show progress. */
 const SHARED_LINE = /mail|^up to date|^generation \d|^\s*[\w-]+$/;
@@ -56,7 +56,7 @@ export class Outcomes {
 
   /** Adds the parts of a text that speak of the site. */
   addMentions(what: string, text: string): void {
-    const whole = text.replace(HOLD, (hold) => hold.replace(/\n +/g, " ")).replace(RESTORED, restoredByNode);
+    const whole = text.replace(WRAPPED, (lines) => lines.replace(/\n +/g, " ")).replace(RESTORED, restoredByNode);
     const lines = whole.split("\n").filter((line) => /role.?`?web|web-\d|stg-\d/.test(line) && !SHARED_LINE.test(line));
     this.add(what, lines.map((line) => line.trim()).join("\n"));
   }
