@@ -11,10 +11,13 @@ interface DeclaredUnit {
 
 const ACTIVE_TRIGGERS = defineProbe({
   name: "active-triggers",
-  script: `for rc_key; do
-for rc_trigger in $(timeout 20 systemctl show -p TriggeredBy --value -- "$rc_key" 2>/dev/null); do
-! timeout 20 systemctl -q is-active -- "$rc_trigger" || rc_answer "$rc_key" "$rc_trigger"
+  // One call answers for all units, with one property for each, in the order of the arguments.
+  script: `timeout 20 systemctl show -p TriggeredBy -- "$@" | while IFS='=' read -r rc_property rc_triggers; do
+[ "$rc_property" = TriggeredBy ] || continue
+for rc_trigger in $rc_triggers; do
+! timeout 20 systemctl -q is-active -- "$rc_trigger" || rc_answer "$1" "$rc_trigger"
 done
+shift
 done`,
   simulate: () => [],
 });

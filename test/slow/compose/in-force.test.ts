@@ -69,7 +69,10 @@ systemctl daemon-reload; systemctl start rpc.socket rpc.service`,
   );
   const stopped = (name: string) => ({ type: "systemd_unit", name, state: "stopped" });
 
-  expect(await run("reconcile", stopped("rpc.service"))).toContain("rpc.socket can still start rpc.service");
+  const result = await run("reconcile", stopped("absent.service"), stopped("rpc.service"), stopped("unknown.service"));
+  expect(result).toContain("rpc.socket can still start rpc.service");
+  expect(result).not.toMatch(/can still start (absent|unknown)/);
+
   expect(await run("reconcile", stopped("rpc.socket"), stopped("rpc.service"))).not.toContain("can still start");
 });
 
