@@ -68,7 +68,6 @@ it("it outlasts a new name, and a failure of the release that declares it", asyn
 });
 
 it("with rollback_data, the release that follows such an image saves the data first", async () => {
-  await release(0, { tag: "2.0" });
   await data.registry.pushApp("3.0");
   await onNode("cd /srv/notes; sed -i s/app:2.0/app:3.0/ compose.yaml; docker compose up -d");
   const before = await data.snapshotFiles("n1");

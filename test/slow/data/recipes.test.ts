@@ -140,7 +140,9 @@ it.each(Object.keys(RECIPES))(
     await inDatabase(spoil);
     await runWithLogs("restore", `role:${name}`, "n1", "--snapshot", "latest", "--reason", "a test");
     expect(await inDatabase(read)).toBe("first");
-    await onNode(`docker stop ${name}-db-1`);
+
+    // Beside this data, the next stack would look like a renamed one.
+    await onNode(`docker compose -p ${name} down --volumes`);
   },
   900_000,
 );
