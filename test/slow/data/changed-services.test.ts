@@ -2,13 +2,19 @@
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { sh } from "../compose/support/docker-node.ts";
 import { REGISTRY } from "../compose/support/registry.ts";
-import { backupRole, DataFleet } from "./support/data-fleet.ts";
+import { backupRole, DataFleet, SCRIPT } from "./support/data-fleet.ts";
 
 let data: DataFleet;
 
 const onNode = (script: string) => sh(data.nodes[0], script);
 const served = () =>
   onNode("for id in $(docker ps -q); do docker exec $id sh -c 'echo $VERSION $(cat /data/note)'; done");
+
+/** The first pass of a backup leaves a snapshot too, which lacks this label. */
+async function listBackups(): Promise<string[]> {
+  const snapshots = JSON.parse(await onNode(`${SCRIPT} restic snapshots --json --tag complete`));
+  return snapshots.map(({ id }) => id);
+}
 
 function release(
   code: number,
@@ -70,10 +76,10 @@ it("it outlasts a new name, and a failure of the release that declares it", asyn
 it("with rollback_data, the release that follows such an image saves the data first", async () => {
   await data.registry.pushApp("3.0");
   await onNode("cd /srv/notes; sed -i s/app:2.0/app:3.0/ compose.yaml; docker compose up -d");
-  const before = await data.snapshotFiles("n1");
+  const before = await listBackups();
 
   expect(await release(0, { tag: "3.0", stack: { rollback_data: true } })).toContain("gets a backup first");
-  expect((await data.snapshotFiles("n1")).filter((id) => !before.includes(id))).toHaveLength(1);
+  expect((await listBackups()).filter((id) => !before.includes(id))).toHaveLength(1);
   expect(await served()).toBe("3.0 note");
 });
 
