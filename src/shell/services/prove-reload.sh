@@ -13,7 +13,10 @@ rc_my_reload_unit() {
   esac
   if rc_select_server "$pid" && [ -n "$rc_server_command" ]; then workers=$(rc_list_workers "$pid"); fi
   rc_my_mark_log "$pid"
-  rc_my_run "$user" reload-or-restart "$unit" || return
+  if ! rc_my_run "$user" reload-or-restart "$unit"; then
+    [ -z "$workers" ] || rc_my_explain_early_exit "$unit" "$pid"
+    return 1
+  fi
   if [ -n "$workers" ]; then
     rc_my_await_workers "$unit" "$invocation" "$workers"
   else
@@ -85,6 +88,14 @@ rc_my_await_workers() {
     [ "$(date +%s)" -lt "$deadline" ] || rc_my_fail_reload "$unit" "has no new worker $rc_timeout seconds after its reload" || return
     sleep 0.1
   done
+}
+
+# A server that exits before its reload command has ended makes systemd's job fail, and the journal may lack the cause.
+rc_my_explain_early_exit() {
+  local unit="$1" pid="$2"
+  [ ! -d "/proc/$pid" ] || return 0
+  rc_my_logged "$unit" "$rc_server_cause" >/dev/null || return 0
+  rc_my_fail_reload "$unit" "exited when it was reloaded"
 }
 
 rc_my_fail_reload() {

@@ -143,6 +143,16 @@ SSLCertificateKeyFile /srv/two.key
     await host.fails(site("two", more), new RegExp(message));
     expect(await header()).toBe("Shop: one");
   });
+
+  it("is quoted from its own log if it exits before the reload command has ended", async () => {
+    await host.sh(`mkdir -p /run/systemd/system/apache2.service.d
+      printf '[Service]\\nExecReload=/usr/bin/tail --pid $MAINPID -f /dev/null\\nExecReload=/bin/false\\n' >/run/systemd/system/apache2.service.d/late.conf
+      systemctl daemon-reload`);
+
+    const message = /rolled-back.*apache2.service exited when it was reloaded: .*could not bind to address/;
+    await host.fails(site("three", `Listen ${TAKEN_PORT}\n`), message);
+    expect(await header()).toBe("Shop: one");
+  });
 });
 
 describe("other services", () => {
