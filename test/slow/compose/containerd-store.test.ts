@@ -59,7 +59,7 @@ it("with the containerd store, an image that the project built keeps its context
   const { workloads, rebuild_lacks } = JSON.parse(stdout);
   expect(parse(repository.read("host-roles/notes.yaml")).resources[0].build).toEqual(["own"]);
   expect(repository.read(`${SOURCE}/app/uploads/.gitkeep`)).toBe("");
-  expect(workloads[0].notes).toContainEqual(expect.stringContaining("lacks what git cannot hold: .git, cache."));
+  expect(workloads[0].notes).toContainEqual(expect.stringContaining("does not get .git, cache."));
   expect(rebuild_lacks.filter(({ kind }) => kind === "origin" || kind === "image")).toEqual([
     { kind: "origin", name: `${REGISTRY}/app:1`, detail: "" },
   ]);
@@ -71,6 +71,18 @@ it("a project is taken over although a build by hand has dropped the image that 
   await release({});
   await run(0, "check");
 });
+
+if (isDeep)
+  it("a failed release is rolled back to the tag of the earlier build if the recorded image is gone", async () => {
+    const path = `${SOURCE}/app/Dockerfile`;
+    const earlier = repository.read(path);
+
+    const text = await release({ Dockerfile: `FROM ${REGISTRY}/app:1\nCMD ["false"]\n` }, 1);
+    repository.write({ [path]: earlier });
+
+    expect(text).toContain("[rolled-back]");
+    expect(await onNode("docker exec notes-own-1 cat /notes/page")).toBe("first");
+  });
 
 it("a release is built, and its result names the volume that hides one of its files", async () => {
   await onNode("docker exec notes-own-1 sh -c 'echo changed >/notes/static/state'");
@@ -86,13 +98,6 @@ if (isDeep) {
     expect(await release({ page: "fourth\n", "static/state": "fourth\n" })).not.toContain("hides");
     expect(await release({ "static/new.js": "" })).toContain("_data/new.js");
     expect(await onNode("docker ps -a --format '{{.Names}}' | sort | xargs")).toBe("notes-own-1 notes-pulled-1");
-  });
-
-  it("a failed release is rolled back to the tag of the earlier build if the recorded image is gone", async () => {
-    await onNode(`sed -i -E '/^service own /s/sha256:[0-9a-f]{8}/sha256:00000000/' /var/lib/rollcall/stack-notes`);
-    const text = await release({ Dockerfile: `FROM ${REGISTRY}/app:1\nCMD ["false"]\n` }, 1);
-    expect(text).toContain("[rolled-back]");
-    expect(await onNode("docker exec notes-own-1 cat /notes/page")).toBe("fourth");
   });
 
   it("with the docker command of a snap, a stack is refused by that name, and an import sees the containers", async () => {

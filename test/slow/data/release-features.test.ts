@@ -73,9 +73,9 @@ describe("a release that also changes its storage", () => {
     ...more,
   });
 
-  async function release(code: number, services: object, uses: object = {}, more: object = {}): Promise<string> {
+  async function release(code: number, services: object, uses = {}, more = {}, keys = {}): Promise<string> {
     const storage = { "/mnt/media": "external", ...uses };
-    const resources = [{ type: "compose", name: "wiki", source: "wiki", rollback_data: true, data: storage }];
+    const resources = [{ type: "compose", name: "wiki", source: "wiki", rollback_data: true, data: storage, ...keys }];
     const role = { role: "wiki", description: "A wiki.", rollout: { health_timeout: "1s" }, resources };
     const compose = { services, volumes: { pages: {}, redis: {}, valkey: {}, index: {} } };
     const own = {
@@ -125,7 +125,10 @@ describe("a release that also changes its storage", () => {
 
   it("goes back with its data across a renamed and a replaced service", async () => {
     await sh(data.nodes[0], "docker compose -p wiki down");
-    await release(0, { web: service("2", FIRST, named), valkey: service("2", ["valkey:/data/cache"]) });
+    const services = { web: service("2", FIRST, named), valkey: service("2", ["valkey:/data/cache"]) };
+    const [, waiver] = /start_empty: \[(valkey@\w+)\]/.exec(await release(1, services));
+    await release(0, services, {}, {}, { start_empty: [waiver] });
+
     await data.run(0, "rollback", "role:wiki", "--with-data", "--reason", "a test");
     expect(await schemas()).toMatch(/wiki_pages\/_data 1 1 1\nwiki_redis\/_data 1 1 1\n/);
     expect(await sh(data.nodes[0], "docker ps -a -f name=wiki --format '{{.Image}} {{.State}}' | uniq")).toBe(
