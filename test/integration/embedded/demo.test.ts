@@ -21,8 +21,8 @@ describe("the npm start demo", () => {
         }),
       );
       expect(stdout.match(/^\d+ of \d+ units? applied.*$/gm)).toEqual([
-        "11 of 11 units applied.  exit 0",
-        "0 of 1 unit applied.  exit 1",
+        "11 of 11 units applied.",
+        "0 of 1 unit applied.",
       ]);
       expect(stdout.match(/^audit of .*$/gm)).toEqual([
         "audit of 5 nodes, generation 9: 4 as declared, 1 changed on the node",
