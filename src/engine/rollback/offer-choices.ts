@@ -4,7 +4,7 @@ import { nameChanges } from "../../plan/rollback/role-rollback.ts";
 import { declareAlike, type Release, runningRelease } from "../releases/list-releases.ts";
 import { resolveRelease, targetsAt } from "./named-target.ts";
 import { undoneChanges } from "./prepare-rollback.ts";
-import { inStage, type RoleReleases } from "./role-releases.ts";
+import { inStage, type RoleReleases, returnedTo } from "./role-releases.ts";
 import { commandOf, type RollbackAsked, type RollbackRefusal } from "./rollback-request.ts";
 
 /** How many earlier releases of each stage are offered if no pull request selects one. */
@@ -122,10 +122,11 @@ async function candidateCommits(
   count: number,
 ): Promise<readonly string[]> {
   const found: Release[] = [];
-  for (const { stages, fleet } of roles)
+  for (const { stages, last, fleet } of roles)
     for (const stage of stages) {
-      const running = runningRelease(stage);
-      const older = stage.releases.slice(running ? stage.releases.indexOf(running) + 1 : 0);
+      // The choices continue from the last rollback, even if an unreachable node still runs a later release.
+      const current = returnedTo(stage, last) ?? runningRelease(stage);
+      const older = stage.releases.slice(current ? stage.releases.indexOf(current) + 1 : 0);
       const fitting: Release[] = [];
       for (const release of older.filter(({ state }) => state === "verified"))
         if (pull === null || !(await fleet.commits.isAncestor(pull.after, release.commit))) fitting.push(release);

@@ -38,6 +38,24 @@ it("a stage that needs two steps is offered the first, beside the command for th
   ]);
 });
 
+it("each offered step goes further back, although a node that is offline keeps the newest release", async () => {
+  const team = await withoutRollbackTo(cart("1"));
+  const bad = await ship(team, cart("2"));
+  await ship(team, cart("2", { db: "db2" }));
+  await ship(team, cart("2", { db: "db3" }));
+  const [offline, online] = PRODUCTION;
+  const send = (comment) => team.command(bad, comment, { faults: [{ node: offline, fault: "unreachable" }] });
+
+  for (const step of ["v3", "v2 --stage production", "v1 --stage production", "v2 --stage staging"]) {
+    const comment = `/rollcall rollback role:cart --to ${step}`;
+    expect(offersIn((await send(ROLLBACK)).reply)[0]).toContain(`${comment} (`);
+    await send(`${comment} --without ${offline} --reason "broken"`);
+  }
+
+  await send(ROLLBACK);
+  expect([STAGING, online, offline].map((name) => valuesOn(team, name, "limit")[1])).toEqual(["1", "1", "2"]);
+});
+
 it("a stage that lacks the pull request is offered no step", async () => {
   const team = await withoutRollbackTo(cart("1"));
   await ship(team, cart("2"));
