@@ -177,11 +177,14 @@ export class People {
     ).toEqual([]);
   }
 
-  /** The request is recorded, but its job never runs. The next scheduled run follows. */
+  /** The request is recorded, but its job never runs. The next scheduled run follows, and reports in the status. */
   async #cancelJobOf(number: number, comment: string) {
     this.story.push(`${comment} on #${number}, whose job is canceled`);
     const answer = await this.#team.comment(number, comment);
     await this.#run();
+
+    const [hold = ""] = /Held by the rollback of [#\d, ]+/.exec(this.#team.status(number)) ?? [];
+    for (const undone of numbersIn(hold)) this.#undone.add(undone);
     return answer;
   }
 
