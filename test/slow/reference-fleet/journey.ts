@@ -6,6 +6,7 @@ import { findExample } from "../../support/docs/code-blocks.ts";
 import { sh } from "../compose/support/docker-node.ts";
 import { ask, underLoad } from "../compose/support/requests.ts";
 import { useCheapKey } from "../data/support/cheap-key.ts";
+import { findReloads, isDroppedByCaddy } from "./caddy-reloads.ts";
 import { followAdvice, readAdvice } from "./follow-advice.ts";
 import { GITEA } from "./images.ts";
 import { CHECKOUT, PASSWORDS, tinyPort, tinyStack } from "./projects.ts";
@@ -35,12 +36,25 @@ export function describeJourney(id: string, options: ReferenceOptions = {}): voi
   const askTiny = (number: number) => ask(`${fleet.origin}:${tinyPort(number)}`);
   const addOrder = () => sh(fleet.server, "docker exec shop-shop-1 app job");
 
-  async function expectNoLostRequest(act: () => Promise<unknown>): Promise<void> {
+  /** Returns the requests that failed while `act` ran, which must restart no container. */
+  async function failuresDuring(act: () => Promise<unknown>): Promise<readonly string[]> {
+    let failures: readonly string[];
     const touched = await fleet.touchedBy(async () => {
-      const { failures } = await underLoad(fleet.origin, act, ["/blog"]);
-      expect(failures).toEqual([]);
+      ({ failures } = await underLoad(fleet.origin, act, ["/blog"]));
     });
     expect(touched).toEqual([]);
+    return failures;
+  }
+
+  const readReloads = async () => findReloads(await sh(fleet.server, "docker logs proxy-caddy-1 2>&1"));
+
+  /** Expects that `act` reloads Caddy once, and loses no request that `caddy reload` by hand would have kept. */
+  async function expectOneReload(act: () => Promise<unknown>): Promise<void> {
+    const earlier = await readReloads();
+    const failures = await failuresDuring(act);
+    const reloads = (await readReloads()).slice(earlier.length);
+    expect(reloads).toHaveLength(1);
+    expect(failures.filter((failure) => !isDroppedByCaddy(failure, reloads[0]))).toEqual([]);
   }
 
   async function expectGitea(version: string): Promise<void> {
@@ -86,7 +100,8 @@ export function describeJourney(id: string, options: ReferenceOptions = {}): voi
     // This only shortens the test, and gives Gitea time on a busy machine.
     owner.edit("roster/fleet.yaml", /$/, "rollout: { health_wait: 1s, health_timeout: 5m }\n");
 
-    await expectNoLostRequest(() => followAdvice(owner, report));
+    expect(await failuresDuring(() => followAdvice(owner, report))).toEqual([]);
+    expect(await readReloads()).toEqual([]);
     expect(await sh(fleet.server, "ls /var/lib/rollcall")).toContain("stack-wiki");
     expect(await fleet.asLogin(`cd ${CHECKOUT}/blog && docker compose up -d --dry-run`)).not.toMatch(/recreate/i);
   });
@@ -97,17 +112,21 @@ export function describeJourney(id: string, options: ReferenceOptions = {}): voi
     await expectGitea(GITEA.new);
   });
 
-  it("a typo in the Caddyfile and its fix lose no request", async () => {
-    await expectNoLostRequest(async () => {
-      owner.edit("proxy/Caddyfile", "respond /edition first", "respnd /edition second");
-      const failure = await owner.type(`${PUSH} && rollcall reconcile`, 1);
-      expect(failure).toMatch(/│ .*unrecognized directive: respnd\n.*next: fix it/s);
-      expect(await fleet.get("/edition")).toBe("first");
-
-      owner.edit("proxy/Caddyfile", "respnd", "respond");
-      await owner.type(PUSH);
-      await followAdvice(owner, failure);
+  it("a typo in the Caddyfile loses no request, and its fix takes one reload", async () => {
+    const reloads = await readReloads();
+    let failure: string;
+    owner.edit("proxy/Caddyfile", "respond /edition first", "respnd /edition second");
+    const lost = await failuresDuring(async () => {
+      failure = await owner.type(`${PUSH} && rollcall reconcile`, 1);
     });
+    expect(lost).toEqual([]);
+    expect(await readReloads()).toEqual(reloads);
+    expect(failure).toMatch(/│ .*unrecognized directive: respnd\n.*next: fix it/s);
+    expect(await fleet.get("/edition")).toBe("first");
+
+    owner.edit("proxy/Caddyfile", "respnd", "respond");
+    await owner.type(PUSH);
+    await expectOneReload(() => followAdvice(owner, failure));
     expect(await fleet.get("/edition")).toBe("second");
   });
 
@@ -145,7 +164,7 @@ export function describeJourney(id: string, options: ReferenceOptions = {}): voi
     await vi.waitFor(async () => expect(await fleet.get("/edition")).toBe("third"), SOON);
 
     await fleet.asLogin(`echo '# A note' >>${CHECKOUT}/proxy/Caddyfile`);
-    await expectNoLostRequest(() => followAdvice(owner, audit));
+    await expectOneReload(() => followAdvice(owner, audit));
     expect(await fleet.asLogin(`cat ${CHECKOUT}/proxy/Caddyfile`)).toBe(owner.read("proxy/Caddyfile").trim());
   });
 
