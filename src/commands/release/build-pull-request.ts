@@ -14,6 +14,7 @@ import { readKnownRollbacks } from "./rolled-back-builds.ts";
 export interface Proposal {
   readonly base: string;
   readonly head: string;
+  readonly paths: readonly string[];
   readonly record: BuildRecord;
 }
 
@@ -54,7 +55,7 @@ export async function commitBuild(ports: BuildPorts, build: Build, base: BuildBa
   const writes = [...base.writes, { path: buildRecordPath(build), text: `${JSON.stringify(record, null, 2)}\n` }];
 
   const head = await branches.commit(base.commit, writes, `${titleOfBuild(build)}\n`, application.committedAt);
-  return { base: base.commit, head, record };
+  return { base: base.commit, head, paths: writes.map(({ path }) => path), record };
 }
 
 /** Anyone with write access can open a pull request, so one is resumed only if this job would make the same commit. */
@@ -86,6 +87,16 @@ export async function tryMerge(
   { base, head }: Proposal,
 ): Promise<string | null> {
   return base === main.commit ? head : history.merged(main.commit, head);
+}
+
+/** Returns whether main has changed a file of the proposal since its base, even if only for a while. */
+export async function mayHaveConflicted(
+  { history }: ReleasePorts,
+  main: BuildBase,
+  { base, paths }: Proposal,
+): Promise<boolean> {
+  if (base === main.commit) return false;
+  return (await history.newestChange(paths, main.commit)) !== (await history.newestChange(paths, base));
 }
 
 /** It has no text of the application, because GitHub would act on `[skip ci]` or `fixes #5` there. */

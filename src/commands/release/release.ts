@@ -11,6 +11,7 @@ import {
   isEdited,
   isReplaced,
   listOpenBuilds,
+  mayHaveConflicted,
   type OpenBuild,
   openPullRequest,
   type Proposal,
@@ -240,7 +241,11 @@ class Release {
     if (merge === null) return this.#propose(main);
 
     const runs = await requireAnswer(ports.openForge().workflowRuns({ commit: proposal.head }), "Actions: read");
-    const conclusion = runs.find(({ workflow }) => workflow === "pull-request.yml")?.conclusion ?? null;
+    const planRun = runs.find(({ workflow }) => workflow === "pull-request.yml");
+    // Nor does it start one later, when a revert on main ends the conflict.
+    if (planRun === undefined) return (await mayHaveConflicted(ports, main, proposal)) ? this.#propose(main) : null;
+
+    const { conclusion } = planRun;
     if (conclusion === null) return null;
     if (conclusion === "action_required") return { ending: "plan-approval" };
 

@@ -82,6 +82,32 @@ describe("a newer build", () => {
   });
 });
 
+describe("a pull request without a run", () => {
+  /** Releases a build whose first pull request gets no run, while main gets an edit and its revert. */
+  async function releaseBeside(edits) {
+    const ci = await ApplicationCi.start(STATELESS);
+    const { team, api } = ci;
+    const { workflowRuns } = api.forge;
+    api.forge.workflowRuns = async (query) =>
+      query.commit === team.pull(1).headSha ? { kind: "ok", value: [] } : workflowRuns(query);
+
+    const editAndRevert = async () => {
+      await team.land(edits);
+      await team.land(team.git.reverting(team.git.main));
+    };
+    const { ending } = await ci.release(1, { pauses: [editAndRevert] });
+    return [ending, ci.tags(), ci.openPulls()];
+  }
+
+  it("is replaced if it had a conflict that a revert has ended", async () => {
+    expect(await releaseBeside({ [MANIFEST]: SHOP.replace('"0"', '"7"') })).toEqual([APPLIED, [1, 1], []]);
+  });
+
+  it("is awaited if main has changed only other files", async () => {
+    expect(await releaseBeside({ "README.md": "Hello" })).toEqual(["1 timed-out plan-timeout", [0, 0], [1]]);
+  });
+});
+
 it("one commit can be released with other values, and with the first ones again", async () => {
   const ci = await ApplicationCi.start(STATELESS);
   for (const build of [1, 2, 1, 2]) expect((await ci.release(1, color(build))).ending).toBe(APPLIED);
