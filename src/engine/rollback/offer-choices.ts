@@ -125,7 +125,12 @@ async function candidateCommits(
   for (const { stages, last, fleet } of roles)
     for (const stage of stages) {
       // The choices continue from the last rollback, even if an unreachable node still runs a later release.
-      const current = returnedTo(stage, last) ?? runningRelease(stage);
+      const returned = returnedTo(stage, last);
+      const hasLostPull =
+        pull !== null && returned !== undefined && !(await fleet.commits.isAncestor(pull.after, returned.commit));
+      if (hasLostPull) continue;
+
+      const current = returned ?? runningRelease(stage);
       const older = stage.releases.slice(current ? stage.releases.indexOf(current) + 1 : 0);
       const fitting: Release[] = [];
       for (const release of older.filter(({ state }) => state === "verified"))

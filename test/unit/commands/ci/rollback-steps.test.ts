@@ -1,10 +1,21 @@
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { encrypted } from "../../../invariants/bad-days/site.ts";
-import { all, node, PRODUCTION, ROLES, role, STAGING, shop, valuesOn } from "../../../support/github/team/shop.ts";
+import {
+  all,
+  failsOn,
+  node,
+  PRODUCTION,
+  ROLES,
+  role,
+  STAGING,
+  shop,
+  valuesOn,
+} from "../../../support/github/team/shop.ts";
 
 const ROLLBACK = '/rollcall rollback --reason "checkout is broken"';
 const ACCOUNT = "  - { type: user, name: eve }\n";
 const cart = (limit, { db = "db1", more = "" } = {}) => role("cart", { limit, db, more });
+const rollbackTo = (words) => `/rollcall rollback role:cart --to ${words} --reason "broken"`;
 const limits = (team) => [STAGING, ...PRODUCTION].map((name) => valuesOn(team, name, "limit")[1]);
 const offersIn = (reply) =>
   reply
@@ -54,6 +65,65 @@ it("each offered step goes further back, although a node that is offline keeps t
 
   await send(ROLLBACK);
   expect([STAGING, online, offline].map((name) => valuesOn(team, name, "limit")[1])).toEqual(["1", "1", "2"]);
+});
+
+it.each([
+  ["a node is offline", [{ node: "web-01", fault: "unreachable" }], "--without web-01"],
+  ["its rollback has failed", PRODUCTION.map(failsOn), ""],
+])("a stage that has returned from the pull request is offered no further step if %s", async (_, faults, without) => {
+  const team = await withoutRollbackTo(cart("1"));
+  await ship(team, cart("2"));
+  const bad = await ship(team, cart("3"));
+  const next = await team.land(cart("4"));
+  await team.command(bad, rollbackTo(`v2 --stage production ${without}`), { faults });
+
+  expect(offersIn((await team.command(bad, ROLLBACK, { faults })).reply)).toEqual([
+    `/rollcall rollback role:cart --to v3 --stage staging (undoes #${next}; then repeat your comment)`,
+  ]);
+});
+
+describe("after a return to a release that was once rolled back", () => {
+  const repetition = '/rollcall rollback role:cart --reason "broken"';
+  const withCache = (limit, content) =>
+    cart(limit, {
+      more: `  - { type: file, path: /etc/cache, template: true, content: "${content}" }\nsyntax: jinja\n`,
+    });
+  const caches = (team) => PRODUCTION.map((name) => team.read(name, "/etc/cache"));
+
+  /** v3 differs from v2 only on web-01. */
+  async function returnToRolledBack() {
+    const team = await shop({ fleet: { stages: [], github: { allow_comments: ["rollback"] } } });
+    await team.land(withCache("2", "off"));
+    const third = await team.land(withCache("2", "{{ 'on' if node.name == 'web-01' else 'off' }}"));
+    await team.command(third, ROLLBACK);
+    const last = await team.land(withCache("4", "off"));
+    await team.command(last, rollbackTo("v3"));
+    expect([limits(team), caches(team)]).toEqual([
+      ["2", "2", "2"],
+      ["on", "off"],
+    ]);
+    return { team, third, last };
+  }
+
+  it("a repetition goes no further back", async () => {
+    const { team, last } = await returnToRolledBack();
+    const { reply } = await team.command(last, repetition);
+    expect(caches(team), reply).toEqual(["on", "off"]);
+  });
+
+  it("each next release is offered, although a step leaves some nodes alone", async () => {
+    const { team, third, last } = await returnToRolledBack();
+    expect(offersIn((await team.command(last, repetition)).reply)[0]).toContain("--to v2");
+
+    await team.command(last, rollbackTo("v2"));
+    expect(caches(team)).toEqual(["off", "off"]);
+    const { exitCode, reply } = await team.command(third, ROLLBACK);
+    expect([exitCode, caches(team), offersIn(reply)], reply).toEqual([
+      0,
+      ["off", "off"],
+      [expect.stringContaining("--to v1")],
+    ]);
+  });
 });
 
 it("a stage that lacks the pull request is offered no step", async () => {
