@@ -1,7 +1,7 @@
 import type { Advice, NextStep } from "../../model/next-step.ts";
 import type { RoleChange } from "../../model/observed/rollback-events.ts";
 import { nameChanges } from "../../plan/rollback/role-rollback.ts";
-import { declareAlike, type Release, runningRelease } from "../releases/list-releases.ts";
+import { declareAlike, type Release, runningRelease, type StageReleases } from "../releases/list-releases.ts";
 import { resolveRelease, targetsAt } from "./named-target.ts";
 import { undoneChanges } from "./prepare-rollback.ts";
 import { inStage, type RoleReleases, returnedTo } from "./role-releases.ts";
@@ -122,26 +122,34 @@ async function candidateCommits(
   count: number,
 ): Promise<readonly string[]> {
   const found: Release[] = [];
-  for (const { stages, last, fleet } of roles)
-    for (const stage of stages) {
-      // The choices continue from the last rollback, even if an unreachable node still runs a later release.
-      const returned = returnedTo(stage, last);
-      const hasLostPull =
-        pull !== null && returned !== undefined && !(await fleet.commits.isAncestor(pull.after, returned.commit));
-      if (hasLostPull) continue;
-
-      const current = returned ?? runningRelease(stage);
-      const older = stage.releases.slice(current ? stage.releases.indexOf(current) + 1 : 0);
-      const fitting: Release[] = [];
-      for (const release of older.filter(({ state }) => state === "verified"))
-        if (pull === null || !(await fleet.commits.isAncestor(pull.after, release.commit))) fitting.push(release);
-      found.push(...fitting.slice(0, count));
-    }
+  for (const role of roles)
+    for (const stage of role.stages) found.push(...(await earlierReleases(role, stage, pull)).slice(0, count));
   found.sort((a, b) => b.generation - a.generation);
 
   // Only the commit before the merge has the earlier releases of all its roles.
   const beforeMerge = roles.length > 1 && pull?.before ? [pull.before] : [];
   return [...new Set([...beforeMerge, ...found.map(({ commit }) => commit)])];
+}
+
+/** Returns the verified releases, newest first, to which a stage can still go back to lose the pull request. */
+async function earlierReleases(
+  { last, fleet }: RoleReleases,
+  stage: StageReleases,
+  pull: RollbackAsked["pullRequest"],
+): Promise<readonly Release[]> {
+  const hasPull = async ({ commit }: Release): Promise<boolean> =>
+    pull !== null && (await fleet.commits.isAncestor(pull.after, commit));
+
+  // The choices continue from the last rollback, even if an unreachable node still runs a later release.
+  const returned = returnedTo(stage, last);
+  const hasLostPull = pull !== null && returned !== undefined && !(await hasPull(returned));
+  if (hasLostPull) return [];
+
+  const current = returned ?? runningRelease(stage);
+  const older = stage.releases.slice(current ? stage.releases.indexOf(current) + 1 : 0);
+  const fitting: Release[] = [];
+  for (const release of older) if (release.state === "verified" && !(await hasPull(release))) fitting.push(release);
+  return fitting;
 }
 
 /** Returns none if a stage has not verified the commit. */
