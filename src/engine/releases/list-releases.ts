@@ -170,9 +170,12 @@ class ReleaseReader {
     for (const next of commits) {
       const previous = joined.at(-1);
       const hasSameFate = Boolean(rollbackOf(previous)) === Boolean(next.rolledBackBy);
-      // After `start`, a release runs again, whether with its own commit or with a later one.
-      const mayJoin = hasSameFate || previous?.at(-1)?.wasStarted === true;
-      const lastVerified = joined.findLast((release) => this.#stateOf(release) === "verified");
+      // After `start` or a return to it, a release runs again, whether with its own commit or with a later one.
+      const mayJoin = hasSameFate || previous?.at(-1)?.wasStarted === true || next.isRestored;
+      // A commit that was rolled back would take the state `verified` from the release that it joins.
+      const lastVerified = next.rolledBackBy
+        ? undefined
+        : joined.findLast((release) => this.#stateOf(release) === "verified");
 
       const ifAlike = async (release: Commits | undefined): Promise<Commits | undefined> => {
         if (release === undefined) return undefined;

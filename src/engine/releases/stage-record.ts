@@ -16,6 +16,8 @@ export interface RecordedCommit {
   readonly rolledBackBy: LoggedRollback | undefined;
   /** Set if `start` has ended the hold of that request. */
   readonly wasStarted: boolean;
+  /** Set if it was rolled back, and a later rollback has returned the stage to it. */
+  readonly isRestored: boolean;
   /** Set if the record cannot tell whether its nodes were in this stage when they got it. */
   readonly isDoubtful: boolean;
 }
@@ -123,7 +125,7 @@ export class StageRecord {
     stage: string | null,
     commit: string,
     attempts: readonly Attempt[],
-  ): Promise<Pick<RecordedCommit, "rolledBackBy" | "wasStarted">> {
+  ): Promise<Pick<RecordedCommit, "rolledBackBy" | "wasStarted" | "isRestored">> {
     for (const rollback of this.#rollbacks) {
       const end = this.#endOf(rollback);
       for (const pin of rollback.request.pins) {
@@ -131,11 +133,22 @@ export class StageRecord {
         if (!isUndone) continue;
 
         const wasStarted = end?.endedBy === "operator";
-        const isBack = wasStarted && this.#hasRunAgain(attempts, end);
-        return { rolledBackBy: isBack ? undefined : rollback, wasStarted };
+        const isRestored = await this.#hasReturnedTo(stage, commit, end);
+        const isBack = isRestored || (wasStarted && this.#hasRunAgain(attempts, end));
+        return { rolledBackBy: isBack ? undefined : rollback, wasStarted, isRestored };
       }
     }
-    return { rolledBackBy: undefined, wasStarted: false };
+    return { rolledBackBy: undefined, wasStarted: false, isRestored: false };
+  }
+
+  /** Returns whether a request after the end of a hold has taken the stage to this commit, as `--to` can. */
+  async #hasReturnedTo(stage: string | null, commit: string, end: LoggedRollback | undefined): Promise<boolean> {
+    const later = end === undefined ? [] : this.#rollbacks.slice(0, this.#rollbacks.indexOf(end));
+    for (const pin of later.flatMap(({ request }) => request.pins)) {
+      const isTarget = pin.from !== null && pin.to.commit === commit;
+      if (isTarget && (await this.#wasIn(stage, pin.node, rosterOf(pin)))) return true;
+    }
+    return false;
   }
 
   /** Returns the request with which a hold ended. A later request continues the hold of an earlier one. */

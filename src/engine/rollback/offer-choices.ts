@@ -152,19 +152,21 @@ async function earlierReleases(
   return fitting;
 }
 
-/** Returns none if a stage has not verified the commit. */
+/** Returns none if a stage has not verified the commit, or if the last rollback has already chosen it for all of them. */
 async function changesOfChoice(
   roles: readonly RoleReleases[],
   commit: string,
   stage: string | null,
 ): Promise<readonly RoleChange[]> {
   const changes: RoleChange[] = [];
+  let isRepetition = true;
   for (const role of roles) {
     const targets = await targetsAt(inStage(role, stage), commit, commit);
     if ("code" in targets) return [];
     changes.push(...(await undoneChanges(role.unit, targets, role.fleet)));
+    isRepetition &&= [...targets].every(([one, target]) => target === returnedTo(one, role.last));
   }
-  return changes;
+  return isRepetition ? [] : changes;
 }
 
 /** Returns a name such as `v3` if `--to` reads that as this commit. */

@@ -26,16 +26,9 @@ export function describeStage({ name }: StageReleases): string {
 }
 
 /** Returns the release to which the last rollback took a stage, unless the stage has got another one since. */
-export function returnedTo({ nodes, releases }: StageReleases, last: RoleRollback | undefined): Release | undefined {
+export function returnedTo({ releases }: StageReleases, last: RoleRollback | undefined): Release | undefined {
   const hasReturned = last !== undefined && last.endedBy !== "operator" && releases[0]?.state === "rolled-back";
-  if (!hasReturned) return undefined;
-
-  // `--to` can name a release that an earlier request rolled back. A node that a later step left alone keeps its pin.
-  const pins = nodes.map(({ name }) => last.pins.get(name));
-  const pinned = new Set(pins.flatMap((pin) => (pin?.from ? [pin.to.commit] : [])));
-  const verified = releases.find(({ state }) => state === "verified");
-  const reachable = verified === undefined ? releases : releases.slice(0, releases.indexOf(verified) + 1);
-  return reachable.findLast(({ commit, latest }) => pinned.has(commit) || pinned.has(latest.commit)) ?? verified;
+  return hasReturned ? releases.find(({ state }) => state === "verified") : undefined;
 }
 
 export function isAlike(role: RoleReleases, { nodes }: StageReleases, one: string, other: string): Promise<boolean> {

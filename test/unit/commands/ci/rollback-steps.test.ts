@@ -1,4 +1,4 @@
-import { describe, expect, it } from "vitest";
+import { expect, it } from "vitest";
 import { encrypted } from "../../../invariants/bad-days/site.ts";
 import {
   all,
@@ -82,48 +82,17 @@ it.each([
   ]);
 });
 
-describe("after a return to a release that was once rolled back", () => {
-  const repetition = '/rollcall rollback role:cart --reason "broken"';
-  const withCache = (limit, content) =>
-    cart(limit, {
-      more: `  - { type: file, path: /etc/cache, template: true, content: "${content}" }\nsyntax: jinja\n`,
-    });
-  const caches = (team) => PRODUCTION.map((name) => team.read(name, "/etc/cache"));
+it("staging is offered its step if both roles have returned in production, where a node is offline", async () => {
+  const team = await withoutRollbackTo(cart("1"));
+  const bad = await ship(team, all(cart("2"), role("api", { limit: "2" })));
+  const next = await team.land(cart("3"));
+  const faults = [{ node: "web-01", fault: "unreachable" }];
+  await team.command(bad, `${ROLLBACK} --stage production --without web-01`, { faults });
 
-  /** v3 differs from v2 only on web-01. */
-  async function returnToRolledBack() {
-    const team = await shop({ fleet: { stages: [], github: { allow_comments: ["rollback"] } } });
-    await team.land(withCache("2", "off"));
-    const third = await team.land(withCache("2", "{{ 'on' if node.name == 'web-01' else 'off' }}"));
-    await team.command(third, ROLLBACK);
-    const last = await team.land(withCache("4", "off"));
-    await team.command(last, rollbackTo("v3"));
-    expect([limits(team), caches(team)]).toEqual([
-      ["2", "2", "2"],
-      ["on", "off"],
-    ]);
-    return { team, third, last };
-  }
-
-  it("a repetition goes no further back", async () => {
-    const { team, last } = await returnToRolledBack();
-    const { reply } = await team.command(last, repetition);
-    expect(caches(team), reply).toEqual(["on", "off"]);
-  });
-
-  it("each next release is offered, although a step leaves some nodes alone", async () => {
-    const { team, third, last } = await returnToRolledBack();
-    expect(offersIn((await team.command(last, repetition)).reply)[0]).toContain("--to v2");
-
-    await team.command(last, rollbackTo("v2"));
-    expect(caches(team)).toEqual(["off", "off"]);
-    const { exitCode, reply } = await team.command(third, ROLLBACK);
-    expect([exitCode, caches(team), offersIn(reply)], reply).toEqual([
-      0,
-      ["off", "off"],
-      [expect.stringContaining("--to v1")],
-    ]);
-  });
+  expect(offersIn((await team.command(bad, ROLLBACK, { faults })).reply)).toEqual([
+    `/rollcall rollback role:api --to v1 (undoes #${bad})`,
+    `/rollcall rollback role:cart --to v2 --stage staging (undoes #${next}; then repeat your comment)`,
+  ]);
 });
 
 it("a stage that lacks the pull request is offered no step", async () => {

@@ -1,0 +1,96 @@
+import { describe, expect, it } from "vitest";
+import { encrypted } from "../../../invariants/bad-days/site.ts";
+import { all, node, PRODUCTION, role, STAGING, shop, valuesOn } from "../../../support/github/team/shop.ts";
+
+const ROLLBACK = '/rollcall rollback role:cart --reason "broken"';
+const GITHUB = { allow_comments: ["rollback", "rollback-to"] };
+const cart = (limit, more = "") => role("cart", { limit, more });
+const limits = (team) => [STAGING, ...PRODUCTION].map((name) => valuesOn(team, name, "limit")[1]).join();
+const template = (content) => `  - { type: file, path: /etc/more, mode: "0600", template: true, content: "${content}" }
+syntax: jinja
+vars: { password: { secret_ref: "age:password" } }
+`;
+
+async function mergeRevert(team, number) {
+  team.merge(await team.openRevert(number));
+  await team.reconcile();
+}
+
+describe("after --to has named v3, which was once rolled back", () => {
+  async function returnToRolledBack({ isReverted = false } = {}) {
+    const team = await shop({ fleet: { stages: [], github: GITHUB } });
+    await team.land(cart("2"));
+    const third = await team.land(cart("3"));
+    await team.command(third, ROLLBACK);
+    if (isReverted) await mergeRevert(team, third);
+
+    const fourth = await team.land(cart("4"));
+    await team.command(fourth, `${ROLLBACK} --to v3`);
+    expect(limits(team)).toBe("3,3,3");
+    return { team, third, fourth };
+  }
+
+  it.each([false, true])("each step stays where it is when repeated (v3 was reverted: %s)", async (isReverted) => {
+    const { team, third, fourth } = await returnToRolledBack({ isReverted });
+    const { reply } = await team.command(fourth, ROLLBACK);
+    expect([limits(team), /--to v\d/.exec(reply)?.[0]], reply).toEqual(["3,3,3", "--to v2"]);
+
+    await team.command(third, ROLLBACK);
+    await team.command(third, ROLLBACK);
+    expect(limits(team)).toBe("2,2,2");
+  });
+
+  it("the revert keeps v3, and a later repetition is refused", async () => {
+    const { team, fourth } = await returnToRolledBack();
+    await mergeRevert(team, fourth);
+    expect(limits(team)).toBe("3,3,3");
+
+    const { exitCode, reply } = await team.command(fourth, ROLLBACK);
+    expect([exitCode, limits(team)], reply).toEqual([2, "3,3,3"]);
+  });
+
+  it("the history has v3 once, although a secret was rotated while it ran", async () => {
+    const team = await shop({ fleet: { stages: [], github: GITHUB } });
+    const more = template("{{ password }}");
+    await team.land(all(cart("2", more), encrypted(team, "first-value")));
+    const third = await team.land(cart("3", more));
+    await team.land(encrypted(team, "second-value"));
+    await team.command(third, `${ROLLBACK} --to v2`);
+    const fourth = await team.land(cart("4", more));
+    await team.command(fourth, `${ROLLBACK} --to v3`);
+
+    const { reply } = await team.command(fourth, "/rollcall history role:cart");
+    expect(reply.match(/^ *v3 .*/gm), reply).toEqual([expect.stringContaining("verified")]);
+  });
+
+  it("production follows staging to v3", async () => {
+    const team = await shop({ fleet: { github: GITHUB } });
+    for (const limit of ["2", "3", "4"]) {
+      const number = await team.land(cart(limit));
+      await team.command(number, "/rollcall promote");
+      if (limit === "3") await team.command(number, ROLLBACK);
+      if (limit === "4") await team.command(number, `${ROLLBACK} --to v3 --stage staging`);
+    }
+    expect(limits(team)).toBe("3,4,4");
+
+    // A comment on the audit's issue names no pull request.
+    team.write("web-01", "/etc/mail", "drift");
+    const { reply } = await team.command((await team.audit()).number, ROLLBACK);
+    expect(limits(team), reply).toBe("3,3,3");
+  });
+});
+
+it("a repetition goes no further back after two steps and a replaced node", async () => {
+  const team = await shop({ fleet: { stages: [], github: GITHUB } });
+  const onlyWeb01 = template("{{ password }} {{ 'on' if node.name == 'web-01' else 'off' }}");
+  await team.land(all(cart("2", template("{{ password }} off")), encrypted(team, "first-value")));
+  await team.land(encrypted(team, "second-value"));
+  const third = await team.land(cart("2", onlyWeb01));
+  const fourth = await team.land(cart("4", onlyWeb01));
+  await team.command(fourth, ROLLBACK);
+  await team.command(third, ROLLBACK);
+  await team.land(all(node("web-03"), { "roster/nodes/web-01.yaml": null }));
+
+  const { reply } = await team.command(fourth, ROLLBACK);
+  expect([STAGING, "web-02", "web-03"].map((name) => valuesOn(team, name, "limit")[1]).join(), reply).toBe("2,2,2");
+});
