@@ -143,11 +143,14 @@ export class StageRecord {
 
   /** Returns whether a request after the end of a hold has taken the stage to this commit, as `--to` can. */
   async #hasReturnedTo(stage: string | null, commit: string, end: LoggedRollback | undefined): Promise<boolean> {
-    const later = end === undefined ? [] : this.#rollbacks.slice(0, this.#rollbacks.indexOf(end));
-    for (const pin of later.flatMap(({ request }) => request.pins)) {
-      const isTarget = pin.from !== null && pin.to.commit === commit;
-      if (isTarget && (await this.#wasIn(stage, pin.node, rosterOf(pin)))) return true;
-    }
+    if (end === undefined) return false;
+
+    const pinsToCommit = ({ request }: LoggedRollback): readonly RollbackPin[] =>
+      request.pins.filter(({ from, to }) => from !== null && to.commit === commit);
+    // A request also carries the pins of the one before it.
+    const carried = new Set(pinsToCommit(end).map(({ node }) => this.nameOf(node)));
+    for (const pin of this.#rollbacks.slice(0, this.#rollbacks.indexOf(end)).flatMap(pinsToCommit))
+      if (!carried.has(this.nameOf(pin.node)) && (await this.#wasIn(stage, pin.node, rosterOf(pin)))) return true;
     return false;
   }
 

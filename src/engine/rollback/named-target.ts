@@ -44,7 +44,9 @@ export async function targetsAt(
     if (running === undefined) continue;
 
     const earlier = stage.releases.slice(stage.releases.indexOf(running)).filter(({ isVerified }) => isVerified);
-    const target = await findAlike(role, stage, earlier, commit);
+    // A rolled-back revert declares the same as the release that it restored, which is the better target.
+    const preferred = earlier.filter((release) => release.state === "verified" || release.commit === commit);
+    const target = await findAlike(role, stage, [...preferred, ...earlier], commit);
     if (target === undefined) return refuseMissing(role, stage, commit, written);
     targets.set(stage, target);
   }

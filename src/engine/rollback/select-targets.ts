@@ -68,7 +68,7 @@ async function followReturned(
 
       const rolledBack = leader.releases.slice(0, leader.releases.indexOf(target));
       if (await findAlike(role, stage, rolledBack, release.commit)) {
-        const verified = stage.releases.filter(({ isVerified }) => isVerified);
+        const verified = stage.releases.filter(({ state }) => state === "verified");
         const own = (await findAlike(role, stage, verified, target.commit)) ?? releaseBefore(stage, release);
         if (own !== undefined) targets.set(stage, own);
       } else if (isOver && release.generation > target.generation) return ambiguousStage(role, running);

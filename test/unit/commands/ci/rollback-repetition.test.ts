@@ -12,8 +12,10 @@ vars: { password: { secret_ref: "age:password" } }
 `;
 
 async function mergeRevert(team, number) {
-  team.merge(await team.openRevert(number));
+  const revert = await team.openRevert(number);
+  team.merge(revert);
   await team.reconcile();
+  return revert;
 }
 
 describe("after --to has named v3, which was once rolled back", () => {
@@ -63,20 +65,64 @@ describe("after --to has named v3, which was once rolled back", () => {
     expect(reply.match(/^ *v3 .*/gm), reply).toEqual([expect.stringContaining("verified")]);
   });
 
-  it("production follows staging to v3", async () => {
+  it("--to v2 takes v3 back again, although the revert of v3 declares the same as v2", async () => {
+    const { team } = await returnToRolledBack({ isReverted: true });
+    const fifth = await team.land(cart("5"));
+    await team.command(fifth, `${ROLLBACK} --to v2`);
+
+    const { reply } = await team.command(fifth, ROLLBACK);
+    expect([limits(team), reply.match(/--to v\d/g)], reply).toEqual(["2,2,2", ["--to v1"]]);
+  });
+});
+
+describe("with stages", () => {
+  async function ship(team, edits) {
+    const number = await team.land(edits);
+    await team.command(number, "/rollcall promote");
+    return number;
+  }
+
+  it("production does not follow staging to a release that it has rolled back", async () => {
     const team = await shop({ fleet: { github: GITHUB } });
-    for (const limit of ["2", "3", "4"]) {
-      const number = await team.land(cart(limit));
-      await team.command(number, "/rollcall promote");
-      if (limit === "3") await team.command(number, ROLLBACK);
-      if (limit === "4") await team.command(number, `${ROLLBACK} --to v3 --stage staging`);
-    }
+    await ship(team, cart("2"));
+    await team.command(await ship(team, cart("3")), `${ROLLBACK} --stage production`);
+    await team.command(await ship(team, cart("4")), `${ROLLBACK} --stage staging`);
     expect(limits(team)).toBe("3,4,4");
 
     // A comment on the audit's issue names no pull request.
     team.write("web-01", "/etc/mail", "drift");
     const { reply } = await team.command((await team.audit()).number, ROLLBACK);
-    expect(limits(team), reply).toBe("3,3,3");
+    expect(limits(team), reply).toBe("3,2,2");
+  });
+
+  it("production keeps v2 as its target after a revert and a rollback in staging alone", async () => {
+    const team = await shop({ fleet: { github: GITHUB } });
+    await ship(team, cart("2"));
+    const third = await ship(team, cart("3"));
+    await team.command(third, ROLLBACK);
+    await team.command(await mergeRevert(team, third), "/rollcall promote");
+    const fourth = await team.land(cart("4"));
+    await team.command(fourth, ROLLBACK);
+    await team.command(await mergeRevert(team, fourth), "/rollcall promote");
+
+    const { reply } = await team.command(await ship(team, cart("5")), ROLLBACK);
+    expect(limits(team), reply).toBe("2,2,2");
+  });
+
+  it("a pin that a later request only carries does not restore its release", async () => {
+    const team = await shop({ fleet: { github: GITHUB } });
+    const bad = template("{{ 'on' if node.name in ['web-01', 'web-03'] else 'off' }}");
+    await ship(team, all(cart("2", template("off")), encrypted(team, "first-value")));
+    const third = await ship(team, cart("2", bad));
+    await team.command(await ship(team, cart("4", bad)), ROLLBACK);
+    // This step leaves web-02 alone, so it keeps its pin to v3.
+    await team.command(third, ROLLBACK);
+    await ship(team, cart("2", template("off")));
+    await ship(team, all(node("web-03"), { "roster/nodes/web-01.yaml": null }));
+    await team.command(await team.land(cart("5", template("off"))), ROLLBACK);
+
+    const { reply } = await team.command(await ship(team, cart("6", template("off"))), ROLLBACK);
+    expect([valuesOn(team, "web-03", "limit")[1], team.read("web-03", "/etc/more")], reply).toEqual(["2", "off"]);
   });
 });
 
