@@ -11,6 +11,7 @@ import {
 import { readDraft, readRoleEntry } from "../draft.ts";
 import { findYamlPair, formatYamlString, parseYamlRoot, replaceValue } from "../edit/yaml-text.ts";
 import { roleFilesDirectory, roleManifestPath } from "../layout.ts";
+import { isTypedWord } from "../schema/variables.ts";
 
 export const TEMPLATE_SYNTAX = /\{[{%#]/;
 
@@ -88,7 +89,9 @@ function editManifest(
   if (pair === undefined) return map.has("<<") ? [] : null;
 
   const isPlain = isScalar(pair.value) && !TEMPLATE_SYNTAX.test(String(pair.value.value));
-  const text = isPlain ? replaceValue(before, pair, value, formatYamlString(value)) : null;
+  // The declaration decides the type, because a tag such as 1234567 only happens to look like a number.
+  const isTyped = keys[0] === "vars" && isTypedWord(String(pair.value)) && isTypedWord(value);
+  const text = isPlain ? replaceValue(before, pair, value, isTyped ? value : formatYamlString(value)) : null;
   return text === null ? [] : [{ path, text }];
 }
 

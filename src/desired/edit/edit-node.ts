@@ -7,6 +7,7 @@ import {
   addYamlListItem,
   type EditedYamlText,
   formatYamlString,
+  putYamlMapEntry,
   removeKey,
   removeYamlEntry,
   replaceList,
@@ -50,6 +51,7 @@ export function applyNodeChange(value: NodeValue, change: NodeChange): NodeValue
     case "remove-item":
       return list.includes(change.item) ? with_(orNothing(list.filter((item) => item !== change.item))) : value;
     case "set-entry":
+    case "set-variable":
       return with_({ ...map, [change.entry]: change.value });
     case "remove-entry": {
       const { [change.entry]: gone, ...left } = map;
@@ -90,6 +92,8 @@ function applyOne(text: string, change: NodeChange): EditedYamlText {
       return removeYamlEntry(text, key, change.item);
     case "set-entry":
       return setYamlMapEntry(text, key, change.entry, change.value, NODE_KEY_ORDER);
+    case "set-variable":
+      return putYamlMapEntry(text, key, change.entry, change.yaml, NODE_KEY_ORDER);
     case "remove-entry":
       return removeYamlEntry(text, key, change.entry);
     case "put-record":

@@ -12,7 +12,8 @@ export interface ImportedNode {
   readonly jump: string | null;
   readonly roles: readonly string[];
   readonly labels: ReadonlyMap<string, string>;
-  readonly vars: ReadonlyMap<string, string>;
+  /** Each value as its source has it, and as YAML that gives it the same type here. */
+  readonly vars: ReadonlyMap<string, { readonly text: string; readonly yaml: string }>;
 }
 
 /** Renders an imported node as YAML. Each variable gets its own line, since there may be many. */
@@ -28,7 +29,7 @@ export function importedNodeYaml({ name, class: kind, roles, labels, vars, ...wa
     ...scalars,
     ...(roles.length === 0 ? [] : [`roles: [${roles.map(formatYamlString).join(", ")}]`]),
     ...(labels.size === 0 ? [] : [`labels: { ${pairs(labels).join(", ")} }`]),
-    ...(vars.size === 0 ? [] : ["vars:", ...pairs(vars).map((line) => `  ${line}`)]),
+    ...(vars.size === 0 ? [] : ["vars:", ...[...vars].map(([key, { yaml }]) => `  ${formatYamlString(key)}: ${yaml}`)]),
     "",
   ].join("\n");
 }

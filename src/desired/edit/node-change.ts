@@ -1,5 +1,6 @@
 import type { ProblemText } from "../problem-at.ts";
 import { findClosestName } from "../schema/nearest.ts";
+import { formatVariable, type WrittenVariable } from "./written-variable.ts";
 
 /** The conventional order of the keys in a node file, which decides where new keys are inserted. */
 export const NODE_KEY_ORDER = [
@@ -52,6 +53,7 @@ export type NodeChange =
   | { readonly do: "list"; readonly key: string; readonly items: readonly string[] }
   | { readonly do: "add-item" | "remove-item"; readonly key: string; readonly item: string }
   | { readonly do: "set-entry"; readonly key: string; readonly entry: string; readonly value: string | Words }
+  | ({ readonly do: "set-variable"; readonly key: "vars"; readonly entry: string } & WrittenVariable)
   | { readonly do: "remove-entry"; readonly key: string; readonly entry: string }
   /** Adds or replaces an entry in a list of maps identified by `unit`, such as `declines` or `claims`. */
   | { readonly do: "put-record"; readonly key: string; readonly record: { readonly unit: string } & Words }
@@ -90,7 +92,9 @@ function parseWord(word: string): NodeChange | ProblemText {
   const [, key = "", entry, sign, value = ""] = match;
   const isMap = is(MAPS, key);
   if (isMap && entry !== undefined && sign === "") {
-    return value === "" ? { do: "remove-entry", key, entry } : { do: "set-entry", key, entry, value };
+    if (value === "") return { do: "remove-entry", key, entry };
+    if (key === "vars") return { do: "set-variable", key, entry, ...formatVariable(entry, value) };
+    return { do: "set-entry", key, entry, value };
   }
 
   if (is(LISTS, key) && entry === undefined) return listChange(key, sign, value);

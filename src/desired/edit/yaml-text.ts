@@ -40,17 +40,28 @@ export function setYamlMapEntry(
   value: string | Readonly<Record<string, string>>,
   order: readonly string[],
 ): EditedYamlText {
+  if (typeof value !== "string") return putYamlMapEntry(text, key, entry, formatFlowMap(value), order);
+  const yaml = TYPED.has(`${key}.${entry}`) ? formatYamlScalar(value) : formatYamlString(value);
+  return putYamlMapEntry(text, key, entry, yaml, order, (pair) => replaceValue(text, pair, value, yaml));
+}
+
+/** Sets an entry of a top-level map to one line of YAML. By default, nothing of an old value's style is kept. */
+export function putYamlMapEntry(
+  text: string,
+  key: string,
+  entry: string,
+  yaml: string,
+  order: readonly string[],
+  replace = (pair: Pair): EditedYamlText => replaceYamlNode(text, pair, yaml),
+): EditedYamlText {
   const outer = findYamlPair(parseYamlRoot(text), key);
-  const format = TYPED.has(`${key}.${entry}`) ? formatYamlScalar : formatYamlString;
-  const typed = typeof value === "string" ? format(value) : formatFlowMap(value);
-  const written = `${formatYamlString(entry)}: ${typed}`;
+  const written = `${formatYamlString(entry)}: ${yaml}`;
   if (outer === undefined) return insertKey(text, key, `{ ${written} }`, order);
   if (isShared(outer.value)) return null;
   if (!isMap(outer.value)) return replaceYamlNode(text, outer, `{ ${written} }`);
 
   const pair = findYamlPair(outer.value, entry);
-  if (pair !== undefined)
-    return typeof value === "string" ? replaceValue(text, pair, value, typed) : replaceYamlNode(text, pair, typed);
+  if (pair !== undefined) return replace(pair);
   return outer.value.flow ? appendToFlowCollection(text, outer.value, written) : appendLine(text, outer.value, written);
 }
 

@@ -23,6 +23,7 @@ import { checkOnlySelectors, checkReferencedNames } from "./known-names.ts";
 import { checkUniqueMachineIds } from "./machines.ts";
 import { checkEmptyGroups, checkGroupConflicts } from "./node-groups.ts";
 import { checkNamesMatchFiles } from "./own-names.ts";
+import { checkQuotedOverrides } from "./quoted-overrides.ts";
 import { checkDuplicateNames } from "./repeated-names.ts";
 import { checkRequiresCycles, checkRoleRequirements, checkRolloutOrder } from "./requirements.ts";
 import { checkResourceIds } from "./resource-ids.ts";
@@ -66,6 +67,7 @@ const RULES: readonly ValidationRule[] = [
   checkOnlySelectors,
   checkTemplateVariables,
   checkMisspelledVariables,
+  checkQuotedOverrides,
   checkStageMembers,
   checkDrainSelectors,
   checkDrainVariables,

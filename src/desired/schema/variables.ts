@@ -44,8 +44,13 @@ export const declaredFactsSchema = z
 export function inferScalarTypes(value: TemplateValue, source: YamlSource, path: YamlPath): TemplateValue {
   if (isList(value)) return value.map((item, index) => inferScalarTypes(item, source, [...path, index]));
   if (isMap(value)) return mapValues(value, (item, key) => inferScalarTypes(item, source, [...path, key]));
-  if (typeof value !== "string" || !/^(true|false|0|-?[1-9]\d{0,14})$/.test(value)) return value;
+  if (typeof value !== "string" || !isTypedWord(value)) return value;
   return isQuotedScalar(value, source, path) ? value : (JSON.parse(value) as TemplateValue);
+}
+
+/** Returns whether a variable with this value is a number or a boolean when it has no quotes. */
+export function isTypedWord(value: string): boolean {
+  return /^(true|false|0|-?[1-9]\d{0,14})$/.test(value);
 }
 
 export function isQuotedScalar(value: string, source: YamlSource, path: YamlPath): boolean {

@@ -35,7 +35,9 @@ function differingKeys(host: ImportedNode, node: Node, defaults: ImportedInvento
     user: (host.user ?? defaults.user) === node.user,
     jump: host.jump === node.jump,
     labels: [...host.labels].every(([key, value]) => node.labels[key] === value),
-    vars: [...host.vars].every(([key, value]) => !Object.hasOwn(node.vars, key) || String(node.vars[key]) === value),
+    vars: [...host.vars].every(
+      ([key, { text, yaml }]) => !Object.hasOwn(node.vars, key) || [text, yaml].includes(String(node.vars[key])),
+    ),
   };
   return Object.entries(isSame).flatMap(([key, same]) => (same ? [] : key));
 }

@@ -1,6 +1,8 @@
 import type { z } from "zod";
 import type { Fleet } from "../../../desired/desired-state.ts";
 import { type ImportedNode, toValidName } from "../../../desired/edit/imported-node.ts";
+import { formatVariable } from "../../../desired/edit/written-variable.ts";
+import { formatYamlString } from "../../../desired/edit/yaml-text.ts";
 import { account, hostAddress, port } from "../../../model/scalar.ts";
 import type { InventoryHost } from "./groups.ts";
 import { resolveHostVariable, type UnresolvedVariableReason } from "./host-text.ts";
@@ -116,17 +118,23 @@ function varsOf(
   { name: host, variables }: InventoryHost,
   taken: ReadonlySet<string>,
   leave: (what: string, reason: LeftOutReason) => null,
-): ReadonlyMap<string, string> {
-  const vars = new Map<string, string>();
+): ImportedNode["vars"] {
+  const vars = new Map<string, { text: string; yaml: string }>();
   for (const name of [...variables.keys()].sort()) {
     if (taken.has(name)) continue;
     const resolved = resolveHostVariable(name, host, variables);
     if ("reason" in resolved) leave(name, resolved.reason);
     else if (name.startsWith("ansible_")) leave(name, "setting");
     else if (!/^[A-Za-z_]\w*$/.test(name)) leave(name, "name");
-    else vars.set(name, resolved.text);
+    else vars.set(name, { text: resolved.text, yaml: formatValue(name, resolved.text, variables.get(name)?.value) });
   }
   return vars;
+}
+
+/** What Ansible reads as a boolean or a number gets no quotes. A number keeps its spelling, so `0644` is still text. */
+function formatValue(name: string, text: string, value: unknown): string {
+  if (typeof value === "boolean") return String(value);
+  return typeof value === "number" ? formatVariable(name, text).yaml : formatYamlString(text);
 }
 
 /**

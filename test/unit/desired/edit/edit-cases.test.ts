@@ -96,16 +96,19 @@ describe("node add", () => {
         "aliases: [www, web]",
         "roles: [web, edge]",
         "labels: { region: eu }",
-        'vars: { workers: "4" }',
+        "vars: { workers: 4 }",
         "",
       ].join("\n"),
     );
   });
 
-  it("writes arbitrary label and variable values so that they load unchanged", () => {
+  it("writes arbitrary labels and quoted variables so that they load unchanged", () => {
     fc.assert(
       fc.property(fc.string({ minLength: 1, unit: "grapheme" }), fc.string({ minLength: 1 }), (label, value) => {
-        const text = newNodeText("a", changes(["class=server", "address=a", `labels.x=${label}`, `vars.v=${value}`]));
+        const text = newNodeText(
+          "a",
+          changes(["class=server", "address=a", `labels.x=${label}`, `vars.v=${JSON.stringify(value)}`]),
+        );
         const { state } = loadDesired(textFiles({ "roster/fleet.yaml": FLEET, "roster/nodes/a.yaml": text }));
         expect(state?.nodes[0]).toMatchObject({ labels: { x: label }, vars: { v: value } });
       }),

@@ -23,8 +23,23 @@ function imported(texts: Readonly<Record<string, string>>, classes: readonly str
 /** Returns one imported node, with its variables and labels as plain objects. */
 function node(texts: Readonly<Record<string, string>>, name: string, classes?: readonly string[]) {
   const found = imported(texts, classes).nodes.find((one) => one.name === name);
-  return found && { ...found, labels: Object.fromEntries(found.labels), vars: Object.fromEntries(found.vars) };
+  return (
+    found && {
+      ...found,
+      labels: Object.fromEntries(found.labels),
+      vars: Object.fromEntries([...found.vars].map(([key, { text }]) => [key, text])),
+    }
+  );
 }
+
+it.each([
+  { hosts: "h1 workers=6 tls=False build=\"'6'\" version=1.10 umask=0644\n" },
+  { hosts: "h1\n", "host_vars/h1": 'workers: 6\ntls: no\nbuild: "6"\nversion: 1.10\numask: 0644\n' },
+])("inventory import keeps the integers and booleans of %j, and its text", (texts) => {
+  const writes = imported(texts).nodes.map((one) => ({ path: nodeFile(one.name), text: importedNodeYaml(one) }));
+  const { state } = loadDesired(overlayWrites(files, writes));
+  expect(state?.nodes[0]?.vars).toEqual({ workers: 6, tls: false, build: "6", version: "1.10", umask: "0644" });
+});
 
 it("inventory import merges group and host variables in Ansible's order of precedence", () => {
   // The expected values come from `ansible-inventory --list`.
@@ -142,7 +157,7 @@ it("inventory import expands host ranges into 200 valid nodes with their variabl
   const { state, diagnostics } = loadDesired(overlayWrites(files, writes));
   expect({ diagnostics, leftOut, count: state?.nodes.length }).toEqual({ diagnostics: [], leftOut: [], count: 200 });
   const first = state?.nodes.find(({ name }) => name === "web_001");
-  expect(first).toMatchObject({ class: "web", address: "WEB_001", vars: { text: "it's: {a} # b", port: "80" } });
+  expect(first).toMatchObject({ class: "web", address: "WEB_001", vars: { text: "it's: {a} # b", port: 80 } });
 });
 
 it.each([
