@@ -12,7 +12,7 @@ export const OUTCOME_EXPLANATIONS: Readonly<Record<OutcomeCode, string>> = {
   "failed-rollback":
     "The change failed, and so did its rollback: part of it is still on the node, or the node is restored and still unhealthy. Fix it there, then fix or revert the change.",
   "not-converged":
-    "All steps ran, and something still differs. Often a service or a script changes it back: rollcall check NODE --diff.",
+    "Something still differs, and the steps that ran stay. Either the role stopped at an error, which the message names, or a service or a script changes it back: rollcall check NODE --diff.",
   inconclusive:
     "verify passed before anything ran, so it does not show that the change works. Check by hand, then: rollcall rollout resume UNIT --accept-already-true --reason …",
   "not-fetched":

@@ -1,6 +1,8 @@
-import type { CrashWatch, WatchedService } from "../../model/node/crash-watch.ts";
+import { type CrashWatch, LEAST_WATCH_MS, type WatchedService } from "../../model/node/crash-watch.ts";
 import { unitKey } from "../../model/node/node-query.ts";
-import { type DeclaredService, startedServices } from "../../resources/declared-services.ts";
+import { isChange } from "../../plan/drift/stops.ts";
+import { isInCrashLoop } from "../../plan/isolation/faults.ts";
+import { type DeclaredService, declaredService, startedServices } from "../../resources/declared-services.ts";
 import type { Assignment } from "../../units/contract.ts";
 import { healthCheckIds, isSteady } from "../node/health-expectation.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
@@ -24,12 +26,26 @@ export function planCrashWatch(
   // The first role's list says how a service was before that role changed it.
   const all = [...others, ...(inherited?.services ?? []), ...own];
 
-  return {
+  const watch = {
     services: [...new Map(all.map((service) => [service.name, service])).values()],
     isPatient: followsStart || inherited?.isPatient === true || work.roles.some(({ hasOwnTimeout }) => hasOwnTimeout),
     startMs: Math.max(0, ...work.roles.map(startMsOf)),
     crashingStacks: listCrashingStacks(before, all),
   };
+
+  // A service that the change may cure can still crash once, from a start before the cure.
+  const looping = listCurableLoops(before);
+  if (looping.length === 0) return watch;
+  const startMs = Math.max(watch.startMs, LEAST_WATCH_MS, ...work.roles.map(({ healthWaitMs }) => healthWaitMs));
+  return { ...watch, isPatient: true, startMs, looping };
+}
+
+/** Lists the services in a crash loop that get no step of their own, if the change has other steps. */
+function listCurableLoops({ entries }: ObservedNode): readonly string[] {
+  if (!entries.some(isChange)) return [];
+  return entries
+    .filter((entry) => isInCrashLoop(entry) && entry.finding.verb === "noop")
+    .flatMap(({ resource }) => declaredService(resource.spec)?.key ?? []);
 }
 
 /** Plans the wait that several new roles share. Each may be waiting for another, and gets the longest time of any. */

@@ -1,10 +1,14 @@
 import { groupBy } from "../../kit/group-by.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
+import { itemName } from "../../model/node/resource-name.ts";
 import { filesWithWrites } from "../../observed/overlaid-files.ts";
 import { unitOfItem } from "../../observed/recorded-items.ts";
+import type { DriftEntry } from "../../plan/drift/drift.ts";
+import { findStops, listStoppedChanges } from "../../plan/drift/stops.ts";
 import type { ObservedFiles, ObservedStore, ObservedWrites, WriteResult } from "../../ports/observed-store.ts";
 import { NO_PROGRESS } from "../../ports/progress.ts";
 import { contentDiffs } from "../node/content-diffs.ts";
+import { affectedRoles } from "../node/node-work.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
 import { driftReport } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
@@ -13,6 +17,7 @@ import { applyRecorded } from "../run/apply-recorded.ts";
 import type { DeferredUnit } from "../run/apply-turns.ts";
 import type { CheckResult } from "../run/check.ts";
 import { checkOutcome } from "../run/check.ts";
+import { describeStoppedChanges } from "../visit/describe-stop.ts";
 import { uncontactedNodeCheck } from "../visit/node-check.ts";
 import type { PreviewLog } from "./preview-visits.ts";
 import { PreviewVisits } from "./preview-visits.ts";
@@ -65,7 +70,8 @@ export async function previewApply(
       ({ item }) => !isRefused && !decided.has(unitOfItem(item)) && units?.has(unitOfItem(item)) !== false,
     );
 
-    const entries = [...others, ...own.flatMap(({ observed }) => observed.entries)];
+    const previews = own.map(({ observed }) => previewStop(observed));
+    const entries = [...others, ...previews.flatMap((preview) => preview.entries)];
     const observed = {
       ...whole.observed,
       entries: [...new Map(entries.map((entry) => [`${entry.item.role} ${entry.item.resource.id}`, entry])).values()],
@@ -74,7 +80,10 @@ export async function previewApply(
 
     const found = checkOutcome(observed);
     const waits = held.map(({ unit, why }) => `${unit} waits: ${why}`);
-    const message = [found.message, applied.get(node)?.message ?? waits.join("; ")].filter(Boolean).join("; ");
+    const stops = previews.map((preview) => preview.message);
+    const message = [found.message, ...stops, applied.get(node)?.message ?? waits.join("; ")]
+      .filter(Boolean)
+      .join("; ");
     return { node, outcome: held.length > 0 ? "not-converged" : found.outcome, message };
   });
   for (const { node, outcome } of outcomes) run.progress.event({ kind: "finished", node, outcome });
@@ -92,6 +101,19 @@ export async function previewApply(
         run,
       ),
     }),
+  };
+}
+
+/** Leaves out the changes of a visit that an error is certain to stop, and names them instead. */
+function previewStop({ entries, work }: ObservedNode): { entries: readonly DriftEntry[]; message: string } {
+  const roles = affectedRoles(work);
+  const [error] = findStops(entries, roles).final;
+  const stopped = listStoppedChanges(entries, roles);
+  if (error === undefined || stopped.length === 0) return { entries, message: "" };
+
+  return {
+    entries: entries.filter((entry) => !stopped.includes(entry)),
+    message: `${itemName(error.item)} has an error; ${describeStoppedChanges(stopped)}`,
   };
 }
 

@@ -1,5 +1,6 @@
 import { isSecretChange } from "../../observed/recorded-items.ts";
 import { planRollback, whyWithheld } from "../../plan/drift/rollback.ts";
+import { isStoppingError } from "../../plan/drift/stops.ts";
 import { compareWithFacts } from "../node/observe-node.ts";
 import type { CheckCache } from "./check-cache.ts";
 import {
@@ -84,6 +85,10 @@ export class NodeChange {
     };
     const records = new Map([[unit.id, record]]);
     const sent = await convergeNode(withDeferredWait(before, companions), run, planOwnRollback, records);
+
+    // The reason may name a step below the error, which has not run.
+    const hasStopped = sent.outcome.outcome === "not-converged" && sent.after?.entries.some(isStoppingError);
+    if (hasStopped && withheld !== undefined) withheld = `the change as planned has no rollback (${withheld})`;
 
     const resumed = await resumeInterruptedChange(before, sent, policy, run);
     const rebooted = await rebootIfNeeded(resumed, unit, digest, isUnfinishedAttempt(earlier, digest), run);

@@ -16,7 +16,7 @@ import { watchedProcesses, withReplacedProcesses } from "../../model/node/watche
 import type { DriftEntry } from "../../plan/drift/drift.ts";
 import { ownedChange } from "../../plan/drift/owned-change.ts";
 import type { PlannedSteps } from "../../plan/drift/steps.ts";
-import { actionableEntries } from "../../plan/drift/steps.ts";
+import { findStops } from "../../plan/drift/stops.ts";
 import { authorityToRecord } from "../../plan/status/authority.ts";
 import type { ChangeResult, NodeFailure } from "../../ports/transport.ts";
 import { servicesRestartedInOtherRoles } from "../node/dependent-restarts.ts";
@@ -114,7 +114,7 @@ function combinedEffects(...parts: readonly Effects[]): Effects {
 
 function hasReleasesLeft({ outcome, after }: ConvergeResult): boolean {
   if (outcome.outcome !== "not-converged" || after === null || after.facts.isWaitDeferred) return false;
-  return actionableEntries(after.entries, after.work.roles).some(isReleased);
+  return findStops(after.entries, after.work.roles).actionable.some(isReleased);
 }
 
 /** What the node stores beside the steps. */

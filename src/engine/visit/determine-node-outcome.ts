@@ -15,13 +15,8 @@ import { ENGINE_RESTARTED } from "../../model/observed/failure-messages.ts";
 import { STALE_SECRET, staleSecretAdvice } from "../../model/secret/managed-secret.ts";
 import { describeSecretChange, hasReason, rotatedSecrets } from "../../observed/recorded-items.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
-import {
-  type BlockedRole,
-  blockedRoles,
-  findInapplicableEdits,
-  isBlockingError,
-} from "../../plan/drift/requirements.ts";
-import { actionableEntries } from "../../plan/drift/steps.ts";
+import { type BlockedRole, blockedRoles } from "../../plan/drift/requirements.ts";
+import { findStops, isChange, isStoppingError, listStoppedChanges } from "../../plan/drift/stops.ts";
 import { WITHHELD } from "../../plan/drift/withheld.ts";
 import { isInCrashLoop } from "../../plan/isolation/faults.ts";
 import { authorityStatus, fleetName } from "../../plan/status/authority.ts";
@@ -33,6 +28,7 @@ import type { ObservedNode } from "../node/observe-node.ts";
 import { showableOutput } from "../node/program-output.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { describeIneffectiveSettings } from "./changed-settings.ts";
+import { describeStoppedChanges, describeStoppedRevocations, nodeErrorOf } from "./describe-stop.ts";
 import { describeEmptyStarts } from "./empty-starts.ts";
 import type { EarlierPasses } from "./passes.ts";
 import {
@@ -74,22 +70,16 @@ export function determineNodeOutcome(given: AppliedStepResults): NodeOutcome {
   const blocked = blockedText([...notBegun(done.before), ...leftOut(steps, results)]);
 
   const failed = results.find((result) => result.state === "failed" || result.state === "cut-off");
-  if (failed !== undefined) {
-    const code = SOFT.get(failed.code ?? "failed") ?? "failed";
-    const { message, quoted } = failedStep(done, failed);
-    const failure = quoting(outcome(after, code, message, blocked), quoted);
-    const nodeFault = nodeFaultOf(failed);
-    return nodeFault === undefined ? failure : withCause(failure, { nodeFault });
-  }
+  if (failed !== undefined) return outcomeOfFailedStep(failed, done, blocked);
 
   const enforced = after.entries.filter(
     (entry) => entry.role.mode === "enforce" && !isHealthCheck(entry.resource.spec),
   );
   if (!isConverged(enforced.map((entry) => entry.item))) {
-    const first =
-      enforced.find(isBlockingError) ??
-      findInapplicableEdits(enforced)[0] ??
-      enforced.find((entry) => entry.finding.severity !== "warn" && !blocked.roles.has(entry.role.name));
+    const stop = findStops(enforced, affectedRoles(after.work)).final[0] ?? enforced.find(isStoppingError);
+    if (stop !== undefined) return outcomeOfStop(stop, done, blocked);
+
+    const first = enforced.find((entry) => entry.finding.severity !== "warn" && !blocked.roles.has(entry.role.name));
     if (first === undefined) return outcome(after, "not-converged", "", blocked);
     const differing = outcome(after, "not-converged", stillDiffers(first, done), blocked);
     return quoting(differing, { output: serviceLogSummary(first, done) });
@@ -132,6 +122,37 @@ export function determineNodeOutcome(given: AppliedStepResults): NodeOutcome {
       .filter((words) => words !== "")
       .join("; "),
   );
+}
+
+function outcomeOfFailedStep(failed: StepResult, done: AppliedStepResults, blocked: BlockedText): NodeOutcome {
+  const { after } = done;
+  const code = SOFT.get(failed.code ?? "failed") ?? "failed";
+  const { message, quoted } = failedStep(done, failed);
+  const revocations = describeStoppedRevocations(listSkippedChanges(done));
+  const failure = quoting(outcome(after, code, [message, revocations].filter(Boolean).join("; "), blocked), quoted);
+  const nodeFault = nodeFaultOf(failed);
+  return nodeFault === undefined ? failure : withCause(failure, { nodeFault });
+}
+
+/** Describes the error at which a role has ended, and the role's changes that did not run. */
+function outcomeOfStop(stop: DriftEntry, done: AppliedStepResults, blocked: BlockedText): NodeOutcome {
+  const { after, steps, earlier } = done;
+  const ran = new Set([...(earlier?.steps ?? []), ...steps].map(({ resource }) => resource));
+  const stopped = after.entries.filter(
+    (entry) => entry.role.name === stop.role.name && isChange(entry) && !ran.has(entry.resource.spec.id),
+  );
+
+  const message = [stillDiffers(stop, done), describeStoppedChanges(stopped)].filter(Boolean).join("; ");
+  const failure = quoting(outcome(after, "not-converged", message, blocked), { output: serviceLogSummary(stop, done) });
+  const nodeError = nodeErrorOf(stop);
+  return nodeError === undefined ? failure : withCause(failure, { nodeError });
+}
+
+/** Returns the changes that a failed step has kept from starting, including those of later passes. */
+function listSkippedChanges({ before, steps, results, earlier }: AppliedStepResults): readonly DriftEntry[] {
+  const started = results.filter(({ state }) => state !== "skipped").flatMap(({ index }) => steps[index] ?? []);
+  const ids = new Set([...(earlier?.steps ?? []), ...started].map(({ resource }) => resource));
+  return before.entries.filter((entry) => isChange(entry) && !ids.has(entry.resource.spec.id));
 }
 
 /**
@@ -214,10 +235,7 @@ function describeRejectedEntries({ facts, reading }: ObservedNode): string {
 /** Returns the roles that had changes to make but were blocked from starting. */
 function notBegun({ entries, work }: ObservedNode): readonly BlockedRole[] {
   const roles = affectedRoles(work);
-  const acted = new Set(actionableEntries(entries, roles));
-  const waiting = entries.filter(
-    (entry) => !acted.has(entry) && entry.finding.verb !== "noop" && entry.role.mode === "enforce",
-  );
+  const waiting = listStoppedChanges(entries, roles);
   return blockedRoles(roles, entries).filter(({ role }) => waiting.some((entry) => entry.role.name === role));
 }
 

@@ -3,8 +3,8 @@ import { unitKey } from "../../model/node/node-query.ts";
 import { ownerOf } from "../../model/unit.ts";
 import { resourcesAfterCheckpoint } from "../../plan/drift/checkpoint.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
-import { isBlockingError } from "../../plan/drift/requirements.ts";
 import { planSteps } from "../../plan/drift/steps.ts";
+import { isStoppingError } from "../../plan/drift/stops.ts";
 import { storedAttempts } from "../../plan/drift/stored-attempts.ts";
 import { revokesAccess } from "../../plan/isolation/revokes-access.ts";
 import { assetsOf } from "../../resources/assets.ts";
@@ -99,7 +99,7 @@ function listAffectingRoles(observed: ObservedNode): readonly string[] {
   const steps = planSteps(entries, affectedRoles(work), facts).steps.filter((step) => !isIndependent(step));
 
   // An earlier role may bring what a blocked one lacks.
-  const blocked = entries.filter(isBlockingError).map(({ role }) => role.name);
+  const blocked = entries.filter(isStoppingError).map(({ role }) => role.name);
   const deferred = firstStarts.length === 0 ? [] : resourcesAfterCheckpoint(entries, work.roles);
   return [...[...steps, ...deferred].map(({ role }) => role), ...blocked, ...listSharingRoles(observed)];
 }

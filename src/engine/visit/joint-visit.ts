@@ -161,7 +161,11 @@ class JointSettlement {
     const remaining = narrowToRoles(work, new Set(parts.map(({ unit }) => ownerOf(unit.id))));
     const failed = work.roles.filter((role) => !remaining.roles.includes(role));
     const crashWatch = withFailedRoles(work.crashWatch, failed);
-    const wait = waitAfterPass({ ...remaining, crashWatch }, { steps: [], deferred: [] }, { facts, steps });
+    const wait = waitAfterPass(
+      { ...remaining, crashWatch },
+      { steps: [], deferred: [], hasFailed: false },
+      { facts, steps },
+    );
 
     const waited = await applySteps(withWork(remaining, this.latest), [], this.#run, wait);
     if (waited.kind === "done") {

@@ -5,9 +5,9 @@ import type { RecordChange, RecordCopy } from "../../model/node/release-record.t
 import type { Overwrite } from "../../model/node/saved-copy.ts";
 import { resourcesAfterCheckpoint } from "../../plan/drift/checkpoint.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
-import { isBlockingError } from "../../plan/drift/requirements.ts";
 import type { PlannedSteps } from "../../plan/drift/steps.ts";
 import { planSteps, RELEASED_ROLE_PREFIX } from "../../plan/drift/steps.ts";
+import { findStops } from "../../plan/drift/stops.ts";
 import { planRecordChange } from "../../plan/record/next-record.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
@@ -38,6 +38,10 @@ export interface ApplyPass extends PlannedSteps {
   readonly deferred: readonly DeclaredResource[];
   /** The steps of this pass and those expected of later ones. */
   readonly expected: readonly Step[];
+  /** The errors at which roles end. */
+  readonly errors: readonly DriftEntry[];
+  /** Whether every role of the change ends at an error, so that no wait could alter the result. */
+  readonly hasFailed: boolean;
 }
 
 /** If another run changed the node between two passes, all drift is due again. */
@@ -46,11 +50,17 @@ export function nextPass(
   isDue: (entry: DriftEntry) => boolean,
   wasOvertaken: boolean,
 ): ApplyPass {
-  const due = found.filter((entry) => isDue(entry) || (wasOvertaken && entry.finding.severity !== "warn"));
   const roles = affectedRoles(work);
+  const selected = found.filter((entry) => isDue(entry) || (wasOvertaken && entry.finding.severity !== "warn"));
+
+  // As after a failed step, the services of other roles are not restarted for a part of the change.
+  const errors = findStops(selected, roles).final;
+  const hasFailed = errors.length > 0 && work.roles.every(({ name }) => errors.some(({ role }) => role.name === name));
+  const due = hasFailed ? selected.filter((entry) => !isDeferred(entry, [], work)) : selected;
+
   const whole = planSteps(due, roles, facts);
   const deferred = resourcesAfterCheckpoint(due, work.roles);
-  if (deferred.length === 0) return { ...whole, entries: due, deferred, expected: whole.steps };
+  if (deferred.length === 0) return { ...whole, entries: due, deferred, expected: whole.steps, errors, hasFailed };
 
   const entries = due.filter((entry) => !isDeferred(entry, deferred, work));
   const { steps, lastOf } = planSteps(entries, roles, facts);
@@ -63,7 +73,7 @@ export function nextPass(
   const noted = steps.map((step, index) =>
     index === steps.length - 1 ? { ...step, operations: [...step.operations, ...notes] } : step,
   );
-  return { steps: noted, lastOf, entries, deferred, expected: whole.steps };
+  return { steps: noted, lastOf, entries, deferred, expected: whole.steps, errors, hasFailed };
 }
 
 /**
@@ -89,6 +99,7 @@ export function planPassRollbacks(
   const original = earlier?.facts ?? facts;
   const planned = plan([...done, ...pass.steps], original);
   const expected = pass.deferred.length === 0 ? planned : plan([...done, ...pass.expected], original);
+  const forEarlier = done.length === 0 ? [] : plan(done, original);
 
   // A package may overwrite a file that a later pass writes, so the original is saved before the package runs.
   const later = pass.deferred
@@ -99,6 +110,10 @@ export function planPassRollbacks(
     if (rollback === null || whole === null) return [];
 
     const previous = earlier?.rollbacks.find(({ unit }) => unit === rollback.unit);
+    // The earlier passes saved nothing if they expected an irreversible step, even if an error has stopped that since.
+    const hasLostOriginals = previous === undefined && (forEarlier[index] ?? null) !== null;
+    if (hasLostOriginals && rollback.guard?.until !== "confirm") return [];
+
     const { notes: _notes, ...partial } = rollback;
     return [
       {
@@ -131,16 +146,15 @@ export function overwritesOfPass({ steps, expected }: ApplyPass, earlier: Earlie
 export type BegunRecords = ReadonlyMap<string, RecordCopy | undefined>;
 
 export function planPassRecords(
-  { steps, deferred }: ApplyPass,
-  { work, facts, entries }: ObservedNode,
+  { steps, deferred, errors }: ApplyPass,
+  { work, facts }: ObservedNode,
   earlier: EarlierPasses | null,
   records: BegunRecords,
 ): readonly RecordChange[] {
   const all = [...(earlier?.steps ?? []), ...steps];
   const hasSteps = ({ name }: Assignment): boolean =>
     all.some(({ role }) => role === name || role === RELEASED_ROLE_PREFIX + name);
-  const isBlocked = ({ name }: Assignment): boolean =>
-    entries.some((entry) => entry.role.name === name && isBlockingError(entry));
+  const isBlocked = ({ name }: Assignment): boolean => errors.some(({ role }) => role.name === name);
 
   return work.everyRole
     .filter((role) => records.has(role.unit) && hasSteps(role))

@@ -21,10 +21,10 @@ type Wait = Pick<ChangeRequest, "healthWait">;
  */
 export function waitAfterPass(
   work: NodeWork,
-  pass: Pick<ApplyPass, "steps" | "deferred">,
+  pass: Pick<ApplyPass, "steps" | "deferred" | "hasFailed">,
   { facts, steps }: Pick<EarlierPasses, "facts" | "steps">,
 ): Wait {
-  if (pass.deferred.length > 0) return {};
+  if (pass.deferred.length > 0 || pass.hasFailed) return {};
 
   const roles = affectedRoles(work).filter(({ name }) => steps.some(({ role }) => role === name));
   const own = [...new Set([...healthCheckIds(roles), ...(work.health?.required ?? [])])];
@@ -44,11 +44,14 @@ export function waitAfterPass(
 
   const { crashWatch: watch, deferral, inheritedWait } = work;
   const reloaded = reloads.flatMap((reload) => (reload === null || reload.isProven ? [] : reload.invocations));
+  // The process of a service in a crash loop counts as new, so that the wait shows whether it lasts.
+  const looping = steps.length === 0 ? [] : (watch?.looping ?? []).map((key) => facts.units.get(key)?.invocation);
+  const renewed = [...reloaded, ...looping];
   return {
     healthWait: {
       ms: Math.max(inheritedWait?.ms ?? 0, ...roles.map(({ healthWaitMs }) => healthWaitMs)),
-      known: (inheritedWait?.known ?? runningInvocations(facts)).filter((invocation) => !reloaded.includes(invocation)),
-      ...(steps.length > pass.steps.length || inheritedWait ? { continues: true } : {}),
+      known: (inheritedWait?.known ?? runningInvocations(facts)).filter((invocation) => !renewed.includes(invocation)),
+      ...(steps.length > pass.steps.length || inheritedWait || looping.length > 0 ? { continues: true } : {}),
       ...(checks.onSuccess.length === 0 ? {} : { checks }),
       ...(watch && { watch }),
       ...(deferral && { deferral }),

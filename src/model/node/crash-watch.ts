@@ -26,6 +26,8 @@ export interface CrashWatch {
   readonly isPatient: boolean;
   /** For how long a patient watch takes crashes for part of the start, if no health check tells when that has ended. */
   readonly startMs: number;
+  /** The keys of own services that were in a crash loop, which the change may cure without restarting them. */
+  readonly looping?: readonly string[];
   /** Set if several roles share the wait. It has no services, because one failure must not end it for the others. */
   readonly isShared?: true;
   /** The stacks of other roles that were crashing before the visit. Their starts neither cause nor lengthen a wait. */

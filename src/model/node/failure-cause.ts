@@ -4,6 +4,8 @@ import { label } from "../recorded-scalar.ts";
 const circumstances = z.object({
   /** A fault of the node, which says nothing about the change. */
   nodeFault: z.enum(["disk-full", "engine-restarted"]).optional(),
+  /** The reason of the error at which a role stopped, if its cure is on the node. */
+  nodeError: label.optional(),
   /** Set if the earlier version has already failed after its rollback. In older logs, it may also meet converted data. */
   isForwardOnly: z.literal(true).optional(),
   /** Set if a release whose data goes back has failed after it opened. */

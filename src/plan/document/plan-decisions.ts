@@ -5,6 +5,7 @@ import {
   type PlannedUnit,
 } from "../../model/document/plan-document.ts";
 import { isAwaiting } from "../../resources/data/awaited-data.ts";
+import { isStoppingFinding } from "../drift/stops.ts";
 import { isOverwriting, isPurging } from "./planned-item.ts";
 
 /** Lists the risks that a reviewer must decide on, most serious first and otherwise in run order. */
@@ -82,8 +83,15 @@ function items(
     unit,
     subject: item.resource,
     nodes: nodes.sort(),
-    text: `${item.resource} ${what}: ${item.basis === "unknown" ? item.why : item.reasons.join(", ")}`,
+    text: `${item.resource} ${what}: ${item.basis === "unknown" ? item.why : item.reasons.join(", ")}${describeStop(item, groups)}`,
   }));
+}
+
+/** The steps below an error stay in the plan for review, because someone may clear the error before the merge. */
+function describeStop(item: PlannedItem, groups: PlannedUnit["groups"]): string {
+  if (!isStoppingFinding(item)) return "";
+  const hasSteps = groups.some(({ items }) => items.includes(item) && items.some(({ verb }) => verb !== "noop"));
+  return hasSteps ? "; while that remains, the steps below it do not run" : "";
 }
 
 function lastHealthy({ unit, blast_radius }: PlannedUnit): PlanDecision[] {

@@ -8,35 +8,48 @@ import { preservedAttributes } from "../../resources/paths/preserved-attributes.
 import type { ApplicableUnit } from "../../units/contract.ts";
 import type { DriftEntry } from "./drift.ts";
 import { withOrdersLast } from "./orders-last.ts";
-import { actionableEntries } from "./steps.ts";
+import { blockedRoles } from "./requirements.ts";
+import { findStops } from "./stops.ts";
 
 /**
  * Returns the resources that must wait until the node is read again, or none if one pass is enough. A package or
- * command may overwrite anything, so a later resource that looked correct may need a step afterwards.
+ * command may overwrite anything, so a later resource that looked correct may need a step afterwards. Any step may
+ * cure an error below it.
  */
 export function resourcesAfterCheckpoint(
   entries: readonly DriftEntry[],
   roles: readonly ApplicableUnit[],
 ): readonly DeclaredResource[] {
-  const acted = new Set(actionableEntries(entries, roles).map(({ resource }) => resource));
+  const { actionable, final, unsettled } = findStops(entries, roles);
+  const acted = new Set(actionable.map(({ resource }) => resource));
   const declared = roles
     .filter(({ mode, independent }) => mode === "enforce" && independent !== true)
     .flatMap((role) => role.resources.filter(({ spec }) => !isHealthCheck(spec)));
   const resources = withOrdersLast(declared, (resource) => resource);
 
   const awaitingFiles = new Set(
-    entries.filter(({ finding }) => finding.params.awaits_files).map(({ resource }) => resource),
+    actionable.filter(({ finding }) => finding.params.awaits_files).map(({ resource }) => resource),
   );
   const checkpoints = [
     afterSideEffects(resources, acted),
     afterPathChange(resources, acted),
     afterAttributeChange(resources, acted),
     resources.findIndex((resource) => awaitingFiles.has(resource)),
+    ...unsettled.map(({ resource }) => resources.indexOf(resource)),
   ].filter((at) => at !== -1);
+  if (checkpoints.length === 0) return [];
 
   // Independent units come last, and may require what is deferred.
   const independents = roles.flatMap((role) => (role.independent === true ? role.resources : []));
-  return checkpoints.length === 0 ? [] : [...resources.slice(Math.min(...checkpoints)), ...independents];
+  const later = [...resources.slice(Math.min(...checkpoints)), ...independents];
+
+  // The next pass does not see an error above the checkpoint, so it must not get what that error has stopped.
+  const passed = final.filter(({ resource }) => !later.includes(resource));
+  const stopped = new Set([
+    ...passed.map(({ role }) => role.name),
+    ...blockedRoles(roles, passed).map(({ role }) => role),
+  ]);
+  return later.filter(({ role }) => !stopped.has(role));
 }
 
 const ANY_PATH = "*";

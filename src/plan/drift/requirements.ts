@@ -1,6 +1,3 @@
-import { STALE_SECRET } from "../../model/secret/managed-secret.ts";
-import { resourceType } from "../../resources/index.ts";
-import { declaredPath } from "../../resources/paths/declared-path.ts";
 import type { ApplicableUnit } from "../../units/contract.ts";
 import type { DriftEntry } from "./drift.ts";
 
@@ -24,31 +21,6 @@ export interface BlockedRole {
   readonly because: string;
   /** `failed` if the required role has an error, or `observed` if it has drift but is in observe mode. */
   readonly why: "failed" | "observed";
-}
-
-/** Returns whether an entry is an error that prevents its whole unit from starting. */
-export function isBlockingError({ resource, finding, release }: DriftEntry): boolean {
-  return (
-    release === undefined &&
-    finding.severity === "error" &&
-    (resourceType(resource.spec.type).guards === true || finding.reasons.includes(STALE_SECRET))
-  );
-}
-
-/**
- * Returns the file edits that cannot be made, such as one with an ambiguous `match`. Their roles do not start, because
- * later steps would run against the unedited file. An edit is exempt if an earlier step may still change that file.
- */
-export function findInapplicableEdits(entries: readonly DriftEntry[]): readonly DriftEntry[] {
-  return entries.filter(({ resource, finding, release }, index) => {
-    if (release !== undefined || finding.severity !== "error" || !resourceType(resource.spec.type).edits) return false;
-    return !entries.slice(0, index).some((earlier) => mayChange(earlier, declaredPath(resource)));
-  });
-}
-
-function mayChange({ resource, finding }: DriftEntry, path: string | null): boolean {
-  if (finding.verb === "noop") return false;
-  return resourceType(resource.spec.type).hasSideEffects === true || declaredPath(resource) === path;
 }
 
 /**

@@ -13,8 +13,9 @@ import type { DriftEntry } from "./drift.ts";
 import { configCheckOperations, withAccessConfigReloads } from "./lockout.ts";
 import { withOrdersLast } from "./orders-last.ts";
 import { withPackageTransactions } from "./package-transactions.ts";
-import { blockedRoles, findInapplicableEdits, isBlockingError, requirementsOf } from "./requirements.ts";
+import { requirementsOf } from "./requirements.ts";
 import { historyOperations } from "./secret-history.ts";
+import { findStops } from "./stops.ts";
 
 /** The prefix of the role name in steps that remove released resources. */
 export const RELEASED_ROLE_PREFIX = "released:";
@@ -40,7 +41,7 @@ export function planSteps(
   const steps: Step[] = [];
   let current = facts;
 
-  const interleaved = interleaveIndependent(actionableEntries(entries, roles));
+  const interleaved = interleaveIndependent(findStops(entries, roles).actionable);
   for (const entry of withOrdersLast(interleaved, ({ resource }) => resource)) {
     const notes = pending.before(entry);
     const own = stepsOf(entry, roles, current, notes).filter((step) => !isPrepared(step, steps, facts));
@@ -157,23 +158,6 @@ function stepsOf(
 
 function timeLimitsOf({ timeoutMs, waitMs = 0 }: Action): Pick<Step, "timeoutMs" | "waitMs"> {
   return { ...(timeoutMs !== null && { timeoutMs }), ...(waitMs > 0 && { waitMs }) };
-}
-
-/**
- * Returns the entries that will be acted on: those with a real action, in an enforced role that is not blocked. Errors
- * never are.
- */
-export function actionableEntries(entries: readonly DriftEntry[], roles: readonly ApplicableUnit[]): DriftEntry[] {
-  const refused = new Set(findInapplicableEdits(entries).map(({ role }) => role.name));
-  const blocked = new Set([
-    ...blockedRoles(roles, entries).map(({ role }) => role),
-    ...entries.filter(isBlockingError).map(({ role }) => role.name),
-  ]);
-
-  return entries.filter(({ role, finding, release }) => {
-    if (finding.verb === "noop" || role.mode !== "enforce" || refused.has(role.name)) return false;
-    return release === undefined ? !blocked.has(role.name) : release.ready;
-  });
 }
 
 /** Tracks which resources have triggered a restart of which systemd unit, starting from those pending on the node. */

@@ -47,12 +47,21 @@ export function suggestRemedies(
     return [...withLead("once it answers: ", [READ_RESULT]), ...withLead("if it stays cut off: ", steps)];
 
   const retry = steps.find((step) => step.do === "retry");
-  if (retry === undefined || failures.length === 0 || !failures.every(({ cause }) => cause.nodeFault)) return steps;
+  if (retry === undefined || failures.length === 0) return steps;
+
+  const others = steps.filter((step) => step !== retry);
+  if (failures.every(({ cause }) => cause.nodeError)) {
+    const reasons = new Set(failures.flatMap(({ cause }) => cause.nodeError ?? []));
+    const nodes = abbreviateList(failures.map(({ node }) => node));
+    return [{ ...retry, before: `fix ${abbreviateList([...reasons])} on ${nodes}, then ` }, ...others];
+  }
+
+  if (!failures.every(({ cause }) => cause.nodeFault)) return steps;
   const full = failures.filter(({ cause }) => cause.nodeFault === "disk-full").map(({ node }) => node);
   if (full.length === 0) return [retry];
   // The change itself may be what does not fit.
   const before = `free disk space on ${abbreviateList(full)}, then `;
-  return [{ ...retry, before }, ...steps.filter((step) => step !== retry)];
+  return [{ ...retry, before }, ...others];
 }
 
 /**

@@ -6,7 +6,7 @@ const SENTENCES: Readonly<Record<OutcomeCode, string>> = {
   skipped: "Skipped %",
   drift: "Something differs on %",
   failed: "The change failed on %",
-  "not-converged": "The change did not take effect on %",
+  "not-converged": "The change did not succeed on %",
   "rolled-back": "The change failed on %, and was rolled back",
   "failed-rollback": "The change failed on %, and so did its rollback",
   inconclusive: "The change could not be verified on %",

@@ -154,6 +154,18 @@ export const WORKLOADS: readonly Workload[] = [
   migration("under start_first", () => ({}), { start_first: ["web"] }),
   ...Object.keys(PROXIES).flatMap(proxyWorkloads),
   {
+    title: "an error that a command cures",
+    role: (version) => ({
+      resources: [
+        { type: "command", run: `rmdir /srv/cured-${version}`, unless: `[ ! -d /srv/cured-${version} ]` },
+        { type: "file", path: `/srv/cured-${version}`, content: "cured" },
+        // This leaves the next version its obstacle.
+        { type: "command", run: `mkdir /srv/cured-${version + 1}`, creates: `/srv/cured-${version + 1}` },
+      ],
+    }),
+    proof: (version) => `grep -qx cured /srv/cured-${version}`,
+  },
+  {
     title: "a file that another program beside Apache reloads",
     stack: { reload_with: { web: { run: "cp /conf/page /tmp/page" } } },
     files: (version) => ({ "conf/server": PROXIES.apache.text(80), "conf/page": `${version}\n` }),

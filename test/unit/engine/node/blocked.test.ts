@@ -60,11 +60,11 @@ describe("a role whose required role failed", () => {
     expect(result.outcomes[0]).toMatchObject({
       outcome: "not-converged",
       message: expect.stringMatching(
-        /^file:\/closed\/a still differs.*directory-in-the-way \(the path is a directory\); blocked: role edge, because gyrum-prober/,
+        /^file:\/closed\/a still differs.*directory-in-the-way \(the path is a directory\); not run because of it: file:\/etc\/b; blocked: role edge, because gyrum-prober/,
       ),
     });
     expect(["/etc/b", "/etc/c", "/etc/e"].map((path) => web.files.get(path) !== undefined)).toEqual([
-      true,
+      false,
       false,
       false,
     ]);

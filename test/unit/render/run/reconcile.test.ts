@@ -152,7 +152,7 @@ generation 42 at cccccccccccc: nothing to do (rollcall audit finds what was chan
     const courses = [course("db-01 desk-01!not-converged db-02?,web-01?")];
     expect(text({ units: [stopped], courses, outcomes: [outcome] })).toBe(`role:edge  failed  1 of 4 applied
   db-01 → desk-01 (not-converged) → db-02 web-01 (not yet)
-  The change did not take effect on desk-01: edge.service is inactive [not-converged]
+  The change did not succeed on desk-01: edge.service is inactive [not-converged]
   its logs: rollcall logs role:edge desk-01 --failed
 
 generation 42 at cccccccccccc: 0 of 1 node converged

@@ -1,0 +1,120 @@
+import { isWithin } from "../../kit/paths.ts";
+import { STALE_SECRET } from "../../model/secret/managed-secret.ts";
+import { isHealthCheck } from "../../resources/health-check.ts";
+import { resourceType } from "../../resources/index.ts";
+import { declaredPath } from "../../resources/paths/declared-path.ts";
+import type { ApplicableUnit } from "../../units/contract.ts";
+import type { DriftEntry } from "./drift.ts";
+import { withOrdersLast } from "./orders-last.ts";
+import { blockedRoles } from "./requirements.ts";
+
+/** A service in one of these states may be waiting for something that a later step brings. */
+const PASSING_REASONS: ReadonlySet<string> = new Set(["crash-loop", "activating"]);
+
+export function isStoppingFinding({ severity, reasons }: Pick<DriftEntry["finding"], "severity" | "reasons">): boolean {
+  return severity === "error" && !PASSING_REASONS.has(reasons[0] ?? "");
+}
+
+/** Returns whether an entry is an error that ends its role's change, if it is still there at its turn. */
+export function isStoppingError({ role, resource, finding, release }: DriftEntry): boolean {
+  return (
+    isStoppingFinding(finding) && release === undefined && role.mode === "enforce" && !isHealthCheck(resource.spec)
+  );
+}
+
+/** Returns whether an entry is an error whose turn comes before the first step of its role, wherever it is declared. */
+function isBlockingError({ resource, finding, release }: DriftEntry): boolean {
+  return (
+    release === undefined &&
+    finding.severity === "error" &&
+    (resourceType(resource.spec.type).guards === true || finding.reasons.includes(STALE_SECRET))
+  );
+}
+
+/** What the errors among a node's differences leave to be done. */
+export interface Stops {
+  /** The entries that are acted on, provided that the steps above `unsettled` cure it. Errors never are. */
+  readonly actionable: readonly DriftEntry[];
+  /** The errors at which their roles end. */
+  readonly final: readonly DriftEntry[];
+  /** The errors with a step above them. Nothing tells what a step cures, so the node must be read again. */
+  readonly unsettled: readonly DriftEntry[];
+}
+
+export function findStops(entries: readonly DriftEntry[], roles: readonly ApplicableUnit[]): Stops {
+  const edits = findInapplicableEdits(entries);
+  const final = [...entries.filter(isBlockingError), ...edits];
+  const stopped = new Set([
+    ...blockedRoles(roles, entries).map(({ role }) => role),
+    ...final.map(({ role }) => role.name),
+  ]);
+
+  const releases = entries.filter((entry) => entry.release !== undefined && isChange(entry));
+  const turns = withOrdersLast(
+    entries.filter((entry) => entry.release === undefined && (isChange(entry) || isStoppingError(entry))),
+    ({ resource }) => resource,
+  );
+  const acted = new Set(withoutReleasesBeforeError(releases, edits[0] ?? turns[0]));
+
+  const unsettled: DriftEntry[] = [];
+  for (const entry of turns) {
+    const { role } = entry;
+    if (stopped.has(role.name)) continue;
+
+    // Independent units share one pass, and have no step that could cure an error.
+    const mayBeCured = acted.size > 0 && role.independent !== true;
+    if (!isStoppingError(entry)) acted.add(entry);
+    else if (mayBeCured) unsettled.push(entry);
+    else {
+      final.push(entry);
+      stopped.add(role.name);
+    }
+  }
+  return { actionable: entries.filter((entry) => acted.has(entry)), final, unsettled };
+}
+
+/** Returns the changes that do not run, although their roles are enforced. */
+export function listStoppedChanges(entries: readonly DriftEntry[], roles: readonly ApplicableUnit[]): DriftEntry[] {
+  const acted = new Set(findStops(entries, roles).actionable);
+  return entries.filter((entry) => isChange(entry) && !acted.has(entry));
+}
+
+/** Returns whether an entry has steps, unless an error stops them. */
+export function isChange(entry: DriftEntry): boolean {
+  return hasAction(entry) && entry.role.mode === "enforce" && entry.release?.ready !== false;
+}
+
+function hasAction({ finding }: DriftEntry): boolean {
+  return finding.verb !== "noop";
+}
+
+/** The error of an edit depends on its file alone, so it is certain unless an earlier step may change that file. */
+function findInapplicableEdits(entries: readonly DriftEntry[]): readonly DriftEntry[] {
+  return entries.filter((entry, index) => {
+    if (!isStoppingError(entry) || !resourceType(entry.resource.spec.type).edits) return false;
+    return !entries.slice(0, index).some((earlier) => mayChange(earlier, declaredPath(entry.resource)));
+  });
+}
+
+function mayChange(entry: DriftEntry, path: string | null): boolean {
+  const { resource } = entry;
+  return (
+    hasAction(entry) && (resourceType(resource.spec.type).hasSideEffects === true || declaredPath(resource) === path)
+  );
+}
+
+/**
+ * Released resources are removed first, and often for good. If the change begins with an error, their replacements would
+ * not follow, so they stay unless one of them is in the way.
+ */
+function withoutReleasesBeforeError(
+  releases: readonly DriftEntry[],
+  first: DriftEntry | undefined,
+): readonly DriftEntry[] {
+  if (first === undefined || !isStoppingError(first) || isBlockingError(first)) return releases;
+
+  const own = declaredPath(first.resource);
+  const paths = releases.flatMap(({ resource }) => declaredPath(resource) ?? []);
+  const isInTheWay = own !== null && paths.some((path) => isWithin(path, own) || isWithin(own, path));
+  return isInTheWay ? releases : releases.filter(({ role }) => role.name !== first.role.name);
+}
