@@ -3,6 +3,7 @@ import { findFleetDirectory } from "../adapters/files/fleet-directory.ts";
 import { actorName } from "../adapters/git/actor.ts";
 import { branchEditor } from "../adapters/git/branch-editor.ts";
 import { gitHistory } from "../adapters/git/git-history.ts";
+import { lacksHistory } from "../adapters/git/git-lineage.ts";
 import { readFileFromMain } from "../adapters/git/git-repository.ts";
 import { gitObservedStore } from "../adapters/observed/git-store.ts";
 import { remoteCommits } from "../adapters/observed/remote-commits.ts";
@@ -63,6 +64,7 @@ export function createFleetContext(
   const history = gitHistory(directory);
   /** The main branch as the command last fetched it, or null if it has not done so. */
   let main: Awaited<ReturnType<Repository["main"]>> = null;
+  let hasRefreshFailed = false;
 
   /** Opens the SSH transport for `work` and always closes it. Secrets are redacted from the result and from errors. */
   async function overNodes(work: Work<RunFactory>, more: ConnectionOverrides = {}): Promise<CommandResult> {
@@ -120,11 +122,34 @@ export function createFleetContext(
       const { ageCipher } = await import("../adapters/secrets/age-cipher.ts");
       return ageCipher({ root: directory, environment: originalEnvironment() });
     },
-    /** Returns a note if the command read main while local commits are still unpushed, and null otherwise. */
-    async unpushedNote(): Promise<string | null> {
-      if (main === null || (await history.commit("HEAD"))?.id === main.commit) return null;
-      const { unpushed } = await repository.status();
-      return unpushed ? `your local commits are not on ${main.branch} yet, and do not count before: git push` : null;
+    /** Fetches main and the history that relates HEAD to it. Returns false if the remote does not answer at once. */
+    async refreshMain(): Promise<boolean> {
+      try {
+        main = await repository.main({ isOptional: true });
+      } catch (error) {
+        if (!(error instanceof ExpectedError)) throw error;
+        hasRefreshFailed = true;
+        return false;
+      }
+
+      const head = main === null ? undefined : (await history.commit("HEAD"))?.id;
+      if (head !== undefined && head !== main?.commit && (await lacksHistory(directory, head)))
+        await repository.deepen?.(head);
+      return true;
+    },
+    /** Returns a note if the command has compared with main, and this clone is behind it or has unpushed commits. */
+    async checkoutNote(advisesPull = true): Promise<string | null> {
+      const isOnTip = main !== null && (await history.commit("HEAD"))?.id === main.commit;
+      if (isOnTip || (main === null && !hasRefreshFailed)) return null;
+
+      const status = await repository.status();
+      const { catchUpCommand } = await import("../commands/next-step-to-main.ts");
+      if (advisesPull && status.behind !== null)
+        return `this clone is behind ${status.mainBranch}: ${catchUpCommand(status)}`;
+      if (main === null) return "main could not be fetched, so this clone may be behind it";
+      return status.unpushed
+        ? `your local commits are not on ${main.branch} yet, and do not count before: git push`
+        : null;
     },
     commits: remoteCommits(directory, signing),
     store: (branch: string) =>

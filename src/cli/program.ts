@@ -6,6 +6,7 @@ import { type CommandResult, EXIT, refused } from "../commands/result.ts";
 import type { Hint } from "../model/next-step.ts";
 import { addActionCommands } from "./actions.ts";
 import { addAgentCommands } from "./agents.ts";
+import { withCheckoutGuard } from "./checkout-guard.ts";
 import { addCiCommands } from "./ci.ts";
 import { addCompletion } from "./completion.ts";
 import { addFreezeCommands } from "./freeze.ts";
@@ -53,8 +54,13 @@ export async function runProgram(argv: readonly string[], version: string): Prom
       const detail = { isVerbose: options.verbose, isBrief: !options.verbose && command.parent?.name() !== "ci" };
       const print = (result: CommandResult): void => printResult(result, options.json, detail);
       const fleet = findFleetContext(resolve(options.C), command, print);
-      print(await addMigrationAdvice(await verb(fleet, ...given), command, fleet));
-      const note = await fleet.unpushedNote();
+      const result = await addMigrationAdvice(await verb(fleet, ...given), command, fleet);
+      print(result);
+
+      // A job's checkout is thrown away, so nobody would pull it.
+      const isJob = command.parent?.name() === "ci" || command.name() === "release";
+      const hasSaidBehind = Object(result.document).error?.code === "behind-main";
+      const note = await fleet.checkoutNote(!isJob && !hasSaidBehind);
       if (note !== null) process.stderr.write(`note: ${note}\n`);
     };
   process.stdout.on("error", endQuietlyWhenReaderLeft);
@@ -100,7 +106,8 @@ function commandPath(command: Command, words: readonly string[]): readonly strin
 }
 
 /** Builds the command tree with all arguments and options. `run` wraps each handler as an action. */
-export function commandLine(version: string, run: ActionWrapper): Command {
+export function commandLine(version: string, wrapper: ActionWrapper): Command {
+  const run = withCheckoutGuard(wrapper);
   const program = new Command("rollcall")
     .description("rollcall applies what a git repository declares for each machine, over SSH, and verifies it.")
     .version(version)

@@ -4,7 +4,7 @@ import { fileDiagnostic } from "../desired/problem-at.ts";
 import type { Diagnostic } from "../kit/diagnostic.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
 import type { Repository, RepositoryStatus } from "../ports/repository.ts";
-import { commitCommand } from "./next-step-to-main.ts";
+import { catchUpCommand } from "./next-step-to-main.ts";
 import { EXIT, type Refusal } from "./result.ts";
 
 /**
@@ -30,9 +30,8 @@ export async function findComparisonBase(
 export function checkBehindMain(status: RepositoryStatus): readonly Diagnostic[] {
   const { behind, merged, mainBranch, dirty } = status;
   if (behind === null || (merged && dirty.length === 0)) return [];
-  const commit = dirty.length === 0 ? "" : `${commitCommand(status)} && `;
   const message = `${mainBranch} has newer changes of the fleet, which are missing here`;
-  return [fileDiagnostic(FLEET_FILE, { code: "behind-main", message, hint: `Run: ${commit}git merge ${mainBranch}` })];
+  return [fileDiagnostic(FLEET_FILE, { code: "behind-main", message, hint: `Run: ${catchUpCommand(status)}` })];
 }
 
 /** Returns the last reconciled commit if HEAD comes after it. The next run also judges the commits in between. */

@@ -9,12 +9,22 @@ export function howToReachMainHint(status: RepositoryStatus): string | null {
   // `rollcall plan` checks that the changes can be merged, and then suggests how.
   if (dirty.length > 0) return formatCommand("plan");
   if (unpushed) return mainBranch === null ? "git push -u origin HEAD" : "git push";
-  if (merged) return behind ? "git pull" : null;
+  if (merged) return behind ? catchUpCommand(status) : null;
   const [, remote, main] = /^(origin\/)?(.+)$/.exec(mainBranch ?? "main") ?? [];
   const merge = `git switch ${main} && git merge -`;
   if (remote === undefined) return merge;
   if (byHand?.isOnMain) return "git pull --rebase && git push";
   return `${byHand === undefined ? "open a pull request, or: " : ""}${merge} && git push`;
+}
+
+/** Returns the command that brings main's newer commits into this checkout, and keeps its own changes. */
+export function catchUpCommand(status: RepositoryStatus): string {
+  const { merged, mainBranch, isOffMain } = status;
+  const commit = commitCommand(status);
+  const pull = merged && commit === null ? "git pull" : "git pull --rebase";
+  // A rebase would drop a branch's increment of the generation if main has the same one.
+  const update = isOffMain ? `git merge ${mainBranch}` : pull;
+  return commit === null ? update : `${commit} && ${update}`;
 }
 
 export function hasRemoteMain({ mainBranch }: RepositoryStatus): boolean {

@@ -11,8 +11,13 @@ export interface Repository {
   readCommitted?(ref: string, path: string): Promise<ReadonlyMap<string, FileContent>>;
   /** Compares the working tree and HEAD with main. Pass `tree` to reuse a working tree that was already read. */
   status(tree?: DesiredFiles): Promise<RepositoryStatus>;
-  /** Fetches the main branch and returns its tip, or null if there is no main branch. */
-  main(): Promise<{ readonly branch: string; readonly commit: string } | null>;
+  /**
+   * Fetches the main branch and returns its tip, or null if there is no main branch. With `isOptional`, a remote that
+   * does not answer at once is not waited for.
+   */
+  main(options?: {
+    readonly isOptional: boolean;
+  }): Promise<{ readonly branch: string; readonly commit: string } | null>;
   /** Returns the remote's normalized name (see model/remote-name.ts), or null if there is no remote. */
   remote(): Promise<string | null>;
   /**
@@ -86,6 +91,8 @@ export interface RepositoryStatus {
    * them.
    */
   readonly behind: string | null;
+  /** Set if HEAD is behind, and is another branch than main or none. */
+  readonly isOffMain?: true;
   /** True if only a `git push` is needed to get HEAD onto the remote's main branch. */
   readonly unpushed: boolean;
   /** Set if no workflow on GitHub applies the merges, so that people push and reconcile themselves. */

@@ -4,7 +4,7 @@ import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { FleetFileEdit, Lineage } from "../../ports/repository.ts";
 import { hasCommit, listTree, parentsOf, readBlobs, resolveCommit } from "./git-objects.ts";
 import { runGitOrThrow, tryGit } from "./git-process.ts";
-import { classifyGitFailure, fetchRefs, hasRemote, REMOTE, runRemoteGit } from "./git-remote.ts";
+import { classifyGitFailure, fetchRefs, hasRemote, probeRemote, REMOTE, runRemoteGit } from "./git-remote.ts";
 import { desiredPathspecsAt } from "./referenced-paths.ts";
 
 const FLEET_FILE = "roster/fleet.yaml";
@@ -20,13 +20,14 @@ type FilesAt = (commit: string) => Promise<DesiredFiles | undefined>;
 export async function fetchMainBranch(
   directory: string,
   localMain: () => Promise<{ readonly ref: string; readonly commit: string } | null>,
+  isOptional = false,
 ): Promise<{ branch: string; commit: string } | null> {
   if (!(await hasRemote(directory))) {
     const main = await localMain();
     return main && { branch: main.ref.replace(/^refs\/(heads|remotes)\//, ""), commit: main.commit };
   }
 
-  const main = await remoteMain(directory);
+  const main = await remoteMain(directory, isOptional);
   if (main === null) return null;
 
   const tracking = `refs/remotes/${REMOTE}/${main.branch}`;
@@ -47,9 +48,18 @@ function trouble({ code, message, hint }: { code: string; message: string; hint:
 }
 
 /** Returns the remote's default branch. If the remote's HEAD is unborn, it falls back to `main` or `master`. */
-async function remoteMain(directory: string): Promise<{ readonly branch: string; readonly commit: string } | null> {
+async function remoteMain(
+  directory: string,
+  isOptional: boolean,
+): Promise<{ readonly branch: string; readonly commit: string } | null> {
   const names = ["HEAD", "refs/heads/main", "refs/heads/master"];
-  const answer = await runRemoteGit(directory, ["ls-remote", "--quiet", "--symref", REMOTE, ...names]);
+  const answer = await (isOptional ? probeRemote : runRemoteGit)(directory, [
+    "ls-remote",
+    "--quiet",
+    "--symref",
+    REMOTE,
+    ...names,
+  ]);
   if (answer.code !== 0) throw trouble(classifyGitFailure(answer));
 
   const lines = answer.out.toString("utf8").split("\n");

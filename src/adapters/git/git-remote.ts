@@ -12,6 +12,7 @@ export const REMOTE = "origin";
 /** Timeouts in milliseconds for a remote git command. The long one allows for fetching years of observed state. */
 const REMOTE_TIMEOUT_MS = 180_000;
 const LONG_REMOTE_TIMEOUT_MS = 1_800_000;
+const PROBE_TIMEOUT_MS = 5000;
 
 /** A failed git operation. `code` is stable, and `message` is git's own error with credentials masked. */
 export interface GitRefusal {
@@ -42,6 +43,11 @@ export function runRemoteGit(
   options: RemoteGitOptions = {},
 ): Promise<GitResult> {
   return retryDuringOutage(directory, () => runRemoteOnce(directory, words, options), outageIn);
+}
+
+/** Asks the remote once and briefly, for a command that also works during an outage. */
+export function probeRemote(directory: string, words: readonly string[]): Promise<GitResult> {
+  return runRemoteOnce(directory, words, { limit: PROBE_TIMEOUT_MS });
 }
 
 /** Matches errors that retrying cannot fix. A push that lost a race also says that the remote hung up. */

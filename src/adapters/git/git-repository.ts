@@ -47,7 +47,8 @@ export function gitRepository(directory: string): Repository {
       const here = files ?? (await workingTree());
       return readStatus(root, here, (head) => commits.differing(head, here));
     },
-    main: async () => (inGit(root) ? fetchMainBranch(root, () => mainBranchOf(root)) : null),
+    main: async (options) =>
+      inGit(root) ? fetchMainBranch(root, () => mainBranchOf(root), options?.isOptional) : null,
     remote: async () => (await origin())?.names[0] ?? null,
     origin,
     deletedFiles: (head, directories) => listDeletedFiles(root, head, directories),
@@ -146,6 +147,7 @@ async function readStatus(
     mainBranch,
     merged,
     behind,
+    ...(isBehind && !isOnBranch(root, mainBranch) && { isOffMain: true }),
     unpushed,
     ...(!hasReconcileWorkflow(root) && { byHand: { isOnMain: isOnBranch(root, mainBranch) } }),
     listUnstaged: once(() => new Set(listUnstagedFiles(root))),

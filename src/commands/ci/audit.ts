@@ -74,7 +74,7 @@ async function reportAudit(
     document: { ...(answer.document as object), issue_told: reported, not_told: problems.map(reportProblemJson) },
     text: (paint) =>
       [
-        ...(ofMain ? [] : ["not on the main branch: nothing is reported on GitHub"]),
+        ...(ofMain ? [] : ["not on the tip of the main branch: nothing is reported on GitHub"]),
         ...reportProblemLines(problems, paint),
         answer.text(paint),
       ].join("\n"),

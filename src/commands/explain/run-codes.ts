@@ -82,7 +82,7 @@ export const RUN_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
     "The files changed, and the generation was not incremented above the last one. Run rollcall generation bump, commit and merge.",
   "already-a-fleet":
     "This directory has a fleet already. A copy becomes a fleet of its own with rollcall fleet identity --new.",
-  "behind-main": "Applying this checkout would undo newer changes on main. Merge or pull main first.",
+  "behind-main": "main has changes of the fleet that this clone lacks. Run git pull, or merge main into your branch.",
   "branch-checked-out":
     "The observed state's branch is checked out in a working tree, so it cannot be written. Switch that tree to another branch.",
   "canary-not-a-target": "canary: names a node that does not get this unit. Name one that does.",

@@ -8,7 +8,7 @@ import type { ObservedStore } from "../../ports/observed-store.ts";
 import type { SignatureVerifier } from "../../ports/parcel-signatures.ts";
 import type { Repository, RepositoryStatus } from "../../ports/repository.ts";
 import type { AppliedFiles } from "../locked-run.ts";
-import { commitCommand, howToReachMainHint } from "../next-step-to-main.ts";
+import { catchUpCommand, commitCommand, howToReachMainHint } from "../next-step-to-main.ts";
 import type { RunFactory } from "../ports.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../result.ts";
 import { runApplyDryRun } from "./apply-dry-run.ts";
@@ -156,7 +156,7 @@ export function refuseUnmergedCheckout(repositoryStatus: RepositoryStatus): Refu
     return {
       code: "behind-main",
       message,
-      hint: `check out ${repositoryStatus.mainBranch}, or revert what should be undone, ${way}`,
+      hint: `${catchUpCommand(repositoryStatus)}, or revert what should be undone, ${way}`,
     };
   }
   return null;

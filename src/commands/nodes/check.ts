@@ -30,14 +30,10 @@ export async function runCheck(ports: NodePorts & Pick<Ports, "store">, options:
     const { view } = fleet;
     const result = await checkSelectedNodes(await onUpgradePaths(fleet, ports), ports, options);
     const exitCode = checkExitCode(result.outcomes);
-
-    // If this checkout is behind main, the apparent drift may be a newer merged change.
-    const isOld = exitCode === EXIT.failed && (await ports.repository.status(fleet.files)).behind;
     return {
       exitCode,
       document: { ...checkJson(result, view.leftOut), ...referencedFilesJson(result.reports, fleet.files) },
-      text: (paint) =>
-        `${renderCheck(result, view, paint)}${isOld ? "this directory is older than main: git pull\n" : ""}`,
+      text: (paint) => renderCheck(result, view, paint),
     };
   });
 }

@@ -44,7 +44,7 @@ async function type(fleet: GitFleet, line: string): Promise<{ readonly exitCode:
     async (...given) => {
       const at = createFleetContext(fleet.root);
       result = await verb(at, ...given);
-      note = await at.unpushedNote();
+      note = await at.checkoutNote();
     };
   const words = [...line.matchAll(/"([^"]*)"|(\S+)/g)].map(([, quoted, word]) => quoted ?? word ?? "");
   await commandLine("0", run).parseAsync(words.slice(1), { from: "user" });

@@ -9,6 +9,8 @@ export interface Printed {
   readonly code: number;
   readonly text: string;
   readonly json: string;
+  /** What the program says about the clone after the result. */
+  readonly note: string | null;
 }
 
 /** Returns what `work` writes to standard output and standard error. */
@@ -34,10 +36,13 @@ export async function runCommand(directory: string, words: readonly string[], in
   Object.defineProperty(process, "stdin", { value: Readable.from([Buffer.from(input)]), configurable: true });
   let result: CommandResult | undefined;
   let failure: unknown;
+  let note: string | null = null;
   const run: ActionWrapper =
     (handler) =>
     async (...given) => {
-      result = await handler(findFleetContext(directory), ...given);
+      const fleet = findFleetContext(directory);
+      result = await handler(fleet, ...given);
+      note = await fleet.checkoutNote();
     };
   const progress = await captured(async () => {
     try {
@@ -52,5 +57,5 @@ export async function runCommand(directory: string, words: readonly string[], in
   const json = await captured(() => print(true));
   const code = Number(process.exitCode);
   process.exitCode = 0;
-  return { code, text, json };
+  return { code, text, json, note };
 }

@@ -1,31 +1,23 @@
 // Runs the command line on the fleet of the last release's fixture, with nodes in memory. `calls.ts` says what to add.
-import { execFile } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { promisify } from "node:util";
 import type { Command } from "commander";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { commandLine } from "../../../../src/cli/program.ts";
 import { RESOURCE_TYPES } from "../../../../src/model/node/resource-types.ts";
 import { UNIT_KINDS } from "../../../../src/model/unit.ts";
 import { SECRETS } from "../../../compatibility/releases/fixture.ts";
-import { typescriptArguments } from "../../../support/loader/typescript-process.ts";
-import { V8_FLAGS } from "../../../support/v8-flags.ts";
 import { callsIn, type FleetState, STATES } from "./calls.ts";
 import type { StateResults } from "./run-calls.ts";
+import { runScript } from "./run-script.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "rollcall-every-command-"));
 afterAll(() => rmSync(directory, { recursive: true }));
 let results: Record<FleetState, StateResults>;
 
 async function runCalls(): Promise<void> {
-  const script = typescriptArguments(new URL("run-calls.ts", import.meta.url));
-  const replacing = ["--import", new URL("register.mjs", import.meta.url).href];
-  const words = [...V8_FLAGS, ...script.slice(0, -1), ...replacing, ...script.slice(-1), directory];
-  const env = { PATH: process.env.PATH, HOME: directory, ROLLCALL_TEST_TIER: process.env.ROLLCALL_TEST_TIER };
-  await promisify(execFile)(process.execPath, words, { env });
-  results = JSON.parse(readFileSync(join(directory, "results.json"), "utf8"));
+  results = await runScript("run-calls.ts", directory);
 }
 
 /** Returns the spellings of each command that has no subcommands. */
