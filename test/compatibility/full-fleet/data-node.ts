@@ -20,6 +20,8 @@ const DATA_FILES = [
 
 export const READ_DATA = `cat ${DATA_FILES}`;
 
+export const BOOKS_RESTORE_REASON = "a table was dropped";
+
 export function writeData(text: string): string {
   return `echo ${text} | tee ${DATA_FILES}`;
 }

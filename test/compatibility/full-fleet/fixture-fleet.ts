@@ -18,6 +18,7 @@ import {
 } from "../releases/fixture.ts";
 import { START_EDGE } from "./built-stack.ts";
 import { START_DATA_STACKS } from "./data-node.ts";
+import { CREATE_ENDED_SERVICES } from "./ended-services.ts";
 import { START_WIKI } from "./referenced-stack.ts";
 import { START_FRONT } from "./rolled-back-roles.ts";
 import { SERVED_PACKAGES, SERVED_SUITE, START_STACK, START_TIMERS } from "./served-node.ts";
@@ -36,6 +37,7 @@ const IMAGES = {
   "0.6.0": SERVED_IMAGE,
   "0.7.0": SERVED_IMAGE,
   "0.8.0": SERVED_IMAGE,
+  "0.9.0": SERVED_IMAGE,
 };
 
 /** Three real nodes at the fixture's addresses, and a repository with a new signing key. n1 is staging. */
@@ -136,6 +138,7 @@ apt-get update -q; sysctl -p /etc/sysctl.d/zz-*; systemctl daemon-reload; system
     if (this.hasFormat(6)) await this.onServedNode(START_EDGE);
     if (this.hasFormat(7)) await this.onDataNode(START_DATA_STACKS);
     if (isAtLeast(this.version, "0.8.0")) await this.onServedNode(START_WIKI);
+    if (isAtLeast(this.version, "0.9.0")) await this.onServedNode(CREATE_ENDED_SERVICES);
     repository.git("fetch", "-q", "--update-head-ok", fixturePath(this.release, "repository.bundle"), "refs/*:refs/*");
     repository.git("reset", "-q", "--hard");
     await this.merge({

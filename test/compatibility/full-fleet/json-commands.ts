@@ -88,6 +88,11 @@ const SINCE_0_8: CommandGroups = [
   ["release role:wiki --set TAG=3 --dry-run -C ."],
 ];
 
+const SINCE_0_9: CommandGroups = [
+  ["ps", "ps n3 --role parked", "check n3 --role parked --role seeded", "restart role:parked", "history role:parked"],
+  ["backup n2 --list", "backup n2 --dry-run", "restore role:notes n2 --into /var/tmp/restored"],
+];
+
 export const JSON_COMMANDS: Readonly<Record<ReleaseVersion, CommandGroups>> = {
   "0.2.0": SINCE_0_2,
   "0.3.0": [...SINCE_0_3, ...SINCE_0_2],
@@ -96,4 +101,14 @@ export const JSON_COMMANDS: Readonly<Record<ReleaseVersion, CommandGroups>> = {
   "0.6.0": [...SINCE_0_6, ...SINCE_0_5, ...SINCE_0_4, ...SINCE_0_3, ...SINCE_0_2],
   "0.7.0": [...SINCE_0_7, ...SINCE_0_6, ...SINCE_0_5, ...SINCE_0_4, ...SINCE_0_3, ...SINCE_0_2],
   "0.8.0": [...SINCE_0_8, ...SINCE_0_7, ...SINCE_0_6, ...SINCE_0_5, ...SINCE_0_4, ...SINCE_0_3, ...SINCE_0_2],
+  "0.9.0": [
+    ...SINCE_0_9,
+    ...SINCE_0_8,
+    ...SINCE_0_7,
+    ...SINCE_0_6,
+    ...SINCE_0_5,
+    ...SINCE_0_4,
+    ...SINCE_0_3,
+    ...SINCE_0_2,
+  ],
 };

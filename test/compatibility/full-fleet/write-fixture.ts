@@ -6,7 +6,7 @@ import { trustingAuthority } from "../../fleet/authority.ts";
 import { bringService, program } from "../../fleet/parcels/upgrade-fleet.ts";
 import { addressOf, fixturePath, isAtLeast, PORT, type ReleaseVersion } from "../releases/fixture.ts";
 import { edgeFiles, SAVE_BUILT_IMAGE } from "./built-stack.ts";
-import { convertedFiles, DATA_ROLES, PREPARE_DATA_STACKS, writeData } from "./data-node.ts";
+import { BOOKS_RESTORE_REASON, convertedFiles, DATA_ROLES, PREPARE_DATA_STACKS, writeData } from "./data-node.ts";
 import {
   BRIDGED_ROLE,
   baseRole,
@@ -19,6 +19,7 @@ import {
   TESTED_PATCHES,
   UPGRADE,
 } from "./declared-fleet.ts";
+import { parkedFiles, seededFiles } from "./ended-services.ts";
 import { FixtureFleet } from "./fixture-fleet.ts";
 import { releaseWiki, WIKI_FILES } from "./referenced-stack.ts";
 import { frontFiles, LOAD_FRONT_IMAGES, priceRole } from "./rolled-back-roles.ts";
@@ -193,6 +194,19 @@ async function useRelease8(): Promise<void> {
   await fleet.onDataNode(writeData("later"));
 }
 
+/** Leaves a stopped stack with an edit that waits, a oneshot that has run, and a finished restore of a stack with a dump. */
+async function useRelease9(): Promise<void> {
+  repository.write({ ...parkedFiles("present", 1), ...seededFiles(1, "admin") });
+  await fleet.succeeds("node", "set", "n3", "roles+=parked", "roles+=seeded");
+  repository.commit();
+  await rollOut("role:parked", "role:seeded");
+  await fleet.merge(parkedFiles("stopped", 2));
+  await rollOut("role:parked");
+
+  await fleet.succeeds("restore", "role:books", "n2", "--snapshot", "latest", "--reason", BOOKS_RESTORE_REASON);
+  await fleet.onDataNode(writeData("later"));
+}
+
 async function save(): Promise<void> {
   repository.git("bundle", "create", "-q", fixturePath(release, "repository.bundle"), "--all");
   for (const node of fleet.nodes) {
@@ -231,6 +245,7 @@ try {
   if (fleet.hasFormat(6)) await useFormat6();
   if (fleet.hasFormat(7)) await useFormat7();
   if (isAtLeast(fleet.version, "0.8.0")) await useRelease8();
+  if (isAtLeast(fleet.version, "0.9.0")) await useRelease9();
 
   await fleet.merge({
     "host-roles/waiting.yaml": fileRole("waiting", 2),

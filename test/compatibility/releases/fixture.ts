@@ -17,6 +17,7 @@ export const RELEASE_COMMITS = {
   "0.6.0": "74424224",
   "0.7.0": "3a0a9b06",
   "0.8.0": "ea487b50",
+  "0.9.0": "ee2a3494",
 } as const;
 export type ReleaseVersion = keyof typeof RELEASE_COMMITS;
 export const STORED_FORMATS: Readonly<Record<ReleaseVersion, number>> = {
@@ -27,6 +28,7 @@ export const STORED_FORMATS: Readonly<Record<ReleaseVersion, number>> = {
   "0.6.0": 6,
   "0.7.0": 7,
   "0.8.0": 7,
+  "0.9.0": 7,
 };
 
 export function isAtLeast(version: ReleaseVersion, earliest: ReleaseVersion): boolean {

@@ -2,7 +2,13 @@
 import { existsSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { edgeFiles, READ_EDGE } from "../../../compatibility/full-fleet/built-stack.ts";
-import { convertedFiles, READ_DATA } from "../../../compatibility/full-fleet/data-node.ts";
+import { BOOKS_RESTORE_REASON, convertedFiles, READ_DATA } from "../../../compatibility/full-fleet/data-node.ts";
+import {
+  parkedFiles,
+  READ_ACCOUNTS,
+  READ_PARKED,
+  seededFiles,
+} from "../../../compatibility/full-fleet/ended-services.ts";
 import { FixtureFleet } from "../../../compatibility/full-fleet/fixture-fleet.ts";
 import { printedJsonFields } from "../../../compatibility/full-fleet/json-fields.ts";
 import { readJsonFields } from "../../../compatibility/full-fleet/recorded-json-fields.ts";
@@ -193,6 +199,62 @@ function testReplacedFiles(): void {
   });
 }
 
+async function expectNothingToDo(node: string, role: string): Promise<void> {
+  const { reports } = await fleet.json("check", node, "--role", role);
+  expect(reports).toMatchObject([{ host: node }]);
+  expect(reports[0].items.filter(({ severity }) => severity !== "warn")).toEqual([]);
+  await fleet.succeeds("apply", node, "--role", role);
+}
+
+/** The release stopped `parked` with the same merge that gave it a second image. */
+function testStoppedStack(): void {
+  test("stays stopped, and its edit still waits", async () => {
+    await expectNothingToDo("n3", "parked");
+    expect((await fleet.repository.rollcall("check", "n3", "--role", "parked")).stdout).toContain("edits-wait");
+    expect(await fleet.onServedNode(READ_PARKED)).toBe("front:1 exited no");
+  });
+
+  test("starts the same container again, with the restart policy that the release recorded", async () => {
+    const readId = "docker inspect -f '{{.Id}}' parked-app-1";
+    const before = await fleet.onServedNode(readId);
+    await fleet.merge(parkedFiles("present", 1));
+    await rollOut("role:parked");
+    expect(await fleet.onServedNode(READ_PARKED)).toBe("front:1 running unless-stopped");
+    expect(await fleet.onServedNode(readId)).toBe(before);
+  });
+}
+
+/** The oneshot of `seeded` has run once. */
+function testOneshot(): void {
+  test("does not run again, even when another service changes", async () => {
+    await expectNothingToDo("n3", "seeded");
+    await fleet.merge(seededFiles(2, "admin"));
+    await rollOut("role:seeded");
+    expect(await fleet.onServedNode("docker exec seeded-app-1 /usr/bin/printenv RELEASE")).toBe("2");
+    expect(await fleet.onServedNode(READ_ACCOUNTS)).toBe("admin");
+  });
+
+  test("runs again when its definition changes", async () => {
+    await fleet.merge(seededFiles(2, "editor"));
+    await rollOut("role:seeded");
+    expect(await fleet.onServedNode(READ_ACCOUNTS)).toBe("admin\neditor");
+  });
+}
+
+/** The release restored the volume and the dump of `books`, and the stack has written since. */
+function testFinishedRestore(): void {
+  test("is in the log, and is neither continued nor repeated", async () => {
+    const readContainer = "docker inspect -f '{{.Id}} {{.State.Status}} {{.State.StartedAt}}' books-db-1";
+    const before = await fleet.onDataNode(readContainer);
+    expect(before).toContain(" running ");
+    expect(JSON.stringify(await fleet.json("log", "--most", "1000"))).toContain(BOOKS_RESTORE_REASON);
+
+    await expectNothingToDo("n2", "books");
+    expect(await fleet.onDataNode(readContainer)).toBe(before);
+    expect(await fleet.onDataNode(READ_DATA)).toBe("later\nlater\nlater");
+  });
+}
+
 function testStoredFleet(version: ReleaseVersion): void {
   const printed = printedBy(RELEASE_COMMITS[version]);
   useRestoredFleet(version);
@@ -317,6 +379,12 @@ ls -d base/release/bin base/checkout base/current base/sites/a /etc/cron.d/rollc
   if (STORED_FORMATS[version] >= 6) {
     describe("its built stack", testBuiltStack);
     describe("its role that went back two releases", testStoredReleases);
+  }
+  // These come before the tests of its data, which restore `books` again.
+  if (isAtLeast(version, "0.9.0")) {
+    describe("its stopped stack", testStoppedStack);
+    describe("its oneshot", testOneshot);
+    describe("its finished restore", testFinishedRestore);
   }
   if (STORED_FORMATS[version] >= 7) describe("its data", testStoredData);
   if (isAtLeast(version, "0.8.0")) {

@@ -305,3 +305,33 @@ it.each([
       expect(directory.files.get("pull-request.yml")).toContain(part);
   }
 });
+
+it.each([
+  ["0.9.0", "0.10.0"],
+  ["0.1.0", "0.10.0"],
+  ["0.10.9", "0.10.10"],
+])("the workflows of %s are upgraded by %s, and not the other way round", async (earlier, later) => {
+  const directory = new Directory();
+  await directory.write(earlier, at("1"));
+  expect(await directory.write(later, at("2"))).toMatchObject({ exitCode: 0 });
+
+  const upgraded = new Map(directory.files);
+  expect(await directory.write(earlier, at("1"))).toEqual({
+    exitCode: 2,
+    text: expect.stringContaining(`written by rollcall ${later}, and this is ${earlier}`),
+  });
+  expect(directory.files).toEqual(upgraded);
+});
+
+it("an edited workflow of 0.10.0 is not taken for one of 0.1, so a flag that the user removed stays removed", async () => {
+  const directory = new Directory();
+  await directory.write("0.10.0", at("1"));
+  directory.change("reconcile.yml", " --replan", "");
+  const edited = directory.files.get("reconcile.yml");
+
+  expect(await directory.write("0.10.0", at("1"))).toEqual({
+    exitCode: 0,
+    text: expect.not.stringContaining("take over"),
+  });
+  expect(directory.files.get("reconcile.yml")).toBe(edited);
+});

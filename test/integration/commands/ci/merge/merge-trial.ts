@@ -115,6 +115,20 @@ export class MergeTrial {
     return new MergeTrial(await trial({ permissions: PERMISSIONS }), [], kept);
   }
 
+  /** Continues with the remote in a bundle, whose only pull request changes `files`. Its nodes are new. */
+  static async ofBundle(names: readonly string[], bundle: string, author: string, files: Files): Promise<MergeTrial> {
+    const made = new MergeTrial(await trial({ permissions: [...PERMISSIONS, "statuses:write"] }), names);
+    made.recordsInGit = true;
+    made.remote.git("fetch", "--quiet", bundle, "refs/*:refs/*");
+    made.head = made.remote.git("rev-parse", MAIN);
+
+    const head = made.remote.git("rev-parse", "refs/pull/1/head");
+    made.api.world.person(author, "write", "Bot");
+    made.api.world.pull(author, { headSha: head, baseSha: made.head, reviews: [{ by: "octocat", state: "APPROVED" }] });
+    made.#proposed.set(1, { head, files });
+    return made;
+  }
+
   keptIn(directory: string): Kept {
     cpSync(this.remote.path, directory, { recursive: true });
     const nodes = new Map([...this.nodes].map(([name, node]) => [name, copyOf(node)]));
