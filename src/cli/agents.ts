@@ -1,14 +1,14 @@
 import type { Command } from "commander";
-import type { AgentCommand } from "../commands/agents/agent-status.ts";
-import type { Selection } from "../commands/nodes/selectors.ts";
-import type { CommandResult } from "../commands/result.ts";
-import type { AgentEditKind } from "../desired/agents/agent-edits.ts";
+import type { AgentCommand } from "../features/agents/agent-status.ts";
+import type { Selection } from "../workspace/selectors.ts";
+import type { CommandResult } from "../output/result.ts";
+import type { AgentEditKind } from "../features/agents/agent-edits.ts";
 import { FORMER_SPELLING } from "./deprecated.ts";
 import type { FleetContext } from "./fleet.ts";
-import { type SelectionFlags, selectionFromFlags, withSelection } from "./nodes.ts";
+import { type SelectionFlags, selectionFromFlags, withSelection } from "./audit.ts";
 import { GENERATION_OPTION, parseWholeNumber } from "./options.ts";
 import type { ActionWrapper } from "./output.ts";
-import { checkRepositorySettings } from "./repository.ts";
+import { checkRepositorySettings } from "./roster/repository.ts";
 import { withSessionPorts } from "./sessions.ts";
 
 const STATUS_COMMANDS = {
@@ -47,7 +47,7 @@ function addDoctor(program: Command, run: ActionWrapper): void {
 }
 
 async function showAgents(fleet: FleetContext, selection: Selection, name: AgentCommand): Promise<CommandResult> {
-  const { runAgentStatus } = await import("../commands/agents/agent-status.ts");
+  const { runAgentStatus } = await import("../features/agents/agent-status.ts");
   return fleet.overNodes((open) => runAgentStatus({ ...fleet, open }, selection, name));
 }
 
@@ -60,7 +60,7 @@ function addTerminalCommands(agent: Command, run: ActionWrapper): void {
     .option("--watch", "attach read-only", false)
     .action(
       run(async (fleet, which: string, { watch }: { watch: boolean }, command: Command) => {
-        const { runAgentAttach } = await import("../commands/agents/agent-terminal.ts");
+        const { runAgentAttach } = await import("../features/agents/agent-terminal.ts");
         return withSessionPorts(fleet, command, (ports) => runAgentAttach(ports, which, watch));
       }),
     );
@@ -71,7 +71,7 @@ function addTerminalCommands(agent: Command, run: ActionWrapper): void {
     .option("--lines <n>", "number of lines", parseWholeNumber, 100)
     .action(
       run(async (fleet, which: string, { lines }: { lines: number }, command: Command) => {
-        const { runAgentLogs } = await import("../commands/agents/agent-terminal.ts");
+        const { runAgentLogs } = await import("../features/agents/agent-terminal.ts");
         return withSessionPorts(fleet, command, (ports) => runAgentLogs(ports, which, lines));
       }),
     );
@@ -87,7 +87,7 @@ export function addAgentEdits(node: Command, run: ActionWrapper): void {
     if (name === "add" || name === "set") command.argument("[changes...]", WORDS);
     return command.option(...GENERATION_OPTION).action(
       run(async ({ editor }, host: string, which: string, ...rest: unknown[]) => {
-        const { runAgentEdit } = await import("../commands/roster/agent-edit.ts");
+        const { runAgentEdit } = await import("../features/agents/agent-edit.ts");
         const words = Array.isArray(rest[0]) ? (rest[0] as string[]) : word === undefined ? [] : [word];
         const { generation = null } = rest.find((argument) => !Array.isArray(argument)) as {
           generation?: number | null;

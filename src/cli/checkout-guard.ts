@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { EXIT, refused } from "../commands/result.ts";
+import { EXIT, refused } from "../output/result.ts";
 import type { ActionWrapper } from "./output.ts";
 
 /**
@@ -34,7 +34,7 @@ export function withCheckoutGuard(run: ActionWrapper): ActionWrapper {
       const isMainFetched = await fleet.refreshMain();
       if (exitCode === null) return handler(fleet, ...given);
 
-      const { refuseOvertakenCheckout } = await import("../commands/overtaken-checkout.ts");
+      const { refuseOvertakenCheckout } = await import("../workspace/overtaken-checkout.ts");
       const refusal = await refuseOvertakenCheckout(fleet, isMainFetched);
       if (refusal === null) return handler(fleet, ...given);
       const hint = command.parent?.name() === "ci" ? "run the workflow again, which checks out main" : refusal.hint;

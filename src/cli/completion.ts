@@ -1,5 +1,5 @@
 import { type Command, Help } from "commander";
-import { EXIT, refused } from "../commands/result.ts";
+import { EXIT, refused } from "../output/result.ts";
 import { unitOfOwner } from "../model/unit.ts";
 import type { ActionWrapper } from "./output.ts";
 

@@ -1,8 +1,8 @@
 import { desiredEditor } from "../adapters/files/desired-editor.ts";
 import { gitCommitLog } from "../adapters/git/commit-log.ts";
 import { gitRepository } from "../adapters/git/git-repository.ts";
-import { CounterHistory } from "../commands/counter-history.ts";
-import type { Ports } from "../commands/ports.ts";
+import { CounterHistory } from "../workspace/counter-history.ts";
+import type { Ports } from "../workspace/ports.ts";
 
 /** Opens the fleet's files for reading and editing, with the counters that their history gives them. */
 export function openFleetRepository(directory: string): Pick<Ports, "repository" | "editor"> {

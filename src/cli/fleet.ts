@@ -17,8 +17,8 @@ import { originalEnvironment } from "../adapters/system/environment.ts";
 import { describeThisHolder } from "../adapters/system/lock-holder.ts";
 import { networkRecheck } from "../adapters/system/recheck.ts";
 import { newRunId, systemClock } from "../adapters/system/system-clock.ts";
-import type { RunFactory } from "../commands/ports.ts";
-import type { CommandResult } from "../commands/result.ts";
+import type { RunFactory } from "../workspace/ports.ts";
+import type { CommandResult } from "../output/result.ts";
 import { readFleetIdFromFile } from "../desired/fleet-id.ts";
 import { ALLOWED_SIGNERS, FLEET_FILE } from "../desired/layout.ts";
 import { stateSigners } from "../desired/state-signers.ts";
@@ -28,7 +28,7 @@ import type { FileContent } from "../model/file-content.ts";
 import type { Repository } from "../ports/repository.ts";
 import type { SecretCipher } from "../ports/secret-cipher.ts";
 import type { Secrets } from "../ports/secrets.ts";
-import { withConvertedCommits, withMigrationGuard } from "../tools/first-release/guards.ts";
+import { withConvertedCommits, withMigrationGuard } from "../features/first-release/adapters/guards.ts";
 import { openFleetRepository } from "./fleet-repository.ts";
 
 export type FleetContext = ReturnType<typeof createFleetContext>;
@@ -143,7 +143,7 @@ export function createFleetContext(
       if (isOnTip || (main === null && !hasRefreshFailed)) return null;
 
       const status = await repository.status();
-      const { catchUpCommand } = await import("../commands/next-step-to-main.ts");
+      const { catchUpCommand } = await import("../workspace/next-step-to-main.ts");
       if (advisesPull && status.behind !== null)
         return `this clone is behind ${status.mainBranch}: ${catchUpCommand(status)}`;
       if (main === null) return "main could not be fetched, so this clone may be behind it";
@@ -197,7 +197,7 @@ export function findFleetContext(directory: string, command?: Command, print?: R
 }
 
 async function adviseOnProtectedPush(command: Command): Promise<string> {
-  const { protectedPushHint } = await import("../commands/protected-push.ts");
+  const { protectedPushHint } = await import("../features/github/protected-push.ts");
   const { typedCommand } = await import("./typed-command.ts");
   return protectedPushHint(typedCommand(command));
 }

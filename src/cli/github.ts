@@ -2,14 +2,14 @@ import { readFile } from "node:fs/promises";
 import type { Command } from "commander";
 import { InvalidArgumentError } from "commander";
 import { originalEnvironment } from "../adapters/system/environment.ts";
-import type { AgeKey } from "../commands/repository/setup-secrets.ts";
-import { EXIT, type Refusal, refused } from "../commands/result.ts";
+import type { AgeKey } from "../features/github/setup/setup-secrets.ts";
+import { EXIT, type Refusal, refused } from "../output/result.ts";
 import { RefusedError } from "../kit/expected-error.ts";
 import { recommendCommand } from "../model/next-step.ts";
 import type { FleetContext } from "./fleet.ts";
 import { parseWholeNumber } from "./options.ts";
 import type { ActionWrapper } from "./output.ts";
-import { directoryWriter } from "./repository.ts";
+import { directoryWriter } from "./roster/repository.ts";
 
 /** The reference of this version's released GitHub action, or an empty string. build.mjs defines it. */
 declare const __ROLLCALL_ACTION__: string;
@@ -27,10 +27,10 @@ export function addWorkflows(program: Command, run: ActionWrapper): void {
     )
     .action(
       run(async (fleet, options: { write: boolean; rehearse: boolean; release: boolean; action?: string }) => {
-        const { runWorkflows } = await import("../commands/repository/workflows.ts");
-        const { workflowFiles } = await import("../adapters/files/workflow-files.ts");
+        const { runWorkflows } = await import("../features/github/workflows/workflows.ts");
+        const { workflowFiles } = await import("../features/github/adapters/workflow-files.ts");
         const { repositoryPrefixOf, workTreeOf } = await import("../adapters/git/git-directory.ts");
-        const { RELEASE_LAUNCHER } = await import("../render/workflows/release-launcher.ts");
+        const { RELEASE_LAUNCHER } = await import("../features/github/workflows/templates/release-launcher.ts");
         const { directory, repository } = fleet;
         const version = program.version() ?? "";
         const hasOrigin = (await repository.remote()) !== null;
@@ -74,7 +74,7 @@ async function bundledAction(
   fleet: FleetContext,
   version: string,
 ): Promise<{ action: string; push(): Promise<string> } | null> {
-  const { commitBundledAction, pushBundledAction } = await import("../adapters/git/bundled-action.ts");
+  const { commitBundledAction, pushBundledAction } = await import("../features/github/adapters/bundled-action.ts");
   if ((await fleet.repository.remote()) === null) return null;
   const commit = await commitBundledAction(fleet.directory, __dirname, version);
   return { action: `${await repositoryName(fleet)}@${commit}`, push: () => pushBundledAction(fleet.directory, commit) };
@@ -129,8 +129,8 @@ export function addGitHubSetup(program: Command, run: ActionWrapper): void {
     .option("--comment-signing", "let everyone with write access sign parcels with /rollcall register", false)
     .action(
       run(async (fleet, options: SetupFlags) => {
-        const { runGitHubSetup } = await import("../commands/repository/github-setup.ts");
-        const { forgeFromEnvironment } = await import("../adapters/github/forge.ts");
+        const { runGitHubSetup } = await import("../features/github/setup/github-setup.ts");
+        const { forgeFromEnvironment } = await import("../features/github/adapters/forge.ts");
         const { newKeyPair } = await import("../adapters/ssh/keys/private-keys.ts");
         const { tryGit } = await import("../adapters/git/git-process.ts");
         const { repository, editor, directory } = fleet;
@@ -158,7 +158,7 @@ export function addGitHubSetup(program: Command, run: ActionWrapper): void {
 
 async function readSshKey(file: string): Promise<string | Refusal> {
   const { isEncrypted, isUnlockedPrivateKey } = await import("../adapters/ssh/keys/private-keys.ts");
-  const { SSH_KEY_RECIPE } = await import("../commands/repository/setup-secrets.ts");
+  const { SSH_KEY_RECIPE } = await import("../features/github/setup/setup-secrets.ts");
   const text = await readFile(file, "utf8").catch(() => "");
   if (isEncrypted(text))
     return { code: "key", message: `${file} has a passphrase, which a workflow cannot enter`, hint: SSH_KEY_RECIPE };

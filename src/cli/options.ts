@@ -1,6 +1,6 @@
 import { InvalidArgumentError } from "commander";
-import type { BoardPorts } from "../commands/plan/read-board.ts";
-import type { CommandResult } from "../commands/result.ts";
+import type { BoardPorts } from "../features/board/read-board.ts";
+import type { CommandResult } from "../output/result.ts";
 import { parseDuration } from "../kit/duration.ts";
 import type { FleetContext } from "./fleet.ts";
 
@@ -56,6 +56,6 @@ export const AT_OPTION = ["--at <date>", "as it was known then, such as 2026-10-
 /** Returns the fleet as it was at the time `at`, or the current fleet if `at` is undefined. */
 export async function fleetAsOf(fleet: FleetContext, at: Date | undefined): Promise<BoardPorts | CommandResult> {
   if (at === undefined) return fleet;
-  const { fleetAtTime } = await import("../commands/plan/fleet-at-time.ts");
+  const { fleetAtTime } = await import("../features/board/fleet-at-time.ts");
   return fleetAtTime(fleet, at);
 }

@@ -1,12 +1,12 @@
 import { inspect } from "node:util";
 import pc from "picocolors";
 import { writeText } from "../adapters/system/streams.ts";
-import { type CommandResult, EXIT, type Refusal, refused } from "../commands/result.ts";
+import { type CommandResult, EXIT, type Refusal, refused } from "../output/result.ts";
 import { DISK_FULL, DISK_FULL_HINT } from "../kit/disk-full.ts";
 import { ExpectedError, RefusedError } from "../kit/expected-error.ts";
-import type { Paint } from "../render/text/colour.ts";
-import { PLAIN } from "../render/text/colour.ts";
-import { terminalSafeJson } from "../render/text/printable.ts";
+import type { Paint } from "../output/text/colour.ts";
+import { PLAIN } from "../output/text/colour.ts";
+import { terminalSafeJson } from "../output/text/printable.ts";
 import type { FleetContext } from "./fleet.ts";
 
 /** Wraps a command handler as a Commander action that supplies the fleet context and prints the result. */

@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import type { CommandResult } from "../commands/result.ts";
+import type { CommandResult } from "../output/result.ts";
 import { parseUnit } from "../model/unit.ts";
 import type { FleetContext } from "./fleet.ts";
 import type { ActionWrapper } from "./output.ts";
@@ -31,14 +31,14 @@ export function addRollbackCommand(program: Command, run: ActionWrapper): void {
 
 async function rollBack(fleet: FleetContext, units: readonly string[], flags: RollbackFlags): Promise<CommandResult> {
   if (units.some((unit) => parseUnit(unit)?.kind === "parcel")) {
-    const { runUpgradeRollback } = await import("../commands/rollback/upgrade-rollback.ts");
+    const { runUpgradeRollback } = await import("../features/rollback/upgrade-rollback.ts");
     const { reason = null, ...roleFlags } = flags;
     const { actor } = await fleet.caller();
     const hasRoleFlags = Object.values(roleFlags).some((value) => value !== false);
     return runUpgradeRollback(fleet, { units, reason, hasRoleFlags, by: actor, runId: fleet.runId });
   }
 
-  const { runRollbackCommand } = await import("../commands/rollback/rollback.ts");
+  const { runRollbackCommand } = await import("../features/rollback/rollback.ts");
   const { dryRun, reason = dryRun ? "dry run" : "", to = null, stage = null, without = [], allowIrreversible } = flags;
   const options = {
     units,

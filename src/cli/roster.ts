@@ -1,14 +1,14 @@
 import type { Command } from "commander";
-import type { NodeFlags } from "../commands/roster/node-edit.ts";
-import type { UnitStatementFlags } from "../commands/roster/node-statements.ts";
+import type { NodeFlags } from "../features/roster/nodes/node-edit.ts";
+import type { UnitStatementFlags } from "../features/roster/nodes/node-statements.ts";
 import { addAgentEdits } from "./agents.ts";
 import { addDeprecatedNodeFlags } from "./deprecated.ts";
 import type { FleetContext } from "./fleet.ts";
-import { addNodeLeaveCommand } from "./nodes.ts";
+import { addNodeLeaveCommand } from "./audit.ts";
 import { AT_OPTION, collectOption, fleetAsOf, GENERATION_OPTION, parseWholeNumber } from "./options.ts";
 import type { ActionWrapper } from "./output.ts";
 import { addNodeFactsCommand } from "./roster/facts.ts";
-import { addNodeImportCommand } from "./roster/import.ts";
+import { addNodeImportCommand } from "./machine-import.ts";
 import { addNodeSyncCommand, openScanner, SCAN_OPTION } from "./roster/sync.ts";
 
 interface Guard {
@@ -33,7 +33,7 @@ export function addRosterCommands(program: Command, run: ActionWrapper): void {
     .option(...GENERATION_OPTION)
     .action(
       run(async ({ editor }, name: string, { generation = null }: Guard) => {
-        const { runNodeRemove } = await import("../commands/roster/node-edit.ts");
+        const { runNodeRemove } = await import("../features/roster/nodes/node-edit.ts");
         return runNodeRemove(editor, { name, generation });
       }),
     );
@@ -46,7 +46,7 @@ export function addRosterCommands(program: Command, run: ActionWrapper): void {
     .option(...GENERATION_OPTION)
     .action(
       run(async ({ editor }, from: string, to: string, { generation = null }: Guard) => {
-        const { runNodeRename } = await import("../commands/roster/node-edit.ts");
+        const { runNodeRename } = await import("../features/roster/nodes/node-edit.ts");
         return runNodeRename(editor, { from, to, generation });
       }),
     );
@@ -63,7 +63,7 @@ export function addRosterCommands(program: Command, run: ActionWrapper): void {
     .option(...GENERATION_OPTION)
     .action(
       run(async (fleet, { generation = null }: Guard) => {
-        const { runNewIdentity } = await import("../commands/roster/fleet-identity.ts");
+        const { runNewIdentity } = await import("../features/roster/fleet-identity.ts");
         return runNewIdentity(fleet, { generation });
       }),
     );
@@ -75,7 +75,7 @@ export function addRosterCommands(program: Command, run: ActionWrapper): void {
     .option(...GENERATION_OPTION)
     .action(
       run(async (fleet, what: string, { generation = null }: Guard) => {
-        const { runRevert } = await import("../commands/revert/revert.ts");
+        const { runRevert } = await import("../features/revert/revert.ts");
         return runRevert(fleet, { what, generation });
       }),
     );
@@ -88,7 +88,7 @@ export function addRosterCommands(program: Command, run: ActionWrapper): void {
     .description("print the generation of the working tree")
     .action(
       run(async ({ repository }) => {
-        const { runGenerationShow } = await import("../commands/roster/generation.ts");
+        const { runGenerationShow } = await import("../features/roster/generation.ts");
         return runGenerationShow(repository);
       }),
     );
@@ -101,7 +101,7 @@ export function addRosterCommands(program: Command, run: ActionWrapper): void {
     .option("--base <ref>", "also above this commit: its generation, and versions of its roles")
     .action(
       run(async (fleet, { generation = null, above, base }: Guard & { above?: number; base?: string }) => {
-        const { runGenerationBump } = await import("../commands/roster/generation.ts");
+        const { runGenerationBump } = await import("../features/roster/generation.ts");
         return runGenerationBump(fleet, { generation, above: above ?? null, bases: base === undefined ? [] : [base] });
       }),
     );
@@ -114,7 +114,7 @@ function addReaders(node: Command, run: ActionWrapper): void {
     .option(...AT_OPTION)
     .action(
       run(async (fleet, { at }: { readonly at?: Date }) => {
-        const { runNodeList } = await import("../commands/roster/node-read.ts");
+        const { runNodeList } = await import("../features/roster/nodes/node-read.ts");
         const ports = await fleetAsOf(fleet, at);
         return "exitCode" in ports ? ports : runNodeList(ports);
       }),
@@ -126,7 +126,7 @@ function addReaders(node: Command, run: ActionWrapper): void {
     .option(...AT_OPTION)
     .action(
       run(async (fleet, name: string, { at }: { readonly at?: Date }) => {
-        const { runNodeShow } = await import("../commands/roster/node-read.ts");
+        const { runNodeShow } = await import("../features/roster/nodes/node-read.ts");
         const ports = await fleetAsOf(fleet, at);
         return "exitCode" in ports ? ports : runNodeShow(ports, name);
       }),
@@ -154,7 +154,7 @@ function addWriter(node: Command, run: ActionWrapper, verb: "add" | "set", descr
     .option("--var <key=value>", "add a variable", collectOption)
     .action(
       run(async (fleet, name: string, changes: string[], options: NodeFlags & Guard & { scan?: boolean }) => {
-        const { runNodeAdd, runNodeSet, changesFromFlags } = await import("../commands/roster/node-edit.ts");
+        const { runNodeAdd, runNodeSet, changesFromFlags } = await import("../features/roster/nodes/node-edit.ts");
         const edit = {
           name,
           words: [...changesFromFlags(options), ...changes],
@@ -191,7 +191,7 @@ function addStatements(node: Command, run: ActionWrapper): void {
     .option("--by <who>", "name of the operator (default: you)")
     .action(
       run(async (fleet, name: string, options: Guard & { reason: string; recheck: string; by?: string }) => {
-        const { runNodeDown } = await import("../commands/roster/node-statements.ts");
+        const { runNodeDown } = await import("../features/roster/nodes/node-statements.ts");
         const { generation = null } = options;
         return runNodeDown(fleet.editor, {
           name,
@@ -209,7 +209,7 @@ function addStatements(node: Command, run: ActionWrapper): void {
     .option(...GENERATION_OPTION)
     .action(
       run(async ({ editor }, name: string, { generation = null }: Guard) => {
-        const { runNodeUp } = await import("../commands/roster/node-statements.ts");
+        const { runNodeUp } = await import("../features/roster/nodes/node-statements.ts");
         return runNodeUp(editor, { name, generation });
       }),
     );
@@ -226,7 +226,7 @@ function addAdopt(node: Command, run: ActionWrapper): void {
     .option("--by <who>", "name of the operator (default: you)")
     .action(
       run(async (fleet, name: string, options: Guard & { reason?: string; remove: boolean; by?: string }) => {
-        const { runNodeAdopt } = await import("../commands/roster/node-statements.ts");
+        const { runNodeAdopt } = await import("../features/roster/nodes/node-statements.ts");
         const { generation = null, reason = "", remove } = options;
         const author = await currentAuthorAndTime(fleet, options.by);
         return runNodeAdopt(fleet.editor, { name, reason, remove, generation, ...author });
@@ -246,7 +246,7 @@ function addUnitStatement(node: Command, run: ActionWrapper, verb: "decline" | "
     .option("--by <who>", "name of the operator (default: you)")
     .action(
       run(async (fleet, name: string, unit: string, options: UnitFlags) => {
-        const { runUnitStatement } = await import("../commands/roster/node-statements.ts");
+        const { runUnitStatement } = await import("../features/roster/nodes/node-statements.ts");
         const { generation = null } = options;
         const statement = { name, unit, ...options, generation, ...(await currentAuthorAndTime(fleet, options.by)) };
         return runUnitStatement(fleet, verb, statement);

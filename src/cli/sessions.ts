@@ -1,13 +1,13 @@
 import { resolve } from "node:path";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { originalEnvironment } from "../adapters/system/environment.ts";
-import type { CommandResult } from "../commands/result.ts";
-import type { SessionPorts } from "../commands/sessions/session-nodes.ts";
+import type { CommandResult } from "../output/result.ts";
+import type { SessionPorts } from "../features/sessions/session-nodes.ts";
 import { formatCommand } from "../model/next-step.ts";
 import type { Freeze } from "../observed/freeze.ts";
 import type { StackService } from "../shell/session.ts";
 import type { FleetContext } from "./fleet.ts";
-import { addNodeSelectingCommand, type SelectionFlags, selectionFromFlags } from "./nodes.ts";
+import { addNodeSelectingCommand, type SelectionFlags, selectionFromFlags } from "./audit.ts";
 import { collectOption, parseDurationOption, parseWholeNumber } from "./options.ts";
 import { type ActionWrapper, terminalPaint } from "./output.ts";
 
@@ -46,7 +46,7 @@ export function addSessionCommands(program: Command, run: ActionWrapper): void {
     .description("print an OpenSSH configuration, so that ssh, scp, rsync and editors reach nodes by name")
     .action(
       run(async (fleet) => {
-        const { runSshConfig } = await import("../commands/sessions/ssh-config.ts");
+        const { runSshConfig } = await import("../features/sessions/ssh-config.ts");
         const { NO_KEY_FILE } = await import("../adapters/ssh/keys/private-keys.ts");
         const { ROLLCALL_SSH_KEY_FILE: key, ROLLCALL_SSH_CERT_FILE: certificate } = originalEnvironment();
         const config = originalEnvironment().ROLLCALL_SSH_CONFIG;
@@ -90,13 +90,13 @@ function addLogs(program: Command, run: ActionWrapper): void {
         const { createRunSecrets } = await import("../adapters/secrets/run-secrets.ts");
         const secrets = createRunSecrets({ root: fleet.directory, environment: originalEnvironment() });
         if (flags.failed) {
-          const { runFailedLogs } = await import("../commands/sessions/failed-logs.ts");
+          const { runFailedLogs } = await import("../features/sessions/failed-logs.ts");
           return withSessionPorts(fleet, command, (ports) =>
             runFailedLogs({ ...ports, secrets }, { unit: role, nodes }),
           );
         }
 
-        const { runLogs } = await import("../commands/sessions/logs.ts");
+        const { runLogs } = await import("../features/sessions/logs.ts");
         const { service: services = [], since: sinceMs = null, follow: follows } = flags;
         const lines = flags.lines ?? (sinceMs === null ? DEFAULT_LOG_LINES : null);
         const request = { role, nodes, services, sinceMs, lines, follows };
@@ -117,7 +117,7 @@ function addSsh(program: Command, run: ActionWrapper): void {
     .option(...NO_INPUT_OPTION)
     .action(
       run(async (fleet, node: string, words: string[], flags: SessionFlags, command: Command) => {
-        const { runSsh } = await import("../commands/sessions/ssh.ts");
+        const { runSsh } = await import("../features/sessions/ssh.ts");
         const { actor: operator } = await fleet.caller();
         // Before `--`, rollcall would take the command's options for its own.
         if (words.length !== wordsAfterDashes(program).length)
@@ -152,7 +152,7 @@ function addExec(program: Command, run: ActionWrapper): void {
     )
     .action(
       run(async (fleet, operands: string[], flags: ExecFlags, command: Command) => {
-        const { runExec } = await import("../commands/sessions/exec.ts");
+        const { runExec } = await import("../features/sessions/exec.ts");
         const words = wordsAfterDashes(program);
         const request = {
           selection: selectionFromFlags(operands.slice(0, operands.length - words.length), flags),

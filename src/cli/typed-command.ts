@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import type { TypedCommand } from "../commands/protected-push.ts";
+import type { TypedCommand } from "../features/github/protected-push.ts";
 
 /** Describes the command that was run, without its defaults and the global options. */
 export function typedCommand(command: Command): TypedCommand {

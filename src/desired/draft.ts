@@ -24,7 +24,7 @@ import { nodeGroupSchema } from "./schema/group.ts";
 import { type NodeFile, nodeSchema } from "./schema/node.ts";
 import { type Profile, profileSchema } from "./schema/profile.ts";
 import { withTypedVariables } from "./schema/variables.ts";
-import { withKeyFingerprints } from "./sync/key-fingerprints.ts";
+import { withKeyFingerprints } from "./key-fingerprints.ts";
 
 /** A parsed fleet file that passed schema validation. */
 export interface DraftEntry<Value> {

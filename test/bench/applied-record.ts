@@ -9,7 +9,7 @@ import {
   nodeStatePath,
 } from "../../src/model/observed/observed-layout.ts";
 import { heartbeatsText, nodeReportText, nodeStateText, reconciledText } from "../../src/observed/stored-files.ts";
-import { provedRecord } from "../support/engine/predict/proved-record.ts";
+import { provedRecord } from "../support/features/plans/proved-record.ts";
 
 /** Writes observed state in which every node has all of its roles applied, as if by a run an hour ago. */
 export async function recordAsApplied(directory: string): Promise<void> {

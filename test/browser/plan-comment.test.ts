@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import type { Browser } from "playwright-core";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { COMMENT_WIDTH, commentPage } from "../support/render/plan/comment-page.ts";
+import { COMMENT_WIDTH, commentPage } from "../support/features/plans/comment-page.ts";
 import { launchChromium } from "./launch-chromium.ts";
 
 let browser: Browser;

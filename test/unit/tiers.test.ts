@@ -18,7 +18,7 @@ it("every path in the table of tiers is listed once, and matches a test file", (
 
 it("the subject decides a file's tier, and the planner and the judge are quick", () => {
   expect(tierOf("unit/plan/fleet/planner-runs.test.ts")).toBe("quick");
-  expect(tierOf("unit/engine/rollback/record-rules.test.ts")).toBe("quick");
+  expect(tierOf("unit/features/rollback/record-rules.test.ts")).toBe("quick");
   expect(tierOf("unit/engine/run/new.test.ts")).toBe("ci");
   expect(tierOf("unit/new.test.ts")).toBe("quick");
   expect(tierOf("integration/new.test.ts")).toBe("ci");

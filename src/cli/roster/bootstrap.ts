@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import { originalEnvironment } from "../../adapters/system/environment.ts";
-import { EXIT, refused } from "../../commands/result.ts";
+import { EXIT, refused } from "../../output/result.ts";
 import { GENERATION_OPTION } from "../options.ts";
 import type { ActionWrapper } from "../output.ts";
 import { readPublicKeyFile } from "./public-key-file.ts";
@@ -20,7 +20,7 @@ export function addBootstrap(program: Command, run: ActionWrapper): void {
     .action(
       run(async (fleet, name: string, { publicKey, generation = null }: BootstrapFlags) => {
         const { newKeyPair, controllerPublicKeys } = await import("../../adapters/ssh/keys/private-keys.ts");
-        const { runBootstrap } = await import("../../commands/roster/bootstrap.ts");
+        const { runBootstrap } = await import("../../features/roster/access/bootstrap.ts");
 
         const opens = await (publicKey === undefined
           ? controllerPublicKeys(originalEnvironment())

@@ -16,7 +16,7 @@ export function addNodeFactsCommand(node: Command, run: ActionWrapper): void {
           nodes: string[],
           { write = false, generation = null }: { write?: boolean; generation?: number | null },
         ) => {
-          const { runNodeFacts } = await import("../../commands/roster/node-facts.ts");
+          const { runNodeFacts } = await import("../../features/roster/nodes/node-facts.ts");
           return fleet.overNodes((open) => runNodeFacts({ ...fleet, open }, { nodes, write, generation }));
         },
       ),

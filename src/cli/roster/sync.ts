@@ -1,7 +1,7 @@
 import { buffer } from "node:stream/consumers";
 import type { Command } from "commander";
 import { originalEnvironment } from "../../adapters/system/environment.ts";
-import { type CommandResult, EXIT, refused } from "../../commands/result.ts";
+import { type CommandResult, EXIT, refused } from "../../output/result.ts";
 import { recommendCommand } from "../../model/next-step.ts";
 import type { HostKeyScanner } from "../../ports/host-key-scanner.ts";
 import { collectOption, GENERATION_OPTION } from "../options.ts";
@@ -41,8 +41,8 @@ export function addNodeSyncCommand(node: Command, run: ActionWrapper): void {
       run(async (fleet, { source, class: classes = [], prune, scan, check, generation = null }: SyncFlags) => {
         if (scan && check) return usage("--check contacts no node, so it cannot be combined with --scan");
         if (process.stdin.isTTY) return usage("the list of nodes is read from standard input");
-        const { runNodeSync } = await import("../../commands/roster/sync-nodes.ts");
-        const { readAnsibleList } = await import("../../tools/ansible-import/inventory/ansible-list.ts");
+        const { runNodeSync } = await import("../../features/roster/sync/sync-nodes.ts");
+        const { readAnsibleList } = await import("../../features/ansible-import/inventory/ansible-list.ts");
         const readInventory = (inventory: object) => readAnsibleList(inventory, classes);
         const input = await buffer(process.stdin);
         const scanner = scan ? await openScanner() : null;

@@ -9,7 +9,7 @@ import { resourceType } from "../../resources/index.ts";
 import { upgradesByProfile } from "../../units/earlier-upgrades.ts";
 import { assignmentsOf } from "../../units/index.ts";
 import { dataOf } from "../../units/node-data.ts";
-import { endExpiredActions } from "../actions/end-actions.ts";
+import { endExpiredActions } from "./end-actions.ts";
 import { logMergedTrials } from "./merged-trials.ts";
 import type { ReconcileRequest } from "./reconcile-request.ts";
 import type { RolloutRun } from "./rollout-run.ts";

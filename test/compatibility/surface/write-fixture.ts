@@ -24,6 +24,6 @@ function addLines(name: string, added: readonly string[]): void {
   writeFileSync(file, `${[...lines].filter(Boolean).sort().join("\n")}\n`);
 }
 
-const { CODE_EXPLANATIONS } = await import(resolve(root, "src/commands/explain/explain.ts"));
+const { CODE_EXPLANATIONS } = await import(resolve(root, "src/features/manual/codes/explain.ts"));
 addLines("released.txt", [...commandsOf([]), ...surfaceOf(root)]);
 addLines("codes.txt", [...CODE_EXPLANATIONS.keys()]);

@@ -15,7 +15,7 @@
   replace: this.#state.roles.get(name)
 - name: waiting-role-hides-drained-node
   search: drains that wait
-  file: src/commands/nodes/audit.ts
+  file: src/features/audit/audit.ts
   find: "[corrective, result.drained, "
   replace: "[corrective, "
 - name: lapsed-down-mark-counts
@@ -25,7 +25,7 @@
   replace: return node.down !== null;
 - name: dry-run-lists-waiting-change
   search: dry runs during a wait
-  file: src/engine/preview/preview-apply.ts
+  file: src/features/rollouts/apply/preview-apply.ts
   find: "[...own, ...held].map"
   replace: "[...own].map"
 - name: freeze-holds-no-restart
@@ -135,7 +135,7 @@
   replace: "state: main"
 - name: repair-is-not-planned
   search: drift during a wait
-  file: src/engine/predict/predict-repairs.ts
+  file: src/features/plans/predict/predict-repairs.ts
   find: if (due.size === 0) return
   replace: if (true) return
 
@@ -152,7 +152,7 @@
   replace: const stopped
 - name: copy-of-removed-role-is-not-reported
   search: manual edits
-  file: src/render/run/reconcile.ts
+  file: src/features/rollouts/reconcile/render-reconcile.ts
   find: "    ...remarkLines(own, paint),\n  ]);"
   replace: "  ]);"
 
@@ -192,79 +192,79 @@
 - name: ansible-password-lock-is-dropped
   test: test/slow/ansible/differential/differential.test.ts
   title: "difference: locked password"
-  file: src/tools/ansible-import/playbooks/modules/accounts.ts
+  file: src/features/ansible-import/playbooks/modules/accounts.ts
   find: "if (password === undefined || (/^[!*]+$/.test(password) && isOnCreate)) return lock;"
   replace: "if (password === undefined || /^[!*]+$/.test(password)) return lock;"
 - name: ansible-include-condition-is-tested-again
   test: test/slow/ansible/differential/differential.test.ts
   title: "difference: include whose tasks change its condition"
-  file: src/tools/ansible-import/playbooks/task-scope.ts
+  file: src/features/ansible-import/playbooks/task-scope.ts
   find: "return this.at(testedIn).text("
   replace: "return this.text("
 - name: ansible-flush-is-ignored
   test: test/slow/ansible/differential/differential.test.ts
   title: "difference: flushed handler"
-  file: src/tools/ansible-import/playbooks/translate-role.ts
+  file: src/features/ansible-import/playbooks/translate-role.ts
   find: "if (!isFlush(step)) pending.notify(translation);"
   replace: "if (true) pending.notify(translation);"
 - name: ansible-stat-guard-ignores-later-writes
   test: test/slow/ansible/differential/differential.test.ts
   title: "difference: stat before the path is written"
-  file: src/tools/ansible-import/playbooks/stat-guards.ts
+  file: src/features/ansible-import/playbooks/stat-guards.ts
   find: "earlier.slice(index + 1).some((translation) => mayCreate(translation, path))"
   replace: "false"
 - name: ansible-read-only-task-never-notifies
   test: test/slow/ansible/differential/differential.test.ts
   title: "difference: stat that notifies"
-  file: src/tools/ansible-import/playbooks/notifications.ts
+  file: src/features/ansible-import/playbooks/notifications.ts
   find: "(overrides.length === 0 && isInert(step.task))"
   replace: "isInert(step.task)"
 - name: ansible-unchanged-task-notifies
   test: test/slow/ansible/differential/differential.test.ts
   title: "difference: change that is declared as none"
-  file: src/tools/ansible-import/playbooks/notifications.ts
+  file: src/features/ansible-import/playbooks/notifications.ts
   find: "const overrides = ansibleList(step.keywords.changed_when);"
   replace: "const overrides = ansibleList(step.keywords.changed_when).filter((one) => one !== false);"
 - name: ansible-guarded-handler-runs-untriggered
   test: test/slow/ansible/differential/differential.test.ts
   title: "difference: guarded handler without a change"
-  file: src/tools/ansible-import/playbooks/reactions.ts
+  file: src/features/ansible-import/playbooks/reactions.ts
   find: "return withInlineGuard(fields);"
   replace: "return fields;"
 - name: ansible-never-tag-sets-facts
   test: test/slow/ansible/differential/differential.test.ts
   title: "difference: fact that is tagged never"
-  file: src/tools/ansible-import/playbooks/steps.ts
+  file: src/features/ansible-import/playbooks/steps.ts
   find: "if (isTaggedNever(keywords) || (step"
   replace: "if (false || (step"
 - name: ansible-fact-ignores-run-once
   test: test/slow/ansible/differential/differential.test.ts
   title: "difference: fact that is set once for all hosts"
-  file: src/tools/ansible-import/playbooks/steps.ts
+  file: src/features/ansible-import/playbooks/steps.ts
   find: "const problem = problemOfAssignment(step);"
   replace: "const problem = undefined;"
 - name: ansible-fact-keeps-boolean-words
   test: test/slow/ansible/differential/differential.test.ts
   title: "difference: fact with a boolean word"
-  file: src/tools/ansible-import/playbooks/task-scope.ts
+  file: src/features/ansible-import/playbooks/task-scope.ts
   find: if (typeof written === "string" && BOOLEAN_WORD.test(written)) return isAnsibleTrue(written);
   replace: "if (true) return this.value(written);"
 - name: ansible-retries-are-dropped
   test: test/slow/ansible/differential/differential.test.ts
   title: "difference: command that succeeds at its second try"
-  file: src/tools/ansible-import/playbooks/keywords.ts
+  file: src/features/ansible-import/playbooks/keywords.ts
   find: "if (value === null || name.startsWith(\"with_\")) return [];"
   replace: "if (value === null || /^(with_|until|retries)/.test(name)) return [];"
 - name: ansible-tag-ends-at-first-braces
   test: test/slow/ansible/differential/differential.test.ts
   title: "difference: nested map before a variable"
-  file: src/tools/ansible-import/playbooks/jinja-tags.ts
+  file: src/features/ansible-import/playbooks/jinja-tags.ts
   find: "readTag(text, found.index, opening.lastIndex)"
   replace: "readTag(text.slice(0, text.indexOf(\"}}\", found.index) + 2), found.index, opening.lastIndex)"
 - name: ansible-existing-attributes-are-reset
   test: test/slow/ansible/differential/differential.test.ts
   title: "difference: existing paths without attributes"
-  file: src/tools/ansible-import/playbooks/modules/paths.ts
+  file: src/features/ansible-import/playbooks/modules/paths.ts
   find: "const fixed = kept.length === 0 ? undefined : kept;"
   replace: "const fixed = undefined;"
 - name: upgrade-path-skips-migration
@@ -347,7 +347,7 @@
   find: earlier?.result !== "begun" ||
   replace: earlier === undefined || true ||
 - name: rolled-back-release-is-not-held
-  test: test/unit/engine/rollback/role-rollback.test.ts
+  test: test/unit/features/rollback/role-rollback.test.ts
   title: no run, repair, new machine or unrelated merge
   file: src/plan/waves/holds.ts
   find: this.#rolledBack(work),
@@ -404,13 +404,13 @@
   find: "writers: [...undeclared, ...declared]"
   replace: writers
 - name: core-unmerged-migration-only-warns
-  test: test/unit/engine/rollback/record-rules.test.ts
+  test: test/unit/features/rollback/record-rules.test.ts
   title: after an unmerged migration, if a merge only adds another command
   file: src/plan/record/judge-move.ts
   find: '? "warned" : "needs-flag"'
   replace: '? "warned" : "warned"'
 - name: core-renamed-role-forgets-its-writers
-  test: test/unit/engine/rollback/record-rules.test.ts
+  test: test/unit/features/rollback/record-rules.test.ts
   title: in a role that is renamed with it
   file: src/plan/record/writers.ts
   find: "[...inherited, ...own]"
@@ -430,69 +430,69 @@
 - name: core-half-a-rollback-is-canceled
   test: test/invariants/data-days/release-days.test.ts
   title: canceled only
-  file: src/engine/data/restore-node.ts
+  file: src/features/backups/restore/restore-node.ts
   find: await refuseHalfRollback(
   replace: void (
 - name: core-restore-ignores-later-job
-  test: test/unit/engine/rollback/below-data.test.ts
+  test: test/unit/features/rollback/below-data.test.ts
   title: a snapshot that a later job has converted
-  file: src/engine/data/plan-restore.ts
+  file: src/features/backups/restore/plan-restore.ts
   find: await refuseLaterWriter(
   replace: void (
 - name: core-restore-replaces-stayed-release
   test: test/unit/resources/compose/data/closed-release.test.ts
   title: restore --as-is keeps a failed release that has opened
-  file: src/engine/data/restore-node.ts
+  file: src/features/backups/restore/restore-node.ts
   find: this.#visits.unverified.set(
   replace: void (
 
 # The core: empty starts and lost writes
 - name: core-move-without-backup-starts-empty
-  test: test/unit/engine/data/first-start.test.ts
+  test: test/unit/features/backups/first-start.test.ts
   title: a node without a backup keeps waiting
   file: src/plan/data/data-ledger.ts
   find: withBackup.has(from?.node ?? node)
   replace: "false"
 - name: core-lost-observed-state-starts-empty
-  test: test/unit/engine/data/first-start.test.ts
+  test: test/unit/features/backups/first-start.test.ts
   title: git, before any audit one restore is enough without observed state
   file: src/engine/node/ask-repository.ts
   find: new Set(names)
   replace: new Set()
 - name: core-abandoned-move-loses-writes
-  test: test/unit/engine/data/restore.test.ts
+  test: test/unit/features/backups/restore.test.ts
   title: goes on to a third node is offered the later data
   file: src/plan/data/data-ledger.ts
   find: target.state
   replace: '""'
 - name: core-emptied-snapshot-is-newest-backup
-  test: test/unit/plan/data/choose-snapshot.test.ts
+  test: test/unit/features/backups/snapshots/choose-snapshot.test.ts
   title: selects
-  file: src/plan/data/choose-snapshot.ts
+  file: src/features/backups/snapshots/choose-snapshot.ts
   find: state === "complete"
   replace: state !== "unfinished"
 - name: core-uncovered-storage-starts-empty
-  test: test/unit/engine/data/first-start.test.ts
+  test: test/unit/features/backups/first-start.test.ts
   title: a path that no backup covers waits until it is filled
-  file: src/engine/data/plan-restore.ts
+  file: src/features/backups/restore/plan-restore.ts
   find: start.selectEmpty(unsavedStorageOf(data.set))
   replace: "[]"
 - name: core-move-back-takes-outdated-backup
-  test: test/unit/engine/data/restore.test.ts
+  test: test/unit/features/backups/restore.test.ts
   title: a move back before any other run
-  file: src/engine/data/plan-restore.ts
+  file: src/features/backups/restore/plan-restore.ts
   find: throw refuseOutdated(
   replace: void (
 - name: core-held-move-stops-old-node
-  test: test/unit/engine/data/restore.test.ts
+  test: test/unit/features/backups/restore.test.ts
   title: a move during a freeze is refused
-  file: src/engine/data/plan-restore.ts
+  file: src/features/backups/restore/plan-restore.ts
   find: if (!isRepeatedMove)
   replace: if (false)
 - name: core-data-goes-back-too-far
   test: test/unit/resources/compose/data/closed-release.test.ts
   title: never goes back to the snapshot of a release that a plain rollback has left
-  file: src/engine/data/return-data.ts
+  file: src/features/rollback/return-data.ts
   find: Math.min(...generations)
   replace: "0"
 - name: core-renamed-volume-starts-empty
@@ -502,7 +502,7 @@
   find: return replacement.source;
   replace: return source;
 - name: core-release-begins-on-damaged-backup
-  test: test/unit/engine/data/damaged-backup.test.ts
+  test: test/unit/features/backups/damaged-backup.test.ts
   title: a release waits after a drill has found damage
   file: src/resources/compose/data/closed-release.ts
   find: ".damaged !== undefined"
@@ -522,87 +522,87 @@
 
 # The core: rollbacks and holds
 - name: core-departed-node-breaks-jinja-rollback
-  test: test/unit/engine/rollback/changing-roster.test.ts
+  test: test/unit/features/rollback/changing-roster.test.ts
   title: a rollback restores a Jinja role
   file: src/desired/expansion/expand-roles.ts
   find: const roles = isReadable
   replace: const roles = isReadable && draft.nodes.length === draft.names.nodes.size
 - name: core-rollback-crosses-dropped-migration
-  test: test/unit/engine/rollback/releases.test.ts
+  test: test/unit/features/rollback/releases.test.ts
   title: refuses to cross a step without rollback
-  file: src/engine/rollback/review-moves.ts
+  file: src/features/rollback/request/review-moves.ts
   find: step.undone.indexOf(step.from)
   replace: "0"
 - name: core-rollback-purges-added-data
-  test: test/unit/engine/rollback/role-rollback.test.ts
+  test: test/unit/features/rollback/role-rollback.test.ts
   title: leaves data that the release added to its own
-  file: src/engine/rollback/review-moves.ts
+  file: src/features/rollback/request/review-moves.ts
   find: purged.has(directory)
   replace: "false"
 - name: core-rollback-deletes-file-of-other-role
-  test: test/unit/engine/rollback/roster-edits.test.ts
+  test: test/unit/features/rollback/roster-edits.test.ts
   title: is not removed by a rollback
-  file: src/engine/rollback/prepare-rollback.ts
+  file: src/features/rollback/request/prepare-rollback.ts
   find: reviewed.hasOtherResources
   replace: "false"
 - name: core-rollback-restores-old-machine
-  test: test/unit/engine/rollback/roster-edits.test.ts
+  test: test/unit/features/rollback/roster-edits.test.ts
   title: never gets the variables of the earlier one
-  file: src/engine/rollback/review-moves.ts
+  file: src/features/rollback/request/review-moves.ts
   find: await describeReplacedMachines(unit.id, returning, fleet)
   replace: "[]"
 - name: core-last-node-ends-hold
-  test: test/unit/engine/rollback/holds.test.ts
+  test: test/unit/features/rollback/holds.test.ts
   title: the role leaves its last node
   file: src/engine/releases/check-hold.ts
   find: "isCorrected: false"
   replace: "isCorrected: true"
 - name: core-missing-label-ends-hold
-  test: test/unit/engine/rollback/roster-edits.test.ts
+  test: test/unit/features/rollback/roster-edits.test.ts
   title: while no node has the label
   file: src/engine/releases/check-hold.ts
   find: withoutTrace(request.changed, compared)
   replace: "[]"
 - name: core-unrelated-edit-ends-hold
-  test: test/unit/engine/rollback/holds.test.ts
+  test: test/unit/features/rollback/holds.test.ts
   title: the hold stays if another line changes
   file: src/plan/releases/compare-release.ts
   find: hasOnlyOtherValues(now, texts)
   replace: "true"
 - name: core-moved-node-approves-release
-  test: test/unit/engine/rollback/changing-roster.test.ts
+  test: test/unit/features/rollback/changing-roster.test.ts
   title: verifies nothing for production by going back in staging
   file: src/plan/releases/attempts.ts
   find: new Set(created.moved)
   replace: new Set()
 - name: core-trial-is-no-release
-  test: test/unit/engine/rollback/merged-trials.test.ts
+  test: test/unit/features/rollback/merged-trials.test.ts
   title: that is not recorded yet
   file: src/engine/run/merged-trials.ts
   find: 'trials.length === 0 || !mayAddRound(plan)'
   replace: "true"
 - name: core-trial-hides-waiting-nodes
-  test: test/unit/engine/rollback/merged-trials.test.ts
+  test: test/unit/features/rollback/merged-trials.test.ts
   title: leaves the other nodes waiting in a freeze
   file: src/engine/run/merged-trials.ts
   find: '[tried, listWaiting(plan, request.state)]'
   replace: "[tried]"
 - name: core-trial-hides-cancel
-  test: test/unit/engine/rollback/merged-trials.test.ts
+  test: test/unit/features/rollback/merged-trials.test.ts
   title: canceled before the first run
   file: src/engine/run/merged-trials.ts
   find: 'rollout?.state === "canceled"'
   replace: "false"
 - name: core-trial-is-skipped-by-rollback
-  test: test/unit/engine/rollback/merged-trials.test.ts
+  test: test/unit/features/rollback/merged-trials.test.ts
   title: that has failed on a node
-  file: src/engine/rollback/select-targets.ts
+  file: src/features/rollback/request/select-targets.ts
   find: '(movesNodes ? refuseUnrecordedTrial(role) : null) ?? targets'
   replace: "targets"
 - name: core-advice-restores-twice
   test: test/invariants/data-days/rollback-with-data.test.ts
   title: the advice after an interrupted rollback of two stacks
-  file: src/commands/rollback/rollback-result.ts
+  file: src/features/rollback/rollback-result.ts
   find: ...firstOfEachNode.map(
   replace: ...unfinished.map(
 - name: core-slow-repository-is-cut-off

@@ -36,15 +36,15 @@
   find: pending.length > 0 || claimed.length > 0
   replace: pending.length > 0
 - rows: [1.board-apart]
-  file: src/render/board/board-view.ts
+  file: src/features/board/board-view.ts
   find: "count: unit.applied.length,"
   replace: "count: unit.applied.length + unit.claimed.length,"
 - rows: [2.judged-before-running]
-  file: src/commands/parcels/prepare-registration.ts
+  file: src/features/parcels/prepare-registration.ts
   find: if (field === "rollback" || (provable && verdict !== "weak")) return [];
   replace: return [];
 - rows: [2.unprovable-registers]
-  file: src/commands/parcels/prepare-registration.ts
+  file: src/features/parcels/prepare-registration.ts
   find: '"unprovable", severity: "warning"'
   replace: '"unprovable", severity: "error"'
 - rows: [2.apply-delivers]
@@ -128,15 +128,15 @@
   find: node.aliases.includes(written)
   replace: "false"
 - rows: [3.promised-delivery-escape, 3.unresolvable-file-escape, 3.node-local-path-escape, 3.portability-escape]
-  file: src/commands/parcels/registration-checks.ts
+  file: src/desired/parcels/registration-checks.ts
   find: "[...allowed,"
   replace: "["
 - rows: [3.rollback-safe]
-  file: src/commands/parcels/registration-checks.ts
+  file: src/desired/parcels/registration-checks.ts
   find: risk === "safe" ?
   replace: false ?
 - rows: [3.no-other-escape]
-  file: src/commands/parcels/registration-checks.ts
+  file: src/desired/parcels/registration-checks.ts
   find: passes.includes(gate.overrideFlag)
   replace: passes.length > 0
 - rows: [3.portability-powershell]
@@ -152,7 +152,7 @@
   find: const named =
   replace: if (nodes.length * 2 < targets.length) return []; const named =
 - rows: [3.escape-loud]
-  file: src/render/repository/registration.ts
+  file: src/features/parcels/render-registration.ts
   find: overrideLines(registration.escapes, paint)
   replace: '""'
 - rows: [4.wave-canary]
@@ -204,7 +204,7 @@
   find: .default("risky")
   replace: .default("safe")
 - rows: [4.rollback-before]
-  file: src/plan/document/planned-unit.ts
+  file: src/features/plans/document/planned-unit.ts
   find: "how: rollback.trim()"
   replace: 'how: "unknown"'
 - rows: [5.both-ok]
@@ -268,7 +268,7 @@
   find: DOWN_DAYS = 30
   replace: DOWN_DAYS = 31
 - rows: [6.down-asked-again]
-  file: src/engine/audit/recheck-down-nodes.ts
+  file: src/features/audit/findings/recheck-down-nodes.ts
   find: node.down !== null &&
   replace: false &&
 - rows: [7.board-1-pending]
@@ -284,11 +284,11 @@
   find: "? 4 : 0;"
   replace: "? 4 : 1;"
 - rows: [7.apply-0-applied, 7.apply-0-already, 7.apply-0-claimed]
-  file: src/commands/nodes/apply-exit.ts
+  file: src/features/rollouts/apply/apply-exit.ts
   find: return EXIT.ok;
   replace: return EXIT.failed;
 - rows: [7.apply-1-apply, 7.apply-1-verify]
-  file: src/commands/nodes/apply-exit.ts
+  file: src/features/rollouts/apply/apply-exit.ts
   find: "EXIT.refused : EXIT.failed"
   replace: "EXIT.refused : EXIT.ok"
 - rows: [7.apply-2-identity]
@@ -296,7 +296,7 @@
   find: node.machineId !== identity.machineId
   replace: "false"
 - rows: [7.apply-2-wave]
-  file: src/commands/nodes/apply-under-lock.ts
+  file: src/features/rollouts/apply/apply-under-lock.ts
   find: tooEarly(result), EXIT.refused
   replace: tooEarly(result), EXIT.failed
 - rows: [7.apply-2-signature]
@@ -308,18 +308,18 @@
   find: if (registered === now) return [];
   replace: return [];
 - rows: [7.audit-0]
-  file: src/commands/nodes/audit.ts
+  file: src/features/audit/audit.ts
   find: "drift ? EXIT.failed : EXIT.ok"
   replace: EXIT.failed
 - rows: [7.audit-1]
-  file: src/commands/nodes/audit.ts
+  file: src/features/audit/audit.ts
   find: "drift ? EXIT.failed : EXIT.ok"
   replace: EXIT.ok
 - rows: [7.register-0]
-  file: src/commands/parcels/register.ts
+  file: src/features/parcels/register.ts
   find: "exitCode: EXIT.ok,"
   replace: "exitCode: EXIT.failed,"
 - rows: [7.register-2]
-  file: src/commands/parcels/register.ts
+  file: src/features/parcels/register.ts
   find: "exitCode: EXIT.refused,"
   replace: "exitCode: EXIT.failed,"

@@ -22,7 +22,7 @@ interface TestResult {
 /** The test file that runs each directory of data cases. */
 const CASE_RUNNERS = {
   "test/fixtures/cases/status/": "test/unit/plan/status/status.test.ts",
-  "test/fixtures/cases/parcels/": "test/unit/commands/parcels/gate-cases.test.ts",
+  "test/fixtures/cases/parcels/": "test/unit/features/parcels/gate-cases.test.ts",
   "test/fixtures/cases/desired/": "test/unit/desired/rule-cases.test.ts",
   "test/invariants/stories/": "test/invariants/stories/stories.test.ts",
 };

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { gitRepository } from "../../../src/adapters/git/git-repository.ts";
-import { runAgentAttach } from "../../../src/commands/agents/agent-terminal.ts";
+import { runAgentAttach } from "../../../src/features/agents/agent-terminal.ts";
 import type { AgentStatus } from "../../../src/units/agents/agent-status.ts";
 import { RELEASED_SESSION_SCRIPT, SESSION_PROGRAM } from "../../../src/units/agents/session-script.ts";
 import { FleetRepository, type Ran } from "../command-line.ts";

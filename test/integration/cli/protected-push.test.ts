@@ -1,8 +1,8 @@
 import { spawnSync } from "node:child_process";
 import { resolve } from "node:path";
 import { expect, it } from "vitest";
-import { parseCommentCommand } from "../../../src/commands/ci/comment/comment-command.ts";
-import { protectedPushHint } from "../../../src/commands/protected-push.ts";
+import { parseCommentCommand } from "../../../src/features/github/comments/comment-command.ts";
+import { protectedPushHint } from "../../../src/features/github/protected-push.ts";
 import { bareRemote, fleetCheckout } from "../../support/git-remote/bare-remote.ts";
 
 const MAIN = resolve("dist/main.js");

@@ -2,8 +2,8 @@ import { spawnSync } from "node:child_process";
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { dummySecrets } from "../../../src/tools/rehearsal/adapters/dummy-secrets.ts";
-import { RehearsalCache } from "../../../src/tools/rehearsal/adapters/rehearsal-cache.ts";
+import { dummySecrets } from "../../../src/features/rehearsal/adapters/dummy-secrets.ts";
+import { RehearsalCache } from "../../../src/features/rehearsal/adapters/rehearsal-cache.ts";
 import { MAIN } from "../../fleet/command-line.ts";
 import { temporaryDirectory } from "../../support/desired/git-fleet.ts";
 

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { openFleetRepository } from "../../../src/cli/fleet-repository.ts";
-import { runNodeSet } from "../../../src/commands/roster/node-edit.ts";
+import { runNodeSet } from "../../../src/features/roster/nodes/node-edit.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { type GitFleet, gitFleet, temporaryDirectory } from "../../support/desired/git-fleet.ts";
 import { node } from "../../support/desired/text-files.ts";

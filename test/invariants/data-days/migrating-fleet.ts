@@ -2,7 +2,7 @@ import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
 import { dataFilePath } from "../../../src/model/data/data-status.ts";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { simulatedImageId } from "../../../src/simulation/stacks/memory-engine.ts";
-import { FleetDesk } from "../../support/commands/rollout/fleet-desk.ts";
+import { FleetDesk } from "../../support/workspace/fleet-desk.ts";
 import { editableText } from "../record-days/shop.ts";
 
 /** What a test changes. `stack` has further keys of the resource, and `services` further services or keys of them. */

@@ -8,8 +8,8 @@ import { putFile, removeFile } from "../../../src/simulation/files/file-operatio
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { simulatedImageId } from "../../../src/simulation/stacks/memory-engine.ts";
 import { stopStack } from "../../../src/simulation/stacks/stack-operations.ts";
-import type { Answer } from "../../support/commands/rollout/fleet-desk.ts";
-import { advisedCommands, typeCommand } from "../../support/commands/rollout/type-command.ts";
+import type { Answer } from "../../support/workspace/fleet-desk.ts";
+import { advisedCommands, typeCommand } from "../../support/workspace/type-command.ts";
 import { MigratingFleet, type MigratingOptions } from "./migrating-fleet.ts";
 
 const [UNIT, STACK] = ["role:shop", "compose:shop"];

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { sha256Hex } from "../../../src/kit/digest.ts";
-import { advisedCommands, typeCommand } from "../../support/commands/rollout/type-command.ts";
+import { advisedCommands, typeCommand } from "../../support/workspace/type-command.ts";
 import { MigratingFleet, type MigratingOptions } from "./migrating-fleet.ts";
 
 const UNIT = "role:shop";

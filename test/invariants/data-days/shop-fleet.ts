@@ -3,7 +3,7 @@ import { MemoryRefs } from "../../../src/adapters/memory/observed/memory-refs.ts
 import { dataFilePath } from "../../../src/model/data/data-status.ts";
 import { contentText } from "../../../src/model/text-content.ts";
 import { putFile } from "../../../src/simulation/files/file-operations.ts";
-import { type Answer, FleetDesk } from "../../support/commands/rollout/fleet-desk.ts";
+import { type Answer, FleetDesk } from "../../support/workspace/fleet-desk.ts";
 
 export const DATA = "directory:/var/lib/shop";
 

@@ -1,4 +1,4 @@
-import { findLastGoodRelease } from "../../../src/commands/revert/history-of.ts";
+import { findLastGoodRelease } from "../../../src/features/revert/history-of.ts";
 import type { BoardDocument } from "../../../src/model/document/board.ts";
 import { rollbacksByUnit } from "../../../src/plan/rollback/rollback-log.ts";
 import { freeze, unfreeze } from "./freezes.ts";

@@ -1,5 +1,5 @@
 import { contentText } from "../../../src/model/text-content.ts";
-import { PLAIN } from "../../../src/render/text/colour.ts";
+import { PLAIN } from "../../../src/output/text/colour.ts";
 import { BY_HAND } from "./honesty.ts";
 import type { World } from "./world/world.ts";
 

@@ -1,4 +1,4 @@
-import { runFreeze, runUnfreeze } from "../../../src/commands/freeze/freeze.ts";
+import { runFreeze, runUnfreeze } from "../../../src/features/rollouts/freeze/freeze.ts";
 import type { Operation } from "./operations.ts";
 import type { World } from "./world/world.ts";
 

@@ -1,6 +1,6 @@
-import { runActionCommand } from "../../../src/commands/actions/run-action-command.ts";
-import { REBOOT_ACTION } from "../../../src/engine/restart/reboot-action.ts";
-import { restartAction } from "../../../src/engine/restart/restart-action.ts";
+import { runActionCommand } from "../../../src/features/restarts/actions/run-action-command.ts";
+import { REBOOT_ACTION } from "../../../src/features/restarts/reboot-action.ts";
+import { restartAction } from "../../../src/features/restarts/restart-action.ts";
 import { fileTexts } from "./conservation.ts";
 import type { Operation } from "./operations.ts";
 import type { Death } from "./world/controller.ts";

@@ -1,4 +1,4 @@
-import { runRollbackCommand } from "../../../src/commands/rollback/rollback.ts";
+import { runRollbackCommand } from "../../../src/features/rollback/rollback.ts";
 import { rollbacksByUnit } from "../../../src/plan/rollback/rollback-log.ts";
 import type { Operation } from "./operations.ts";
 import type { Declared } from "./world/declared.ts";

@@ -1,6 +1,6 @@
-import { metricProfileLookup } from "../../../src/commands/rollout/metrics.ts";
-import { boardMarkdown } from "../../../src/render/board/board-markdown.ts";
-import { metricsText } from "../../../src/render/telemetry/metrics.ts";
+import { metricProfileLookup } from "../../../src/features/monitoring/metrics.ts";
+import { boardMarkdown } from "../../../src/features/board/board-markdown.ts";
+import { metricsText } from "../../../src/features/monitoring/metrics-text.ts";
 import { idleAdvice } from "./advice.ts";
 import { unreportedDrains } from "./availability.ts";
 import { lies } from "./honesty.ts";

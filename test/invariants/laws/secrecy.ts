@@ -1,4 +1,4 @@
-import { PLAIN } from "../../../src/render/text/colour.ts";
+import { PLAIN } from "../../../src/output/text/colour.ts";
 import { SECRET_VALUE, secretPathOf } from "./world/declared.ts";
 import type { World } from "./world/world.ts";
 

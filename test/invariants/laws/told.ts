@@ -1,5 +1,5 @@
 import type { MemoryStore } from "../../../src/adapters/memory/observed/memory-store.ts";
-import type { CommandResult } from "../../../src/commands/result.ts";
+import type { CommandResult } from "../../../src/output/result.ts";
 import type { ProgressEvent } from "../../../src/model/progress-event.ts";
 import type { Controller } from "./world/controller.ts";
 

@@ -1,8 +1,8 @@
 import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
-import type { OperatorSignal } from "../../../src/commands/rollout/rollout-signal.ts";
+import type { OperatorSignal } from "../../../src/features/rollouts/signals/rollout-signal.ts";
 import { sha256Hex } from "../../../src/kit/digest.ts";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
-import { type Answer, FleetDesk, fleetFiles } from "../../support/commands/rollout/fleet-desk.ts";
+import { type Answer, FleetDesk, fleetFiles } from "../../support/workspace/fleet-desk.ts";
 
 export const NAMES = ["n1", "n2", "n3"] as const;
 export type Name = (typeof NAMES)[number];

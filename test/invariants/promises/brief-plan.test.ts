@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import type { PlanDocument } from "../../../src/model/document/plan-document.ts";
-import { PLAIN } from "../../../src/render/text/colour.ts";
+import { PLAIN } from "../../../src/output/text/colour.ts";
 import { putFile } from "../../../src/simulation/files/file-operations.ts";
-import { FleetDesk, fleetFiles } from "../../support/commands/rollout/fleet-desk.ts";
+import { FleetDesk, fleetFiles } from "../../support/workspace/fleet-desk.ts";
 import { isDeep, SEARCH_SEED } from "../../tiers.ts";
 
 const absent = (resource: object) => ({ ...resource, state: "absent" });

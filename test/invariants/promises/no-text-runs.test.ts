@@ -4,7 +4,7 @@ import { textFiles } from "../../support/desired/text-files.ts";
 import { NEXT, SETTLED } from "./planned.ts";
 
 // No text from the repository may run on the controller, which holds the SSH key.
-// test/integration/workflows/security/security.test.ts checks whose code the workflows run.
+// test/integration/features/github/workflows/security/security.test.ts checks whose code the workflows run.
 
 const WEB_01 = SETTLED["roster/nodes/web-01.yaml"] ?? "";
 const env = (reference: string) =>

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { withReviewLimit } from "../../../src/commands/ci/plan/review-limit.ts";
+import { withReviewLimit } from "../../../src/features/github/plan/review-limit.ts";
 import { jsonSchemas } from "../../../src/desired/schema/json-schemas.ts";
 import { type Files, GONE, NEXT, reviewed, SETTLED } from "./planned.ts";
 

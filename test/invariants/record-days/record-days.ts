@@ -3,8 +3,8 @@ import { ControllerKilled } from "../../../src/adapters/memory/faults.ts";
 import { sha256Hex } from "../../../src/kit/digest.ts";
 import { putFile } from "../../../src/simulation/files/file-operations.ts";
 import { simulatedImageId } from "../../../src/simulation/stacks/memory-engine.ts";
-import { type Answer, FleetDesk } from "../../support/commands/rollout/fleet-desk.ts";
-import { advisedCommands, typeCommand } from "../../support/commands/rollout/type-command.ts";
+import { type Answer, FleetDesk } from "../../support/workspace/fleet-desk.ts";
+import { advisedCommands, typeCommand } from "../../support/workspace/type-command.ts";
 import {
   type Converter,
   FLEETS,

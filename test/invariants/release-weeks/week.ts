@@ -1,6 +1,6 @@
 import { snapshotBranch } from "../../../src/adapters/memory/observed/memory-refs.ts";
-import { runRelease } from "../../../src/commands/release/release.ts";
-import { releaseFailure } from "../../../src/commands/release/release-result.ts";
+import { runRelease } from "../../../src/features/releases/release.ts";
+import { releaseFailure } from "../../../src/features/releases/release-result.ts";
 import { readObservedState } from "../../../src/observed/read-observed-state.ts";
 import { rollbacksByUnit } from "../../../src/plan/rollback/rollback-log.ts";
 import { NO_FILES } from "../../../src/ports/no-files.ts";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { fleet, MergeTrial, node, role, site } from "../../integration/commands/ci/merge/merge-trial.ts";
+import { fleet, MergeTrial, node, role, site } from "../../integration/features/github/merge/merge-trial.ts";
 import { pushedCommits } from "../../support/git-remote/pushed-commits.ts";
 import { closeServers } from "../../support/github/forge-fixture.ts";
 

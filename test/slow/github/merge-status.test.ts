@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
-import { readPlanMark } from "../../../src/render/plan/plan-mark.ts";
+import { readPlanMark } from "../../../src/features/plans/comment/plan-mark.ts";
 import { closeServers } from "../../support/github/forge-fixture.ts";
 import { failsOn, fleetFile, MINUTE, noticesOf, PARCEL, roleFile, stagedTrial, statusOf } from "./staged-trial.ts";
 

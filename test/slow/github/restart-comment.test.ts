@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { MergeTrial } from "../../integration/commands/ci/merge/merge-trial.ts";
-import { fleetFiles } from "../../support/commands/rollout/fleet-desk.ts";
+import { MergeTrial } from "../../integration/features/github/merge/merge-trial.ts";
+import { fleetFiles } from "../../support/workspace/fleet-desk.ts";
 import { closeServers } from "../../support/github/forge-fixture.ts";
 
 closeServers();

@@ -1,5 +1,5 @@
 import { textContent } from "../../../src/model/text-content.ts";
-import { MergeTrial } from "../../integration/commands/ci/merge/merge-trial.ts";
+import { MergeTrial } from "../../integration/features/github/merge/merge-trial.ts";
 
 export const MINUTE = 60_000;
 

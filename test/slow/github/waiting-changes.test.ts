@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { runPromote } from "../../../src/commands/rollout/run-promote.ts";
-import { PLAIN } from "../../../src/render/text/colour.ts";
-import type { MergeTrial } from "../../integration/commands/ci/merge/merge-trial.ts";
+import { runPromote } from "../../../src/features/rollouts/signals/run-promote.ts";
+import { PLAIN } from "../../../src/output/text/colour.ts";
+import type { MergeTrial } from "../../integration/features/github/merge/merge-trial.ts";
 import { closeServers } from "../../support/github/forge-fixture.ts";
 import { MINUTE, roleFile, stagedTrial, statusOf } from "./staged-trial.ts";
 

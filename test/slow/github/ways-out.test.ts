@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { MergeTrial } from "../../integration/commands/ci/merge/merge-trial.ts";
+import type { MergeTrial } from "../../integration/features/github/merge/merge-trial.ts";
 import { closeServers } from "../../support/github/forge-fixture.ts";
 import {
   editFile,

@@ -1,5 +1,5 @@
 import { afterEach } from "vitest";
-import { gitHubForge } from "../../../src/adapters/github/forge.ts";
+import { gitHubForge } from "../../../src/features/github/adapters/forge.ts";
 import type { ForgeAnswer } from "../../../src/model/github/forge.ts";
 import type { Forge } from "../../../src/ports/forge.ts";
 import { type GitHubServer, startGitHub } from "./server.ts";

@@ -1,10 +1,10 @@
 // `npm run pictures` turns a golden plan comment and the board of a simulated fleet into docs/images/.
 import { readFileSync } from "node:fs";
-import { renderBoardPage } from "../../../src/render/page/page.ts";
+import { renderBoardPage } from "../../../src/features/board/page/page.ts";
 import { launchChromium } from "../../browser/launch-chromium.ts";
 import { NOW } from "../plan/fleet/simulated-run.ts";
-import { mostlyHealthyFleet, viewOf } from "../render/page/page-fleet.ts";
-import { COMMENT_WIDTH, commentPage } from "../render/plan/comment-page.ts";
+import { mostlyHealthyFleet, viewOf } from "../features/board/page-fleet.ts";
+import { COMMENT_WIDTH, commentPage } from "../features/plans/comment-page.ts";
 
 const browser = await launchChromium();
 try {

@@ -1,4 +1,4 @@
-import { runRender } from "../../../src/commands/roster/render-node.ts";
+import { runRender } from "../../../src/features/roster/nodes/render-node.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { textFiles } from "../desired/text-files.ts";
 

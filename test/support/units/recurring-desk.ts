@@ -1,5 +1,5 @@
 import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
-import { FleetDesk, fleetFiles } from "../commands/rollout/fleet-desk.ts";
+import { FleetDesk, fleetFiles } from "../workspace/fleet-desk.ts";
 
 export const BACKUP = "parcel:backup";
 export const APPLY = "pg_dumpall > /var/backups/all.sql";

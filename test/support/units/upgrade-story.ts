@@ -2,7 +2,7 @@ import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
 import { unitKey } from "../../../src/model/node/node-query.ts";
 import { contentText } from "../../../src/model/text-content.ts";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
-import { FleetDesk } from "../commands/rollout/fleet-desk.ts";
+import { FleetDesk } from "../workspace/fleet-desk.ts";
 import { fleetFile, nodeFile } from "./upgrade-desk.ts";
 import { installed, upgradeFiles } from "./upgrade-files.ts";
 

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { workflowTexts } from "../../../src/render/workflows/workflow-files.ts";
+import { workflowTexts } from "../../../src/features/github/workflows/templates/workflow-files.ts";
 
 const ACTION = `acme/rollcall@${"1".repeat(40)}`;
 

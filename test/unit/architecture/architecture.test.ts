@@ -65,7 +65,7 @@ describe("the lint rule against sentences as data", () => {
 
   it("flags a further match in a file that has a known one", () => {
     const text = 'hint.startsWith("a");\nhint.startsWith("b");';
-    expect(messageMatches([{ path: "src/commands/result.ts", text }])).toHaveLength(1);
+    expect(messageMatches([{ path: "src/output/result.ts", text }])).toHaveLength(1);
   });
 });
 

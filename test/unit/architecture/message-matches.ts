@@ -21,16 +21,16 @@ const FOREIGN = [
 
   "src/templates/",
   "src/kit/schedule.ts",
-  "src/desired/sync/read-node-list.ts",
+  "src/features/roster/sync/read-node-list.ts",
   "src/cli/output.ts",
   "src/cli/program.ts",
-  "src/tools/rehearsal/engine/other-causes.ts",
+  "src/features/rehearsal/run/other-causes.ts",
 ];
 
 const READER_OF_OLD_LOGS = "src/model/observed/failure-messages.ts";
 
 /** It cuts a message into lines, at parts that the outcome names, and decides nothing. */
-const LAYOUT = "src/render/run/visit-lines.ts";
+const LAYOUT = "src/output/nodes/visit-lines.ts";
 
 const COMMENT = /^\s*(\/\/|\/?\*)/;
 

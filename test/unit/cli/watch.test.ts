@@ -1,5 +1,5 @@
 import { expect, it, vi } from "vitest";
-import { watchRolloutStatus } from "../../../src/cli/watch.ts";
+import { watchRolloutStatus } from "../../../src/cli/rollouts/watch.ts";
 
 it("watching a rollout prints each status change once, and ends when the rollout is applied", async () => {
   const written = vi.spyOn(process.stderr, "write").mockReturnValue(true);

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { checkImmutableContent } from "../../../src/commands/check-merge-fence.ts";
-import { runValidate } from "../../../src/commands/repository/validate.ts";
+import { checkImmutableContent } from "../../../src/workspace/check-merge-fence.ts";
+import { runValidate } from "../../../src/workspace/validate.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { content, fleet, problems } from "../../support/templates/ambiguous-fleet.ts";
 

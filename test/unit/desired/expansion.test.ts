@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { runVars } from "../../../src/commands/roster/node-variables.ts";
-import { runRender } from "../../../src/commands/roster/render-node.ts";
+import { runVars } from "../../../src/features/roster/nodes/node-variables.ts";
+import { runRender } from "../../../src/features/roster/nodes/render-node.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { assignmentsOf } from "../../../src/units/index.ts";
 import { textFiles } from "../../support/desired/text-files.ts";

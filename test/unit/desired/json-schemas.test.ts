@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { Ajv } from "ajv";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { runSchemas } from "../../../src/commands/repository/schemas.ts";
+import { runSchemas } from "../../../src/features/manual/reference/schemas.ts";
 import { jsonSchemas } from "../../../src/desired/schema/json-schemas.ts";
 
 const schemas = jsonSchemas();

@@ -3,7 +3,7 @@ import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { specForDigest } from "../../../src/desired/roles/digest-form.ts";
 import { withPartAttributes } from "../../../src/resources/paths/part-attributes.ts";
 import { assignmentsOf } from "../../../src/units/index.ts";
-import { FleetDesk, fleetFiles } from "../../support/commands/rollout/fleet-desk.ts";
+import { FleetDesk, fleetFiles } from "../../support/workspace/fleet-desk.ts";
 import { textFiles } from "../../support/desired/text-files.ts";
 
 const ALL = ["owner", "group", "mode"];

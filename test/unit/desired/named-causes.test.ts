@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { runValidate } from "../../../src/commands/repository/validate.ts";
+import { runValidate } from "../../../src/workspace/validate.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { FLEET, textFiles } from "../../support/desired/text-files.ts";
 import { fleet } from "../../support/templates/ambiguous-fleet.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { FleetDesk, fleetFiles } from "../../support/commands/rollout/fleet-desk.ts";
+import { FleetDesk, fleetFiles } from "../../support/workspace/fleet-desk.ts";
 
 const NAMES = ["n1", "n2", "n3"];
 const COPY = "- name: Write the site\n  copy: { dest: /srv/site, content: one }\n";

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { ControllerKilled } from "../../../src/adapters/memory/faults.ts";
 import { keptOrDeclared } from "../../../src/shell/services/kept-validations.ts";
 import { putFile } from "../../../src/simulation/files/file-operations.ts";
-import { FleetDesk, fleetFiles } from "../../support/commands/rollout/fleet-desk.ts";
+import { FleetDesk, fleetFiles } from "../../support/workspace/fleet-desk.ts";
 import { RecurringDesk } from "../../support/units/recurring-desk.ts";
 
 const NAMES = ["n1"];

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { putFile } from "../../../src/simulation/files/file-operations.ts";
-import { FleetDesk, fleetFiles } from "../../support/commands/rollout/fleet-desk.ts";
+import { FleetDesk, fleetFiles } from "../../support/workspace/fleet-desk.ts";
 
 const BANNER = "Authorized users only and all activity may be monitored and reported.\n";
 const RUNAWAY = String.raw`^(\w+\s?)+=`;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { FleetDesk } from "../../support/commands/rollout/fleet-desk.ts";
+import { FleetDesk } from "../../support/workspace/fleet-desk.ts";
 import { fleetFile, nodeFile, UNIT } from "../../support/units/upgrade-desk.ts";
 import { upgradeFiles } from "../../support/units/upgrade-files.ts";
 

@@ -3,7 +3,7 @@ import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
 import { MemoryTransport } from "../../../src/adapters/memory/memory-transport.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { PARCEL_KIND } from "../../../src/units/parcel.ts";
-import { FleetDesk, fleetFiles } from "../../support/commands/rollout/fleet-desk.ts";
+import { FleetDesk, fleetFiles } from "../../support/workspace/fleet-desk.ts";
 import { textFiles } from "../../support/desired/text-files.ts";
 import { type ParcelCase, parcelFiles } from "../../support/units/parcel-files.ts";
 

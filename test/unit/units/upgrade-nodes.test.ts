@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
 import { putFile } from "../../../src/simulation/files/file-operations.ts";
-import type { FleetDesk } from "../../support/commands/rollout/fleet-desk.ts";
+import type { FleetDesk } from "../../support/workspace/fleet-desk.ts";
 import { deskWith, flat, fleetFile, NEW, nodeFile, OLD, UNIT, versions } from "../../support/units/upgrade-desk.ts";
 import { runs, upgradeFiles } from "../../support/units/upgrade-files.ts";
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { FleetDesk } from "../../support/commands/rollout/fleet-desk.ts";
+import type { FleetDesk } from "../../support/workspace/fleet-desk.ts";
 import {
   deskWith,
   failing,

@@ -1,5 +1,5 @@
 import { desiredEditor } from "../../../../src/adapters/files/desired-editor.ts";
-import { runNodeSet } from "../../../../src/commands/roster/node-edit.ts";
+import { runNodeSet } from "../../../../src/features/roster/nodes/node-edit.ts";
 
 // Runs one `node set` in a separate process for desired-editor.test.ts. If n is given, it kills itself before operation
 // n.

@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { expect, it } from "vitest";
 import { desiredEditor } from "../../../../src/adapters/files/desired-editor.ts";
 import { ageCipher } from "../../../../src/adapters/secrets/age-cipher.ts";
-import { runSecretKeygen } from "../../../../src/commands/secrets/secret.ts";
+import { runSecretKeygen } from "../../../../src/features/secrets/secret.ts";
 import { temporaryDirectory } from "../../../support/desired/git-fleet.ts";
 
 const PATHS = ["host-roles/wiki/files/db[1].env", "roster/fleet.yaml", "roster/secrets/recipients"];

@@ -3,8 +3,8 @@ import { expect, it } from "vitest";
 import { desiredEditor } from "../../../../src/adapters/files/desired-editor.ts";
 import { gitRepository } from "../../../../src/adapters/git/git-repository.ts";
 import { guardedEdit } from "../../../../src/desired/edit/guarded-edit.ts";
-import { planCommitRevert } from "../../../../src/desired/edit/revert-commit.ts";
-import { onlyPaths } from "../../../../src/engine/rollback/revert/revert-range.ts";
+import { planCommitRevert } from "../../../../src/features/revert/edit/revert-commit.ts";
+import { onlyPaths } from "../../../../src/features/revert/prepare/revert-range.ts";
 import { gitFleet } from "../../../support/desired/git-fleet.ts";
 import { gitIn } from "../../../support/git-remote/git-in.ts";
 

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { parcelSigner } from "../../../../src/adapters/signatures/sign-parcel.ts";
 import { parcelVerifier } from "../../../../src/adapters/signatures/verify-signature.ts";
 import { temporaryDirectory } from "../../../support/desired/git-fleet.ts";
-import { newKey } from "../../commands/parcels/parcel-trial.ts";
+import { newKey } from "../../features/parcels/parcel-trial.ts";
 
 const bytes = (text: string) => new TextEncoder().encode(text);
 const STATEMENT = "rollcall parcel\n";

@@ -3,7 +3,7 @@ import { resetCommandState } from "../../../../src/adapters/system/command-state
 import { findFleetContext } from "../../../../src/cli/fleet.ts";
 import { type ActionWrapper, printFailure, printResult } from "../../../../src/cli/output.ts";
 import { commandLine } from "../../../../src/cli/program.ts";
-import type { CommandResult } from "../../../../src/commands/result.ts";
+import type { CommandResult } from "../../../../src/output/result.ts";
 
 export interface Printed {
   readonly code: number;

@@ -5,7 +5,7 @@ import { simulatedNode } from "../../../../src/adapters/memory/simulated-node.ts
 import { findFleetContext } from "../../../../src/cli/fleet.ts";
 import type { DesiredState } from "../../../../src/desired/desired-state.ts";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
-import { seedSimulation, simulatedPrerequisites } from "../../../../src/plan/document/simulated-needs.ts";
+import { seedSimulation, simulatedPrerequisites } from "../../../../src/features/plans/document/simulated-needs.ts";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
 import { assignmentsOf } from "../../../../src/units/index.ts";
 import { fixturePath, RELEASE_COMMITS, SECRETS } from "../../../compatibility/releases/fixture.ts";

@@ -15,7 +15,7 @@ import {
   type ReleaseVersion,
 } from "../../../compatibility/releases/fixture.ts";
 import { closeServers } from "../../../support/github/forge-fixture.ts";
-import { BOT, MergeTrial } from "../../commands/ci/merge/merge-trial.ts";
+import { BOT, MergeTrial } from "../../features/github/merge/merge-trial.ts";
 
 closeServers();
 

@@ -5,7 +5,7 @@ export const SUBSTITUTES = [
   ["src/desired/load-desired.ts", "test/invariants/laws/remembering/load-desired.ts"],
   ["src/observed/read-cache.ts", "test/invariants/laws/remembering/read-cache.ts"],
   ["src/plan/rollout/fold-rollout.ts", "test/invariants/laws/remembering/fold-rollout.ts"],
-  ["src/commands/rollout/observed-pages.ts", "test/invariants/laws/remembering/observed-pages.ts"],
+  ["src/features/rollouts/observed-pages.ts", "test/invariants/laws/remembering/observed-pages.ts"],
 ];
 const instead = new Map(SUBSTITUTES.map((pair) => pair.map((path) => new URL(path, root).href)));
 

@@ -1,4 +1,4 @@
-export { renderedRolesFile } from "../../../../src/commands/rollout/observed-pages.ts";
+export { renderedRolesFile } from "../../../../src/features/rollouts/observed-pages.ts";
 
 /** Skips rendering the pages on each push, because nothing reads them here. search.ts renders them once per state. */
 export function renderBoardAndMetricsFiles(): ReadonlyMap<string, string> {

@@ -1,6 +1,6 @@
 import type { MemoryBranch } from "../../../../src/adapters/memory/observed/memory-refs.ts";
-import { createAncestorReader } from "../../../../src/commands/earlier-commits.ts";
-import { boardJson } from "../../../../src/commands/json/board.ts";
+import { createAncestorReader } from "../../../../src/workspace/earlier-commits.ts";
+import { boardJson } from "../../../../src/features/board/board-json.ts";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
 import { withHistory } from "../../../../src/engine/releases/with-history.ts";
 import type { Board, BoardDocument } from "../../../../src/model/document/board.ts";

@@ -1,5 +1,5 @@
 import { memorySimulator } from "../../../../src/adapters/memory/simulator.ts";
-import { planDocumentOf } from "../../../../src/commands/plan/plan-document-of.ts";
+import { planDocumentOf } from "../../../../src/features/plans/plan-document-of.ts";
 import { unplanned } from "../foresight.ts";
 import type { World } from "./world.ts";
 

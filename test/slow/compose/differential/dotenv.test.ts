@@ -8,8 +8,8 @@ import { afterAll, describe, expect, it } from "vitest";
 import { type Dotenv, evaluateDotenv, parseDotenv } from "../../../../src/resources/compose/project/dotenv.ts";
 import { parseVariables, variablesQuery } from "../../../../src/shell/compose/project/read-variables.ts";
 import { parseProbes, renderProbes } from "../../../../src/shell/queries/probes.ts";
-import { findMisreadVariables } from "../../../../src/tools/machine-import/projects/misread-variables.ts";
-import type { ReadProject } from "../../../../src/tools/machine-import/projects/read-project.ts";
+import { findMisreadVariables } from "../../../../src/features/machine-import/projects/misread-variables.ts";
+import type { ReadProject } from "../../../../src/features/machine-import/projects/read-project.ts";
 import { isDeep } from "../../../tiers.ts";
 import { installCondaPackages } from "../../conda-packages.ts";
 

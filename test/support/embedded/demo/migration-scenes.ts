@@ -4,10 +4,10 @@ import { MemoryTransport } from "../../../../src/adapters/memory/memory-transpor
 import { resetCommandState } from "../../../../src/adapters/system/command-state.ts";
 import { createFleetContext } from "../../../../src/cli/fleet.ts";
 import { terminalPaint } from "../../../../src/cli/output.ts";
-import type { RunFactory } from "../../../../src/commands/ports.ts";
-import type { CommandResult } from "../../../../src/commands/result.ts";
-import { runReconcile } from "../../../../src/commands/rollout/reconcile.ts";
-import { PLAIN } from "../../../../src/render/text/colour.ts";
+import type { RunFactory } from "../../../../src/workspace/ports.ts";
+import type { CommandResult } from "../../../../src/output/result.ts";
+import { runReconcile } from "../../../../src/features/rollouts/reconcile/reconcile.ts";
+import { PLAIN } from "../../../../src/output/text/colour.ts";
 import type { MemoryNode } from "../../../../src/simulation/memory-node.ts";
 import { simulatedImageId } from "../../../../src/simulation/stacks/memory-engine.ts";
 import { givenSecrets } from "../../engine/given-secrets.ts";

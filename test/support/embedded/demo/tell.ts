@@ -2,7 +2,7 @@ import { execFile, type StdioOptions, spawn } from "node:child_process";
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import pc from "picocolors";
-import { planComment } from "../../../../src/render/plan/plan-comment.ts";
+import { planComment } from "../../../../src/features/plans/comment/plan-comment.ts";
 import { commitAll } from "../fleet-repository.ts";
 import { planExcerpt } from "./plan-excerpt.ts";
 import type { Stage } from "./stage.ts";

@@ -1,9 +1,9 @@
 import { expect } from "vitest";
-import { type ReleaseOptions, runRelease } from "../../../../src/commands/release/release.ts";
-import { releaseFailure } from "../../../../src/commands/release/release-result.ts";
+import { type ReleaseOptions, runRelease } from "../../../../src/features/releases/release.ts";
+import { releaseFailure } from "../../../../src/features/releases/release-result.ts";
 import { textContent } from "../../../../src/model/text-content.ts";
-import type { JobTrigger } from "../../../../src/ports/application.ts";
-import { PLAIN } from "../../../../src/render/text/colour.ts";
+import type { JobTrigger } from "../../../../src/features/releases/application.ts";
+import { PLAIN } from "../../../../src/output/text/colour.ts";
 import { type Trial, trial } from "../forge-fixture.ts";
 import { RELEASE_APP, RELEASE_PERMISSIONS } from "../release-routes.ts";
 import type { Edits, MemoryGit } from "./memory-git.ts";

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { CounterHistory } from "../../../../src/commands/counter-history.ts";
+import { CounterHistory } from "../../../../src/workspace/counter-history.ts";
 import { cached } from "../../../../src/kit/cached.ts";
 import { isWithin } from "../../../../src/kit/paths.ts";
 import type { FileContent } from "../../../../src/model/file-content.ts";

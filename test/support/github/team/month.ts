@@ -1,4 +1,4 @@
-import { workflowTexts } from "../../../../src/render/workflows/workflow-files.ts";
+import { workflowTexts } from "../../../../src/features/github/workflows/templates/workflow-files.ts";
 import type { WorkflowEvent } from "../../workflows/event.ts";
 import { EVENTS } from "../../workflows/events.ts";
 import type { Workflow } from "../../workflows/workflow-file.ts";

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { readingLimits } from "../../../../src/adapters/ssh/reading-limits.ts";
-import { NodeRepository } from "../../../../src/engine/data/node-repository.ts";
+import { NodeRepository } from "../../../../src/features/backups/node-repository.ts";
 
 const TARGET = { name: "n1", stepTimeoutMs: 30_000, visitTimeoutMs: 120_000 };
 const NOTHING = { checks: [], payloads: [] };

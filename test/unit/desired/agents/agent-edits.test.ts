@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type AgentEditKind, editAgent, parseAgentChanges } from "../../../../src/desired/agents/agent-edits.ts";
+import { type AgentEditKind, editAgent, parseAgentChanges } from "../../../../src/features/agents/agent-edits.ts";
 import { textFiles } from "../../../support/desired/text-files.ts";
 
 const NODE = "name: a\nclass: server\naddress: a.example.org\n";

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { setValue } from "../../../../src/desired/builds/set-value.ts";
+import { setValue } from "../../../../src/features/releases/set-value.ts";
 import { readDraft } from "../../../../src/desired/draft.ts";
 import { parseNodeChanges } from "../../../../src/desired/edit/node-change.ts";
 import { setNode } from "../../../../src/desired/edit/node-edits.ts";

@@ -1,7 +1,7 @@
 import { afterEach, expect, it, vi } from "vitest";
 import { MemoryTransport } from "../../../../src/adapters/memory/memory-transport.ts";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
-import { FleetDesk } from "../../../support/commands/rollout/fleet-desk.ts";
+import { FleetDesk } from "../../../support/workspace/fleet-desk.ts";
 import { fleetFile, nodeFile } from "../../../support/units/upgrade-desk.ts";
 
 const SELF_CHECK = { type: "self_check" };

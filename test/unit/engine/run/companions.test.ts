@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { contentText } from "../../../../src/model/text-content.ts";
 import { unplanned } from "../../../invariants/laws/foresight.ts";
-import { FleetDesk } from "../../../support/commands/rollout/fleet-desk.ts";
+import { FleetDesk } from "../../../support/workspace/fleet-desk.ts";
 import { flat } from "../../../support/units/upgrade-desk.ts";
 
 const NAMES = ["n1", "n2", "n3"];

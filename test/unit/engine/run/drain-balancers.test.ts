@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { ControllerKilled } from "../../../../src/adapters/memory/faults.ts";
 import { contentText } from "../../../../src/model/text-content.ts";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
-import { FleetDesk } from "../../../support/commands/rollout/fleet-desk.ts";
+import { FleetDesk } from "../../../support/workspace/fleet-desk.ts";
 import { flat } from "../../../support/units/upgrade-desk.ts";
 import { file } from "./staged-fleet.ts";
 

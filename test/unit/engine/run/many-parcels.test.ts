@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { ControllerKilled } from "../../../../src/adapters/memory/faults.ts";
-import { FleetDesk } from "../../../support/commands/rollout/fleet-desk.ts";
+import { FleetDesk } from "../../../support/workspace/fleet-desk.ts";
 
 const NODES = ["n1", "n2"];
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { debianNode } from "../../../../src/adapters/memory/debian-node.ts";
 import { simulatedImageId } from "../../../../src/simulation/stacks/memory-engine.ts";
-import { FleetDesk } from "../../../support/commands/rollout/fleet-desk.ts";
+import { FleetDesk } from "../../../support/workspace/fleet-desk.ts";
 
 const NAMES = ["a", "b", "c", "d"];
 const WAIT_MS = 10_000;

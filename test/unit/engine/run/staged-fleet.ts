@@ -4,7 +4,7 @@ import { contentText } from "../../../../src/model/text-content.ts";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
 import { repositoryPackage } from "../../../../src/simulation/packages/package-repository.ts";
 import { unplanned } from "../../../invariants/laws/foresight.ts";
-import { FleetDesk } from "../../../support/commands/rollout/fleet-desk.ts";
+import { FleetDesk } from "../../../support/workspace/fleet-desk.ts";
 
 const STAGES = [
   { name: "staging", match: ["s"] },

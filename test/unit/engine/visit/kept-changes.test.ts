@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { contentText } from "../../../../src/model/text-content.ts";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
 import { MigratingFleet } from "../../../invariants/data-days/migrating-fleet.ts";
-import { FleetDesk, fleetFiles } from "../../../support/commands/rollout/fleet-desk.ts";
+import { FleetDesk, fleetFiles } from "../../../support/workspace/fleet-desk.ts";
 
 /** Kills the controller before it has the answer to its `nth` change. */
 async function killRun(desk: FleetDesk, nth = 0): Promise<void> {

@@ -5,7 +5,7 @@ import { describeCopies } from "../../../../src/model/node/saved-copy.ts";
 import type { Marker } from "../../../../src/model/observed/marker.ts";
 import { remarkEvent } from "../../../../src/model/observed/remark-event.ts";
 import { rolloutEventSchema } from "../../../../src/model/observed/rollout-event.ts";
-import { logEntries } from "../../../../src/plan/rollout/log-entries.ts";
+import { logEntries } from "../../../../src/features/rollouts/history/log-entries.ts";
 import { parseOutcome, runRecord } from "../../../../src/shell/outcome-file.ts";
 
 const outcome = (...lines: string[]) => parseOutcome(["run 1 r1", ...lines, ""].join("\n"));

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { faultBoundariesOf, type OrphanedRunFate } from "../../../../src/adapters/memory/faults.ts";
-import { PLAIN } from "../../../../src/render/text/colour.ts";
+import { PLAIN } from "../../../../src/output/text/colour.ts";
 import { settled } from "../../../invariants/laws/search.ts";
 import { fleetOf } from "../../../invariants/laws/world/declared.ts";
 import { editRole } from "../../../invariants/laws/world/merges.ts";

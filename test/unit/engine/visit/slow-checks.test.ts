@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from "vitest";
-import { FleetDesk } from "../../../support/commands/rollout/fleet-desk.ts";
+import { FleetDesk } from "../../../support/workspace/fleet-desk.ts";
 
 const DRAIN = { drain: { out: "lb out", in: "lb in" } };
 const BRIDGED = ["a", "b"];

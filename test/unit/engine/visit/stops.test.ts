@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { contentText } from "../../../../src/model/text-content.ts";
 import { putDirectories, putFile, putLink, removeFile } from "../../../../src/simulation/files/file-operations.ts";
-import { FleetDesk, fleetFiles } from "../../../support/commands/rollout/fleet-desk.ts";
+import { FleetDesk, fleetFiles } from "../../../support/workspace/fleet-desk.ts";
 
 const file = (path: string, more = {}) => ({ type: "file", path, content: "new", ...more });
 const ABOVE = file("/etc/above");

@@ -3,10 +3,10 @@ import { loadDesired } from "../../../../src/desired/load-desired.ts";
 import type { PlannedGroup, PlannedItem } from "../../../../src/model/document/plan-document.ts";
 import type { RolloutEvent } from "../../../../src/model/observed/rollout-event.ts";
 import { blastRadius, wavesWithRestarts } from "../../../../src/plan/document/blast-radius.ts";
-import { expectedDuration, nodeDurations } from "../../../../src/plan/document/expected-duration.ts";
+import { expectedDuration, nodeDurations } from "../../../../src/features/plans/document/expected-duration.ts";
 import { planFleet } from "../../../../src/plan/fleet/planner.ts";
 import { FLEET, node as nodeFile, role, textFiles } from "../../../support/desired/text-files.ts";
-import { NOTHING_OBSERVED } from "../../../support/engine/predict/proved-record.ts";
+import { NOTHING_OBSERVED } from "../../../support/features/plans/proved-record.ts";
 
 const restart: PlannedItem = {
   role: "edge",

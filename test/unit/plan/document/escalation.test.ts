@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { planDocumentOf } from "../../../../src/commands/plan/plan-document-of.ts";
+import { planDocumentOf } from "../../../../src/features/plans/plan-document-of.ts";
 import type { PlanDocument, PlannedItem } from "../../../../src/model/document/plan-document.ts";
 import { findEscalations } from "../../../../src/plan/document/escalation.ts";
-import { diffPlans } from "../../../../src/plan/document/plan-diff.ts";
-import { doorsOf, readScenario } from "../../../support/plan/document/plan-scenario.ts";
+import { diffPlans } from "../../../../src/features/plans/document/plan-diff.ts";
+import { doorsOf, readScenario } from "../../../support/features/plans/plan-scenario.ts";
 
 async function planOf(name: string, edit = (text: string) => text): Promise<PlanDocument> {
   const scenario = readScenario(edit(readFileSync(`test/fixtures/scenarios/plan/${name}.txt`, "utf8")));

@@ -5,7 +5,7 @@ import { planFleet } from "../../../../src/plan/fleet/planner.ts";
 import { NO_FILES } from "../../../../src/ports/no-files.ts";
 import { largeFleet } from "../../../bench/large-fleet.ts";
 import { textFiles } from "../../../support/desired/text-files.ts";
-import { provedRecord } from "../../../support/engine/predict/proved-record.ts";
+import { provedRecord } from "../../../support/features/plans/proved-record.ts";
 
 const NOW = new Date("2026-11-30T10:00:00Z");
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { FleetDesk } from "../../../support/commands/rollout/fleet-desk.ts";
+import { FleetDesk } from "../../../support/workspace/fleet-desk.ts";
 
 const CLASSES = { n1: "server", n2: "server", n3: "db", n4: "server" };
 const UNIT = "parcel:note";

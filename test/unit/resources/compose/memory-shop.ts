@@ -2,8 +2,8 @@
 import { expect } from "vitest";
 import { memorySimulator } from "../../../../src/adapters/memory/simulator.ts";
 import type { DesiredState } from "../../../../src/desired/desired-state.ts";
-import { indexDesiredState } from "../../../../src/engine/predict/known-state.ts";
-import { predictNodes } from "../../../../src/engine/predict/predict.ts";
+import { indexDesiredState } from "../../../../src/features/plans/predict/known-state.ts";
+import { predictNodes } from "../../../../src/features/plans/predict/predict.ts";
 import type { ObservedState } from "../../../../src/observed/observed-state.ts";
 import { simulatedImageId } from "../../../../src/simulation/stacks/memory-engine.ts";
 import { World } from "../../engine/run/reconcile-world.ts";

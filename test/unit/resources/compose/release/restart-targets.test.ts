@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { fullServiceNames, restartTargets } from "../../../../../src/engine/restart/restart-targets.ts";
+import { fullServiceNames, restartTargets } from "../../../../../src/features/restarts/restart-targets.ts";
 import { service, stackFleet } from "../stack-fleet.ts";
 
 const services = {

@@ -1,0 +1,96 @@
+import { existsSync } from "node:fs";
+import { dirname, resolve } from "node:path";
+import type { Command } from "commander";
+import { type CommandResult, EXIT, refused } from "../output/result.ts";
+import { recommendCommand } from "../model/next-step.ts";
+import { collectOption, GENERATION_OPTION } from "./options.ts";
+import type { ActionWrapper } from "./output.ts";
+
+interface ImportFlags {
+  readonly inventory?: readonly string[];
+  readonly role?: readonly string[];
+  readonly rolesPath?: readonly string[];
+  readonly playbookDir?: readonly string[];
+  readonly extraVars?: readonly string[];
+  readonly vaultPasswordFile?: readonly string[];
+  readonly system?: readonly string[];
+  readonly class?: readonly string[];
+  readonly bridge?: boolean;
+  readonly generation?: number | null;
+}
+
+export function addImportCommands(program: Command, run: ActionWrapper): void {
+  program
+    .command("import")
+    .description("translate the configuration of another tool")
+    .command("ansible")
+    .description("translate playbooks, roles and an inventory; runs nothing and contacts no node")
+    .argument("[playbooks...]", "the playbooks, in the order in which they are run")
+    .option(
+      "-i, --inventory <path>",
+      "an inventory file or directory (repeatable; default: that of ansible.cfg)",
+      collectOption,
+    )
+    .option("--role <dir>", "a role to translate without a play (repeatable)", collectOption)
+    .option("--roles-path <dir>", "another directory with roles (repeatable)", collectOption)
+    .option("--playbook-dir <dir>", "another directory with group_vars and host_vars (repeatable)", collectOption)
+    .option("-e, --extra-vars <name=value>", "a variable that you pass to ansible-playbook (repeatable)", collectOption)
+    .option(
+      "--vault-password-file <file>",
+      "a file with a vault password, to read the variable names of encrypted files (repeatable)",
+      collectOption,
+    )
+    .option(
+      "--system <name>",
+      "an operating system of the nodes, such as debian-12 or rocky; tasks for others are left out (repeatable)",
+      collectOption,
+    )
+    .option("--bridge", "run each role that would have a TODO with Ansible on the node, instead of translating it")
+    .option("--class <group>", "a group that is a class (repeatable)", collectOption)
+    .option(...GENERATION_OPTION)
+    .action(
+      run(async (fleet, named: readonly string[], flags: ImportFlags) => {
+        const playbooks = named.map((path) => resolve(path));
+        const roles = (flags.role ?? []).map((path) => resolve(path));
+        const paths = [...playbooks, ...roles];
+        const missing = paths.find((path) => !existsSync(path));
+        const settings = (flags.extraVars ?? []).map((setting) => /^(\w+)=(.*)$/s.exec(setting)?.slice(1) ?? []);
+        if (paths[0] === undefined) return usage("specify a playbook or a role");
+        if (missing !== undefined) return usage(`${missing} does not exist`);
+        if (settings.some((setting) => setting.length === 0)) return usage("-e takes NAME=VALUE");
+
+        const { DISTRIBUTION_NAMES, factsOfSystem } = await import("../features/ansible-import/playbooks/systems.ts");
+        if (flags.system?.some((name) => factsOfSystem(name) === undefined))
+          return usage(`--system takes NAME or NAME-VERSION, where NAME is one of ${DISTRIBUTION_NAMES.join(", ")}`);
+
+        const { ansibleSource } = await import("../features/ansible-import/adapters/ansible-source.ts");
+        const { readInventoryFiles } = await import("../adapters/files/inventory-files.ts");
+        const { runImportPlaybooks } = await import("../features/ansible-import/import-playbooks.ts");
+        const { vaultReader } = await import("../features/ansible-import/adapters/ansible-vault.ts");
+        const { variableNames } = await import("../features/ansible-import/inventory/vault-names.ts");
+
+        const source = ansibleSource(dirname(paths[0]), [...(flags.rolesPath ?? []), ...new Set(roles.map(dirname))]);
+        const configured = playbooks.length === 0 ? [] : (source.settings.get("inventory")?.split(",") ?? []);
+        const inventories = flags.inventory ?? configured.map((path) => resolve(source.root, path.trim()));
+        return runImportPlaybooks(fleet.editor, {
+          source: { ...source, readVault: vaultReader(flags.vaultPasswordFile ?? [], variableNames) },
+          playbooks,
+          roles,
+          inventory: readInventoryFiles(inventories, [...(flags.playbookDir ?? []), ...playbooks.map(dirname)]).files,
+          extraVariables: Object.fromEntries(settings),
+          systems: flags.system ?? [],
+          bridge: flags.bridge === true,
+          classes: flags.class ?? [],
+          generation: flags.generation ?? null,
+        });
+      }),
+    );
+}
+
+function usage(message: string): CommandResult {
+  const hint = [
+    recommendCommand("import ansible", "PLAYBOOK", "-i", "INVENTORY"),
+    recommendCommand("import ansible", "--role", "DIR"),
+  ];
+  return refused({ code: "usage", message, hint }, EXIT.usage);
+}

@@ -1,0 +1,58 @@
+import { worksOnPaths } from "./findings/work-on-path.ts";
+import { ExpectedError } from "../../kit/expected-error.ts";
+import { type NodeOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
+import { readObservedState } from "../../observed/read-observed-state.ts";
+import { withUpgradePaths } from "../../plan/upgrades/recorded-paths.ts";
+import { renderCheck } from "../../output/nodes/fleet-result.ts";
+import { upgradesByProfile } from "../../units/earlier-upgrades.ts";
+import { checkJson } from "../../output/json/checks.ts";
+import { referencedFilesJson } from "../../output/json/referenced-files.ts";
+import type { Ports } from "../../workspace/ports.ts";
+import { type CommandResult, EXIT } from "../../output/result.ts";
+import { checkSelectedNodes } from "../../workspace/check-selected-nodes.ts";
+import { type NodePorts, refuseRecurringUnit, runOverNodes, type SelectedFleet } from "../../workspace/selected-fleet.ts";
+import type { Selection } from "../../workspace/selectors.ts";
+
+export interface CheckOptions extends Selection {
+  /** True to show changes to file content. */
+  readonly diff: boolean;
+}
+
+/**
+ * Runs `check`, which reports drift without changing anything. It exits with 1 for drift and 4 if a node could not be
+ * checked.
+ */
+export async function runCheck(ports: NodePorts & Pick<Ports, "store">, options: CheckOptions): Promise<CommandResult> {
+  return runOverNodes(ports, options, EXIT.notObserved, async (fleet) => {
+    const recurring = refuseRecurringUnit(fleet, options);
+    if (recurring !== null) return recurring;
+
+    const { view } = fleet;
+    const result = await checkSelectedNodes(await onUpgradePaths(fleet, ports), ports, options);
+    const exitCode = checkExitCode(result.outcomes);
+    return {
+      exitCode,
+      document: { ...checkJson(result, view.leftOut), ...referencedFilesJson(result.reports, fleet.files) },
+      text: (paint) => renderCheck(result, view, paint),
+    };
+  });
+}
+
+/** Only observed state says which of several upgrades a node should have. During an outage, the newest is assumed. */
+async function onUpgradePaths(fleet: SelectedFleet, ports: Pick<Ports, "store">): Promise<SelectedFleet> {
+  if (![...upgradesByProfile(fleet.state).values()].some(({ length }) => length > 1)) return fleet;
+  try {
+    const { observed, live } = await ports.store(fleet.state.fleet.observedBranch).read();
+    const state = withUpgradePaths(fleet.state, readObservedState(observed, live));
+    return { ...fleet, state, works: worksOnPaths(fleet.works, state, fleet.secrets, fleet.run.clock.now()) };
+  } catch (error) {
+    if (error instanceof ExpectedError) return fleet;
+    throw error;
+  }
+}
+
+export function checkExitCode(outcomes: readonly NodeOutcome[]): number {
+  if (outcomes.some(({ outcome }) => !OUTCOMES[outcome].observed)) return EXIT.notObserved;
+  if (outcomes.length > 0 && outcomes.every(({ outcome }) => outcome === "skipped")) return EXIT.notObserved;
+  return outcomes.every(({ outcome }) => OUTCOMES[outcome].good) ? EXIT.ok : EXIT.failed;
+}

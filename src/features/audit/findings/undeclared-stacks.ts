@@ -1,0 +1,30 @@
+import { mergeQueries, NO_QUERIES } from "../../../model/node/node-query.ts";
+import type { ProbeQuery } from "../../../model/node/probe.ts";
+import type { NodeWarning } from "./node-warnings.ts";
+import {
+  adviseOnUndeclaredStack,
+  declaredStackNames,
+  describeUndeclaredStack,
+} from "../../../resources/compose/undeclared-stack.ts";
+import { otherStacksQuery, parseRecordedStacks } from "../../../shell/compose/recorded-stacks.ts";
+import type { NodeWork } from "../../../engine/node/node-work.ts";
+import type { ObservedNode } from "../../../engine/node/observe-node.ts";
+
+function queryOf({ everyRole }: NodeWork): ProbeQuery {
+  return otherStacksQuery(declaredStackNames(everyRole));
+}
+
+export function withUndeclaredStackQuery(work: NodeWork): NodeWork {
+  return { ...work, queries: mergeQueries([work.queries, { ...NO_QUERIES, probes: [queryOf(work)] }]) };
+}
+
+/** Warns of the stacks that rollcall has deployed, and that still run without a role. */
+export function findUndeclaredStacks({ work, facts }: ObservedNode): readonly NodeWarning[] {
+  return parseRecordedStacks(queryOf(work), facts)
+    .filter(({ isRunning }) => isRunning)
+    .map(({ name, directory, ports }) => ({
+      node: work.node.name,
+      resource: `compose:${name}`,
+      detail: `${describeUndeclaredStack(ports)}; to end it, ${adviseOnUndeclaredStack(name, directory)}`,
+    }));
+}

@@ -1,0 +1,409 @@
+import { isWithin } from "../../../kit/paths.ts";
+import { abbreviateList } from "../../../kit/text.ts";
+import { IS_CLOSED, IS_ROLLBACK } from "../../../model/data/data-status.ts";
+import { parseRestoreRecord, unreportedRestore } from "../../../model/data/restore-record.ts";
+import { type Snapshot, type SnapshotList, shortSnapshotId } from "../../../model/data/snapshot.ts";
+import { type Advice, recommendCommand } from "../../../model/next-step.ts";
+import {
+  chooseSnapshot,
+  countingBackups,
+  dayResembling,
+  describeOtherImages,
+  describeSnapshot,
+  LATEST,
+  parseSnapshotChoice,
+} from "../snapshots/choose-snapshot.ts";
+import { describeObjections } from "../../../plan/record/judge-move.ts";
+import { selectTelling, storageOf, unsavedStorageOf } from "../../../resources/data/data-set.ts";
+import { dataStatusOf, requestedSnapshot } from "../../../resources/data/node-records.ts";
+import { resourceType } from "../../../resources/index.ts";
+import { dataOf, firstStartOf, type RoleData } from "../../../units/node-data.ts";
+import type { ObservedNode } from "../../../engine/node/observe-node.ts";
+import type { FleetHistory } from "../../../engine/releases/fleet-history.ts";
+import type { DataSource } from "./data-source.ts";
+import { declaredRole, judgeCommands, judgePresentData, judgeSnapshot, mayStartMain } from "./judge-snapshot.ts";
+import type { NodeRepository } from "../node-repository.ts";
+import { findOtherRepositories, type KnownRepositories } from "../snapshots/other-repositories.ts";
+import { findRepeatedRestore, isSameRestore, planVerification } from "./repeated-restore.ts";
+import { type PlannedRestore, type RestoreOrder, refusal, stepAfterFailure, stepOf } from "./restore-order.ts";
+import { needsSnapshot, refuseEmptySelection } from "../select-data.ts";
+
+/** How many earlier backups a refusal offers. */
+const OFFERED = 3;
+
+const FILL_STORAGE = {
+  do: "follow",
+  text: "copy or mount the files that no backup covers, and repeat the command",
+} as const;
+
+export interface RestoreSetting {
+  readonly observed: ObservedNode;
+  readonly repository: NodeRepository;
+  readonly history: FleetHistory;
+  /** Null unless the data moves from another node. */
+  readonly source: DataSource | null;
+  /** Throws if a role could not start even with its data. */
+  refuseHeldRoles(chosen: readonly RoleData[]): void;
+  /** Returns the release of a role that has these images, if the node can return to it together with its data. */
+  findRelease(data: RoleData, images: ReadonlyMap<string, string>): Promise<string | null>;
+}
+
+interface DataWithSnapshots {
+  readonly data: RoleData;
+  readonly list: SnapshotList;
+}
+
+/** Chooses a snapshot for each selected data. It refuses the whole order if any has none, or has two readings. */
+export async function planRestore(
+  order: RestoreOrder,
+  selected: readonly RoleData[],
+  setting: RestoreSetting,
+): Promise<readonly PlannedRestore[]> {
+  const { observed, repository, source } = setting;
+  const listed: DataWithSnapshots[] = [];
+  for (const data of selected)
+    listed.push({ data, list: await repository.listSnapshots(data.set.name, source?.names) });
+
+  // An id belongs to one stack or directory.
+  const choice = order.snapshot === null ? null : parseSnapshotChoice(order.snapshot);
+  const namesId = choice !== null && "id" in choice;
+  const named = listed.filter(({ list }) => namesId && chooseSnapshot(list.snapshots, choice));
+  const holding = listed.filter(
+    ({ data, list }) => source?.isAnswering || needsSnapshot(data, observed) || chooseSnapshot(list.snapshots, null),
+  );
+  const due = named.length > 0 ? named : holding;
+  if (due.length === 0) throw refuseEmptySelection(order);
+
+  // The other refusals offer commands that a hold would stop. A repeated move must first say that its data has arrived.
+  const chosen = due.map(({ data }) => data);
+  const isRepeatedMove = source?.isAnswering === true && source.hasHandedOver;
+  if (!isRepeatedMove) setting.refuseHeldRoles(chosen);
+
+  // A source that answers still takes a last backup.
+  const needsBackups = named.length === 0 && !source?.isAnswering;
+  const missing = due.filter((entry) => needsBackups && !hasBackup(entry, observed));
+  const unsaved = chosen.flatMap((data) => listUnsavedStorage(data, observed));
+  if (missing.length > 0 && !order.allowsMissing)
+    throw refuseMissing(order, missing, due.length, unsaved, await findOtherRepositories(observed, setting.history));
+  if (unsaved.length > 0 && !order.allowsMissing) throw refuseUnsaved(order, unsaved);
+
+  const planned: PlannedRestore[] = [];
+  for (const entry of due) {
+    if (missing.includes(entry)) planned.push({ ...withoutSnapshot(entry.data), isMissing: true });
+    else planned.push(await planOne(order, entry.data, entry.list, setting));
+  }
+
+  if (isRepeatedMove) setting.refuseHeldRoles(chosen);
+  return planned;
+}
+
+/** A snapshot that the node has already been asked for counts in any state. */
+function hasBackup({ data, list }: DataWithSnapshots, { facts }: ObservedNode): boolean {
+  const status = dataStatusOf(data.set.name, facts);
+  const requested = requestedSnapshot(status);
+  return (
+    unreportedRestore(status) !== null ||
+    list.snapshots.some(({ id, state }) => state === "complete" || id === requested)
+  );
+}
+
+/** Names the storage that would start empty, because no backup covers it. */
+function listUnsavedStorage(data: RoleData, { facts }: ObservedNode): readonly string[] {
+  const start = firstStartOf(data, facts);
+  const empty = start.isUndecided ? start.selectEmpty(unsavedStorageOf(data.set)) : [];
+  return empty.map(({ key }) => `${key} of ${data.set.name}`);
+}
+
+function refuseUnsaved(order: RestoreOrder, unsaved: readonly string[]): Error {
+  return refusal("no-backup", describeUnsaved(unsaved), [
+    FILL_STORAGE,
+    stepOf({ ...order, allowsMissing: true }, "restores the rest, and starts without those files"),
+  ]);
+}
+
+function describeUnsaved(unsaved: readonly string[]): string {
+  return `no backup covers ${unsaved.join(", ")}, which would start empty`;
+}
+
+export function withoutSnapshot(data: RoleData): PlannedRestore {
+  return { data, snapshot: null, repository: "", overwrites: false, isRequested: false };
+}
+
+async function planOne(
+  order: RestoreOrder,
+  data: RoleData,
+  list: SnapshotList,
+  setting: RestoreSetting,
+): Promise<PlannedRestore> {
+  const { observed, source } = setting;
+  const { name } = data.set;
+  const status = dataStatusOf(name, observed.facts);
+
+  const choice = order.snapshot === null ? null : parseSnapshotChoice(order.snapshot);
+  const snapshot = chooseSnapshot(list.snapshots, choice) ?? null;
+  const requested = parseRestoreRecord(status.request);
+  const continuesRequest = requested !== null && (choice === null || isSameRestore(order, requested, list));
+  if (continuesRequest) return planRequested(order, data, list, setting);
+
+  // The other node of a move may have returned to service since.
+  const hasNewSource = source?.isAnswering === true && !source.hasHandedOver;
+  const finished = hasNewSource ? null : findRepeatedRestore(order, data, observed, list);
+  if (finished !== null) return planVerification(order, data, list, finished, observed.finishedAt);
+
+  const overwrites = hasData(data, observed);
+  const own = { ...order, unit: data.role.unit };
+  const takesLastBackup = source?.isAnswering === true && (choice === null || order.snapshot === LATEST);
+  if (snapshot === null && !takesLastBackup)
+    throw refuseUnknownSnapshot(order, data, list, await findOtherRepositories(observed, setting.history));
+  if (status["handed-over"] !== undefined && source === null && choice === null) throw refuseOutdated(own, data);
+
+  const hasOthers = dataOf([data.role]).length > 1;
+  if (choice === null) refuseUnnamed(own, { name, list, overwrites, hasOthers }, source);
+
+  const planned = { data, repository: list.repository, snapshot, isRequested: false, overwrites };
+  if (takesLastBackup) {
+    await refuseOtherImages(order, data, source.imagesOf(name), setting);
+    return { ...planned, snapshot: null };
+  }
+
+  if (snapshot !== null) {
+    const { images, records, storage } = await setting.repository.readContents(name, list.repository, snapshot.id);
+    if (!overwrites) refuseLackingStorage(order, data, storage);
+    await refuseOtherImages(order, data, images, setting);
+    await refuseLaterWriter(order, data, records, setting);
+  }
+  return planned;
+}
+
+/** Finishes what the node has been asked for. The rollback that has left such a request may have been given up since. */
+async function planRequested(
+  order: RestoreOrder,
+  data: RoleData,
+  { repository, snapshots }: SnapshotList,
+  setting: RestoreSetting,
+): Promise<PlannedRestore> {
+  const status = dataStatusOf(data.set.name, setting.observed.facts);
+  const snapshot = snapshots.find(({ id }) => id === requestedSnapshot(status)) ?? null;
+  const isRollback = [IS_ROLLBACK, IS_CLOSED].some((line) => status.request?.includes(line));
+  if (isRollback && snapshot !== null) {
+    const { images } = await setting.repository.readContents(data.set.name, repository, snapshot.id);
+    await refuseOtherImages(order, data, images, setting);
+  }
+
+  const overwrites = status.request?.includes("overwrites yes") === true;
+  // With the present images, an ordinary request replaces the rollback's, so that their jobs run.
+  const needsNewRequest = isRollback && order.keepsImages;
+  return { data, repository, snapshot, overwrites, isRequested: !needsNewRequest };
+}
+
+/** Storage may have been added since the backup, or may have had no container then. */
+function refuseLackingStorage(order: RestoreOrder, { set }: RoleData, saved: readonly string[]): void {
+  const lacking = storageOf(set, "covered").filter(
+    ({ source, places }) =>
+      !saved.some((storage) => places.includes(storage) || (source !== null && isWithin(source, storage))),
+  );
+  if (lacking.length === 0 || order.allowsMissing) return;
+
+  const keys = abbreviateList(lacking.map(({ key }) => key));
+  const rest = stepOf({ ...order, allowsMissing: true }, `restores the rest, and starts without ${keys}`);
+  throw refusal("no-backup", `the snapshot of ${set.name} lacks ${keys}`, [rest]);
+}
+
+/** Half a restore is no data, and neither is a copy that was handed over or that a package has just created. */
+function hasData({ resource, set }: RoleData, { facts }: ObservedNode): boolean {
+  const status = dataStatusOf(set.name, facts);
+  if (status["handed-over"] !== undefined) return false;
+  if (status.request !== undefined) return status.request.includes("overwrites yes");
+
+  const { data } = resourceType(resource.spec.type);
+  const covered = storageOf(set, "covered");
+  const isDeployed = data?.isDeployed(resource, facts) === true;
+  if (covered.length === 0 && isDeployed) return true;
+
+  const saved = isDeployed ? covered : storageOf(set, "covered", "possible");
+  return selectTelling(saved).some(
+    ({ source }) => source !== null && data?.fillingOf(source, facts, resource) === "filled",
+  );
+}
+
+async function refuseOtherImages(
+  order: RestoreOrder,
+  data: RoleData,
+  images: ReadonlyMap<string, string>,
+  setting: RestoreSetting,
+): Promise<void> {
+  const changes = describeOtherImages(images, data.set.images);
+  if (changes.length === 0 || order.keepsImages) return;
+
+  const release = await setting.findRelease(data, images);
+  if (order.to !== null && order.to === release) return;
+
+  const keep = stepOf(
+    { ...order, to: null, keepsImages: true },
+    "keeps the present images, which must be able to read that data, and runs their jobs",
+  );
+  const back =
+    release && stepOf({ ...order, unit: data.role.unit, to: release }, "returns to those images, and holds the role");
+  throw refusal(
+    "other-images",
+    `other images wrote the data of ${data.set.name}: ${changes.join(", ")}`,
+    back ? [back, keep] : [keep],
+  );
+}
+
+/** A job or a command can convert data without a new image. */
+async function refuseLaterWriter(
+  order: RestoreOrder,
+  { role, set }: RoleData,
+  records: readonly string[],
+  { observed, history }: RestoreSetting,
+): Promise<void> {
+  if (order.keepsImages || order.to !== null) return;
+
+  const judgment = await judgeSnapshot(order.node.name, { role: declaredRole(role, observed), set }, records, history);
+  if (judgment === null || judgment.verdict === "allowed") return;
+
+  const keep = stepOf(
+    { ...order, keepsImages: true },
+    "keeps the present release, which must be able to read that data",
+  );
+  throw refusal("other-images", `a later release wrote the data of ${set.name}: ${describeObjections(judgment)}`, [
+    keep,
+  ]);
+}
+
+export async function refuseLaterCommands(
+  order: RestoreOrder,
+  { role, set }: RoleData,
+  { observed, history }: Pick<RestoreSetting, "observed" | "history">,
+): Promise<void> {
+  if (order.keepsImages || order.to !== null) return;
+  // `rollback` has asked the judge already.
+  if (role.returnsFrom !== undefined) return;
+
+  const judgment = await judgeCommands(role, observed, history);
+  if (judgment.verdict === "allowed") return;
+
+  const accept = stepOf(
+    { ...order, keepsImages: true },
+    "starts the earlier release, which must be able to work with the rest",
+  );
+  throw refusal("other-images", `${describeObjections(judgment)}, and only ${set.name} goes back`, [accept]);
+}
+
+/** Canceling only the restore of a rollback would start its earlier release on the later data. */
+export async function refuseHalfRollback(
+  order: RestoreOrder,
+  { role, set }: RoleData,
+  { observed, history }: Pick<RestoreSetting, "observed" | "history">,
+): Promise<void> {
+  const cancelsRestore = dataStatusOf(set.name, observed.facts).request !== undefined;
+  if (!cancelsRestore || role.returnsFrom === undefined) return;
+
+  const judgment = await judgePresentData(declaredRole(role, observed), observed, history);
+  if (judgment.verdict === "allowed") return;
+
+  const finish = stepOf({ ...order, isEmpty: false }, "finishes the rollback with its data");
+  const giveUp = { do: "start", unit: role.unit, effect: "gives up the rollback; then repeat your command" } as const;
+  const advice = (await mayStartMain(role.unit, observed, history)) ? [finish, giveUp] : [finish];
+  const message = `${role.unit} is returning to an earlier release, but ${describeObjections(judgment)}`;
+  throw refusal("other-images", message, advice);
+}
+
+function refuseUnknownSnapshot(
+  order: RestoreOrder,
+  { role, set }: RoleData,
+  { repository }: SnapshotList,
+  { asked, advice: others }: KnownRepositories,
+): Error {
+  const message = `the repository of ${repository} has no snapshot ${order.snapshot} of ${set.name} at ${asked}`;
+  const listing = recommendCommand("backup", role.unit, order.node.name, "--list");
+
+  const day = dayResembling(order.snapshot ?? "");
+  const byDay = day === null ? [] : [stepOf({ ...order, snapshot: day }, "the last backup up to the end of that day")];
+  return refusal("unknown-snapshot", message, [listing, ...byDay, ...others]);
+}
+
+function refuseOutdated(order: RestoreOrder, { resource, set }: RoleData): Error {
+  const other = resource.expectedData?.other;
+  const message = `${order.node.name} has handed ${set.name} over, so its own backups lack what was written since`;
+  return refusal("later-snapshot", message, [
+    ...(other?.hasLeft ? [stepOf({ ...order, from: other.node }, "moves it back")] : []),
+    stepOf({ ...order, snapshot: LATEST }, "restores the state of the hand-over"),
+  ]);
+}
+
+interface UnnamedData {
+  readonly name: string;
+  readonly list: SnapshotList;
+  readonly overwrites: boolean;
+  /** Whether its role has further data. */
+  readonly hasOthers: boolean;
+}
+
+/** Without `--snapshot`, only the newest data may go to a node that has none. */
+function refuseUnnamed(
+  order: RestoreOrder,
+  { name, list, overwrites, hasOthers }: UnnamedData,
+  source: DataSource | null,
+): void {
+  // An id would restore only this part of the role's data.
+  const offer = (count: number): Advice =>
+    hasOthers
+      ? [stepOf({ ...order, snapshot: LATEST }, "the newest backups of all its data; a time selects earlier ones")]
+      : offerBackups(order, list, count);
+
+  if (overwrites) {
+    const message = `${order.node.name} has data in ${name}, so the snapshot that replaces it must be named`;
+    if (!source?.isAnswering) throw refusal("data-exists", message, offer(OFFERED));
+
+    const last = (effect: string): Advice[number] => stepOf({ ...order, snapshot: LATEST }, effect);
+    const again = [stepAfterFailure(order, true), last(`discards what was written since ${order.from} stopped`)];
+    throw refusal(
+      "data-exists",
+      message,
+      source.hasHandedOver ? again : [last(`takes a last backup on ${order.from}`)],
+    );
+  }
+
+  const newest = chooseSnapshot(list.snapshots, null);
+  if (newest === undefined || source?.isAnswering) return;
+  if (source !== null) {
+    const message = `${order.from} ${source.obstacle}, so what it has written since its ${describeSnapshot(newest)} would be missing`;
+    throw refusal("source-unreachable", message, offer(1));
+  }
+
+  const later = list.snapshots.slice(0, list.snapshots.indexOf(newest)).find(({ state }) => state === "emptied");
+  if (later === undefined) return;
+
+  const message = `${name} has a later snapshot than its newest backup, in which some storage had become empty`;
+  const emptied = stepOf({ ...order, snapshot: shortSnapshotId(later.id) }, describeSnapshot(later));
+  throw refusal("later-snapshot", message, [...offer(1), emptied]);
+}
+
+/** `--empty` is offered only if it leaves no backup unused. */
+function refuseMissing(
+  order: RestoreOrder,
+  missing: readonly DataWithSnapshots[],
+  count: number,
+  unsaved: readonly string[],
+  { asked, advice: others }: KnownRepositories,
+): Error {
+  const names = abbreviateList(missing.map(({ data }) => data.set.name));
+  const way =
+    missing.length < count
+      ? stepOf({ ...order, allowsMissing: true }, `restores the rest, and starts ${names} without data`)
+      : stepOf({ ...order, from: null, snapshot: null, isEmpty: true }, "starts without the data");
+
+  const text = "check the repository's address, or name the node that had it with --from";
+  const message = `the repository of ${missing[0]?.list.repository} has no backup of ${names} at ${asked}`;
+  return unsaved.length === 0
+    ? refusal("no-backup", message, [...others, { do: "follow", text }, way])
+    : refusal("no-backup", `${message}; ${describeUnsaved(unsaved)}`, [...others, FILL_STORAGE, way]);
+}
+
+function offerBackups(order: RestoreOrder, { snapshots }: SnapshotList, count: number): Advice {
+  const offer = (snapshot: Snapshot): Advice[number] =>
+    stepOf({ ...order, snapshot: shortSnapshotId(snapshot.id) }, describeSnapshot(snapshot));
+  return countingBackups(snapshots).slice(0, count).map(offer);
+}

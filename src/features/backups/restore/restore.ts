@@ -1,0 +1,189 @@
+import type { DesiredState, Node } from "../../../desired/desired-state.ts";
+import { stageNameOf } from "../../../desired/stage-of.ts";
+import { findReleaseWithImages } from "./find-release.ts";
+import { type EarlierReleases, NodeRestore, type RestoreResult } from "./restore-node.ts";
+import {
+  type RestoreOrder,
+  RestoreRefusal,
+  refusal,
+  stepAfterFailure,
+  stepAfterUnknownResult,
+  stepOf,
+} from "./restore-order.ts";
+import { secretValues } from "../../../engine/node/secret-values.ts";
+import { unwrittenStore } from "../../rollouts/apply/preview-apply.ts";
+import { ExpectedError } from "../../../kit/expected-error.ts";
+import { shortSnapshotId } from "../../../model/data/snapshot.ts";
+import { isOpenOutcome, OUTCOMES } from "../../../model/node/node-outcome.ts";
+import type { ObservedStore } from "../../../ports/observed-store.ts";
+import { type RestoreView, renderRestore } from "./render-restore.ts";
+import { refuseCopiedFleet } from "../../../workspace/copied-fleet.ts";
+import { restoreJson } from "../data-json.ts";
+import type { OpenedRun } from "../../rollouts/locked-run.ts";
+import { loadMainRun, type MainRun, runOnMain } from "../../rollouts/main-run.ts";
+import { checkReason } from "../../../workspace/check-reason.ts";
+import { type CommandResult, EXIT, type Refusal, refused } from "../../../output/result.ts";
+import { recordRollback } from "../../rollback/record-rollback.ts";
+import type { RollbackPorts } from "../../rollback/rollback.ts";
+import { resolveDataSubject } from "../snapshots/data-subject.ts";
+import { reportRestores } from "./report-restores.ts";
+import { checkSnapshotOption } from "../snapshots/snapshot-option.ts";
+
+export interface RestoreOptions extends Omit<RestoreOrder, "node"> {
+  /** A node's name or alias. */
+  readonly node: string;
+  readonly reason: string | null;
+  readonly actor: string;
+  /** A description of this process for the fleet lock. */
+  readonly holder: string;
+}
+
+const INSTALL_BACKUP = { do: "reconcile", effect: "installs main's backup, or says why it cannot" } as const;
+
+/** Runs `rollcall restore` under the fleet lock. It reads main, never the working tree. */
+export async function runRestore(ports: RollbackPorts, options: RestoreOptions): Promise<CommandResult> {
+  const wrong = checkOptions(options, ports.clock.now());
+  if (wrong !== null) return refused(wrong, EXIT.usage);
+
+  const main = await loadMainRun(ports);
+  if ("exitCode" in main) return main;
+
+  const copied = await refuseCopiedFleet(main.merged.state.fleet, ports.repository);
+  if (copied !== null) return refused(copied, EXIT.refused);
+
+  const store = options.dryRun ? unwrittenStore(await main.store.read()) : main.store;
+  const holder = options.dryRun ? null : `${options.holder}, restore`;
+  return runOnMain(ports, { ...main, store }, { actor: options.actor, holder }, (opened) =>
+    runOpened(ports, options, opened),
+  );
+}
+
+function checkOptions(
+  { unit, snapshot, from, isEmpty, keepsImages, to, dryRun, reason }: RestoreOptions,
+  now: Date,
+): Refusal | null {
+  const usage = (message: string, hint: string): Refusal => ({ code: "usage", message, hint });
+  const choosesData = snapshot !== null || from !== null || keepsImages || to !== null;
+  if (isEmpty && choosesData)
+    return usage("--empty and --as-is restore nothing, so they take no other option", "leave one of them out");
+  if (keepsImages && to !== null) return usage("--keep-images and --to contradict each other", "leave one out");
+  if (to !== null && unit === null) return usage("--to needs a role", "write role:NAME before the node");
+
+  const wrongSnapshot = snapshot === null ? null : checkSnapshotOption(snapshot, now);
+  if (wrongSnapshot !== null) return wrongSnapshot;
+
+  if (dryRun) return null;
+  return reason === null ? usage("restore needs --reason", 'add --reason "…"') : checkReason(reason);
+}
+
+async function runOpened(
+  ports: RollbackPorts,
+  options: RestoreOptions,
+  opened: OpenedRun & MainRun,
+): Promise<CommandResult> {
+  const { merged, run, state, recorder, notifier, commits } = opened;
+  const subject = resolveDataSubject(state, options.unit, [options.node]);
+  if ("code" in subject) return refused(subject, EXIT.refused);
+
+  const secrets = await secretValues(state, run.secrets);
+  if ("kind" in secrets) return refused(secrets, EXIT.refused);
+
+  const order = { ...options, node: subject.nodes[0] as Node, reason: options.reason ?? "" };
+  const fleet = {
+    state,
+    commit: merged.commit,
+    actor: options.actor,
+    secrets,
+    recorder,
+    commits,
+    history: ports.history,
+    interrupted: ports.interrupted,
+  };
+
+  let result: RestoreResult;
+  try {
+    const releases = await earlierReleases(ports, order, state, opened);
+    result = await new NodeRestore(order, { ...fleet, ...releases }, run).run();
+  } catch (error) {
+    if (!(error instanceof ExpectedError)) throw error;
+    const ownHint = error instanceof RestoreRefusal ? error.advice : error.hint;
+    const hint = isOpenOutcome(error.code) ? [stepAfterUnknownResult(order)] : ownHint;
+    return refused({ code: error.code, message: error.message, hint }, EXIT.refused);
+  } finally {
+    if (!options.dryRun) {
+      await recorder.flush(`chore(restore): ${order.node.name} ends`);
+      await recorder.publish(true);
+    }
+  }
+
+  return reportRestores(ports, await notifier.withDeliveryResult(resultOf(order, result)), [result]);
+}
+
+/** The rollback of `--to` is tried first without being written, so that its refusal changes nothing. */
+async function earlierReleases(
+  ports: RollbackPorts,
+  { node, unit, to, reason, actor }: RestoreOrder & Pick<RestoreOptions, "actor"> & { readonly reason: string },
+  state: DesiredState,
+  { merged, store, run, recorder, commits }: OpenedRun & MainRun,
+): Promise<EarlierReleases> {
+  const record = async (target: ObservedStore): Promise<void> => {
+    if (unit === null || to === null) return;
+
+    const asked = {
+      units: [unit],
+      to,
+      stage: stageNameOf(node, state),
+      reason: reason || "a dry run",
+      without: [],
+      dryRun: false,
+    };
+    const allowed = { allowsIrreversible: true, allowsSeveral: true, comment: null, pullRequest: null };
+    const recorded = await recordRollback(ports, merged, target, {
+      ...asked,
+      ...allowed,
+      actor,
+      runId: `${run.runId}-request`,
+    });
+    if ("code" in recorded) throw refusal(recorded.code, recorded.message, recorded.hint);
+  };
+  if (to !== null) await record(unwrittenStore(await store.read()));
+
+  const history = { state, observedState: recorder.observedState, commits };
+  return {
+    findRelease: (data, images) => findReleaseWithImages(node, data, images, history),
+    requestRollback: () => record(store),
+  };
+}
+
+function resultOf(order: RestoreOrder, { data, visits, notes, lacksBackup }: RestoreResult): CommandResult {
+  const failures = visits.filter(({ outcome }) => !OUTCOMES[outcome].good);
+  const isDone = order.dryRun || (data.every((restored) => restored.isDone) && failures.length === 0);
+  const hasArrived = data.every((restored) => restored.hasArrived);
+  const isUnknown = data.some((restored) => restored.isUnknown);
+  const lastStep = isUnknown ? stepAfterUnknownResult(order) : stepAfterFailure(order, hasArrived);
+  const afterFailure = [...(lacksBackup ? [INSTALL_BACKUP] : []), lastStep];
+
+  const plainOrder = { ...order, from: null, to: null, keepsImages: false, allowsMissing: false };
+  const undo = data.flatMap(({ unit, name, replaced }) => {
+    if (replaced === null) return [];
+    return stepOf({ ...plainOrder, unit, snapshot: shortSnapshotId(replaced) }, `brings back what ${name} had`);
+  });
+
+  const view: RestoreView = {
+    node: order.node.name,
+    from: order.from,
+    isEmpty: order.isEmpty,
+    isDryRun: order.dryRun,
+    data,
+    visits,
+    notes,
+    undo,
+    next: isDone ? [] : afterFailure,
+  };
+
+  return {
+    exitCode: isDone ? EXIT.ok : EXIT.failed,
+    document: restoreJson(view),
+    text: (paint) => renderRestore(view, paint),
+  };
+}

@@ -1,0 +1,69 @@
+import { lastingStorageOf, storageOf } from "../../resources/data/data-set.ts";
+import { dataStatusOf } from "../../resources/data/node-records.ts";
+import { dataOf, firstStartOf, listUnstartedData, type RoleData } from "../../units/node-data.ts";
+import type { ObservedNode } from "../../engine/node/observe-node.ts";
+import { findRepeatedRestore, isReportedMissing } from "./restore/repeated-restore.ts";
+import { type RestoreOrder, refusal } from "./restore/restore-order.ts";
+
+/** Selects the data that an order concerns. What waits or is being restored goes first, and a role's other data only on request. */
+export function selectData(order: RestoreOrder, observed: ObservedNode): readonly RoleData[] {
+  const { unit, snapshot, from, isEmpty } = order;
+  const own = dataOf(observed.work.roles).filter(
+    ({ role, set }) => !set.isStopped && (unit === null || role.unit === unit),
+  );
+  const stopped = describeStoppedData(order, observed);
+  if (own.length === 0 && stopped.length > 0)
+    throw refusal("nothing-to-restore", stopped.join("; "), "merge state: present, and repeat the restore");
+
+  // Without a repository, an empty start cannot depend on its answer.
+  const unasked = isEmpty ? listUnaskedData(order, observed) : [];
+  const waiting = own.filter(
+    (data) => unasked.includes(data) || isWaiting(data, observed) || findRepeatedRestore(order, data, observed),
+  );
+  if (unit === null || (waiting.length > 0 && snapshot === null)) return waiting;
+
+  // Only the repository can tell whether the rest has any data.
+  if (from === null && !isEmpty) return own;
+  return own.filter((data) => needsSnapshot(data, observed) || data.resource.expectedData !== undefined);
+}
+
+/** Names the order's data that is left out, because a restore is verified by starting its services. */
+export function describeStoppedData({ unit }: RestoreOrder, { work }: ObservedNode): readonly string[] {
+  return dataOf(work.roles)
+    .filter(({ role, set }) => set.isStopped && (unit === null || role.unit === unit))
+    .map(({ set }) => `${set.name} has state: stopped, so its data can be restored only with state: present`);
+}
+
+/** Lists the order's data that has not started on a machine whose repository cannot be asked yet. A move reads another. */
+export function listUnaskedData({ unit, from }: RestoreOrder, { work, facts }: ObservedNode): readonly RoleData[] {
+  if (facts.repository !== undefined || from !== null) return [];
+  return listUnstartedData(work.roles, facts).filter(({ role }) => unit === null || role.unit === unit);
+}
+
+/** Returns whether a restore must stop if this data has no backup. */
+export function needsSnapshot(data: RoleData, observed: ObservedNode): boolean {
+  const wasSaved = dataStatusOf(data.set.name, observed.facts).saved !== undefined;
+  return wasSaved || storageOf(data.set, "covered").length > 0 || isWaiting(data, observed);
+}
+
+export function refuseEmptySelection({ unit, node }: RestoreOrder): Error {
+  if (unit !== null)
+    return refusal("nothing-to-restore", `${unit} has no data on ${node.name}`, [{ do: "show-node", node: node.name }]);
+
+  const hint = "to replace existing data, name its role and a --snapshot";
+  return refusal("nothing-to-restore", `no role waits for data on ${node.name}`, hint);
+}
+
+function isWaiting(data: RoleData, observed: ObservedNode): boolean {
+  const isRequested = dataStatusOf(data.set.name, observed.facts).request !== undefined;
+  return isRequested || isReportedMissing(data, observed) || isPresumedLost(data, observed);
+}
+
+/** If the ledger knows of no data on a node, as without observed state, the operator's restore says that it had some. */
+function isPresumedLost(data: RoleData, { work, facts }: ObservedNode): boolean {
+  const isUnknownNode = dataOf(work.roles).every(({ resource }) => resource.expectedData === undefined);
+  const start = firstStartOf(data, facts);
+  if (!isUnknownNode || data.role.mode !== "enforce" || !start.isUndecided) return false;
+
+  return start.selectEmpty(lastingStorageOf(data.set)).some(({ use }) => use !== "possible");
+}

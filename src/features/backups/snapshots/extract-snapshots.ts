@@ -1,0 +1,68 @@
+import { isWithin } from "../../../kit/paths.ts";
+import type { Snapshot } from "../../../model/data/snapshot.ts";
+import { recommendCommand } from "../../../model/next-step.ts";
+import { NO_QUERIES } from "../../../model/node/node-query.ts";
+import { chooseSnapshot, parseSnapshotChoice } from "./choose-snapshot.ts";
+import type { DataSet } from "../../../resources/data/data-set.ts";
+import { copySnapshots } from "../../../shell/backup/backup-operations.ts";
+import { dataOf } from "../../../units/node-data.ts";
+import type { NodeWork } from "../../../engine/node/node-work.ts";
+import { validateObservation } from "../../../engine/node/observe-node.ts";
+import type { RunContext } from "../../../engine/node/run-context.ts";
+import { NodeRepository } from "../node-repository.ts";
+import { refusal } from "../restore/restore-order.ts";
+
+export interface ExtractOrder {
+  readonly unit: string;
+  /** As it was typed. */
+  readonly snapshot: string;
+  readonly into: string;
+  /** Null selects everything. */
+  readonly path: string | null;
+  readonly dryRun: boolean;
+}
+
+export interface ExtractedData {
+  readonly name: string;
+  readonly snapshot: Snapshot;
+}
+
+/** Has a node extract snapshots of a role beside the live data. A refusal is thrown. */
+export async function extractSnapshots(
+  { unit, snapshot: asked, into, path, dryRun }: ExtractOrder,
+  work: NodeWork,
+  run: RunContext,
+): Promise<readonly ExtractedData[]> {
+  const { node, target, everyRole } = work;
+  const read = validateObservation(work, await run.transport.observe(target, NO_QUERIES));
+  if (read.kind === "failure")
+    throw refusal(read.outcome, `${node.name}: ${read.message}`, "correct that, and repeat the command");
+
+  const repository = new NodeRepository(target, run);
+  const chosen: { set: DataSet; snapshot: Snapshot }[] = [];
+  for (const { set } of dataOf(everyRole.filter((role) => role.unit === unit))) {
+    const snapshot = chooseSnapshot((await repository.listSnapshots(set.name)).snapshots, parseSnapshotChoice(asked));
+    if (snapshot !== undefined) chosen.push({ set, snapshot });
+  }
+  if (chosen.length === 0) {
+    const listing = recommendCommand("backup", unit, node.name, "--list");
+    throw refusal("unknown-snapshot", `${node.name} has no snapshot ${asked} of ${unit}`, [listing]);
+  }
+
+  const parts = chosen.map(({ set, snapshot }) => ({
+    name: set.name,
+    snapshot: snapshot.id,
+    path: path === null ? "" : pathOnNode(path, set),
+  }));
+  if (!dryRun) await repository.send([copySnapshots({ directory: into, parts })]);
+  return chosen.map(({ set, snapshot }) => ({ name: set.name, snapshot }));
+}
+
+/** The node does not know how a Compose file writes its storage. */
+function pathOnNode(path: string, { storage }: DataSet): string {
+  for (const written of [path, `./${path}`]) {
+    const holder = storage.find(({ key, source }) => source !== null && isWithin(written, key));
+    if (holder !== undefined) return `${holder.source}${written.slice(holder.key.length)}`;
+  }
+  return path;
+}

@@ -1,0 +1,42 @@
+import { formatTimestamp } from "../../../kit/format-timestamp.ts";
+import { type Snapshot, shortSnapshotId } from "../../../model/data/snapshot.ts";
+import { countingBackups } from "./choose-snapshot.ts";
+import type { Paint } from "../../../output/text/colour.ts";
+import { escapeUnprintable } from "../../../output/text/printable.ts";
+
+export interface ListedData {
+  readonly node: string;
+  readonly name: string;
+  readonly snapshots: readonly Snapshot[];
+  /** Why the repository could not be read. */
+  readonly error: string | null;
+}
+
+const STATE_WORDS: Readonly<Record<Snapshot["state"], string>> = {
+  complete: "no backup: taken by a machine that had been replaced",
+  emptied: "no backup: some of its storage had become empty",
+  replaced: "no backup: what a restore replaced",
+  unfinished: "no backup",
+};
+
+export function renderSnapshots(unit: string, listed: readonly ListedData[], paint: Paint): string {
+  const lines = listed.flatMap(({ node, name, snapshots, error }) => {
+    const backups = countingBackups(snapshots);
+    const remark = (snapshot: Snapshot): string => {
+      if (snapshot === backups[0]) return "newest";
+      return backups.includes(snapshot) ? "" : STATE_WORDS[snapshot.state];
+    };
+
+    const rows = snapshots.map((snapshot) =>
+      `  ${shortSnapshotId(snapshot.id)}  ${formatTimestamp(snapshot.at)}  ${formatSize(snapshot.bytes).padStart(9)}  ${remark(snapshot)}`.trimEnd(),
+    );
+    const problem = error === null ? "  no snapshot" : paint.red(`  ${escapeUnprintable(error)}`);
+    return [paint.bold(`${name} on ${node}`), ...(rows.length === 0 ? [problem] : rows)];
+  });
+  return `${lines.length === 0 ? `${unit} has no stack or data directory` : lines.join("\n")}\n`;
+}
+
+export function formatSize(bytes: number): string {
+  const power = Math.min(4, Math.floor(Math.log10(Math.max(1, bytes)) / 3));
+  return `${(bytes / 1000 ** power).toFixed(power === 0 ? 0 : 1)} ${["B", "kB", "MB", "GB", "TB"][power]}`;
+}

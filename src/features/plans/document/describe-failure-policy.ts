@@ -1,0 +1,63 @@
+import type { PlannedGroup, PlannedItem } from "../../../model/document/plan-document.ts";
+import { RUNS_COMMAND } from "../../../shell/operations/contract.ts";
+import type { Unit } from "../../../units/contract.ts";
+import type { NextUnitAction } from "../../../plan/fleet/fleet-plan.ts";
+
+type FailurePolicy = Pick<Unit, "onFailure" | "repeats" | "rollback" | "confirmWaitMs">;
+
+/** Describes for reviewers what happens to a node if the unit fails there. */
+export function describeFailurePolicy(
+  unit: FailurePolicy,
+  next: NextUnitAction,
+  groups: readonly Pick<PlannedGroup, "items">[],
+): string {
+  const items = groups.flatMap((group) => group.items).filter(({ kind }) => kind !== "keep" && kind !== "obstacle");
+  const guarded = [...new Set(items.filter((item) => item.guarded).map(({ resource }) => resource))];
+  const seconds = unit.confirmWaitMs / 1000;
+  const wait = seconds < 120 ? `${seconds} s` : `${Math.round(seconds / 60)} min`;
+
+  const more = guarded.length > 1 ? ` and ${guarded.length - 1} more` : "";
+  const guard =
+    guarded.length === 0
+      ? ""
+      : `; ${guarded[0]}${more} may lock out SSH: what can be undone is rolled back unless a new connection confirms it within ${wait}`;
+  return `${describeOutcome(unit, next, items)}${guard}`;
+}
+
+function describeOutcome(unit: FailurePolicy, next: NextUnitAction, items: readonly PlannedItem[]): string {
+  const command = items.find(({ irreversible }) => irreversible === RUNS_COMMAND);
+  const lasting = whyNoRollback(
+    unit,
+    next,
+    items.filter(({ irreversible }) => irreversible !== RUNS_COMMAND),
+  );
+  if (lasting !== null) return `the node is not rolled back, because ${lasting}`;
+  if (unit.onFailure === "print") return "the node stays as it is, and the rollback steps are printed";
+  if (command === undefined) return "the node is rolled back";
+
+  const others = new Set(items.flatMap((item) => (item.irreversible === RUNS_COMMAND ? item.resource : []))).size > 1;
+  return `the node is rolled back unless ${command.id ?? command.resource}${others ? " or another command" : ""} has run, because it has no undo`;
+}
+
+/** Returns why a change cannot be rolled back, or null if all of it can. */
+function whyNoRollback(unit: FailurePolicy, next: NextUnitAction, items: readonly PlannedItem[]): string | null {
+  if (!unit.repeats && unit.rollback === null) return "it names no rollback";
+  if (unit.repeats && next.kind === "start" && next.because === "heal") return "it repairs what was changed there";
+  const item = items.find(({ irreversible }) => irreversible !== undefined);
+  return item === undefined ? null : `${item.id ?? item.resource} ${item.irreversible}`;
+}
+
+export function rollsBackAutomatically(
+  unit: FailurePolicy,
+  next: NextUnitAction,
+  groups: readonly Pick<PlannedGroup, "items">[],
+): boolean {
+  return (
+    unit.onFailure === "rollback" &&
+    whyNoRollback(
+      unit,
+      next,
+      groups.flatMap(({ items }) => items),
+    ) === null
+  );
+}

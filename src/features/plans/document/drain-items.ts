@@ -1,0 +1,48 @@
+import { sha256Hex } from "../../../kit/digest.ts";
+import { groupBy } from "../../../kit/group-by.ts";
+import { stableJson } from "../../../kit/stable-json.ts";
+import { abbreviateList } from "../../../kit/text.ts";
+import type { PlannedGroup, PlannedItem } from "../../../model/document/plan-document.ts";
+import type { Unit } from "../../../units/contract.ts";
+import type { Availability } from "../../../plan/waves/availability.ts";
+
+/** Adds the commands that take a group's nodes out of service and put them back. */
+export function withDrainItems(group: PlannedGroup, unit: Unit, availability: Availability): PlannedGroup {
+  const drains = groupBy(
+    group.nodes.flatMap((node) => availability.drained(unit, node).map((role) => ({ role, node }))),
+    ({ role }) => role,
+  );
+
+  const items = [...drains].flatMap(([role, drained]): PlannedItem[] => {
+    const { name, drain } = role;
+    const hosts = [...new Set(drained.flatMap(({ node }) => availability.hosts(role, node)))];
+    if (drain === undefined || hosts.length === 0) return [];
+
+    // After a rollback, the new command may lack what the change would have brought.
+    const fallbacks = drained.flatMap(({ node }) => availability.versions.running(name, node)?.drain?.in ?? []);
+    const as = drain.on.length === 0 ? "root" : `root on ${abbreviateList(hosts)}`;
+    return [
+      {
+        role: name,
+        resource: `drain:${name}`,
+        type: "command",
+        kind: "change",
+        verb: "run",
+        params: { on: hosts },
+        runs: [
+          { step: "drain out", text: drain.out, as },
+          ...[...new Set([drain.in, ...fallbacks])].map((text) => ({ step: "drain in" as const, text, as })),
+        ],
+        severity: "warn",
+        reasons: ["drained"],
+        basis: "desired",
+        why: "out of service during the change, until it is healthy",
+        guarded: false,
+        content: null,
+      },
+    ];
+  });
+  return items.length === 0
+    ? group
+    : { ...group, same: sha256Hex(group.same + stableJson(items)), items: [...group.items, ...items] };
+}

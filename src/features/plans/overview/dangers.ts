@@ -1,0 +1,228 @@
+import { affectedNodes } from "../../../model/document/affected-nodes.ts";
+import type {
+  DecisionCode,
+  PlanDecision,
+  PlanDocument,
+  PlannedItem,
+  PlannedUnit,
+} from "../../../model/document/plan-document.ts";
+import { removedServices } from "../../../model/node/planned-container.ts";
+import { isPurging } from "../../../plan/document/planned-item.ts";
+import { withoutDisprovedWarnings } from "../../../strategies/reachability.ts";
+import { type Effect, effectsOf, groupAlike, isNewUnit, itemLabel, nodesOf, unitNames } from "./effects.ts";
+import { separateNewNodes } from "./new-nodes.ts";
+import { code, list, nodeNames, type Phrase, phrase } from "../../../output/text/phrase.ts";
+
+/** Something that a reviewer has to weigh before the merge. */
+export interface Danger {
+  readonly label: string;
+  readonly text: Phrase;
+  /** The decisions of the plan document that this line stands for. */
+  readonly decisions: readonly PlanDecision[];
+}
+
+/** Lists the dangers of these units, most serious first. What several resources or units share is said once. */
+export function dangersOf(document: PlanDocument, units: readonly PlannedUnit[]): readonly Danger[] {
+  const lines = listLines(units, notableDecisions(document, units));
+  return mergeLines(lines, new Set(units.flatMap(affectedNodes)), MAX_SUBJECTS);
+}
+
+/** Lists one unit's dangers with all their subjects, for a reader who already knows the unit and its nodes. */
+export function dangersWithin(document: PlanDocument, unit: PlannedUnit): readonly Danger[] {
+  const decisions = notableDecisions(document, [unit]).filter((decision) => decision.unit === unit.unit);
+  const affected = new Set(affectedNodes(unit));
+  const lines = listLines([unit], decisions).map((line) => ({ ...line, unit: null }));
+  return mergeLines(lines, affected, Number.POSITIVE_INFINITY, () => []);
+}
+
+function listLines(units: readonly PlannedUnit[], decisions: readonly PlanDecision[]): readonly Line[] {
+  const effects = units.flatMap((unit) => effectsOf(unit));
+  const byItem = groupAlike(effects, ({ unit, item }) => [unit.unit, item.resource]);
+  const items = new Map(byItem.map((those) => [`${those[0].unit.unit} ${those[0].item.resource}`, those]));
+  const decided = decisions.map((decision) => {
+    const candidates = items.get(`${decision.unit} ${decision.subject}`) ?? [];
+    const effect = candidates.find(({ item }) => item.kind === "remove" || isPurging(item)) ?? candidates[0];
+    return decisionLine(decision, effect?.item);
+  });
+
+  const isRemoval = ({ decision }: Line): boolean => decision?.code === "removes";
+  return [
+    ...decided.filter(isRemoval),
+    ...units.flatMap(unitLines),
+    ...effects.flatMap(effectLines),
+    ...decided.filter((line) => !isRemoval(line)),
+  ];
+}
+
+/** Leaves out the decisions of other units, and those that any change of the same kind would have. */
+export function notableDecisions(document: PlanDocument, units: readonly PlannedUnit[]): readonly PlanDecision[] {
+  const { decisions, nodes, trust } = document;
+  const facts = new Map(nodes.map((node) => [node.node, node]));
+  const added = new Set(separateNewNodes(trust).added);
+  const byId = new Map(units.map((unit) => [unit.unit, unit]));
+
+  return decisions.filter((decision) => {
+    if (decision.unit === null) return true;
+
+    const unit = byId.get(decision.unit);
+    if (unit === undefined) return !document.units.some((other) => other.unit === decision.unit);
+
+    // Nothing is known about a node that joins the roster, and it has never answered.
+    const isOfNewNodes = decision.nodes.every((node) => added.has(node));
+    if (decision.code === "canary")
+      return !isOfNewNodes || withoutDisprovedWarnings([decision.text], decision.nodes).length > 0;
+    if (decision.code === "unknown-state") return !isOfNewNodes && !isNewUnit(unit) && unit.next.because !== "joined";
+    if (decision.code !== "second-canary-missing") return true;
+
+    const due = new Set([...affectedNodes(unit), ...unit.pending.map(({ node }) => node)]);
+    return new Set([...due].map((node) => `${facts.get(node)?.class} ${facts.get(node)?.os}`)).size > 1;
+  });
+}
+
+/** Returns whether a unit does something that no rollback undoes. */
+export function isIrreversible({ rollback, groups }: PlannedUnit): boolean {
+  return lacksRollback(rollback) || groups.some(({ items }) => items.some((item) => item.irreversible !== undefined));
+}
+
+function lacksRollback({ tier, how }: PlannedUnit["rollback"]): boolean {
+  return tier === "none" || how.startsWith("none: ");
+}
+
+/** A danger before it is merged with those that differ only in their subject, unit or nodes. */
+interface Line {
+  readonly label: string;
+  readonly subject: Phrase | null;
+  readonly unit: string | null;
+  readonly nodes: readonly string[];
+  readonly why: string;
+  readonly decision?: PlanDecision;
+}
+
+export const NO_ROLLBACK = "No rollback";
+
+const LABELS: Readonly<Record<DecisionCode, string>> = {
+  removes: "Removes",
+  "other-storage": "Other storage",
+  "data-missing": "Data missing",
+  "not-backed-up": "Not backed up",
+  "backed-up": "Backed up",
+  "first-backup": "New repository",
+  overwrites: "Overwrites manual changes",
+  "last-healthy": "Last healthy node",
+  "second-canary-missing": "No second canary",
+  "node-leaves": "Node leaves",
+  canary: "Canary",
+  escape: "Override",
+  unprovable: "Not verifiable",
+  "unknown-state": "Current state unknown",
+  obstacle: "Cannot be applied",
+  stopped: "Stopped",
+  "no-node": "No node available",
+};
+
+function decisionLine(decision: PlanDecision, item: PlannedItem | undefined): Line {
+  const { unit, nodes, subject, text } = decision;
+  const line = { label: LABELS[decision.code], subject: null, unit, nodes, why: text, decision };
+  const name = code(item === undefined ? subject : itemLabel(item));
+  switch (decision.code) {
+    case "removes": {
+      if (item !== undefined && isPurging(item))
+        return { ...line, subject: phrase`everything undeclared in ${name}`, why: "" };
+      const extent = item?.detail === undefined ? [] : phrase` (${item.detail})`;
+      return { ...line, subject: phrase`${name}${extent}`, why: item === undefined ? text : whyRemoved(item) };
+    }
+    case "overwrites":
+      return { ...line, subject: name, why: "changed on the node since the last run; the manual change will be lost" };
+    case "escape":
+    case "other-storage":
+    case "data-missing":
+    case "not-backed-up":
+    case "backed-up":
+    case "first-backup":
+      return { ...line, subject: code(subject) };
+    case "node-leaves":
+      return { ...line, nodes: [] };
+    default:
+      return line;
+  }
+}
+
+function whyRemoved({ basis, why, reasons }: PlannedItem): string {
+  if (reasons.includes("released") || basis === "audit") return why;
+  return basis === "unknown" ? "declared absent, and not known to exist" : "declared absent";
+}
+
+function unitLines({ unit, blast_radius, rollback, below_data = [] }: PlannedUnit): readonly Line[] {
+  const line = { subject: null, unit, nodes: [] };
+  return [
+    ...below_data.map(({ nodes, reason, waits }) => {
+      const effect = waits
+        ? "the run stops there until someone allows it"
+        : "this release must be able to work with that";
+      return { ...line, label: "Older than its data", nodes, why: `${reason}; ${effect}` };
+    }),
+    ...(blast_radius.reboots
+      ? [{ ...line, label: "Reboots", why: "where the system asks for it after the change" }]
+      : []),
+    ...(lacksRollback(rollback) ? [{ ...line, label: NO_ROLLBACK, why: rollback.how.replace(/^none: /, "") }] : []),
+  ];
+}
+
+function effectLines({ unit, item, nodes }: Effect): readonly Line[] {
+  const { kind, verb, params, irreversible } = item;
+  const line = { subject: code(itemLabel(item)), unit: unit.unit, nodes, why: "" };
+  const lines: Line[] = [];
+  if (kind === "keep") lines.push({ ...line, label: "No longer managed", why: item.why });
+  if (kind !== "remove" && (verb === "stop" || verb === "disable"))
+    lines.push({ ...line, label: verb === "stop" ? "Stops" : "Disables" });
+
+  for (const service of removedServices(item))
+    lines.push({ ...line, label: "Removes", subject: code(`${item.resource}/${service}`), why: "its volumes stay" });
+  if (verb === "upgrade" && params.downgrade === true)
+    lines.push({ ...line, label: "Downgrades", why: `${String(params.from)} → ${String(params.version)}` });
+  if (irreversible !== undefined && kind !== "remove" && !isPurging(item) && !lacksRollback(unit.rollback))
+    lines.push({ ...line, label: NO_ROLLBACK, why: verb === "run" ? "it has no undo" : `it ${irreversible}` });
+
+  if (item.guarded)
+    lines.push({
+      ...line,
+      label: "May lock out SSH",
+      why: "what can be undone is rolled back if no new connection succeeds",
+    });
+  return lines;
+}
+
+/** A danger names up to this many resources. The details list all of them. */
+const MAX_SUBJECTS = 30;
+
+function onAllNodes(nodes: readonly string[]): Phrase {
+  return phrase` on ${nodes.length > 3 ? `all ${nodes.length} nodes` : nodeNames(nodes)}`;
+}
+
+function mergeLines(
+  lines: readonly Line[],
+  affected: ReadonlySet<string>,
+  maxSubjects: number,
+  onAll = onAllNodes,
+): readonly Danger[] {
+  const bySubject = groupAlike(lines, ({ label, subject, why }) => [label, subject, why]).map((those) => ({
+    ...those[0],
+    nodes: nodesOf(those),
+    units: those.flatMap(({ unit }) => unit ?? []),
+    decisions: those.flatMap(({ decision }) => decision ?? []),
+  }));
+  return groupAlike(bySubject, ({ label, why, nodes }) => [label, why, nodes]).map((those) => {
+    const { label, why, nodes } = those[0];
+    const subjects = those.flatMap(({ subject }) => (subject === null ? [] : [subject]));
+    const units = those.flatMap((danger) => danger.units);
+    const owner = units.length === 0 ? [] : unitNames(units);
+    const what = subjects.length === 0 ? owner : list(subjects, maxSubjects);
+    const of = subjects.length === 0 || units.length === 0 ? [] : phrase` of ${owner}`;
+
+    const isAll = nodes.length === affected.size && nodes.every((node) => affected.has(node));
+    const on = nodes.length === 0 ? [] : isAll ? onAll(nodes) : phrase` on ${nodeNames(nodes)}`;
+    const place = phrase`${what}${of}${on}`;
+    const text = why === "" ? place : place.length === 0 ? phrase`${why}` : phrase`${place}: ${why}`;
+    return { label, text, decisions: those.flatMap((danger) => danger.decisions) };
+  });
+}

@@ -1,0 +1,55 @@
+import { groupBy } from "../../../kit/group-by.ts";
+import type { PlannedGroup, PlannedItem, PlannedUnit } from "../../../model/document/plan-document.ts";
+import { parseUnit } from "../../../model/unit.ts";
+import { code, list, type Phrase, phrase } from "../../../output/text/phrase.ts";
+
+/** A planned item with its unit and the nodes of its group. */
+export interface Effect {
+  readonly unit: PlannedUnit;
+  readonly item: PlannedItem;
+  readonly nodes: readonly string[];
+}
+
+export function effectsOf(unit: PlannedUnit, groups: readonly PlannedGroup[] = unit.groups): readonly Effect[] {
+  return groups.flatMap(({ nodes, items }) => items.map((item) => ({ unit, item, nodes })));
+}
+
+export function nodesOf(those: readonly { readonly nodes: readonly string[] }[]): readonly string[] {
+  return distinct(those.flatMap(({ nodes }) => nodes)).toSorted();
+}
+
+export function distinct<Value>(values: readonly Value[]): readonly Value[] {
+  return [...new Set(values)];
+}
+
+/** Groups the members that have an equal key. No group is empty. */
+export function groupAlike<Member>(
+  members: readonly Member[],
+  keyOf: (member: Member) => unknown,
+): readonly (readonly [Member, ...Member[]])[] {
+  return [...groupBy(members, (member) => JSON.stringify(keyOf(member))).values()] as [Member, ...Member[]][];
+}
+
+/** Names a command by its id, and any other resource by what it manages. */
+export function itemLabel({ id, resource }: Pick<PlannedItem, "id" | "resource">): string {
+  return id === undefined ? resource : `command:${id}`;
+}
+
+/** Names units, as in `role web` or `roles api, web`. */
+export function unitNames(ids: readonly string[]): Phrase {
+  const units = distinct(ids).map((id) => parseUnit(id) ?? { kind: "unit", name: id });
+  const kinds = groupAlike(units, ({ kind }) => kind).map((those) => {
+    const names = list(those.map(({ name }) => code(name)));
+    return phrase`${those[0].kind}${those.length === 1 ? "" : "s"} ${names}`;
+  });
+  return list(kinds);
+}
+
+export function unitsOfEffects(effects: readonly Effect[]): Phrase {
+  return unitNames(effects.map(({ unit }) => unit.unit));
+}
+
+/** Returns whether a unit reaches its nodes for the first time. */
+export function isNewUnit({ version, kind, next }: PlannedUnit): boolean {
+  return kind === "parcel" ? next.because !== "leaving" : version?.from === null;
+}

@@ -1,0 +1,62 @@
+import { affectedNodes } from "../../../model/document/affected-nodes.ts";
+import type { PlannedUnit } from "../../../model/document/plan-document.ts";
+import { describeNextAction } from "./plan-words.ts";
+import { groupAlike, nodesOf, unitNames } from "./effects.ts";
+import { nodeNames, type Phrase, phrase } from "../../../output/text/phrase.ts";
+
+/** A fact that is no danger, but that a reader would not expect. */
+export interface Notice {
+  readonly label: string;
+  readonly text: Phrase;
+}
+
+/** Lists notes, conflicts, and the nodes and units that are left out. What several units share is said once. */
+export function noticesOf(units: readonly PlannedUnit[]): readonly Notice[] {
+  const all = units.flatMap((unit) => unitFacts(unit).map((fact) => ({ ...fact, unit: unit.unit })));
+  return groupAlike(all, ({ label, text }) => [label, text]).map((those) => {
+    const nodes = nodesOf(those);
+    const on = nodes.length === 0 ? [] : phrase` on ${nodeNames(nodes)}`;
+    return { label: those[0].label, text: phrase`${unitNames(those.map(({ unit }) => unit))}${on}: ${those[0].text}` };
+  });
+}
+
+interface Fact {
+  readonly label: string;
+  readonly text: string;
+  readonly nodes: readonly string[];
+}
+
+export function unitFacts(unit: PlannedUnit): readonly Fact[] {
+  const { next, notes, routine, conflicts } = unit;
+  // The decisions of a stopped unit already name its state and its nodes.
+  const isDecided = next.kind === "stopped" || next.kind === "no-node";
+  const isIdle = affectedNodes(unit).length === 0;
+
+  const ofNode = (label: string) => (notice: { node: string; reason: string; detail: string }) => ({
+    label,
+    text: [notice.reason, notice.detail].filter((part) => part !== "").join(", "),
+    nodes: [notice.node],
+  });
+
+  return [
+    ...(isIdle && !isDecided ? [{ label: "Not applied now", text: describeNextAction(unit), nodes: [] }] : []),
+    ...(isIdle ? [] : unit.pending.map(ofNode("Stays pending"))),
+    ...unit.left_out
+      .filter(({ node }) => !unit.pending.some((pending) => pending.node === node))
+      .map(ofNode("Skipped")),
+    ...(isIdle ? [] : notes.filter((note) => !routine?.notes.includes(note))).map((text) => ({
+      label: "Note",
+      text,
+      nodes: [],
+    })),
+    ...(isIdle ? [] : skippedStages(unit)),
+    ...conflicts.map((other) => ({ label: "Conflict", text: `${other.with}: ${other.why}`, nodes: [] })),
+  ];
+}
+
+/** A stage that a change passes without any node getting it does not test that change. */
+function skippedStages({ stages = [], unrelated }: PlannedUnit): readonly Fact[] {
+  const first = stages.findIndex(({ state }) => state !== "skipped");
+  const skipped = unrelated ? [] : stages.slice(0, Math.max(0, first));
+  return skipped.map(({ name, detail }) => ({ label: "Note", text: `stage ${name} is skipped: ${detail}`, nodes: [] }));
+}

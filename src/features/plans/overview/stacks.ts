@@ -1,0 +1,69 @@
+import {
+  ADOPTION_NOTE,
+  dataWarning,
+  groupContainers,
+  networkNote,
+  plannedContainers,
+  untouchedServices,
+} from "../../../model/node/planned-container.ts";
+import { serviceNameOfItem } from "../../../plan/document/blast-radius.ts";
+import { type Effect, groupAlike, nodesOf } from "./effects.ts";
+import type { Notice } from "./notices.ts";
+import { code, joinPhrases, list, nodeNames, type Phrase, phrase } from "../../../output/text/phrase.ts";
+
+/** What happens to one stack on some nodes. */
+export interface StackLine {
+  readonly stack: string;
+  /** Such as `app 1.4 → 1.5, proxy recreated`. */
+  readonly changes: Phrase;
+  /** Such as ` · db untouched`, or nothing. */
+  readonly untouched: Phrase;
+  readonly hasNewImage: boolean;
+  readonly isInstall: boolean;
+  readonly isClosed: boolean;
+  readonly dataWarning: string | null;
+  readonly networkNote: string | null;
+  readonly nodes: readonly string[];
+}
+
+/** Describes the stacks whose containers change, with new images first. */
+export function stackLines(effects: readonly Effect[]): readonly StackLine[] {
+  const changing = effects.filter(({ item }) => item.verb !== "remove" && plannedContainers(item).length > 0);
+  const alike = groupAlike(changing, ({ item }) => [
+    item.resource,
+    item.verb,
+    groupContainers(plannedContainers(item)),
+  ]);
+
+  return alike.map((those) => {
+    const { item } = those[0];
+    const containers = plannedContainers(item).toSorted(
+      (a, b) => Number(b.to !== undefined) - Number(a.to !== undefined),
+    );
+    const changes = groupContainers(containers).map(([names, what]) => phrase`${list(names.map(code))} ${what}`);
+    const untouched = untouchedServices(item).map(code);
+
+    return {
+      stack: serviceNameOfItem(item),
+      changes: joinPhrases(changes, ", "),
+      untouched: untouched.length === 0 ? [] : phrase` · ${list(untouched)} untouched`,
+      hasNewImage: changesImage(item),
+      isInstall: item.verb === "install",
+      isClosed: item.params.closed === true,
+      dataWarning: dataWarning(item),
+      networkNote: networkNote(item),
+      nodes: nodesOf(those),
+    };
+  });
+}
+
+export function changesImage(item: Effect["item"]): boolean {
+  return plannedContainers(item).some(({ from, to }) => from !== undefined && to !== undefined);
+}
+
+export function stackNotice(line: StackLine): Notice {
+  const { stack, changes, untouched, nodes, isInstall, dataWarning, networkNote } = line;
+  const remarks = [networkNote, isInstall ? ADOPTION_NOTE : dataWarning].filter((remark) => remark !== null);
+  const note = remarks.length === 0 ? [] : phrase`; ${remarks.join("; ")}`;
+  return { label: "Containers", text: phrase`${stack} on ${nodeNames(nodes)}: ${changes}${untouched}${note}` };
+}

@@ -1,0 +1,122 @@
+import { addressOf } from "../../../desired/node-address.ts";
+import type { PlannedItem } from "../../../model/document/plan-document.ts";
+import type { OwnedResource } from "../../../model/node/owned-resource.ts";
+import { itemName, resourceName } from "../../../model/node/resource-name.ts";
+import { ownerOf } from "../../../model/unit.ts";
+import { EMPTY_OBSERVED_STATE } from "../../../observed/observed-state.ts";
+import { unitOfItem } from "../../../observed/recorded-items.ts";
+import { classifyOwnedResources } from "../../../plan/drift/released.ts";
+import { assignmentsOf } from "../../../units/index.ts";
+import type { PlanItems } from "./plan-items.ts";
+import { predictNodes } from "./predict.ts";
+import type { ExpectedVisit, PredictionInput } from "./prediction.ts";
+
+/**
+ * Adds conditional items to a plan where observed state may be out of date: a new address may lead to another machine,
+ * and an interrupted change may have left anything behind. Such nodes are predicted again as if nothing were known
+ * about them.
+ */
+export async function withWorstCaseItems(
+  expected: PlanItems,
+  visits: ReadonlyMap<string, readonly ExpectedVisit[]>,
+  input: PredictionInput,
+): Promise<PlanItems> {
+  const doubtful = new Map([...visits].filter(([node, own]) => own.some(({ unit }) => isInDoubt(node, unit, input))));
+  const items = new Map([...expected].map(([unit, byNode]) => [unit, new Map(byNode)]));
+  const add = (unit: string, node: string, possible: readonly PlannedItem[]): void => {
+    const certain = items.get(unit)?.get(node) ?? [];
+    const others = possible.filter((item) => !certain.some(({ resource }) => resource === item.resource));
+    if (others.length > 0) items.get(unit)?.set(node, [...certain, ...others]);
+  };
+  for (const [node, prediction] of await predictNodes(doubtful, { ...input, observedState: EMPTY_OBSERVED_STATE }))
+    for (const [unit, possible] of prediction) if (isInDoubt(node, unit, input)) add(unit, node, possible);
+
+  for (const [node, own] of visits) {
+    for (const { unit } of own.filter(({ action }) => action === "release")) {
+      add(unit, node, reportedRemovals(node, unit, input));
+      if (isInDoubt(node, unit, input)) add(unit, node, recordedRemovals(node, unit, input));
+    }
+  }
+  return items;
+}
+
+const REMOVAL = {
+  kind: "remove",
+  runs: [],
+  reasons: [],
+  why: "no longer declared; its role has on_release: remove",
+  guarded: false,
+  irreversible: "is removed",
+  content: null,
+} satisfies Partial<PlannedItem>;
+
+/**
+ * Lists possible removals for a node with a new address. The machine there may have resources applied under another
+ * node name, or those this node had before.
+ */
+function recordedRemovals(
+  name: string,
+  unit: string,
+  { head, observedState }: PredictionInput,
+): readonly PlannedItem[] {
+  const node = head.nodes.get(name);
+  const address = node === undefined ? null : addressOf(node);
+  const owned = [...observedState.states]
+    .flatMap(([other, { markers }]) => markers.filter((marker) => other === name || marker.address === address))
+    .flatMap((marker) => (marker.unit === unit ? (marker.proved?.resources ?? []) : []))
+    .filter(({ on_release }) => on_release === "remove")
+    .map((resource): OwnedResource => ({ ...resource, role: ownerOf(unit), on_release: "remove" }));
+
+  // Another role may declare the resource now, as after a rename.
+  const { declared } = classifyOwnedResources(owned, node === undefined ? [] : assignmentsOf(node, head.state));
+  const kept = new Set(declared.map(({ entry }) => entry.owned));
+  const items = owned
+    .filter((resource) => !kept.has(resource))
+    .map(
+      (resource): PlannedItem => ({
+        ...REMOVAL,
+        role: ownerOf(unit),
+        resource: resourceName(resource, resource.removal),
+        type: resource.type,
+        verb: "remove",
+        params: {},
+        severity: "drift",
+        basis: "unknown",
+      }),
+    );
+  return [...new Map(items.map((item) => [item.resource, item])).values()];
+}
+
+/**
+ * Lists the removals in a node's last report. They include resources applied under another node name, which the node's
+ * own markers do not show.
+ */
+function reportedRemovals(node: string, unit: string, { observedState }: PredictionInput): readonly PlannedItem[] {
+  return (observedState.reports.get(node)?.items ?? []).flatMap((item): PlannedItem[] => {
+    const { verb, params } = item.action_to_apply;
+    if (unitOfItem(item) !== unit || verb === "noop" || params?.on_release !== "remove") return [];
+
+    return [
+      {
+        ...REMOVAL,
+        role: item.role,
+        resource: itemName(item),
+        type: item.resource.type,
+        verb,
+        params,
+        severity: item.severity,
+        basis: "audit",
+      },
+    ];
+  });
+}
+
+function isInDoubt(name: string, unit: string, { head, observedState }: PredictionInput): boolean {
+  const node = head.nodes.get(name);
+  const report = observedState.reports.get(name);
+  const marker = observedState.states.get(name)?.markers.find((candidate) => candidate.unit === unit);
+  if (marker?.result === "begun") return true;
+  const last = report ?? marker;
+  if (node === undefined || last === undefined || last.address === addressOf(node)) return false;
+  return node.machineId === null || node.machineId !== last.machine_id;
+}

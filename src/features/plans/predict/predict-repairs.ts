@@ -1,0 +1,69 @@
+import { formerNames } from "../../../desired/former-names.ts";
+import { groupBy } from "../../../kit/group-by.ts";
+import { abbreviateList } from "../../../kit/text.ts";
+import { EMPTY_OBSERVED_STATE } from "../../../observed/observed-state.ts";
+import { versionKey } from "../../../plan/deployed/deployed-version.ts";
+import type { PredictedRepair } from "../document/planned-unit.ts";
+import type { FleetPlan } from "../../../plan/fleet/fleet-plan.ts";
+import { type LoadedVersion, loadDeployedFleet } from "../../../engine/deployed/deployed-fleet.ts";
+import type { EarlierCommits } from "../../../engine/deployed/earlier-commits.ts";
+import { indexDesiredState } from "./known-state.ts";
+import { predictNodes } from "./predict.ts";
+import type { PredictionInput } from "./prediction.ts";
+import { earlierDeclaredState } from "./renamed-nodes.ts";
+
+/** Predicts how the next run restores deployed versions. The result is keyed by the unit that waits. */
+export async function predictRepairs(
+  { units }: FleetPlan,
+  input: PredictionInput,
+  commits: EarlierCommits,
+): Promise<ReadonlyMap<string, readonly PredictedRepair[]>> {
+  const due = new Set(units.flatMap(({ repairs }) => repairs));
+  if (due.size === 0) return new Map();
+
+  const { state } = input.head;
+  const fleet = await loadDeployedFleet(state, units, new Set([...due].map(({ node }) => node)), commits, true);
+  const head = indexDesiredState(fleet.state);
+  const earlier = [...new Set(fleet.loaded.map(({ source }) => source))].map((source) => {
+    const known = new Set(source.nodes.map(({ name }) => name));
+    return earlierDeclaredState(
+      source,
+      formerNames(state.nodes, (name) => known.has(name)),
+    );
+  });
+
+  // What is on a new machine, or on one whose repair did not finish, is unknown.
+  const isKnown = ({ version }: LoadedVersion): boolean => version.condition === "drifted";
+  const alike = groupBy(
+    fleet.loaded.filter(({ version, lacks }) => due.has(version) && lacks.length === 0),
+    (version) => `${versionKey(version.version)} ${isKnown(version)}`,
+  );
+
+  const predicted: (PredictedRepair & { readonly waiting: string })[] = fleet.loaded
+    .filter(({ version, lacks }) => due.has(version) && lacks.length > 0)
+    .map(({ waiting, unit, version, lacks }) => {
+      const refusal = `while this change waits, ${version.node} gets nothing of ${unit.id}, because its services need the earlier ${abbreviateList(lacks)}`;
+      return { waiting, unit, version, items: new Map(), refusal };
+    });
+
+  for (const versions of alike.values()) {
+    const [first] = versions;
+    if (first === undefined) continue;
+
+    const { unit, version, waiting } = first;
+    const visits = new Map(
+      versions.map((version) => [version.version.node, [{ unit: unit.id, action: "converge" } as const]]),
+    );
+
+    const observedState = isKnown(first) ? input.observedState : EMPTY_OBSERVED_STATE;
+    const nodes = await predictNodes(visits, {
+      ...input,
+      head,
+      sources: [...earlier, ...input.sources],
+      observedState,
+    });
+    const items = new Map([...nodes].map(([node, prediction]) => [node, prediction.get(unit.id) ?? []]));
+    predicted.push({ waiting, unit, version, items });
+  }
+  return groupBy(predicted, ({ waiting }) => waiting);
+}

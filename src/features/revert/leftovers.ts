@@ -1,0 +1,47 @@
+import type { ResourceOnNode } from "../../model/node/owned-resource.ts";
+import { distinct, groupAlike } from "../plans/overview/effects.ts";
+import { code, list, nodeNames, type Phrase, phrase, phraseMarkdown } from "../../output/text/phrase.ts";
+
+/** Names resources with their nodes, as in `file:/etc/a, file:/etc/b on web-01`. */
+function nameResources(resources: readonly ResourceOnNode[]): Phrase {
+  const places = groupAlike(resources, ({ resource }) => resource).map((those) => ({
+    name: code(those[0].resource),
+    nodes: distinct(those.map(({ node }) => node)),
+  }));
+  return list(
+    groupAlike(places, ({ nodes }) => nodes).map(
+      (those) =>
+        phrase`${list(
+          those.map(({ name }) => name),
+          12,
+        )} on ${nodeNames(those[0].nodes)}`,
+    ),
+    5,
+  );
+}
+
+/** Says what a revert does with the resources that the reverted change added. */
+export function describeAdditions(
+  removed: readonly ResourceOnNode[],
+  staying: readonly ResourceOnNode[],
+): readonly Phrase[] {
+  return [
+    ...(removed.length === 0 ? [] : [phrase`Removes what the change added: ${nameResources(removed)}.`]),
+    ...(staying.length === 0
+      ? []
+      : [phrase`Added or taken over by the change, and not removed: ${nameResources(staying)}.`]),
+  ];
+}
+
+const LEAD = "**No longer managed, and not removed:** ";
+
+/** Returns the line of a status that names what its merge leaves on the nodes, or none. */
+export function leftoverLines(resources: readonly ResourceOnNode[]): readonly string[] {
+  if (resources.length === 0) return [];
+  return [`${LEAD}${phraseMarkdown(nameResources(resources), { characters: 120, lines: 12 })}.`];
+}
+
+/** A node forgets these resources with the change, so later runs take the line from the status. */
+export function readLeftoverLines(status: string): readonly string[] {
+  return status.split("\n").filter((line) => line.startsWith(LEAD));
+}

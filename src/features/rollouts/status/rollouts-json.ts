@@ -1,0 +1,34 @@
+import { formatAdvice, formatStep } from "../../../model/next-step.ts";
+import type { AllowedSignal } from "../../../plan/fleet/allowed-signals.ts";
+import type { UnitStatus } from "../../../plan/fleet/unit-status.ts";
+import type { GroupStatus } from "./group-status.ts";
+import type { RolloutLine } from "./render-rollout-list.ts";
+import { type JsonObject, pickJsonFields } from "../../../output/json/fields.ts";
+
+export function unitStatusJson(status: UnitStatus): JsonObject {
+  return { standing: status.standing, detail: status.detail, hint: formatAdvice(status.advice) };
+}
+
+export function signalJson(signal: AllowedSignal): JsonObject {
+  return { command: formatStep(signal.step), effect: signal.effect };
+}
+
+export function rolloutSummaryJson(line: RolloutLine): JsonObject {
+  return {
+    ...pickJsonFields(line, "id", "unit", "digest", "current", "round", "state", "generation", "wave", "waves"),
+    standing: line.standing,
+    reason: line.reason && pickJsonFields(line.reason, "code", "detail"),
+    ...pickJsonFields(line, "targets", "applied", "failed", "waiting", "created_at", "last_at"),
+  };
+}
+
+export function groupJson(group: GroupStatus): JsonObject {
+  return {
+    ...pickJsonFields(group, "id", "state", "failure_policy"),
+    next: formatAdvice(group.next),
+    components: group.components.map((component) => ({
+      ...pickJsonFields(component, "component", "version", "unit", "index", "targets", "applied"),
+      status: component.status && unitStatusJson(component.status),
+    })),
+  };
+}

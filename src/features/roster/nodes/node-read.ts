@@ -1,0 +1,35 @@
+import { type NodeStatus, nodeStatuses } from "../../../plan/status/node-status.ts";
+import { renderNode, renderNodeList } from "../../board/render-nodes.ts";
+import { nodeJson } from "../../../output/json/nodes.ts";
+import { type BoardPorts, readBoard } from "../../board/read-board.ts";
+import { type CommandResult, didYouMeanHint, EXIT, refused } from "../../../output/result.ts";
+
+/** Runs `node list`, which prints one line per node without contacting any. */
+export async function runNodeList(ports: BoardPorts): Promise<CommandResult> {
+  const nodes = await statuses(ports);
+  if ("exitCode" in nodes) return nodes;
+  return { exitCode: EXIT.ok, document: { nodes: nodes.map(nodeJson) }, text: (paint) => renderNodeList(nodes, paint) };
+}
+
+/** Runs `node show`, which prints everything known about one node, given its name or an alias. */
+export async function runNodeShow(ports: BoardPorts, name: string): Promise<CommandResult> {
+  const nodes = await statuses(ports);
+  if ("exitCode" in nodes) return nodes;
+
+  const found = nodes.find(({ node, aliases }) => node === name || aliases.includes(name));
+  if (found === undefined) {
+    const hint = didYouMeanHint(
+      name,
+      nodes.map(({ node }) => node),
+      [{ do: "list-roster" }] as const,
+    );
+    return refused({ code: "unknown-node", message: `there is no node ${name}`, hint }, EXIT.refused);
+  }
+  return { exitCode: EXIT.ok, document: nodeJson(found), text: (paint) => renderNode(found, paint) };
+}
+
+async function statuses(ports: BoardPorts): Promise<readonly NodeStatus[] | CommandResult> {
+  const read = await readBoard(ports);
+  if ("exitCode" in read) return read;
+  return nodeStatuses(read.state, read.observedState, read.board, ports.clock.now());
+}

@@ -1,0 +1,72 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished } from "vitest";
+import { parse } from "yaml";
+import { ansibleSource } from "../../../../src/features/ansible-import/adapters/ansible-source.ts";
+import { vaultReader } from "../../../../src/features/ansible-import/adapters/ansible-vault.ts";
+import { readInventoryFiles } from "../../../../src/adapters/files/inventory-files.ts";
+import { readDraft } from "../../../../src/desired/draft.ts";
+import { overlayWrites } from "../../../../src/desired/edit/overlay.ts";
+import { expandRoles } from "../../../../src/desired/expansion/expand-roles.ts";
+import { loadDesired } from "../../../../src/desired/load-desired.ts";
+import { importInventory } from "../../../../src/features/ansible-import/inventory/import-inventory.ts";
+import { inventoryWithVaultNames, variableNames } from "../../../../src/features/ansible-import/inventory/vault-names.ts";
+import { importPlaybooks } from "../../../../src/features/ansible-import/playbooks/import-playbooks.ts";
+import { writeFiles } from "../../../slow/ansible/ansible.ts";
+import { FLEET, textFiles } from "../../../support/desired/text-files.ts";
+
+/** Imports the role `app` with these tasks, and expects a valid repository. */
+export function imported(
+  tasks: readonly string[],
+  more: Readonly<Record<string, string>> = {},
+  systems: string[] = [],
+  bridge = false,
+  playbook = "site.yml",
+) {
+  const outer = mkdtempSync(join(tmpdir(), "rollcall-playbooks-"));
+  const directory = join(outer, "project");
+  onTestFinished(() => rmSync(outer, { recursive: true }));
+  writeFiles(directory, {
+    hosts: "[web]\nb\na\n",
+    "site.yml": "- { hosts: web, become: yes, roles: [app] }",
+    "roles/app/tasks/main.yml": tasks.map((task) => `- ${task}\n`).join(""),
+    ...more,
+  });
+  const before = textFiles({ "roster/fleet.yaml": FLEET });
+  const passwordFiles = Object.keys(more).filter((name) => name.endsWith(".password"));
+  const readVault = vaultReader(
+    passwordFiles.map((name) => join(directory, name)),
+    variableNames,
+  );
+  const inventory = importInventory(
+    inventoryWithVaultNames(readInventoryFiles([join(directory, "hosts")], []).files, readVault),
+    {},
+    [],
+  );
+  const request = {
+    source: { ...ansibleSource(directory, []), readVault },
+    playbooks: [join(directory, playbook)],
+    roles: [],
+    extraVariables: {},
+    systems,
+    bridge,
+  };
+  const { writes, report } = importPlaybooks(request, inventory, before);
+  const files = overlayWrites(before, writes);
+  expect(loadDesired(files).diagnostics.filter(({ severity }) => severity === "error")).toEqual([]);
+  const variants = [...expandRoles(readDraft(files)).variants.values()];
+  return {
+    ...report,
+    files,
+    text: writes.map(({ text }) => Buffer.from(text).toString()).join(""),
+    on: (node: string) =>
+      variants.flatMap((byNode) => byNode.get(node)?.role.value.resources ?? []).map(({ declared }) => declared.spec),
+    file: (wanted: string) =>
+      writes.flatMap(({ path, text }) => (path === wanted ? Buffer.from(text).toString() : []))[0],
+    declared: (node: string) =>
+      variants.flatMap((byNode) => byNode.get(node)?.role.value.resources ?? []).map(({ declared }) => declared),
+    node: (name: string) => parse(String(writes.find(({ path }) => path === `roster/nodes/${name}.yaml`)?.text)),
+    repeated: () => importPlaybooks(request, inventory, files),
+  };
+}

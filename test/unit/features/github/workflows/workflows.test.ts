@@ -1,0 +1,337 @@
+import { readFileSync } from "node:fs";
+import { expect, it } from "vitest";
+import { gitHistory } from "../../../../../src/adapters/git/git-history.ts";
+import { runWorkflows } from "../../../../../src/features/github/workflows/workflows.ts";
+import { PLAIN } from "../../../../../src/output/text/colour.ts";
+import { withVersionStamp } from "../../../../../src/features/github/workflows/templates/stamp.ts";
+import { textFiles } from "../../../../support/desired/text-files.ts";
+import { releasedWorkflows } from "../../../../support/workflows/written-workflows.ts";
+
+const FLEET = "version: 2\ngeneration: 1\nsecrets: { env: [SECRETS] }\n";
+const at = (digit: string) => `acme/rollcall@${digit.repeat(40)}`;
+
+/** Simulates .github/workflows as `workflows --write` leaves it. */
+class Directory {
+  readonly files = new Map<string, string>();
+  /** Extra lines for fleet.yaml. */
+  more = "";
+  rehearses = false;
+  /** Other files of the fleet, by path. */
+  fleetFiles: Record<string, string> = {};
+
+  async write(version: string, action: string, ...secrets: string[]) {
+    const repository = {
+      workingTree: async () =>
+        textFiles({ "roster/fleet.yaml": FLEET.replace("SECRETS", secrets.join()) + this.more, ...this.fleetFiles }),
+    };
+    const present = [...this.files].map(([file, text]) => ({ file, text }));
+    const write = async (file: string, text: string) => void this.files.set(file, text);
+    const { exitCode, text } = await runWorkflows(
+      { repository: repository as never, history: gitHistory(".") },
+      { version, named: null, released: action, present, write, rehearses: this.rehearses },
+    );
+    return { exitCode, text: text(PLAIN) };
+  }
+
+  change(file: string, from: string, to: string): void {
+    const text = this.files.get(file) ?? "";
+    expect(text).toContain(from);
+    this.files.set(file, text.replace(from, to));
+  }
+}
+
+it("workflows --write creates four files, and keeps the user's edits when upgrading them", async () => {
+  const directory = new Directory();
+  expect(await directory.write("1.0.0", at("1"), "A_TOKEN")).toMatchObject({ exitCode: 0 });
+  expect([...directory.files.keys()]).toEqual(["pull-request.yml", "reconcile.yml", "audit.yml", "comment.yml"]);
+  expect((await directory.write("1.0.0", at("1"), "A_TOKEN")).text).not.toContain("wrote");
+
+  for (const round of [2, 3]) {
+    if (round === 2) {
+      directory.change("reconcile.yml", "runs-on: ubuntu-24.04", "runs-on: [self-hosted, fleet]");
+      directory.change("reconcile.yml", "    steps:\n", "    steps:\n      - run: wg-quick up fleet\n");
+    }
+    const secrets = ["A_TOKEN", `TOKEN_${round}`];
+    const upgraded = await directory.write(`${round}.0.0`, at(String(round)), ...secrets);
+    expect(upgraded).toMatchObject({ exitCode: 0, text: expect.stringContaining("reconcile.yml, with your changes") });
+    expect(upgraded.text).not.toContain("take over");
+    const text = directory.files.get("reconcile.yml");
+    expect(text).toContain("runs-on: [self-hosted, fleet]\n");
+    expect(text).toContain("- run: wg-quick up fleet\n");
+    expect(text).toContain(`uses: ${at(String(round))} # v${round}.0.0\n`);
+    expect(text?.match(/(?<=secrets\.)\w*TOKEN\w*/g)).toEqual(secrets);
+  }
+});
+
+it("workflows --write replaces the SSH key with ssh_signer, even in edited files", async () => {
+  const directory = new Directory();
+  await directory.write("1.0.0", at("1"));
+  directory.change("reconcile.yml", "timeout-minutes: 75", "timeout-minutes: 90");
+  directory.more = "ssh_signer: https://ca.example.org/1.0/ssh/sign\n";
+  for (const version of ["1.0.0", "2.0.0"]) {
+    expect(await directory.write(version, at("1"))).toMatchObject({ exitCode: 0 });
+    for (const file of ["reconcile.yml", "audit.yml", "comment.yml"]) {
+      const text = directory.files.get(file);
+      expect(text).toContain("ssh-signer: https://ca.example.org/1.0/ssh/sign\n");
+      expect(text).toContain("id-token: write\n");
+      expect(text).not.toContain("ROLLCALL_SSH_KEY");
+    }
+  }
+  expect(directory.files.get("reconcile.yml")).toContain("timeout-minutes: 90");
+  directory.more = "";
+  await directory.write("2.0.0", at("1"));
+  for (const text of directory.files.values()) expect(text).not.toMatch(/signer/);
+});
+
+it("workflows --write adds and removes the shard jobs with shard_size, even in an edited file", async () => {
+  const directory = new Directory();
+  await directory.write("1.0.0", at("1"));
+  directory.change("reconcile.yml", "timeout-minutes: 75", "timeout-minutes: 90");
+  directory.more = "shard_size: 10000\n";
+  expect(await directory.write("1.0.0", at("1"))).toMatchObject({ exitCode: 0 });
+  expect(directory.files.get("reconcile.yml")).toMatch(
+    /--shard-size\n +10000\n[\s\S]* {2}shard:\n[\s\S]* {2}collect:\n/,
+  );
+  directory.more = "";
+  await directory.write("2.0.0", at("1"));
+  expect(directory.files.get("reconcile.yml")).toContain("timeout-minutes: 90");
+  expect(directory.files.get("reconcile.yml")).not.toContain("shard");
+});
+
+it("workflows --write prints a diff for an edited older template, and writes nothing on a conflict", async () => {
+  const directory = new Directory();
+  await directory.write("1.0.0", at("1"));
+  // A different digest simulates a file that was generated from another template.
+  const [, digest = ""] = /\((\w{16})\)/.exec(directory.files.get("audit.yml") ?? "") ?? [];
+  directory.change("audit.yml", digest, "0".repeat(16));
+  directory.change("audit.yml", "timeout-minutes: 60", "timeout-minutes: 90");
+  const { text } = await directory.write("2.0.0", at("2"));
+  expect(text).toContain("take over what you need");
+  expect(text).toContain("-    timeout-minutes: 90");
+  expect(directory.files.get("audit.yml")).toContain("timeout-minutes: 90");
+
+  directory.change("comment.yml", "# v2.0.0", "# v2.0.0, which we like");
+  const before = new Map(directory.files);
+  const refused = await directory.write("3.0.0", at("3"));
+  expect(refused).toMatchObject({ exitCode: 1, text: expect.stringContaining("nothing was written") });
+  expect(refused.text).toContain("next: git rm .github/workflows/comment.yml && rollcall workflows --write");
+  expect(directory.files).toEqual(before);
+});
+
+it("workflows --write upgrades an edited reconcile.yml with shards from release 0.2.0", async () => {
+  const directory = new Directory();
+  directory.more = "shard_size: 1\n";
+  directory.files.set(
+    "reconcile.yml",
+    withVersionStamp(readFileSync("test/support/workflows/reconcile-0.2.0.yml", "utf8"), "0.2.0"),
+  );
+  directory.change("reconcile.yml", "timeout-minutes: 75", "timeout-minutes: 90");
+  const { exitCode, text } = await directory.write("0.3.0", at("2"), "API_TOKEN");
+  expect([exitCode, text]).toEqual([0, expect.stringContaining("take over what you need")]);
+  expect(directory.files.get("reconcile.yml")).toMatch(/timeout-minutes: 90.*--after-cancel/s);
+  expect(directory.files.get("reconcile.yml")).not.toContain(at("1"));
+});
+
+it("workflows --write stops the job for every bot in an edited comment.yml from release 0.4.0", async () => {
+  const directory = new Directory();
+  await directory.write("0.4.0", at("1"));
+  const [now, earlier] = [
+    "github.event.workflow_run.actor.login == 'dependabot[bot]'",
+    "endsWith(github.event.workflow_run.actor.login, '[bot]')",
+  ];
+  directory.change("comment.yml", now, earlier);
+  const released = directory.files.get("comment.yml").replace(/^.*\n/, "");
+  directory.files.set("comment.yml", withVersionStamp(released, "0.4.0"));
+  directory.change("comment.yml", "timeout-minutes: 15", "timeout-minutes: 25");
+
+  const { exitCode, text } = await directory.write("0.5.0", at("2"));
+  expect([exitCode, text]).toEqual([0, expect.not.stringContaining("take over")]);
+  expect(directory.files.get("comment.yml")).toContain("timeout-minutes: 25");
+  expect(directory.files.get("comment.yml")).toContain(now);
+});
+
+it.each([
+  ["plain", true],
+  ["unattended", true],
+  ["plain", false],
+])(
+  "workflows --write keeps edits beside the lines that changed since 0.5.0, in a %s fleet (in every job: %s)",
+  async (kind, editsEveryJob) => {
+    const [directory, fresh] = [new Directory(), new Directory()];
+    const edit = (text: string): string =>
+      text
+        .replaceAll("runs-on: ubuntu-24.04", "runs-on: self-hosted")
+        .replace("            50m", "            40m")
+        .replaceAll("    steps:\n", "    steps:\n      - run: wg-quick up fleet\n");
+    for (const [file, text] of releasedWorkflows(kind))
+      directory.files.set(file, editsEveryJob ? edit(text) : text.replace(/^.*?(?=# The one required check|$)/s, edit));
+    for (const one of [directory, fresh]) {
+      one.more = HOURS + (kind === "plain" ? "" : 'github: { unattended: ["renovate[bot]"], deployments: true }\n');
+      const { exitCode, text } = await one.write("0.6.0", at("2"));
+      expect([exitCode, text]).toEqual([0, expect.not.stringContaining("take over")]);
+    }
+
+    // The second job of pull-request.yml stays if it was edited.
+    const [secondJob] = / {2}# The one required check.*/s.exec(releasedWorkflows(kind).get("pull-request.yml"));
+    const body = fresh.files.get("pull-request.yml").replace(/^.*\n/, "");
+    const twoJobs = `${body.replace(/# The one required check.*\n {2}rollcall:/, "plan:")}\n${secondJob}`;
+    if (editsEveryJob) fresh.files.set("pull-request.yml", withVersionStamp(twoJobs, "0.6.0"));
+
+    expect(directory.files.size).toBe(4);
+    for (const [file, text] of fresh.files) expect(directory.files.get(file)).toBe(edit(text));
+    expect(directory.files.get("comment.yml")).not.toContain("rollcall reconcile");
+  },
+);
+
+const NODES = Object.fromEntries(
+  ["a", "b"].map((name) => [
+    `roster/nodes/${name}.yaml`,
+    `name: ${name}\nclass: ${name}\naddress: ${name}.example.org\n`,
+  ]),
+);
+const stages = (staging: string) =>
+  `stages: [{ name: staging, match: ["class:a"]${staging} }, { name: production, approval: manual }]\n`;
+const HOURS = 'rollout: { hours: "Mon-Fri 08:00-17:00 UTC" }\n';
+
+function schedulesIn({ files }: Directory): string[] {
+  const text = [...files.values()].join("");
+  const cron = /cron: '(.*)'/.exec(files.get("reconcile.yml"))?.[1];
+  return [cron, ...new Set([...text.matchAll(/--schedule\n +(\w+)/g)].map(([, interval]) => interval))];
+}
+
+it.each([
+  ["no waits", "", "", ["23 */6 * * *", "6h"]],
+  ["only an approval", stages(""), "", ["23 */6 * * *", "6h"]],
+  ["a soak", stages(", soak: 30m"), "", ["23 * * * *", "1h"]],
+  ["rollout.hours", HOURS, "", ["23 * * * *", "1h"]],
+  ["a role with rollout.hours", "", HOURS, ["23 * * * *", "1h"]],
+])("the workflows of a fleet with %s run only as often as it needs", async (_what, fleet, role, expected) => {
+  const directory = new Directory();
+  directory.more = fleet;
+  directory.fleetFiles = {
+    ...NODES,
+    "host-roles/host.yaml": `role: host\nversion: 1\ndescription: Base.\n${role}resources: []\n`,
+  };
+  expect(await directory.write("1.0.0", at("1"))).toMatchObject({ exitCode: 0 });
+  expect(schedulesIn(directory)).toEqual(expected);
+});
+
+it("an edited workflow gets the schedule that the fleet needs, unless the user edited the schedule", async () => {
+  const directory = new Directory();
+  await directory.write("1.0.0", at("1"));
+  directory.change("reconcile.yml", "timeout-minutes: 75", "timeout-minutes: 90");
+  directory.more = HOURS;
+  expect(await directory.write("1.0.0", at("1"))).toMatchObject({ exitCode: 0 });
+  expect(schedulesIn(directory)).toEqual(["23 * * * *", "1h"]);
+
+  directory.change("reconcile.yml", "23 * * * *", "5 3 * * *");
+  directory.more = "";
+  expect(await directory.write("2.0.0", at("2"))).toMatchObject({ exitCode: 0 });
+  expect(directory.files.get("reconcile.yml")).toMatch(/cron: '5 3 \* \* \*'.*timeout-minutes: 90.*# v2\.0\.0/s);
+});
+
+it("workflows --rehearse adds two files, which later calls upgrade with the user's edits until they are deleted", async () => {
+  const directory = new Directory();
+  directory.rehearses = true;
+  await directory.write("1.0.0", at("1"));
+  directory.rehearses = false;
+  directory.change("rehearsal.yml", "timeout-minutes: 45", "timeout-minutes: 90");
+  expect(await directory.write("2.0.0", at("2"))).toMatchObject({ exitCode: 0 });
+  expect(directory.files.get("rehearsal.yml")).toContain("timeout-minutes: 90");
+  for (const file of ["rehearsal.yml", "rehearsal-comment.yml"]) {
+    expect(directory.files.get(file)).toContain(at("2"));
+    directory.files.delete(file);
+  }
+  await directory.write("2.0.0", at("2"));
+  expect(directory.files.size).toBe(4);
+});
+
+it("the rehearsal workflow gets an ARM runner for ARM nodes, and keeps the user's edits", async () => {
+  const directory = new Directory();
+  directory.rehearses = true;
+  await directory.write("1.0.0", at("1"));
+  expect(directory.files.get("rehearsal.yml")).toContain("runs-on: ubuntu-24.04\n");
+  directory.change("rehearsal.yml", "cancel-in-progress: true", "cancel-in-progress: false");
+  const node = { name: "pi", class: "server", address: "pi.example.org", facts: { architecture: "aarch64" } };
+  directory.fleetFiles = { "roster/nodes/pi.yaml": JSON.stringify(node) };
+  expect(await directory.write("1.0.0", at("1"))).toMatchObject({ exitCode: 0 });
+  expect(directory.files.get("rehearsal.yml")).toMatch(/cancel-in-progress: false.*runs-on: ubuntu-24.04-arm\n/s);
+});
+
+it("workflows --write lets the jobs that plan set a status only while github.unattended lists someone", async () => {
+  const directory = new Directory();
+  await directory.write("1.0.0", at("1"));
+  directory.change("pull-request.yml", "timeout-minutes: 20", "timeout-minutes: 25");
+  const granted = async (authors: string) => {
+    directory.more = `github: { unattended: [${authors}] }\n`;
+    expect(await directory.write("1.0.0", at("1"))).toMatchObject({ exitCode: 0 });
+    return [...directory.files].flatMap(([file, text]) => Array.from(text.matchAll(/statuses: write/g), () => file));
+  };
+  expect(await granted('"renovate[bot]"')).toEqual([
+    "pull-request.yml",
+    "reconcile.yml",
+    "comment.yml",
+    "comment.yml",
+    "comment.yml",
+  ]);
+  expect(await granted("")).toEqual([]);
+});
+
+it.each(["pull-request.yml", "audit.yml"])("another workflow named %s is to be renamed, not removed", async (file) => {
+  const directory = new Directory();
+  for (const name of [file, `own-${file}`]) directory.files.set(name, "name: Tests\non: push\n");
+  const { exitCode, text } = await directory.write("1.0.0", at("1"));
+  expect([exitCode, directory.files.size]).toEqual([1, 2]);
+  expect(text).toContain(`git mv .github/workflows/${file} .github/workflows/own-own-${file} && rollcall workflows`);
+  expect(text).not.toMatch(/git rm|by hand/);
+});
+
+it.each([
+  ["a condition", "    timeout-minutes: 20\n", "    timeout-minutes: 20\n    if: github.actor != 'hubot'\n"],
+  ["a name", "    timeout-minutes: 20\n", "    timeout-minutes: 20\n    name: Plan\n"],
+  ["another runner for the second job", "ubuntu-24.04\n    timeout-minutes: 5", "ours\n    timeout-minutes: 5"],
+  ["an edit of the second job", "needs: [plan]", "needs: [plan, lint]"],
+])("a pull-request.yml with %s keeps the job that fails without a plan", async (_edit, from, to) => {
+  const directory = new Directory();
+  directory.files.set("pull-request.yml", releasedWorkflows("plain").get("pull-request.yml"));
+  directory.change("pull-request.yml", from, to);
+
+  for (const digit of ["2", "3"]) {
+    expect(await directory.write("0.9.0", at(digit))).toEqual({
+      exitCode: 0,
+      text: expect.not.stringContaining("take over"),
+    });
+    for (const part of [to, at(digit), "  plan:\n", "needs.plan.result"])
+      expect(directory.files.get("pull-request.yml")).toContain(part);
+  }
+});
+
+it.each([
+  ["0.9.0", "0.10.0"],
+  ["0.1.0", "0.10.0"],
+  ["0.10.9", "0.10.10"],
+])("the workflows of %s are upgraded by %s, and not the other way round", async (earlier, later) => {
+  const directory = new Directory();
+  await directory.write(earlier, at("1"));
+  expect(await directory.write(later, at("2"))).toMatchObject({ exitCode: 0 });
+
+  const upgraded = new Map(directory.files);
+  expect(await directory.write(earlier, at("1"))).toEqual({
+    exitCode: 2,
+    text: expect.stringContaining(`written by rollcall ${later}, and this is ${earlier}`),
+  });
+  expect(directory.files).toEqual(upgraded);
+});
+
+it("an edited workflow of 0.10.0 is not taken for one of 0.1, so a flag that the user removed stays removed", async () => {
+  const directory = new Directory();
+  await directory.write("0.10.0", at("1"));
+  directory.change("reconcile.yml", " --replan", "");
+  const edited = directory.files.get("reconcile.yml");
+
+  expect(await directory.write("0.10.0", at("1"))).toEqual({
+    exitCode: 0,
+    text: expect.not.stringContaining("take over"),
+  });
+  expect(directory.files.get("reconcile.yml")).toBe(edited);
+});
