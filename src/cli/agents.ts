@@ -1,11 +1,11 @@
 import type { Command } from "commander";
-import type { AgentCommand } from "../features/agents/agent-status.ts";
-import type { Selection } from "../workspace/selectors.ts";
-import type { CommandResult } from "../output/result.ts";
 import type { AgentEditKind } from "../features/agents/agent-edits.ts";
+import type { AgentCommand } from "../features/agents/agent-status.ts";
+import type { CommandResult } from "../output/result.ts";
+import type { Selection } from "../workspace/selectors.ts";
+import { type SelectionFlags, selectionFromFlags, withSelection } from "./audit.ts";
 import { FORMER_SPELLING } from "./deprecated.ts";
 import type { FleetContext } from "./fleet.ts";
-import { type SelectionFlags, selectionFromFlags, withSelection } from "./audit.ts";
 import { GENERATION_OPTION, parseWholeNumber } from "./options.ts";
 import type { ActionWrapper } from "./output.ts";
 import { checkRepositorySettings } from "./roster/repository.ts";

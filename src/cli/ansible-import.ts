@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import type { Command } from "commander";
-import { type CommandResult, EXIT, refused } from "../output/result.ts";
 import { recommendCommand } from "../model/next-step.ts";
+import { type CommandResult, EXIT, refused } from "../output/result.ts";
 import { collectOption, GENERATION_OPTION } from "./options.ts";
 import type { ActionWrapper } from "./output.ts";
 

@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { originalEnvironment } from "../adapters/system/environment.ts";
-import type { Selection } from "../workspace/selectors.ts";
 import { type CommandResult, EXIT, refused } from "../output/result.ts";
+import type { Selection } from "../workspace/selectors.ts";
 import { collectOption, GENERATION_OPTION, parseDurationOption } from "./options.ts";
 import type { ActionWrapper } from "./output.ts";
 

@@ -1,6 +1,6 @@
 import { type Command, Help } from "commander";
-import { EXIT, refused } from "../output/result.ts";
 import { unitOfOwner } from "../model/unit.ts";
+import { EXIT, refused } from "../output/result.ts";
 import type { ActionWrapper } from "./output.ts";
 
 export function addCompletion(program: Command, run: ActionWrapper): void {

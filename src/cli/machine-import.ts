@@ -1,10 +1,10 @@
 import { posix } from "node:path";
 import { type Command, Option } from "commander";
 import { originalEnvironment } from "../adapters/system/environment.ts";
-import { EXIT, refused } from "../output/result.ts";
 import { RefusedError } from "../kit/expected-error.ts";
 import type { FileContent } from "../model/file-content.ts";
 import { recommendCommand } from "../model/next-step.ts";
+import { EXIT, refused } from "../output/result.ts";
 import { collectOption, GENERATION_OPTION } from "./options.ts";
 import type { ActionWrapper } from "./output.ts";
 import { openScanner, SCAN_OPTION } from "./roster/sync.ts";

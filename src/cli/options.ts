@@ -1,7 +1,7 @@
 import { InvalidArgumentError } from "commander";
 import type { BoardPorts } from "../features/board/read-board.ts";
-import type { CommandResult } from "../output/result.ts";
 import { parseDuration } from "../kit/duration.ts";
+import type { CommandResult } from "../output/result.ts";
 import type { FleetContext } from "./fleet.ts";
 
 /** Returns a parser that converts a duration option to milliseconds. Its error message shows `example`. */

@@ -1,9 +1,9 @@
 import { inspect } from "node:util";
 import pc from "picocolors";
 import { writeText } from "../adapters/system/streams.ts";
-import { type CommandResult, EXIT, type Refusal, refused } from "../output/result.ts";
 import { DISK_FULL, DISK_FULL_HINT } from "../kit/disk-full.ts";
 import { ExpectedError, RefusedError } from "../kit/expected-error.ts";
+import { type CommandResult, EXIT, type Refusal, refused } from "../output/result.ts";
 import type { Paint } from "../output/text/colour.ts";
 import { PLAIN } from "../output/text/colour.ts";
 import { terminalSafeJson } from "../output/text/printable.ts";

@@ -1,6 +1,6 @@
 import type { Command } from "commander";
-import type { CommandResult } from "../output/result.ts";
 import { parseUnit } from "../model/unit.ts";
+import type { CommandResult } from "../output/result.ts";
 import type { FleetContext } from "./fleet.ts";
 import type { ActionWrapper } from "./output.ts";
 

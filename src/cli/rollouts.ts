@@ -1,6 +1,6 @@
 import { type Command, Option } from "commander";
-import type { OperatorCommand } from "../features/rollouts/signals/rollout-signal.ts";
 import type { MetricsFormat } from "../features/monitoring/metrics-text.ts";
+import type { OperatorCommand } from "../features/rollouts/signals/rollout-signal.ts";
 import { FORMER_SPELLING } from "./deprecated.ts";
 import { BUDGET_OPTION, BY_OPTION, parseDurationOption, parseWholeNumber } from "./options.ts";
 import type { ActionWrapper } from "./output.ts";

@@ -2,13 +2,13 @@ import type { Command } from "commander";
 import type { NodeFlags } from "../features/roster/nodes/node-edit.ts";
 import type { UnitStatementFlags } from "../features/roster/nodes/node-statements.ts";
 import { addAgentEdits } from "./agents.ts";
+import { addNodeLeaveCommand } from "./audit.ts";
 import { addDeprecatedNodeFlags } from "./deprecated.ts";
 import type { FleetContext } from "./fleet.ts";
-import { addNodeLeaveCommand } from "./audit.ts";
+import { addNodeImportCommand } from "./machine-import.ts";
 import { AT_OPTION, collectOption, fleetAsOf, GENERATION_OPTION, parseWholeNumber } from "./options.ts";
 import type { ActionWrapper } from "./output.ts";
 import { addNodeFactsCommand } from "./roster/facts.ts";
-import { addNodeImportCommand } from "./machine-import.ts";
 import { addNodeSyncCommand, openScanner, SCAN_OPTION } from "./roster/sync.ts";
 
 interface Guard {

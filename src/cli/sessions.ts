@@ -1,13 +1,13 @@
 import { resolve } from "node:path";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { originalEnvironment } from "../adapters/system/environment.ts";
-import type { CommandResult } from "../output/result.ts";
 import type { SessionPorts } from "../features/sessions/session-nodes.ts";
 import { formatCommand } from "../model/next-step.ts";
 import type { Freeze } from "../observed/freeze.ts";
+import type { CommandResult } from "../output/result.ts";
 import type { StackService } from "../shell/session.ts";
-import type { FleetContext } from "./fleet.ts";
 import { addNodeSelectingCommand, type SelectionFlags, selectionFromFlags } from "./audit.ts";
+import type { FleetContext } from "./fleet.ts";
 import { collectOption, parseDurationOption, parseWholeNumber } from "./options.ts";
 import { type ActionWrapper, terminalPaint } from "./output.ts";
 

@@ -10,6 +10,7 @@ import {
 } from "../model/yaml/read-yaml.ts";
 import type { DesiredFiles, RefusedFile } from "../ports/desired-files.ts";
 import type { Fleet } from "./desired-state.ts";
+import { withKeyFingerprints } from "./key-fingerprints.ts";
 import { FLEET_FILE, fileKind, roleManifestPath } from "./layout.ts";
 import { withGroups } from "./node-groups.ts";
 import type { Parcel } from "./parcels/parcel.ts";
@@ -24,7 +25,6 @@ import { nodeGroupSchema } from "./schema/group.ts";
 import { type NodeFile, nodeSchema } from "./schema/node.ts";
 import { type Profile, profileSchema } from "./schema/profile.ts";
 import { withTypedVariables } from "./schema/variables.ts";
-import { withKeyFingerprints } from "./key-fingerprints.ts";
 
 /** A parsed fleet file that passed schema validation. */
 export interface DraftEntry<Value> {

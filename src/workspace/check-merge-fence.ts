@@ -7,6 +7,7 @@ import { checkUntrackedBits } from "../desired/roles/untracked-bits.ts";
 import type { Diagnostic } from "../kit/diagnostic.ts";
 import { type Advice, formatAdvice, formatCommand } from "../model/next-step.ts";
 import type { ObservedState } from "../observed/observed-state.ts";
+import type { Refusal } from "../output/result.ts";
 import {
   type DerivedEnds,
   damagedStateRefusal,
@@ -17,7 +18,6 @@ import {
 import type { DesiredFiles } from "../ports/desired-files.ts";
 import type { Lineage, Repository } from "../ports/repository.ts";
 import { isGenerationIncremented } from "./incremented.ts";
-import type { Refusal } from "../output/result.ts";
 
 /** Looks for generation increments that a squash or rebase dropped. */
 type IncrementLookup = (since: string) => Promise<boolean>;

@@ -2,8 +2,8 @@ import { type CheckResult, checkNodes } from "../engine/run/check.ts";
 import { type NodeOutcome, OUTCOMES } from "../model/node/node-outcome.ts";
 import { downStatus } from "../plan/status/down-verdict.ts";
 import { type ExcludedFinding, withoutExcludedFindings } from "../plan/status/excluded-findings.ts";
-import type { Ports } from "./ports.ts";
 import { withKnownApplied } from "./known-applied.ts";
+import type { Ports } from "./ports.ts";
 import type { SelectedFleet } from "./selected-fleet.ts";
 import type { Selection } from "./selectors.ts";
 

@@ -2,10 +2,10 @@ import { readFleet } from "../desired/draft.ts";
 import { FLEET_FILE } from "../desired/layout.ts";
 import { fileDiagnostic } from "../desired/problem-at.ts";
 import type { Diagnostic } from "../kit/diagnostic.ts";
+import { EXIT, type Refusal } from "../output/result.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
 import type { Repository, RepositoryStatus } from "../ports/repository.ts";
 import { catchUpCommand } from "./next-step-to-main.ts";
-import { EXIT, type Refusal } from "../output/result.ts";
 
 /**
  * Returns the files to compare a change with: the requested commit, or else main, or the merge base if HEAD is behind.

@@ -1,8 +1,8 @@
 import type { Fleet } from "../desired/desired-state.ts";
 import { recommendCommand } from "../model/next-step.ts";
 import { isHomeRemote } from "../model/remote-name.ts";
-import type { Repository } from "../ports/repository.ts";
 import type { Refusal } from "../output/result.ts";
+import type { Repository } from "../ports/repository.ts";
 
 /**
  * Refuses to run if the remote differs from `fleet.home`, because a copy or fork would manage the same machines.

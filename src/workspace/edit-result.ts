@@ -1,12 +1,12 @@
 import { type EditGuard, type EditOutcome, type EditRequest, guardedEdit } from "../desired/edit/guarded-edit.ts";
 import { readGenerationFromFile } from "../desired/generation-fence.ts";
 import { formatCommand } from "../model/next-step.ts";
+import { diagnosticJson } from "../output/json/diagnostics.ts";
+import { type CommandResult, EXIT, refused } from "../output/result.ts";
+import { renderEdit } from "../output/text/render-edit.ts";
 import type { DesiredEditor } from "../ports/desired-editor.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
-import { renderEdit } from "../output/text/render-edit.ts";
-import { diagnosticJson } from "../output/json/diagnostics.ts";
 import { validationResult } from "./validate.ts";
-import { type CommandResult, EXIT, refused } from "../output/result.ts";
 
 /**
  * Applies an edit to the repository under the edit lock. It exits with 1 if the edit is invalid, and 2 if the

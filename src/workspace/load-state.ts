@@ -1,10 +1,10 @@
 import type { DesiredState } from "../desired/desired-state.ts";
 import { loadDesired } from "../desired/load-desired.ts";
 import { type Diagnostic, hasErrors } from "../kit/diagnostic.ts";
-import type { DesiredFiles } from "../ports/desired-files.ts";
-import { renderDiagnostics } from "../output/text/diagnostics.ts";
 import { diagnosticJson } from "../output/json/diagnostics.ts";
 import { type CommandResult, EXIT } from "../output/result.ts";
+import { renderDiagnostics } from "../output/text/diagnostics.ts";
+import type { DesiredFiles } from "../ports/desired-files.ts";
 
 /** Loads the desired state. If it is invalid, returns a failed command result with all diagnostics. */
 export function loadState(files: DesiredFiles, load = loadDesired): DesiredState | CommandResult {

@@ -1,10 +1,10 @@
 import type { DesiredState } from "../desired/desired-state.ts";
 import type { Diagnostic } from "../kit/diagnostic.ts";
+import { type CommandResult, EXIT, refused } from "../output/result.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
 import type { Repository } from "../ports/repository.ts";
 import { loadState, loadStateWithWarnings } from "./load-state.ts";
 import { howToReachMainHint } from "./next-step-to-main.ts";
-import { type CommandResult, EXIT, refused } from "../output/result.ts";
 
 /** The desired state at the tip of the main branch. */
 export interface MergedState {

@@ -2,11 +2,11 @@ import { readFleet } from "../desired/draft.ts";
 import { ExpectedError, RefusedError } from "../kit/expected-error.ts";
 import type { ObservedState } from "../observed/observed-state.ts";
 import { readObservedState } from "../observed/read-observed-state.ts";
+import type { Refusal } from "../output/result.ts";
 import { NO_FILES } from "../ports/no-files.ts";
 import type { ObservedStore } from "../ports/observed-store.ts";
 import { catchUpCommand } from "./next-step-to-main.ts";
 import type { Ports } from "./ports.ts";
-import type { Refusal } from "../output/result.ts";
 
 /** One call of git lists this many ancestors, and any other commit takes several. */
 const RECENT_COMMITS = 3000;

@@ -2,10 +2,10 @@ import type { DesiredState, Node } from "../desired/desired-state.ts";
 import { type NodeWork, nodeWork } from "../engine/node/node-work.ts";
 import { groupBy } from "../kit/group-by.ts";
 import type { UncheckedScope } from "../model/node/drift-report.ts";
+import type { Refusal } from "../output/result.ts";
 import type { SecretValues } from "../resources/contract.ts";
 import type { Assignment } from "../units/contract.ts";
 import { assignmentsOf, declarationsOf, isWithinRecheckPeriod } from "../units/index.ts";
-import type { Refusal } from "../output/result.ts";
 import { type ResolvedSelector, resolveSelectors, type Selection } from "./selectors.ts";
 
 export interface SelectedNodes {

@@ -3,16 +3,16 @@ import type { NodeWork } from "../engine/node/node-work.ts";
 import type { RunContext } from "../engine/node/run-context.ts";
 import { secretValues } from "../engine/node/secret-values.ts";
 import { parseUnit } from "../model/unit.ts";
-import type { DesiredFiles } from "../ports/desired-files.ts";
 import type { FleetView } from "../output/nodes/fleet-result.ts";
+import { type CommandResult, EXIT, refused } from "../output/result.ts";
+import type { DesiredFiles } from "../ports/desired-files.ts";
 import type { SecretValues } from "../resources/contract.ts";
 import { refuseCopiedFleet } from "./copied-fleet.ts";
 import { loadState } from "./load-state.ts";
 import type { Ports } from "./ports.ts";
-import { type CommandResult, EXIT, refused } from "../output/result.ts";
-import { withTrustedParcels } from "./trusted-parcels.ts";
 import { selectNodes } from "./select-nodes.ts";
 import type { Selection } from "./selectors.ts";
+import { withTrustedParcels } from "./trusted-parcels.ts";
 
 /** The ports needed by every command that connects to nodes. */
 export type NodePorts = Pick<Ports, "repository" | "open" | "signatures">;

@@ -3,9 +3,9 @@ import { isNamePattern, namePattern } from "../kit/name-pattern.ts";
 import { abbreviateList } from "../kit/text.ts";
 import { recommendCommand } from "../model/next-step.ts";
 import { ownerOf, parseUnit, unitOfOwner } from "../model/unit.ts";
+import { didYouMeanHint, type Refusal } from "../output/result.ts";
 import { assignmentsOf, declarationsOf } from "../units/index.ts";
 import { PARCEL_KIND } from "../units/parcel.ts";
-import { didYouMeanHint, type Refusal } from "../output/result.ts";
 
 /** The nodes and roles selected on the command line. If all lists are empty, the whole fleet is selected. */
 export interface Selection {

@@ -1,5 +1,5 @@
-import type { HeldLock, ObservedStore } from "../ports/observed-store.ts";
 import { type CommandResult, EXIT, refused } from "../output/result.ts";
+import type { HeldLock, ObservedStore } from "../ports/observed-store.ts";
 
 /** How long the fleet lock lasts unless it is renewed. */
 const LEASE_MS = 600_000;

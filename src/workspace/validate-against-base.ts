@@ -2,6 +2,7 @@ import type { DesiredState } from "../desired/desired-state.ts";
 import { type FleetDraft, readFleet } from "../desired/draft.ts";
 import { changedPaths, checkGenerationIncremented } from "../desired/generation-fence.ts";
 import { parcelDirectory, parcelManifestPath } from "../desired/layout.ts";
+import { validateNewRegistrations } from "../desired/parcels/new-registrations.ts";
 import { checkParcelsImmutable } from "../desired/parcels/parcel-fence.ts";
 import { fileDiagnostic } from "../desired/problem-at.ts";
 import { checkRoleVersions } from "../desired/roles/role-versions.ts";
@@ -15,7 +16,6 @@ import type { DesiredFiles } from "../ports/desired-files.ts";
 import type { SignatureVerifier } from "../ports/parcel-signatures.ts";
 import type { Repository } from "../ports/repository.ts";
 import { withoutSharedGenerationError } from "./incremented.ts";
-import { validateNewRegistrations } from "../desired/parcels/new-registrations.ts";
 
 /** Returns the problems found by comparing a change with the base that it will be merged into. */
 export async function validateAgainstBase(

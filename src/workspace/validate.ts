@@ -3,13 +3,13 @@ import { STALE_GENERATION } from "../desired/generation-fence.ts";
 import { validateDraft } from "../desired/load-desired.ts";
 import { refuseNewWarnings } from "../desired/refuse-new-warnings.ts";
 import { type Diagnostic, hasErrors, sortDiagnostics } from "../kit/diagnostic.ts";
-import type { SignatureVerifier } from "../ports/parcel-signatures.ts";
-import type { Repository } from "../ports/repository.ts";
-import { renderDiagnostics } from "../output/text/diagnostics.ts";
-import { checkImmutableContent } from "./check-merge-fence.ts";
-import { checkBehindMain, findComparisonBase, findEarlierReconciled, lastReconciledFiles } from "./compared-base.ts";
 import { diagnosticJson } from "../output/json/diagnostics.ts";
 import { type CommandResult, EXIT, refused } from "../output/result.ts";
+import { renderDiagnostics } from "../output/text/diagnostics.ts";
+import type { SignatureVerifier } from "../ports/parcel-signatures.ts";
+import type { Repository } from "../ports/repository.ts";
+import { checkImmutableContent } from "./check-merge-fence.ts";
+import { checkBehindMain, findComparisonBase, findEarlierReconciled, lastReconciledFiles } from "./compared-base.ts";
 import { validateAgainstBase } from "./validate-against-base.ts";
 
 /**

@@ -3,8 +3,8 @@ import type { Browser, BrowserContextOptions, Page } from "playwright-core";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { backupAction } from "../../src/features/backups/backup-action.ts";
 import { renderBoardPage as pageOf } from "../../src/features/board/page/page.ts";
-import { BACKUP, startStackDesk } from "../support/workspace/stack-desk.ts";
 import { largeView, troubledFleet, viewOf } from "../support/features/board/page-fleet.ts";
+import { BACKUP, startStackDesk } from "../support/workspace/stack-desk.ts";
 import { launchChromium } from "./launch-chromium.ts";
 
 let browser: Browser;

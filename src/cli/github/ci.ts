@@ -187,8 +187,12 @@ async function readRehearsal(directory: string): Promise<RehearsalSummary> {
 
 /** Loads the input of a finished wave and the result that each shard job reported. */
 async function endedWave(directory: string, name: string | null) {
-  const { findWaveName, readJobArtifact, readTextUpTo } = await import("../../features/github/adapters/job-artifacts.ts");
-  const { parseShardResult, shardResultFileName, parseWaveFile } = await import("../../features/github/shards/shard-files.ts");
+  const { findWaveName, readJobArtifact, readTextUpTo } = await import(
+    "../../features/github/adapters/job-artifacts.ts"
+  );
+  const { parseShardResult, shardResultFileName, parseWaveFile } = await import(
+    "../../features/github/shards/shard-files.ts"
+  );
   const handed = parseWaveFile(await readJobArtifact(directory, name ?? (await findWaveName(directory))));
   const submissions = handed.shards.map(async (nodes, index) =>
     parseShardResult(
@@ -208,7 +212,9 @@ const MAX_BYTES_PER_NODE = 256 * 1024;
 async function inWorkflow(fleet: FleetContext, command: Command) {
   const { createFleetContext } = await import("../fleet.ts");
   const { memorySimulator } = await import("../../adapters/memory/simulator.ts");
-  const { eventDefaultBranch, workflowEvent, workflowRun } = await import("../../features/github/adapters/workflow-run.ts");
+  const { eventDefaultBranch, workflowEvent, workflowRun } = await import(
+    "../../features/github/adapters/workflow-run.ts"
+  );
   const { forgeFromEnvironment } = await import("../../features/github/adapters/forge.ts");
   const { output = null, json } = command.optsWithGlobals<{ output?: string; json: boolean }>();
 

@@ -7,9 +7,6 @@ import { originalEnvironment } from "../../adapters/system/environment.ts";
 import { writeText } from "../../adapters/system/streams.ts";
 import { newRunId } from "../../adapters/system/system-clock.ts";
 import { terminalProgress } from "../../adapters/system/terminal-progress.ts";
-import { type CommandResult, EXIT, refused } from "../../output/result.ts";
-import { plural } from "../../kit/text.ts";
-import { recommendCommand } from "../../model/next-step.ts";
 import {
   type ContainerEngine,
   type EngineName,
@@ -25,6 +22,9 @@ import { withCleanup } from "../../features/rehearsal/adapters/with-cleanup.ts";
 import { loadRehearsalSources } from "../../features/rehearsal/load-rehearsal.ts";
 import { missingEngineRefusal, refuseUnsafeHost } from "../../features/rehearsal/refuse-rehearsal.ts";
 import { type RehearsalCommandResult, runRehearse } from "../../features/rehearsal/rehearse.ts";
+import { plural } from "../../kit/text.ts";
+import { recommendCommand } from "../../model/next-step.ts";
+import { type CommandResult, EXIT, refused } from "../../output/result.ts";
 import type { FleetContext } from "../fleet.ts";
 
 export interface RehearseFlags {

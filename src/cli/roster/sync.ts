@@ -1,8 +1,8 @@
 import { buffer } from "node:stream/consumers";
 import type { Command } from "commander";
 import { originalEnvironment } from "../../adapters/system/environment.ts";
-import { type CommandResult, EXIT, refused } from "../../output/result.ts";
 import { recommendCommand } from "../../model/next-step.ts";
+import { type CommandResult, EXIT, refused } from "../../output/result.ts";
 import type { HostKeyScanner } from "../../ports/host-key-scanner.ts";
 import { collectOption, GENERATION_OPTION } from "../options.ts";
 import type { ActionWrapper } from "../output.ts";

@@ -1,12 +1,12 @@
-import type { FleetDraft } from "../draft.ts";
-import { registrationFile } from "../layout.ts";
-import { gateFacts } from "./gate-facts.ts";
-import { fileDiagnostic } from "../problem-at.ts";
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { formatCommand } from "../../model/next-step.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { STEP_GATES } from "../../registration/index.ts";
+import type { FleetDraft } from "../draft.ts";
+import { registrationFile } from "../layout.ts";
+import { fileDiagnostic } from "../problem-at.ts";
+import { gateFacts } from "./gate-facts.ts";
 import { runRegistrationChecks } from "./registration-checks.ts";
 
 /**

@@ -1,9 +1,9 @@
-import type { Parcel, Registration } from "./parcel.ts";
-import { problemAt } from "../problem-at.ts";
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import type { YamlSource } from "../../model/yaml/read-yaml.ts";
 import type { GateFacts, GateFinding, RegistrationGate } from "../../registration/contract.ts";
 import { STEP_GATES } from "../../registration/index.ts";
+import { problemAt } from "../problem-at.ts";
+import type { Parcel, Registration } from "./parcel.ts";
 
 export interface RegistrationCheckResult {
   /** The findings that block registration. */

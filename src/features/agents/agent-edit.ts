@@ -1,7 +1,7 @@
-import { type AgentEditKind, editAgent, parseAgentChanges } from "./agent-edits.ts";
-import type { DesiredEditor } from "../../ports/desired-editor.ts";
 import { type CommandResult, EXIT, refused } from "../../output/result.ts";
+import type { DesiredEditor } from "../../ports/desired-editor.ts";
 import { runEdit } from "../../workspace/edit-result.ts";
+import { type AgentEditKind, editAgent, parseAgentChanges } from "./agent-edits.ts";
 
 export interface AgentEdit {
   readonly node: string;

@@ -1,9 +1,9 @@
-import { stableJson } from "../../kit/stable-json.ts";
-import { formatCommand } from "../../model/next-step.ts";
-import { textContent } from "../../model/text-content.ts";
-import { readYaml } from "../../model/yaml/read-yaml.ts";
-import type { YamlValue } from "../../model/yaml/values.ts";
-import type { DesiredFiles } from "../../ports/desired-files.ts";
+import {
+  applyNestedChange,
+  type NestedChange,
+  setNestedYamlValue,
+  toFlowYaml,
+} from "../../desired/agents/yaml-nested.ts";
 import type { EditRequest } from "../../desired/edit/guarded-edit.ts";
 import { NODE_KEY_ORDER } from "../../desired/edit/node-change.ts";
 import { refuseEdit, refuseUneditableFile, unknownNodeProblem } from "../../desired/edit/node-edits.ts";
@@ -12,7 +12,12 @@ import type { EditedYamlText } from "../../desired/edit/yaml-text.ts";
 import { nodeFile } from "../../desired/layout.ts";
 import type { ProblemText } from "../../desired/problem-at.ts";
 import { didYouMean } from "../../desired/schema/nearest.ts";
-import { applyNestedChange, type NestedChange, setNestedYamlValue, toFlowYaml } from "../../desired/agents/yaml-nested.ts";
+import { stableJson } from "../../kit/stable-json.ts";
+import { formatCommand } from "../../model/next-step.ts";
+import { textContent } from "../../model/text-content.ts";
+import { readYaml } from "../../model/yaml/read-yaml.ts";
+import type { YamlValue } from "../../model/yaml/values.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
 
 type AgentValue = { readonly [key: string]: YamlValue };
 

@@ -1,13 +1,13 @@
 import { redactItemSecrets } from "../../engine/node/masked.ts";
 import { observeFleet } from "../../engine/node/observe-fleet.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
-import { type AgentsView, renderAgents } from "./render-agents.ts";
-import { type AgentStatus, agentStatuses } from "../../units/agents/agent-status.ts";
 import { outcomeJson } from "../../output/json/checks.ts";
 import { agentJson } from "../../output/json/nodes.ts";
+import { type CommandResult, EXIT } from "../../output/result.ts";
+import { type AgentStatus, agentStatuses } from "../../units/agents/agent-status.ts";
 import { type NodePorts, runOverNodes } from "../../workspace/selected-fleet.ts";
 import type { Selection } from "../../workspace/selectors.ts";
-import { type CommandResult, EXIT } from "../../output/result.ts";
+import { type AgentsView, renderAgents } from "./render-agents.ts";
 
 export type AgentCommand = "status" | "doctor" | "verify";
 

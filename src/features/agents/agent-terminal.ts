@@ -8,10 +8,10 @@ import {
   TERMINALS_SERVICE,
   TERMINALS_SOCKET,
 } from "../../model/node/terminals.ts";
-import type { NodeFailure } from "../../ports/transport.ts";
-import { escapeUnprintable } from "../../output/text/printable.ts";
-import { loadState } from "../../workspace/load-state.ts";
 import { type CommandResult, didYouMeanHint, EXIT, type Refusal, refused } from "../../output/result.ts";
+import { escapeUnprintable } from "../../output/text/printable.ts";
+import type { NodeFailure } from "../../ports/transport.ts";
+import { loadState } from "../../workspace/load-state.ts";
 import type { SessionPorts } from "../sessions/session-nodes.ts";
 
 const MAX_LOG_BYTES = 1_000_000;

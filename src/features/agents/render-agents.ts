@@ -1,10 +1,10 @@
 import { plural } from "../../kit/text.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
-import type { AgentFinding, AgentStatus } from "../../units/agents/agent-status.ts";
-import type { AgentDriftCode } from "../../units/agents/drift-code.ts";
 import type { Paint } from "../../output/text/colour.ts";
 import { alignColumns } from "../../output/text/columns.ts";
 import { escapeUnprintable } from "../../output/text/printable.ts";
+import type { AgentFinding, AgentStatus } from "../../units/agents/agent-status.ts";
+import type { AgentDriftCode } from "../../units/agents/drift-code.ts";
 
 export interface AgentsView {
   readonly agents: readonly AgentStatus[];

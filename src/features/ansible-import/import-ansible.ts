@@ -1,14 +1,14 @@
-import { pickJsonFields } from "../../output/json/fields.ts";
-import { validationResult } from "../../workspace/validate.ts";
-import { type CommandResult, EXIT } from "../../output/result.ts";
-import { runEdit } from "../../workspace/edit-result.ts";
 import { readFleet } from "../../desired/draft.ts";
 import { type ImportedNode, importedNodeYaml } from "../../desired/edit/imported-node.ts";
 import { readNodes } from "../../desired/edit/node-edits.ts";
 import { nodeFile } from "../../desired/layout.ts";
 import { groupBy } from "../../kit/group-by.ts";
+import { pickJsonFields } from "../../output/json/fields.ts";
+import { type CommandResult, EXIT } from "../../output/result.ts";
 import type { DesiredEditor } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
+import { runEdit } from "../../workspace/edit-result.ts";
+import { validationResult } from "../../workspace/validate.ts";
 import type { RosterComparison } from "./inventory/compare-with-roster.ts";
 import { compareWithRoster } from "./inventory/compare-with-roster.ts";
 import type { LeftOutReason, OmittedSetting } from "./inventory/host-node.ts";

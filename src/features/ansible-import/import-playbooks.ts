@@ -1,11 +1,11 @@
-import { type JsonObject, pickJsonFields } from "../../output/json/fields.ts";
-import { validationResult } from "../../workspace/validate.ts";
-import { type CommandResult, EXIT } from "../../output/result.ts";
-import { runEdit } from "../../workspace/edit-result.ts";
 import { readFleet } from "../../desired/draft.ts";
 import type { EditRequest } from "../../desired/edit/guarded-edit.ts";
+import { type JsonObject, pickJsonFields } from "../../output/json/fields.ts";
+import { type CommandResult, EXIT } from "../../output/result.ts";
 import type { DesiredEditor } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
+import { runEdit } from "../../workspace/edit-result.ts";
+import { validationResult } from "../../workspace/validate.ts";
 import { importInventory } from "./inventory/import-inventory.ts";
 import type { InventoryFile } from "./inventory/inventory.ts";
 import { inventoryWithVaultNames } from "./inventory/vault-names.ts";

@@ -1,17 +1,22 @@
-import { worksOnPaths } from "./findings/work-on-path.ts";
 import { ExpectedError } from "../../kit/expected-error.ts";
 import { type NodeOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
 import { readObservedState } from "../../observed/read-observed-state.ts";
-import { withUpgradePaths } from "../../plan/upgrades/recorded-paths.ts";
-import { renderCheck } from "../../output/nodes/fleet-result.ts";
-import { upgradesByProfile } from "../../units/earlier-upgrades.ts";
 import { checkJson } from "../../output/json/checks.ts";
 import { referencedFilesJson } from "../../output/json/referenced-files.ts";
-import type { Ports } from "../../workspace/ports.ts";
+import { renderCheck } from "../../output/nodes/fleet-result.ts";
 import { type CommandResult, EXIT } from "../../output/result.ts";
+import { withUpgradePaths } from "../../plan/upgrades/recorded-paths.ts";
+import { upgradesByProfile } from "../../units/earlier-upgrades.ts";
 import { checkSelectedNodes } from "../../workspace/check-selected-nodes.ts";
-import { type NodePorts, refuseRecurringUnit, runOverNodes, type SelectedFleet } from "../../workspace/selected-fleet.ts";
+import type { Ports } from "../../workspace/ports.ts";
+import {
+  type NodePorts,
+  refuseRecurringUnit,
+  runOverNodes,
+  type SelectedFleet,
+} from "../../workspace/selected-fleet.ts";
 import type { Selection } from "../../workspace/selectors.ts";
+import { worksOnPaths } from "./findings/work-on-path.ts";
 
 export interface CheckOptions extends Selection {
   /** True to show changes to file content. */

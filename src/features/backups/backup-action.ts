@@ -1,3 +1,6 @@
+import { compareWithFacts, type ObservedNode } from "../../engine/node/observe-node.ts";
+import type { RunContext } from "../../engine/node/run-context.ts";
+import { applySteps } from "../../engine/visit/converge-node.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
@@ -10,9 +13,6 @@ import { runBackupCommand, TRANSFER_MS } from "../../shell/backup/backup-operati
 import type { Assignment } from "../../units/contract.ts";
 import { dataOf, firstStartOf } from "../../units/node-data.ts";
 import type { ActionAttempt, ActionOnNode, OperatorAction } from "../restarts/actions/contract.ts";
-import { compareWithFacts, type ObservedNode } from "../../engine/node/observe-node.ts";
-import type { RunContext } from "../../engine/node/run-context.ts";
-import { applySteps } from "../../engine/visit/converge-node.ts";
 import { backupStep } from "./node-repository.ts";
 
 /** Returns the action that backs up the data of a role or of whole nodes now, or drills its newest backup. */

@@ -1,9 +1,9 @@
 import type { Snapshot } from "../../model/data/snapshot.ts";
 import { formatStep } from "../../model/next-step.ts";
-import type { ExtractionView } from "./snapshots/render-extraction.ts";
-import type { RestoreView } from "./restore/render-restore.ts";
-import type { ListedData } from "./snapshots/render-snapshots.ts";
 import { type JsonObject, pickJsonFields } from "../../output/json/fields.ts";
+import type { RestoreView } from "./restore/render-restore.ts";
+import type { ExtractionView } from "./snapshots/render-extraction.ts";
+import type { ListedData } from "./snapshots/render-snapshots.ts";
 
 export function snapshotJson(snapshot: Snapshot): JsonObject {
   return { ...pickJsonFields(snapshot, "id", "state", "at", "bytes"), data_id: snapshot.dataId };

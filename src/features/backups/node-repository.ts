@@ -1,3 +1,6 @@
+import { observeAfterWork } from "../../engine/node/await-data-work.ts";
+import type { RunContext } from "../../engine/node/run-context.ts";
+import { applyUnrecordedSteps } from "../../engine/visit/apply-unrecorded-steps.ts";
 import { ExpectedError } from "../../kit/expected-error.ts";
 import { parseSnapshotList, type SnapshotList } from "../../model/data/snapshot.ts";
 import { ROOMS, type Room } from "../../model/data/swap-result.ts";
@@ -7,9 +10,6 @@ import { NO_QUERIES } from "../../model/node/node-query.ts";
 import { probeAnswerLines } from "../../model/node/probe.ts";
 import { TRANSFER_MS } from "../../shell/backup/backup-operations.ts";
 import { REPOSITORY_READING } from "../../shell/backup/backup-queries.ts";
-import { observeAfterWork } from "../../engine/node/await-data-work.ts";
-import type { RunContext } from "../../engine/node/run-context.ts";
-import { applyUnrecordedSteps } from "../../engine/visit/apply-unrecorded-steps.ts";
 
 /** Longer than any limit that the script sets for reading a repository. */
 const READING_MS = 900_000;

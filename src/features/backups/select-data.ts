@@ -1,7 +1,7 @@
+import type { ObservedNode } from "../../engine/node/observe-node.ts";
 import { lastingStorageOf, storageOf } from "../../resources/data/data-set.ts";
 import { dataStatusOf } from "../../resources/data/node-records.ts";
 import { dataOf, firstStartOf, listUnstartedData, type RoleData } from "../../units/node-data.ts";
-import type { ObservedNode } from "../../engine/node/observe-node.ts";
 import { findRepeatedRestore, isReportedMissing } from "./restore/repeated-restore.ts";
 import { type RestoreOrder, refusal } from "./restore/restore-order.ts";
 

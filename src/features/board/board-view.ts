@@ -5,13 +5,13 @@ import { adviceForNodes, isSameAdvice } from "../../model/combine-advice.ts";
 import type { Board, BoardUnit, PendingNode } from "../../model/document/board.ts";
 import { type Advice, recommendCommand } from "../../model/next-step.ts";
 import { VERIFICATION_GRADES } from "../../model/observed/marker.ts";
-import { countsOnBoard } from "../../plan/fleet/board.ts";
-import { describePackageList } from "../../plan/stages/package-list.ts";
-import type { PendingReason } from "../../plan/status/cell.ts";
 import { agingLines } from "../../output/text/aging-lines.ts";
 import { GRADE_LABELS } from "../../output/text/grade-words.ts";
 import { groupNodeMessages, type NodeGroupMessage, type NodeMessage } from "../../output/text/node-groups.ts";
 import { formatNodeNames } from "../../output/text/node-names.ts";
+import { countsOnBoard } from "../../plan/fleet/board.ts";
+import { describePackageList } from "../../plan/stages/package-list.ts";
+import type { PendingReason } from "../../plan/status/cell.ts";
 import { labelStatus, STATUS_LABELS, UNKNOWN_RESULT } from "./status-labels.ts";
 
 /** One of a unit's states with the nodes that are in it, as text for a terminal or page. */

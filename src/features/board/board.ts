@@ -1,14 +1,14 @@
 import type { Board } from "../../model/document/board.ts";
+import { type CommandResult, EXIT, refused } from "../../output/result.ts";
 import { boardExitCode } from "../../plan/fleet/board.ts";
-import { renderBoard } from "./render-board.ts";
+import { unknownUnitRefusal } from "../rollouts/status/rollout-view.ts";
+import { boardJson } from "./board-json.ts";
 import { boardMarkdown } from "./board-markdown.ts";
 import { renderBriefBoard } from "./brief-board.ts";
 import { renderBoardPage } from "./page/page.ts";
 import { pageView } from "./page/page-view.ts";
-import { boardJson } from "./board-json.ts";
-import { type CommandResult, EXIT, refused } from "../../output/result.ts";
-import { unknownUnitRefusal } from "../rollouts/status/rollout-view.ts";
 import { type BoardPorts, readBoard } from "./read-board.ts";
+import { renderBoard } from "./render-board.ts";
 
 export interface BoardOptions {
   /** The only unit to show, or null for all units. */

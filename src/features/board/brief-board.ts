@@ -11,8 +11,8 @@ import { alternativeLines, nextLines, withCorrectionFirst } from "../../output/t
 import { formatNodeNames } from "../../output/text/node-names.ts";
 import { escapeUnprintable } from "../../output/text/printable.ts";
 import { listBackupTodos } from "./backup-todos.ts";
-import { boardWarningLines, unreachableLines } from "./render-board.ts";
 import { boardBlock, boardSummary } from "./board-view.ts";
+import { boardWarningLines, unreachableLines } from "./render-board.ts";
 import { stackRows } from "./stack-rows.ts";
 import { labelStatus } from "./status-labels.ts";
 

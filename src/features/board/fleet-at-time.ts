@@ -1,5 +1,5 @@
-import type { Ports } from "../../workspace/ports.ts";
 import { type CommandResult, EXIT, refused } from "../../output/result.ts";
+import type { Ports } from "../../workspace/ports.ts";
 import type { BoardPorts } from "./read-board.ts";
 
 export type HistoricalBoardPorts = BoardPorts & Pick<Ports, "history">;

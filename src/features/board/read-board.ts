@@ -6,19 +6,19 @@ import { EMPTY_OBSERVED_STATE, type ObservedState } from "../../observed/observe
 import { readPendingUpdates } from "../../observed/pending-updates.ts";
 import { readObservedState } from "../../observed/read-observed-state.ts";
 import { readStackReadings } from "../../observed/stack-readings.ts";
+import { type CommandResult, EXIT, type Refusal, refused } from "../../output/result.ts";
+import type { NodePendingUpdates } from "../../output/text/pending-updates.ts";
 import { boardOf } from "../../plan/fleet/board.ts";
-import { withStacks } from "./board-stacks.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { NO_FILES } from "../../ports/no-files.ts";
 import type { Repository } from "../../ports/repository.ts";
-import type { NodePendingUpdates } from "../../output/text/pending-updates.ts";
 import { checkMergeFence } from "../../workspace/check-merge-fence.ts";
 import { createAncestorReader } from "../../workspace/earlier-commits.ts";
 import { loadState } from "../../workspace/load-state.ts";
 import type { Ports } from "../../workspace/ports.ts";
-import { type CommandResult, EXIT, type Refusal, refused } from "../../output/result.ts";
 import { withTrustedParcels } from "../../workspace/trusted-parcels.ts";
 import type { PlanPorts } from "../plans/plan-document-of.ts";
+import { withStacks } from "./board-stacks.ts";
 
 export type BoardPorts = Pick<PlanPorts, "repository" | "store" | "clock"> &
   Pick<Ports, "signatures"> & {

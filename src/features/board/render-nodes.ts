@@ -1,10 +1,10 @@
 import { formatTimestamp } from "../../kit/format-timestamp.ts";
 import { plural } from "../../kit/text.ts";
-import type { NodeStatus, UnitOnNodeStatus } from "../../plan/status/node-status.ts";
 import type { Paint } from "../../output/text/colour.ts";
 import { alignColumns } from "../../output/text/columns.ts";
 import { nextLines } from "../../output/text/next-steps.ts";
 import { escapeUnprintable } from "../../output/text/printable.ts";
+import type { NodeStatus, UnitOnNodeStatus } from "../../plan/status/node-status.ts";
 import { describePending } from "./board-view.ts";
 
 export const CONTACT_LABELS: Readonly<Record<NodeStatus["contact"], string>> = {

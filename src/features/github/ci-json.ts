@@ -1,6 +1,6 @@
-import type { ReportProblem } from "./merge/merge-summary.ts";
-import type { EscalationCheck } from "./merge/escalation-check.ts";
 import { type JsonObject, pickJsonFields } from "../../output/json/fields.ts";
+import type { EscalationCheck } from "./merge/escalation-check.ts";
+import type { ReportProblem } from "./merge/merge-summary.ts";
 
 export function reviewJson(check: EscalationCheck): JsonObject {
   return {

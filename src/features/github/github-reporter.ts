@@ -1,7 +1,7 @@
 import type { ForgeAnswer } from "../../model/github/forge.ts";
+import type { Paint } from "../../output/text/colour.ts";
 import type { Forge } from "../../ports/forge.ts";
 import type { ReportProblem } from "./merge/merge-summary.ts";
-import type { Paint } from "../../output/text/colour.ts";
 
 /**
  * The number of consecutive failures after which updates are skipped until the final report. Each failure can take

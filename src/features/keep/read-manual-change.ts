@@ -1,3 +1,6 @@
+import { type ObservedNode, validateObservation } from "../../engine/node/observe-node.ts";
+import { whyFileWithheld } from "../../engine/node/program-output.ts";
+import type { RunContext } from "../../engine/node/run-context.ts";
 import { sha256Hex } from "../../kit/digest.ts";
 import { decodeUtf8 } from "../../kit/text.ts";
 import { ACCOUNT_FILES, privateGroupOf } from "../../model/node/accounts.ts";
@@ -17,9 +20,6 @@ import {
   refuseFile,
 } from "../../plan/keep/keep-refusals.ts";
 import type { ManualChange } from "../../plan/keep/manual-change.ts";
-import { type ObservedNode, validateObservation } from "../../engine/node/observe-node.ts";
-import { whyFileWithheld } from "../../engine/node/program-output.ts";
-import type { RunContext } from "../../engine/node/run-context.ts";
 
 const UNREAD: KeepRefusal = { code: "keep-unsupported", why: "it could not be read, or changed in the meantime" };
 const secret = (why: string): KeepRefusal => ({ code: "keep-secret", why });

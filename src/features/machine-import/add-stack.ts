@@ -1,4 +1,3 @@
-import { recipientsOf } from "../secrets/secret.ts";
 import { roleFilesDirectory } from "../../desired/layout.ts";
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { isWithin } from "../../kit/paths.ts";
@@ -7,6 +6,11 @@ import { contentText } from "../../model/text-content.ts";
 import type { SecretCipher } from "../../ports/secret-cipher.ts";
 import { modelOf } from "../../resources/compose/compose-spec.ts";
 import { stackInputs } from "../../resources/compose/stack-parts.ts";
+import { recipientsOf } from "../secrets/secret.ts";
+import type { Candidate, ImportContext } from "./import-context.ts";
+import { draftFiles, type ImportDraft, type LoadedDraft, loadDraft, withRole, withWrites } from "./import-draft.ts";
+import type { WorkloadNote } from "./machine/reported-workloads.ts";
+import { findEqualFiles, matchLoadedRole } from "./match-role.ts";
 import { findSecrets } from "./projects/find-secrets.ts";
 import { findVendoredSource } from "./projects/own-application.ts";
 import {
@@ -27,10 +31,6 @@ import {
   withoutTrackedSecrets,
   withTrackedSource,
 } from "./projects/tracked-source.ts";
-import type { WorkloadNote } from "./machine/reported-workloads.ts";
-import type { Candidate, ImportContext } from "./import-context.ts";
-import { draftFiles, type ImportDraft, type LoadedDraft, loadDraft, withRole, withWrites } from "./import-draft.ts";
-import { findEqualFiles, matchLoadedRole } from "./match-role.ts";
 
 /** A new role, with the stacks that it has so far. */
 export interface RoleDraft {

@@ -1,12 +1,12 @@
 import type { RunContext } from "../../engine/node/run-context.ts";
 import type { SecretCipher } from "../../ports/secret-cipher.ts";
+import type { LoadedDraft } from "./import-draft.ts";
 import type { ProjectReading } from "./machine/read-projects.ts";
 import type { NodeFiles } from "./projects/node-files.ts";
 import type { TrackedSource } from "./projects/proposed-stack.ts";
 import type { JoinedNetwork } from "./projects/proxy-networks.ts";
 import type { ReadProject } from "./projects/read-project.ts";
 import type { TrackedFiles } from "./projects/tracked-source.ts";
-import type { LoadedDraft } from "./import-draft.ts";
 
 export interface ImportContext {
   readonly run: RunContext;

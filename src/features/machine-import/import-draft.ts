@@ -1,4 +1,3 @@
-import { type CommandResult, EXIT, refused } from "../../output/result.ts";
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { setNode } from "../../desired/edit/node-edits.ts";
 import { overlayWrites } from "../../desired/edit/overlay.ts";
@@ -10,6 +9,7 @@ import { secretValues } from "../../engine/node/secret-values.ts";
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { RefusedError } from "../../kit/expected-error.ts";
 import { managedSecret, secretFile } from "../../model/secret/managed-secret.ts";
+import { type CommandResult, EXIT, refused } from "../../output/result.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";

@@ -4,12 +4,12 @@ import type { SourceReference } from "../../model/desired-paths.ts";
 import { presentStack } from "../../resources/compose/find-stack.ts";
 import { resourceType } from "../../resources/index.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
-import type { MachineSurveyResult } from "./machine/read-machine.ts";
-import { findMissingNetworks } from "./projects/stack-needs.ts";
+import type { LoadedDraft } from "./import-draft.ts";
 import type { OmittedMachineItem, ProposedRole } from "./machine/proposed-role.ts";
+import type { MachineSurveyResult } from "./machine/read-machine.ts";
 import { findRebuildGaps, type RebuildGap } from "./machine/rebuild-gaps.ts";
 import type { ReportedWorkload } from "./machine/reported-workloads.ts";
-import type { LoadedDraft } from "./import-draft.ts";
+import { findMissingNetworks } from "./projects/stack-needs.ts";
 
 export interface Leftovers {
   /** What the import found and no role of the node declares, apart from workloads. */

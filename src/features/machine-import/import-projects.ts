@@ -1,11 +1,16 @@
-import type { CommandResult } from "../../output/result.ts";
 import { toValidName } from "../../desired/edit/imported-node.ts";
 import { roleFilesDirectory, roleManifestPath } from "../../desired/layout.ts";
 import type { RunContext } from "../../engine/node/run-context.ts";
 import { isWithin } from "../../kit/paths.ts";
 import { isRepositorySource } from "../../model/desired-paths.ts";
 import { formatCommand } from "../../model/next-step.ts";
+import type { CommandResult } from "../../output/result.ts";
+import { type AddedStack, addStack, type RoleDraft } from "./add-stack.ts";
+import type { Candidate, ImportContext } from "./import-context.ts";
+import { checkDraft, draftFiles, type ImportDraft, type LoadedDraft, withWrites } from "./import-draft.ts";
 import type { ProjectReading, ProjectReadings } from "./machine/read-projects.ts";
+import { isUpdater, type ReportedWorkload } from "./machine/reported-workloads.ts";
+import { findEqualRole } from "./match-role.ts";
 import { needsOnlyItsFiles } from "./projects/build-contexts.ts";
 import { listVendoredPaths, vendorCommandsOf } from "./projects/own-application.ts";
 import { groupProjects, nameGroup, sharedPathsOf } from "./projects/project-groups.ts";
@@ -14,11 +19,6 @@ import { isObstacle, type ProjectObstacle } from "./projects/project-obstacle.ts
 import { detachFromProxy } from "./projects/proxy-networks.ts";
 import { stackRoleWrites } from "./projects/stack-role.ts";
 import { findTrackedSource } from "./projects/tracked-source.ts";
-import { isUpdater, type ReportedWorkload } from "./machine/reported-workloads.ts";
-import { type AddedStack, addStack, type RoleDraft } from "./add-stack.ts";
-import type { Candidate, ImportContext } from "./import-context.ts";
-import { checkDraft, draftFiles, type ImportDraft, type LoadedDraft, withWrites } from "./import-draft.ts";
-import { findEqualRole } from "./match-role.ts";
 
 type Progress = Pick<RoleDraft, "draft" | "loaded">;
 

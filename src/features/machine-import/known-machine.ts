@@ -1,14 +1,14 @@
-import { type CommandResult, EXIT, refused } from "../../output/result.ts";
 import type { Node } from "../../desired/desired-state.ts";
 import { readDraft } from "../../desired/draft.ts";
 import { readNodes } from "../../desired/edit/node-edits.ts";
 import { nodeTarget } from "../../engine/node/node-work.ts";
 import { recommendCommand } from "../../model/next-step.ts";
 import { NO_QUERIES } from "../../model/node/node-query.ts";
+import { type CommandResult, EXIT, refused } from "../../output/result.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { Transport } from "../../ports/transport.ts";
-import type { MachineSurveyResult } from "./machine/read-machine.ts";
 import type { LoadedDraft } from "./import-draft.ts";
+import type { MachineSurveyResult } from "./machine/read-machine.ts";
 
 interface WantedMachine {
   readonly address: string;

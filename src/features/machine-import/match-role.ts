@@ -6,14 +6,14 @@ import { findStack, presentStack } from "../../resources/compose/find-stack.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
 import { declarationsOf } from "../../units/index.ts";
+import type { Candidate, ImportContext } from "./import-context.ts";
+import { checkDraft, type ImportDraft, type LoadedDraft, loadDraft, withRole } from "./import-draft.ts";
 import { compareProject } from "./projects/compare-project.ts";
 import type { NodeFiles } from "./projects/node-files.ts";
 import { findDifferingContainers, listNames } from "./projects/project-notes.ts";
 import { isObstacle, type ProjectObstacle } from "./projects/project-obstacle.ts";
 import type { TrackedSource } from "./projects/proposed-stack.ts";
 import type { ReadProject } from "./projects/read-project.ts";
-import type { Candidate, ImportContext } from "./import-context.ts";
-import { checkDraft, type ImportDraft, type LoadedDraft, loadDraft, withRole } from "./import-draft.ts";
 
 /** Finds an existing role that declares exactly what a group of projects runs. Otherwise it says how each such role differs. */
 export async function findEqualRole(

@@ -1,8 +1,8 @@
 import { findClosestName } from "../../desired/schema/nearest.ts";
 import { baseName } from "../../kit/paths.ts";
 import { formatCommand, type Hint, recommendCommand } from "../../model/next-step.ts";
-import type { Paint } from "../../output/text/colour.ts";
 import { type CommandResult, EXIT, refused } from "../../output/result.ts";
+import type { Paint } from "../../output/text/colour.ts";
 import { type Match, searchManual } from "./search-manual.ts";
 import { sectionsOf, sectionText } from "./sections.ts";
 

@@ -2,12 +2,12 @@ import { groupBy } from "../../kit/group-by.ts";
 import { AGING_KEYS, AGING_KINDS, readAgingLists } from "../../model/aging/aging-facts.ts";
 import type { Board } from "../../model/document/board.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
-import { foldRollout } from "../../plan/rollout/fold-rollout.ts";
-import { rolloutProgress } from "../../plan/rollout/notifications.ts";
-import { FINAL_ROLLOUT_STATES, type Rollout, type RolloutNodeState } from "../../plan/rollout/rollout.ts";
 import type { NodePendingUpdates } from "../../output/text/pending-updates.ts";
 import { escapeUnprintable } from "../../output/text/printable.ts";
 import { truncateText } from "../../output/text/truncate-text.ts";
+import { foldRollout } from "../../plan/rollout/fold-rollout.ts";
+import { rolloutProgress } from "../../plan/rollout/notifications.ts";
+import { FINAL_ROLLOUT_STATES, type Rollout, type RolloutNodeState } from "../../plan/rollout/rollout.ts";
 
 type Labels = Readonly<Record<string, string>>;
 interface Sample {

@@ -1,8 +1,8 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { parseUnit } from "../../model/unit.ts";
-import { type MetricsFormat, metricsText } from "./metrics-text.ts";
-import { type BoardPorts, readBoard } from "../board/read-board.ts";
 import { type CommandResult, EXIT } from "../../output/result.ts";
+import { type BoardPorts, readBoard } from "../board/read-board.ts";
+import { type MetricsFormat, metricsText } from "./metrics-text.ts";
 
 /** Runs `metrics`, which prints the observed state as metrics for a monitoring system. */
 export async function runMetrics(ports: BoardPorts, format?: MetricsFormat): Promise<CommandResult> {

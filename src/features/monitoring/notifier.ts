@@ -1,10 +1,10 @@
 import type { Fleet } from "../../desired/desired-state.ts";
 import type { RunContext } from "../../engine/node/run-context.ts";
 import type { NotificationType } from "../../model/document/cloud-event.ts";
+import type { CommandResult } from "../../output/result.ts";
 import type { Notification } from "../../plan/rollout/notifications.ts";
 import { cloudEvent } from "./cloud-events.ts";
 import { slackMessage } from "./slack-message.ts";
-import type { CommandResult } from "../../output/result.ts";
 
 /** The time allowed for sending queued notifications at the end of a run, while the fleet lock is still held. */
 const FLUSH_TIMEOUT_MS = 30_000;

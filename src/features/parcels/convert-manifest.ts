@@ -1,12 +1,12 @@
 import { stringify } from "yaml";
-import type { Diagnostic } from "../../kit/diagnostic.ts";
-import type { FileContent } from "../../model/file-content.ts";
-import { readYaml } from "../../model/yaml/read-yaml.ts";
-import type { FileWrite } from "../../ports/desired-editor.ts";
 import { parcelDirectory, parcelManifestPath } from "../../desired/layout.ts";
 import { fileDiagnostic, problemAt } from "../../desired/problem-at.ts";
 import { validateAgainstSchema } from "../../desired/schema/check.ts";
 import { upgradeSchema } from "../../desired/schema/parcel.ts";
+import type { Diagnostic } from "../../kit/diagnostic.ts";
+import type { FileContent } from "../../model/file-content.ts";
+import { readYaml } from "../../model/yaml/read-yaml.ts";
+import type { FileWrite } from "../../ports/desired-editor.ts";
 
 /** An upgrade manifest in the form `upgrades/PROFILE/ID.yaml`, with `upgrade_id` and `chain_profile_id`. */
 export interface ForeignManifest {

@@ -6,8 +6,8 @@ import {
   setScalar,
   setYamlMapEntry,
 } from "../../desired/edit/yaml-text.ts";
-import { commandSchema } from "../../desired/schema/parcel.ts";
 import type { PayloadFile, Registration } from "../../desired/parcels/parcel.ts";
+import { commandSchema } from "../../desired/schema/parcel.ts";
 
 /** The values that `register` can write into parcel.yaml. A null field is left unchanged. */
 export interface ManifestChanges {

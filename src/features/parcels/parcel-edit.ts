@@ -1,11 +1,11 @@
 import type { Authorship } from "../../desired/edit/node-statements.ts";
 import { type DraftKind, newParcel, withdrawParcel } from "../../desired/edit/parcel-edits.ts";
+import { formatCommand } from "../../model/next-step.ts";
+import { type CommandResult, EXIT, refused } from "../../output/result.ts";
+import type { DesiredEditor } from "../../ports/desired-editor.ts";
+import { editCommandResult, runEdit } from "../../workspace/edit-result.ts";
 import type { ForeignManifest } from "./convert-manifest.ts";
 import { convertManifest } from "./convert-manifest.ts";
-import { formatCommand } from "../../model/next-step.ts";
-import type { DesiredEditor } from "../../ports/desired-editor.ts";
-import { type CommandResult, EXIT, refused } from "../../output/result.ts";
-import { editCommandResult, runEdit } from "../../workspace/edit-result.ts";
 
 interface ParcelEdit {
   readonly id: string;

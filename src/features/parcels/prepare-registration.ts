@@ -10,10 +10,10 @@ import { generationOf } from "../../desired/generation-fence.ts";
 import { parcelDirectory, parcelManifestPath, registrationFile, signatureFile } from "../../desired/layout.ts";
 import { validateDraft } from "../../desired/load-desired.ts";
 import { gateFacts } from "../../desired/parcels/gate-facts.ts";
-import { type ManifestChanges, registeredManifest, registrationText } from "./manifest-text.ts";
 import type { Parcel, Registration } from "../../desired/parcels/parcel.ts";
 import { checkDraftDependencies, checkParcelReferences } from "../../desired/parcels/parcel-names.ts";
 import { listParcelFiles } from "../../desired/parcels/read-parcel.ts";
+import { runRegistrationChecks } from "../../desired/parcels/registration-checks.ts";
 import { type ProblemText, problemAt } from "../../desired/problem-at.ts";
 import { type Diagnostic, hasErrors, sortDiagnostics } from "../../kit/diagnostic.ts";
 import { endSentence } from "../../kit/text.ts";
@@ -21,7 +21,7 @@ import { readYaml, type YamlSource } from "../../model/yaml/read-yaml.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { StepFacts } from "../../registration/contract.ts";
-import { runRegistrationChecks } from "../../desired/parcels/registration-checks.ts";
+import { type ManifestChanges, registeredManifest, registrationText } from "./manifest-text.ts";
 
 export interface RegistrationRequest
   extends ManifestChanges,

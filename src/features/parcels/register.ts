@@ -15,21 +15,21 @@ import { needsSignature, parcelTextToSign } from "../../desired/parcels/statemen
 import { fileDiagnostic, type ProblemText } from "../../desired/problem-at.ts";
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { formatCommand } from "../../model/next-step.ts";
+import { diagnosticJson } from "../../output/json/diagnostics.ts";
+import { pickJsonFields } from "../../output/json/fields.ts";
+import { type CommandResult, EXIT, type Refusal, refused } from "../../output/result.ts";
+import { renderDiagnostics } from "../../output/text/diagnostics.ts";
 import type { DesiredEditor } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { ParcelSigner, SignatureVerifier } from "../../ports/parcel-signatures.ts";
 import type { Repository } from "../../ports/repository.ts";
-import { type RegisteredParcel, renderRegistration } from "./render-registration.ts";
-import { renderDiagnostics } from "../../output/text/diagnostics.ts";
-import { diagnosticJson } from "../../output/json/diagnostics.ts";
-import { pickJsonFields } from "../../output/json/fields.ts";
-import { type CommandResult, EXIT, type Refusal, refused } from "../../output/result.ts";
 import {
   type BlockedRegistration,
   type PreparedRegistration,
   prepareRegistration,
   type RegistrationRequest,
 } from "./prepare-registration.ts";
+import { type RegisteredParcel, renderRegistration } from "./render-registration.ts";
 
 export interface RegisterPorts {
   readonly editor: DesiredEditor;

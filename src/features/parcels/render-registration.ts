@@ -1,12 +1,12 @@
 import type { Registration } from "../../desired/parcels/parcel.ts";
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { abbreviateList, plural } from "../../kit/text.ts";
-import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { Paint } from "../../output/text/colour.ts";
 import { diagnosticLines } from "../../output/text/diagnostics.ts";
 import { overrideLines } from "../../output/text/overrides.ts";
 import { escapeUnprintable } from "../../output/text/printable.ts";
 import { renderEdit } from "../../output/text/render-edit.ts";
+import type { FileWrite } from "../../ports/desired-editor.ts";
 
 export interface RegisteredParcel {
   readonly id: string;

@@ -5,12 +5,6 @@ import { loadDesired, validateDraft } from "../../desired/load-desired.ts";
 import { refuseNewWarnings } from "../../desired/refuse-new-warnings.ts";
 import type { EarlierCommits } from "../../engine/deployed/earlier-commits.ts";
 import { secretValues } from "../../engine/node/secret-values.ts";
-import { indexDesiredState, withoutMachineData } from "./predict/known-state.ts";
-import { expectedVisitsByNode, findOlderAppliedCommits, planItems } from "./predict/plan-items.ts";
-import { withWorstCaseItems } from "./predict/possible-items.ts";
-import { predictRepairs } from "./predict/predict-repairs.ts";
-import type { PredictionInput } from "./predict/prediction.ts";
-import { earlierDeclaredState } from "./predict/renamed-nodes.ts";
 import { withHistory } from "../../engine/releases/with-history.ts";
 import { selectJointPlans } from "../../engine/run/joint-waves.ts";
 import { type Diagnostic, sortDiagnostics } from "../../kit/diagnostic.ts";
@@ -18,12 +12,9 @@ import type { PlanCause, PlanDocument, PlanFinding } from "../../model/document/
 import type { Marker } from "../../model/observed/marker.ts";
 import { damageHint } from "../../observed/damage.ts";
 import { type ObservedState, withCurrentNodeNames } from "../../observed/observed-state.ts";
-import { assemblePlan, blockedPlan } from "./document/assemble-plan.ts";
-import { withReturnsBelowData } from "./document/below-data.ts";
-import { planCauses } from "./document/plan-causes.ts";
+import { EXIT, type Refusal } from "../../output/result.ts";
 import type { FleetPlan, UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { planFleet } from "../../plan/fleet/planner.ts";
-import { isUnaffectedBySkipping } from "./document/skipped-roles.ts";
 import { withDueRounds } from "../../plan/rounds/due-rounds.ts";
 import { withRecordedRounds } from "../../plan/rounds/recorded-rounds.ts";
 import { replacedMachines } from "../../plan/trust/host-keys.ts";
@@ -40,8 +31,11 @@ import { checkBehindMain, findComparisonBase } from "../../workspace/compared-ba
 import { refuseCopiedFleet } from "../../workspace/copied-fleet.ts";
 import { createAncestorReader } from "../../workspace/earlier-commits.ts";
 import type { Ports, RunFactory } from "../../workspace/ports.ts";
-import { EXIT, type Refusal } from "../../output/result.ts";
 import { validateAgainstBase } from "../../workspace/validate-against-base.ts";
+import { assemblePlan, blockedPlan } from "./document/assemble-plan.ts";
+import { withReturnsBelowData } from "./document/below-data.ts";
+import { planCauses } from "./document/plan-causes.ts";
+import { isUnaffectedBySkipping } from "./document/skipped-roles.ts";
 import {
   type FetchedObservedState,
   filesOnNodes,
@@ -50,6 +44,12 @@ import {
   type PlanShortcut,
   readStoredState,
 } from "./planned-change.ts";
+import { indexDesiredState, withoutMachineData } from "./predict/known-state.ts";
+import { expectedVisitsByNode, findOlderAppliedCommits, planItems } from "./predict/plan-items.ts";
+import { withWorstCaseItems } from "./predict/possible-items.ts";
+import { predictRepairs } from "./predict/predict-repairs.ts";
+import type { PredictionInput } from "./predict/prediction.ts";
+import { earlierDeclaredState } from "./predict/renamed-nodes.ts";
 import { withRollbacks } from "./with-rollbacks.ts";
 
 /** The ports needed to compute a plan. `open` connects to nodes for `--live`, and is null otherwise. */

@@ -1,25 +1,21 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
-import { simulateReconcile } from "./predict/simulate.ts";
 import type { PlanDocument, PlanFinding } from "../../model/document/plan-document.ts";
 import { formatAdvice, formatCommand } from "../../model/next-step.ts";
 import { FLEET_STATE_FILE } from "../../model/observed/observed-layout.ts";
 import { isExceptedFromFreeze } from "../../observed/freeze.ts";
-import { FAULT_HINT, parseFaults } from "./document/simulated-faults.ts";
+import { pickJsonFields } from "../../output/json/fields.ts";
+import { type CommandResult, EXIT, refused } from "../../output/result.ts";
 import { boardExitCode, boardOf } from "../../plan/fleet/board.ts";
 import type { MergeRefusal } from "../../plan/fleet/merge-fence.ts";
 import type { Repository, RepositoryStatus } from "../../ports/repository.ts";
-import { renderSimulation } from "./terminal/render-simulation.ts";
-import { renderBriefPlan } from "./terminal/brief-plan.ts";
-import { type PlanView, renderPlan } from "./terminal/render-plan.ts";
 import { modelOf } from "../../resources/compose/compose-spec.ts";
 import { presentStack } from "../../resources/compose/find-stack.ts";
 import { declarationOf } from "../../units/index.ts";
 import { checkGenerationFence } from "../../workspace/check-merge-fence.ts";
-import { boardJson } from "../board/board-json.ts";
-import { pickJsonFields } from "../../output/json/fields.ts";
-import { reconcileJson } from "../rollouts/runs-json.ts";
 import { commitCommand, deployCommands, howToReachMainHint } from "../../workspace/next-step-to-main.ts";
-import { type CommandResult, EXIT, refused } from "../../output/result.ts";
+import { boardJson } from "../board/board-json.ts";
+import { reconcileJson } from "../rollouts/runs-json.ts";
+import { FAULT_HINT, parseFaults } from "./document/simulated-faults.ts";
 import {
   type PlanOrRefusal,
   type PlanPorts,
@@ -27,6 +23,10 @@ import {
   type PlanWithInputs,
   planDocumentOf,
 } from "./plan-document-of.ts";
+import { simulateReconcile } from "./predict/simulate.ts";
+import { renderBriefPlan } from "./terminal/brief-plan.ts";
+import { type PlanView, renderPlan } from "./terminal/render-plan.ts";
+import { renderSimulation } from "./terminal/render-simulation.ts";
 import { warnOfUnusedStacks } from "./unused-stacks.ts";
 
 /** Runs `plan`, which shows what a merge would do. It exits with 2 if the plan is blocked. */

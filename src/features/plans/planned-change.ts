@@ -4,12 +4,12 @@ import { RENDERED_ROLES_FILE } from "../../model/observed/observed-layout.ts";
 import { type RenderedRoles, renderedRolesSchema } from "../../model/observed/rendered-roles.ts";
 import { EMPTY_OBSERVED_STATE, type ObservedState } from "../../observed/observed-state.ts";
 import { readObservedState } from "../../observed/read-observed-state.ts";
-import { findSkippedRoles } from "./document/skipped-roles.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { NO_FILES } from "../../ports/no-files.ts";
 import type { ObservedFiles, ObservedStore } from "../../ports/observed-store.ts";
 import type { RepositoryStatus } from "../../ports/repository.ts";
 import type { Ports } from "../../workspace/ports.ts";
+import { findSkippedRoles } from "./document/skipped-roles.ts";
 
 /** What a plan reads from the repository. */
 export interface PlannedChange {

@@ -1,8 +1,8 @@
-import { resolvePlanSubject, type SubjectPorts } from "../github/plan/pull-request-subject.ts";
-import { type CommandResult, EXIT, refused } from "../../output/result.ts";
 import { REHEARSAL_FILE, summaryWithoutPhases } from "../../model/rehearsal/summary.ts";
-import { rehearsalSection, summarizeRehearsal } from "../plans/comment/rehearsal-comment.ts";
+import { type CommandResult, EXIT, refused } from "../../output/result.ts";
 import { PLAIN } from "../../output/text/colour.ts";
+import { resolvePlanSubject, type SubjectPorts } from "../github/plan/pull-request-subject.ts";
+import { rehearsalSection, summarizeRehearsal } from "../plans/comment/rehearsal-comment.ts";
 import type { RehearsalCommandResult } from "./rehearse.ts";
 
 /**

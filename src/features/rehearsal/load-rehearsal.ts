@@ -1,14 +1,14 @@
-import { findComparisonBase } from "../../workspace/compared-base.ts";
-import { diagnosticJson } from "../../output/json/diagnostics.ts";
-import { loadState } from "../../workspace/load-state.ts";
-import { type CommandResult, EXIT, refused } from "../../output/result.ts";
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { overlayWrites } from "../../desired/edit/overlay.ts";
 import { FLEET_FILE } from "../../desired/layout.ts";
 import { loadDesired } from "../../desired/load-desired.ts";
+import { diagnosticJson } from "../../output/json/diagnostics.ts";
+import { type CommandResult, EXIT, refused } from "../../output/result.ts";
+import { renderDiagnostics } from "../../output/text/diagnostics.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { Repository } from "../../ports/repository.ts";
-import { renderDiagnostics } from "../../output/text/diagnostics.ts";
+import { findComparisonBase } from "../../workspace/compared-base.ts";
+import { loadState } from "../../workspace/load-state.ts";
 import { loadForRehearsal } from "./plan/rehearsed-state.ts";
 import type { DummySecrets } from "./run/machine-provider.ts";
 

@@ -1,5 +1,5 @@
-import { pickJsonFields } from "../../output/json/fields.ts";
 import type { RehearsalReport } from "../../model/rehearsal/report.ts";
+import { pickJsonFields } from "../../output/json/fields.ts";
 
 export function rehearsalJson({ result, machines, alike, leftOut, phases, notes }: RehearsalReport) {
   return {

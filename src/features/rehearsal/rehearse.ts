@@ -1,18 +1,18 @@
-import { type CommandResult, didYouMeanHint, EXIT, refused } from "../../output/result.ts";
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { sha256Hex } from "../../kit/digest.ts";
 import { ExpectedError } from "../../kit/expected-error.ts";
 import { type RehearsalReport, type RehearsalResult, resultOfPhases } from "../../model/rehearsal/report.ts";
-import { dummyValuesOf } from "./run/dummy-values.ts";
-import { machinesOf, Rehearsal, type RehearsalContext } from "./run/rehearsal.ts";
+import { type CommandResult, didYouMeanHint, EXIT, refused } from "../../output/result.ts";
+import type { RehearsalSources } from "./load-rehearsal.ts";
 import type { Machine } from "./plan/machine.ts";
 import { isOfficialImage } from "./plan/machine-layout.ts";
 import { planRehearsal, type RehearsalPlan } from "./plan/plan-rehearsal.ts";
 import { rehearsedContainers, usesContainers } from "./plan/rehearsed-containers.ts";
-import type { DummySecrets, KeptMachines } from "./run/machine-provider.ts";
-import { renderRehearsal } from "./render-rehearsal.ts";
-import type { RehearsalSources } from "./load-rehearsal.ts";
 import { rehearsalJson } from "./rehearsal-json.ts";
+import { renderRehearsal } from "./render-rehearsal.ts";
+import { dummyValuesOf } from "./run/dummy-values.ts";
+import type { DummySecrets, KeptMachines } from "./run/machine-provider.ts";
+import { machinesOf, Rehearsal, type RehearsalContext } from "./run/rehearsal.ts";
 
 export interface RehearseOptions {
   readonly keep: boolean;

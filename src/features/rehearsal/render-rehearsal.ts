@@ -1,8 +1,8 @@
 import { plural } from "../../kit/text.ts";
 import type { RehearsalReport, RehearsalResult } from "../../model/rehearsal/report.ts";
-import { describeRehearsal, problemLines } from "../plans/comment/rehearsal-words.ts";
 import type { Paint } from "../../output/text/colour.ts";
 import { escapeUnprintable } from "../../output/text/printable.ts";
+import { describeRehearsal, problemLines } from "../plans/comment/rehearsal-words.ts";
 
 const COLOURS = { passed: "green", failed: "red", inconclusive: "yellow" } as const;
 

@@ -1,3 +1,9 @@
+import { readRoleEntry } from "../../desired/draft.ts";
+import { guardedEdit, isAlready } from "../../desired/edit/guarded-edit.ts";
+import { incrementVersions } from "../../desired/edit/increment-versions.ts";
+import { overlayWrites } from "../../desired/edit/overlay.ts";
+import { referencesOf, toRealWrites } from "../../desired/edit/referenced-writes.ts";
+import { roleFilesDirectory, roleManifestPath } from "../../desired/layout.ts";
 import { isWithin } from "../../kit/paths.ts";
 import { repositoryPathOf } from "../../model/desired-paths.ts";
 import type { FileContent } from "../../model/file-content.ts";
@@ -5,12 +11,6 @@ import { ReleaseError } from "../../model/release-error.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import { type DesiredFiles, referencedPathOf } from "../../ports/desired-files.ts";
 import { isDevelopmentFile, listWrittenStacks, type WrittenStack } from "../../resources/compose/written-stacks.ts";
-import { readRoleEntry } from "../../desired/draft.ts";
-import { guardedEdit, isAlready } from "../../desired/edit/guarded-edit.ts";
-import { incrementVersions } from "../../desired/edit/increment-versions.ts";
-import { overlayWrites } from "../../desired/edit/overlay.ts";
-import { referencesOf, toRealWrites } from "../../desired/edit/referenced-writes.ts";
-import { roleFilesDirectory, roleManifestPath } from "../../desired/layout.ts";
 import { readValue, setValue, TEMPLATE_SYNTAX } from "./set-value.ts";
 
 /** What one commit of an application brings to a role. */

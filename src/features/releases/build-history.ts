@@ -1,10 +1,10 @@
-import { readValue } from "./set-value.ts";
 import { cached } from "../../kit/cached.ts";
 import { stableJson } from "../../kit/stable-json.ts";
 import type { History } from "../../ports/history.ts";
 import type { Repository } from "../../ports/repository.ts";
 import { type BuildRecord, buildRecordPath, FILES_PART, parsePart, readBuildRecords } from "./build-records.ts";
 import type { BuildIdentity } from "./identify-build.ts";
+import { readValue } from "./set-value.ts";
 
 /** A build that main has had. */
 export interface MergedBuild extends BuildRecord {

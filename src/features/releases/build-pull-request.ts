@@ -1,9 +1,9 @@
 import { sha256Hex } from "../../kit/digest.ts";
 import type { MergeRefusalReason, PullRequest } from "../../model/github/forge.ts";
 import { ReleaseError } from "../../model/release-error.ts";
-import type { CommitOrder } from "./application.ts";
 import { markdownText } from "../../output/markdown/markdown-text.ts";
 import { truncateText } from "../../output/text/truncate-text.ts";
+import type { CommitOrder } from "./application.ts";
 import { type Build, type BuildBase, readBuildBase } from "./build.ts";
 import { type BuildRecord, buildRecordPath } from "./build-records.ts";
 import { type BuildPorts, permissionHint, type ReleasePorts, readObserved, requireAnswer } from "./release-ports.ts";

@@ -1,13 +1,13 @@
-import { type BuildContent, type BuildEdit, editForBuild } from "./build-edit.ts";
-import { TEMPLATE_SYNTAX } from "./set-value.ts";
 import { sha256Hex } from "../../kit/digest.ts";
 import { ReleaseError } from "../../model/release-error.ts";
 import { parseUnit, unitId } from "../../model/unit.ts";
-import type { Application } from "./application.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { Repository } from "../../ports/repository.ts";
+import type { Application } from "./application.ts";
+import { type BuildContent, type BuildEdit, editForBuild } from "./build-edit.ts";
 import { type BuildRecord, buildRecordPath, FILES_PART, formatPart, readBuildRecord } from "./build-records.ts";
 import { type BuildIdentity, identifyBuild } from "./identify-build.ts";
+import { TEMPLATE_SYNTAX } from "./set-value.ts";
 
 export interface BuildArguments {
   /** `role:NAME`, or the name alone. */

@@ -2,8 +2,8 @@ import { baseName, isWithin, relativePath } from "../../kit/paths.ts";
 import { isInDesiredDirectory } from "../../model/desired-paths.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import { contentText } from "../../model/text-content.ts";
-import type { Application, ApplicationCommit } from "./application.ts";
 import type { Repository } from "../../ports/repository.ts";
+import type { Application, ApplicationCommit } from "./application.ts";
 import { listBuildsOf, RECORDS_DIRECTORY, readBuildRecords } from "./build-records.ts";
 
 // In the fleet's own repository, each release and each revert is a new commit with the same application, which must not

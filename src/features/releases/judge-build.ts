@@ -1,4 +1,3 @@
-import { listUntouchedStacks } from "./build-edit.ts";
 import { roleManifestPath } from "../../desired/layout.ts";
 import type { PlanDocument } from "../../model/document/plan-document.ts";
 import { itemName } from "../../model/node/resource-name.ts";
@@ -6,10 +5,11 @@ import type { ObservedState } from "../../observed/observed-state.ts";
 import { hasReason, unitOfItem } from "../../observed/recorded-items.ts";
 import { needsPerson, type Objection } from "../../plan/unattended/needs-person.ts";
 import { WAITING_REASONS } from "../../resources/compose/release/stopped-stack.ts";
+import { type RecordedFleet, readBoard } from "../board/read-board.ts";
 import { readAdmittedWork } from "../plans/admitted-work.ts";
 import { recomputePlan } from "../plans/recomputed-plan.ts";
-import { type RecordedFleet, readBoard } from "../board/read-board.ts";
 import type { Build, BuildBase } from "./build.ts";
+import { listUntouchedStacks } from "./build-edit.ts";
 import { findDisorder } from "./build-fate.ts";
 import { buildRecordPath, readBuildRecords } from "./build-records.ts";
 import { findInvalidValues, judgeValues } from "./judge-values.ts";

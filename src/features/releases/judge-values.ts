@@ -1,10 +1,10 @@
-import { overlayValue } from "./build-edit.ts";
-import { readValue } from "./set-value.ts";
 import { loadDesired } from "../../desired/load-desired.ts";
 import { refuseNewWarnings } from "../../desired/refuse-new-warnings.ts";
 import { findRoleEffect } from "../../plan/unattended/image-updates.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { Build } from "./build.ts";
+import { overlayValue } from "./build-edit.ts";
+import { readValue } from "./set-value.ts";
 
 /** The changed values of a build that may deploy nothing, by name. */
 export interface IdleValues {

@@ -3,13 +3,13 @@ import type { ForgeAnswer, ForgeResponse } from "../../model/github/forge.ts";
 import { formatCommand } from "../../model/next-step.ts";
 import { ReleaseError } from "../../model/release-error.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
-import type { Application } from "./application.ts";
+import type { CommandResult } from "../../output/result.ts";
 import type { BranchWriter } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { Forge } from "../../ports/forge.ts";
-import { readStoredState } from "../plans/planned-change.ts";
 import type { Ports } from "../../workspace/ports.ts";
-import type { CommandResult } from "../../output/result.ts";
+import { readStoredState } from "../plans/planned-change.ts";
+import type { Application } from "./application.ts";
 import type { BuildHistory } from "./build-history.ts";
 
 export interface ReleasePorts

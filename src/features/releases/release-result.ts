@@ -2,8 +2,8 @@ import { ExpectedError, RefusedError } from "../../kit/expected-error.ts";
 import type { PullRequest } from "../../model/github/forge.ts";
 import { formatCommand } from "../../model/next-step.ts";
 import { ReleaseError } from "../../model/release-error.ts";
-import { escapeUnprintable } from "../../output/text/printable.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../../output/result.ts";
+import { escapeUnprintable } from "../../output/text/printable.ts";
 
 // The application's log may be public, so a result consists of fixed sentences, the caller's own arguments and a link.
 

@@ -1,4 +1,8 @@
 import { isMap, isScalar } from "yaml";
+import { readDraft, readRoleEntry } from "../../desired/draft.ts";
+import { findYamlPair, formatYamlString, parseYamlRoot, replaceValue } from "../../desired/edit/yaml-text.ts";
+import { roleFilesDirectory, roleManifestPath } from "../../desired/layout.ts";
+import { isTypedWord } from "../../desired/schema/variables.ts";
 import { ReleaseError } from "../../model/release-error.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
@@ -8,10 +12,6 @@ import {
   replaceDotenvValue,
   type WrittenStack,
 } from "../../resources/compose/written-stacks.ts";
-import { readDraft, readRoleEntry } from "../../desired/draft.ts";
-import { findYamlPair, formatYamlString, parseYamlRoot, replaceValue } from "../../desired/edit/yaml-text.ts";
-import { roleFilesDirectory, roleManifestPath } from "../../desired/layout.ts";
-import { isTypedWord } from "../../desired/schema/variables.ts";
 
 export const TEMPLATE_SYNTAX = /\{[{%#]/;
 

@@ -1,9 +1,3 @@
-import type { NodeFacts } from "../../model/node/node-facts.ts";
-import type { ChangeRequest, Step } from "../../model/node/node-operation.ts";
-import { runningInvocations } from "../../model/node/watched-processes.ts";
-import type { DriftEntry } from "../../plan/drift/drift.ts";
-import { isHealthCheck } from "../../resources/health-check.ts";
-import type { ActionOnNode } from "./actions/contract.ts";
 import { confirmDamage, findDamage } from "../../engine/isolation/confirm-damage.ts";
 import { withDamage } from "../../engine/isolation/describe-damage.ts";
 import type { Isolation } from "../../engine/isolation/isolation.ts";
@@ -12,6 +6,12 @@ import { compareWithFacts, type ObservedNode } from "../../engine/node/observe-n
 import type { RunContext } from "../../engine/node/run-context.ts";
 import { applySteps } from "../../engine/visit/converge-node.ts";
 import { waitForHealth } from "../../engine/visit/waits.ts";
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { ChangeRequest, Step } from "../../model/node/node-operation.ts";
+import { runningInvocations } from "../../model/node/watched-processes.ts";
+import type { DriftEntry } from "../../plan/drift/drift.ts";
+import { isHealthCheck } from "../../resources/health-check.ts";
+import type { ActionOnNode } from "./actions/contract.ts";
 import { judgeRestartedNode } from "./judge-restarted-node.ts";
 
 interface RemainingSteps {

@@ -1,12 +1,12 @@
+import type { ObservedNode } from "../../engine/node/observe-node.ts";
+import type { RunContext } from "../../engine/node/run-context.ts";
+import { determineNodeOutcome, outputFilter } from "../../engine/visit/determine-node-outcome.ts";
+import { errorSummary } from "../../engine/visit/service-failures.ts";
 import type { StepResult } from "../../model/node/node-facts.ts";
 import type { Step } from "../../model/node/node-operation.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import type { DeclaredService } from "../../resources/declared-services.ts";
 import { restartedServices, startedServices } from "../../resources/declared-services.ts";
-import type { ObservedNode } from "../../engine/node/observe-node.ts";
-import type { RunContext } from "../../engine/node/run-context.ts";
-import { determineNodeOutcome, outputFilter } from "../../engine/visit/determine-node-outcome.ts";
-import { errorSummary } from "../../engine/visit/service-failures.ts";
 
 interface SentSteps {
   readonly before: ObservedNode;

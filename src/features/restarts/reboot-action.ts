@@ -1,9 +1,9 @@
-import type { NodeOutcome } from "../../model/node/node-outcome.ts";
-import type { ActionAttempt, ActionOnNode, OperatorAction } from "./actions/contract.ts";
 import type { ObservedNode } from "../../engine/node/observe-node.ts";
 import type { RunContext } from "../../engine/node/run-context.ts";
 import { withLostUnits } from "../../engine/visit/lost-units.ts";
 import { rebootNode, withBootedKernel } from "../../engine/visit/needed-reboot.ts";
+import type { NodeOutcome } from "../../model/node/node-outcome.ts";
+import type { ActionAttempt, ActionOnNode, OperatorAction } from "./actions/contract.ts";
 import { finishRestart } from "./finish-restart.ts";
 import { judgeRestartedNode } from "./judge-restarted-node.ts";
 

@@ -1,3 +1,5 @@
+import type { ObservedNode } from "../../engine/node/observe-node.ts";
+import type { RunContext } from "../../engine/node/run-context.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { Step } from "../../model/node/node-operation.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
@@ -7,8 +9,6 @@ import { isStoppedStack } from "../../resources/compose/find-stack.ts";
 import { restartedServices } from "../../resources/declared-services.ts";
 import type { Assignment } from "../../units/contract.ts";
 import type { ActionAttempt, ActionOnNode, ActionRefusal, NodeTask, OperatorAction } from "./actions/contract.ts";
-import type { ObservedNode } from "../../engine/node/observe-node.ts";
-import type { RunContext } from "../../engine/node/run-context.ts";
 import { finishRestart } from "./finish-restart.ts";
 import { judgeRestartedNode } from "./judge-restarted-node.ts";
 import { fullServiceNames, type RestartTarget, restartableNames, restartTargets } from "./restart-targets.ts";

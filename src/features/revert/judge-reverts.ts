@@ -1,9 +1,9 @@
 import type { MergeHistory } from "../../engine/releases/merge-history.ts";
-import { revertRange } from "./prepare/revert-range.ts";
 import { cached } from "../../kit/cached.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
-import type { EarlierChange } from "../plans/overview/other-changes.ts";
 import type { Ports } from "../../workspace/ports.ts";
+import type { EarlierChange } from "../plans/overview/other-changes.ts";
+import { revertRange } from "./prepare/revert-range.ts";
 import { describeReturnsBelowData } from "./revert-remarks.ts";
 
 export type RevertJudgePorts = Pick<Ports, "repository"> & {

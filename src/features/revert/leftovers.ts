@@ -1,6 +1,6 @@
 import type { ResourceOnNode } from "../../model/node/owned-resource.ts";
-import { distinct, groupAlike } from "../plans/overview/effects.ts";
 import { code, list, nodeNames, type Phrase, phrase, phraseMarkdown } from "../../output/text/phrase.ts";
+import { distinct, groupAlike } from "../plans/overview/effects.ts";
 
 /** Names resources with their nodes, as in `file:/etc/a, file:/etc/b on web-01`. */
 function nameResources(resources: readonly ResourceOnNode[]): Phrase {

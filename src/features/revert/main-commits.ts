@@ -1,11 +1,11 @@
 import { MergeHistory, pullRequestInSubject, WITHOUT_GITHUB } from "../../engine/releases/merge-history.ts";
 import type { MainCommits } from "../../engine/releases/release-changes.ts";
-import { revertRange } from "./prepare/revert-range.ts";
 import { cached } from "../../kit/cached.ts";
 import { ExpectedError } from "../../kit/expected-error.ts";
 import type { PullRequest } from "../../model/github/forge.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Ports } from "../../workspace/ports.ts";
+import { revertRange } from "./prepare/revert-range.ts";
 import { describeReturnsBelowData } from "./revert-remarks.ts";
 
 export type MainCommitPorts = Pick<Ports, "repository"> & {

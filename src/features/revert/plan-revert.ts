@@ -2,6 +2,15 @@ import { readDraft } from "../../desired/draft.ts";
 import { overlayWrites } from "../../desired/edit/overlay.ts";
 import { withdrawParcel } from "../../desired/edit/parcel-edits.ts";
 import { fileKind, registrationFile } from "../../desired/layout.ts";
+import { ExpectedError } from "../../kit/expected-error.ts";
+import { parseUnit } from "../../model/unit.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
+import { readObservedState } from "../../observed/read-observed-state.ts";
+import { type CommandResult, EXIT, refused } from "../../output/result.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
+import type { Ports } from "../../workspace/ports.ts";
+import { validationResult } from "../../workspace/validate.ts";
+import { findLastGoodRelease, historyOf } from "./history-of.ts";
 import { guardRevert } from "./prepare/guard-revert.ts";
 import {
   type CommitRange,
@@ -15,15 +24,6 @@ import { prepareUnitRevert } from "./prepare/prepare-unit.ts";
 import { NOTHING_TO_REVERT, type RevertRefusal, UNKNOWN_REVERT } from "./prepare/refusals.ts";
 import { type RevertWithRemovals, withRemovedAdditions } from "./prepare/removed-additions.ts";
 import { joinWrites, onlyPaths } from "./prepare/revert-range.ts";
-import { ExpectedError } from "../../kit/expected-error.ts";
-import { parseUnit } from "../../model/unit.ts";
-import type { ObservedState } from "../../observed/observed-state.ts";
-import { readObservedState } from "../../observed/read-observed-state.ts";
-import type { DesiredFiles } from "../../ports/desired-files.ts";
-import type { Ports } from "../../workspace/ports.ts";
-import { validationResult } from "../../workspace/validate.ts";
-import { type CommandResult, EXIT, refused } from "../../output/result.ts";
-import { findLastGoodRelease, historyOf } from "./history-of.ts";
 import {
   describeEditedHeirs,
   describeGuard,

@@ -1,10 +1,10 @@
 import { formatCommand } from "../../model/next-step.ts";
-import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { Paint } from "../../output/text/colour.ts";
 import { fitText } from "../../output/text/fit-lines.ts";
 import { nextSteps } from "../../output/text/next-steps.ts";
 import { escapeUnprintable } from "../../output/text/printable.ts";
 import { renderEdit } from "../../output/text/render-edit.ts";
+import type { FileWrite } from "../../ports/desired-editor.ts";
 
 export interface PreparedRevert {
   readonly generation: number | null;

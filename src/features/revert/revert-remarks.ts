@@ -5,14 +5,12 @@ import { roleOfFile } from "../../desired/layout.ts";
 import { loadDesired } from "../../desired/load-desired.ts";
 import { checkHold } from "../../engine/releases/check-hold.ts";
 import { withCodeHistories } from "../../engine/releases/code-history.ts";
-import type { GuardFindings } from "./prepare/guard-revert.ts";
-import type { RevertWrites } from "./prepare/revert-range.ts";
-import { listUnrecordedReturns } from "./prepare/unrecorded-returns.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import type { Advice } from "../../model/next-step.ts";
 import type { RoleChange } from "../../model/observed/rollback-events.ts";
 import { unitOfOwner } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
+import { code, list, type Phrase, phrase, strong } from "../../output/text/phrase.ts";
 import { listReturnsBelowData } from "../../plan/record/fleet-moves.ts";
 import { redirectToRevert } from "../../plan/record/return-advice.ts";
 import { renderAlike } from "../../plan/releases/rendering.ts";
@@ -21,8 +19,10 @@ import { rollbacksByUnit } from "../../plan/rollback/rollback-log.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { nameRoleChanges } from "../plans/overview/other-changes.ts";
-import { code, list, type Phrase, phrase, strong } from "../../output/text/phrase.ts";
 import { type HistoryPorts, historyOf } from "./history-of.ts";
+import type { GuardFindings } from "./prepare/guard-revert.ts";
+import type { RevertWrites } from "./prepare/revert-range.ts";
+import { listUnrecordedReturns } from "./prepare/unrecorded-returns.ts";
 
 /** Something that the author of a revert must know, with the steps that it calls for. */
 export interface RevertRemark {

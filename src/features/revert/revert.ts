@@ -2,22 +2,22 @@ import type { EditOutcome, EditRequest } from "../../desired/edit/guarded-edit.t
 import { incrementVersions } from "../../desired/edit/increment-versions.ts";
 import { generationOf } from "../../desired/generation-fence.ts";
 import { fileDiagnostic } from "../../desired/problem-at.ts";
-import type { PreparedRevert } from "./prepare/prepare-commit.ts";
 import { formatAdvice, formatCommand } from "../../model/next-step.ts";
+import { diagnosticJson } from "../../output/json/diagnostics.ts";
+import { pickJsonFields } from "../../output/json/fields.ts";
+import { type CommandResult, EXIT } from "../../output/result.ts";
+import { phraseText } from "../../output/text/phrase.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import { type DesiredFiles, realPathOf } from "../../ports/desired-files.ts";
 import type { RepositoryStatus } from "../../ports/repository.ts";
-import { describeAdditions } from "./leftovers.ts";
-import { phraseText } from "../../output/text/phrase.ts";
-import { renderRevert } from "./render-revert.ts";
-import { diagnosticJson } from "../../output/json/diagnostics.ts";
-import { pickJsonFields } from "../../output/json/fields.ts";
+import { runEdit } from "../../workspace/edit-result.ts";
 import { deployCommands, stageCommands } from "../../workspace/next-step-to-main.ts";
 import type { Ports } from "../../workspace/ports.ts";
 import { validationResult } from "../../workspace/validate.ts";
-import { type CommandResult, EXIT } from "../../output/result.ts";
-import { runEdit } from "../../workspace/edit-result.ts";
+import { describeAdditions } from "./leftovers.ts";
 import { type PlannedRevert, planRevert, type RevertPorts } from "./plan-revert.ts";
+import type { PreparedRevert } from "./prepare/prepare-commit.ts";
+import { renderRevert } from "./render-revert.ts";
 
 export interface RevertOptions {
   /** The commit or unit ID to revert. */

@@ -1,23 +1,23 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
-import { adviseRevert, prepareRequest } from "./request/prepare-request.ts";
-import type { PreparedRollback } from "./request/prepare-rollback.ts";
-import type { RollbackAsked } from "./request/rollback-request.ts";
 import type { RolloutEventBody } from "../../model/observed/rollout-event.ts";
 import { parseUnit, unitOfOwner } from "../../model/unit.ts";
 import { appendEvents } from "../../observed/append-events.ts";
 import { withCurrentNodeNames } from "../../observed/observed-state.ts";
 import { readObservedState } from "../../observed/read-observed-state.ts";
+import { didYouMeanHint, type Refusal } from "../../output/result.ts";
 import { rollbacksByUnit } from "../../plan/rollback/rollback-log.ts";
 import type { ObservedStore } from "../../ports/observed-store.ts";
 import { checkMergeFence } from "../../workspace/check-merge-fence.ts";
+import { checkReason } from "../../workspace/check-reason.ts";
 import { refuseCopiedFleet } from "../../workspace/copied-fleet.ts";
 import { createAncestorReader } from "../../workspace/earlier-commits.ts";
-import { type MainCommitPorts, readMainCommits } from "../revert/main-commits.ts";
 import type { MergedState } from "../../workspace/merged-state.ts";
-import { resolveSelectors, WHOLE_FLEET } from "../../workspace/selectors.ts";
 import type { Ports } from "../../workspace/ports.ts";
-import { checkReason } from "../../workspace/check-reason.ts";
-import { didYouMeanHint, type Refusal } from "../../output/result.ts";
+import { resolveSelectors, WHOLE_FLEET } from "../../workspace/selectors.ts";
+import { type MainCommitPorts, readMainCommits } from "../revert/main-commits.ts";
+import { adviseRevert, prepareRequest } from "./request/prepare-request.ts";
+import type { PreparedRollback } from "./request/prepare-rollback.ts";
+import type { RollbackAsked } from "./request/rollback-request.ts";
 
 export interface RollbackOrder extends RollbackAsked {
   readonly actor: string;

@@ -5,11 +5,11 @@ import { type Snapshot, shortSnapshotId } from "../../model/data/snapshot.ts";
 import { describeSwap, type SwapResult } from "../../model/data/swap-result.ts";
 import { type Advice, formatStep, type NextStep } from "../../model/next-step.ts";
 import type { RoleChange } from "../../model/observed/rollback-events.ts";
-import { nameChanges } from "../../plan/rollback/role-rollback.ts";
 import type { Paint } from "../../output/text/colour.ts";
 import { adviceText, nextSteps } from "../../output/text/next-steps.ts";
 import { formatNodeNames } from "../../output/text/node-names.ts";
 import { escapeUnprintable } from "../../output/text/printable.ts";
+import { nameChanges } from "../../plan/rollback/role-rollback.ts";
 
 interface Version {
   readonly version: number | null;

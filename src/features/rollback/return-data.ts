@@ -1,12 +1,14 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { stageNameOf } from "../../desired/stage-of.ts";
+import { TODAY } from "../../engine/deployed/earlier-commits.ts";
+import { isWorkingOnData } from "../../engine/node/await-data-work.ts";
+import type { RunContext } from "../../engine/node/run-context.ts";
 import { isWithin } from "../../kit/paths.ts";
 import { type DataStatus, IS_CLOSED, SKIPS_JOBS } from "../../model/data/data-status.ts";
 import { unreportedRestore } from "../../model/data/restore-record.ts";
 import { type Snapshot, shortSnapshotId } from "../../model/data/snapshot.ts";
 import { recommendCommand } from "../../model/next-step.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
-import { describeOtherImages } from "../backups/snapshots/choose-snapshot.ts";
 import { markerOf } from "../../plan/fleet/plan-context.ts";
 import { describeObjections } from "../../plan/record/judge-move.ts";
 import { restoreStep } from "../../plan/record/return-advice.ts";
@@ -16,14 +18,12 @@ import { dataStatusOf, requestedSnapshot } from "../../resources/data/node-recor
 import { requestRestore } from "../../shell/backup/backup-operations.ts";
 import { assignmentIn, nodeIn } from "../../units/assignment-in.ts";
 import { dataOf, type RoleData, sparedPathsOf } from "../../units/node-data.ts";
-import { TODAY } from "../../engine/deployed/earlier-commits.ts";
-import { isWorkingOnData } from "../../engine/node/await-data-work.ts";
-import type { RunContext } from "../../engine/node/run-context.ts";
-import { unreadableVersion } from "./request/rollback-request.ts";
-import { judgePresentData, judgeSnapshot } from "../backups/restore/judge-snapshot.ts";
 import { NodeRepository, type SnapshotContents } from "../backups/node-repository.ts";
+import { judgePresentData, judgeSnapshot } from "../backups/restore/judge-snapshot.ts";
 import { type RestoreOrder, refusal } from "../backups/restore/restore-order.ts";
 import { type RestoreFleet, RestoreRun } from "../backups/restore/restore-run.ts";
+import { describeOtherImages } from "../backups/snapshots/choose-snapshot.ts";
+import { unreadableVersion } from "./request/rollback-request.ts";
 
 /** The data of one stack on one node that goes back with its role. */
 export interface ReturningData {

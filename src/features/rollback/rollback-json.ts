@@ -1,7 +1,7 @@
 import { formatAdvice, formatStep } from "../../model/next-step.ts";
-import type { RollbackView } from "./render-rollback.ts";
-import { snapshotJson } from "../backups/data-json.ts";
 import { type JsonObject, pickJsonFields } from "../../output/json/fields.ts";
+import { snapshotJson } from "../backups/data-json.ts";
+import type { RollbackView } from "./render-rollback.ts";
 
 export function rollbackJson({ roles, data, isDryRun, isUnchanged, drains, stopped, next }: RollbackView): JsonObject {
   return {

@@ -1,7 +1,7 @@
 import { rolloutId } from "../../model/unit.ts";
-import type { Notification } from "../../plan/rollout/notifications.ts";
 import { describeRoleRollback } from "../../plan/rollback/role-rollback.ts";
 import type { LoggedRollback } from "../../plan/rollback/rollback-log.ts";
+import type { Notification } from "../../plan/rollout/notifications.ts";
 
 export function rollbackNotification(
   rollback: LoggedRollback,

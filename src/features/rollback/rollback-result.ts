@@ -1,4 +1,3 @@
-import type { PreviewLog } from "../rollouts/apply/preview-visits.ts";
 import type { ReconcileResult } from "../../engine/run/reconcile-result.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { type Advice, formatCommand } from "../../model/next-step.ts";
@@ -9,22 +8,18 @@ import { itemName } from "../../model/node/resource-name.ts";
 import type { RollbackPin } from "../../model/observed/rollback-events.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { unitOfItem } from "../../observed/recorded-items.ts";
+import { type CommandResult, EXIT } from "../../output/result.ts";
+import { reasonList } from "../../output/text/reason-list.ts";
 import { isReturning } from "../../plan/deployed/deployed-version.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { unitStatus } from "../../plan/fleet/unit-status.ts";
 import { releaseOn } from "../../plan/record/release-on.ts";
 import { adviseRollbackWithData } from "../../plan/record/return-advice.ts";
 import { describeHold } from "../../plan/rollback/role-rollback.ts";
-import {
-  type ReturnedData,
-  type RolledBackNode,
-  type RolledBackRole,
-  renderRollback,
-} from "./render-rollback.ts";
-import { reasonList } from "../../output/text/reason-list.ts";
 import { serviceInterruptionOf } from "../../resources/due-restart.ts";
+import type { PreviewLog } from "../rollouts/apply/preview-visits.ts";
+import { type ReturnedData, type RolledBackNode, type RolledBackRole, renderRollback } from "./render-rollback.ts";
 import { rollbackJson } from "./rollback-json.ts";
-import { type CommandResult, EXIT } from "../../output/result.ts";
 
 interface ResultOptions {
   readonly preview: PreviewLog | null;

@@ -1,8 +1,4 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
-import { NodeRestore, type RestoreResult } from "../backups/restore/restore-node.ts";
-import { RestoreRefusal, stepAfterFailure, stepAfterUnknownResult } from "../backups/restore/restore-order.ts";
-import { orderOf, planDataRollback, type ReturningData } from "./return-data.ts";
-import type { FleetWithHistory } from "../backups/restore/rotated-secrets.ts";
 import type { RunContext } from "../../engine/node/run-context.ts";
 import { ExpectedError } from "../../kit/expected-error.ts";
 import { groupBy } from "../../kit/group-by.ts";
@@ -10,14 +6,18 @@ import { shortSnapshotId } from "../../model/data/snapshot.ts";
 import { NO_SWAP } from "../../model/data/swap-result.ts";
 import { withCurrentNodeNames } from "../../observed/observed-state.ts";
 import { readObservedState } from "../../observed/read-observed-state.ts";
+import type { Refusal } from "../../output/result.ts";
 import { restoreStep } from "../../plan/record/return-advice.ts";
 import { type RoleRollback, roleRollbacks } from "../../plan/rollback/role-rollback.ts";
 import type { ObservedStore } from "../../ports/observed-store.ts";
-import type { ReturnedData } from "./render-rollback.ts";
 import { assignmentIn } from "../../units/assignment-in.ts";
 import { dataOf } from "../../units/node-data.ts";
-import type { Refusal } from "../../output/result.ts";
+import { NodeRestore, type RestoreResult } from "../backups/restore/restore-node.ts";
+import { RestoreRefusal, stepAfterFailure, stepAfterUnknownResult } from "../backups/restore/restore-order.ts";
+import type { FleetWithHistory } from "../backups/restore/rotated-secrets.ts";
 import type { RollbackOrder } from "./record-rollback.ts";
+import type { ReturnedData } from "./render-rollback.ts";
+import { orderOf, planDataRollback, type ReturningData } from "./return-data.ts";
 
 export interface DataRollback {
   readonly data: readonly ReturnedData[];

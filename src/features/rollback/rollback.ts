@@ -1,25 +1,25 @@
-import { refusal } from "../backups/restore/restore-order.ts";
 import { missingSecrets, secretValues } from "../../engine/node/secret-values.ts";
-import { unwrittenStore } from "../rollouts/apply/preview-apply.ts";
-import { type PreviewLog, PreviewVisits } from "../rollouts/apply/preview-visits.ts";
-import { listChoices } from "./request/prepare-request.ts";
-import { runRollback } from "./run-rollback.ts";
-import { adviseOnLeftTrials } from "./request/unmerged-changes.ts";
 import { Visits } from "../../engine/visit/visits.ts";
+import { type CommandResult, EXIT, refused } from "../../output/result.ts";
 import { currentPlan } from "../../plan/fleet/unit-status.ts";
 import { roleRollbacks } from "../../plan/rollback/role-rollback.ts";
-import { rollbackNotification } from "./rollback-notification.ts";
 import type { ObservedStore } from "../../ports/observed-store.ts";
 import { NO_PROGRESS } from "../../ports/progress.ts";
 import { refuseCopiedFleet } from "../../workspace/copied-fleet.ts";
 import { type ReportPorts, reportRestores } from "../backups/restore/report-restores.ts";
-import type { OpenedRun } from "../rollouts/locked-run.ts";
+import { refusal } from "../backups/restore/restore-order.ts";
 import { type MainCommitPorts, readMainCommits } from "../revert/main-commits.ts";
+import { unwrittenStore } from "../rollouts/apply/preview-apply.ts";
+import { type PreviewLog, PreviewVisits } from "../rollouts/apply/preview-visits.ts";
+import type { OpenedRun } from "../rollouts/locked-run.ts";
 import { loadMainRun, type MainRun, type MainRunPorts, runOnMain } from "../rollouts/main-run.ts";
-import { type CommandResult, EXIT, refused } from "../../output/result.ts";
 import { type RollbackOrder, recordRollback } from "./record-rollback.ts";
+import { listChoices } from "./request/prepare-request.ts";
+import { adviseOnLeftTrials } from "./request/unmerged-changes.ts";
+import { rollbackNotification } from "./rollback-notification.ts";
 import { isRepetition, recordedOnly, rollbackResult } from "./rollback-result.ts";
 import { checkDataOptions, crossesSavedData, type DataRollback, rollBackData } from "./rollback-with-data.ts";
+import { runRollback } from "./run-rollback.ts";
 
 interface RollbackCaller extends Pick<RollbackOrder, "units" | "actor"> {
   /** A description of this process for the fleet lock. */

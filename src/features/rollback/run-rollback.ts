@@ -1,10 +1,10 @@
-import { isReturning } from "../../plan/deployed/deployed-version.ts";
-import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
-import { planFleet } from "../../plan/fleet/planner.ts";
 import type { RunContext } from "../../engine/node/run-context.ts";
 import { reconcile } from "../../engine/run/reconcile.ts";
 import type { Planner, ReconcileRequest } from "../../engine/run/reconcile-request.ts";
 import type { ReconcileResult } from "../../engine/run/reconcile-result.ts";
+import { isReturning } from "../../plan/deployed/deployed-version.ts";
+import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
+import { planFleet } from "../../plan/fleet/planner.ts";
 
 type RollbackRun = Pick<
   ReconcileRequest,

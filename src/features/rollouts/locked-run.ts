@@ -1,17 +1,17 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
-import { findMovingVolumes } from "../../engine/run/moving-volumes.ts";
 import type { EarlierCommits } from "../../engine/deployed/earlier-commits.ts";
 import type { RunContext } from "../../engine/node/run-context.ts";
 import { withHistory } from "../../engine/releases/with-history.ts";
+import { findMovingVolumes } from "../../engine/run/moving-volumes.ts";
 import { RunRecorder } from "../../engine/run/run-recorder.ts";
 import { withUpgradePaths } from "../../plan/upgrades/recorded-paths.ts";
 import type { ObservedStore } from "../../ports/observed-store.ts";
 import { createAncestorReader } from "../../workspace/earlier-commits.ts";
 import type { MergedState } from "../../workspace/merged-state.ts";
-import { Notifier } from "../monitoring/notifier.ts";
 import type { Ports } from "../../workspace/ports.ts";
-import { renderBoardAndMetricsFiles } from "./observed-pages.ts";
 import { withTrustedParcels } from "../../workspace/trusted-parcels.ts";
+import { Notifier } from "../monitoring/notifier.ts";
+import { renderBoardAndMetricsFiles } from "./observed-pages.ts";
 /** The files that a locked run applies. `branch` and `commit` are null for an unmerged working tree. */
 export type AppliedFiles = Pick<MergedState, "state" | "files"> &
   (Pick<MergedState, "branch" | "commit"> | { readonly branch: null; readonly commit: null });

@@ -1,12 +1,12 @@
 import type { RunContext } from "../../engine/node/run-context.ts";
+import { type CommandResult, EXIT, refused } from "../../output/result.ts";
 import { withRecordedRounds } from "../../plan/rounds/recorded-rounds.ts";
 import type { ObservedStore } from "../../ports/observed-store.ts";
 import { checkMergeFence } from "../../workspace/check-merge-fence.ts";
-import { type OpenedRun, openLockedRun } from "./locked-run.ts";
 import { loadMergedState, type MergedState } from "../../workspace/merged-state.ts";
 import type { Ports } from "../../workspace/ports.ts";
-import { type CommandResult, EXIT, refused } from "../../output/result.ts";
 import { withFleetLock } from "../../workspace/under-lock.ts";
+import { type OpenedRun, openLockedRun } from "./locked-run.ts";
 
 export type MainRunPorts = Pick<Ports, "repository" | "store" | "signatures" | "clock" | "open" | "interrupted">;
 

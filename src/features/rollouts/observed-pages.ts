@@ -2,10 +2,10 @@ import { BOARD_FILE, METRICS_FILE, RENDERED_ROLES_FILE } from "../../model/obser
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { boardOf } from "../../plan/fleet/board.ts";
 import { describeRenderedRoles } from "../../plan/fleet/rendered-roles.ts";
-import { boardMarkdown } from "../board/board-markdown.ts";
-import { metricsText } from "../monitoring/metrics-text.ts";
 import type { MergedState } from "../../workspace/merged-state.ts";
+import { boardMarkdown } from "../board/board-markdown.ts";
 import { metricProfileLookup } from "../monitoring/metrics.ts";
+import { metricsText } from "../monitoring/metrics-text.ts";
 
 /** Renders the board and metrics files that are committed with the observed state, keyed by path. */
 export function renderBoardAndMetricsFiles(

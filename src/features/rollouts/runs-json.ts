@@ -1,10 +1,10 @@
-import type { RecordedApply } from "./apply/apply-recorded.ts";
 import type { ReconcileResult } from "../../engine/run/reconcile-result.ts";
-import type { ReconciledUnit } from "../../plan/fleet/unit-after.ts";
-import type { ExcludedFinding } from "../../plan/status/excluded-findings.ts";
-import type { ShardedWaveSummary } from "./reconcile/render-reconcile.ts";
 import { damagedLogJson, excludedFindingJson, outcomeJson, reportJson } from "../../output/json/checks.ts";
 import { type JsonObject, pickJsonFields, withHint } from "../../output/json/fields.ts";
+import type { ReconciledUnit } from "../../plan/fleet/unit-after.ts";
+import type { ExcludedFinding } from "../../plan/status/excluded-findings.ts";
+import type { RecordedApply } from "./apply/apply-recorded.ts";
+import type { ShardedWaveSummary } from "./reconcile/render-reconcile.ts";
 import { unitStatusJson } from "./status/rollouts-json.ts";
 
 export function reconcileJson(result: ReconcileResult): JsonObject {

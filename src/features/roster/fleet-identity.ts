@@ -4,10 +4,10 @@ import { FLEET_FILE } from "../../desired/layout.ts";
 import { fileDiagnostic } from "../../desired/problem-at.ts";
 import { formatCommand } from "../../model/next-step.ts";
 import { readYaml } from "../../model/yaml/read-yaml.ts";
+import type { CommandResult } from "../../output/result.ts";
 import type { DesiredEditor } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { Repository } from "../../ports/repository.ts";
-import type { CommandResult } from "../../output/result.ts";
 import { runEdit } from "../../workspace/edit-result.ts";
 
 interface IdentityPorts {

@@ -1,12 +1,12 @@
 import { missingVersionIncrements } from "../../desired/edit/increment-versions.ts";
 import { generationOf } from "../../desired/generation-fence.ts";
 import { loadDesired } from "../../desired/load-desired.ts";
+import { type CommandResult, EXIT, refused } from "../../output/result.ts";
 import type { DesiredEditor } from "../../ports/desired-editor.ts";
 import type { Repository } from "../../ports/repository.ts";
 import { findComparisonBase, lastReconciledFiles } from "../../workspace/compared-base.ts";
-import { validationResult } from "../../workspace/validate.ts";
-import { type CommandResult, EXIT, refused } from "../../output/result.ts";
 import { runEdit } from "../../workspace/edit-result.ts";
+import { validationResult } from "../../workspace/validate.ts";
 
 export interface BumpOptions {
   /** The generation that the caller expects to be current, or null to skip that check. */

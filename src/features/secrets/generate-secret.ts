@@ -15,8 +15,8 @@ import { stableJson } from "../../kit/stable-json.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { SECRET_NAME } from "../../model/secret/managed-secret.ts";
 import type { SecretType } from "../../model/secret/secret-type.ts";
-import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../../output/result.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { editCommandResult, runEdit } from "../../workspace/edit-result.ts";
 import { recipientsOf, type SecretPorts } from "./secret.ts";
 

@@ -4,10 +4,10 @@ import { RefusedError } from "../../kit/expected-error.ts";
 import { formatCommand } from "../../model/next-step.ts";
 import { SECRET_NAME, secretFile } from "../../model/secret/managed-secret.ts";
 import { MAX_SECRET_BYTES } from "../../model/secret/secret.ts";
+import type { CommandResult } from "../../output/result.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { evaluateAssignments, parseDotenv } from "../../resources/compose/project/dotenv.ts";
 import { SOPS_VALUE } from "../../resources/compose/project/text-problems.ts";
-import type { CommandResult } from "../../output/result.ts";
 import { editCommandResult, runEdit } from "../../workspace/edit-result.ts";
 import { recipientsOf, type SecretPorts } from "./secret.ts";
 

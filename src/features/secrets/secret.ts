@@ -13,17 +13,17 @@ import {
   withoutRevision,
 } from "../../model/secret/managed-secret.ts";
 import { unitOfOwner } from "../../model/unit.ts";
+import type { CommandResult } from "../../output/result.ts";
+import { EXIT } from "../../output/result.ts";
+import { escapeUnprintable } from "../../output/text/printable.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { SecretCipher } from "../../ports/secret-cipher.ts";
-import { escapeUnprintable } from "../../output/text/printable.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
 import { quote } from "../../shell/text.ts";
 import { declarationsOf } from "../../units/index.ts";
+import { editCommandResult, runEdit } from "../../workspace/edit-result.ts";
 import { loadState } from "../../workspace/load-state.ts";
 import type { Ports } from "../../workspace/ports.ts";
-import type { CommandResult } from "../../output/result.ts";
-import { EXIT } from "../../output/result.ts";
-import { editCommandResult, runEdit } from "../../workspace/edit-result.ts";
 
 export interface SecretPorts extends Pick<Ports, "repository" | "editor"> {
   readonly cipher: SecretCipher;

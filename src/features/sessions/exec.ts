@@ -1,22 +1,22 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { loadDesired } from "../../desired/load-desired.ts";
-import { loadRoster } from "./load-roster.ts";
 import { nodeTarget } from "../../engine/node/node-work.ts";
 import { inParallel } from "../../kit/in-parallel.ts";
 import { OutputTail } from "../../kit/output-tail.ts";
 import { formatCommand, type Hint, recommendCommand } from "../../model/next-step.ts";
 import { describeFreeze, type Freeze } from "../../observed/freeze.ts";
-import type { NodeFailure } from "../../ports/transport.ts";
-import { type ExecResult, ExecResultGroups, renderExecSummary } from "./render-exec-results.ts";
+import { type CommandResult, EXIT, type Refusal, refused } from "../../output/result.ts";
 import { escapeUnprintable } from "../../output/text/printable.ts";
+import type { NodeFailure } from "../../ports/transport.ts";
 import { type SessionRequest, sessionLine } from "../../shell/session.ts";
-import { execJson } from "./sessions-json.ts";
 import { loadState } from "../../workspace/load-state.ts";
 import type { Selection } from "../../workspace/selectors.ts";
-import { type CommandResult, EXIT, type Refusal, refused } from "../../output/result.ts";
+import { loadRoster } from "./load-roster.ts";
 import { withoutLoginOutput } from "./login-output.ts";
+import { type ExecResult, ExecResultGroups, renderExecSummary } from "./render-exec-results.ts";
 import { readInputFrames, shareInput } from "./session-input.ts";
 import { type SessionPorts, selectSessionNodes } from "./session-nodes.ts";
+import { execJson } from "./sessions-json.ts";
 
 /** How much of each stream of a node is kept. */
 const MAX_OUTPUT_BYTES = 256 * 1024;

@@ -5,18 +5,18 @@ import { abbreviateList } from "../../kit/text.ts";
 import { formatCommand } from "../../model/next-step.ts";
 import { managedSecret, withoutRevision } from "../../model/secret/managed-secret.ts";
 import { unitOfOwner } from "../../model/unit.ts";
-import { renderLogLines } from "./log-lines.ts";
+import { type CommandResult, didYouMeanHint, EXIT, refused } from "../../output/result.ts";
 import { escapeUnprintable } from "../../output/text/printable.ts";
 import type { SecretValues } from "../../resources/contract.ts";
 import type { SavedFailure } from "../../shell/failures/read-failure.ts";
 import { assignmentIn } from "../../units/assignment-in.ts";
-import { logsJson } from "./sessions-json.ts";
 import { loadState } from "../../workspace/load-state.ts";
 import { WHOLE_FLEET } from "../../workspace/selectors.ts";
-import { type CommandResult, didYouMeanHint, EXIT, refused } from "../../output/result.ts";
+import { renderLogLines } from "./log-lines.ts";
 import { type LogsPorts, withoutProblems } from "./logs.ts";
 import { readFailure } from "./read-failure.ts";
 import { selectSessionNodes } from "./session-nodes.ts";
+import { logsJson } from "./sessions-json.ts";
 
 const MAX_NODES_AT_ONCE = 20;
 

@@ -1,9 +1,9 @@
-import { hasErrors, sortDiagnostics } from "../../kit/diagnostic.ts";
-import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { readDraft } from "../../desired/draft.ts";
 import { fileKind, ROSTER_KINDS } from "../../desired/layout.ts";
 import { assembleDesiredState, type LoadedDesired } from "../../desired/load-desired.ts";
 import { checkJumpHosts } from "../../desired/rules/jumps.ts";
+import { hasErrors, sortDiagnostics } from "../../kit/diagnostic.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
 
 /** Loads only what it takes to select and reach nodes, so that an invalid role keeps nobody out. The state has no units. */
 export function loadRoster(files: DesiredFiles): LoadedDesired {

@@ -1,6 +1,6 @@
-import type { LogEntry } from "../../shell/logs.ts";
 import type { Paint } from "../../output/text/colour.ts";
 import { escapeOutputLines, escapeUnprintable } from "../../output/text/printable.ts";
+import type { LogEntry } from "../../shell/logs.ts";
 
 /** Renders log entries. Each line of a message gets the time in UTC, the node and the source, so that none can forge them. */
 export function renderLogLines(entries: readonly (LogEntry & { readonly node: string })[], paint: Paint): string {

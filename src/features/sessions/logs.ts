@@ -3,19 +3,19 @@ import { secretValues } from "../../engine/node/secret-values.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { formatCommand, recommendCommand } from "../../model/next-step.ts";
 import { parseUnit, unitOfOwner } from "../../model/unit.ts";
-import type { Secrets } from "../../ports/secrets.ts";
-import { renderLogLines } from "./log-lines.ts";
+import { type CommandResult, didYouMeanHint, EXIT, type Refusal, refused } from "../../output/result.ts";
 import { escapeUnprintable } from "../../output/text/printable.ts";
+import type { Secrets } from "../../ports/secrets.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
 import type { LogRange } from "../../shell/logs.ts";
 import { declarationOf } from "../../units/index.ts";
-import { logsJson } from "./sessions-json.ts";
 import { loadState } from "../../workspace/load-state.ts";
 import { WHOLE_FLEET } from "../../workspace/selectors.ts";
-import { type CommandResult, didYouMeanHint, EXIT, type Refusal, refused } from "../../output/result.ts";
+import { renderLogLines } from "./log-lines.ts";
 import { loggedServiceNames, logSources } from "./log-sources.ts";
 import { type LogProblem, readNodeLogs } from "./read-log.ts";
 import { type SessionPorts, selectSessionNodes } from "./session-nodes.ts";
+import { logsJson } from "./sessions-json.ts";
 import { type NodeLogEntry, TimeOrderedLines } from "./time-ordered-lines.ts";
 
 /** The most lines in the JSON document, which cannot be printed in parts. */

@@ -1,11 +1,11 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
+import type { CommandResult, Refusal } from "../../output/result.ts";
+import type { Paint } from "../../output/text/colour.ts";
 import { downStatus } from "../../plan/status/down-verdict.ts";
 import type { OperatorConsole, Terminal } from "../../ports/terminal.ts";
-import type { Paint } from "../../output/text/colour.ts";
+import type { Ports } from "../../workspace/ports.ts";
 import { chooseNodes } from "../../workspace/select-nodes.ts";
 import type { Selection } from "../../workspace/selectors.ts";
-import type { Ports } from "../../workspace/ports.ts";
-import type { CommandResult, Refusal } from "../../output/result.ts";
 
 /** What the commands need that look at nodes outside any run. They take no lock, and store nothing. */
 export interface SessionPorts extends Pick<Ports, "repository" | "clock"> {

@@ -1,9 +1,9 @@
 import type { Freeze } from "../../observed/freeze.ts";
-import type { ExecResult } from "./render-exec-results.ts";
+import { type JsonObject, pickJsonFields } from "../../output/json/fields.ts";
 import type { LogProblem } from "./read-log.ts";
+import type { ExecResult } from "./render-exec-results.ts";
 import type { SessionNodes } from "./session-nodes.ts";
 import type { NodeLogEntry } from "./time-ordered-lines.ts";
-import { type JsonObject, pickJsonFields } from "../../output/json/fields.ts";
 
 export function execJson(isOk: boolean, results: readonly ExecResult[], freeze: Freeze | null): JsonObject {
   return {

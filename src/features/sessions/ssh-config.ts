@@ -1,9 +1,9 @@
-import { loadRoster } from "./load-roster.ts";
 import { nodeTarget } from "../../engine/node/node-work.ts";
-import { findUnquotablePath, renderSshConfig, type SshFiles } from "./render-ssh-config.ts";
+import { type CommandResult, EXIT, refused } from "../../output/result.ts";
 import { loadState } from "../../workspace/load-state.ts";
 import type { Ports } from "../../workspace/ports.ts";
-import { type CommandResult, EXIT, refused } from "../../output/result.ts";
+import { loadRoster } from "./load-roster.ts";
+import { findUnquotablePath, renderSshConfig, type SshFiles } from "./render-ssh-config.ts";
 import { onStandardError } from "./session-nodes.ts";
 
 /** Runs `ssh-config`. Retired nodes are left out, because their addresses may belong to someone else by now. */

@@ -1,10 +1,10 @@
-import { loadRoster } from "./load-roster.ts";
 import { nodeTarget } from "../../engine/node/node-work.ts";
 import { recommendCommand } from "../../model/next-step.ts";
+import { type CommandResult, EXIT, refused } from "../../output/result.ts";
 import { type SessionRequest, sessionLine } from "../../shell/session.ts";
 import { loadState } from "../../workspace/load-state.ts";
 import { WHOLE_FLEET } from "../../workspace/selectors.ts";
-import { type CommandResult, EXIT, refused } from "../../output/result.ts";
+import { loadRoster } from "./load-roster.ts";
 import { withoutLoginOutput } from "./login-output.ts";
 import { readInputFrames } from "./session-input.ts";
 import { onStandardError, type SessionPorts, selectSessionNodes } from "./session-nodes.ts";

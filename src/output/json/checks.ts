@@ -1,5 +1,5 @@
-import type { AuditResult } from "../../features/audit/findings/audit-fleet.ts";
 import type { CheckResult } from "../../engine/run/check.ts";
+import type { AuditResult } from "../../features/audit/findings/audit-fleet.ts";
 import { AGING_KEYS, writeAgingLists } from "../../model/aging/aging-facts.ts";
 import { formatAdvice } from "../../model/next-step.ts";
 import type { ContentDiff } from "../../model/node/content-diff.ts";

@@ -13,8 +13,8 @@ import {
   rolloutWords,
 } from "../../model/next-step.ts";
 import { type Paint, PLAIN } from "../text/colour.ts";
-import { markdownCode, markdownText } from "./markdown-text.ts";
 import { truncateText } from "../text/truncate-text.ts";
+import { markdownCode, markdownText } from "./markdown-text.ts";
 
 /** Words, or a comment that the reader can copy. */
 type Part = string | { readonly comment: string };

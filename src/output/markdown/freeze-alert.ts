@@ -1,8 +1,8 @@
+import { exceptionAdvice } from "../../features/github/status/hold-paragraphs.ts";
 import { formatTimestamp } from "../../kit/format-timestamp.ts";
 import { describeFreezeTerms, type Freeze } from "../../observed/freeze.ts";
-import { markdownText } from "./markdown-text.ts";
 import { truncateText } from "../text/truncate-text.ts";
-import { exceptionAdvice } from "../../features/github/status/hold-paragraphs.ts";
+import { markdownText } from "./markdown-text.ts";
 
 /** Returns the Markdown paragraph that announces a freeze, or none if there is no freeze. `units` wait for it. */
 export function freezeAlert(freeze: Freeze | null | undefined, units: readonly string[] = []): readonly string[] {

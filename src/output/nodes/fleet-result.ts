@@ -10,9 +10,9 @@ import type { ExcludedFinding } from "../../plan/status/excluded-findings.ts";
 import type { Paint } from "../text/colour.ts";
 import { alignColumns } from "../text/columns.ts";
 import { renderContentComparison } from "../text/content-diff.ts";
-import { type NodeBlock, nodeBlockLines } from "./node-blocks.ts";
 import { escapeUnprintable } from "../text/printable.ts";
 import { reasonList } from "../text/reason-list.ts";
+import { type NodeBlock, nodeBlockLines } from "./node-blocks.ts";
 import { excludedFindingLines } from "./set-aside.ts";
 
 export interface FleetResult {

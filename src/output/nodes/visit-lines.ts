@@ -4,11 +4,11 @@ import { type NodeOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
 import { LINE_SEPARATOR, LOG_INTRODUCTION } from "../../model/node/quoted-output.ts";
 import { describeCopies, directoryOfCopy } from "../../model/node/saved-copy.ts";
 import type { Paint } from "../text/colour.ts";
-import { describeOutcome } from "./describe-outcome.ts";
 import { QUOTATION_BAR } from "../text/fit-lines.ts";
 import { formatNodeNames } from "../text/node-names.ts";
 import { escapeUnprintable } from "../text/printable.ts";
 import { shortUnitName } from "../text/sentences.ts";
+import { describeOutcome } from "./describe-outcome.ts";
 
 export type UnitOutcome = NodeOutcome & { readonly unit: string };
 

@@ -1,7 +1,7 @@
 import { expect } from "vitest";
 import { runAudit } from "../../../src/features/audit/audit.ts";
-import { WHOLE_FLEET } from "../../../src/workspace/selectors.ts";
 import { runCompact } from "../../../src/features/rollouts/history/observed.ts";
+import { WHOLE_FLEET } from "../../../src/workspace/selectors.ts";
 import type { Edits } from "../../support/github/team/memory-git.ts";
 import { role } from "../../support/github/team/shop.ts";
 import { MINUTE, type Team } from "../../support/github/team/team.ts";

@@ -1,6 +1,6 @@
 import type { ChangeRequest } from "../../../src/model/node/node-operation.ts";
-import type { ChangeResult } from "../../../src/ports/transport.ts";
 import { PLAIN } from "../../../src/output/text/colour.ts";
+import type { ChangeResult } from "../../../src/ports/transport.ts";
 import { secretOn } from "./world/programs.ts";
 import type { World } from "./world/world.ts";
 

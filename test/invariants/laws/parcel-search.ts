@@ -1,9 +1,9 @@
 import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
 import { contentText } from "../../../src/model/text-content.ts";
-import { FleetDesk, fleetFiles } from "../../support/workspace/fleet-desk.ts";
 import { parcelFiles } from "../../support/units/parcel-files.ts";
 import { fleetFile, nodeFile } from "../../support/units/upgrade-desk.ts";
 import { installed, runs, upgradeFiles } from "../../support/units/upgrade-files.ts";
+import { FleetDesk, fleetFiles } from "../../support/workspace/fleet-desk.ts";
 import { unplanned } from "./foresight.ts";
 import type { Finding, Searched } from "./search.ts";
 

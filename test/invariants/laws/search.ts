@@ -1,5 +1,5 @@
-import { metricProfileLookup } from "../../../src/features/monitoring/metrics.ts";
 import { boardMarkdown } from "../../../src/features/board/board-markdown.ts";
+import { metricProfileLookup } from "../../../src/features/monitoring/metrics.ts";
 import { metricsText } from "../../../src/features/monitoring/metrics-text.ts";
 import { idleAdvice } from "./advice.ts";
 import { unreportedDrains } from "./availability.ts";

@@ -1,14 +1,14 @@
-import { planDocumentOf } from "../../../src/features/plans/plan-document-of.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
+import { planComment } from "../../../src/features/plans/comment/plan-comment.ts";
+import { planDocumentOf } from "../../../src/features/plans/plan-document-of.ts";
+import { renderPlan } from "../../../src/features/plans/terminal/render-plan.ts";
 import type { PlanDocument } from "../../../src/model/document/plan-document.ts";
 import { FORGE_BODY_LIMIT } from "../../../src/model/github/forge.ts";
-import { renderPlan } from "../../../src/features/plans/terminal/render-plan.ts";
-import { planComment } from "../../../src/features/plans/comment/plan-comment.ts";
 import { PLAIN } from "../../../src/output/text/colour.ts";
 import { textFiles } from "../../support/desired/text-files.ts";
-import { provedRecord } from "../../support/features/plans/proved-record.ts";
-import { doorsOf } from "../../support/features/plans/plan-scenario.ts";
 import { FRAME } from "../../support/features/plans/plan-comment-story.ts";
+import { doorsOf } from "../../support/features/plans/plan-scenario.ts";
+import { provedRecord } from "../../support/features/plans/proved-record.ts";
 
 export type Files = Readonly<Record<string, string>>;
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { withReviewLimit } from "../../../src/features/github/plan/review-limit.ts";
 import { jsonSchemas } from "../../../src/desired/schema/json-schemas.ts";
+import { withReviewLimit } from "../../../src/features/github/plan/review-limit.ts";
 import { type Files, GONE, NEXT, reviewed, SETTLED } from "./planned.ts";
 
 // The plan must show everything that will run or be trusted.

@@ -1,8 +1,8 @@
 import { expect } from "vitest";
-import { mergeSummaryRow, rolloutView } from "../../../src/features/github/merge/merge-rows.ts";
-import { currentPlan } from "../../../src/plan/fleet/unit-status.ts";
 import { rolloutIssue } from "../../../src/features/github/merge/merge-issues.ts";
+import { mergeSummaryRow, rolloutView } from "../../../src/features/github/merge/merge-rows.ts";
 import { mergeSummary } from "../../../src/features/github/merge/merge-summary.ts";
+import { currentPlan } from "../../../src/plan/fleet/unit-status.ts";
 import type { World } from "../laws/world/world.ts";
 import { isAgent, nextIn, run, textOf, withoutKind } from "./story.ts";
 

@@ -1,5 +1,5 @@
-import { currentPlan } from "../../../src/plan/fleet/unit-status.ts";
 import { PLAIN } from "../../../src/output/text/colour.ts";
+import { currentPlan } from "../../../src/plan/fleet/unit-status.ts";
 import { BY_HAND } from "../laws/honesty.ts";
 import { operationsOf } from "../laws/operations.ts";
 import { type Kind, nameOf } from "../laws/world/kind.ts";

@@ -3,9 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeAll, expect, it, onTestFinished } from "vitest";
 import { readInventoryFiles } from "../../../src/adapters/files/inventory-files.ts";
-import { readNodeList } from "../../../src/features/roster/sync/read-node-list.ts";
 import { readAnsibleList } from "../../../src/features/ansible-import/inventory/ansible-list.ts";
 import { importInventory } from "../../../src/features/ansible-import/inventory/import-inventory.ts";
+import { readNodeList } from "../../../src/features/roster/sync/read-node-list.ts";
 import { ansible, installAnsible, writeFiles } from "./ansible.ts";
 
 beforeAll(installAnsible, 600_000);

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { MergeTrial } from "../../integration/features/github/merge/merge-trial.ts";
-import { fleetFiles } from "../../support/workspace/fleet-desk.ts";
 import { closeServers } from "../../support/github/forge-fixture.ts";
+import { fleetFiles } from "../../support/workspace/fleet-desk.ts";
 
 closeServers();
 

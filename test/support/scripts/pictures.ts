@@ -2,9 +2,9 @@
 import { readFileSync } from "node:fs";
 import { renderBoardPage } from "../../../src/features/board/page/page.ts";
 import { launchChromium } from "../../browser/launch-chromium.ts";
-import { NOW } from "../plan/fleet/simulated-run.ts";
 import { mostlyHealthyFleet, viewOf } from "../features/board/page-fleet.ts";
 import { COMMENT_WIDTH, commentPage } from "../features/plans/comment-page.ts";
+import { NOW } from "../plan/fleet/simulated-run.ts";
 
 const browser = await launchChromium();
 try {

@@ -7,10 +7,10 @@ import { RESOURCE_CATALOGUE } from "../../../src/resources/index.ts";
 import { bootScript } from "../../../src/shell/boot.ts";
 import { changeScript, confirmScript, observeScript } from "../../../src/shell/requests.ts";
 import { putFile } from "../../../src/simulation/files/file-operations.ts";
-import { FleetDesk } from "../workspace/fleet-desk.ts";
 import { RecurringDesk } from "../units/recurring-desk.ts";
 import { deskWith } from "../units/upgrade-desk.ts";
 import { upgradeFiles } from "../units/upgrade-files.ts";
+import { FleetDesk } from "../workspace/fleet-desk.ts";
 
 export interface RealScript {
   readonly name: string;

@@ -1,5 +1,5 @@
-import { runRender } from "../../../src/features/roster/nodes/render-node.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
+import { runRender } from "../../../src/features/roster/nodes/render-node.ts";
 import { textFiles } from "../desired/text-files.ts";
 
 export const VARIABLES = `vars:

@@ -7,49 +7,49 @@ import { MemoryStore } from "../../../src/adapters/memory/observed/memory-store.
 import type { StoreFault } from "../../../src/adapters/memory/observed/store-faults.ts";
 import { memorySimulator } from "../../../src/adapters/memory/simulator.ts";
 import { parcelVerifier } from "../../../src/adapters/signatures/verify-signature.ts";
-import { type ActionOptions, runActionCommand } from "../../../src/features/restarts/actions/run-action-command.ts";
+import { runFactQuery } from "../../../src/features/audit/ask/ask.ts";
+import { runAudit } from "../../../src/features/audit/audit.ts";
+import { runCheck } from "../../../src/features/audit/check.ts";
+import { runPs } from "../../../src/features/audit/ps/ps.ts";
+import { backupAction } from "../../../src/features/backups/backup-action.ts";
 import { type RestoreOptions, runRestore } from "../../../src/features/backups/restore/restore.ts";
+import { runBoard } from "../../../src/features/board/board.ts";
+import { type BoardPorts, readBoard } from "../../../src/features/board/read-board.ts";
+import { runMetrics } from "../../../src/features/monitoring/metrics.ts";
+import { runPlan } from "../../../src/features/plans/plan.ts";
+import { type ActionOptions, runActionCommand } from "../../../src/features/restarts/actions/run-action-command.ts";
+import { REBOOT_ACTION } from "../../../src/features/restarts/reboot-action.ts";
+import { restartAction } from "../../../src/features/restarts/restart-action.ts";
+import { runRevert } from "../../../src/features/revert/revert.ts";
+import { type RollbackOptions, runRollbackCommand } from "../../../src/features/rollback/rollback.ts";
+import { runApply } from "../../../src/features/rollouts/apply/apply.ts";
 import {
   type FreezeRequest,
   runFreeze,
   runUnfreeze,
   type UnfreezeRequest,
 } from "../../../src/features/rollouts/freeze/freeze.ts";
-import { runApply } from "../../../src/features/rollouts/apply/apply.ts";
-import { runFactQuery } from "../../../src/features/audit/ask/ask.ts";
-import { runAudit } from "../../../src/features/audit/audit.ts";
-import { runCheck } from "../../../src/features/audit/check.ts";
-import { runPs } from "../../../src/features/audit/ps/ps.ts";
-import { WHOLE_FLEET } from "../../../src/workspace/selectors.ts";
-import { runBoard } from "../../../src/features/board/board.ts";
-import { runPlan } from "../../../src/features/plans/plan.ts";
-import { type BoardPorts, readBoard } from "../../../src/features/board/read-board.ts";
-import type { CommandResult } from "../../../src/output/result.ts";
-import { runRevert } from "../../../src/features/revert/revert.ts";
-import { type RollbackOptions, runRollbackCommand } from "../../../src/features/rollback/rollback.ts";
 import { runEvents, runLog } from "../../../src/features/rollouts/history/log.ts";
-import { runMetrics } from "../../../src/features/monitoring/metrics.ts";
 import { runCompact } from "../../../src/features/rollouts/history/observed.ts";
 import { runReconcile } from "../../../src/features/rollouts/reconcile/reconcile.ts";
+import { type OperatorSignal, runRolloutSignal } from "../../../src/features/rollouts/signals/rollout-signal.ts";
 import {
   runRolloutGet,
   runRolloutList,
   runRolloutNodes,
   runRolloutStatus,
 } from "../../../src/features/rollouts/status/rollout-read.ts";
-import { type OperatorSignal, runRolloutSignal } from "../../../src/features/rollouts/signals/rollout-signal.ts";
 import { runNodeList, runNodeShow } from "../../../src/features/roster/nodes/node-read.ts";
-import { backupAction } from "../../../src/features/backups/backup-action.ts";
-import { REBOOT_ACTION } from "../../../src/features/restarts/reboot-action.ts";
-import { restartAction } from "../../../src/features/restarts/restart-action.ts";
 import type { CloudEvent } from "../../../src/model/document/cloud-event.ts";
 import type { ProgressEvent } from "../../../src/model/progress-event.ts";
+import type { CommandResult } from "../../../src/output/result.ts";
+import { PLAIN } from "../../../src/output/text/colour.ts";
 import type { DesiredFiles } from "../../../src/ports/desired-files.ts";
 import type { Download } from "../../../src/ports/download.ts";
 import { NO_FILES } from "../../../src/ports/no-files.ts";
 import type { Repository } from "../../../src/ports/repository.ts";
-import { PLAIN } from "../../../src/output/text/colour.ts";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
+import { WHOLE_FLEET } from "../../../src/workspace/selectors.ts";
 import type { SentSteps } from "../../invariants/laws/foresight.ts";
 import { copyOf } from "../../invariants/laws/world/machines.ts";
 import { repositoryFiles, withReferencedShop } from "../desired/repository-files.ts";

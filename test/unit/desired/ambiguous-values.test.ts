@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
+import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { checkImmutableContent } from "../../../src/workspace/check-merge-fence.ts";
 import { runValidate } from "../../../src/workspace/validate.ts";
-import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { content, fleet, problems } from "../../support/templates/ambiguous-fleet.ts";
 
 it.each([

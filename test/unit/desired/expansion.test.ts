@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
+import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { runVars } from "../../../src/features/roster/nodes/node-variables.ts";
 import { runRender } from "../../../src/features/roster/nodes/render-node.ts";
-import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { assignmentsOf } from "../../../src/units/index.ts";
 import { textFiles } from "../../support/desired/text-files.ts";
 

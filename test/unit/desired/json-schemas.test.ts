@@ -2,8 +2,8 @@ import { readdirSync, readFileSync } from "node:fs";
 import { Ajv } from "ajv";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { runSchemas } from "../../../src/features/manual/reference/schemas.ts";
 import { jsonSchemas } from "../../../src/desired/schema/json-schemas.ts";
+import { runSchemas } from "../../../src/features/manual/reference/schemas.ts";
 
 const schemas = jsonSchemas();
 const validator = (file: string) => {

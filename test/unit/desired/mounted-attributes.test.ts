@@ -3,8 +3,8 @@ import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { specForDigest } from "../../../src/desired/roles/digest-form.ts";
 import { withPartAttributes } from "../../../src/resources/paths/part-attributes.ts";
 import { assignmentsOf } from "../../../src/units/index.ts";
-import { FleetDesk, fleetFiles } from "../../support/workspace/fleet-desk.ts";
 import { textFiles } from "../../support/desired/text-files.ts";
+import { FleetDesk, fleetFiles } from "../../support/workspace/fleet-desk.ts";
 
 const ALL = ["owner", "group", "mode"];
 const UPLOADS = { type: "directory", path: "/srv/shop/uploads", mode: "0750" };

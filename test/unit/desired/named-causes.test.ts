@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { runValidate } from "../../../src/workspace/validate.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
+import { runValidate } from "../../../src/workspace/validate.ts";
 import { FLEET, textFiles } from "../../support/desired/text-files.ts";
 import { fleet } from "../../support/templates/ambiguous-fleet.ts";
 

@@ -1,8 +1,9 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { parseCommentCommand } from "../../../src/features/github/comments/comment-command.ts";
 import { readFleet } from "../../../src/desired/draft.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
+import { importInventory } from "../../../src/features/ansible-import/inventory/import-inventory.ts";
+import { parseCommentCommand } from "../../../src/features/github/comments/comment-command.ts";
 import { parseEnvironmentFile } from "../../../src/kit/environment-file/environment-file.ts";
 import { parseKnownHosts } from "../../../src/kit/ssh/known-hosts.ts";
 import { readWorkflowEvent } from "../../../src/model/github/workflow-event.ts";
@@ -15,7 +16,6 @@ import { parseSurvey } from "../../../src/shell/queries/survey.ts";
 import { type AnalysedStep, analyzeShellStep } from "../../../src/shell-analysis/analyze-shell-step.ts";
 import { referencesOf } from "../../../src/shell-analysis/step-references.ts";
 import { renderTemplate } from "../../../src/templates/render-template.ts";
-import { importInventory } from "../../../src/features/ansible-import/inventory/import-inventory.ts";
 import { FLEET, node, role, textFiles } from "../../support/desired/text-files.ts";
 import { expectLinearGrowth } from "../../support/linear-growth.ts";
 import { observedFiles } from "../../support/plan/recorded.ts";

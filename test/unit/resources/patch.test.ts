@@ -2,8 +2,8 @@ import { expect, it } from "vitest";
 import { ControllerKilled } from "../../../src/adapters/memory/faults.ts";
 import { keptOrDeclared } from "../../../src/shell/services/kept-validations.ts";
 import { putFile } from "../../../src/simulation/files/file-operations.ts";
-import { FleetDesk, fleetFiles } from "../../support/workspace/fleet-desk.ts";
 import { RecurringDesk } from "../../support/units/recurring-desk.ts";
+import { FleetDesk, fleetFiles } from "../../support/workspace/fleet-desk.ts";
 
 const NAMES = ["n1"];
 

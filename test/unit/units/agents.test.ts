@@ -3,9 +3,9 @@ import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { unitKey } from "../../../src/model/node/node-query.ts";
 import { repositoryPackage } from "../../../src/simulation/packages/package-repository.ts";
-import { FleetDesk } from "../../support/workspace/fleet-desk.ts";
 import { textFiles } from "../../support/desired/text-files.ts";
 import { fleetFile, nodeFile } from "../../support/units/upgrade-desk.ts";
+import { FleetDesk } from "../../support/workspace/fleet-desk.ts";
 
 const files = (more: object = {}) => ({
   "roster/fleet.yaml": fleetFile(1),

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { FleetDesk } from "../../support/workspace/fleet-desk.ts";
 import { fleetFile, nodeFile, UNIT } from "../../support/units/upgrade-desk.ts";
 import { upgradeFiles } from "../../support/units/upgrade-files.ts";
+import { FleetDesk } from "../../support/workspace/fleet-desk.ts";
 
 const IMAGE = "5".repeat(64);
 const NAMES = ["n1", "n2"];

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
 import { machineOf } from "../../invariants/laws/world/machines.ts";
-import { FleetDesk, fleetFiles } from "../../support/workspace/fleet-desk.ts";
 import { type ParcelCase, parcelFiles } from "../../support/units/parcel-files.ts";
+import { FleetDesk, fleetFiles } from "../../support/workspace/fleet-desk.ts";
 
 const NAMES = ["n1", "n2", "n3", "n4"];
 const UNIT = "parcel:tz";

@@ -3,9 +3,9 @@ import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
 import { MemoryTransport } from "../../../src/adapters/memory/memory-transport.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { PARCEL_KIND } from "../../../src/units/parcel.ts";
-import { FleetDesk, fleetFiles } from "../../support/workspace/fleet-desk.ts";
 import { textFiles } from "../../support/desired/text-files.ts";
 import { type ParcelCase, parcelFiles } from "../../support/units/parcel-files.ts";
+import { FleetDesk, fleetFiles } from "../../support/workspace/fleet-desk.ts";
 
 const NAMES = ["n1", "n2", "n3"];
 const UNIT = "parcel:tz";

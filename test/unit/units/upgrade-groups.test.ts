@@ -5,8 +5,8 @@ import { unitKey } from "../../../src/model/node/node-query.ts";
 import { EMPTY_OBSERVED_STATE } from "../../../src/observed/observed-state.ts";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { unitsOf } from "../../../src/units/index.ts";
-import { FleetDesk } from "../../support/workspace/fleet-desk.ts";
 import { textFiles } from "../../support/desired/text-files.ts";
+import { FleetDesk } from "../../support/workspace/fleet-desk.ts";
 import { DB, groupFiles as files, NAMES, runsBoth } from "./group-files.ts";
 
 const GROUP = "parcel:autumn";

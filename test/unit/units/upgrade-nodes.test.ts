@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
 import { putFile } from "../../../src/simulation/files/file-operations.ts";
-import type { FleetDesk } from "../../support/workspace/fleet-desk.ts";
 import { deskWith, flat, fleetFile, NEW, nodeFile, OLD, UNIT, versions } from "../../support/units/upgrade-desk.ts";
 import { runs, upgradeFiles } from "../../support/units/upgrade-files.ts";
+import type { FleetDesk } from "../../support/workspace/fleet-desk.ts";
 
 describe("a node in a service upgrade", () => {
   // upgrade-rollout/1.replaced-machine

@@ -1,5 +1,4 @@
 import { describe, expect, it } from "vitest";
-import type { FleetDesk } from "../../support/workspace/fleet-desk.ts";
 import {
   deskWith,
   failing,
@@ -13,6 +12,7 @@ import {
   versions,
 } from "../../support/units/upgrade-desk.ts";
 import { upgradeFiles } from "../../support/units/upgrade-files.ts";
+import type { FleetDesk } from "../../support/workspace/fleet-desk.ts";
 
 describe("the upgrade phases of a node", () => {
   // upgrade-rollout/6.initial upgrade-rollout/6.preparing-stopped upgrade-rollout/6.stopped-mutating

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import { runRender } from "../../../src/features/roster/nodes/render-node.ts";
-import { FleetDesk } from "../../support/workspace/fleet-desk.ts";
 import { repositoryFiles, withReferencedShop } from "../../support/desired/repository-files.ts";
 import { FLEET, node, role } from "../../support/desired/text-files.ts";
+import { FleetDesk } from "../../support/workspace/fleet-desk.ts";
 
 const FILES = {
   "roster/fleet.yaml": FLEET,

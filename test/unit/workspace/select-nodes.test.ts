@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { selectNodes } from "../../../src/workspace/select-nodes.ts";
-import { type Selection, WHOLE_FLEET } from "../../../src/workspace/selectors.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { formatAdvice } from "../../../src/model/next-step.ts";
+import { selectNodes } from "../../../src/workspace/select-nodes.ts";
+import { type Selection, WHOLE_FLEET } from "../../../src/workspace/selectors.ts";
 import { FLEET, role, textFiles } from "../../support/desired/text-files.ts";
 import { givenSecrets } from "../../support/engine/given-secrets.ts";
 

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { gitRepository } from "../../../src/adapters/git/git-repository.ts";
 import { parcelVerifier } from "../../../src/adapters/signatures/verify-signature.ts";
-import { runValidate } from "../../../src/workspace/validate.ts";
 import { PLAIN } from "../../../src/output/text/colour.ts";
+import { runValidate } from "../../../src/workspace/validate.ts";
 import { gitFleet } from "../../support/desired/git-fleet.ts";
 import { FLEET, node } from "../../support/desired/text-files.ts";
 

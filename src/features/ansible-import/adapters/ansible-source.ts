@@ -1,9 +1,9 @@
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { homedir } from "node:os";
 import { basename, dirname, join, resolve, sep } from "node:path";
+import { workTreeOf } from "../../../adapters/git/git-directory.ts";
 import { cached } from "../../../kit/cached.ts";
 import type { AnsibleSource } from "../ansible-source.ts";
-import { workTreeOf } from "../../../adapters/git/git-directory.ts";
 
 /** Opens the Ansible project that contains a directory of playbooks or roles. */
 export function ansibleSource(directory: string, extraRolePaths: readonly string[]): AnsibleSource {

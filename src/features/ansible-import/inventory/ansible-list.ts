@@ -1,10 +1,5 @@
 import * as z from "zod";
-import {
-  isJsonObject,
-  type ListEntry,
-  type ListedEntries,
-  type ListProblem,
-} from "../../roster/sync/list-entry.ts";
+import { isJsonObject, type ListEntry, type ListedEntries, type ListProblem } from "../../roster/sync/list-entry.ts";
 import { type InventoryHost, resolveInventory } from "./groups.ts";
 import { convertHostToNode, type ImportContext } from "./host-node.ts";
 import { nodeNamesOfHosts } from "./import-inventory.ts";

@@ -1,7 +1,7 @@
 import { cached } from "../../../kit/cached.ts";
 import { baseName } from "../../../kit/paths.ts";
-import type { AnsibleSource } from "../ansible-source.ts";
 import type { TemplateValue, TemplateValueMap } from "../../../templates/jinja/value.ts";
+import type { AnsibleSource } from "../ansible-source.ts";
 import { ansibleYamlValue, parseAnsibleYaml } from "../inventory/ansible-yaml.ts";
 import { isEncrypted } from "../inventory/inventory.ts";
 import { withVaultNames } from "../inventory/vault-names.ts";

@@ -1,14 +1,14 @@
 import { redactSecretsDeep } from "../../../engine/node/masked.ts";
-import { readFleetFacts } from "./query-fleet-fact.ts";
 import { compareText } from "../../../kit/compare-text.ts";
 import { groupBy } from "../../../kit/group-by.ts";
-import { renderUpdateAnswers, summarizeUpdates, type UpdateAnswer } from "./update-answers.ts";
-import { type RefreshedSource, readUpdates, updateQueries } from "../../../shell/queries/updates.ts";
 import { outcomeJson } from "../../../output/json/checks.ts";
 import type { JsonObject } from "../../../output/json/fields.ts";
 import { type CommandResult, EXIT } from "../../../output/result.ts";
+import { type RefreshedSource, readUpdates, updateQueries } from "../../../shell/queries/updates.ts";
 import { type NodePorts, runOverNodes } from "../../../workspace/selected-fleet.ts";
 import type { Selection } from "../../../workspace/selectors.ts";
+import { readFleetFacts } from "./query-fleet-fact.ts";
+import { renderUpdateAnswers, summarizeUpdates, type UpdateAnswer } from "./update-answers.ts";
 
 /** Runs `ask updates`, which groups nodes by their pending updates and reboots without refreshing any package list. */
 export function runUpdatesQuery(ports: NodePorts, selection: Selection): Promise<CommandResult> {

@@ -1,12 +1,12 @@
-import { parseFactQuery } from "./fact-query.ts";
-import { queryFleetFact } from "./query-fleet-fact.ts";
-import { renderAnswers } from "./render-answers.ts";
 import { outcomeJson } from "../../../output/json/checks.ts";
 import { pickJsonFields } from "../../../output/json/fields.ts";
 import { type CommandResult, EXIT, refused } from "../../../output/result.ts";
-import { runUpdatesQuery } from "./ask-updates.ts";
 import { type NodePorts, runOverNodes } from "../../../workspace/selected-fleet.ts";
 import type { Selection } from "../../../workspace/selectors.ts";
+import { runUpdatesQuery } from "./ask-updates.ts";
+import { parseFactQuery } from "./fact-query.ts";
+import { queryFleetFact } from "./query-fleet-fact.ts";
+import { renderAnswers } from "./render-answers.ts";
 
 /**
  * Runs `ask`, which reads one fact from many nodes and groups them by value. It exits with 4 if a node could not be

@@ -1,10 +1,10 @@
+import { isActive, type NodeWork } from "../../../engine/node/node-work.ts";
+import type { RunContext } from "../../../engine/node/run-context.ts";
 import { groupBy } from "../../../kit/group-by.ts";
 import { inParallel } from "../../../kit/in-parallel.ts";
 import type { NodeFacts } from "../../../model/node/node-facts.ts";
 import type { NodeOutcome } from "../../../model/node/node-outcome.ts";
 import type { NodeQueries } from "../../../model/node/node-query.ts";
-import { isActive, type NodeWork } from "../../../engine/node/node-work.ts";
-import type { RunContext } from "../../../engine/node/run-context.ts";
 import type { FactQuery } from "./fact-query.ts";
 
 export interface FleetFactAnswers {

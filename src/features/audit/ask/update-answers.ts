@@ -1,11 +1,11 @@
 import { plural } from "../../../kit/text.ts";
 import type { NodeOutcome } from "../../../model/node/node-outcome.ts";
 import { MAX_STALE_PROCESS_NAMES } from "../../../model/node/running-code.ts";
-import { describeUnlistedUpdates, type NodeUpdates, type PackageUpdate } from "../../../shell/queries/updates.ts";
 import type { Paint } from "../../../output/text/colour.ts";
 import { describeListAge, listAgeMs } from "../../../output/text/pending-updates.ts";
-import { renderAnswers } from "./render-answers.ts";
+import { describeUnlistedUpdates, type NodeUpdates, type PackageUpdate } from "../../../shell/queries/updates.ts";
 import { wrapAndIndent } from "../../rollouts/reconcile/progress.ts";
+import { renderAnswers } from "./render-answers.ts";
 
 /** Nodes with the same pending updates. `updates` is null for a node without apt or dnf. */
 export interface UpdateAnswer {

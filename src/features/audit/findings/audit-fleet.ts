@@ -1,4 +1,14 @@
 import { addressesOf } from "../../../desired/node-address.ts";
+import { auditDeployedVersions } from "../../../engine/deployed/audit-deployed.ts";
+import { buildNodeReport, withMarkerIds } from "../../../engine/node/node-report.ts";
+import type { NodeWork } from "../../../engine/node/node-work.ts";
+import { observeFleet } from "../../../engine/node/observe-fleet.ts";
+import { driftReport } from "../../../engine/node/observe-node.ts";
+import { assertSshKeyAccepted } from "../../../engine/node/refused-key.ts";
+import type { RunContext } from "../../../engine/node/run-context.ts";
+import { recordSelfCheck, withSelfCheckTimes } from "../../../engine/node/self-check.ts";
+import { withHistory } from "../../../engine/releases/with-history.ts";
+import { checkOutcome } from "../../../engine/run/check.ts";
 import { ExpectedError, RefusedError } from "../../../kit/expected-error.ts";
 import { inParallel } from "../../../kit/in-parallel.ts";
 import type { Advice } from "../../../model/next-step.ts";
@@ -28,17 +38,11 @@ import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
 import { newerStateRefusal } from "../../../plan/fleet/merge-fence.ts";
 import { currentPlan, type UnitStatus, unitStatus } from "../../../plan/fleet/unit-status.ts";
 import { type UnreachableNode, unreachableNodes } from "../../../plan/fleet/unreachable-nodes.ts";
-import { activeRun, type BusyNode, findBusyNodes } from "./busy-nodes.ts";
 import { type AgingStatus, agingStatuses } from "../../../plan/status/aging-status.ts";
 import { type AuditFindings, auditFindings } from "../../../plan/status/audit-findings.ts";
-import type { DriftCounts } from "./delay-alerts.ts";
-import { delayAlerts } from "./delay-alerts.ts";
 import type { DrainCause } from "../../../plan/status/drain-cause.ts";
 import { withoutExcludedFindings } from "../../../plan/status/excluded-findings.ts";
-import { type FailedJob, findFailedAgents, findFailedJobs } from "./failed-jobs.ts";
 import { driftIgnoreMatcher } from "../../../plan/status/ignored-drift.ts";
-import { differingImages } from "./image-versions.ts";
-import type { NodeWarning } from "./node-warnings.ts";
 import {
   findReplacedSecrets,
   findRevokedAccess,
@@ -49,25 +53,21 @@ import { findNodesBehind, type NodeBehind } from "../../../plan/upgrades/nodes-b
 import { withUpgradePaths } from "../../../plan/upgrades/recorded-paths.ts";
 import { NO_FILES } from "../../../ports/no-files.ts";
 import type { ObservedFiles } from "../../../ports/observed-store.ts";
-import { auditDeployedVersions } from "../../../engine/deployed/audit-deployed.ts";
-import { buildNodeReport, withMarkerIds } from "../../../engine/node/node-report.ts";
-import type { NodeWork } from "../../../engine/node/node-work.ts";
-import { observeFleet } from "../../../engine/node/observe-fleet.ts";
-import { driftReport } from "../../../engine/node/observe-node.ts";
-import { assertSshKeyAccepted } from "../../../engine/node/refused-key.ts";
-import type { RunContext } from "../../../engine/node/run-context.ts";
-import { recordSelfCheck, withSelfCheckTimes } from "../../../engine/node/self-check.ts";
-import { worksOnPaths } from "./work-on-path.ts";
-import { withHistory } from "../../../engine/releases/with-history.ts";
-import { checkOutcome } from "../../../engine/run/check.ts";
 import type { AuditSaveResult, AuditScope } from "./audit-scope.ts";
 import { observedUpdates, withUpdateQueries } from "./audit-updates.ts";
+import { activeRun, type BusyNode, findBusyNodes } from "./busy-nodes.ts";
+import type { DriftCounts } from "./delay-alerts.ts";
+import { delayAlerts } from "./delay-alerts.ts";
+import { type FailedJob, findFailedAgents, findFailedJobs } from "./failed-jobs.ts";
 import { withCauses } from "./finding-causes.ts";
 import { findFullDisks, withUsageQuery } from "./full-disks.ts";
+import { differingImages } from "./image-versions.ts";
 import { findLeftoverFiles, listLeftoverCandidates, withLeftoverQueries } from "./leftover-files.ts";
+import type { NodeWarning } from "./node-warnings.ts";
 import { publishAudit } from "./publish-audit.ts";
 import { type RecheckedDownNode, recheckDownNodes } from "./recheck-down-nodes.ts";
 import { findUndeclaredStacks, withUndeclaredStackQuery } from "./undeclared-stacks.ts";
+import { worksOnPaths } from "./work-on-path.ts";
 
 export interface AuditResult extends AuditFindings {
   /** The nodes that were skipped because a run is changing them. */

@@ -1,9 +1,9 @@
 import type { DesiredState } from "../../../desired/desired-state.ts";
+import type { EarlierCommits } from "../../../engine/deployed/earlier-commits.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
 import type { ObservedStore } from "../../../ports/observed-store.ts";
 import type { Recheck } from "../../../ports/recheck.ts";
 import type { SecretValues } from "../../../resources/contract.ts";
-import type { EarlierCommits } from "../../../engine/deployed/earlier-commits.ts";
 
 /** The inputs of an audit other than its nodes. */
 export interface AuditScope {

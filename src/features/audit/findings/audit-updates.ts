@@ -1,9 +1,9 @@
+import type { NodeWork } from "../../../engine/node/node-work.ts";
+import type { NodeObservation } from "../../../engine/node/observe-node.ts";
 import { mergeQueries } from "../../../model/node/node-query.ts";
 import { MAX_LIST_AGE_DAYS, MAX_STORED_NAMES, type PendingUpdates } from "../../../model/observed/pending-updates.ts";
 import type { PendingUpdatesByNode } from "../../../observed/pending-updates.ts";
 import { describeUnlistedUpdates, readUpdates, updateQueries } from "../../../shell/queries/updates.ts";
-import type { NodeWork } from "../../../engine/node/node-work.ts";
-import type { NodeObservation } from "../../../engine/node/observe-node.ts";
 
 /** Makes the round trip of an audit also ask for the node's pending updates. */
 export function withUpdateQueries(work: NodeWork, known: PendingUpdatesByNode): NodeWork {

@@ -1,13 +1,13 @@
+import type { NodeWork } from "../../../engine/node/node-work.ts";
+import type { RunContext } from "../../../engine/node/run-context.ts";
 import { inParallel } from "../../../kit/in-parallel.ts";
 import { abbreviateList } from "../../../kit/text.ts";
 import type { PlannedContainer } from "../../../model/node/planned-container.ts";
 import { hasReason } from "../../../observed/recorded-items.ts";
-import type { ServiceRow } from "../ps/service-rows.ts";
 import type { NodeFinding } from "../../../plan/status/excluded-findings.ts";
 import { declaredServices } from "../../../resources/declared-services.ts";
-import type { NodeWork } from "../../../engine/node/node-work.ts";
 import { readRunning } from "../ps/read-running.ts";
-import type { RunContext } from "../../../engine/node/run-context.ts";
+import type { ServiceRow } from "../ps/service-rows.ts";
 
 const DOWN_REASONS = ["stopped", "container-missing", "unhealthy", "crash-loop"];
 

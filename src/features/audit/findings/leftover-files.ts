@@ -1,13 +1,13 @@
 import { roleFilesDirectory } from "../../../desired/layout.ts";
+import type { DeletedFile, EarlierCommits } from "../../../engine/deployed/earlier-commits.ts";
+import { appliedRoles, type NodeWork } from "../../../engine/node/node-work.ts";
+import type { ObservedNode } from "../../../engine/node/observe-node.ts";
 import { mergeQueries, NO_QUERIES } from "../../../model/node/node-query.ts";
-import type { NodeWarning } from "./node-warnings.ts";
 import { modelOf } from "../../../resources/compose/compose-spec.ts";
 import { presentStack } from "../../../resources/compose/find-stack.ts";
 import { usedPaths } from "../../../resources/compose/release/former-files.ts";
 import { declaredPath } from "../../../resources/paths/declared-path.ts";
-import type { DeletedFile, EarlierCommits } from "../../../engine/deployed/earlier-commits.ts";
-import { appliedRoles, type NodeWork } from "../../../engine/node/node-work.ts";
-import type { ObservedNode } from "../../../engine/node/observe-node.ts";
+import type { NodeWarning } from "./node-warnings.ts";
 
 /** The newest deletions that an audit looks for on one node. */
 const MAX_CANDIDATES = 1000;

@@ -1,10 +1,15 @@
+import type { RunContext } from "../../../engine/node/run-context.ts";
 import type { Heartbeat, NodeProxies, NodeReport } from "../../../model/observed/node-record.ts";
 import { HEARTBEATS_FILE, liveReportPath, UPDATES_FILE } from "../../../model/observed/observed-layout.ts";
 import type { StackReading } from "../../../model/observed/stack-reading.ts";
 import { isNewerHeartbeat } from "../../../observed/next-heartbeat.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
 import { filesWithWrites } from "../../../observed/overlaid-files.ts";
-import { type PendingUpdatesByNode, pendingUpdatesText, readPendingUpdates } from "../../../observed/pending-updates.ts";
+import {
+  type PendingUpdatesByNode,
+  pendingUpdatesText,
+  readPendingUpdates,
+} from "../../../observed/pending-updates.ts";
 import { readObservedState } from "../../../observed/read-observed-state.ts";
 import { type MarkerInvalidation, markerInvalidationWrites } from "../../../observed/recorded-change.ts";
 import { proxiesWrites } from "../../../observed/reported-proxies.ts";
@@ -12,7 +17,6 @@ import { stackReadingWrites } from "../../../observed/stack-readings.ts";
 import { heartbeatsText, nodeReportText, pathsOfRemovedNodes } from "../../../observed/stored-files.ts";
 import { NO_FILES } from "../../../ports/no-files.ts";
 import type { ObservedFiles, ObservedWrites, WriteResult } from "../../../ports/observed-store.ts";
-import type { RunContext } from "../../../engine/node/run-context.ts";
 import type { AuditSaveResult, AuditScope } from "./audit-scope.ts";
 import { driftWrites } from "./record-drift.ts";
 

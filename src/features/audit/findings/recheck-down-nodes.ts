@@ -1,11 +1,11 @@
+import type { NodeWork } from "../../../engine/node/node-work.ts";
+import type { RunContext } from "../../../engine/node/run-context.ts";
 import { inParallel } from "../../../kit/in-parallel.ts";
 import type { Advice, NextStep } from "../../../model/next-step.ts";
 import { type NodeOutcome, OUTCOMES } from "../../../model/node/node-outcome.ts";
 import type { Heartbeat } from "../../../model/observed/node-record.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
 import { type DownStatus, downStatus } from "../../../plan/status/down-verdict.ts";
-import type { NodeWork } from "../../../engine/node/node-work.ts";
-import type { RunContext } from "../../../engine/node/run-context.ts";
 import type { AuditScope } from "./audit-scope.ts";
 
 /** The result of rechecking a node that an operator marked as down. */

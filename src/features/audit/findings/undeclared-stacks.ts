@@ -1,14 +1,14 @@
+import type { NodeWork } from "../../../engine/node/node-work.ts";
+import type { ObservedNode } from "../../../engine/node/observe-node.ts";
 import { mergeQueries, NO_QUERIES } from "../../../model/node/node-query.ts";
 import type { ProbeQuery } from "../../../model/node/probe.ts";
-import type { NodeWarning } from "./node-warnings.ts";
 import {
   adviseOnUndeclaredStack,
   declaredStackNames,
   describeUndeclaredStack,
 } from "../../../resources/compose/undeclared-stack.ts";
 import { otherStacksQuery, parseRecordedStacks } from "../../../shell/compose/recorded-stacks.ts";
-import type { NodeWork } from "../../../engine/node/node-work.ts";
-import type { ObservedNode } from "../../../engine/node/observe-node.ts";
+import type { NodeWarning } from "./node-warnings.ts";
 
 function queryOf({ everyRole }: NodeWork): ProbeQuery {
   return otherStacksQuery(declaredStackNames(everyRole));

@@ -1,7 +1,7 @@
 import type { DesiredState } from "../../../desired/desired-state.ts";
+import { type NodeWork, nodeWork } from "../../../engine/node/node-work.ts";
 import type { SecretValues } from "../../../resources/contract.ts";
 import { isWithinRecheckPeriod } from "../../../units/index.ts";
-import { type NodeWork, nodeWork } from "../../../engine/node/node-work.ts";
 
 /** Builds a read-only command's work again, once `state` says which upgrade is next on each node, and which data it must have. */
 export function worksOnPaths(

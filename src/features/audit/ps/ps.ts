@@ -1,19 +1,19 @@
 import type { DesiredState } from "../../../desired/desired-state.ts";
-import { readRunning } from "./read-running.ts";
 import { ExpectedError } from "../../../kit/expected-error.ts";
 import { inParallel } from "../../../kit/in-parallel.ts";
 import { OUTCOMES } from "../../../model/node/node-outcome.ts";
 import { readObservedState } from "../../../observed/read-observed-state.ts";
-import type { RunningNode } from "./running-node.ts";
-import { UNKNOWN_STATE } from "./service-rows.ts";
+import { type CommandResult, EXIT, refused } from "../../../output/result.ts";
 import { NO_FILES } from "../../../ports/no-files.ts";
-import { renderRunning } from "./render-running.ts";
-import { runningJson } from "./running-json.ts";
 import { loadState } from "../../../workspace/load-state.ts";
 import type { Ports } from "../../../workspace/ports.ts";
-import { type CommandResult, EXIT, refused } from "../../../output/result.ts";
 import { selectNodes } from "../../../workspace/select-nodes.ts";
 import type { Selection } from "../../../workspace/selectors.ts";
+import { readRunning } from "./read-running.ts";
+import { renderRunning } from "./render-running.ts";
+import { runningJson } from "./running-json.ts";
+import type { RunningNode } from "./running-node.ts";
+import { UNKNOWN_STATE } from "./service-rows.ts";
 
 type PsPorts = Pick<Ports, "repository" | "open" | "store">;
 

@@ -1,13 +1,13 @@
+import type { NodeWork } from "../../../engine/node/node-work.ts";
+import { reasonToSkip, validateObservation } from "../../../engine/node/observe-node.ts";
+import type { RunContext } from "../../../engine/node/run-context.ts";
 import { mergeQueries, NO_QUERIES } from "../../../model/node/node-query.ts";
-import type { RunningNode } from "./running-node.ts";
-import { listDeclaredRows, listUndeclaredRows } from "./service-rows.ts";
 import { declaredServices } from "../../../resources/declared-services.ts";
 import { DATA_STATUSES } from "../../../shell/backup/backup-queries.ts";
 import { CONTAINER_STATES, readContainerStates } from "../../../shell/compose/container-states.ts";
 import { MACHINE_USAGE, readMachineUsage } from "../../../shell/queries/machine-usage.ts";
-import type { NodeWork } from "../../../engine/node/node-work.ts";
-import { reasonToSkip, validateObservation } from "../../../engine/node/observe-node.ts";
-import type { RunContext } from "../../../engine/node/run-context.ts";
+import type { RunningNode } from "./running-node.ts";
+import { listDeclaredRows, listUndeclaredRows } from "./service-rows.ts";
 
 /** Reads what runs on a node with one request, which waits for no run and contains no shell of the repository. */
 export async function readRunning(work: NodeWork, { transport }: RunContext): Promise<RunningNode> {

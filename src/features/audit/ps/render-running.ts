@@ -2,15 +2,15 @@ import { plural } from "../../../kit/text.ts";
 import { type Advice, recommendCommand } from "../../../model/next-step.ts";
 import { formatImageTag } from "../../../model/node/container-state.ts";
 import { type DiskUsage, isAlmostFull } from "../../../model/node/machine-usage.ts";
-import type { AnsweringNode, RunningNode, UnreadNode } from "./running-node.ts";
-import type { ServiceRow } from "./service-rows.ts";
-import { formatSize } from "../../backups/snapshots/render-snapshots.ts";
 import type { Paint } from "../../../output/text/colour.ts";
 import { fitText } from "../../../output/text/fit-lines.ts";
 import { fitTable } from "../../../output/text/fit-table.ts";
 import { formatAge, formatTimeAgo } from "../../../output/text/format-age.ts";
 import { nextLines } from "../../../output/text/next-steps.ts";
 import { escapeUnprintable } from "../../../output/text/printable.ts";
+import { formatSize } from "../../backups/snapshots/render-snapshots.ts";
+import type { AnsweringNode, RunningNode, UnreadNode } from "./running-node.ts";
+import type { ServiceRow } from "./service-rows.ts";
 
 /** Renders the output of `ps`: a line for each node, and below it one for each service. */
 export function renderRunning(nodes: readonly RunningNode[], now: Date, paint: Paint): string {

@@ -1,6 +1,6 @@
+import { type JsonObject, pickJsonFields } from "../../../output/json/fields.ts";
 import type { RunningNode } from "./running-node.ts";
 import type { ServiceRow } from "./service-rows.ts";
-import { type JsonObject, pickJsonFields } from "../../../output/json/fields.ts";
 
 export function runningJson(isOk: boolean, nodes: readonly RunningNode[]): JsonObject {
   const read = nodes.filter((node) => node.outcome === "read");

@@ -1,6 +1,10 @@
 import { compareText } from "../../../kit/compare-text.ts";
 import { parseTimedLine } from "../../../model/data/data-status.ts";
-import { type ContainerState, type ContainerStates, describeContainerFault } from "../../../model/node/container-state.ts";
+import {
+  type ContainerState,
+  type ContainerStates,
+  describeContainerFault,
+} from "../../../model/node/container-state.ts";
 import type { NodeFacts } from "../../../model/node/node-facts.ts";
 import { dataStatusOf } from "../../../resources/data/node-records.ts";
 import { type DeclaredService, declaredServices } from "../../../resources/declared-services.ts";

@@ -1,8 +1,8 @@
 import { formatAdvice, recommendCommand } from "../../../model/next-step.ts";
-import type { AgingStatus } from "../../../plan/status/aging-status.ts";
 import { phraseText } from "../../../output/text/phrase.ts";
 import { escapeUnprintable } from "../../../output/text/printable.ts";
 import { truncateText } from "../../../output/text/truncate-text.ts";
+import type { AgingStatus } from "../../../plan/status/aging-status.ts";
 import { auditSections, FULL_DISKS_TITLE } from "./audit-sections.ts";
 import type { AuditView } from "./audit-view.ts";
 

@@ -2,18 +2,18 @@ import type { Advice } from "../../../model/next-step.ts";
 import type { DriftReport } from "../../../model/node/drift-report.ts";
 import type { FullDisk } from "../../../model/node/machine-usage.ts";
 import type { NodeOutcome } from "../../../model/node/node-outcome.ts";
+import type { NodePendingUpdates } from "../../../output/text/pending-updates.ts";
+import type { Phrase } from "../../../output/text/phrase.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
 import type { UnreachableNode } from "../../../plan/fleet/unreachable-nodes.ts";
-import type { BusyNode } from "../findings/busy-nodes.ts";
 import type { AgingStatus } from "../../../plan/status/aging-status.ts";
 import type { AuditFindings } from "../../../plan/status/audit-findings.ts";
 import type { DrainCause } from "../../../plan/status/drain-cause.ts";
-import type { FailedJob } from "../findings/failed-jobs.ts";
-import type { NodeWarning } from "../findings/node-warnings.ts";
 import type { RevokedAccess } from "../../../plan/status/revoked-access.ts";
 import type { NodeBehind } from "../../../plan/upgrades/nodes-behind.ts";
-import type { Phrase } from "../../../output/text/phrase.ts";
-import type { NodePendingUpdates } from "../../../output/text/pending-updates.ts";
+import type { BusyNode } from "../findings/busy-nodes.ts";
+import type { FailedJob } from "../findings/failed-jobs.ts";
+import type { NodeWarning } from "../findings/node-warnings.ts";
 
 /** The findings of an audit, prepared for display. */
 export interface AuditView extends AuditFindings {

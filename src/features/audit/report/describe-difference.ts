@@ -1,10 +1,10 @@
 import { itemName } from "../../../model/node/resource-name.ts";
 import { describeSecretChange, type RecordedItem, rotatedSecrets } from "../../../observed/recorded-items.ts";
+import { code, joinPhrases, type Phrase, phrase } from "../../../output/text/phrase.ts";
+import { reasonList } from "../../../output/text/reason-list.ts";
 import { TRIGGERED_REASONS } from "../../../resources/due-restart.ts";
 import { isHealthCheck } from "../../../resources/health-check.ts";
 import { asReportedFields } from "../../../simulation/from-report.ts";
-import { code, joinPhrases, type Phrase, phrase } from "../../../output/text/phrase.ts";
-import { reasonList } from "../../../output/text/reason-list.ts";
 
 /** The types whose name says what they are, and the nouns of some others. */
 const NOUNS: Readonly<Record<string, string>> = {

@@ -3,12 +3,6 @@ import { groupBy } from "../../../kit/group-by.ts";
 import { adviceForNodes, adviceKey, firstAdvice } from "../../../model/combine-advice.ts";
 import { type Advice, recommendCommand } from "../../../model/next-step.ts";
 import { nodeDataWarning } from "../../../model/node/planned-container.ts";
-import { repairAdvice } from "../../../plan/deployed/repairs.ts";
-import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
-import { adviseTriedRollback } from "../../../plan/record/return-advice.ts";
-import type { NodeFinding } from "../../../plan/status/excluded-findings.ts";
-import { earliestDiscovery } from "../../../plan/status/summarize-drift-items.ts";
-import { TRIGGERED_REASONS } from "../../../resources/due-restart.ts";
 import {
   code,
   joinPhrases,
@@ -20,6 +14,12 @@ import {
   pullRequestLink,
 } from "../../../output/text/phrase.ts";
 import { reasonList } from "../../../output/text/reason-list.ts";
+import { repairAdvice } from "../../../plan/deployed/repairs.ts";
+import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
+import { adviseTriedRollback } from "../../../plan/record/return-advice.ts";
+import type { NodeFinding } from "../../../plan/status/excluded-findings.ts";
+import { earliestDiscovery } from "../../../plan/status/summarize-drift-items.ts";
+import { TRIGGERED_REASONS } from "../../../resources/due-restart.ts";
 import type { AuditCause } from "./audit-view.ts";
 import { describeDifference, nameResource } from "./describe-difference.ts";
 import { isUnhealthy, type Suspect } from "./suspects.ts";

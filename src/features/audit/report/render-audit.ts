@@ -1,15 +1,15 @@
 import { plural } from "../../../kit/text.ts";
 import type { Advice } from "../../../model/next-step.ts";
-import { awaitsData } from "../../../plan/data/awaiting-cause.ts";
-import { rolloutStatus } from "../../../plan/fleet/unit-status.ts";
-import { phraseText } from "../../../output/text/phrase.ts";
 import { abbreviateNodes, type FleetView } from "../../../output/nodes/fleet-result.ts";
 import { excludedFindingLines } from "../../../output/nodes/set-aside.ts";
 import { overdueByKind } from "../../../output/text/aging-lines.ts";
 import type { Paint } from "../../../output/text/colour.ts";
 import { fitText } from "../../../output/text/fit-lines.ts";
 import { nextLines } from "../../../output/text/next-steps.ts";
+import { phraseText } from "../../../output/text/phrase.ts";
 import { escapeUnprintable } from "../../../output/text/printable.ts";
+import { awaitsData } from "../../../plan/data/awaiting-cause.ts";
+import { rolloutStatus } from "../../../plan/fleet/unit-status.ts";
 import { auditSections } from "./audit-sections.ts";
 import type { AuditSection, AuditView } from "./audit-view.ts";
 import { nodesOf } from "./drift-causes.ts";

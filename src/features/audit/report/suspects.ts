@@ -1,7 +1,7 @@
 import { plural } from "../../../kit/text.ts";
+import { reasonList } from "../../../output/text/reason-list.ts";
 import type { NodeFinding } from "../../../plan/status/excluded-findings.ts";
 import type { EarlierChange } from "../../plans/overview/other-changes.ts";
-import { reasonList } from "../../../output/text/reason-list.ts";
 
 /** The last change of a role on nodes where its health checks now fail. */
 export interface Suspect {

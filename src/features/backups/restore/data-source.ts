@@ -1,5 +1,8 @@
 import type { DesiredState } from "../../../desired/desired-state.ts";
 import { stageNameOf } from "../../../desired/stage-of.ts";
+import { observeAfterWork } from "../../../engine/node/await-data-work.ts";
+import { nodeTarget } from "../../../engine/node/node-work.ts";
+import type { RunContext } from "../../../engine/node/run-context.ts";
 import { NO_QUERIES } from "../../../model/node/node-query.ts";
 import { type DataHolder, sharesStage } from "../../../plan/data/data-ledger.ts";
 import { dataStatusOf } from "../../../resources/data/node-records.ts";
@@ -8,9 +11,6 @@ import { TRANSFER_MS } from "../../../shell/backup/backup-operations.ts";
 import { DATA_STATUSES } from "../../../shell/backup/backup-queries.ts";
 import { assignmentsOf } from "../../../units/index.ts";
 import { dataOf, type RoleData } from "../../../units/node-data.ts";
-import { observeAfterWork } from "../../../engine/node/await-data-work.ts";
-import { nodeTarget } from "../../../engine/node/node-work.ts";
-import type { RunContext } from "../../../engine/node/run-context.ts";
 import { NodeRepository } from "../node-repository.ts";
 import { type RestoreOrder, refusal } from "./restore-order.ts";
 

@@ -1,6 +1,9 @@
 import type { Node } from "../../../desired/desired-state.ts";
+import { TODAY } from "../../../engine/deployed/earlier-commits.ts";
+import type { ObservedNode } from "../../../engine/node/observe-node.ts";
+import type { FleetHistory } from "../../../engine/releases/fleet-history.ts";
+import { listReleases, runningRelease } from "../../../engine/releases/list-releases.ts";
 import { EMPTY_OBSERVED_STATE } from "../../../observed/observed-state.ts";
-import { describeOtherImages } from "../snapshots/choose-snapshot.ts";
 import type { UnverifiedRelease } from "../../../plan/deployed/deployed-version.ts";
 import { markerOf } from "../../../plan/fleet/plan-context.ts";
 import { judgeMove } from "../../../plan/record/judge-move.ts";
@@ -11,13 +14,10 @@ import { codeOfRole } from "../../../plan/record/role-code.ts";
 import { assignmentIn } from "../../../units/assignment-in.ts";
 import { unitsOf } from "../../../units/index.ts";
 import { dataOf, type RoleData } from "../../../units/node-data.ts";
-import { TODAY } from "../../../engine/deployed/earlier-commits.ts";
-import type { ObservedNode } from "../../../engine/node/observe-node.ts";
-import type { FleetHistory } from "../../../engine/releases/fleet-history.ts";
-import { listReleases, runningRelease } from "../../../engine/releases/list-releases.ts";
 import { unreadableVersion } from "../../rollback/request/rollback-request.ts";
-import { declaredRole, isWrittenByCommands, judgeSnapshot } from "./judge-snapshot.ts";
 import type { SnapshotContents } from "../node-repository.ts";
+import { describeOtherImages } from "../snapshots/choose-snapshot.ts";
+import { declaredRole, isWrittenByCommands, judgeSnapshot } from "./judge-snapshot.ts";
 
 /**
  * Returns the commit of the newest earlier release that has these images. A rollback takes a whole stage back, so there is

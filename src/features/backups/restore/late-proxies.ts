@@ -1,7 +1,7 @@
+import type { ObservedNode } from "../../../engine/node/observe-node.ts";
 import { presentStack } from "../../../resources/compose/find-stack.ts";
 import { needsOtherStacksToStart } from "../../../resources/compose/proxy/callers.ts";
 import { backupOf } from "../../../units/node-data.ts";
-import type { ObservedNode } from "../../../engine/node/observe-node.ts";
 
 /**
  * Lists the roles that a restore installs last, because their proxy exits if it cannot find a service of another stack.

@@ -1,3 +1,7 @@
+import { isWorkingOnData } from "../../../engine/node/await-data-work.ts";
+import type { ObservedNode } from "../../../engine/node/observe-node.ts";
+import type { RunContext } from "../../../engine/node/run-context.ts";
+import type { ReconcileResult } from "../../../engine/run/reconcile-result.ts";
 import { sha256Hex } from "../../../kit/digest.ts";
 import { ExpectedError } from "../../../kit/expected-error.ts";
 import { unreportedRestore } from "../../../model/data/restore-record.ts";
@@ -8,23 +12,20 @@ import type { DataLedgerEntry } from "../../../model/observed/data-ledger.ts";
 import type { RolloutEventBody } from "../../../model/observed/rollout-event.ts";
 import { actionUnitId } from "../../../model/operator-action.ts";
 import { ownerOf } from "../../../model/unit.ts";
-import { chooseSnapshot, LATEST, parseSnapshotChoice } from "../snapshots/choose-snapshot.ts";
 import { ledgerEntriesOf, listDataHolders } from "../../../plan/data/data-ledger.ts";
 import { markerOf } from "../../../plan/fleet/plan-context.ts";
 import { storageOf } from "../../../resources/data/data-set.ts";
 import { dataStatusOf, installedBackup, requestedSnapshot } from "../../../resources/data/node-records.ts";
 import { acknowledgeRestore, requestRestore, runBackupCommand } from "../../../shell/backup/backup-operations.ts";
 import { backupOf, dataOf, declaredAccountsOf, type RoleData, sparedPathsOf } from "../../../units/node-data.ts";
-import { isWorkingOnData } from "../../../engine/node/await-data-work.ts";
-import type { ObservedNode } from "../../../engine/node/observe-node.ts";
-import type { RunContext } from "../../../engine/node/run-context.ts";
-import type { ReconcileResult } from "../../../engine/run/reconcile-result.ts";
+import { NodeRepository } from "../node-repository.ts";
+import { describeStoppedData, listUnaskedData, refuseEmptySelection, selectData } from "../select-data.ts";
+import { chooseSnapshot, LATEST, parseSnapshotChoice } from "../snapshots/choose-snapshot.ts";
 import { type DataSource, openDataSource } from "./data-source.ts";
 import { SourceDrain } from "./drain-source.ts";
 import { chooseRestoredRelease, type SavedCode } from "./find-release.ts";
 import { isWrittenByCommands } from "./judge-snapshot.ts";
 import { listLateProxies } from "./late-proxies.ts";
-import { NodeRepository } from "../node-repository.ts";
 import {
   planRestore,
   type RestoreSetting,
@@ -48,7 +49,6 @@ import {
 import { withRestoreProgress } from "./restore-progress.ts";
 import { RestoreRun } from "./restore-run.ts";
 import { describeRotatedPassword, describeRotatedSecrets, type FleetWithHistory } from "./rotated-secrets.ts";
-import { describeStoppedData, listUnaskedData, refuseEmptySelection, selectData } from "../select-data.ts";
 
 export interface RestoredData {
   readonly name: string;

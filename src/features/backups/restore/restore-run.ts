@@ -1,15 +1,4 @@
 import type { DesiredState } from "../../../desired/desired-state.ts";
-import type { Advice } from "../../../model/next-step.ts";
-import { withoutWaiting } from "../../../plan/data/awaiting-cause.ts";
-import { isReturning, type UnverifiedRelease } from "../../../plan/deployed/deployed-version.ts";
-import { attemptedWaves } from "../../../plan/fleet/attempts.ts";
-import { blockerNames } from "../../../plan/fleet/blocker.ts";
-import type { PlanOptions, UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
-import { planFleet } from "../../../plan/fleet/planner.ts";
-import { rolloutStatus } from "../../../plan/fleet/unit-status.ts";
-import { summarizeObservedNode } from "../../../plan/status/proof-status.ts";
-import type { SecretValues } from "../../../resources/contract.ts";
-import { TRANSFER_MS } from "../../../shell/backup/backup-operations.ts";
 import { loadDeployedFleet } from "../../../engine/deployed/deployed-fleet.ts";
 import { withDeployedSecrets } from "../../../engine/deployed/deployed-secrets.ts";
 import type { EarlierCommits } from "../../../engine/deployed/earlier-commits.ts";
@@ -23,6 +12,17 @@ import type { RunRecorder } from "../../../engine/run/run-recorder.ts";
 import { CheckCache } from "../../../engine/visit/check-cache.ts";
 import type { NodeCheckResult } from "../../../engine/visit/node-check.ts";
 import { Visits } from "../../../engine/visit/visits.ts";
+import type { Advice } from "../../../model/next-step.ts";
+import { withoutWaiting } from "../../../plan/data/awaiting-cause.ts";
+import { isReturning, type UnverifiedRelease } from "../../../plan/deployed/deployed-version.ts";
+import { attemptedWaves } from "../../../plan/fleet/attempts.ts";
+import { blockerNames } from "../../../plan/fleet/blocker.ts";
+import type { PlanOptions, UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
+import { planFleet } from "../../../plan/fleet/planner.ts";
+import { rolloutStatus } from "../../../plan/fleet/unit-status.ts";
+import { summarizeObservedNode } from "../../../plan/status/proof-status.ts";
+import type { SecretValues } from "../../../resources/contract.ts";
+import { TRANSFER_MS } from "../../../shell/backup/backup-operations.ts";
 import { refusal } from "./restore-order.ts";
 
 export interface RestoreFleet {

@@ -1,6 +1,24 @@
 import type { DesiredState, Node } from "../../../desired/desired-state.ts";
 import { stageNameOf } from "../../../desired/stage-of.ts";
+import { secretValues } from "../../../engine/node/secret-values.ts";
+import { ExpectedError } from "../../../kit/expected-error.ts";
+import { shortSnapshotId } from "../../../model/data/snapshot.ts";
+import { isOpenOutcome, OUTCOMES } from "../../../model/node/node-outcome.ts";
+import { type CommandResult, EXIT, type Refusal, refused } from "../../../output/result.ts";
+import type { ObservedStore } from "../../../ports/observed-store.ts";
+import { checkReason } from "../../../workspace/check-reason.ts";
+import { refuseCopiedFleet } from "../../../workspace/copied-fleet.ts";
+import { recordRollback } from "../../rollback/record-rollback.ts";
+import type { RollbackPorts } from "../../rollback/rollback.ts";
+import { unwrittenStore } from "../../rollouts/apply/preview-apply.ts";
+import type { OpenedRun } from "../../rollouts/locked-run.ts";
+import { loadMainRun, type MainRun, runOnMain } from "../../rollouts/main-run.ts";
+import { restoreJson } from "../data-json.ts";
+import { resolveDataSubject } from "../snapshots/data-subject.ts";
+import { checkSnapshotOption } from "../snapshots/snapshot-option.ts";
 import { findReleaseWithImages } from "./find-release.ts";
+import { type RestoreView, renderRestore } from "./render-restore.ts";
+import { reportRestores } from "./report-restores.ts";
 import { type EarlierReleases, NodeRestore, type RestoreResult } from "./restore-node.ts";
 import {
   type RestoreOrder,
@@ -10,24 +28,6 @@ import {
   stepAfterUnknownResult,
   stepOf,
 } from "./restore-order.ts";
-import { secretValues } from "../../../engine/node/secret-values.ts";
-import { unwrittenStore } from "../../rollouts/apply/preview-apply.ts";
-import { ExpectedError } from "../../../kit/expected-error.ts";
-import { shortSnapshotId } from "../../../model/data/snapshot.ts";
-import { isOpenOutcome, OUTCOMES } from "../../../model/node/node-outcome.ts";
-import type { ObservedStore } from "../../../ports/observed-store.ts";
-import { type RestoreView, renderRestore } from "./render-restore.ts";
-import { refuseCopiedFleet } from "../../../workspace/copied-fleet.ts";
-import { restoreJson } from "../data-json.ts";
-import type { OpenedRun } from "../../rollouts/locked-run.ts";
-import { loadMainRun, type MainRun, runOnMain } from "../../rollouts/main-run.ts";
-import { checkReason } from "../../../workspace/check-reason.ts";
-import { type CommandResult, EXIT, type Refusal, refused } from "../../../output/result.ts";
-import { recordRollback } from "../../rollback/record-rollback.ts";
-import type { RollbackPorts } from "../../rollback/rollback.ts";
-import { resolveDataSubject } from "../snapshots/data-subject.ts";
-import { reportRestores } from "./report-restores.ts";
-import { checkSnapshotOption } from "../snapshots/snapshot-option.ts";
 
 export interface RestoreOptions extends Omit<RestoreOrder, "node"> {
   /** A node's name or alias. */

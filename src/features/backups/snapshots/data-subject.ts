@@ -1,9 +1,9 @@
 import type { DesiredState, Node } from "../../../desired/desired-state.ts";
 import { isNamePattern } from "../../../kit/name-pattern.ts";
 import { unitOfOwner } from "../../../model/unit.ts";
+import { didYouMeanHint, type Refusal } from "../../../output/result.ts";
 import { assignmentIn } from "../../../units/assignment-in.ts";
 import { resolveSelectors, WHOLE_FLEET } from "../../../workspace/selectors.ts";
-import { didYouMeanHint, type Refusal } from "../../../output/result.ts";
 
 interface TypedSubject {
   readonly unit: string | null;

@@ -1,16 +1,16 @@
+import type { NodeWork } from "../../../engine/node/node-work.ts";
+import { validateObservation } from "../../../engine/node/observe-node.ts";
+import type { RunContext } from "../../../engine/node/run-context.ts";
 import { isWithin } from "../../../kit/paths.ts";
 import type { Snapshot } from "../../../model/data/snapshot.ts";
 import { recommendCommand } from "../../../model/next-step.ts";
 import { NO_QUERIES } from "../../../model/node/node-query.ts";
-import { chooseSnapshot, parseSnapshotChoice } from "./choose-snapshot.ts";
 import type { DataSet } from "../../../resources/data/data-set.ts";
 import { copySnapshots } from "../../../shell/backup/backup-operations.ts";
 import { dataOf } from "../../../units/node-data.ts";
-import type { NodeWork } from "../../../engine/node/node-work.ts";
-import { validateObservation } from "../../../engine/node/observe-node.ts";
-import type { RunContext } from "../../../engine/node/run-context.ts";
 import { NodeRepository } from "../node-repository.ts";
 import { refusal } from "../restore/restore-order.ts";
+import { chooseSnapshot, parseSnapshotChoice } from "./choose-snapshot.ts";
 
 export interface ExtractOrder {
   readonly unit: string;

@@ -1,17 +1,17 @@
 import type { Node } from "../../../desired/desired-state.ts";
-import { type ExtractOrder, extractSnapshots } from "./extract-snapshots.ts";
-import { RestoreRefusal } from "../restore/restore-order.ts";
 import { nodeWork } from "../../../engine/node/node-work.ts";
 import { ExpectedError } from "../../../kit/expected-error.ts";
 import { isOpenOutcome } from "../../../model/node/node-outcome.ts";
-import { LATEST } from "./choose-snapshot.ts";
-import { renderExtraction } from "./render-extraction.ts";
-import { refuseCopiedFleet } from "../../../workspace/copied-fleet.ts";
-import { extractionJson } from "../data-json.ts";
-import { loadMainRun, type MainRun, type MainRunPorts, runOnMain } from "../../rollouts/main-run.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../../../output/result.ts";
-import { resolveDataSubject } from "./data-subject.ts";
+import { refuseCopiedFleet } from "../../../workspace/copied-fleet.ts";
+import { loadMainRun, type MainRun, type MainRunPorts, runOnMain } from "../../rollouts/main-run.ts";
+import { extractionJson } from "../data-json.ts";
 import type { RestoreOptions } from "../restore/restore.ts";
+import { RestoreRefusal } from "../restore/restore-order.ts";
+import { LATEST } from "./choose-snapshot.ts";
+import { resolveDataSubject } from "./data-subject.ts";
+import { type ExtractOrder, extractSnapshots } from "./extract-snapshots.ts";
+import { renderExtraction } from "./render-extraction.ts";
 import { checkSnapshotOption } from "./snapshot-option.ts";
 
 interface ExtractOptions extends Pick<RestoreOptions, "unit" | "node" | "snapshot" | "dryRun" | "actor" | "holder"> {

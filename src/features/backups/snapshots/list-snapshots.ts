@@ -1,13 +1,13 @@
-import { NodeRepository } from "../node-repository.ts";
 import { nodeTarget } from "../../../engine/node/node-work.ts";
 import { ExpectedError } from "../../../kit/expected-error.ts";
-import { type ListedData, renderSnapshots } from "./render-snapshots.ts";
+import { type CommandResult, EXIT, refused } from "../../../output/result.ts";
 import { assignmentsOf } from "../../../units/index.ts";
 import { dataOf } from "../../../units/node-data.ts";
-import { snapshotsJson } from "../data-json.ts";
 import { loadMainRun, type MainRunPorts } from "../../rollouts/main-run.ts";
-import { type CommandResult, EXIT, refused } from "../../../output/result.ts";
+import { snapshotsJson } from "../data-json.ts";
+import { NodeRepository } from "../node-repository.ts";
 import { resolveDataSubject, withLeadingNode } from "./data-subject.ts";
+import { type ListedData, renderSnapshots } from "./render-snapshots.ts";
 
 /** Runs `rollcall backup --list`. The nodes read their repositories, and nothing is locked or recorded. */
 export async function runListSnapshots(

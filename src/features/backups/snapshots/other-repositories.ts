@@ -1,10 +1,10 @@
 import type { DesiredState } from "../../../desired/desired-state.ts";
+import type { ObservedNode } from "../../../engine/node/observe-node.ts";
+import type { FleetHistory } from "../../../engine/releases/fleet-history.ts";
 import type { Advice } from "../../../model/next-step.ts";
 import { attemptsOf } from "../../../plan/releases/attempts.ts";
 import { assignmentsOf } from "../../../units/index.ts";
 import { backupOf, repositoryAddressOf } from "../../../units/node-data.ts";
-import type { ObservedNode } from "../../../engine/node/observe-node.ts";
-import type { FleetHistory } from "../../../engine/releases/fleet-history.ts";
 
 /** How many of the backup's applied commits are read. */
 const MAX_COMMITS = 20;

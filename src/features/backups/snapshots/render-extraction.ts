@@ -1,7 +1,7 @@
 import type { Snapshot } from "../../../model/data/snapshot.ts";
-import { describeSnapshot } from "./choose-snapshot.ts";
 import type { Paint } from "../../../output/text/colour.ts";
 import { escapeUnprintable } from "../../../output/text/printable.ts";
+import { describeSnapshot } from "./choose-snapshot.ts";
 
 export interface ExtractionView {
   readonly node: string;

@@ -1,8 +1,8 @@
 import { formatTimestamp } from "../../../kit/format-timestamp.ts";
 import { type Snapshot, shortSnapshotId } from "../../../model/data/snapshot.ts";
-import { countingBackups } from "./choose-snapshot.ts";
 import type { Paint } from "../../../output/text/colour.ts";
 import { escapeUnprintable } from "../../../output/text/printable.ts";
+import { countingBackups } from "./choose-snapshot.ts";
 
 export interface ListedData {
   readonly node: string;

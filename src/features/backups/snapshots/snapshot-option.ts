@@ -1,6 +1,6 @@
 import { formatTimestamp } from "../../../kit/format-timestamp.ts";
-import { isFutureTime, parseSnapshotChoice } from "./choose-snapshot.ts";
 import type { Refusal } from "../../../output/result.ts";
+import { isFutureTime, parseSnapshotChoice } from "./choose-snapshot.ts";
 
 export function checkSnapshotOption(snapshot: string, now: Date): Refusal | null {
   const usage = (message: string, hint: string): Refusal => ({ code: "usage", message, hint });

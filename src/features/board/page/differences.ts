@@ -1,9 +1,9 @@
 import { groupBy } from "../../../kit/group-by.ts";
 import { itemName } from "../../../model/node/resource-name.ts";
 import { unitOfItem } from "../../../observed/recorded-items.ts";
-import { earliestDiscovery } from "../../../plan/status/summarize-drift-items.ts";
 import { formatNodeNames } from "../../../output/text/node-names.ts";
 import { reasonList } from "../../../output/text/reason-list.ts";
+import { earliestDiscovery } from "../../../plan/status/summarize-drift-items.ts";
 import { EMPTY_HTML, type Html, html } from "./html.ts";
 import type { PageView } from "./page-view.ts";
 import { formatCount, renderTime } from "./words.ts";

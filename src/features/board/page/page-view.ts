@@ -2,13 +2,13 @@ import type { DesiredState } from "../../../desired/desired-state.ts";
 import type { Board } from "../../../model/document/board.ts";
 import type { RolloutEvent } from "../../../model/observed/rollout-event.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
+import type { NodePendingUpdates } from "../../../output/text/pending-updates.ts";
 import { foldRollout } from "../../../plan/rollout/fold-rollout.ts";
 import { FINAL_ROLLOUT_STATES } from "../../../plan/rollout/rollout.ts";
 import { unreachableAdvice } from "../../../plan/status/authority.ts";
 import { type ExclusionReason, findExclusion, type NodeFinding } from "../../../plan/status/excluded-findings.ts";
 import { driftIgnoreMatcher } from "../../../plan/status/ignored-drift.ts";
 import { type NodeStatus, nodeStatuses } from "../../../plan/status/node-status.ts";
-import type { NodePendingUpdates } from "../../../output/text/pending-updates.ts";
 
 /** All data for the HTML board. It is plain data, so that secrets can be masked before any markup is built. */
 export interface PageView {

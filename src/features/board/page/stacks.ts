@@ -1,5 +1,5 @@
-import { type StackRow, stackRows } from "../stack-rows.ts";
 import { formatNodeNames } from "../../../output/text/node-names.ts";
+import { type StackRow, stackRows } from "../stack-rows.ts";
 import { EMPTY_HTML, type Html, html } from "./html.ts";
 import type { PageView } from "./page-view.ts";
 import { formatCount, renderTime } from "./words.ts";

@@ -3,11 +3,11 @@ import { plural } from "../../../kit/text.ts";
 import { adviceForNodes, isLeftToNextRun, isSameAdvice, MAX_NAMED_NODES } from "../../../model/combine-advice.ts";
 import type { Board, BoardUnit, PendingNode } from "../../../model/document/board.ts";
 import { type Advice, formatAdvice } from "../../../model/next-step.ts";
+import { groupNodeMessages, type NodeGroupMessage } from "../../../output/text/node-groups.ts";
+import { formatNodeNames } from "../../../output/text/node-names.ts";
 import { listBackupTodos } from "../backup-todos.ts";
 import { boardBlock, describeNodesBehind, pendingReasonLabel } from "../board-view.ts";
 import { STATUS_LABELS } from "../status-labels.ts";
-import { groupNodeMessages, type NodeGroupMessage } from "../../../output/text/node-groups.ts";
-import { formatNodeNames } from "../../../output/text/node-names.ts";
 import type { PageView } from "./page-view.ts";
 import { formatCount } from "./words.ts";
 

@@ -1,15 +1,15 @@
 import { gitDirectoryOf } from "../../../adapters/git/git-directory.ts";
 import { objectReaderFor } from "../../../adapters/git/object-reader.ts";
-import type { Ports } from "../../../workspace/ports.ts";
-import { validationResult } from "../../../workspace/validate.ts";
-import type { CommandResult } from "../../../output/result.ts";
 import { readFleet } from "../../../desired/draft.ts";
 import { FLEET_FILE } from "../../../desired/layout.ts";
 import { loadDesired } from "../../../desired/load-desired.ts";
 import type { Diagnostic } from "../../../kit/diagnostic.ts";
 import { endSentence } from "../../../kit/text.ts";
 import { formatCommand } from "../../../model/next-step.ts";
+import type { CommandResult } from "../../../output/result.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
+import type { Ports } from "../../../workspace/ports.ts";
+import { validationResult } from "../../../workspace/validate.ts";
 import { convertFiles, yamlSourceOf } from "../convert-files.ts";
 import { MIGRATION_RECORD } from "../legacy-format.ts";
 

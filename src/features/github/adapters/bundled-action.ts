@@ -1,8 +1,8 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { ExpectedError } from "../../../kit/expected-error.ts";
-import { buildCommits } from "../../../adapters/observed/build-commits.ts";
 import { classifyGitFailure, REMOTE, runRemoteGit } from "../../../adapters/git/git-remote.ts";
+import { buildCommits } from "../../../adapters/observed/build-commits.ts";
+import { ExpectedError } from "../../../kit/expected-error.ts";
 
 /** Maps each file of the GitHub action to its name in the installed package. */
 const FILES = {

@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { ExpectedError } from "../../../kit/expected-error.ts";
 import { workTreeOf } from "../../../adapters/git/git-directory.ts";
+import { ExpectedError } from "../../../kit/expected-error.ts";
 
 /** Reads the files in .github/workflows in sorted order. Returns an empty list if the directory does not exist. */
 export async function workflowFiles(

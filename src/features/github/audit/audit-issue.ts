@@ -3,19 +3,19 @@ import { groupBy } from "../../../kit/group-by.ts";
 import { plural } from "../../../kit/text.ts";
 import type { NextStep } from "../../../model/next-step.ts";
 import { itemName } from "../../../model/node/resource-name.ts";
+import { markdownAdvice } from "../../../output/markdown/comment-advice.ts";
+import { markdownCode } from "../../../output/markdown/markdown-text.ts";
+import { agingLines, overdueByKind } from "../../../output/text/aging-lines.ts";
+import { nodeNames, type Phrase, phrase, phraseMarkdown } from "../../../output/text/phrase.ts";
 import type { KeepOffer } from "../../../plan/keep/keep-refusals.ts";
 import { describeManualChange, type ManualChange } from "../../../plan/keep/manual-change.ts";
 import type { NodeFinding } from "../../../plan/status/excluded-findings.ts";
-import { countUnreachable } from "../../board/board-view.ts";
-import { markdownAdvice } from "../../../output/markdown/comment-advice.ts";
-import { nodeNames, type Phrase, phrase, phraseMarkdown } from "../../../output/text/phrase.ts";
-import { agingLines, overdueByKind } from "../../../output/text/aging-lines.ts";
-import { markdownCode } from "../../../output/markdown/markdown-text.ts";
 import { auditSections, DRIFT_TITLE, UNREACHABLE_TITLE } from "../../audit/report/audit-sections.ts";
 import type { AuditCause, AuditSection, AuditView } from "../../audit/report/audit-view.ts";
 import { nameResource } from "../../audit/report/describe-difference.ts";
 import { unhealthyCauses } from "../../audit/report/drift-causes.ts";
 import { isUnhealthy, type Suspect, unhealthyMarkLines, unhealthyTitle } from "../../audit/report/suspects.ts";
+import { countUnreachable } from "../../board/board-view.ts";
 
 /** The hidden marker on the first line of the audit's GitHub issue. */
 export const AUDIT_ISSUE_MARKER = "<!-- rollcall:audit -->";

@@ -7,11 +7,11 @@ import {
   type StageReleases,
 } from "../../../engine/releases/list-releases.ts";
 import { changesOf, type MergedFleet } from "../../../engine/releases/release-changes.ts";
-import { prepareRequest } from "../../rollback/request/prepare-request.ts";
 import { groupBy } from "../../../kit/group-by.ts";
 import { parseUnit } from "../../../model/unit.ts";
 import type { NodeFinding } from "../../../plan/status/excluded-findings.ts";
 import { isUnhealthy, type Suspect } from "../../audit/report/suspects.ts";
+import { prepareRequest } from "../../rollback/request/prepare-request.ts";
 
 /** Finds the release that each unhealthy role runs on its nodes, newest first. A first version is none to go back from. */
 export async function findSuspects(fleet: MergedFleet, findings: readonly NodeFinding[]): Promise<readonly Suspect[]> {

@@ -1,27 +1,21 @@
 import { redactSecretsDeep } from "../../../engine/node/masked.ts";
 import type { RunContext } from "../../../engine/node/run-context.ts";
 import { FORGE_BODY_LIMIT } from "../../../model/github/forge.ts";
+import { type CommandResult, EXIT } from "../../../output/result.ts";
 import { SUMMARY_LIMIT } from "../../../ports/workflow-run.ts";
-import {
-  AUDIT_ISSUE_MARKER,
-  auditIssue,
-  auditTitle,
-  closedAuditIssueBody,
-  needsAuditIssue,
-} from "./audit-issue.ts";
+import type { Ports } from "../../../workspace/ports.ts";
+import { WHOLE_FLEET } from "../../../workspace/selectors.ts";
+import { type AuditPorts, type FinishedAudit, runAudit } from "../../audit/audit.ts";
 import { isUnhealthy } from "../../audit/report/suspects.ts";
 import { renderBoardPage } from "../../board/page/page.ts";
 import { pageView } from "../../board/page/page-view.ts";
-import { reportProblemJson } from "../ci-json.ts";
-import { readMainCommits } from "../../revert/main-commits.ts";
-import { type AuditPorts, type FinishedAudit, runAudit } from "../../audit/audit.ts";
-import { WHOLE_FLEET } from "../../../workspace/selectors.ts";
 import { type RecordedFleet, readBoard } from "../../board/read-board.ts";
-import type { Ports } from "../../../workspace/ports.ts";
-import { type CommandResult, EXIT } from "../../../output/result.ts";
-import { findSuspects } from "./audit-suspects.ts";
+import { readMainCommits } from "../../revert/main-commits.ts";
+import { reportProblemJson } from "../ci-json.ts";
 import { GitHubReporter, reportProblemLines } from "../github-reporter.ts";
 import { AUDIT_ISSUE, IssueSync } from "../issue-sync.ts";
+import { AUDIT_ISSUE_MARKER, auditIssue, auditTitle, closedAuditIssueBody, needsAuditIssue } from "./audit-issue.ts";
+import { findSuspects } from "./audit-suspects.ts";
 
 type CiAuditPorts = AuditPorts & Pick<Ports, "run" | "forge" | "forgeProblem" | "clock" | "history">;
 

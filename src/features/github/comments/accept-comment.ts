@@ -1,16 +1,16 @@
 import { ExpectedError } from "../../../kit/expected-error.ts";
 import { DESIRED_DIRECTORIES } from "../../../model/desired-paths.ts";
-import { ESCALATION_COMMENT_MARKER, REFUSAL_ISSUE_MARKER } from "../merge/merge-issues.ts";
-import { type PlanOffer, readPlanOffer } from "./offered-plan.ts";
 import { readRollouts } from "../../rollouts/status/rollout-view.ts";
 import { ALL_ISSUES } from "../issue-sync.ts";
 import { findSelfApproval, formatAcceptance } from "../merge/acceptance.ts";
+import { ESCALATION_COMMENT_MARKER, REFUSAL_ISSUE_MARKER } from "../merge/merge-issues.ts";
 import type { CiCommentPorts, CommentEvent } from "./comment-event.ts";
 import { type CommentOutcome, refusedOutcome } from "./comment-outcome.ts";
 import { type MainTip, pinMain } from "./comment-scope.ts";
 import type { CommandOfKind } from "./comment-syntax.ts";
 import { dispatchFromComment } from "./dispatch-comment.ts";
 import { RECONCILE_WORKFLOW } from "./dispatch-workflow.ts";
+import { type PlanOffer, readPlanOffer } from "./offered-plan.ts";
 
 /**
  * Handles `/rollcall accept`, which starts a run for the plan that a refused run posted here. That run checks the

@@ -1,12 +1,12 @@
-import type { OperatorAction } from "../../restarts/actions/contract.ts";
-import { REBOOT_ACTION } from "../../restarts/reboot-action.ts";
-import { restartAction } from "../../restarts/restart-action.ts";
+import { type CommandResult, EXIT, refused } from "../../../output/result.ts";
 import { ACTION_WINDOW_MS, isExpired } from "../../../plan/actions/action-logs.ts";
-import { runActionCommand } from "../../restarts/actions/run-action-command.ts";
-import type { MainRunPorts } from "../../rollouts/main-run.ts";
 import { loadMergedState } from "../../../workspace/merged-state.ts";
 import type { Ports } from "../../../workspace/ports.ts";
-import { type CommandResult, EXIT, refused } from "../../../output/result.ts";
+import type { OperatorAction } from "../../restarts/actions/contract.ts";
+import { runActionCommand } from "../../restarts/actions/run-action-command.ts";
+import { REBOOT_ACTION } from "../../restarts/reboot-action.ts";
+import { restartAction } from "../../restarts/restart-action.ts";
+import type { MainRunPorts } from "../../rollouts/main-run.ts";
 import type { CiCommentPorts, CommentEvent } from "./comment-event.ts";
 import { type CommentOutcome, printedOutcome } from "./comment-outcome.ts";
 import type { CommandOfKind } from "./comment-syntax.ts";

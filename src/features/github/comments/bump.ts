@@ -2,8 +2,8 @@ import { copyCountersFromBase } from "../../../desired/edit/increment-versions.t
 import { checkGenerationIncremented } from "../../../desired/generation-fence.ts";
 import { checkRoleVersions } from "../../../desired/roles/role-versions.ts";
 import { recommendCommand } from "../../../model/next-step.ts";
-import type { Ports } from "../../../workspace/ports.ts";
 import { type CommandResult, EXIT } from "../../../output/result.ts";
+import type { Ports } from "../../../workspace/ports.ts";
 import { readRollouts } from "../../rollouts/status/rollout-view.ts";
 import { runGenerationBump } from "../../roster/generation.ts";
 import { type CommentEvent, textCommandResult } from "./comment-event.ts";

@@ -2,15 +2,15 @@ import type { Authorship } from "../../../desired/edit/node-statements.ts";
 import { ExpectedError } from "../../../kit/expected-error.ts";
 import { mayWrite } from "../../../model/github/forge.ts";
 import type { Hint } from "../../../model/next-step.ts";
+import { markdownText } from "../../../output/markdown/markdown-text.ts";
+import { type CommandResult, EXIT, refused } from "../../../output/result.ts";
 import type { Clock } from "../../../ports/clock.ts";
 import type { Forge } from "../../../ports/forge.ts";
 import type { ParcelSigner } from "../../../ports/parcel-signatures.ts";
-import { type CommentAnswer, renderCommentAnswer, replyMarker } from "./comment-answer.ts";
-import { markdownText } from "../../../output/markdown/markdown-text.ts";
 import type { Ports } from "../../../workspace/ports.ts";
-import { type CommandResult, EXIT, refused } from "../../../output/result.ts";
 import type { PullRequestPorts } from "../plan/pull-request.ts";
 import { type PlanSubject, type SubjectPorts, trialMergeSubject } from "../plan/pull-request-subject.ts";
+import { type CommentAnswer, renderCommentAnswer, replyMarker } from "./comment-answer.ts";
 import { type CommentCommand, hasTextBelowCommand, parseCommentCommand } from "./comment-command.ts";
 
 /** The ports of the job that answers comments. It has no key to any node. */

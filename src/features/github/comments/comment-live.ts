@@ -3,15 +3,15 @@ import type { PlanDocument } from "../../../model/document/plan-document.ts";
 import { FORGE_BODY_LIMIT } from "../../../model/github/forge.ts";
 import { recommendCommand } from "../../../model/next-step.ts";
 import { COMMENT_PAINT } from "../../../output/markdown/comment-advice.ts";
-import { renderCommentAnswer } from "./comment-answer.ts";
-import { planComment } from "../../plans/comment/plan-comment.ts";
 import { markdownCode, markdownText } from "../../../output/markdown/markdown-text.ts";
-import { loadMergedState } from "../../../workspace/merged-state.ts";
-import { type PlanPorts, planDocumentOf } from "../../plans/plan-document-of.ts";
-import type { Ports } from "../../../workspace/ports.ts";
 import { type CommandResult, EXIT, refused } from "../../../output/result.ts";
-import type { SubjectPorts } from "../plan/pull-request-subject.ts";
+import { loadMergedState } from "../../../workspace/merged-state.ts";
+import type { Ports } from "../../../workspace/ports.ts";
+import { planComment } from "../../plans/comment/plan-comment.ts";
+import { type PlanPorts, planDocumentOf } from "../../plans/plan-document-of.ts";
 import { repositoryAtCommit } from "../../plans/recomputed-plan.ts";
+import type { SubjectPorts } from "../plan/pull-request-subject.ts";
+import { renderCommentAnswer } from "./comment-answer.ts";
 import {
   type CommentEvent,
   type CommentPorts,

@@ -1,6 +1,6 @@
 import { COMMENT_PAINT } from "../../../output/markdown/comment-advice.ts";
-import type { CommentAnswer } from "./comment-answer.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../../../output/result.ts";
+import type { CommentAnswer } from "./comment-answer.ts";
 
 /** What a comment command did: the text of its reply, and the result of the job. */
 export interface CommentOutcome extends Omit<CommentAnswer, "to"> {

@@ -1,11 +1,11 @@
 import { type Merge, MergeHistory, type Replacement } from "../../../engine/releases/merge-history.ts";
 import { ExpectedError } from "../../../kit/expected-error.ts";
 import type { ForgeAnswer } from "../../../model/github/forge.ts";
-import { readRolloutMark } from "../merge/merge-issues.ts";
 import { markdownCode } from "../../../output/markdown/markdown-text.ts";
 import type { Refusal } from "../../../output/result.ts";
 import type { RolloutView } from "../../rollouts/status/rollout-view.ts";
 import { ALL_ISSUES } from "../issue-sync.ts";
+import { readRolloutMark } from "../merge/merge-issues.ts";
 import type { CiCommentPorts, CommentEvent } from "./comment-event.ts";
 
 /** The units that the merged pull request or rollout issue under a comment is about. */

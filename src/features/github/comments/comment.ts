@@ -1,9 +1,9 @@
-import { renderCommandTable } from "./comment-answer.ts";
 import { markdownCode } from "../../../output/markdown/markdown-text.ts";
 import { type CommandResult, EXIT } from "../../../output/result.ts";
 import { acceptPlan } from "./accept-comment.ts";
 import { forwardAction } from "./action-comment.ts";
 import { bumpPullRequest } from "./bump.ts";
+import { renderCommandTable } from "./comment-answer.ts";
 import { COMMAND_ROWS } from "./comment-command.ts";
 import {
   type CiCommentPorts,

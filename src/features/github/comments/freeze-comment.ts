@@ -1,6 +1,6 @@
 import { markdownCode } from "../../../output/markdown/markdown-text.ts";
-import { runFreeze, runUnfreeze } from "../../rollouts/freeze/freeze.ts";
 import { EXIT } from "../../../output/result.ts";
+import { runFreeze, runUnfreeze } from "../../rollouts/freeze/freeze.ts";
 import { readRollouts } from "../../rollouts/status/rollout-view.ts";
 import { refreshMergeStatuses } from "../status/refresh-statuses.ts";
 import type { CiCommentPorts, CommentEvent } from "./comment-event.ts";

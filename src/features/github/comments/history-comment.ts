@@ -1,8 +1,8 @@
 import { parseUnit, unitOfOwner } from "../../../model/unit.ts";
-import { releaseLines } from "../../rollouts/history/release-lines.ts";
 import { markdownCode } from "../../../output/markdown/markdown-text.ts";
-import { readBoard } from "../../board/read-board.ts";
 import { type CommandResult, didYouMeanHint, EXIT } from "../../../output/result.ts";
+import { readBoard } from "../../board/read-board.ts";
+import { releaseLines } from "../../rollouts/history/release-lines.ts";
 import { readReleaseRows, releaseJson } from "../../rollouts/history/release-list.ts";
 import { readRollouts } from "../../rollouts/status/rollout-view.ts";
 import type { CiCommentPorts, CommentEvent } from "./comment-event.ts";

@@ -1,10 +1,10 @@
 import { abbreviateList } from "../../../kit/text.ts";
-import { AUDIT_ISSUE_MARKER, keepOfferLine } from "../audit/audit-issue.ts";
 import { markdownCode } from "../../../output/markdown/markdown-text.ts";
-import { findKeptEdit, type KeepPorts, type KeepTarget, writeKeptEdit } from "../../keep/keep.ts";
 import type { Ports } from "../../../workspace/ports.ts";
-import { AUDIT_ISSUE } from "../issue-sync.ts";
+import { findKeptEdit, type KeepPorts, type KeepTarget, writeKeptEdit } from "../../keep/keep.ts";
 import { repositoryAtCommit } from "../../plans/recomputed-plan.ts";
+import { AUDIT_ISSUE_MARKER, keepOfferLine } from "../audit/audit-issue.ts";
+import { AUDIT_ISSUE } from "../issue-sync.ts";
 import { type CommentOutcome, printedOutcome } from "./comment-outcome.ts";
 import { pinMain } from "./comment-scope.ts";
 import { prepareChange, type RequestedChange } from "./prepare-change.ts";

@@ -2,12 +2,12 @@ import type { DriftReport } from "../../../model/node/drift-report.ts";
 import { type NodeOutcome, OUTCOMES } from "../../../model/node/node-outcome.ts";
 import { itemName } from "../../../model/node/resource-name.ts";
 import { unitOfItem } from "../../../observed/recorded-items.ts";
+import { codeBlock, markdownCode } from "../../../output/markdown/markdown-text.ts";
+import { type CommandResult, EXIT } from "../../../output/result.ts";
+import { escapeUnprintable } from "../../../output/text/printable.ts";
 import { unifiedDiff } from "../../../plan/drift/unified-diff.ts";
 import { manualChangeOf } from "../../../plan/keep/manual-change.ts";
-import { codeBlock, markdownCode } from "../../../output/markdown/markdown-text.ts";
-import { escapeUnprintable } from "../../../output/text/printable.ts";
 import { findKeptEdit, type KeepPorts, type KeptEdit } from "../../keep/keep.ts";
-import { type CommandResult, EXIT } from "../../../output/result.ts";
 import type { CommentOutcome } from "./comment-outcome.ts";
 
 /** The parts of the documents of `check` and `apply` that a reply uses. A refusal has none of them. */

@@ -1,9 +1,9 @@
 import { ExpectedError } from "../../../kit/expected-error.ts";
 import { formatCommand } from "../../../model/next-step.ts";
-import type { DesiredEditor } from "../../../ports/desired-editor.ts";
 import { markdownCode } from "../../../output/markdown/markdown-text.ts";
-import type { Ports } from "../../../workspace/ports.ts";
 import { type CommandResult, EXIT } from "../../../output/result.ts";
+import type { DesiredEditor } from "../../../ports/desired-editor.ts";
+import type { Ports } from "../../../workspace/ports.ts";
 import { textCommandResult } from "./comment-event.ts";
 import { type CommentOutcome, printedOutcome } from "./comment-outcome.ts";
 import type { MainTip } from "./comment-scope.ts";

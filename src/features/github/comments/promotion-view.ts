@@ -1,4 +1,5 @@
 import { REASON_FLAG } from "../../../model/next-step.ts";
+import { code, type Phrase, phrase, phraseMarkdown } from "../../../output/text/phrase.ts";
 import { unitNames } from "../../plans/overview/effects.ts";
 import {
   type CarriedChange,
@@ -9,7 +10,6 @@ import {
   isRevert,
   nameChanges,
 } from "../../plans/overview/other-changes.ts";
-import { code, type Phrase, phrase, phraseMarkdown } from "../../../output/text/phrase.ts";
 
 /** The units that one form of `/rollcall promote` releases. */
 export interface PromotionChoice {

@@ -1,8 +1,8 @@
 import { withLead } from "../../../model/combine-advice.ts";
 import type { PullRequest } from "../../../model/github/forge.ts";
 import type { Hint } from "../../../model/next-step.ts";
-import type { Ports } from "../../../workspace/ports.ts";
 import type { CommandResult } from "../../../output/result.ts";
+import type { Ports } from "../../../workspace/ports.ts";
 import { storedPlans } from "../plan/stored-plan.ts";
 import { type CommentEvent, failedCommentResult } from "./comment-event.ts";
 import { dispatchWorkflow, PULL_REQUEST_WORKFLOW } from "./dispatch-workflow.ts";

@@ -1,13 +1,13 @@
 import type { MergeHistory } from "../../../engine/releases/merge-history.ts";
-import type { OverwrittenPart } from "../../revert/prepare/revert-range.ts";
+import { markdownAdvice } from "../../../output/markdown/comment-advice.ts";
+import { code, type Phrase, phrase, phraseMarkdown, pullRequestLink } from "../../../output/text/phrase.ts";
 import { realPathOf } from "../../../ports/desired-files.ts";
 import type { Repository } from "../../../ports/repository.ts";
-import { markdownAdvice } from "../../../output/markdown/comment-advice.ts";
-import { describeAdditions } from "../../revert/leftovers.ts";
 import { unitNames } from "../../plans/overview/effects.ts";
 import { type EarlierChange, nameChanges, nameRoleChanges } from "../../plans/overview/other-changes.ts";
-import { code, type Phrase, phrase, phraseMarkdown, pullRequestLink } from "../../../output/text/phrase.ts";
+import { describeAdditions } from "../../revert/leftovers.ts";
 import type { PlannedRevert } from "../../revert/plan-revert.ts";
+import type { OverwrittenPart } from "../../revert/prepare/revert-range.ts";
 
 const LIMITS = { characters: 120, lines: 12 };
 

@@ -1,14 +1,14 @@
-import { unwrittenStore } from "../../rollouts/apply/preview-apply.ts";
 import { MergeHistory, WITHOUT_GITHUB } from "../../../engine/releases/merge-history.ts";
-import { commandOf } from "../../rollback/request/rollback-request.ts";
 import { rollbackWords } from "../../../model/next-step.ts";
 import { parseUnit } from "../../../model/unit.ts";
 import { markdownCode } from "../../../output/markdown/markdown-text.ts";
+import { type CommandResult, EXIT, type Refusal, refused } from "../../../output/result.ts";
 import { loadMergedState, type MergedState } from "../../../workspace/merged-state.ts";
 import type { Ports } from "../../../workspace/ports.ts";
-import { type CommandResult, EXIT, type Refusal, refused } from "../../../output/result.ts";
 import { type RollbackOrder, recordRollback } from "../../rollback/record-rollback.ts";
+import { commandOf } from "../../rollback/request/rollback-request.ts";
 import { type RollbackPorts, runRecordedRollback, runRollbackCommand } from "../../rollback/rollback.ts";
+import { unwrittenStore } from "../../rollouts/apply/preview-apply.ts";
 import { readRollouts } from "../../rollouts/status/rollout-view.ts";
 import { refreshMergeStatuses } from "../status/refresh-statuses.ts";
 import { refuseUnlistedOrLate } from "./action-comment.ts";

@@ -1,17 +1,12 @@
 import { MergeHistory } from "../../../engine/releases/merge-history.ts";
-import {
-  carriedParagraph,
-  describeForeignRelease,
-  describeUnready,
-  promotionCommands,
-} from "./promotion-view.ts";
 import type { CarriedChange } from "../../plans/overview/other-changes.ts";
-import type { RolloutView } from "../../rollouts/status/rollout-view.ts";
 import { PromotionScopes } from "../../rollouts/signals/promotion-scope.ts";
+import type { RolloutView } from "../../rollouts/status/rollout-view.ts";
 import type { CiCommentPorts, CommentEvent } from "./comment-event.ts";
 import { type CommentOutcome, refusedOutcome } from "./comment-outcome.ts";
 import { type CommentScope, describeReplacements } from "./comment-scope.ts";
 import type { CommandOfKind } from "./comment-syntax.ts";
+import { carriedParagraph, describeForeignRelease, describeUnready, promotionCommands } from "./promotion-view.ts";
 
 /** The units that a `/rollcall promote` releases. */
 export interface SelectedPromotion {

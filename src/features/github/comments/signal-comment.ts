@@ -1,14 +1,13 @@
+import { markdownCode } from "../../../output/markdown/markdown-text.ts";
+import { type CommandResult, EXIT, type Refusal } from "../../../output/result.ts";
 import { isSettledStatus, unitStatus } from "../../../plan/fleet/unit-status.ts";
 import { nameChanges } from "../../../plan/rollback/role-rollback.ts";
 import { staysBehind } from "../../../plan/stages/promotion-readiness.ts";
 import type { ObservedStore } from "../../../ports/observed-store.ts";
-import { describeBlockedRuns } from "../status/merge-status.ts";
-import { carriedParagraph } from "./promotion-view.ts";
-import { markdownCode } from "../../../output/markdown/markdown-text.ts";
-import { type CommandResult, EXIT, type Refusal } from "../../../output/result.ts";
 import { type OperatorCommand, runRolloutSignal } from "../../rollouts/signals/rollout-signal.ts";
 import { type RolloutPorts, type RolloutView, readRollouts } from "../../rollouts/status/rollout-view.ts";
 import { describeHolds } from "../status/find-holds.ts";
+import { describeBlockedRuns } from "../status/merge-status.ts";
 import { refreshMergeStatuses } from "../status/refresh-statuses.ts";
 import { usageHint } from "./comment-command.ts";
 import { type CiCommentPorts, type CommentEvent, textCommandResult } from "./comment-event.ts";
@@ -23,6 +22,7 @@ import {
 } from "./comment-scope.ts";
 import type { CommandOfKind } from "./comment-syntax.ts";
 import { describeStart, RECONCILE_WORKFLOW, startWorkflow } from "./dispatch-workflow.ts";
+import { carriedParagraph } from "./promotion-view.ts";
 import { type SelectedPromotion, selectPromotion } from "./select-promotion.ts";
 
 /** These signals only stop a unit, so they need no run and are safe for any version. */

@@ -1,9 +1,9 @@
 import { activeFreeze } from "../../../observed/freeze.ts";
-import { unitAdvice } from "../../../plan/fleet/unit-advice.ts";
 import { markdownAdvice } from "../../../output/markdown/comment-advice.ts";
 import { freezeAlert } from "../../../output/markdown/freeze-alert.ts";
 import { markdownCode } from "../../../output/markdown/markdown-text.ts";
 import { type CommandResult, EXIT } from "../../../output/result.ts";
+import { unitAdvice } from "../../../plan/fleet/unit-advice.ts";
 import { runRolloutStatus } from "../../rollouts/status/rollout-read.ts";
 import { readRollouts } from "../../rollouts/status/rollout-view.ts";
 import { unsettledUnits } from "../status/merge-statuses.ts";

@@ -1,19 +1,25 @@
 import { referencesOf } from "../../../desired/edit/referenced-writes.ts";
 import { loadDesired } from "../../../desired/load-desired.ts";
 import { stateSigners } from "../../../desired/state-signers.ts";
-import type { RepoFinding } from "./repo-finding.ts";
-import type { Forge } from "../../../ports/forge.ts";
-import type { Repository } from "../../../ports/repository.ts";
-import { renderDoctorRepo } from "./render-doctor-repo.ts";
-import { RELEASE_LAUNCHER } from "../workflows/templates/release-launcher.ts";
-import { isForeignWorkflow } from "../workflows/templates/stamp.ts";
 import { pickJsonFields } from "../../../output/json/fields.ts";
 import { type CommandResult, EXIT, refused } from "../../../output/result.ts";
-import { policyFindings, retentionFindings } from "./actions-findings.ts";
+import type { Forge } from "../../../ports/forge.ts";
+import type { Repository } from "../../../ports/repository.ts";
 import { deployKeyFindings, readDeployKeyState } from "../setup/deploy-key.ts";
+import { RELEASE_LAUNCHER } from "../workflows/templates/release-launcher.ts";
+import { isForeignWorkflow } from "../workflows/templates/stamp.ts";
+import {
+  pathFilterFindings,
+  type WorkflowFile,
+  workflowFindings,
+  workflowTriggers,
+} from "../workflows/workflow-findings.ts";
+import { policyFindings, retentionFindings } from "./actions-findings.ts";
 import { environmentFindings } from "./environment-findings.ts";
 import { reachFindings } from "./reach-findings.ts";
 import { releaseFinding } from "./release-findings.ts";
+import { renderDoctorRepo } from "./render-doctor-repo.ts";
+import type { RepoFinding } from "./repo-finding.ts";
 import {
   defaultBranchFindings,
   freePlanFindings,
@@ -27,7 +33,6 @@ import {
 } from "./repo-findings.ts";
 import { reviewFindings } from "./review-findings.ts";
 import { secretFindings } from "./secret-findings.ts";
-import { pathFilterFindings, type WorkflowFile, workflowFindings, workflowTriggers } from "../workflows/workflow-findings.ts";
 
 export interface DoctorPorts {
   readonly repository: Pick<Repository, "workingTree">;

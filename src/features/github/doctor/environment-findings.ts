@@ -1,6 +1,6 @@
 import type { RepositorySettings } from "../../../model/github/forge.ts";
-import type { RepoFinding } from "./repo-finding.ts";
 import type { Forge } from "../../../ports/forge.ts";
+import type { RepoFinding } from "./repo-finding.ts";
 import { type ConditionResult, evaluateForgeCondition, ruleFinding, SSH_KEY_ENVIRONMENT } from "./repo-findings.ts";
 
 export const COMMENT_ENVIRONMENT = "rollcall-record";

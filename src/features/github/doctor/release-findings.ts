@@ -1,7 +1,7 @@
 import type { EffectiveBranchProtection, MergeMethod } from "../../../model/github/forge.ts";
-import type { RepoFinding } from "./repo-finding.ts";
 import { formatCommand } from "../../../model/next-step.ts";
 import type { Forge } from "../../../ports/forge.ts";
+import type { RepoFinding } from "./repo-finding.ts";
 import { RULES_SETTINGS_PATH, ruleFinding } from "./repo-findings.ts";
 import { requiredApprovals } from "./review-findings.ts";
 

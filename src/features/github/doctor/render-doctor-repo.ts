@@ -1,6 +1,6 @@
-import { FINDING_LEVELS, type FindingLevel, type RepoFinding } from "./repo-finding.ts";
 import type { Paint } from "../../../output/text/colour.ts";
 import { escapeUnprintable } from "../../../output/text/printable.ts";
+import { FINDING_LEVELS, type FindingLevel, type RepoFinding } from "./repo-finding.ts";
 
 /** Renders the findings of `doctor --repo`, with problems first and passed checks last. */
 export function renderDoctorRepo(repository: string, findings: readonly RepoFinding[], paint: Paint): string {

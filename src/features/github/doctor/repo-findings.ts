@@ -5,8 +5,8 @@ import type {
   ForgeAnswer,
   RepositorySettings,
 } from "../../../model/github/forge.ts";
-import type { RepoFinding } from "./repo-finding.ts";
 import { formatCommand } from "../../../model/next-step.ts";
+import type { RepoFinding } from "./repo-finding.ts";
 
 /** The name of the job in pull-request.yml that must be a required status check. */
 export const REQUIRED_CHECK = "rollcall";

@@ -1,9 +1,9 @@
 import type { DesiredState } from "../../../desired/desired-state.ts";
 import type { ForgeAnswer, RepositorySettings } from "../../../model/github/forge.ts";
-import type { RepoFinding } from "./repo-finding.ts";
 import { formatCommand } from "../../../model/next-step.ts";
 import type { Forge } from "../../../ports/forge.ts";
 import { secretUses } from "../../secrets/secret.ts";
+import type { RepoFinding } from "./repo-finding.ts";
 import { eitherCondition, evaluateForgeCondition, ruleFinding, SSH_KEY_ENVIRONMENT } from "./repo-findings.ts";
 
 export const AGE_SECRET = "ROLLCALL_AGE_KEY";

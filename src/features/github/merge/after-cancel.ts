@@ -1,14 +1,14 @@
 import { addToGroup } from "../../../kit/group-by.ts";
-import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
-import { type CanceledUnit, renderCancelComment } from "./cancel-comment.ts";
-import { rolloutIssue } from "./merge-issues.ts";
-import type { Ports } from "../../../workspace/ports.ts";
 import { type CommandResult, EXIT } from "../../../output/result.ts";
+import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
+import type { Ports } from "../../../workspace/ports.ts";
 import { readRollouts } from "../../rollouts/status/rollout-view.ts";
 import { GitHubReporter, reportProblemLines } from "../github-reporter.ts";
 import { ALL_ISSUES, IssueSync } from "../issue-sync.ts";
 import { MergeStatuses } from "../status/merge-statuses.ts";
 import type { RefreshPorts } from "../status/refresh-statuses.ts";
+import { type CanceledUnit, renderCancelComment } from "./cancel-comment.ts";
+import { rolloutIssue } from "./merge-issues.ts";
 import { mergeSummaryRow, rolloutView } from "./merge-rows.ts";
 
 /**

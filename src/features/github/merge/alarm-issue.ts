@@ -2,15 +2,15 @@ import type { FleetOnMain } from "../../../engine/releases/merge-history.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
 import { unitOfItem } from "../../../observed/recorded-items.ts";
 import type { NodeFinding } from "../../../plan/status/excluded-findings.ts";
-import { renderAlarm } from "./render-alarm.ts";
-import { AUDIT_ISSUE_MARKER } from "../audit/audit-issue.ts";
-import { isUnhealthy, readUnhealthyUnits } from "../../audit/report/suspects.ts";
 import { createAncestorReader } from "../../../workspace/earlier-commits.ts";
-import { type MainCommitPorts, readMainCommits } from "../../revert/main-commits.ts";
 import type { Ports } from "../../../workspace/ports.ts";
+import { isUnhealthy, readUnhealthyUnits } from "../../audit/report/suspects.ts";
+import { type MainCommitPorts, readMainCommits } from "../../revert/main-commits.ts";
+import { AUDIT_ISSUE_MARKER } from "../audit/audit-issue.ts";
 import { findSuspects } from "../audit/audit-suspects.ts";
 import type { GitHubReporter } from "../github-reporter.ts";
 import { AUDIT_ISSUE, IssueSync } from "../issue-sync.ts";
+import { renderAlarm } from "./render-alarm.ts";
 
 export interface AlarmPorts extends MainCommitPorts, Pick<Ports, "clock"> {
   readonly reporter: GitHubReporter;

@@ -5,8 +5,8 @@ import type { Escalation } from "../../../plan/document/escalation.ts";
 import { planOfUnits } from "../../../plan/document/reviewed-plan.ts";
 import { findUnreviewedTrust } from "../../../plan/trust/unreviewed-trust.ts";
 import { needsPerson } from "../../../plan/unattended/needs-person.ts";
-import type { CheckedMerge } from "../../rollouts/reconcile/reconcile-options.ts";
 import { recomputePlan } from "../../plans/recomputed-plan.ts";
+import type { CheckedMerge } from "../../rollouts/reconcile/reconcile-options.ts";
 import type { MergeEvidence } from "./recheck-unread.ts";
 import type { ReviewPorts } from "./reviews.ts";
 

@@ -2,12 +2,12 @@ import { MergeHistory, WITHOUT_GITHUB } from "../../../engine/releases/merge-his
 import type { PlanDocument } from "../../../model/document/plan-document.ts";
 import type { UnreviewedHold } from "../../../model/observed/node-record.ts";
 import { type Escalation, findEscalations } from "../../../plan/document/escalation.ts";
+import { mergeReviewedPlans, unreviewedBaseline } from "../../../plan/document/reviewed-plan.ts";
+import { readAdmittedWork } from "../../plans/admitted-work.ts";
 import type { PlanDifference } from "../../plans/document/plan-diff.ts";
 import { diffPlans } from "../../plans/document/plan-diff.ts";
-import { mergeReviewedPlans, unreviewedBaseline } from "../../../plan/document/reviewed-plan.ts";
-import type { CheckedMerge } from "../../rollouts/reconcile/reconcile-options.ts";
-import { readAdmittedWork } from "../../plans/admitted-work.ts";
 import { type PlanCommits, recomputePlan } from "../../plans/recomputed-plan.ts";
+import type { CheckedMerge } from "../../rollouts/reconcile/reconcile-options.ts";
 import { findUnreviewedCombinations } from "./combined-results.ts";
 import { allowDirectPushes } from "./direct-pushes.ts";
 import { type MergeEvidence, recheckUnread } from "./recheck-unread.ts";

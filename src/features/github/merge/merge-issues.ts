@@ -2,16 +2,16 @@ import { formatTimestamp } from "../../../kit/format-timestamp.ts";
 import { abbreviateList } from "../../../kit/text.ts";
 import { FORGE_BODY_LIMIT } from "../../../model/github/forge.ts";
 import type { Hint } from "../../../model/next-step.ts";
+import { markdownAdvice } from "../../../output/markdown/comment-advice.ts";
+import { markdownCode, markdownText } from "../../../output/markdown/markdown-text.ts";
+import { truncateText } from "../../../output/text/truncate-text.ts";
 import type { Escalation } from "../../../plan/document/escalation.ts";
 import type { AllowedSignal } from "../../../plan/fleet/allowed-signals.ts";
 import type { Rollout } from "../../../plan/rollout/rollout.ts";
 import { labelStatus } from "../../board/status-labels.ts";
-import { markdownCode, markdownText } from "../../../output/markdown/markdown-text.ts";
-import { truncateText } from "../../../output/text/truncate-text.ts";
-import { markdownAdvice } from "../../../output/markdown/comment-advice.ts";
+import { type OfferedPlan, offerMarker, renderOfferedPlan } from "../comments/offered-plan.ts";
 import { escalationLines, failureLine, type MergeRow, savedLogsLines } from "./merge-summary.ts";
 import { NOT_NOTIFIED, type Notified, notifiedLines } from "./notified.ts";
-import { type OfferedPlan, offerMarker, renderOfferedPlan } from "../comments/offered-plan.ts";
 import { packageListsMarkdown } from "./package-lists.ts";
 
 /** The text of a GitHub issue. `mark` is the hidden marker on the first line of the body. */

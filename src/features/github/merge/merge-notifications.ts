@@ -11,6 +11,11 @@ import { isSettledStatus, unitStatus } from "../../../plan/fleet/unit-status.ts"
 import type { RolloutState } from "../../../plan/rollout/rollout.ts";
 import { verifiedProof } from "../../../plan/stages/carried-change.ts";
 import type { CommitState, DeploymentState } from "../../../ports/forge.ts";
+import { isSameOffer, readPlanOffer } from "../comments/offered-plan.ts";
+import { ALL_ISSUES, type IssueSync } from "../issue-sync.ts";
+import { renderActionComment } from "../status/merge-status.ts";
+import type { MergeStatuses } from "../status/merge-statuses.ts";
+import { type AlarmPorts, findUnhealthy, reportAlarm } from "./alarm-issue.ts";
 import {
   ESCALATION_COMMENT_MARKER,
   escalationComment,
@@ -28,13 +33,8 @@ import {
   rolloutIssue,
   rolloutMark,
 } from "./merge-issues.ts";
-import { renderActionComment } from "../status/merge-status.ts";
-import { NOT_NOTIFIED, nextNotice, readNotified, situationKey } from "./notified.ts";
-import { isSameOffer, readPlanOffer } from "../comments/offered-plan.ts";
-import { ALL_ISSUES, type IssueSync } from "../issue-sync.ts";
-import type { MergeStatuses } from "../status/merge-statuses.ts";
-import { type AlarmPorts, findUnhealthy, reportAlarm } from "./alarm-issue.ts";
 import { rolloutView } from "./merge-rows.ts";
+import { NOT_NOTIFIED, nextNotice, readNotified, situationKey } from "./notified.ts";
 
 export interface ReportingPorts extends AlarmPorts {
   readonly issues: IssueSync;

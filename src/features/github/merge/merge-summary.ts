@@ -2,14 +2,14 @@ import { abbreviateList } from "../../../kit/text.ts";
 import type { UnitStatusCode } from "../../../model/document/unit-status-code.ts";
 import type { Advice, Hint } from "../../../model/next-step.ts";
 import { offerFailedLogs } from "../../../model/node/failure-logs.ts";
+import { markdownAdvice } from "../../../output/markdown/comment-advice.ts";
+import { markdownCode, markdownText } from "../../../output/markdown/markdown-text.ts";
+import { truncateText } from "../../../output/text/truncate-text.ts";
 import type { Escalation } from "../../../plan/document/escalation.ts";
-import type { PlanDifference } from "../../plans/document/plan-diff.ts";
 import type { PackageList } from "../../../plan/stages/package-list.ts";
 import type { GateOverride } from "../../../units/contract.ts";
 import { labelStatus } from "../../board/status-labels.ts";
-import { markdownCode, markdownText } from "../../../output/markdown/markdown-text.ts";
-import { truncateText } from "../../../output/text/truncate-text.ts";
-import { markdownAdvice } from "../../../output/markdown/comment-advice.ts";
+import type { PlanDifference } from "../../plans/document/plan-diff.ts";
 
 /** A unit's row in the summary of a merge run. */
 export interface MergeRow {

@@ -1,5 +1,5 @@
-import type { PackageList } from "../../../plan/stages/package-list.ts";
 import { markdownCode, markdownText } from "../../../output/markdown/markdown-text.ts";
+import type { PackageList } from "../../../plan/stages/package-list.ts";
 
 /** The lists share a comment with other text, so they get only a part of its limit. */
 const ROOM = 20_000;

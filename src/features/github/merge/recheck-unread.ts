@@ -4,12 +4,12 @@ import type { Escalation } from "../../../plan/document/escalation.ts";
 import { planOfUnits } from "../../../plan/document/reviewed-plan.ts";
 import { needsPerson } from "../../../plan/unattended/needs-person.ts";
 import { describeBlock } from "../../../plan/unattended/unattended-verdict.ts";
+import type { AdmittedWork } from "../../plans/admitted-work.ts";
+import { recomputePlan } from "../../plans/recomputed-plan.ts";
 import { BuildHistory } from "../../releases/build-history.ts";
 import type { BuildRecord } from "../../releases/build-records.ts";
 import { isProposedAfter, listRolledBackParts } from "../../releases/rolled-back-builds.ts";
 import type { CheckedMerge } from "../../rollouts/reconcile/reconcile-options.ts";
-import type { AdmittedWork } from "../../plans/admitted-work.ts";
-import { recomputePlan } from "../../plans/recomputed-plan.ts";
 import type { ReviewPorts, Reviews } from "./reviews.ts";
 import { selectReadPlans, type UnreadMerge } from "./unread-merges.ts";
 

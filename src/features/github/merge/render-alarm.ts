@@ -1,7 +1,7 @@
 import { FORGE_BODY_LIMIT } from "../../../model/github/forge.ts";
 import type { NodeFinding } from "../../../plan/status/excluded-findings.ts";
-import { AUDIT_ISSUE_MARKER, type AuditIssueContext, unhealthyLines } from "../audit/audit-issue.ts";
 import { unhealthyMarkLines, unhealthyTitle } from "../../audit/report/suspects.ts";
+import { AUDIT_ISSUE_MARKER, type AuditIssueContext, unhealthyLines } from "../audit/audit-issue.ts";
 
 export interface Alarm {
   readonly title: string;

@@ -2,13 +2,13 @@ import { ExpectedError } from "../../../kit/expected-error.ts";
 import type { PlanDocument } from "../../../model/document/plan-document.ts";
 import type { Approval, PullRequest } from "../../../model/github/forge.ts";
 import type { History } from "../../../ports/history.ts";
-import type { PlanMark } from "../../plans/comment/plan-mark.ts";
 import { isGenerationIncremented } from "../../../workspace/incremented.ts";
 import type { MergedState } from "../../../workspace/merged-state.ts";
 import type { Ports } from "../../../workspace/ports.ts";
+import type { PlanMark } from "../../plans/comment/plan-mark.ts";
+import { type RecomputePorts, recomputePlan } from "../../plans/recomputed-plan.ts";
 import { findUnreadBuild } from "../../releases/build-records.ts";
 import type { CheckedMerge } from "../../rollouts/reconcile/reconcile-options.ts";
-import { type RecomputePorts, recomputePlan } from "../../plans/recomputed-plan.ts";
 import { storedPlans } from "../plan/stored-plan.ts";
 import { canTamperWithPlan } from "../plan/workflow-changes.ts";
 

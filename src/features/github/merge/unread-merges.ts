@@ -3,9 +3,9 @@ import { unitId } from "../../../model/unit.ts";
 import { planOfUnits } from "../../../plan/document/reviewed-plan.ts";
 import { isHarmlessInItself } from "../../../plan/unattended/unattended-verdict.ts";
 import { ALL_COMMITS } from "../../../ports/history.ts";
+import { recomputePlan } from "../../plans/recomputed-plan.ts";
 import { type BuildRecord, findUnreadBuild, readBuildRecords } from "../../releases/build-records.ts";
 import type { CheckedMerge } from "../../rollouts/reconcile/reconcile-options.ts";
-import { recomputePlan } from "../../plans/recomputed-plan.ts";
 import { isSameLogin } from "../plan/unattended-status.ts";
 import type { ReviewPorts, Reviews } from "./reviews.ts";
 

@@ -5,10 +5,10 @@ import { groupBy } from "../../../kit/group-by.ts";
 import { stableJson } from "../../../kit/stable-json.ts";
 import type { UnreviewedHold } from "../../../model/observed/node-record.ts";
 import type { Escalation } from "../../../plan/document/escalation.ts";
-import { findHeldUnits } from "../plan/held-units.ts";
 import type { Repository } from "../../../ports/repository.ts";
 import { unitsOf } from "../../../units/index.ts";
 import type { CheckedMerge } from "../../rollouts/reconcile/reconcile-options.ts";
+import { findHeldUnits } from "../plan/held-units.ts";
 import type { ReviewPorts, Reviews } from "./reviews.ts";
 
 interface Excess extends Pick<Reviews, "commits"> {

@@ -1,5 +1,5 @@
-import type { Unit } from "../../../units/contract.ts";
 import { predecessorsOf } from "../../../plan/fleet/companions.ts";
+import type { Unit } from "../../../units/contract.ts";
 
 /**
  * Returns the units that wait with those which exceed their reviews. A change is released whole, so all of its units

@@ -1,8 +1,8 @@
 import type { PlanDocument } from "../../../model/document/plan-document.ts";
-import { SUMMARY_LIMIT } from "../../../ports/workflow-run.ts";
 import { markdownText } from "../../../output/markdown/markdown-text.ts";
-import { planComment } from "../../plans/comment/plan-comment.ts";
+import { SUMMARY_LIMIT } from "../../../ports/workflow-run.ts";
 import type { PlanCommentContext } from "../../plans/comment/frame.ts";
+import { planComment } from "../../plans/comment/plan-comment.ts";
 
 /** The maximum number of UTF-8 bytes for one UTF-16 code unit. */
 const MAX_BYTES = 3;

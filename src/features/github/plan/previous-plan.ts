@@ -1,9 +1,9 @@
 import type { PlanDocument } from "../../../model/document/plan-document.ts";
-import { diffPlans, diffTrust } from "../../plans/document/plan-diff.ts";
 import type { History } from "../../../ports/history.ts";
 import { decisionKey } from "../../plans/comment/decisions.ts";
 import type { PreviousPlan } from "../../plans/comment/frame.ts";
 import type { PlanMark } from "../../plans/comment/plan-mark.ts";
+import { diffPlans, diffTrust } from "../../plans/document/plan-diff.ts";
 import { type RecomputePorts, recomputePlan } from "../../plans/recomputed-plan.ts";
 
 /**

@@ -1,9 +1,9 @@
 import { type PullRequest, READ_ONLY_BOT } from "../../../model/github/forge.ts";
 import type { WorkflowEvent, WorkflowPayload } from "../../../model/github/workflow-event.ts";
+import type { Refusal } from "../../../output/result.ts";
 import type { History } from "../../../ports/history.ts";
 import type { RemoteCommits } from "../../../ports/remote-commits.ts";
 import type { Ports } from "../../../workspace/ports.ts";
-import type { Refusal } from "../../../output/result.ts";
 
 /** The pull request or merge group to plan, and where to report the plan. */
 export interface PlanSubject {

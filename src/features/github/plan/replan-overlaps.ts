@@ -1,9 +1,9 @@
 import { MergeHistory, WITHOUT_GITHUB } from "../../../engine/releases/merge-history.ts";
 import { abbreviateList } from "../../../kit/text.ts";
 import type { ForgeAnswer, PullRequest } from "../../../model/github/forge.ts";
+import { type CommandResult, EXIT, refused } from "../../../output/result.ts";
 import type { Forge } from "../../../ports/forge.ts";
 import type { WorkflowRun } from "../../../ports/workflow-run.ts";
-import { type CommandResult, EXIT, refused } from "../../../output/result.ts";
 import type { MainTip } from "../comments/comment-scope.ts";
 import { isNearLimit, type PullRequestPorts, planAndReport } from "./pull-request.ts";
 import { trialMergeSubject } from "./pull-request-subject.ts";

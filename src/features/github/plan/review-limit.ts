@@ -1,8 +1,8 @@
 import { plural } from "../../../kit/text.ts";
 import type { PlanDocument } from "../../../model/document/plan-document.ts";
+import { commandSection } from "../../plans/comment/commands.ts";
 import { commandsOf } from "../../plans/overview/commands.ts";
 import { unitsInScope } from "../../plans/overview/plan-overview.ts";
-import { commandSection } from "../../plans/comment/commands.ts";
 import { trustSection } from "../../plans/overview/trust-words.ts";
 
 /** Blocks a plan whose trust changes or commands do not fit in the comment, because they would be merged unseen. */

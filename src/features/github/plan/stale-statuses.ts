@@ -7,14 +7,14 @@ import type { PullRequest } from "../../../model/github/forge.ts";
 import { unitId } from "../../../model/unit.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
 import { readObservedState } from "../../../observed/read-observed-state.ts";
-import { describeVerdictInputs, findOrderedUnits } from "./verdict-inputs.ts";
 import type { Forge } from "../../../ports/forge.ts";
 import { NO_FILES } from "../../../ports/no-files.ts";
-import { PLAN_COMMENT_MARKER, type PlanMark, readPlanMark } from "../../plans/comment/plan-mark.ts";
 import { unitsOf } from "../../../units/index.ts";
+import { PLAN_COMMENT_MARKER, type PlanMark, readPlanMark } from "../../plans/comment/plan-mark.ts";
 import type { MainTip } from "../comments/comment-scope.ts";
 import type { PullRequestPorts } from "./pull-request.ts";
 import { isSameLogin } from "./unattended-status.ts";
+import { describeVerdictInputs, findOrderedUnits } from "./verdict-inputs.ts";
 
 /**
  * Returns a test for the pull requests of `github.unattended` whose status may have changed since their plan, or null

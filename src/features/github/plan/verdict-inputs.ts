@@ -1,9 +1,9 @@
 import { stableJson } from "../../../kit/stable-json.ts";
 import { unitId } from "../../../model/unit.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
-import type { Unit } from "../../../units/contract.ts";
 import { predecessorsOf } from "../../../plan/fleet/companions.ts";
 import { rollbacksByUnit } from "../../../plan/rollback/rollback-log.ts";
+import type { Unit } from "../../../units/contract.ts";
 
 /** Returns these units with all that they are ordered after, because a stop of those also stops them. */
 export function findOrderedUnits(ids: readonly string[], units: readonly Unit[]): ReadonlySet<string> {

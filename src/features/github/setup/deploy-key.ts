@@ -1,8 +1,8 @@
 import type { DeployKey, ForgeAnswer, ForgeEnvironment } from "../../../model/github/forge.ts";
-import type { RepoFinding } from "../doctor/repo-finding.ts";
 import { formatCommand } from "../../../model/next-step.ts";
 import type { Forge } from "../../../ports/forge.ts";
 import { GITHUB_ENVIRONMENTS, PUSH_SECRET } from "../doctor/environment-findings.ts";
+import type { RepoFinding } from "../doctor/repo-finding.ts";
 import { evaluateForgeCondition, ruleFinding } from "../doctor/repo-findings.ts";
 
 export const DEPLOY_KEY_TITLE = "rollcall: observed state";

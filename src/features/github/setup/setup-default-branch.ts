@@ -3,9 +3,9 @@ import type { EffectiveBranchProtection, OwnRuleset } from "../../../model/githu
 import { formatCommand } from "../../../model/next-step.ts";
 import type { Forge } from "../../../ports/forge.ts";
 import type { RequiredCheck } from "../../../ports/repository-admin.ts";
-import { isForeignWorkflow } from "../workflows/templates/stamp.ts";
 import { defaultBranchFindings, RULES_SETTINGS_PATH } from "../doctor/repo-findings.ts";
 import { requiredApprovals, reviewFindings } from "../doctor/review-findings.ts";
+import { isForeignWorkflow } from "../workflows/templates/stamp.ts";
 import { refuseSetup, requireReadable, type SetupPorts, type SetupStep } from "./setup-step.ts";
 
 const BRANCH_FINDINGS = ["required-check", "pull-request-required", "stale-approvals", "no-force-push"];

@@ -1,6 +1,8 @@
 import type { ForgeEnvironment, OwnRuleset } from "../../../model/github/forge.ts";
 import { formatCommand } from "../../../model/next-step.ts";
 import type { Forge } from "../../../ports/forge.ts";
+import { GITHUB_ENVIRONMENTS, PUSH_SECRET } from "../doctor/environment-findings.ts";
+import { observedBranchFinding } from "../doctor/repo-findings.ts";
 import {
   DEPLOY_KEY_TITLE,
   deployKeyProblem,
@@ -10,8 +12,6 @@ import {
   readDeployKeyState,
   TOKEN_WARNING,
 } from "./deploy-key.ts";
-import { GITHUB_ENVIRONMENTS, PUSH_SECRET } from "../doctor/environment-findings.ts";
-import { observedBranchFinding } from "../doctor/repo-findings.ts";
 import { refuseSetup, requireReadable, type SetupPorts, type SetupStep } from "./setup-step.ts";
 
 interface ObservedRequest {

@@ -1,3 +1,11 @@
+import { withRedactedText } from "../../../engine/node/masked.ts";
+import type { RunContext } from "../../../engine/node/run-context.ts";
+import type { FinishedVisit, WaveRecorder } from "../../../engine/run/rollout-run.ts";
+import { runWaves } from "../../../engine/run/run-waves.ts";
+import { RunningWave } from "../../../engine/run/running-wave.ts";
+import { StopCheck } from "../../../engine/run/stop-check.ts";
+import type { Shard } from "../../../engine/shards/sharded-wave.ts";
+import { Visits } from "../../../engine/visit/visits.ts";
 import type { NodeOutcome } from "../../../model/node/node-outcome.ts";
 import type { Marker } from "../../../model/observed/marker.ts";
 import type { RolloutEventBody } from "../../../model/observed/rollout-event.ts";
@@ -8,14 +16,6 @@ import { NO_FILES } from "../../../ports/no-files.ts";
 import type { HeldLock } from "../../../ports/observed-store.ts";
 import type { Secrets } from "../../../ports/secrets.ts";
 import type { SecretValues } from "../../../resources/contract.ts";
-import { withRedactedText } from "../../../engine/node/masked.ts";
-import type { RunContext } from "../../../engine/node/run-context.ts";
-import type { FinishedVisit, WaveRecorder } from "../../../engine/run/rollout-run.ts";
-import { runWaves } from "../../../engine/run/run-waves.ts";
-import { RunningWave } from "../../../engine/run/running-wave.ts";
-import { StopCheck } from "../../../engine/run/stop-check.ts";
-import { Visits } from "../../../engine/visit/visits.ts";
-import type { Shard } from "../../../engine/shards/sharded-wave.ts";
 
 export interface ShardRun {
   readonly run: RunContext & { readonly lock: HeldLock };

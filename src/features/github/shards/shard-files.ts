@@ -2,9 +2,9 @@ import type { ShardAssignment } from "../../../engine/shards/collect.ts";
 import type { Shard, WaveShardSet } from "../../../engine/shards/sharded-wave.ts";
 import { sha256Hex } from "../../../kit/digest.ts";
 import { type ShardSubmission, shardSubmissionSchema } from "../../../model/observed/shard-submission.ts";
-import { packAsJson } from "../plan/packed.ts";
 import type { HeldLock } from "../../../ports/observed-store.ts";
 import type { WorkflowRun } from "../../../ports/workflow-run.ts";
+import { packAsJson } from "../plan/packed.ts";
 
 /** The input of one shard job: its part of the wave and the run that it belongs to. */
 export interface ShardInput {

@@ -1,17 +1,17 @@
 import { missingSecrets, secretValues } from "../../../engine/node/secret-values.ts";
-import { applyShard } from "./apply-shard.ts";
 import type { Shard } from "../../../engine/shards/sharded-wave.ts";
 import { recommendCommand } from "../../../model/next-step.ts";
-import { unpackFromJson } from "../plan/packed.ts";
 import { activeFreeze, describeFreeze, type Freeze, isExceptedFromFreeze } from "../../../observed/freeze.ts";
 import { readFreezeLog } from "../../../observed/freeze-log.ts";
+import { outcomeJson, reportJson } from "../../../output/json/checks.ts";
+import { type CommandResult, EXIT, refused } from "../../../output/result.ts";
+import { escapeUnprintable } from "../../../output/text/printable.ts";
 import { obeys } from "../../../plan/waves/hold-table.ts";
 import type { WorkflowRun } from "../../../ports/workflow-run.ts";
-import { renderShard } from "../../rollouts/reconcile/render-shard.ts";
-import { escapeUnprintable } from "../../../output/text/printable.ts";
-import { outcomeJson, reportJson } from "../../../output/json/checks.ts";
 import type { Ports } from "../../../workspace/ports.ts";
-import { type CommandResult, EXIT, refused } from "../../../output/result.ts";
+import { renderShard } from "../../rollouts/reconcile/render-shard.ts";
+import { unpackFromJson } from "../plan/packed.ts";
+import { applyShard } from "./apply-shard.ts";
 import { BorrowedLock } from "./borrowed-lock.ts";
 import { type ShardInput, shardResultFileName } from "./shard-files.ts";
 

@@ -2,10 +2,10 @@ import type { ReconcileResult } from "../../../engine/run/reconcile-result.ts";
 import type { CollectedShardResults } from "../../../engine/shards/collect.ts";
 import { summarizeShardedWave, type WaveShardSet } from "../../../engine/shards/sharded-wave.ts";
 import { isFinalOutcome } from "../../../model/node/node-outcome.ts";
-import { describeShardedWave } from "../../rollouts/reconcile/render-reconcile.ts";
-import type { Ports } from "../../../workspace/ports.ts";
 import type { Refusal } from "../../../output/result.ts";
+import type { Ports } from "../../../workspace/ports.ts";
 import type { ReconcileOptions, ShardResults } from "../../rollouts/reconcile/reconcile-options.ts";
+import { describeShardedWave } from "../../rollouts/reconcile/render-reconcile.ts";
 import { dispatchWorkflow, RECONCILE_WORKFLOW } from "../comments/dispatch-workflow.ts";
 import { writeShardInputs } from "./shard-files.ts";
 

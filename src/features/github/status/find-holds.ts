@@ -2,10 +2,10 @@ import { MergeHistory, type MergeHistoryPorts, WITHOUT_GITHUB } from "../../../e
 import { ExpectedError } from "../../../kit/expected-error.ts";
 import { activeFreeze } from "../../../observed/freeze.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
-import { frozenParagraphs, heldParagraphs } from "./hold-paragraphs.ts";
-import type { HeldChange } from "../../plans/overview/held-changes.ts";
 import type { Ports } from "../../../workspace/ports.ts";
+import type { HeldChange } from "../../plans/overview/held-changes.ts";
 import { type RolloutPorts, readRollouts } from "../../rollouts/status/rollout-view.ts";
+import { frozenParagraphs, heldParagraphs } from "./hold-paragraphs.ts";
 
 export function pendingNodes({ cells }: UnitPlan): readonly string[] {
   return cells.flatMap(({ state, node }) => (state === "pending" ? node : []));

@@ -1,11 +1,11 @@
 import type { RoleChange } from "../../../model/observed/rollback-events.ts";
 import { describeFreeze, exceptionStep, type Freeze, isExceptedFromFreeze } from "../../../observed/freeze.ts";
+import { markdownAdvice } from "../../../output/markdown/comment-advice.ts";
+import { markdownCode, markdownText } from "../../../output/markdown/markdown-text.ts";
+import { phraseMarkdown } from "../../../output/text/phrase.ts";
+import { truncateText } from "../../../output/text/truncate-text.ts";
 import { nameChanges } from "../../../plan/rollback/role-rollback.ts";
 import { describeHeldChange, type HeldChange } from "../../plans/overview/held-changes.ts";
-import { phraseMarkdown } from "../../../output/text/phrase.ts";
-import { markdownCode, markdownText } from "../../../output/markdown/markdown-text.ts";
-import { truncateText } from "../../../output/text/truncate-text.ts";
-import { markdownAdvice } from "../../../output/markdown/comment-advice.ts";
 
 const LIMITS = { characters: 200, lines: 8 };
 

@@ -3,19 +3,24 @@ import { abbreviateList } from "../../../kit/text.ts";
 import { FORGE_BODY_LIMIT } from "../../../model/github/forge.ts";
 import type { Hint } from "../../../model/next-step.ts";
 import type { Freeze } from "../../../observed/freeze.ts";
-import { failuresFirst, isSettledStatus } from "../../../plan/fleet/unit-status.ts";
-import { labelStatus } from "../../board/status-labels.ts";
-import type { HeldChange } from "../../plans/overview/held-changes.ts";
-import { PLAN_COMMENT_MARKER } from "../../plans/comment/plan-mark.ts";
-import { markdownCode, markdownText } from "../../../output/markdown/markdown-text.ts";
-import { truncateText } from "../../../output/text/truncate-text.ts";
 import { markdownAdvice } from "../../../output/markdown/comment-advice.ts";
 import { freezeAlert } from "../../../output/markdown/freeze-alert.ts";
-import { heldParagraphs, type RollbackHoldView, rollbackParagraphs } from "./hold-paragraphs.ts";
+import { markdownCode, markdownText } from "../../../output/markdown/markdown-text.ts";
+import { truncateText } from "../../../output/text/truncate-text.ts";
+import { failuresFirst, isSettledStatus } from "../../../plan/fleet/unit-status.ts";
+import { labelStatus } from "../../board/status-labels.ts";
+import { PLAN_COMMENT_MARKER } from "../../plans/comment/plan-mark.ts";
+import type { HeldChange } from "../../plans/overview/held-changes.ts";
+import {
+  carriedParagraph,
+  describeUnready,
+  type PromotionView,
+  promotionCommands,
+} from "../comments/promotion-view.ts";
 import { failureLine, type MergeRow, savedLogsLines } from "../merge/merge-summary.ts";
 import { type Notified, notifiedLines, readNotified } from "../merge/notified.ts";
 import { packageListsMarkdown } from "../merge/package-lists.ts";
-import { carriedParagraph, describeUnready, type PromotionView, promotionCommands } from "../comments/promotion-view.ts";
+import { heldParagraphs, type RollbackHoldView, rollbackParagraphs } from "./hold-paragraphs.ts";
 
 /** One unit of a merged pull request. */
 export interface MergeStatusRow extends MergeRow {

@@ -2,21 +2,28 @@ import type { DesiredState } from "../../../desired/desired-state.ts";
 import { stageOf } from "../../../desired/stage-of.ts";
 import type { FleetOnMain } from "../../../engine/releases/merge-history.ts";
 import { MergeHistory } from "../../../engine/releases/merge-history.ts";
-import {
-  findUndeclaredResources,
-  nameOnNode,
-  staysOnNode,
-} from "../../revert/prepare/undeclared-resources.ts";
 import { ExpectedError } from "../../../kit/expected-error.ts";
 import type { ForgeComment } from "../../../model/github/forge.ts";
 import type { RoleChange } from "../../../model/observed/rollback-events.ts";
 import { activeFreeze } from "../../../observed/freeze.ts";
+import type { Refusal } from "../../../output/result.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
 import { unitAdvice } from "../../../plan/fleet/unit-advice.ts";
 import { currentPlan, isSettledStatus, unitStatus } from "../../../plan/fleet/unit-status.ts";
 import { nameChanges, rolledBackChanges } from "../../../plan/rollback/role-rollback.ts";
-import type { RollbackHoldView } from "./hold-paragraphs.ts";
+import type { Ports } from "../../../workspace/ports.ts";
+import { PLAN_COMMENT_MARKER } from "../../plans/comment/plan-mark.ts";
+import type { HeldChange } from "../../plans/overview/held-changes.ts";
 import { leftoverLines, readLeftoverLines } from "../../revert/leftovers.ts";
+import { findUndeclaredResources, nameOnNode, staysOnNode } from "../../revert/prepare/undeclared-resources.ts";
+import type { CheckedMerge } from "../../rollouts/reconcile/reconcile-options.ts";
+import { type OwnMerge, PromotionScopes } from "../../rollouts/signals/promotion-scope.ts";
+import { type PromotionView, promotionCommands } from "../comments/promotion-view.ts";
+import type { GitHubReporter } from "../github-reporter.ts";
+import { mergeSummaryRow } from "../merge/merge-rows.ts";
+import { NOT_NOTIFIED, nextNotice, situationKey } from "../merge/notified.ts";
+import { findHeldChanges, pendingNodes } from "./find-holds.ts";
+import type { RollbackHoldView } from "./hold-paragraphs.ts";
 import {
   type MergeStatusRow,
   type MergeStatusView,
@@ -28,17 +35,6 @@ import {
   renderRevertedStatus,
   withMergeStatus,
 } from "./merge-status.ts";
-import { NOT_NOTIFIED, nextNotice, situationKey } from "../merge/notified.ts";
-import { type PromotionView, promotionCommands } from "../comments/promotion-view.ts";
-import type { HeldChange } from "../../plans/overview/held-changes.ts";
-import { PLAN_COMMENT_MARKER } from "../../plans/comment/plan-mark.ts";
-import type { Ports } from "../../../workspace/ports.ts";
-import type { Refusal } from "../../../output/result.ts";
-import type { CheckedMerge } from "../../rollouts/reconcile/reconcile-options.ts";
-import type { GitHubReporter } from "../github-reporter.ts";
-import { mergeSummaryRow } from "../merge/merge-rows.ts";
-import { findHeldChanges, pendingNodes } from "./find-holds.ts";
-import { type OwnMerge, PromotionScopes } from "../../rollouts/signals/promotion-scope.ts";
 import { findRevertedPullRequests } from "./reverted-merges.ts";
 import { describeRollbackHold, undoesMerge } from "./rollback-holds.ts";
 

@@ -1,10 +1,10 @@
 import { ExpectedError } from "../../../kit/expected-error.ts";
 import { isSettledStatus, unitStatus } from "../../../plan/fleet/unit-status.ts";
-import { REFUSAL_ISSUE_MARKER, stopsWholeRun } from "../merge/merge-issues.ts";
 import type { Ports } from "../../../workspace/ports.ts";
 import { type RolloutPorts, readRollouts } from "../../rollouts/status/rollout-view.ts";
 import { GitHubReporter } from "../github-reporter.ts";
 import { ALL_ISSUES } from "../issue-sync.ts";
+import { REFUSAL_ISSUE_MARKER, stopsWholeRun } from "../merge/merge-issues.ts";
 import { MergeStatuses, type MergeStatusPorts } from "./merge-statuses.ts";
 
 export type RefreshPorts = RolloutPorts & Pick<MergeStatusPorts, "history"> & Pick<Ports, "forge" | "run">;

@@ -1,6 +1,6 @@
-import { unifiedDiff } from "../../../plan/drift/unified-diff.ts";
 import type { Paint } from "../../../output/text/colour.ts";
 import { renderContentComparison } from "../../../output/text/content-diff.ts";
+import { unifiedDiff } from "../../../plan/drift/unified-diff.ts";
 import { RELEASE_LAUNCHER } from "./templates/release-launcher.ts";
 
 const DIRECTORY = ".github/workflows";

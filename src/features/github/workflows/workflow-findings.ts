@@ -1,10 +1,10 @@
 import { parse } from "yaml";
 import * as z from "zod";
-import type { RepoFinding } from "../doctor/repo-finding.ts";
 import { formatCommand } from "../../../model/next-step.ts";
-import { readVersionStamp } from "./templates/stamp.ts";
 import type { WorkflowTriggers } from "../doctor/actions-findings.ts";
+import type { RepoFinding } from "../doctor/repo-finding.ts";
 import { KEY_SECRET, REQUIRED_CHECK, ruleFinding } from "../doctor/repo-findings.ts";
+import { readVersionStamp } from "./templates/stamp.ts";
 
 /** A file in .github/workflows. */
 export interface WorkflowFile {

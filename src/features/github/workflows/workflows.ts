@@ -2,7 +2,10 @@ import { parse } from "yaml";
 import type { DesiredState } from "../../../desired/desired-state.ts";
 import { referencesOf } from "../../../desired/edit/referenced-writes.ts";
 import { formatCommand } from "../../../model/next-step.ts";
+import { type CommandResult, EXIT, refused } from "../../../output/result.ts";
 import type { History } from "../../../ports/history.ts";
+import { loadState } from "../../../workspace/load-state.ts";
+import type { Ports } from "../../../workspace/ports.ts";
 import { renderWorkflows, type WorkflowChange } from "./render-workflows.ts";
 import { EVERY_BOT } from "./templates/comment.ts";
 import { ALL_PATHS, type WorkflowSetup } from "./templates/parts.ts";
@@ -18,9 +21,6 @@ import {
   workflowDigestOf,
 } from "./templates/stamp.ts";
 import { workflowTexts } from "./templates/workflow-files.ts";
-import { loadState } from "../../../workspace/load-state.ts";
-import type { Ports } from "../../../workspace/ports.ts";
-import { type CommandResult, EXIT, refused } from "../../../output/result.ts";
 import { isSingleCheckJob, type WorkflowFile } from "./workflow-findings.ts";
 
 interface Options extends Pick<WorkflowSetup, "branch" | "directory" | "rehearses"> {

@@ -9,8 +9,8 @@ import { isConfigurationOf } from "../../../model/node/resource-name.ts";
 import { SERVERS } from "../../../model/node/servers.ts";
 import type { FileWrite } from "../../../ports/desired-editor.ts";
 import { escapeJinjaTags } from "../../../templates/jinja/escape-tags.ts";
-import { pathsReadByUnit } from "./named-paths.ts";
 import { findSecretInFile } from "../secrets/secret-in-file.ts";
+import { pathsReadByUnit } from "./named-paths.ts";
 
 /** A stable code for why something found on a machine was left out of the imported role. */
 export type OmittedItemReason = "secret" | "private" | "local" | "unreadable" | "failing" | "differs" | "no-dpkg";

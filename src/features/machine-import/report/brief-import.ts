@@ -1,11 +1,11 @@
 import { groupBy } from "../../../kit/group-by.ts";
 import { abbreviateList, plural } from "../../../kit/text.ts";
 import { formatCommand } from "../../../model/next-step.ts";
-import { scannedKeyLines } from "../../roster/nodes/scanned-keys.ts";
 import type { Paint } from "../../../output/text/colour.ts";
 import { fitText } from "../../../output/text/fit-lines.ts";
 import { nextSteps } from "../../../output/text/next-steps.ts";
 import { escapeUnprintable } from "../../../output/text/printable.ts";
+import { scannedKeyLines } from "../../roster/nodes/scanned-keys.ts";
 import type { RebuildGap } from "../machine/rebuild-gaps.ts";
 import type { ReportedWorkload } from "../machine/reported-workloads.ts";
 import { describeCheckout, describeEngineRole, type ImportedNodeAnswer, stepsFor } from "./imported-node.ts";

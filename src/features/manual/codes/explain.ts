@@ -1,7 +1,7 @@
 import { groupBy } from "../../../kit/group-by.ts";
 import { recommendCommand } from "../../../model/next-step.ts";
-import { RESOURCE_CATALOGUE } from "../../../resources/index.ts";
 import { type CommandResult, didYouMeanHint, EXIT, refused } from "../../../output/result.ts";
+import { RESOURCE_CATALOGUE } from "../../../resources/index.ts";
 import { FILE_CODE_EXPLANATIONS } from "./file-codes.ts";
 import { GITHUB_CODE_EXPLANATIONS } from "./github-codes.ts";
 import { FAILURE_EXPLANATIONS, OUTCOME_EXPLANATIONS } from "./node-codes.ts";

@@ -1,7 +1,7 @@
+import { type CommandResult, EXIT } from "../../../output/result.ts";
 import { parcelPages } from "./parcel-pages.ts";
 import { resourcePages } from "./resource-pages.ts";
 import { rosterPages } from "./roster-pages.ts";
-import { type CommandResult, EXIT } from "../../../output/result.ts";
 
 /** Runs `docs`, which generates the reference pages from the schemas. If `write` is null, the pages are only listed. */
 export async function runDocs(write: ((file: string, text: string) => Promise<void>) | null): Promise<CommandResult> {

@@ -9,8 +9,8 @@ import { profileSchema } from "../../../desired/schema/profile.ts";
 import { fileFields } from "../../../desired/schema/resource-fields.ts";
 import { STEP_GATES, TARGET_GATES } from "../../../registration/index.ts";
 import { resourceType } from "../../../resources/index.ts";
-import { fieldTable, inlineCode, markdownTable } from "./docs-table.ts";
 import { exampleFile } from "../../roster/init/example-files.ts";
+import { fieldTable, inlineCode, markdownTable } from "./docs-table.ts";
 import { reasonRow } from "./resource-pages.ts";
 
 const TYPES = ["upgrade", "upgrade_config"] as const;

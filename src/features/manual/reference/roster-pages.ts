@@ -3,8 +3,8 @@ import { fleetSchema } from "../../../desired/schema/fleet.ts";
 import { nodeSchema } from "../../../desired/schema/node.ts";
 import { fileFields } from "../../../desired/schema/resource-fields.ts";
 import { completeRoleSchema } from "../../../desired/schema/role.ts";
-import { fieldTable } from "./docs-table.ts";
 import { type ExampleFile, exampleFile } from "../../roster/init/example-files.ts";
+import { fieldTable } from "./docs-table.ts";
 
 /** Generates the reference pages for the fleet, node and role files, keyed by file name. */
 export function rosterPages(): ReadonlyMap<string, string> {

@@ -1,9 +1,9 @@
 import { plural } from "../../../kit/text.ts";
 import { codeBlock } from "../../../output/markdown/markdown-text.ts";
+import { list, type Phrase, phrase, phraseMarkdown } from "../../../output/text/phrase.ts";
 import { escapeUnprintable } from "../../../output/text/printable.ts";
 import { truncateText } from "../../../output/text/truncate-text.ts";
 import type { Causes, ShownDiff } from "../overview/causes.ts";
-import { list, type Phrase, phrase, phraseMarkdown } from "../../../output/text/phrase.ts";
 import { pluralizer, truncatedLines } from "./decisions.ts";
 import type { DetailLevel } from "./frame.ts";
 

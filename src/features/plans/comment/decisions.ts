@@ -1,10 +1,10 @@
 import { plural } from "../../../kit/text.ts";
 import type { PlanDecision, PlanDocument, PlanFinding } from "../../../model/document/plan-document.ts";
 import { markdownCode, markdownText } from "../../../output/markdown/markdown-text.ts";
+import { phraseMarkdown } from "../../../output/text/phrase.ts";
 import { truncateText } from "../../../output/text/truncate-text.ts";
 import type { Danger } from "../overview/dangers.ts";
 import { groupAlike } from "../overview/effects.ts";
-import { phraseMarkdown } from "../../../output/text/phrase.ts";
 import type { DetailLevel, PlanCommentContext } from "./frame.ts";
 import { truncatedMarkdown } from "./words.ts";
 

@@ -1,17 +1,17 @@
 import { groupBy } from "../../../kit/group-by.ts";
 import { plural } from "../../../kit/text.ts";
 import type { PlannedContent, PlannedGroup, PlannedItem, PlannedUnit } from "../../../model/document/plan-document.ts";
-import { describeNonTextComparison } from "../../../output/text/content-diff.ts";
 import { codeBlock, markdownCode } from "../../../output/markdown/markdown-text.ts";
+import { describeNonTextComparison } from "../../../output/text/content-diff.ts";
 import { formatNodeNames } from "../../../output/text/node-names.ts";
 import { escapeUnprintable } from "../../../output/text/printable.ts";
 import { truncateText } from "../../../output/text/truncate-text.ts";
 import { includesEarlierChange } from "../overview/causes.ts";
 import { itemLabel } from "../overview/effects.ts";
+import { formatItemAction, itemKindWord } from "../overview/plan-words.ts";
 import { changeKey } from "../overview/short-diff.ts";
 import type { DetailLevel } from "./frame.ts";
 import { codeCell, describeFactSource, htmlText, type NodesByName, truncatedMarkdown } from "./words.ts";
-import { formatItemAction, itemKindWord } from "../overview/plan-words.ts";
 
 /** Renders a unit's items in tables by class. Classes with identical items share a block. */
 export function groupBlocks(unit: PlannedUnit, nodes: NodesByName, detail: RenderState): readonly string[] {

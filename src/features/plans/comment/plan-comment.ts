@@ -1,23 +1,23 @@
 import { formatTimestamp } from "../../../kit/format-timestamp.ts";
 import { groupBy } from "../../../kit/group-by.ts";
 import type { PlanDocument, PlannedNode } from "../../../model/document/plan-document.ts";
-import type { PlanDifference, TrustDifference } from "../document/plan-diff.ts";
 import { freezeAlert } from "../../../output/markdown/freeze-alert.ts";
-import { NO_REHEARSAL_SECTION, type RehearsalSection, rehearsalSection } from "./rehearsal-comment.ts";
 import { markdownCode } from "../../../output/markdown/markdown-text.ts";
-import { truncateText } from "../../../output/text/truncate-text.ts";
-import type { Triggers } from "../overview/course.ts";
 import { code, phrase, phraseMarkdown } from "../../../output/text/phrase.ts";
+import { truncateText } from "../../../output/text/truncate-text.ts";
+import type { PlanDifference, TrustDifference } from "../document/plan-diff.ts";
+import type { Triggers } from "../overview/course.ts";
 import { type PlanOverview, planOverview } from "../overview/plan-overview.ts";
+import { formatGeneration, formatTotals } from "../overview/plan-words.ts";
+import { trustSection } from "../overview/trust-words.ts";
 import { causeSection } from "./causes.ts";
 import { commandSection } from "./commands.ts";
 import { blockLines, dangerLines, pluralizer, truncatedLines, warningLines } from "./decisions.ts";
 import { DETAIL_LEVELS, type DetailLevel, type PlanCommentContext, type PreviousPlan } from "./frame.ts";
+import { planMarkLines } from "./plan-mark.ts";
+import { NO_REHEARSAL_SECTION, type RehearsalSection, rehearsalSection } from "./rehearsal-comment.ts";
 import { unitSections } from "./units.ts";
 import { htmlCode, htmlText, nodeNamesCode, nodesByName, truncatedMarkdown, unitName } from "./words.ts";
-import { planMarkLines } from "./plan-mark.ts";
-import { formatGeneration, formatTotals } from "../overview/plan-words.ts";
-import { trustSection } from "../overview/trust-words.ts";
 
 /**
  * Renders the plan as a pull request comment of at most `limit` characters, using the most detailed of the {@link

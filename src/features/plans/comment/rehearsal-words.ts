@@ -1,6 +1,11 @@
 import { groupBy } from "../../../kit/group-by.ts";
 import { abbreviateList } from "../../../kit/text.ts";
-import type { PhaseReport, RehearsalPhase, RehearsalProblem, RehearsalResult } from "../../../model/rehearsal/report.ts";
+import type {
+  PhaseReport,
+  RehearsalPhase,
+  RehearsalProblem,
+  RehearsalResult,
+} from "../../../model/rehearsal/report.ts";
 
 const FAILURES: Readonly<Record<RehearsalPhase, string>> = {
   base: "the base does not come up",

@@ -4,9 +4,6 @@ import type { PlannedUnit } from "../../../model/document/plan-document.ts";
 import { codeBlock, markdownCode } from "../../../output/markdown/markdown-text.ts";
 import { escapeUnprintable } from "../../../output/text/printable.ts";
 import { truncateText } from "../../../output/text/truncate-text.ts";
-import type { DetailLevel } from "./frame.ts";
-import { groupBlocks } from "./items.ts";
-import { type NodesByName, nodeNamesCode, truncatedMarkdown, unitName, unitTitle } from "./words.ts";
 import {
   describeNextAction,
   describeReach,
@@ -19,6 +16,9 @@ import {
   hasPlainRollback,
   reachesOneNode,
 } from "../overview/plan-words.ts";
+import type { DetailLevel } from "./frame.ts";
+import { groupBlocks } from "./items.ts";
+import { type NodesByName, nodeNamesCode, truncatedMarkdown, unitName, unitTitle } from "./words.ts";
 
 /** Renders the items and the rollout of each unit. `shownDiffs` has the keys of the diffs that the comment shows above. */
 export function unitSections(

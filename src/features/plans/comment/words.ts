@@ -5,8 +5,8 @@ import { disableAutolinks, markdownCode, markdownText } from "../../../output/ma
 import { formatNodeNames } from "../../../output/text/node-names.ts";
 import { escapeUnprintable } from "../../../output/text/printable.ts";
 import { truncateText } from "../../../output/text/truncate-text.ts";
-import type { DetailLevel } from "./frame.ts";
 import { formatVersionChange } from "../overview/plan-words.ts";
+import type { DetailLevel } from "./frame.ts";
 
 /** Truncates untrusted text and escapes it for Markdown. */
 export function truncatedMarkdown(text: string, { characters }: Pick<DetailLevel, "characters">): string {

@@ -1,7 +1,7 @@
 import type { PlannedGroup, PlannedItem } from "../../../model/document/plan-document.ts";
+import type { NextUnitAction } from "../../../plan/fleet/fleet-plan.ts";
 import { RUNS_COMMAND } from "../../../shell/operations/contract.ts";
 import type { Unit } from "../../../units/contract.ts";
-import type { NextUnitAction } from "../../../plan/fleet/fleet-plan.ts";
 
 type FailurePolicy = Pick<Unit, "onFailure" | "repeats" | "rollback" | "confirmWaitMs">;
 

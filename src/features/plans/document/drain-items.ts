@@ -3,8 +3,8 @@ import { groupBy } from "../../../kit/group-by.ts";
 import { stableJson } from "../../../kit/stable-json.ts";
 import { abbreviateList } from "../../../kit/text.ts";
 import type { PlannedGroup, PlannedItem } from "../../../model/document/plan-document.ts";
-import type { Unit } from "../../../units/contract.ts";
 import type { Availability } from "../../../plan/waves/availability.ts";
+import type { Unit } from "../../../units/contract.ts";
 
 /** Adds the commands that take a group's nodes out of service and put them back. */
 export function withDrainItems(group: PlannedGroup, unit: Unit, availability: Availability): PlannedGroup {

@@ -5,12 +5,12 @@ import { guessServer, provesItsReload } from "../../../model/node/servers.ts";
 import type { RolloutEvent } from "../../../model/observed/rollout-event.ts";
 import { parseUnit } from "../../../model/unit.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
-import { isHealthCheck } from "../../../resources/health-check.ts";
-import { resourceType } from "../../../resources/index.ts";
-import { assignmentsOf } from "../../../units/index.ts";
 import { attemptedWaves } from "../../../plan/fleet/attempts.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
 import { waveConcurrency } from "../../../plan/waves/wave-concurrency.ts";
+import { isHealthCheck } from "../../../resources/health-check.ts";
+import { resourceType } from "../../../resources/index.ts";
+import { assignmentsOf } from "../../../units/index.ts";
 
 /** Returns the median time in milliseconds that each unit has taken per node. */
 export function nodeDurations({ rollouts }: ObservedState): ReadonlyMap<string, number> {

@@ -3,8 +3,6 @@ import type { NodeFacts } from "../../../model/node/node-facts.ts";
 import { containerCommands, type PlannedContainer, plannedContainers } from "../../../model/node/planned-container.ts";
 import { resourceName } from "../../../model/node/resource-name.ts";
 import { hasReason, isCausedBySecretChange, type RecordedItem } from "../../../observed/recorded-items.ts";
-import type { DeclaredResource, ResourceFinding } from "../../../resources/contract.ts";
-import { mayLockOut } from "../../../resources/may-lock-out.ts";
 import {
   describeRecordedDrift,
   describeTriggers,
@@ -15,6 +13,8 @@ import {
   NEW_SECRET_VALUE,
   NOT_TAKEN_OVER,
 } from "../../../plan/document/planned-item.ts";
+import type { DeclaredResource, ResourceFinding } from "../../../resources/contract.ts";
+import { mayLockOut } from "../../../resources/may-lock-out.ts";
 
 const LEFT = "left so by the last change, which did not succeed";
 const NOT_APPLIED = "differs on the node, where it has not been applied yet";

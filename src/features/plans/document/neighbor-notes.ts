@@ -4,11 +4,11 @@ import { abbreviateList } from "../../../kit/text.ts";
 import type { PlanFinding } from "../../../model/document/plan-document.ts";
 import { ownerOf } from "../../../model/unit.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
-import { isServiceType } from "../../../resources/declared-services.ts";
-import { assignmentsOf } from "../../../units/index.ts";
 import { reviewedNodes } from "../../../plan/fleet/attempts.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
 import { hasLiveRestore, interruptedStacks, mayRestartEngine } from "../../../plan/waves/engine-restarts.ts";
+import { isServiceType } from "../../../resources/declared-services.ts";
+import { assignmentsOf } from "../../../units/index.ts";
 
 // These notes say what the change of a role means for the other roles of its nodes.
 

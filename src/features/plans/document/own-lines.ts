@@ -1,9 +1,9 @@
 import type { DesiredState } from "../../../desired/desired-state.ts";
 import type { PlannedUnit } from "../../../model/document/plan-document.ts";
 import { contentText } from "../../../model/text-content.ts";
+import { type RenderedResource, renderingOf } from "../../../plan/releases/rendering.ts";
 import { displaySecretMarks } from "../../../templates/jinja/secret-marks.ts";
 import { nodeIn } from "../../../units/assignment-in.ts";
-import { type RenderedResource, renderingOf } from "../../../plan/releases/rendering.ts";
 
 /**
  * Returns the lines of a held role's diffs that the planned change itself adds or removes, with their signs. All others

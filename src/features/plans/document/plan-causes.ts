@@ -6,12 +6,12 @@ import type { PlanCause } from "../../../model/document/plan-document.ts";
 import { resourceName } from "../../../model/node/resource-name.ts";
 import { managedSecret, withoutRevision } from "../../../model/secret/managed-secret.ts";
 import { unitId } from "../../../model/unit.ts";
+import type { TrustSource } from "../../../plan/trust/trust-changes.ts";
 import type { DeclaredResource } from "../../../resources/contract.ts";
 import { resourceType } from "../../../resources/index.ts";
 import { secretRefsOf } from "../../../resources/marked-secrets.ts";
 import { isList, isMap, type TemplateValue, type TemplateValueMap } from "../../../templates/jinja/value.ts";
 import { declarationOf, declarationsOf } from "../../../units/index.ts";
-import type { TrustSource } from "../../../plan/trust/trust-changes.ts";
 
 /** Lists the variables, secrets and versions that differ between two revisions. Each is named once. */
 export function planCauses(base: TrustSource, head: TrustSource): readonly PlanCause[] {

@@ -4,9 +4,9 @@ import {
   type PlannedItem,
   type PlannedUnit,
 } from "../../../model/document/plan-document.ts";
-import { isAwaiting } from "../../../resources/data/awaited-data.ts";
-import { isStoppingFinding } from "../../../plan/drift/stops.ts";
 import { isOverwriting, isPurging } from "../../../plan/document/planned-item.ts";
+import { isStoppingFinding } from "../../../plan/drift/stops.ts";
+import { isAwaiting } from "../../../resources/data/awaited-data.ts";
 
 /** Lists the risks that a reviewer must decide on, most serious first and otherwise in run order. */
 export function planDecisions(

@@ -9,11 +9,11 @@ import type { PlanDocument } from "../../../model/document/plan-document.ts";
 import type { RenderedRoles } from "../../../model/observed/rendered-roles.ts";
 import { unitId } from "../../../model/unit.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
-import type { DesiredFiles } from "../../../ports/desired-files.ts";
-import { withDueRounds } from "../../../plan/rounds/due-rounds.ts";
-import { secretFacts } from "../../../plan/trust/trust-facts.ts";
 import { planFleet } from "../../../plan/fleet/planner.ts";
 import { resultsDigest, rosterWarningsDigest } from "../../../plan/fleet/rendered-roles.ts";
+import { withDueRounds } from "../../../plan/rounds/due-rounds.ts";
+import { secretFacts } from "../../../plan/trust/trust-facts.ts";
+import type { DesiredFiles } from "../../../ports/desired-files.ts";
 
 interface SkipSource {
   readonly draft: FleetDraft;

@@ -1,11 +1,11 @@
 import type { DesiredState } from "../../../desired/desired-state.ts";
 import type { PlannedGroup, PlannedUnit } from "../../../model/document/plan-document.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
-import { assignmentIn } from "../../../units/assignment-in.ts";
 import { changedUnits, unitDigestsOf } from "../../../plan/fleet/changed-units.ts";
 import type { UnitStage } from "../../../plan/fleet/fleet-plan.ts";
 import { rollbacksByUnit } from "../../../plan/rollback/rollback-log.ts";
 import { carriesChange, stagesWaitingAt, verifiedProof } from "../../../plan/stages/carried-change.ts";
+import { assignmentIn } from "../../../units/assignment-in.ts";
 
 interface OriginSource {
   readonly state: DesiredState;

@@ -1,6 +1,7 @@
 import { plural } from "../../../kit/text.ts";
 import type { PlanCause, PlannedItem, PlannedUnit } from "../../../model/document/plan-document.ts";
 import { describeNonTextComparison } from "../../../output/text/content-diff.ts";
+import { code, list, nodeNames, type Phrase, phrase, strong } from "../../../output/text/phrase.ts";
 import { isDestructive } from "../comment/words.ts";
 import {
   distinct,
@@ -13,7 +14,6 @@ import {
   unitsOfEffects,
 } from "./effects.ts";
 import { nameRoleChanges } from "./other-changes.ts";
-import { code, list, nodeNames, type Phrase, phrase, strong } from "../../../output/text/phrase.ts";
 import { changeKey, linesWithSign, shortDiff } from "./short-diff.ts";
 
 /** A change of a file's content that no changed value explains. */

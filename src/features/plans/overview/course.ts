@@ -2,10 +2,10 @@ import { plural } from "../../../kit/text.ts";
 import { affectedNodes } from "../../../model/document/affected-nodes.ts";
 import type { PlannedUnit } from "../../../model/document/plan-document.ts";
 import { type Freeze, isExceptedFromFreeze } from "../../../observed/freeze.ts";
-import { formatRoundedDuration } from "./plan-words.ts";
+import { code, joinPhrases, list, nodeNames, type Phrase, phrase } from "../../../output/text/phrase.ts";
 import type { PlannedCommand } from "./commands.ts";
 import { distinct, groupAlike, nodesOf, unitNames } from "./effects.ts";
-import { code, joinPhrases, list, nodeNames, type Phrase, phrase } from "../../../output/text/phrase.ts";
+import { formatRoundedDuration } from "./plan-words.ts";
 
 /** When a stage starts, and which nodes it changes. */
 export interface StageLine {

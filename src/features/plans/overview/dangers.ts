@@ -7,11 +7,11 @@ import type {
   PlannedUnit,
 } from "../../../model/document/plan-document.ts";
 import { removedServices } from "../../../model/node/planned-container.ts";
+import { code, list, nodeNames, type Phrase, phrase } from "../../../output/text/phrase.ts";
 import { isPurging } from "../../../plan/document/planned-item.ts";
 import { withoutDisprovedWarnings } from "../../../strategies/reachability.ts";
 import { type Effect, effectsOf, groupAlike, isNewUnit, itemLabel, nodesOf, unitNames } from "./effects.ts";
 import { separateNewNodes } from "./new-nodes.ts";
-import { code, list, nodeNames, type Phrase, phrase } from "../../../output/text/phrase.ts";
 
 /** Something that a reviewer has to weigh before the merge. */
 export interface Danger {

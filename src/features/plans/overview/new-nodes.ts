@@ -2,8 +2,8 @@ import { plural } from "../../../kit/text.ts";
 import type { PlanCause, PlannedItem, PlannedUnit } from "../../../model/document/plan-document.ts";
 import type { TrustChange } from "../../../model/document/trust-change.ts";
 import { formatNodeNames } from "../../../output/text/node-names.ts";
-import { distinct, groupAlike, nodesOf } from "./effects.ts";
 import { code, joinPhrases, type Phrase, phrase, strong } from "../../../output/text/phrase.ts";
+import { distinct, groupAlike, nodesOf } from "./effects.ts";
 
 interface SeparatedTrust {
   /** The names of the nodes that join the roster. */

@@ -1,8 +1,8 @@
 import { affectedNodes } from "../../../model/document/affected-nodes.ts";
 import type { PlannedUnit } from "../../../model/document/plan-document.ts";
-import { describeNextAction } from "./plan-words.ts";
-import { groupAlike, nodesOf, unitNames } from "./effects.ts";
 import { nodeNames, type Phrase, phrase } from "../../../output/text/phrase.ts";
+import { groupAlike, nodesOf, unitNames } from "./effects.ts";
+import { describeNextAction } from "./plan-words.ts";
 
 /** A fact that is no danger, but that a reader would not expect. */
 export interface Notice {

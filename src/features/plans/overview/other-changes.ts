@@ -1,9 +1,9 @@
 import type { PlannedUnit } from "../../../model/document/plan-document.ts";
 import type { RoleChange } from "../../../model/observed/rollback-events.ts";
 import { parseUnit } from "../../../model/unit.ts";
-import { describeNextAction } from "./plan-words.ts";
-import { groupAlike, unitNames } from "./effects.ts";
 import { code, list, type Phrase, phrase, pullRequestLink, strong } from "../../../output/text/phrase.ts";
+import { groupAlike, unitNames } from "./effects.ts";
+import { describeNextAction } from "./plan-words.ts";
 
 /** A commit of main that changed a unit. `pullRequest` is null for a direct push. */
 export interface EarlierChange {

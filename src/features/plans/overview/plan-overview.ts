@@ -1,4 +1,5 @@
 import type { PlanDocument, PlannedUnit } from "../../../model/document/plan-document.ts";
+import { code, type Phrase, phrase } from "../../../output/text/phrase.ts";
 import { type Causes, causesOf } from "./causes.ts";
 import { commandsOf, type PlannedCommand } from "./commands.ts";
 import { failureSentences, type StageLine, stageLines, type Triggers } from "./course.ts";
@@ -9,7 +10,6 @@ import { describeHeldChange, heldChangesOf } from "./held-changes.ts";
 import { type TrustOverview, trustOverview, withDeployedVersionOnly, withoutRotations } from "./new-nodes.ts";
 import { type Notice, noticesOf } from "./notices.ts";
 import { carriedWarning, type EarlierChanges, isRevert, keepsWaiting, unrelatedLines } from "./other-changes.ts";
-import { code, type Phrase, phrase } from "../../../output/text/phrase.ts";
 import { scheduleDanger } from "./schedules.ts";
 import { stackNotice } from "./stacks.ts";
 

@@ -1,8 +1,8 @@
 import { formatTimestamp } from "../../../kit/format-timestamp.ts";
 import type { PlannedSchedule } from "../../../model/document/planned-schedule.ts";
+import { code, joinPhrases, list, nodeNames, phrase } from "../../../output/text/phrase.ts";
 import type { Danger } from "./dangers.ts";
 import { unitNames } from "./effects.ts";
-import { code, joinPhrases, list, nodeNames, phrase } from "../../../output/text/phrase.ts";
 
 /** A recurring parcel is a danger, because this plan is the only review that its rounds get. */
 export function scheduleDanger(schedule: PlannedSchedule): Danger {

@@ -6,10 +6,10 @@ import {
   plannedContainers,
   untouchedServices,
 } from "../../../model/node/planned-container.ts";
+import { code, joinPhrases, list, nodeNames, type Phrase, phrase } from "../../../output/text/phrase.ts";
 import { serviceNameOfItem } from "../../../plan/document/blast-radius.ts";
 import { type Effect, groupAlike, nodesOf } from "./effects.ts";
 import type { Notice } from "./notices.ts";
-import { code, joinPhrases, list, nodeNames, type Phrase, phrase } from "../../../output/text/phrase.ts";
 
 /** What happens to one stack on some nodes. */
 export interface StackLine {

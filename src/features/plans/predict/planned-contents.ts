@@ -1,9 +1,9 @@
-import type { PlannedContent } from "../../../model/document/plan-document.ts";
-import type { ContentDiff } from "../../../model/node/content-diff.ts";
-import type { SideLabels } from "../../../plan/drift/content-comparison.ts";
 import { contentDiffs } from "../../../engine/node/content-diffs.ts";
 import type { NodeObservation } from "../../../engine/node/observe-node.ts";
 import type { RunContext } from "../../../engine/node/run-context.ts";
+import type { PlannedContent } from "../../../model/document/plan-document.ts";
+import type { ContentDiff } from "../../../model/node/content-diff.ts";
+import type { SideLabels } from "../../../plan/drift/content-comparison.ts";
 
 const SIMULATED: SideLabels = { before: "last applied", after: "this change", isSimulated: true };
 

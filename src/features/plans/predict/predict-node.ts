@@ -1,4 +1,13 @@
 import type { Node } from "../../../desired/desired-state.ts";
+import { type NodeWork, narrowToRoles, workForVisit } from "../../../engine/node/node-work.ts";
+import {
+  compareWithFacts,
+  type NodeObservation,
+  type ObservedNode,
+  observeNode,
+} from "../../../engine/node/observe-node.ts";
+import type { RunContext } from "../../../engine/node/run-context.ts";
+import { convergeNode } from "../../../engine/visit/converge-node.ts";
 import { anonymize } from "../../../kit/anonymize.ts";
 import { stableJson } from "../../../kit/stable-json.ts";
 import type { PlannedItem } from "../../../model/document/plan-document.ts";
@@ -9,16 +18,7 @@ import type { Marker } from "../../../model/observed/marker.ts";
 import type { NodeProxies } from "../../../model/observed/node-record.ts";
 import { ownerOf } from "../../../model/unit.ts";
 import { isCausedBySecretChange, itemKey, type RecordedItem } from "../../../observed/recorded-items.ts";
-import { healthCheckItems } from "../document/check-items.ts";
-import {
-  itemFromReport,
-  recordedReasons,
-  wasNeverDeployed,
-  whyNotManual,
-} from "../document/item-from-report.ts";
 import { itemKind, plannedItem } from "../../../plan/document/planned-item.ts";
-import { forgetPreservedAttributes } from "../document/preserved-attributes.ts";
-import { seedSimulation, simulatedPrerequisites } from "../document/simulated-needs.ts";
 import type { DriftEntry } from "../../../plan/drift/drift.ts";
 import { classifyOwnedResources } from "../../../plan/drift/released.ts";
 import { adoptsManualChange, isDueOnlyFor } from "../../../plan/keep/manual-change.ts";
@@ -33,10 +33,10 @@ import { asReportedFields } from "../../../simulation/from-report.ts";
 import type { Assignment } from "../../../units/contract.ts";
 import { assignmentsOf } from "../../../units/index.ts";
 import { isContinuousUnit } from "../../../units/kinds.ts";
-import { type NodeWork, narrowToRoles, workForVisit } from "../../../engine/node/node-work.ts";
-import { compareWithFacts, type NodeObservation, type ObservedNode, observeNode } from "../../../engine/node/observe-node.ts";
-import type { RunContext } from "../../../engine/node/run-context.ts";
-import { convergeNode } from "../../../engine/visit/converge-node.ts";
+import { healthCheckItems } from "../document/check-items.ts";
+import { itemFromReport, recordedReasons, wasNeverDeployed, whyNotManual } from "../document/item-from-report.ts";
+import { forgetPreservedAttributes } from "../document/preserved-attributes.ts";
+import { seedSimulation, simulatedPrerequisites } from "../document/simulated-needs.ts";
 import type { RoleBaseline } from "./known-state.ts";
 import { baselineAssignments } from "./known-state.ts";
 import { contentKey, simulatedContents } from "./planned-contents.ts";

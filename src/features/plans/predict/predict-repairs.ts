@@ -1,12 +1,12 @@
 import { formerNames } from "../../../desired/former-names.ts";
+import { type LoadedVersion, loadDeployedFleet } from "../../../engine/deployed/deployed-fleet.ts";
+import type { EarlierCommits } from "../../../engine/deployed/earlier-commits.ts";
 import { groupBy } from "../../../kit/group-by.ts";
 import { abbreviateList } from "../../../kit/text.ts";
 import { EMPTY_OBSERVED_STATE } from "../../../observed/observed-state.ts";
 import { versionKey } from "../../../plan/deployed/deployed-version.ts";
-import type { PredictedRepair } from "../document/planned-unit.ts";
 import type { FleetPlan } from "../../../plan/fleet/fleet-plan.ts";
-import { type LoadedVersion, loadDeployedFleet } from "../../../engine/deployed/deployed-fleet.ts";
-import type { EarlierCommits } from "../../../engine/deployed/earlier-commits.ts";
+import type { PredictedRepair } from "../document/planned-unit.ts";
 import { indexDesiredState } from "./known-state.ts";
 import { predictNodes } from "./predict.ts";
 import type { PredictionInput } from "./prediction.ts";

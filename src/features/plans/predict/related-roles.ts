@@ -1,10 +1,10 @@
 import { cached } from "../../../kit/cached.ts";
 import { stableJson } from "../../../kit/stable-json.ts";
-import { hasUndeclaredDirectories } from "../document/simulated-needs.ts";
 import { assetsOf } from "../../../resources/assets.ts";
 import type { DeclaredResource } from "../../../resources/contract.ts";
 import { resourceProvides } from "../../../resources/index.ts";
 import type { Assignment } from "../../../units/contract.ts";
+import { hasUndeclaredDirectories } from "../document/simulated-needs.ts";
 import { footprintOf } from "./footprint.ts";
 
 /** The roles of one node: the versions that it has, and those that it is to get. */

@@ -1,11 +1,11 @@
 import type { DesiredState, Node } from "../../../desired/desired-state.ts";
+import { type NodeWork, nodeWork } from "../../../engine/node/node-work.ts";
+import type { RunContext } from "../../../engine/node/run-context.ts";
 import { secretPlaceholder } from "../../../model/secret/secret-placeholder.ts";
 import { NO_PROGRESS } from "../../../ports/progress.ts";
 import type { Secrets } from "../../../ports/secrets.ts";
 import type { SecretValues } from "../../../resources/contract.ts";
 import type { Assignment } from "../../../units/contract.ts";
-import { type NodeWork, nodeWork } from "../../../engine/node/node-work.ts";
-import type { RunContext } from "../../../engine/node/run-context.ts";
 
 /** Supplies a stable placeholder for every secret, so that planning needs no real secrets. */
 export const SIMULATED_SECRETS: SecretValues & Secrets = {

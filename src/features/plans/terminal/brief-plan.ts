@@ -8,18 +8,18 @@ import type { Paint } from "../../../output/text/colour.ts";
 import { foldWarnings } from "../../../output/text/diagnostics.ts";
 import { fitText } from "../../../output/text/fit-lines.ts";
 import { formatNodeNames } from "../../../output/text/node-names.ts";
+import { phrase, phraseText } from "../../../output/text/phrase.ts";
 import { escapeUnprintable } from "../../../output/text/printable.ts";
 import { shortUnitName, toSentence } from "../../../output/text/sentences.ts";
 import { checkSentences } from "../overview/course.ts";
 import { dangersOf } from "../overview/dangers.ts";
 import { distinct, effectsOf } from "../overview/effects.ts";
 import { nameRoleChanges } from "../overview/other-changes.ts";
-import { phrase, phraseText } from "../../../output/text/phrase.ts";
 import { type PlanOverview, planOverview } from "../overview/plan-overview.ts";
-import { scheduleDanger } from "../overview/schedules.ts";
-import { type PlanView, scheduleLines } from "./render-plan.ts";
 import { hasPlainRollback } from "../overview/plan-words.ts";
+import { scheduleDanger } from "../overview/schedules.ts";
 import { formatTrustChange } from "../overview/trust-words.ts";
+import { type PlanView, scheduleLines } from "./render-plan.ts";
 import { changesNodes, dangerLine, unitBlock } from "./unit-block.ts";
 
 /** Renders a plan as one block for each unit, followed by what concerns them all. It leaves out nothing that needs a decision. */

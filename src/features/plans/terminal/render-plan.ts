@@ -15,12 +15,12 @@ import { describeFreeze } from "../../../observed/freeze.ts";
 import type { Paint } from "../../../output/text/colour.ts";
 import { codePointLength } from "../../../output/text/columns.ts";
 import { renderContentComparison } from "../../../output/text/content-diff.ts";
+import { joinPhrases, type Phrase, phrase, phraseText } from "../../../output/text/phrase.ts";
 import { escapeUnprintable } from "../../../output/text/printable.ts";
 import { clipToWidth, fittedColumns, PAGE_WIDTH, wrapWords } from "../../../output/text/wrap.ts";
 import type { Triggers } from "../overview/course.ts";
 import { itemLabel } from "../overview/effects.ts";
 import type { Notice } from "../overview/notices.ts";
-import { joinPhrases, type Phrase, phrase, phraseText } from "../../../output/text/phrase.ts";
 import { type PlanOverview, planOverview } from "../overview/plan-overview.ts";
 import {
   describeNextAction,

@@ -1,10 +1,10 @@
 import type { Board } from "../../../model/document/board.ts";
 import type { RolloutEvent } from "../../../model/observed/rollout-event.ts";
-import { formatNames } from "../overview/plan-words.ts";
 import type { Paint } from "../../../output/text/colour.ts";
 import { GRADE_LABELS } from "../../../output/text/grade-words.ts";
 import { escapeUnprintable } from "../../../output/text/printable.ts";
 import { renderBoard } from "../../board/render-board.ts";
+import { formatNames } from "../overview/plan-words.ts";
 
 export interface SimulationView {
   /** The faults as the user typed them. */

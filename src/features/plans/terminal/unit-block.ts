@@ -8,21 +8,21 @@ import {
   plannedContainers,
   untouchedServices,
 } from "../../../model/node/planned-container.ts";
-import { serviceNameOfItem } from "../../../plan/document/blast-radius.ts";
 import type { Paint } from "../../../output/text/colour.ts";
 import { QUOTATION_BAR } from "../../../output/text/fit-lines.ts";
 import { formatNodeNames } from "../../../output/text/node-names.ts";
+import { phraseText } from "../../../output/text/phrase.ts";
 import { escapeOutputLines, escapeUnprintable } from "../../../output/text/printable.ts";
 import { shortUnitName, toSentence } from "../../../output/text/sentences.ts";
+import { serviceNameOfItem } from "../../../plan/document/blast-radius.ts";
 import { commandsOf, type PlannedCommand } from "../overview/commands.ts";
 import { type Danger, dangersWithin, NO_ROLLBACK } from "../overview/dangers.ts";
 import { distinct, type Effect, effectsOf, groupAlike, nodesOf } from "../overview/effects.ts";
 import { unitVerb } from "../overview/headline.ts";
 import { unitFacts } from "../overview/notices.ts";
-import { phraseText } from "../../../output/text/phrase.ts";
-import type { PlanView } from "./render-plan.ts";
 import { describeNextAction, hasPlainRollback } from "../overview/plan-words.ts";
 import { diffLines, itemLines, type PlaceFormatter } from "./item-lines.ts";
+import type { PlanView } from "./render-plan.ts";
 
 /** These compare a node with the other targets of its unit. */
 const NEEDS_SEVERAL_NODES: readonly DecisionCode[] = ["last-healthy", "second-canary-missing", "canary"];

@@ -4,8 +4,8 @@ import type { RehearsalProblem } from "../../../model/rehearsal/report.ts";
 import { describeDoubtfulSecrets, type TriedFleet } from "../plan/doubtful-secrets.ts";
 import { resourcesOf, wordsOfResource } from "../plan/node-versions.ts";
 import type { RehearsalPlan } from "../plan/plan-rehearsal.ts";
-import type { NetworkProblem } from "./machine-provider.ts";
 import type { Findings } from "./findings.ts";
+import type { NetworkProblem } from "./machine-provider.ts";
 
 export interface OtherCauses {
   /** Each of these makes the phase inconclusive. */

@@ -16,10 +16,10 @@ import { NO_PROGRESS } from "../../../ports/progress.ts";
 import type { Simulator } from "../../../ports/simulator.ts";
 import type { SecretValues } from "../../../resources/contract.ts";
 import { withoutStages } from "../plan/rehearsed-state.ts";
-import type { MachineHistory, MachineSet } from "./machine-provider.ts";
 import { type Difference, findDifferences } from "./differences.ts";
 import { dummyRunSecrets } from "./dummy-values.ts";
 import { findingsOfRun } from "./findings.ts";
+import type { MachineHistory, MachineSet } from "./machine-provider.ts";
 
 export const NO_HISTORY: MachineHistory = { observed: {}, secrets: [] };
 

@@ -1,8 +1,4 @@
 import { posix } from "node:path";
-import { cached } from "../../../kit/cached.ts";
-import { withExecutableBit } from "../../../model/file-content.ts";
-import { ReleaseError } from "../../../model/release-error.ts";
-import type { Application, ApplicationCommit, CommitOrder, JobTrigger } from "../application.ts";
 import { gitDirectoryOf, repositoryPrefixOf, workTreeOf } from "../../../adapters/git/git-directory.ts";
 import { gitHistory } from "../../../adapters/git/git-history.ts";
 import { isAncestor, lacksHistory } from "../../../adapters/git/git-lineage.ts";
@@ -10,6 +6,10 @@ import { hasCommit, listTree, readBlobs, resolveCommit } from "../../../adapters
 import { gitLine, runGitOrThrow, tryGit } from "../../../adapters/git/git-process.ts";
 import { fetchRefs } from "../../../adapters/git/git-remote.ts";
 import { readOrigin } from "../../../adapters/git/remote-origin.ts";
+import { cached } from "../../../kit/cached.ts";
+import { withExecutableBit } from "../../../model/file-content.ts";
+import { ReleaseError } from "../../../model/release-error.ts";
+import type { Application, ApplicationCommit, CommitOrder, JobTrigger } from "../application.ts";
 
 /** Opens the checkout of an application. Both it and the fleet's checkout need their whole history. */
 export async function openApplication(

@@ -1,6 +1,6 @@
 import { formatAdvice } from "../../../model/next-step.ts";
-import type { ActionView } from "./render-action.ts";
 import { type JsonObject, pickJsonFields } from "../../../output/json/fields.ts";
+import type { ActionView } from "./render-action.ts";
 
 export function actionJson(view: ActionView): JsonObject {
   return {

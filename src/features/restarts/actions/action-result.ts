@@ -1,13 +1,13 @@
-import type { PreparedAction } from "./run-action.ts";
 import type { RunStopReason } from "../../../engine/run/stop-check.ts";
 import { afterRepairOf, firstAdvice, withLead } from "../../../model/combine-advice.ts";
 import { type Advice, adviceOf } from "../../../model/next-step.ts";
-import { actionCommand } from "../../../plan/actions/action-command.ts";
-import { type ActionSummary, isNodeDone } from "./action-summary.ts";
-import { correctDrainStep } from "../../../plan/status/drain-cause.ts";
-import { renderAction } from "./render-action.ts";
-import { actionJson } from "./action-json.ts";
 import { type CommandResult, EXIT } from "../../../output/result.ts";
+import { actionCommand } from "../../../plan/actions/action-command.ts";
+import { correctDrainStep } from "../../../plan/status/drain-cause.ts";
+import { actionJson } from "./action-json.ts";
+import { type ActionSummary, isNodeDone } from "./action-summary.ts";
+import { renderAction } from "./render-action.ts";
+import type { PreparedAction } from "./run-action.ts";
 
 /** Builds the result of an operator's action. It exits with 4 if only unreachable nodes are missing. */
 export function actionResult(

@@ -1,9 +1,3 @@
-import type { NodeOutcome } from "../../../model/node/node-outcome.ts";
-import { OUTCOMES } from "../../../model/node/node-outcome.ts";
-import type { Marker } from "../../../model/observed/marker.ts";
-import type { RolloutTarget } from "../../../model/observed/rollout-event.ts";
-import { noteLostResources } from "../../../plan/isolation/lost-resources.ts";
-import type { Unit } from "../../../units/contract.ts";
 import type { Isolation } from "../../../engine/isolation/isolation.ts";
 import { withHealthExpectation } from "../../../engine/node/health-expectation.ts";
 import { type ObservedNode, withoutChanges } from "../../../engine/node/observe-node.ts";
@@ -14,6 +8,12 @@ import { type LateCheckScope, withRestartsSince } from "../../../engine/visit/la
 import { type ApplyAttemptContext, differingMarker, type VisitResult } from "../../../engine/visit/markers.ts";
 import { findLostResources, type StartedVisit } from "../../../engine/visit/side-effects.ts";
 import { notVisited, Visits } from "../../../engine/visit/visits.ts";
+import type { NodeOutcome } from "../../../model/node/node-outcome.ts";
+import { OUTCOMES } from "../../../model/node/node-outcome.ts";
+import type { Marker } from "../../../model/observed/marker.ts";
+import type { RolloutTarget } from "../../../model/observed/rollout-event.ts";
+import { noteLostResources } from "../../../plan/isolation/lost-resources.ts";
+import type { Unit } from "../../../units/contract.ts";
 import type { ActionOnNode, NodeTask } from "./contract.ts";
 import type { ActionSelection } from "./select-action-nodes.ts";
 

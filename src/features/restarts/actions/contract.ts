@@ -1,12 +1,12 @@
+import type { Isolation } from "../../../engine/isolation/isolation.ts";
+import type { ObservedNode } from "../../../engine/node/observe-node.ts";
+import type { RunContext } from "../../../engine/node/run-context.ts";
 import type { Hint } from "../../../model/next-step.ts";
 import type { NodeOutcome } from "../../../model/node/node-outcome.ts";
 import type { ActionName } from "../../../model/operator-action.ts";
 import type { ActionArguments } from "../../../plan/actions/action-command.ts";
-import type { ActionNodeSummary } from "./action-summary.ts";
 import type { Assignment } from "../../../units/contract.ts";
-import type { Isolation } from "../../../engine/isolation/isolation.ts";
-import type { ObservedNode } from "../../../engine/node/observe-node.ts";
-import type { RunContext } from "../../../engine/node/run-context.ts";
+import type { ActionNodeSummary } from "./action-summary.ts";
 
 /** What is particular to one action. Selection, the lock, holds, waves, the log, the dry run and the result are shared. */
 export interface OperatorAction {

@@ -3,12 +3,12 @@ import { plural } from "../../../kit/text.ts";
 import type { Advice } from "../../../model/next-step.ts";
 import { type ActionName, OPERATOR_ACTIONS } from "../../../model/operator-action.ts";
 import { unitOfOwner } from "../../../model/unit.ts";
-import { type ActionNodeSummary, type ActionSummary, isNodeDone } from "./action-summary.ts";
 import type { Paint } from "../../../output/text/colour.ts";
 import { fitText } from "../../../output/text/fit-lines.ts";
 import { adviceText, nextSteps } from "../../../output/text/next-steps.ts";
 import { formatNodeNames } from "../../../output/text/node-names.ts";
 import { escapeUnprintable } from "../../../output/text/printable.ts";
+import { type ActionNodeSummary, type ActionSummary, isNodeDone } from "./action-summary.ts";
 
 export interface ActionView extends ActionSummary {
   /** Why the run ended early, or null if it did not. */

@@ -1,18 +1,18 @@
 import type { DesiredState } from "../../../desired/desired-state.ts";
-import type { OperatorAction } from "./contract.ts";
-import { ALREADY_COMPLETED, type PreparedAction, prepareAction, runAction } from "./run-action.ts";
-import { summarizeAction } from "./summarize-action.ts";
 import { secretValues } from "../../../engine/node/secret-values.ts";
 import { isNamePattern } from "../../../kit/name-pattern.ts";
 import { parseUnit, unitOfOwner } from "../../../model/unit.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
+import { type CommandResult, didYouMeanHint, EXIT, type Refusal, refused } from "../../../output/result.ts";
 import { refuseCopiedFleet } from "../../../workspace/copied-fleet.ts";
+import { resolveSelectors, WHOLE_FLEET } from "../../../workspace/selectors.ts";
 import { withLeadingNode } from "../../backups/snapshots/data-subject.ts";
 import type { OpenedRun } from "../../rollouts/locked-run.ts";
 import { loadMainRun, type MainRun, type MainRunPorts, runOnMain } from "../../rollouts/main-run.ts";
-import { resolveSelectors, WHOLE_FLEET } from "../../../workspace/selectors.ts";
-import { type CommandResult, didYouMeanHint, EXIT, type Refusal, refused } from "../../../output/result.ts";
 import { actionResult } from "./action-result.ts";
+import type { OperatorAction } from "./contract.ts";
+import { ALREADY_COMPLETED, type PreparedAction, prepareAction, runAction } from "./run-action.ts";
+import { summarizeAction } from "./summarize-action.ts";
 
 export interface ActionOptions {
   readonly action: OperatorAction;

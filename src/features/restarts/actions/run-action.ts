@@ -1,3 +1,10 @@
+import { withDeployedSecrets } from "../../../engine/deployed/deployed-secrets.ts";
+import type { RunContext } from "../../../engine/node/run-context.ts";
+import { endAction } from "../../../engine/run/end-actions.ts";
+import { reconcile } from "../../../engine/run/reconcile.ts";
+import type { Planner } from "../../../engine/run/reconcile-request.ts";
+import type { ReconcileResult } from "../../../engine/run/reconcile-result.ts";
+import type { RunRecorder } from "../../../engine/run/run-recorder.ts";
 import { sha256Hex } from "../../../kit/digest.ts";
 import { actionUnitId } from "../../../model/operator-action.ts";
 import { type ActionArguments, requestWords } from "../../../plan/actions/action-command.ts";
@@ -8,20 +15,13 @@ import {
   type LoggedRequest,
   surplusLogs,
 } from "../../../plan/actions/action-logs.ts";
-import { buildActionUnit } from "./action-unit.ts";
 import { type ActionRollout, actionWork, planAction } from "../../../plan/actions/plan-action.ts";
 import type { HoldCode } from "../../../plan/waves/hold-table.ts";
 import { Holds } from "../../../plan/waves/holds.ts";
 import type { SecretValues } from "../../../resources/contract.ts";
-import { withDeployedSecrets } from "../../../engine/deployed/deployed-secrets.ts";
-import type { RunContext } from "../../../engine/node/run-context.ts";
-import { reconcile } from "../../../engine/run/reconcile.ts";
-import type { Planner } from "../../../engine/run/reconcile-request.ts";
-import type { ReconcileResult } from "../../../engine/run/reconcile-result.ts";
-import type { RunRecorder } from "../../../engine/run/run-recorder.ts";
+import { buildActionUnit } from "./action-unit.ts";
 import { ActionVisits } from "./action-visits.ts";
 import type { ActionRefusal } from "./contract.ts";
-import { endAction } from "../../../engine/run/end-actions.ts";
 import {
   type ActionFleet,
   type ActionSelection,

@@ -1,4 +1,6 @@
 import type { DesiredState, Node } from "../../../desired/desired-state.ts";
+import { type DeployedFleet, loadDeployedFleet } from "../../../engine/deployed/deployed-fleet.ts";
+import type { EarlierCommits } from "../../../engine/deployed/earlier-commits.ts";
 import { firstAdvice } from "../../../model/combine-advice.ts";
 import { parseUnit, unitId } from "../../../model/unit.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
@@ -10,8 +12,6 @@ import type { Circumstances } from "../../../plan/waves/hold-table.ts";
 import { obeys } from "../../../plan/waves/hold-table.ts";
 import type { Assignment, Unit } from "../../../units/contract.ts";
 import { assignmentsOf } from "../../../units/index.ts";
-import { type DeployedFleet, loadDeployedFleet } from "../../../engine/deployed/deployed-fleet.ts";
-import type { EarlierCommits } from "../../../engine/deployed/earlier-commits.ts";
 import { validMarkers } from "../../plans/predict/known-state.ts";
 import type { ActionRefusal, NodeTask, OperatorAction } from "./contract.ts";
 

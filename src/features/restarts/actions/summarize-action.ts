@@ -1,9 +1,9 @@
+import type { ReconcileResult } from "../../../engine/run/reconcile-result.ts";
 import { describeStopped } from "../../../model/node/baseline.ts";
 import { OTHER_CAUSE } from "../../../model/node/failure-cause.ts";
 import { OUTCOMES, type OutcomeCode } from "../../../model/node/node-outcome.ts";
 import { rolloutId, unitOfOwner } from "../../../model/unit.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
-import type { ActionNodeSummary, ActionSummary } from "./action-summary.ts";
 import { planAction, stopsAction } from "../../../plan/actions/plan-action.ts";
 import { blockerNames, blockerTexts } from "../../../plan/fleet/blocker.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
@@ -11,7 +11,7 @@ import { Availability } from "../../../plan/waves/availability.ts";
 import { hasDrainRecord } from "../../../plan/waves/drain-record.ts";
 import { isServiceType } from "../../../resources/declared-services.ts";
 import { isHealthCheck } from "../../../resources/health-check.ts";
-import type { ReconcileResult } from "../../../engine/run/reconcile-result.ts";
+import type { ActionNodeSummary, ActionSummary } from "./action-summary.ts";
 import type { PreparedAction } from "./run-action.ts";
 
 type Outcomes = ReconcileResult["outcomes"];

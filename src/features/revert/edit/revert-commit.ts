@@ -1,15 +1,15 @@
+import { executableBitOf } from "../../../desired/edit/overlay.ts";
+import { placeOfFile } from "../../../desired/edit/referenced-writes.ts";
+import { setScalar } from "../../../desired/edit/yaml-text.ts";
+import { changedBits, tracksExecutableBits } from "../../../desired/executable-bits.ts";
+import { changedPaths } from "../../../desired/generation-fence.ts";
+import { FLEET_FILE, fileKind } from "../../../desired/layout.ts";
 import { sameBytes } from "../../../kit/same-bytes.ts";
 import type { FileContent } from "../../../model/file-content.ts";
 import { readYaml } from "../../../model/yaml/read-yaml.ts";
 import type { FileWrite } from "../../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import type { MergeTexts } from "../../../ports/history.ts";
-import { changedBits, tracksExecutableBits } from "../../../desired/executable-bits.ts";
-import { changedPaths } from "../../../desired/generation-fence.ts";
-import { FLEET_FILE, fileKind } from "../../../desired/layout.ts";
-import { executableBitOf } from "../../../desired/edit/overlay.ts";
-import { placeOfFile } from "../../../desired/edit/referenced-writes.ts";
-import { setScalar } from "../../../desired/edit/yaml-text.ts";
 
 /** The files before and after the commits that are reverted. */
 export interface RangeFiles {

@@ -1,7 +1,4 @@
 import { isMap, isSeq, type YAMLMap, type YAMLSeq } from "yaml";
-import { groupBy } from "../../../kit/group-by.ts";
-import { stableJson } from "../../../kit/stable-json.ts";
-import type { RevertedValues } from "./revert-values.ts";
 import {
   appendLine,
   appendToFlowCollection,
@@ -10,6 +7,9 @@ import {
   parseYamlRoot,
   removeItem,
 } from "../../../desired/edit/yaml-text.ts";
+import { groupBy } from "../../../kit/group-by.ts";
+import { stableJson } from "../../../kit/stable-json.ts";
+import type { RevertedValues } from "./revert-values.ts";
 
 interface Entries {
   readonly list: YAMLSeq | null;

@@ -1,10 +1,16 @@
 import { isSeq } from "yaml";
+import { readDraft } from "../../../desired/draft.ts";
+import { changedNodeText } from "../../../desired/edit/edit-node.ts";
+import {
+  type EditedYamlText,
+  findYamlPair,
+  formatYamlString,
+  insertKey,
+  parseYamlRoot,
+} from "../../../desired/edit/yaml-text.ts";
+import { roleManifestPath } from "../../../desired/layout.ts";
 import type { FileWrite } from "../../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
-import { readDraft } from "../../../desired/draft.ts";
-import { roleManifestPath } from "../../../desired/layout.ts";
-import { changedNodeText } from "../../../desired/edit/edit-node.ts";
-import { type EditedYamlText, findYamlPair, formatYamlString, insertKey, parseYamlRoot } from "../../../desired/edit/yaml-text.ts";
 
 /** The keys of a manifest's entry that removes a resource. */
 export type RemovalEntry = Readonly<Record<string, string | readonly string[]>>;

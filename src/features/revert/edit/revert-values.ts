@@ -1,6 +1,4 @@
 import { isMap, isNode, isScalar, isSeq, type Pair, type YAMLMap } from "yaml";
-import { stableJson } from "../../../kit/stable-json.ts";
-import type { MergeTexts } from "../../../ports/history.ts";
 import {
   appendLine,
   appendToFlowCollection,
@@ -10,6 +8,8 @@ import {
   removeItem,
   replaceYamlNode,
 } from "../../../desired/edit/yaml-text.ts";
+import { stableJson } from "../../../kit/stable-json.ts";
+import type { MergeTexts } from "../../../ports/history.ts";
 
 export interface RevertedValues {
   readonly text: string;

@@ -3,6 +3,7 @@ import { readDraft } from "../../../desired/draft.ts";
 import { nodeFile } from "../../../desired/layout.ts";
 import { loadDesired } from "../../../desired/load-desired.ts";
 import { loadWithPeers } from "../../../desired/with-peers.ts";
+import { MergeHistory, type Search, WITHOUT_GITHUB } from "../../../engine/releases/merge-history.ts";
 import { ownerOf, rolloutId, unitId } from "../../../model/unit.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
 import { attemptsOf } from "../../../plan/releases/attempts.ts";
@@ -11,7 +12,6 @@ import { foldRollout } from "../../../plan/rollout/fold-rollout.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import { assignmentIn } from "../../../units/assignment-in.ts";
 import type { UnitReverter } from "../../../units/contract.ts";
-import { MergeHistory, type Search, WITHOUT_GITHUB } from "../../../engine/releases/merge-history.ts";
 import type { GitPorts } from "./git-ports.ts";
 
 /** The reason why `revert UNIT` cannot tell what to restore, and the candidate commits, newest first. */

@@ -1,10 +1,10 @@
 import { overlayWrites } from "../../../desired/edit/overlay.ts";
-import type { RangeFiles } from "../edit/revert-commit.ts";
 import { fileKind, roleOfFile } from "../../../desired/layout.ts";
 import { loadDesired } from "../../../desired/load-desired.ts";
 import { unitId } from "../../../model/unit.ts";
 import { renderAlike } from "../../../plan/releases/rendering.ts";
 import { type DesiredFiles, realPathOf } from "../../../ports/desired-files.ts";
+import type { RangeFiles } from "../edit/revert-commit.ts";
 import type { GitPorts } from "./git-ports.ts";
 import { onlyPaths, revertRange } from "./revert-range.ts";
 

@@ -1,12 +1,12 @@
 import { overlayWrites } from "../../../desired/edit/overlay.ts";
 import { loadDesired } from "../../../desired/load-desired.ts";
+import type { FleetHistory } from "../../../engine/releases/fleet-history.ts";
+import { findRestoredReleases } from "../../../engine/releases/restored-releases.ts";
 import { ExpectedError } from "../../../kit/expected-error.ts";
 import { abbreviateList } from "../../../kit/text.ts";
 import { findRestoredAccess } from "../../../plan/deployed/restored-access.ts";
 import type { FileWrite } from "../../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
-import type { FleetHistory } from "../../../engine/releases/fleet-history.ts";
-import { findRestoredReleases } from "../../../engine/releases/restored-releases.ts";
 import type { GitPorts } from "./git-ports.ts";
 import { withoutRestoredAccess } from "./kept-access.ts";
 import type { RevertWrites } from "./revert-range.ts";

@@ -1,12 +1,12 @@
 import type { DesiredState } from "../../../desired/desired-state.ts";
 import { overlayWrites } from "../../../desired/edit/overlay.ts";
-import { differingEntries, withEntryOf } from "../edit/revert-entries.ts";
-import { changedVariables, revertValues } from "../edit/revert-values.ts";
 import { fileKind } from "../../../desired/layout.ts";
 import { loadDesired } from "../../../desired/load-desired.ts";
 import { findRestoredAccess } from "../../../plan/deployed/restored-access.ts";
 import type { FileWrite } from "../../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
+import { differingEntries, withEntryOf } from "../edit/revert-entries.ts";
+import { changedVariables, revertValues } from "../edit/revert-values.ts";
 import { hasSettings } from "./revert-range.ts";
 
 /** Takes one part out of a revert, so that it stays as main has it. Returns null if that cannot be written. */

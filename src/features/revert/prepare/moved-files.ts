@@ -1,12 +1,12 @@
 import { executableBitOf, overlayWrites } from "../../../desired/edit/overlay.ts";
-import type { RangeFiles } from "../edit/revert-commit.ts";
 import { changedPaths } from "../../../desired/generation-fence.ts";
 import { fileKind, roleFilesDirectory, roleOfFile } from "../../../desired/layout.ts";
 import { decodeUtf8 } from "../../../kit/text.ts";
 import type { FileContent } from "../../../model/file-content.ts";
-import { revertMovedLines } from "./moved-lines.ts";
 import type { FileWrite } from "../../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
+import type { RangeFiles } from "../edit/revert-commit.ts";
+import { revertMovedLines } from "./moved-lines.ts";
 import type { Succession } from "./successions.ts";
 
 /**

@@ -1,8 +1,8 @@
 import type { DesiredState, Node } from "../../../desired/desired-state.ts";
 import { addToGroup, groupBy } from "../../../kit/group-by.ts";
 import { unitOfOwner } from "../../../model/unit.ts";
-import { assetsOf } from "../../../resources/assets.ts";
 import { type Rendering, renderingOf } from "../../../plan/releases/rendering.ts";
+import { assetsOf } from "../../../resources/assets.ts";
 
 type States = readonly [earlier: DesiredState, later: DesiredState];
 

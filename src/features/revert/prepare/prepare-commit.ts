@@ -1,6 +1,6 @@
-import type { RangeFiles } from "../edit/revert-commit.ts";
 import type { LoggedRollback } from "../../../plan/rollback/rollback-log.ts";
 import { type DesiredFiles, realPathOf, referencedPathOf } from "../../../ports/desired-files.ts";
+import type { RangeFiles } from "../edit/revert-commit.ts";
 import type { GitPorts } from "./git-ports.ts";
 import {
   type RevertRefusal,

@@ -1,5 +1,6 @@
 import { readDraft } from "../../../desired/draft.ts";
 import { overlayWrites } from "../../../desired/edit/overlay.ts";
+import type { Release } from "../../../engine/releases/list-releases.ts";
 import { formatTimestamp } from "../../../kit/format-timestamp.ts";
 import { parseUnit, rolloutId } from "../../../model/unit.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
@@ -7,7 +8,6 @@ import { nameChanges } from "../../../plan/rollback/role-rollback.ts";
 import { type LoggedRollback, rollbacksByUnit } from "../../../plan/rollback/rollback-log.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import { unitKindOf } from "../../../units/kinds.ts";
-import type { Release } from "../../../engine/releases/list-releases.ts";
 import type { RevertedUnit } from "./ambiguity.ts";
 import {
   findChangeOutsideRoleFiles,

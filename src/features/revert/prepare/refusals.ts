@@ -1,10 +1,10 @@
-import type { RevertConflict } from "../edit/revert-commit.ts";
 import { findClosestName } from "../../../desired/schema/nearest.ts";
 import { withLead } from "../../../model/combine-advice.ts";
 import type { Hint } from "../../../model/next-step.ts";
 import { unitId } from "../../../model/unit.ts";
 import { redirectToRevert } from "../../../plan/record/return-advice.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
+import type { RevertConflict } from "../edit/revert-commit.ts";
 import type { RevertAmbiguity } from "./ambiguity.ts";
 
 export interface RevertRefusal {

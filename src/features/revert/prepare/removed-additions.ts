@@ -1,6 +1,5 @@
 import type { DesiredState } from "../../../desired/desired-state.ts";
 import { overlayWrites } from "../../../desired/edit/overlay.ts";
-import { createRemovalRole, prependRemovals, type RemovalEntry } from "../edit/revert-removals.ts";
 import { loadDesired } from "../../../desired/load-desired.ts";
 import { groupBy } from "../../../kit/group-by.ts";
 import { NO_FACTS } from "../../../model/node/no-facts.ts";
@@ -15,6 +14,7 @@ import { resourceType } from "../../../resources/index.ts";
 import { assignmentIn, nodeIn } from "../../../units/assignment-in.ts";
 import type { Assignment } from "../../../units/contract.ts";
 import { assignmentsOf } from "../../../units/index.ts";
+import { createRemovalRole, prependRemovals, type RemovalEntry } from "../edit/revert-removals.ts";
 import { findUndeclaredResources, nameOnNode, staysOnNode, type UndeclaredResource } from "./undeclared-resources.ts";
 
 /** The writes of a revert, and what becomes of the resources that the reverted change added. */

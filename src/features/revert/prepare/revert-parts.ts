@@ -1,8 +1,8 @@
+import { fileKind } from "../../../desired/layout.ts";
+import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import type { RangeFiles } from "../edit/revert-commit.ts";
 import { contentOfEntry, revertEntries } from "../edit/revert-entries.ts";
 import { revertValues } from "../edit/revert-values.ts";
-import { fileKind } from "../../../desired/layout.ts";
-import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import { type OverwrittenPart, overwrittenKey, type RevertWrites } from "./revert-range.ts";
 
 const decode = (bytes: Uint8Array | undefined): string => new TextDecoder().decode(bytes ?? new Uint8Array());

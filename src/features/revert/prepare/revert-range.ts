@@ -1,13 +1,13 @@
 import { overlayWrites } from "../../../desired/edit/overlay.ts";
-import { planCommitRevert, type RangeFiles, type RevertConflict } from "../edit/revert-commit.ts";
 import { restoredRole } from "../../../desired/edit/revert-role.ts";
-import { revertValues, valueOfKey } from "../edit/revert-values.ts";
 import { changedPaths } from "../../../desired/generation-fence.ts";
 import { fileKind, roleOfFile } from "../../../desired/layout.ts";
 import { unitId } from "../../../model/unit.ts";
 import type { FileWrite } from "../../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import type { History } from "../../../ports/history.ts";
+import { planCommitRevert, type RangeFiles, type RevertConflict } from "../edit/revert-commit.ts";
+import { revertValues, valueOfKey } from "../edit/revert-values.ts";
 import { revertMovedFiles, rolesIn } from "./moved-files.ts";
 import { editsChangedResources, findSuccessions, missesMovedResource, type Succession } from "./successions.ts";
 

@@ -1,12 +1,12 @@
 import type { DesiredState } from "../../../desired/desired-state.ts";
 import { overlayWrites } from "../../../desired/edit/overlay.ts";
-import type { RangeFiles } from "../edit/revert-commit.ts";
 import { changedPaths } from "../../../desired/generation-fence.ts";
 import { roleOfFile } from "../../../desired/layout.ts";
 import { loadDesired } from "../../../desired/load-desired.ts";
-import { findChangedAssets, findTakenAssets } from "./moved-resources.ts";
 import type { FileWrite } from "../../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
+import type { RangeFiles } from "../edit/revert-commit.ts";
+import { findChangedAssets, findTakenAssets } from "./moved-resources.ts";
 
 /** A role that a change edited, and of which other roles have taken over resources since. */
 export interface Succession {

@@ -1,6 +1,4 @@
 import { overlayWrites } from "../../../desired/edit/overlay.ts";
-import type { RangeFiles } from "../edit/revert-commit.ts";
-import { changedVariables, revertValues } from "../edit/revert-values.ts";
 import { changedPaths } from "../../../desired/generation-fence.ts";
 import { fileKind, roleOfFile } from "../../../desired/layout.ts";
 import { loadDesired } from "../../../desired/load-desired.ts";
@@ -9,6 +7,8 @@ import { renderAlike } from "../../../plan/releases/rendering.ts";
 import type { FileWrite } from "../../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import { unreadableVersion } from "../../rollback/request/rollback-request.ts";
+import type { RangeFiles } from "../edit/revert-commit.ts";
+import { changedVariables, revertValues } from "../edit/revert-values.ts";
 import { followLayout } from "./follow-layout.ts";
 import type { GitPorts } from "./git-ports.ts";
 import { revertParts } from "./revert-parts.ts";

@@ -1,11 +1,11 @@
 import type { DesiredState } from "../../../desired/desired-state.ts";
+import { TODAY } from "../../../engine/deployed/earlier-commits.ts";
+import type { FleetHistory } from "../../../engine/releases/fleet-history.ts";
 import { groupBy } from "../../../kit/group-by.ts";
 import { describeUnrecordedCode } from "../../../plan/data/unrecorded-code.ts";
 import { releaseOn } from "../../../plan/record/release-on.ts";
 import { assignmentIn } from "../../../units/assignment-in.ts";
 import { assignmentsOf } from "../../../units/index.ts";
-import { TODAY } from "../../../engine/deployed/earlier-commits.ts";
-import type { FleetHistory } from "../../../engine/releases/fleet-history.ts";
 
 interface UnrecordedReturn {
   readonly unit: string;

@@ -1,4 +1,7 @@
 import type { Node } from "../../../desired/desired-state.ts";
+import { TODAY } from "../../../engine/deployed/earlier-commits.ts";
+import type { FleetHistory } from "../../../engine/releases/fleet-history.ts";
+import { declareAlike, type Release } from "../../../engine/releases/list-releases.ts";
 import { groupBy } from "../../../kit/group-by.ts";
 import { stableJson } from "../../../kit/stable-json.ts";
 import { withoutRevision } from "../../../model/secret/managed-secret.ts";
@@ -6,9 +9,6 @@ import { type Attempt, attemptsOf } from "../../../plan/releases/attempts.ts";
 import { secretRefsOf } from "../../../resources/marked-secrets.ts";
 import { assignmentIn, nodeIn } from "../../../units/assignment-in.ts";
 import type { Assignment } from "../../../units/contract.ts";
-import { TODAY } from "../../../engine/deployed/earlier-commits.ts";
-import type { FleetHistory } from "../../../engine/releases/fleet-history.ts";
-import { declareAlike, type Release } from "../../../engine/releases/list-releases.ts";
 
 /** A node with the release that it returns to. */
 export interface ReturningNode {

@@ -1,10 +1,10 @@
+import { TODAY } from "../../../engine/deployed/earlier-commits.ts";
+import { type Release, runningRelease, type StageReleases } from "../../../engine/releases/list-releases.ts";
+import { changesOf, describeRelease, type MergedFleet } from "../../../engine/releases/release-changes.ts";
 import type { Advice } from "../../../model/next-step.ts";
 import { ownerOf } from "../../../model/unit.ts";
 import { MAX_RELEASES } from "../../../plan/releases/attempts.ts";
 import { nameChanges } from "../../../plan/rollback/role-rollback.ts";
-import { TODAY } from "../../../engine/deployed/earlier-commits.ts";
-import { type Release, runningRelease, type StageReleases } from "../../../engine/releases/list-releases.ts";
-import { changesOf, describeRelease, type MergedFleet } from "../../../engine/releases/release-changes.ts";
 import { offerReverts } from "./other-causes.ts";
 import { describeStage, findAlike, type RoleReleases, type Targets } from "./role-releases.ts";
 import { ambiguous, type RollbackRefusal } from "./rollback-request.ts";

@@ -1,7 +1,12 @@
+import {
+  declareAlike,
+  type Release,
+  runningRelease,
+  type StageReleases,
+} from "../../../engine/releases/list-releases.ts";
 import type { Advice, NextStep } from "../../../model/next-step.ts";
 import type { RoleChange } from "../../../model/observed/rollback-events.ts";
 import { nameChanges } from "../../../plan/rollback/role-rollback.ts";
-import { declareAlike, type Release, runningRelease, type StageReleases } from "../../../engine/releases/list-releases.ts";
 import { resolveRelease, targetsAt } from "./named-target.ts";
 import { undoneChanges } from "./prepare-rollback.ts";
 import { inStage, type RoleReleases, returnedTo } from "./role-releases.ts";

@@ -1,13 +1,13 @@
 import type { DesiredState } from "../../../desired/desired-state.ts";
+import type { Release, StageReleases } from "../../../engine/releases/list-releases.ts";
+import { describeRelease, type MergedFleet } from "../../../engine/releases/release-changes.ts";
 import type { Advice } from "../../../model/next-step.ts";
 import type { RoleChange } from "../../../model/observed/rollback-events.ts";
 import { ownerOf, unitOfOwner } from "../../../model/unit.ts";
 import { adviseTriedRevert } from "../../../plan/record/return-advice.ts";
-import { type AssetMove, findMoves } from "../../revert/prepare/moved-resources.ts";
 import { nameChanges } from "../../../plan/rollback/role-rollback.ts";
 import { assignmentIn } from "../../../units/assignment-in.ts";
-import type { Release, StageReleases } from "../../../engine/releases/list-releases.ts";
-import { describeRelease, type MergedFleet } from "../../../engine/releases/release-changes.ts";
+import { type AssetMove, findMoves } from "../../revert/prepare/moved-resources.ts";
 import { describeStage, type RoleReleases } from "./role-releases.ts";
 import { ambiguous, type RollbackRefusal } from "./rollback-request.ts";
 

@@ -1,3 +1,5 @@
+import { listReleases } from "../../../engine/releases/list-releases.ts";
+import type { MergedFleet } from "../../../engine/releases/release-changes.ts";
 import { ExpectedError } from "../../../kit/expected-error.ts";
 import type { Advice, Hint } from "../../../model/next-step.ts";
 import { damagedLogs } from "../../../observed/damage.ts";
@@ -6,8 +8,6 @@ import { MAX_RELEASES } from "../../../plan/releases/attempts.ts";
 import { nameChanges, roleRollbacks } from "../../../plan/rollback/role-rollback.ts";
 import type { Unit } from "../../../units/contract.ts";
 import { unitsOf } from "../../../units/index.ts";
-import { listReleases } from "../../../engine/releases/list-releases.ts";
-import type { MergedFleet } from "../../../engine/releases/release-changes.ts";
 import { resolveRelease, targetsAt } from "./named-target.ts";
 import { offerChoices } from "./offer-choices.ts";
 import { findHandover, type Handover, isChangedByMerge, offerRevertsAcross } from "./other-causes.ts";

@@ -1,3 +1,10 @@
+import {
+  declareAlike,
+  type Release,
+  runningRelease,
+  type StageReleases,
+} from "../../../engine/releases/list-releases.ts";
+import { changesOf, describeRelease, type MergedFleet } from "../../../engine/releases/release-changes.ts";
 import { compareText } from "../../../kit/compare-text.ts";
 import { DISCARDS_WRITES } from "../../../model/next-step.ts";
 import type { RoleChange, RollbackPin, RollbackSpan } from "../../../model/observed/rollback-events.ts";
@@ -6,8 +13,6 @@ import type { RolloutEventBody } from "../../../model/observed/rollout-event.ts"
 import type { RunningVersion } from "../../../plan/releases/running-versions.ts";
 import { nameChanges } from "../../../plan/rollback/role-rollback.ts";
 import type { Unit } from "../../../units/contract.ts";
-import { declareAlike, type Release, runningRelease, type StageReleases } from "../../../engine/releases/list-releases.ts";
-import { changesOf, describeRelease, type MergedFleet } from "../../../engine/releases/release-changes.ts";
 import { crossesHandover } from "./other-causes.ts";
 import { type Move, type ReviewedMoves, reviewMoves } from "./review-moves.ts";
 import { describeStage, type RoleReleases, returnedTo, type Targets } from "./role-releases.ts";

@@ -1,4 +1,9 @@
 import type { DesiredState } from "../../../desired/desired-state.ts";
+import { AssignmentIndex } from "../../../engine/deployed/assignment-index.ts";
+import { type LoadedVersion, loadDeployedFleet } from "../../../engine/deployed/deployed-fleet.ts";
+import { readWriters } from "../../../engine/releases/code-history.ts";
+import type { Release } from "../../../engine/releases/list-releases.ts";
+import type { MergedFleet } from "../../../engine/releases/release-changes.ts";
 import { cached } from "../../../kit/cached.ts";
 import { abbreviateList } from "../../../kit/text.ts";
 import { type RollbackPin, RULES } from "../../../model/observed/rollback-events.ts";
@@ -22,11 +27,6 @@ import { secretRefsOf } from "../../../resources/marked-secrets.ts";
 import { directoriesAbove } from "../../../resources/paths/unsafe-path.ts";
 import type { Unit } from "../../../units/contract.ts";
 import { unitsOf } from "../../../units/index.ts";
-import { AssignmentIndex } from "../../../engine/deployed/assignment-index.ts";
-import { type LoadedVersion, loadDeployedFleet } from "../../../engine/deployed/deployed-fleet.ts";
-import { readWriters } from "../../../engine/releases/code-history.ts";
-import type { Release } from "../../../engine/releases/list-releases.ts";
-import type { MergedFleet } from "../../../engine/releases/release-changes.ts";
 import { describeNewSecrets, describeReplacedMachines } from "./lasting-changes.ts";
 import { unfitVersion, unreadableVersion } from "./rollback-request.ts";
 

@@ -1,9 +1,9 @@
-import { isRevert } from "../../../plan/releases/compare-release.ts";
-import { renderingOf } from "../../../plan/releases/rendering.ts";
-import type { RoleRollback } from "../../../plan/rollback/role-rollback.ts";
 import { TODAY } from "../../../engine/deployed/earlier-commits.ts";
 import { declareAlike, type Release, type StageReleases } from "../../../engine/releases/list-releases.ts";
 import type { MergedFleet } from "../../../engine/releases/release-changes.ts";
+import { isRevert } from "../../../plan/releases/compare-release.ts";
+import { renderingOf } from "../../../plan/releases/rendering.ts";
+import type { RoleRollback } from "../../../plan/rollback/role-rollback.ts";
 
 /** The releases of a role in the stages that a request concerns. */
 export interface RoleReleases {

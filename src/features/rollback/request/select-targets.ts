@@ -1,4 +1,9 @@
-import { type Release, releaseBefore, runningRelease, type StageReleases } from "../../../engine/releases/list-releases.ts";
+import {
+  type Release,
+  releaseBefore,
+  runningRelease,
+  type StageReleases,
+} from "../../../engine/releases/list-releases.ts";
 import { describeRelease } from "../../../engine/releases/release-changes.ts";
 import { refuseOtherChange } from "./other-causes.ts";
 import {

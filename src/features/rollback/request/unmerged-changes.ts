@@ -1,4 +1,7 @@
 import { stageNameOf } from "../../../desired/stage-of.ts";
+import { TODAY } from "../../../engine/deployed/earlier-commits.ts";
+import { withHistoryOfMove } from "../../../engine/releases/code-history.ts";
+import type { FleetHistory } from "../../../engine/releases/fleet-history.ts";
 import { abbreviateList } from "../../../kit/text.ts";
 import type { Advice } from "../../../model/next-step.ts";
 import { withCurrentNodeNames } from "../../../observed/observed-state.ts";
@@ -7,9 +10,6 @@ import { releaseOn } from "../../../plan/record/release-on.ts";
 import { adviseRemovalOfTrial, UNDO_TRIAL } from "../../../plan/record/return-advice.ts";
 import type { RoleRollback } from "../../../plan/rollback/role-rollback.ts";
 import { assignmentIn } from "../../../units/assignment-in.ts";
-import { TODAY } from "../../../engine/deployed/earlier-commits.ts";
-import { withHistoryOfMove } from "../../../engine/releases/code-history.ts";
-import type { FleetHistory } from "../../../engine/releases/fleet-history.ts";
 import type { RoleReleases } from "./role-releases.ts";
 import { ambiguous, NOTHING_TO_ROLL_BACK, type RollbackAsked, type RollbackRefusal } from "./rollback-request.ts";
 

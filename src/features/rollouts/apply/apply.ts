@@ -4,17 +4,17 @@ import { inParallel } from "../../../kit/in-parallel.ts";
 import { withTrail } from "../../../model/combine-advice.ts";
 import { REASON_FLAG, recommendCommand } from "../../../model/next-step.ts";
 import { NO_QUERIES } from "../../../model/node/node-query.ts";
+import { type CommandResult, EXIT, type Refusal, refused } from "../../../output/result.ts";
 import type { ObservedStore } from "../../../ports/observed-store.ts";
 import type { SignatureVerifier } from "../../../ports/parcel-signatures.ts";
 import type { Repository, RepositoryStatus } from "../../../ports/repository.ts";
-import type { AppliedFiles } from "../locked-run.ts";
 import { catchUpCommand, commitCommand, howToReachMainHint } from "../../../workspace/next-step-to-main.ts";
 import type { RunFactory } from "../../../workspace/ports.ts";
-import { type CommandResult, EXIT, type Refusal, refused } from "../../../output/result.ts";
-import { runApplyDryRun } from "./apply-dry-run.ts";
-import { applyUnderLock } from "./apply-under-lock.ts";
 import { runOverNodes, type SelectedFleet } from "../../../workspace/selected-fleet.ts";
 import type { Selection } from "../../../workspace/selectors.ts";
+import type { AppliedFiles } from "../locked-run.ts";
+import { runApplyDryRun } from "./apply-dry-run.ts";
+import { applyUnderLock } from "./apply-under-lock.ts";
 
 export interface ApplyOptions extends Selection {
   readonly dryRun: boolean;

@@ -1,7 +1,3 @@
-import type { RolloutTarget } from "../../../model/observed/rollout-event.ts";
-import { unitOfOwner } from "../../../model/unit.ts";
-import { unitOfItem } from "../../../observed/recorded-items.ts";
-import type { Unit } from "../../../units/contract.ts";
 import type { ObservedNode } from "../../../engine/node/observe-node.ts";
 import type { RunContext } from "../../../engine/node/run-context.ts";
 import type { CheckedFleet } from "../../../engine/visit/check-cache.ts";
@@ -11,6 +7,10 @@ import { finishedVisitMarker, verificationGradeOfVisit, visitKind } from "../../
 import type { NodeCheckResult } from "../../../engine/visit/node-check.ts";
 import type { ServedRole } from "../../../engine/visit/node-commands.ts";
 import { notVisited, Visits } from "../../../engine/visit/visits.ts";
+import type { RolloutTarget } from "../../../model/observed/rollout-event.ts";
+import { unitOfOwner } from "../../../model/unit.ts";
+import { unitOfItem } from "../../../observed/recorded-items.ts";
+import type { Unit } from "../../../units/contract.ts";
 /** What the visits of a dry run would have done, in order. */
 export interface PreviewLog {
   /** The observation that each visit would have acted on. */

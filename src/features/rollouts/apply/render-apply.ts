@@ -1,9 +1,9 @@
 import type { NodeOutcome } from "../../../model/node/node-outcome.ts";
+import { type FleetResult, type FleetView, renderApply } from "../../../output/nodes/fleet-result.ts";
 import type { Paint } from "../../../output/text/colour.ts";
 import { formatNodeNames } from "../../../output/text/node-names.ts";
 import { overrideLines, type ShownOverride } from "../../../output/text/overrides.ts";
 import { escapeUnprintable } from "../../../output/text/printable.ts";
-import { type FleetResult, type FleetView, renderApply } from "../../../output/nodes/fleet-result.ts";
 import {
   logsLines,
   type StopView,

@@ -5,15 +5,15 @@ import { activeFreeze, describeFreeze, type Freeze } from "../../../observed/fre
 import { appendFreezeEvent, readFreezeLog } from "../../../observed/freeze-log.ts";
 import { filesWithWrites } from "../../../observed/overlaid-files.ts";
 import { readObservedState } from "../../../observed/read-observed-state.ts";
-import { obeys } from "../../../plan/waves/hold-table.ts";
-import type { ObservedFiles, ObservedWrites } from "../../../ports/observed-store.ts";
+import { type CommandResult, EXIT, type Refusal, refused } from "../../../output/result.ts";
 import type { Paint } from "../../../output/text/colour.ts";
 import { adviceText, nextLines } from "../../../output/text/next-steps.ts";
 import { escapeUnprintable } from "../../../output/text/printable.ts";
-import type { RunFactory } from "../../../workspace/ports.ts";
+import { obeys } from "../../../plan/waves/hold-table.ts";
+import type { ObservedFiles, ObservedWrites } from "../../../ports/observed-store.ts";
 import { checkReason } from "../../../workspace/check-reason.ts";
+import type { RunFactory } from "../../../workspace/ports.ts";
 import type { WorkflowFile } from "../../github/workflows/workflow-findings.ts";
-import { type CommandResult, EXIT, type Refusal, refused } from "../../../output/result.ts";
 import { renderBoardAndMetricsFiles } from "../observed-pages.ts";
 import {
   isRefusal,

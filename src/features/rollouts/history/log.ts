@@ -1,16 +1,16 @@
 import { isActionUnit } from "../../../model/operator-action.ts";
 import { parseUnit } from "../../../model/unit.ts";
-import { logEntries } from "./log-entries.ts";
-import { notificationsOf } from "../../../plan/rollout/notifications.ts";
-import { renderLog } from "./render-log.ts";
-import { releaseLines } from "./release-lines.ts";
-import { cloudEvent } from "../../monitoring/cloud-events.ts";
-import { freezeLogLine, freezeNotifications } from "../freeze/freeze-history.ts";
 import { pickJsonFields } from "../../../output/json/fields.ts";
-import type { MainCommitPorts } from "../../revert/main-commits.ts";
-import { type BoardPorts, readBoard } from "../../board/read-board.ts";
 import { type CommandResult, EXIT, refused } from "../../../output/result.ts";
+import { notificationsOf } from "../../../plan/rollout/notifications.ts";
+import { type BoardPorts, readBoard } from "../../board/read-board.ts";
+import { cloudEvent } from "../../monitoring/cloud-events.ts";
+import type { MainCommitPorts } from "../../revert/main-commits.ts";
+import { freezeLogLine, freezeNotifications } from "../freeze/freeze-history.ts";
+import { logEntries } from "./log-entries.ts";
+import { releaseLines } from "./release-lines.ts";
 import { readReleaseRows, releaseJson } from "./release-list.ts";
+import { renderLog } from "./render-log.ts";
 
 export interface LogOptions {
   /** The node or unit to show, or null for the whole fleet. */

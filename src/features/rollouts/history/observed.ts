@@ -2,14 +2,14 @@ import { isActionUnit } from "../../../model/operator-action.ts";
 import { parseUnit } from "../../../model/unit.ts";
 import { readSegments } from "../../../observed/read-segments.ts";
 import { pathsOfRemovedNodes } from "../../../observed/stored-files.ts";
-import { expiredRollouts } from "./retention.ts";
+import { type CommandResult, EXIT, refused } from "../../../output/result.ts";
+import { escapeUnprintable } from "../../../output/text/printable.ts";
 import type { ObservedCompaction } from "../../../ports/observed-compaction.ts";
 import type { ObservedFiles, ObservedStore } from "../../../ports/observed-store.ts";
-import { escapeUnprintable } from "../../../output/text/printable.ts";
 import { loadMergedState } from "../../../workspace/merged-state.ts";
 import type { Ports } from "../../../workspace/ports.ts";
-import { type CommandResult, EXIT, refused } from "../../../output/result.ts";
 import { type LockOptions, withFleetLock } from "../../../workspace/under-lock.ts";
+import { expiredRollouts } from "./retention.ts";
 
 export interface CompactOptions extends LockOptions {
   /** The minimum time to keep the logs of finished rollouts, in milliseconds. */

@@ -1,10 +1,10 @@
 import { formatTimestamp } from "../../../kit/format-timestamp.ts";
 import { abbreviateList } from "../../../kit/text.ts";
-import { parseImage } from "../../../plan/unattended/version-edits.ts";
 import { alignColumns } from "../../../output/text/columns.ts";
 import { formatNodeNames } from "../../../output/text/node-names.ts";
 import { escapeUnprintable } from "../../../output/text/printable.ts";
 import { truncateText } from "../../../output/text/truncate-text.ts";
+import { parseImage } from "../../../plan/unattended/version-edits.ts";
 
 /** One release of a role in one stage. */
 export interface ReleaseRow {

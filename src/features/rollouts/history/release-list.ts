@@ -1,13 +1,18 @@
 import { TODAY } from "../../../engine/deployed/earlier-commits.ts";
-import { listReleases, type Release, releaseBefore, type StageReleases } from "../../../engine/releases/list-releases.ts";
+import {
+  listReleases,
+  type Release,
+  releaseBefore,
+  type StageReleases,
+} from "../../../engine/releases/list-releases.ts";
 import { changesOf, type MergedFleet } from "../../../engine/releases/release-changes.ts";
 import { ownerOf } from "../../../model/unit.ts";
-import { findImageUpdates } from "../../../plan/unattended/image-updates.ts";
-import type { ReleaseRow } from "./release-lines.ts";
 import { pickJsonFields } from "../../../output/json/fields.ts";
-import { type MainCommitPorts, readMainCommits } from "../../revert/main-commits.ts";
+import { findImageUpdates } from "../../../plan/unattended/image-updates.ts";
 import type { RecordedFleet } from "../../board/read-board.ts";
 import { listBuildsOf } from "../../releases/build-records.ts";
+import { type MainCommitPorts, readMainCommits } from "../../revert/main-commits.ts";
+import type { ReleaseRow } from "./release-lines.ts";
 
 /** Returns the releases of a role for `history`, stage by stage and newest first. */
 export async function readReleaseRows(

@@ -1,8 +1,8 @@
 import { formatTimestamp } from "../../../kit/format-timestamp.ts";
-import type { LogEntry } from "./log-entries.ts";
 import type { Paint } from "../../../output/text/colour.ts";
 import { alignColumns } from "../../../output/text/columns.ts";
 import { escapeUnprintable } from "../../../output/text/printable.ts";
+import type { LogEntry } from "./log-entries.ts";
 
 /** An entry of a rollout or of the freeze log. */
 export type LogLine = Omit<LogEntry, "event"> & { readonly event: string };

@@ -4,13 +4,13 @@ import type { RunContext } from "../../../engine/node/run-context.ts";
 import { secretValues } from "../../../engine/node/secret-values.ts";
 import { withLead } from "../../../model/combine-advice.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
+import type { Refusal } from "../../../output/result.ts";
 import type { MergeRefusal } from "../../../plan/fleet/merge-fence.ts";
 import type { Lineage, RepositoryStatus } from "../../../ports/repository.ts";
 import type { SecretValues } from "../../../resources/contract.ts";
 import { checkMergeFence } from "../../../workspace/check-merge-fence.ts";
 import type { MergedState } from "../../../workspace/merged-state.ts";
 import { howToReachMainHint } from "../../../workspace/next-step-to-main.ts";
-import type { Refusal } from "../../../output/result.ts";
 import { refuseMissingState } from "./missing-state.ts";
 import type { MergeApproval, ReconcileOptions, ReconcilePorts } from "./reconcile-options.ts";
 

@@ -1,10 +1,10 @@
 import { groupBy } from "../../../kit/group-by.ts";
-import type { RolloutSummary, RolloutSummaryNode } from "../../../plan/rollout/summarize-rollout.ts";
 import type { Paint } from "../../../output/text/colour.ts";
 import { codePointLength } from "../../../output/text/columns.ts";
 import { formatNodeNames } from "../../../output/text/node-names.ts";
 import { escapeUnprintable } from "../../../output/text/printable.ts";
 import { PAGE_WIDTH, wrapWords } from "../../../output/text/wrap.ts";
+import type { RolloutSummary, RolloutSummaryNode } from "../../../plan/rollout/summarize-rollout.ts";
 
 /**
  * Renders a rollout's waves in order, such as `db-01 → web-01 (failed) → db-02 (not yet)`. With `--verbose`, the

@@ -1,6 +1,6 @@
 import type { ReconcileResult } from "../../../engine/run/reconcile-result.ts";
-import type { ReconciledUnit } from "../../../plan/fleet/unit-after.ts";
 import { EXIT } from "../../../output/result.ts";
+import type { ReconciledUnit } from "../../../plan/fleet/unit-after.ts";
 
 type Statuses = ReadonlySet<ReconciledUnit["standing"]>;
 

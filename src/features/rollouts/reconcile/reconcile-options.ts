@@ -5,11 +5,11 @@ import type { WaveShardSet } from "../../../engine/shards/sharded-wave.ts";
 import type { UnreviewedHold } from "../../../model/observed/node-record.ts";
 import type { ShardSubmission } from "../../../model/observed/shard-submission.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
+import type { Refusal } from "../../../output/result.ts";
 import type { HeldLock } from "../../../ports/observed-store.ts";
 import type { Lineage } from "../../../ports/repository.ts";
 import type { MergedState } from "../../../workspace/merged-state.ts";
 import type { Ports } from "../../../workspace/ports.ts";
-import type { Refusal } from "../../../output/result.ts";
 
 export interface ReconcileOptions {
   /** The time limit of the run in milliseconds, or null for no limit. */

@@ -5,8 +5,8 @@ import { summarizeShardedWave, type WaveShardSet } from "../../../engine/shards/
 import { rolloutId } from "../../../model/unit.ts";
 import type { Clock } from "../../../ports/clock.ts";
 import type { HeldLock } from "../../../ports/observed-store.ts";
-import type { ShardedWaveSummary } from "./render-reconcile.ts";
 import type { ShardOptions, ShardResults } from "./reconcile-options.ts";
+import type { ShardedWaveSummary } from "./render-reconcile.ts";
 
 /** How long the jobs of a wave may take, including the one that collects their results. */
 const SHARD_LEASE_MS = 3_600_000;

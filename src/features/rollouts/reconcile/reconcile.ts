@@ -1,10 +1,10 @@
 import { RECONCILE } from "../../../model/next-step.ts";
-import { refuseCopiedFleet } from "../../../workspace/copied-fleet.ts";
-import { notifyFreezes } from "../freeze/notify-freezes.ts";
-import { loadMergedState } from "../../../workspace/merged-state.ts";
-import { withNotifyFailure } from "../../monitoring/notifier.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../../../output/result.ts";
+import { refuseCopiedFleet } from "../../../workspace/copied-fleet.ts";
+import { loadMergedState } from "../../../workspace/merged-state.ts";
 import { withFleetLock } from "../../../workspace/under-lock.ts";
+import { withNotifyFailure } from "../../monitoring/notifier.ts";
+import { notifyFreezes } from "../freeze/notify-freezes.ts";
 import { runIfNothingIsDue } from "./idle-run.ts";
 import type { MergeHooks, ReconcileOptions, ReconcilePorts } from "./reconcile-options.ts";
 import { type LockedRun, runMerge } from "./run-merge.ts";

@@ -3,16 +3,17 @@ import { abbreviateList, plural } from "../../../kit/text.ts";
 import { isSameAdvice } from "../../../model/combine-advice.ts";
 import { type Advice, RECONCILE } from "../../../model/next-step.ts";
 import { OUTCOMES } from "../../../model/node/node-outcome.ts";
-import { describePackageList } from "../../../plan/stages/package-list.ts";
-import type { BoardCell } from "../../../plan/status/cell.ts";
-import { labelStatus, statusColour } from "../../board/status-labels.ts";
-import { groupAlike } from "../../plans/overview/effects.ts";
+import { failureLines, remarksOf, type UnitOutcome } from "../../../output/nodes/visit-lines.ts";
 import type { Paint } from "../../../output/text/colour.ts";
 import { fitText } from "../../../output/text/fit-lines.ts";
 import { alternativeLines, withCorrectionFirst } from "../../../output/text/next-steps.ts";
 import { formatNodeNames } from "../../../output/text/node-names.ts";
 import { escapeUnprintable } from "../../../output/text/printable.ts";
 import { shortUnitName } from "../../../output/text/sentences.ts";
+import { describePackageList } from "../../../plan/stages/package-list.ts";
+import type { BoardCell } from "../../../plan/status/cell.ts";
+import { labelStatus, statusColour } from "../../board/status-labels.ts";
+import { groupAlike } from "../../plans/overview/effects.ts";
 import {
   describeShardedWave,
   nextStep,
@@ -24,7 +25,6 @@ import {
   warningHeaderLines,
   withoutPrinted,
 } from "./render-reconcile.ts";
-import { failureLines, remarksOf, type UnitOutcome } from "../../../output/nodes/visit-lines.ts";
 
 interface RunView extends ReconcileView {
   readonly cells: readonly { readonly unit: string; readonly node: string; readonly state: BoardCell["state"] }[];

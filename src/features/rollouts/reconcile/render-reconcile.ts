@@ -5,16 +5,16 @@ import type { UnitStatusCode } from "../../../model/document/unit-status-code.ts
 import { type Advice, adviceOf, RECONCILE } from "../../../model/next-step.ts";
 import { offerFailedLogs } from "../../../model/node/failure-logs.ts";
 import { type NodeOutcome, OUTCOMES } from "../../../model/node/node-outcome.ts";
+import { describeOutcome } from "../../../output/nodes/describe-outcome.ts";
+import type { Paint } from "../../../output/text/colour.ts";
+import { alignColumns } from "../../../output/text/columns.ts";
+import { adviceText, nextLines } from "../../../output/text/next-steps.ts";
+import { formatNodeNames } from "../../../output/text/node-names.ts";
+import { escapeUnprintable } from "../../../output/text/printable.ts";
 import { failuresFirst } from "../../../plan/fleet/unit-status.ts";
 import type { RolloutSummary } from "../../../plan/rollout/summarize-rollout.ts";
 import { describePackageList, type PackageList } from "../../../plan/stages/package-list.ts";
 import { labelStatus, statusColour } from "../../board/status-labels.ts";
-import type { Paint } from "../../../output/text/colour.ts";
-import { alignColumns } from "../../../output/text/columns.ts";
-import { describeOutcome } from "../../../output/nodes/describe-outcome.ts";
-import { adviceText, nextLines } from "../../../output/text/next-steps.ts";
-import { formatNodeNames } from "../../../output/text/node-names.ts";
-import { escapeUnprintable } from "../../../output/text/printable.ts";
 import { waveProgressLines, wrapAndIndent } from "./progress.ts";
 
 /** A unit's status after a run, prepared for display. */

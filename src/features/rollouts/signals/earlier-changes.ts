@@ -5,8 +5,8 @@ import type { RoleChange } from "../../../model/observed/rollback-events.ts";
 import { isPlainRevert } from "../../../plan/releases/compare-release.ts";
 import { renderingOf } from "../../../plan/releases/rendering.ts";
 import { carriesChange, type StateChange } from "../../../plan/stages/carried-change.ts";
-import type { EarlierChange } from "../../plans/overview/other-changes.ts";
 import { assignmentIn, hasNode } from "../../../units/assignment-in.ts";
+import type { EarlierChange } from "../../plans/overview/other-changes.ts";
 
 /** What a promotion of one unit would bring to the nodes of a stage. */
 interface Release {

@@ -2,14 +2,14 @@ import { RECONCILE } from "../../../model/next-step.ts";
 import type { NewRolloutEvent } from "../../../model/observed/rollout-event.ts";
 import { rolloutId } from "../../../model/unit.ts";
 import { appendEvents } from "../../../observed/append-events.ts";
+import type { CommandResult } from "../../../output/result.ts";
+import { EXIT, type Refusal, refused } from "../../../output/result.ts";
+import { nextLines } from "../../../output/text/next-steps.ts";
+import { escapeUnprintable } from "../../../output/text/printable.ts";
 import type { NextUnitAction, UnitPlan, UnitStage } from "../../../plan/fleet/fleet-plan.ts";
 import { rolloutStatus, stageStatus } from "../../../plan/fleet/unit-status.ts";
 import { isReadyForApproval } from "../../../plan/stages/promotion-readiness.ts";
 import { firstClosedStage } from "../../../plan/waves/plan-stages.ts";
-import { nextLines } from "../../../output/text/next-steps.ts";
-import { escapeUnprintable } from "../../../output/text/printable.ts";
-import type { CommandResult } from "../../../output/result.ts";
-import { EXIT, type Refusal, refused } from "../../../output/result.ts";
 import { type RolloutView, unknownUnitRefusal } from "../status/rollout-view.ts";
 
 interface PromotionRequest {

@@ -1,10 +1,10 @@
 import { RECONCILE } from "../../../model/next-step.ts";
 import { rolloutId } from "../../../model/unit.ts";
 import { appendEvents } from "../../../observed/append-events.ts";
+import { type CommandResult, EXIT, refused } from "../../../output/result.ts";
+import { nextLines } from "../../../output/text/next-steps.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
 import type { ObservedStore } from "../../../ports/observed-store.ts";
-import { nextLines } from "../../../output/text/next-steps.ts";
-import { type CommandResult, EXIT, refused } from "../../../output/result.ts";
 
 interface RoundRequest {
   readonly reason: string | null;

@@ -1,7 +1,7 @@
+import type { RunRecorder } from "../../../engine/run/run-recorder.ts";
 import type { FleetPlan } from "../../../plan/fleet/fleet-plan.ts";
 import type { RolloutFailure } from "../../../plan/rollout/rollout.ts";
 import type { Unit } from "../../../units/contract.ts";
-import type { RunRecorder } from "../../../engine/run/run-recorder.ts";
 
 /** A unit that has failed, and the nodes that are retried at the operator's request. */
 export interface RetriedUnit {

@@ -2,6 +2,7 @@ import { type Advice, formatAdvice, type Hint } from "../../../model/next-step.t
 import type { NewRolloutEvent, Signal } from "../../../model/observed/rollout-event.ts";
 import { parseUnit, rolloutId } from "../../../model/unit.ts";
 import { appendEvents } from "../../../observed/append-events.ts";
+import { type CommandResult, EXIT, type Refusal, refused } from "../../../output/result.ts";
 import { IRREVERSIBLE_GATE } from "../../../plan/record/accepted-return.ts";
 import { redirectToRevert } from "../../../plan/record/return-advice.ts";
 import { blocksCorrection } from "../../../plan/rollback/rollback-status.ts";
@@ -10,14 +11,10 @@ import { namesToRetry, needsReason } from "../../../plan/rollout/fold-rollout-si
 import { findPausedOrCancelledRollout } from "../../../plan/rollout/holder.ts";
 import { FINAL_ROLLOUT_STATES, type Rollout } from "../../../plan/rollout/rollout.ts";
 import type { ObservedFiles, ObservedWrites, WriteResult } from "../../../ports/observed-store.ts";
-import { renderRecordedSignal } from "../status/render-rollout.ts";
 import { isContinuousUnit } from "../../../units/kinds.ts";
 import { checkReason } from "../../../workspace/check-reason.ts";
-import { type CommandResult, EXIT, type Refusal, refused } from "../../../output/result.ts";
-import { endRollback } from "./end-rollback.ts";
 import { componentToSkip, signalGroup } from "../status/group.ts";
-import { promoteStage } from "./promote.ts";
-import { asksForNewRound, requestRound } from "./request-round.ts";
+import { renderRecordedSignal } from "../status/render-rollout.ts";
 import { noRolloutRefusal } from "../status/rollout-read.ts";
 import {
   isCurrentRollout,
@@ -30,6 +27,9 @@ import {
   readUnitRollouts,
   selectRollout,
 } from "../status/rollout-view.ts";
+import { endRollback } from "./end-rollback.ts";
+import { promoteStage } from "./promote.ts";
+import { asksForNewRound, requestRound } from "./request-round.ts";
 
 /** An operator's command to one rollout, such as `pause` or `retry`. */
 export interface OperatorSignal {

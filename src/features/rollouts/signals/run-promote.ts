@@ -1,18 +1,18 @@
 import { MergeHistory, type MergeHistoryPorts, WITHOUT_GITHUB } from "../../../engine/releases/merge-history.ts";
 import { ExpectedError } from "../../../kit/expected-error.ts";
 import { formatCommand, formatStep } from "../../../model/next-step.ts";
+import { type CommandResult, EXIT } from "../../../output/result.ts";
+import { phraseText } from "../../../output/text/phrase.ts";
 import {
   type CarriedChange,
   describeCarried,
   describeRest,
   describeRevertRisk,
 } from "../../plans/overview/other-changes.ts";
-import { phraseText } from "../../../output/text/phrase.ts";
-import { PromotionScopes } from "./promotion-scope.ts";
-import { type CommandResult, EXIT } from "../../../output/result.ts";
 import type { RevertJudgePorts } from "../../revert/judge-reverts.ts";
-import { type OperatorCommand, runRolloutSignal } from "./rollout-signal.ts";
 import { type RolloutPorts, readRollouts } from "../status/rollout-view.ts";
+import { PromotionScopes } from "./promotion-scope.ts";
+import { type OperatorCommand, runRolloutSignal } from "./rollout-signal.ts";
 
 type PromotePorts = RolloutPorts & Pick<MergeHistoryPorts, "history"> & RevertJudgePorts;
 

@@ -1,8 +1,8 @@
+import { type CommandResult, EXIT, refused } from "../../../output/result.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
 import type { GroupStatus } from "./group-status.ts";
 import { renderGroup } from "./render-group.ts";
 import { groupJson } from "./rollouts-json.ts";
-import { type CommandResult, EXIT, refused } from "../../../output/result.ts";
 
 const GOOD: ReadonlySet<GroupStatus["state"]> = new Set(["pending", "running", "completed"]);
 

@@ -1,9 +1,9 @@
-import type { GroupStatus } from "./group-status.ts";
-import { labelStatus } from "../../board/status-labels.ts";
 import type { Paint } from "../../../output/text/colour.ts";
 import { alignColumns } from "../../../output/text/columns.ts";
 import { nextLines } from "../../../output/text/next-steps.ts";
 import { escapeUnprintable } from "../../../output/text/printable.ts";
+import { labelStatus } from "../../board/status-labels.ts";
+import type { GroupStatus } from "./group-status.ts";
 
 export function renderGroup({ id, state, components, next }: GroupStatus, paint: Paint): string {
   const rows = components.map(({ component, version, unit, applied, targets, status }) => [

@@ -1,10 +1,10 @@
 import { formatTimestamp } from "../../../kit/format-timestamp.ts";
 import type { UnitStatusCode } from "../../../model/document/unit-status-code.ts";
-import type { Rollout } from "../../../plan/rollout/rollout.ts";
-import { labelStatus, statusColour } from "../../board/status-labels.ts";
 import type { Paint } from "../../../output/text/colour.ts";
 import { alignColumns } from "../../../output/text/columns.ts";
 import { escapeUnprintable } from "../../../output/text/printable.ts";
+import type { Rollout } from "../../../plan/rollout/rollout.ts";
+import { labelStatus, statusColour } from "../../board/status-labels.ts";
 import { formatRolloutState } from "./render-rollout.ts";
 
 /** One rollout in a list, with the field names of `rollout list --json`. */

@@ -2,16 +2,16 @@ import { formatTimestamp } from "../../../kit/format-timestamp.ts";
 import { plural } from "../../../kit/text.ts";
 import type { Hint } from "../../../model/next-step.ts";
 import { isUnknownOutcome } from "../../../model/node/node-outcome.ts";
-import type { AllowedSignal } from "../../../plan/fleet/allowed-signals.ts";
-import type { UnitStatus } from "../../../plan/fleet/unit-status.ts";
-import type { Rollout, RolloutNode } from "../../../plan/rollout/rollout.ts";
-import { currentWarnings } from "../../../plan/rollout/summarize-rollout.ts";
-import { labelStatus, statusColour } from "../../board/status-labels.ts";
 import type { Paint } from "../../../output/text/colour.ts";
 import { alignColumns } from "../../../output/text/columns.ts";
 import { GRADE_LABELS } from "../../../output/text/grade-words.ts";
 import { adviceText, nextLines } from "../../../output/text/next-steps.ts";
 import { escapeUnprintable } from "../../../output/text/printable.ts";
+import type { AllowedSignal } from "../../../plan/fleet/allowed-signals.ts";
+import type { UnitStatus } from "../../../plan/fleet/unit-status.ts";
+import type { Rollout, RolloutNode } from "../../../plan/rollout/rollout.ts";
+import { currentWarnings } from "../../../plan/rollout/summarize-rollout.ts";
+import { labelStatus, statusColour } from "../../board/status-labels.ts";
 
 /** The additional information that `rollout status` shows with a rollout. */
 export interface RolloutStatusDetails {

@@ -1,6 +1,6 @@
 import type { RolloutDocument } from "../../../model/document/rollout-document.ts";
-import type { Unit } from "../../../units/contract.ts";
 import type { Rollout } from "../../../plan/rollout/rollout.ts";
+import type { Unit } from "../../../units/contract.ts";
 
 /**
  * Builds the output of `rollout get --json`. `current` is whether main declares this version, and `about` is the unit

@@ -1,20 +1,19 @@
 import { withLead } from "../../../model/combine-advice.ts";
 import type { RolloutDocument } from "../../../model/document/rollout-document.ts";
 import { RECONCILE } from "../../../model/next-step.ts";
+import type { JsonObject } from "../../../output/json/fields.ts";
+import { type CommandResult, EXIT, refused } from "../../../output/result.ts";
 import { type AllowedSignal, allowedSignals } from "../../../plan/fleet/allowed-signals.ts";
 import { isSettledStatus, type UnitStatus } from "../../../plan/fleet/unit-status.ts";
 import { unblockAdvice } from "../../../plan/rollout/fold-rollout-signal.ts";
 import { findPausedOrCancelledRollout } from "../../../plan/rollout/holder.ts";
 import { FINAL_ROLLOUT_STATES, type Rollout } from "../../../plan/rollout/rollout.ts";
-import { rolloutDocument } from "./rollout-document.ts";
 import { describeSchedule } from "../../../plan/rounds/describe-schedule.ts";
+import { groupStatusResult } from "./group.ts";
 import { renderGroup } from "./render-group.ts";
 import { renderRolloutNodes, renderRolloutStatus, renderUnitStatus } from "./render-rollout.ts";
 import { type RolloutLine, renderRolloutList } from "./render-rollout-list.ts";
-import type { JsonObject } from "../../../output/json/fields.ts";
-import { groupJson, rolloutSummaryJson, signalJson, unitStatusJson } from "./rollouts-json.ts";
-import { type CommandResult, EXIT, refused } from "../../../output/result.ts";
-import { groupStatusResult } from "./group.ts";
+import { rolloutDocument } from "./rollout-document.ts";
 import {
   isCurrentRollout,
   isRefusal,
@@ -24,6 +23,7 @@ import {
   readRollouts,
   selectRollout,
 } from "./rollout-view.ts";
+import { groupJson, rolloutSummaryJson, signalJson, unitStatusJson } from "./rollouts-json.ts";
 
 /** Runs `rollout list`, which shows current and unfinished rollouts, or every rollout with `all`. */
 export async function runRolloutList(ports: RolloutPorts, { all }: { readonly all: boolean }): Promise<CommandResult> {

@@ -8,16 +8,16 @@ import { unitIdSchema } from "../../../model/scalar.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
 import { readObservedState } from "../../../observed/read-observed-state.ts";
 import { readSegments } from "../../../observed/read-segments.ts";
+import type { Refusal } from "../../../output/result.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
 import { currentPlan, type UnitStatus, unitStatus } from "../../../plan/fleet/unit-status.ts";
-import { type GroupStatus, groupStatuses } from "./group-status.ts";
 import { foldRollout } from "../../../plan/rollout/fold-rollout.ts";
 import { FINAL_ROLLOUT_STATES, type Rollout } from "../../../plan/rollout/rollout.ts";
 import type { ObservedFiles, ObservedStore } from "../../../ports/observed-store.ts";
 import type { Unit } from "../../../units/contract.ts";
 import { createAncestorReader } from "../../../workspace/earlier-commits.ts";
 import type { Ports } from "../../../workspace/ports.ts";
-import type { Refusal } from "../../../output/result.ts";
+import { type GroupStatus, groupStatuses } from "./group-status.ts";
 
 export type RolloutPorts = Pick<Ports, "repository" | "store" | "clock">;
 

@@ -1,9 +1,9 @@
 import { formatAdvice, formatStep } from "../../../model/next-step.ts";
+import { type JsonObject, pickJsonFields } from "../../../output/json/fields.ts";
 import type { AllowedSignal } from "../../../plan/fleet/allowed-signals.ts";
 import type { UnitStatus } from "../../../plan/fleet/unit-status.ts";
 import type { GroupStatus } from "./group-status.ts";
 import type { RolloutLine } from "./render-rollout-list.ts";
-import { type JsonObject, pickJsonFields } from "../../../output/json/fields.ts";
 
 export function unitStatusJson(status: UnitStatus): JsonObject {
   return { standing: status.standing, detail: status.detail, hint: formatAdvice(status.advice) };

@@ -1,17 +1,17 @@
 import type { Node } from "../../../desired/desired-state.ts";
 import type { EditRequest } from "../../../desired/edit/guarded-edit.ts";
 import { setNode, unknownNodeProblem } from "../../../desired/edit/node-edits.ts";
-import { type FirstBootSettings, renderCloudInitUserData } from "./user-data.ts";
 import { KNOWN_HOSTS, nodeFile } from "../../../desired/layout.ts";
 import { knownHostName, replaceHostKeys } from "../../../kit/ssh/host-names.ts";
 import { formatKnownHostsLine, knownHostsLines } from "../../../kit/ssh/known-hosts-line.ts";
+import { type CommandResult, EXIT, refused } from "../../../output/result.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
-import { bootstrapSteps } from "./render-bootstrap-steps.ts";
+import { runEdit } from "../../../workspace/edit-result.ts";
 import { loadState } from "../../../workspace/load-state.ts";
 import type { Ports } from "../../../workspace/ports.ts";
 import { validationResult } from "../../../workspace/validate.ts";
-import { type CommandResult, EXIT, refused } from "../../../output/result.ts";
-import { runEdit } from "../../../workspace/edit-result.ts";
+import { bootstrapSteps } from "./render-bootstrap-steps.ts";
+import { type FirstBootSettings, renderCloudInitUserData } from "./user-data.ts";
 
 export interface BootstrapOptions {
   readonly name: string;

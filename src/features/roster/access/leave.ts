@@ -5,10 +5,10 @@ import { applyUnrecordedSteps } from "../../../engine/visit/apply-unrecorded-ste
 import { type Hint, recommendCommand } from "../../../model/next-step.ts";
 import type { NodeTarget } from "../../../model/node/node.ts";
 import { NO_QUERIES } from "../../../model/node/node-query.ts";
+import { type CommandResult, EXIT, type Refusal, refused } from "../../../output/result.ts";
 import { loadState } from "../../../workspace/load-state.ts";
 import { loadMergedState } from "../../../workspace/merged-state.ts";
 import type { Ports } from "../../../workspace/ports.ts";
-import { type CommandResult, EXIT, type Refusal, refused } from "../../../output/result.ts";
 import { withFleetLock } from "../../../workspace/under-lock.ts";
 
 export type LeavePorts = Pick<Ports, "repository" | "history" | "store" | "open">;

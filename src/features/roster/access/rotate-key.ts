@@ -1,14 +1,14 @@
 import { isActive, type NodeWork } from "../../../engine/node/node-work.ts";
-import { type KeyRotation, rotateKey } from "./rotate-node-key.ts";
-import { renderRotatedKey } from "./render-rotated-key.ts";
+import { pickJsonFields } from "../../../output/json/fields.ts";
+import { type CommandResult, EXIT, type Refusal, refused } from "../../../output/result.ts";
 import type { DeclaredResource } from "../../../resources/contract.ts";
 import { isDeclaredPresent } from "../../../resources/paths/declared-path.ts";
-import { pickJsonFields } from "../../../output/json/fields.ts";
 import type { Ports, RunFactory } from "../../../workspace/ports.ts";
-import { type CommandResult, EXIT, type Refusal, refused } from "../../../output/result.ts";
-import { withFleetLock } from "../../../workspace/under-lock.ts";
 import { type NodePorts, runOverNodes } from "../../../workspace/selected-fleet.ts";
 import { WHOLE_FLEET } from "../../../workspace/selectors.ts";
+import { withFleetLock } from "../../../workspace/under-lock.ts";
+import { renderRotatedKey } from "./render-rotated-key.ts";
+import { type KeyRotation, rotateKey } from "./rotate-node-key.ts";
 
 /** The size of the largest file that is searched for a key. Larger files are programs or data. */
 const MAX_KEY_FILE_BYTES = 4 * 1024 * 1024;

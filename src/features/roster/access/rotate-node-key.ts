@@ -1,3 +1,6 @@
+import type { NodeWork } from "../../../engine/node/node-work.ts";
+import type { RunContext } from "../../../engine/node/run-context.ts";
+import { applyUnrecordedSteps } from "../../../engine/visit/apply-unrecorded-steps.ts";
 import { inParallel } from "../../../kit/in-parallel.ts";
 import { formatAuthorizedKey, parseAuthorizedKey } from "../../../kit/ssh/authorized-key.ts";
 import { ACCOUNT_FILES, accountOf } from "../../../model/node/accounts.ts";
@@ -6,9 +9,6 @@ import { NO_QUERIES } from "../../../model/node/node-query.ts";
 import { writeKeyFile } from "../../../resources/user/authorized-keys.ts";
 import type { KeyFile, SshLoginSettings } from "../../../resources/user/login.ts";
 import { defaultKeyFile, loginQuery, readSshLoginSettings } from "../../../resources/user/login.ts";
-import type { NodeWork } from "../../../engine/node/node-work.ts";
-import type { RunContext } from "../../../engine/node/run-context.ts";
-import { applyUnrecordedSteps } from "../../../engine/visit/apply-unrecorded-steps.ts";
 
 /** The new SSH key of the controller, and the keys that it replaces. */
 export interface KeyRotation {

@@ -1,6 +1,6 @@
 import { stringify } from "yaml";
-import { STATE_DIRECTORY } from "../../../model/node/state-directory.ts";
 import type { Node } from "../../../desired/desired-state.ts";
+import { STATE_DIRECTORY } from "../../../model/node/state-directory.ts";
 
 export interface FirstBootSettings extends Pick<Node, "name" | "user" | "become"> {
   /** The public keys that may log in to the account, in authorized_keys format. */

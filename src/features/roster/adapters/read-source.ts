@@ -1,14 +1,14 @@
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { withExecutableBit } from "../../../model/file-content.ts";
-import { MAX_VENDORED_BYTES, MAX_VENDORED_FILES, sourceKind, TOO_LARGE } from "../../../model/vendor-source.ts";
-import type { SourceCommit, SourceEntry, SourceFailure, SourceReader } from "../vendor/source-reader.ts";
 import { lazyFileContent, type TreeEntry } from "../../../adapters/git/git-objects.ts";
 import { runGit, runGitOrThrow, tryGit } from "../../../adapters/git/git-process.ts";
 import { classifyGitFailure } from "../../../adapters/git/git-remote.ts";
 import { parseCatFileResponse } from "../../../adapters/git/object-reader.ts";
 import { type GitResult, runGitWithTimeout, startGit } from "../../../adapters/git/start-git.ts";
+import { withExecutableBit } from "../../../model/file-content.ts";
+import { MAX_VENDORED_BYTES, MAX_VENDORED_FILES, sourceKind, TOO_LARGE } from "../../../model/vendor-source.ts";
+import type { SourceCommit, SourceEntry, SourceFailure, SourceReader } from "../vendor/source-reader.ts";
 
 const LIST_TIMEOUT_MS = 60_000;
 const FETCH_TIMEOUT_MS = 600_000;

@@ -1,13 +1,13 @@
-import { ASSISTANT_NOTES, ASSISTANT_NOTES_FILE } from "./assistant-notes.ts";
-import { newFleetFiles } from "./new-fleet.ts";
 import { FLEET_FILE } from "../../../desired/layout.ts";
 import { baseName } from "../../../kit/paths.ts";
 import { recommendCommand } from "../../../model/next-step.ts";
+import { type CommandResult, EXIT, refused } from "../../../output/result.ts";
 import type { DesiredEditor } from "../../../ports/desired-editor.ts";
 import type { Repository } from "../../../ports/repository.ts";
-import { renderInit } from "./render-init.ts";
 import { MAIN_FILES } from "../../../resources/compose/project/read-stack.ts";
-import { type CommandResult, EXIT, refused } from "../../../output/result.ts";
+import { ASSISTANT_NOTES, ASSISTANT_NOTES_FILE } from "./assistant-notes.ts";
+import { newFleetFiles } from "./new-fleet.ts";
+import { renderInit } from "./render-init.ts";
 
 interface NewRepository {
   readonly editor: DesiredEditor;

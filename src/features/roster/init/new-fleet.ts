@@ -1,6 +1,6 @@
+import { formatYamlString } from "../../../desired/edit/yaml-text.ts";
 import { FLEET_FILE, roleManifestPath } from "../../../desired/layout.ts";
 import { exampleFleet } from "./example-fleet.ts";
-import { formatYamlString } from "../../../desired/edit/yaml-text.ts";
 
 /**
  * Returns the files of a new, valid fleet repository that is safe to apply. `authority` is the public key of the SSH

@@ -1,8 +1,8 @@
 import { plural } from "../../../kit/text.ts";
-import { quote } from "../../../shell/text.ts";
 import type { Paint } from "../../../output/text/colour.ts";
 import { fitText } from "../../../output/text/fit-lines.ts";
 import { nextSteps } from "../../../output/text/next-steps.ts";
+import { quote } from "../../../shell/text.ts";
 
 const FIRST_NODE = [
   "rollcall node add NAME --class server --address ADDRESS --scan   # compare the key with the machine's console",

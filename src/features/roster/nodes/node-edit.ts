@@ -6,15 +6,15 @@ import { addNode, removeNode, renameNode, setNode, withHostKeys } from "../../..
 import { loadDesired } from "../../../desired/load-desired.ts";
 import type { Diagnostic } from "../../../kit/diagnostic.ts";
 import { formatCommand } from "../../../model/next-step.ts";
+import { type CommandResult, EXIT, refused } from "../../../output/result.ts";
 import type { DesiredEditor } from "../../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import type { HostKeyScanner } from "../../../ports/host-key-scanner.ts";
+import { editCommandResult, runEdit } from "../../../workspace/edit-result.ts";
+import type { Ports } from "../../../workspace/ports.ts";
+import { scanJson, scanMissingKeys, withScannedKeys } from "./scan-keys.ts";
 import type { NodeScan } from "./scanned-keys.ts";
 import { scannedKeyLines } from "./scanned-keys.ts";
-import type { Ports } from "../../../workspace/ports.ts";
-import { type CommandResult, EXIT, refused } from "../../../output/result.ts";
-import { editCommandResult, runEdit } from "../../../workspace/edit-result.ts";
-import { scanJson, scanMissingKeys, withScannedKeys } from "./scan-keys.ts";
 
 /**
  * An edit of one node. `words` are changes such as `key=value`, `key=` or `list+=item`, parsed by `parseNodeChanges`.

@@ -8,17 +8,17 @@ import { inParallel } from "../../../kit/in-parallel.ts";
 import { abbreviateList } from "../../../kit/text.ts";
 import { formatCommand } from "../../../model/next-step.ts";
 import type { FactName, Facts } from "../../../model/node/declared-facts.ts";
+import { pickJsonFields } from "../../../output/json/fields.ts";
+import type { CommandResult } from "../../../output/result.ts";
+import { EXIT } from "../../../output/result.ts";
+import { escapeUnprintable } from "../../../output/text/printable.ts";
 import type { FileWrite } from "../../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
-import { escapeUnprintable } from "../../../output/text/printable.ts";
 import { MACHINE_FACTS, machineFacts } from "../../../shell/machine-facts.ts";
-import { pickJsonFields } from "../../../output/json/fields.ts";
+import { runEdit } from "../../../workspace/edit-result.ts";
 import { loadState } from "../../../workspace/load-state.ts";
 import type { Ports } from "../../../workspace/ports.ts";
 import { validationResult } from "../../../workspace/validate.ts";
-import type { CommandResult } from "../../../output/result.ts";
-import { EXIT } from "../../../output/result.ts";
-import { runEdit } from "../../../workspace/edit-result.ts";
 import { refuseUnknownNode } from "./render-node.ts";
 
 export interface FactsOptions {

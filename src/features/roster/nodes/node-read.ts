@@ -1,8 +1,8 @@
-import { type NodeStatus, nodeStatuses } from "../../../plan/status/node-status.ts";
-import { renderNode, renderNodeList } from "../../board/render-nodes.ts";
 import { nodeJson } from "../../../output/json/nodes.ts";
-import { type BoardPorts, readBoard } from "../../board/read-board.ts";
 import { type CommandResult, didYouMeanHint, EXIT, refused } from "../../../output/result.ts";
+import { type NodeStatus, nodeStatuses } from "../../../plan/status/node-status.ts";
+import { type BoardPorts, readBoard } from "../../board/read-board.ts";
+import { renderNode, renderNodeList } from "../../board/render-nodes.ts";
 
 /** Runs `node list`, which prints one line per node without contacting any. */
 export async function runNodeList(ports: BoardPorts): Promise<CommandResult> {

@@ -10,10 +10,10 @@ import {
   markNodeUp,
   withdrawStatement,
 } from "../../../desired/edit/node-statements.ts";
+import { type CommandResult, EXIT, type Refusal, refused } from "../../../output/result.ts";
 import type { DesiredEditor } from "../../../ports/desired-editor.ts";
 import type { Repository } from "../../../ports/repository.ts";
 import { declarationOf } from "../../../units/index.ts";
-import { type CommandResult, EXIT, type Refusal, refused } from "../../../output/result.ts";
 import { runEdit } from "../../../workspace/edit-result.ts";
 
 export interface UnitStatementFlags {

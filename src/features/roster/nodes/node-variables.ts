@@ -5,15 +5,15 @@ import { VariableScopeFactory } from "../../../desired/expansion/scopes.ts";
 import { roleNamesOf } from "../../../desired/roles/roles-of.ts";
 import { compareText } from "../../../kit/compare-text.ts";
 import { hasErrors } from "../../../kit/diagnostic.ts";
-import type { DesiredFiles } from "../../../ports/desired-files.ts";
-import type { Paint } from "../../../output/text/colour.ts";
-import { escapeUnprintable } from "../../../output/text/printable.ts";
-import { displaySecretMarks } from "../../../templates/jinja/secret-marks.ts";
-import type { TemplateValue } from "../../../templates/jinja/value.ts";
 import { type JsonObject, pickJsonFields } from "../../../output/json/fields.ts";
-import { loadState } from "../../../workspace/load-state.ts";
 import type { CommandResult } from "../../../output/result.ts";
 import { EXIT } from "../../../output/result.ts";
+import type { Paint } from "../../../output/text/colour.ts";
+import { escapeUnprintable } from "../../../output/text/printable.ts";
+import type { DesiredFiles } from "../../../ports/desired-files.ts";
+import { displaySecretMarks } from "../../../templates/jinja/secret-marks.ts";
+import type { TemplateValue } from "../../../templates/jinja/value.ts";
+import { loadState } from "../../../workspace/load-state.ts";
 import { refuseUnknownNode } from "./render-node.ts";
 
 interface ShownVariable {

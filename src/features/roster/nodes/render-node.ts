@@ -3,6 +3,9 @@ import type { Node, Role } from "../../../desired/desired-state.ts";
 import { rolesOf } from "../../../desired/roles/roles-of.ts";
 import type { FileContent } from "../../../model/file-content.ts";
 import { secretPlaceholder } from "../../../model/secret/secret-placeholder.ts";
+import { findReferencedSource } from "../../../output/json/referenced-files.ts";
+import type { CommandResult } from "../../../output/result.ts";
+import { didYouMeanHint, EXIT, refused } from "../../../output/result.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import type { SecretValues } from "../../../resources/contract.ts";
 import { isHealthCheck } from "../../../resources/health-check.ts";
@@ -11,10 +14,7 @@ import { bindResource } from "../../../resources/marked-secrets.ts";
 import { MAX_TEMPLATE_OUTPUT } from "../../../templates/jinja/functions/signature.ts";
 import { nodeTemplateScope } from "../../../templates/node-scope.ts";
 import { roleOnNode } from "../../../units/role.ts";
-import { findReferencedSource } from "../../../output/json/referenced-files.ts";
 import { loadState } from "../../../workspace/load-state.ts";
-import type { CommandResult } from "../../../output/result.ts";
-import { didYouMeanHint, EXIT, refused } from "../../../output/result.ts";
 
 const BY_REFERENCE: SecretValues = { valueOf: secretPlaceholder, hash: () => "hidden" };
 

@@ -1,18 +1,18 @@
 import { readFleet } from "../../../desired/draft.ts";
 import { readNodes } from "../../../desired/edit/node-edits.ts";
 import { overlayWrites } from "../../../desired/edit/overlay.ts";
-import { KNOWN_HOSTS } from "../../../desired/layout.ts";
 import { knownHostsText } from "../../../desired/key-fingerprints.ts";
+import { KNOWN_HOSTS } from "../../../desired/layout.ts";
 import { nodeTarget } from "../../../engine/node/node-work.ts";
 import { knownHostName, replaceHostKeys } from "../../../kit/ssh/host-names.ts";
 import { isIdentified, lookUpHostIdentity, parseKnownHosts } from "../../../kit/ssh/known-hosts.ts";
 import { fingerprint, formatPublicKey } from "../../../kit/ssh/public-key.ts";
 import type { NodeTarget } from "../../../model/node/node.ts";
+import type { JsonObject } from "../../../output/json/fields.ts";
 import type { FileWrite } from "../../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import type { HostKeyScanner } from "../../../ports/host-key-scanner.ts";
 import type { NodeScan } from "./scanned-keys.ts";
-import type { JsonObject } from "../../../output/json/fields.ts";
 
 /** Returns those of the named nodes that known_hosts does not identify. Call it only for an edit that was accepted. */
 export function nodesWithoutHostKey(files: DesiredFiles, names: readonly string[]): readonly NodeTarget[] {

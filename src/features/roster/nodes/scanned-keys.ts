@@ -1,7 +1,7 @@
 import { fingerprint } from "../../../kit/ssh/public-key.ts";
-import type { ScannedKey } from "../../../ports/host-key-scanner.ts";
 import type { Paint } from "../../../output/text/colour.ts";
 import { escapeUnprintable } from "../../../output/text/printable.ts";
+import type { ScannedKey } from "../../../ports/host-key-scanner.ts";
 
 export type NodeScan = ScannedKey & { readonly node: string; readonly address: string; readonly port: number };
 

@@ -1,5 +1,5 @@
-import type { PublicKey } from "../../../kit/ssh/public-key.ts";
 import type { Node } from "../../../desired/desired-state.ts";
+import type { PublicKey } from "../../../kit/ssh/public-key.ts";
 
 /** The keys of a node's file that a list can set. */
 export const LISTED_KEYS = ["class", "address", "port", "user", "become", "jump"] as const;

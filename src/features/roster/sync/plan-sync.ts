@@ -1,3 +1,12 @@
+import type { Fleet, Node } from "../../../desired/desired-state.ts";
+import { readDraft } from "../../../desired/draft.ts";
+import type { EditRequest } from "../../../desired/edit/guarded-edit.ts";
+import type { NodeChange } from "../../../desired/edit/node-change.ts";
+import { setNode } from "../../../desired/edit/node-edits.ts";
+import { formatFlowMap, formatYamlString } from "../../../desired/edit/yaml-text.ts";
+import { knownHostsText } from "../../../desired/key-fingerprints.ts";
+import { fileKind, KNOWN_HOSTS, nodeFile } from "../../../desired/layout.ts";
+import { withFleetDefaults } from "../../../desired/schema/node.ts";
 import type { Diagnostic } from "../../../kit/diagnostic.ts";
 import { groupBy } from "../../../kit/group-by.ts";
 import { knownHostName, replaceHostKeys } from "../../../kit/ssh/host-names.ts";
@@ -5,15 +14,6 @@ import { type KnownHosts, lookUpHostIdentity, parseKnownHosts } from "../../../k
 import { formatPublicKey, type PublicKey } from "../../../kit/ssh/public-key.ts";
 import type { FileWrite } from "../../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
-import type { Fleet, Node } from "../../../desired/desired-state.ts";
-import { readDraft } from "../../../desired/draft.ts";
-import type { EditRequest } from "../../../desired/edit/guarded-edit.ts";
-import type { NodeChange } from "../../../desired/edit/node-change.ts";
-import { setNode } from "../../../desired/edit/node-edits.ts";
-import { formatFlowMap, formatYamlString } from "../../../desired/edit/yaml-text.ts";
-import { fileKind, KNOWN_HOSTS, nodeFile } from "../../../desired/layout.ts";
-import { withFleetDefaults } from "../../../desired/schema/node.ts";
-import { knownHostsText } from "../../../desired/key-fingerprints.ts";
 import { LISTED_KEYS, type ListedNode, type MatchedNode } from "./listed-node.ts";
 import { findSyncConflicts } from "./sync-conflicts.ts";
 

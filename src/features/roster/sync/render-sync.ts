@@ -1,4 +1,3 @@
-import type { SyncPlan } from "./plan-sync.ts";
 import type { Diagnostic } from "../../../kit/diagnostic.ts";
 import { abbreviateList, plural } from "../../../kit/text.ts";
 import type { Paint } from "../../../output/text/colour.ts";
@@ -6,6 +5,7 @@ import { nextSteps } from "../../../output/text/next-steps.ts";
 import { escapeUnprintable } from "../../../output/text/printable.ts";
 import { remainingErrorLines } from "../../../output/text/render-edit.ts";
 import { type NodeScan, scannedKeyLines } from "../nodes/scanned-keys.ts";
+import type { SyncPlan } from "./plan-sync.ts";
 
 export interface SyncReport {
   readonly source: string;

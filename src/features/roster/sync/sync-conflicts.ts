@@ -1,10 +1,10 @@
+import type { Node } from "../../../desired/desired-state.ts";
+import { nodeFile } from "../../../desired/layout.ts";
+import { fileDiagnostic } from "../../../desired/problem-at.ts";
 import type { Diagnostic } from "../../../kit/diagnostic.ts";
 import { groupBy } from "../../../kit/group-by.ts";
 import { knownHostName } from "../../../kit/ssh/host-names.ts";
 import { formatCommand } from "../../../model/next-step.ts";
-import type { Node } from "../../../desired/desired-state.ts";
-import { nodeFile } from "../../../desired/layout.ts";
-import { fileDiagnostic } from "../../../desired/problem-at.ts";
 import type { MatchedNode } from "./listed-node.ts";
 
 /**

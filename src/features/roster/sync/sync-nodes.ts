@@ -1,20 +1,20 @@
 import { type EditOutcome, isUndefinedVariable, NO_CHANGE, previewEdit } from "../../../desired/edit/guarded-edit.ts";
 import { overlayWrites } from "../../../desired/edit/overlay.ts";
 import { generationOf } from "../../../desired/generation-fence.ts";
+import { name as validName } from "../../../model/scalar.ts";
+import { diagnosticJson } from "../../../output/json/diagnostics.ts";
+import { type CommandResult, EXIT, refused } from "../../../output/result.ts";
+import type { DesiredFiles } from "../../../ports/desired-files.ts";
+import type { HostKeyScanner } from "../../../ports/host-key-scanner.ts";
+import { runEdit } from "../../../workspace/edit-result.ts";
+import type { Ports } from "../../../workspace/ports.ts";
+import { validationResult } from "../../../workspace/validate.ts";
+import { nodesWithoutHostKey, scanJson, scanMissingKeys, withScannedKeys } from "../nodes/scan-keys.ts";
+import type { NodeScan } from "../nodes/scanned-keys.ts";
 import type { InventoryReader } from "./list-entry.ts";
 import { planSync, type SyncPlan, type SyncRequest } from "./plan-sync.ts";
 import { readNodeList } from "./read-node-list.ts";
-import { name as validName } from "../../../model/scalar.ts";
-import type { DesiredFiles } from "../../../ports/desired-files.ts";
-import type { HostKeyScanner } from "../../../ports/host-key-scanner.ts";
 import { renderSync, type SyncReport } from "./render-sync.ts";
-import type { NodeScan } from "../nodes/scanned-keys.ts";
-import { diagnosticJson } from "../../../output/json/diagnostics.ts";
-import type { Ports } from "../../../workspace/ports.ts";
-import { validationResult } from "../../../workspace/validate.ts";
-import { type CommandResult, EXIT, refused } from "../../../output/result.ts";
-import { runEdit } from "../../../workspace/edit-result.ts";
-import { nodesWithoutHostKey, scanJson, scanMissingKeys, withScannedKeys } from "../nodes/scan-keys.ts";
 
 export interface SyncOptions {
   readonly source: string;

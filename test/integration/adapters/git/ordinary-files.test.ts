@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { desiredEditor } from "../../../../src/adapters/files/desired-editor.ts";
 import { gitRepository } from "../../../../src/adapters/git/git-repository.ts";
-import { runEdit } from "../../../../src/workspace/edit-result.ts";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
+import { runEdit } from "../../../../src/workspace/edit-result.ts";
 import { gitFleet } from "../../../support/desired/git-fleet.ts";
 import { FLEET, textFiles } from "../../../support/desired/text-files.ts";
 

@@ -8,13 +8,13 @@ import { MemoryRefs } from "../../../../src/adapters/memory/observed/memory-refs
 import { MemoryStore } from "../../../../src/adapters/memory/observed/memory-store.ts";
 import { ageCipher } from "../../../../src/adapters/secrets/age-cipher.ts";
 import { openFleetRepository } from "../../../../src/cli/fleet-repository.ts";
-import { commitCommand } from "../../../../src/workspace/next-step-to-main.ts";
 import { pathFilterFindings } from "../../../../src/features/github/workflows/workflow-findings.ts";
 import { runWorkflows } from "../../../../src/features/github/workflows/workflows.ts";
-import { runRevert } from "../../../../src/features/revert/revert.ts";
 import { withReleasesUndone } from "../../../../src/features/revert/prepare/undone-releases.ts";
+import { runRevert } from "../../../../src/features/revert/revert.ts";
 import { DESIRED_DIRECTORIES } from "../../../../src/model/desired-paths.ts";
 import { realPathOf } from "../../../../src/ports/desired-files.ts";
+import { commitCommand } from "../../../../src/workspace/next-step-to-main.ts";
 import { gitFleet, temporaryDirectory } from "../../../support/desired/git-fleet.ts";
 import { node } from "../../../support/desired/text-files.ts";
 

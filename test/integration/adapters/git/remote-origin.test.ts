@@ -2,8 +2,8 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { gitRepository } from "../../../../src/adapters/git/git-repository.ts";
-import { refuseCopiedFleet } from "../../../../src/workspace/copied-fleet.ts";
 import type { Fleet } from "../../../../src/desired/desired-state.ts";
+import { refuseCopiedFleet } from "../../../../src/workspace/copied-fleet.ts";
 import { emptyDirectory } from "../../../support/git-remote/bare-remote.ts";
 import { gitIn } from "../../../support/git-remote/git-in.ts";
 

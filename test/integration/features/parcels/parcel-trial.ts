@@ -7,9 +7,9 @@ import { parcelSigner } from "../../../../src/adapters/signatures/sign-parcel.ts
 import { parcelVerifier } from "../../../../src/adapters/signatures/verify-signature.ts";
 import { runRegister } from "../../../../src/features/parcels/register.ts";
 import { type RegisterFlags, registrationOptions } from "../../../../src/features/parcels/register-flags.ts";
-import { runValidate } from "../../../../src/workspace/validate.ts";
 import type { Diagnostic } from "../../../../src/kit/diagnostic.ts";
 import { PLAIN } from "../../../../src/output/text/colour.ts";
+import { runValidate } from "../../../../src/workspace/validate.ts";
 import { type GitFleet, gitFleet, temporaryDirectory } from "../../../support/desired/git-fleet.ts";
 import { node } from "../../../support/desired/text-files.ts";
 

@@ -3,10 +3,10 @@ import { chmodSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { parse } from "yaml";
-import { openApplication } from "../../../../src/features/releases/adapters/application.ts";
 import { gitHistory } from "../../../../src/adapters/git/git-history.ts";
-import { MERGED_BY_RELEASE } from "../../../../src/features/releases/build-records.ts";
 import { releaseLauncher } from "../../../../src/features/github/workflows/templates/release-launcher.ts";
+import { openApplication } from "../../../../src/features/releases/adapters/application.ts";
+import { MERGED_BY_RELEASE } from "../../../../src/features/releases/build-records.ts";
 import { MAIN } from "../../../fleet/command-line.ts";
 import { runProcess } from "../../../fleet/run-process.ts";
 import { gitFleet, temporaryDirectory } from "../../../support/desired/git-fleet.ts";

@@ -5,9 +5,9 @@ import { desiredEditor } from "../../../../src/adapters/files/desired-editor.ts"
 import { gitHistory } from "../../../../src/adapters/git/git-history.ts";
 import { gitRepository } from "../../../../src/adapters/git/git-repository.ts";
 import { parcelVerifier } from "../../../../src/adapters/signatures/verify-signature.ts";
-import { runValidate } from "../../../../src/workspace/validate.ts";
 import { runRevert } from "../../../../src/features/revert/revert.ts";
 import type { ObservedFiles, ObservedStore } from "../../../../src/ports/observed-store.ts";
+import { runValidate } from "../../../../src/workspace/validate.ts";
 import { type GitFleet, gitFleet } from "../../../support/desired/git-fleet.ts";
 import { node } from "../../../support/desired/text-files.ts";
 

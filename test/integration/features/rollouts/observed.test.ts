@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
 import { gitRepository } from "../../../../src/adapters/git/git-repository.ts";
+import { loadDesired } from "../../../../src/desired/load-desired.ts";
 import { runCompact } from "../../../../src/features/rollouts/history/observed.ts";
 import { runRolloutSignal } from "../../../../src/features/rollouts/signals/rollout-signal.ts";
-import { loadDesired } from "../../../../src/desired/load-desired.ts";
 import { nodeReportPath, nodeStatePath, rolloutDirectory } from "../../../../src/model/observed/observed-layout.ts";
 import type { RolloutEventBody } from "../../../../src/model/observed/rollout-event.ts";
 import { appendEvents } from "../../../../src/observed/append-events.ts";
 import { nodeStateText } from "../../../../src/observed/stored-files.ts";
-import type { ObservedFiles, ObservedWrites } from "../../../../src/ports/observed-store.ts";
 import { PLAIN } from "../../../../src/output/text/colour.ts";
+import type { ObservedFiles, ObservedWrites } from "../../../../src/ports/observed-store.ts";
 import { textFiles } from "../../../support/desired/text-files.ts";
 import { bareRemote, clone, fleetCheckout } from "../../../support/git-remote/bare-remote.ts";
 import { gitIn } from "../../../support/git-remote/git-in.ts";

@@ -3,15 +3,15 @@ import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { desiredEditor } from "../../../../src/adapters/files/desired-editor.ts";
 import { workingTreeFiles } from "../../../../src/adapters/files/desired-files.ts";
-import { gitSourceReader } from "../../../../src/features/roster/adapters/read-source.ts";
-import { runVendorAdd, runVendorRemove, runVendorUpdate } from "../../../../src/features/roster/vendor/vendor.ts";
 import { overlayWrites } from "../../../../src/desired/edit/overlay.ts";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
+import { gitSourceReader } from "../../../../src/features/roster/adapters/read-source.ts";
 import { shippedLibrary } from "../../../../src/features/roster/vendor/library.ts";
+import { runVendorAdd, runVendorRemove, runVendorUpdate } from "../../../../src/features/roster/vendor/vendor.ts";
 import { ROLE_KIND } from "../../../../src/units/role.ts";
-import { shown } from "../../../support/workspace/memory-editor.ts";
 import { gitFleet, temporaryDirectory } from "../../../support/desired/git-fleet.ts";
 import { FLEET, role, textFiles } from "../../../support/desired/text-files.ts";
+import { shown } from "../../../support/workspace/memory-editor.ts";
 
 const GUARD = { generation: null };
 const MANIFEST = "host-roles/backup.yaml";

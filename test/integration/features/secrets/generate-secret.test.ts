@@ -5,12 +5,12 @@ import { armor, Decrypter, generateIdentity, identityToRecipient } from "age-enc
 import { expect, it } from "vitest";
 import { parse } from "yaml";
 import { ageCipher } from "../../../../src/adapters/secrets/age-cipher.ts";
+import { loadDesired } from "../../../../src/desired/load-desired.ts";
 import { runNodeAdd } from "../../../../src/features/roster/nodes/node-edit.ts";
 import { runSecretGenerate } from "../../../../src/features/secrets/generate-secret.ts";
-import { loadDesired } from "../../../../src/desired/load-desired.ts";
-import { MemoryTree, shown } from "../../../support/workspace/memory-editor.ts";
 import { temporaryDirectory } from "../../../support/desired/git-fleet.ts";
 import { FLEET, node, role } from "../../../support/desired/text-files.ts";
+import { MemoryTree, shown } from "../../../support/workspace/memory-editor.ts";
 
 const identity = await generateIdentity();
 const FILES = {

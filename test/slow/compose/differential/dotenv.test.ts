@@ -5,11 +5,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, describe, expect, it } from "vitest";
+import { findMisreadVariables } from "../../../../src/features/machine-import/projects/misread-variables.ts";
+import type { ReadProject } from "../../../../src/features/machine-import/projects/read-project.ts";
 import { type Dotenv, evaluateDotenv, parseDotenv } from "../../../../src/resources/compose/project/dotenv.ts";
 import { parseVariables, variablesQuery } from "../../../../src/shell/compose/project/read-variables.ts";
 import { parseProbes, renderProbes } from "../../../../src/shell/queries/probes.ts";
-import { findMisreadVariables } from "../../../../src/features/machine-import/projects/misread-variables.ts";
-import type { ReadProject } from "../../../../src/features/machine-import/projects/read-project.ts";
 import { isDeep } from "../../../tiers.ts";
 import { installCondaPackages } from "../../conda-packages.ts";
 

@@ -4,12 +4,12 @@ import { MemoryTransport } from "../../../../src/adapters/memory/memory-transpor
 import { resetCommandState } from "../../../../src/adapters/system/command-state.ts";
 import { createFleetContext } from "../../../../src/cli/fleet.ts";
 import { terminalPaint } from "../../../../src/cli/output.ts";
-import type { RunFactory } from "../../../../src/workspace/ports.ts";
-import type { CommandResult } from "../../../../src/output/result.ts";
 import { runReconcile } from "../../../../src/features/rollouts/reconcile/reconcile.ts";
+import type { CommandResult } from "../../../../src/output/result.ts";
 import { PLAIN } from "../../../../src/output/text/colour.ts";
 import type { MemoryNode } from "../../../../src/simulation/memory-node.ts";
 import { simulatedImageId } from "../../../../src/simulation/stacks/memory-engine.ts";
+import type { RunFactory } from "../../../../src/workspace/ports.ts";
 import { givenSecrets } from "../../engine/given-secrets.ts";
 import { commitAll } from "../fleet-repository.ts";
 import type { Stage } from "./stage.ts";

@@ -1,7 +1,7 @@
+import { type PageView, pageView } from "../../../../src/features/board/page/page-view.ts";
 import type { Board } from "../../../../src/model/document/board.ts";
 import { markerId } from "../../../../src/model/observed/marker.ts";
 import { boardOf } from "../../../../src/plan/fleet/board.ts";
-import { type PageView, pageView } from "../../../../src/features/board/page/page-view.ts";
 import { COMMIT, NOW, SimulatedFleet } from "../../plan/fleet/simulated-run.ts";
 import { heartbeat, item, report, stateOf } from "../../plan/recorded.ts";
 

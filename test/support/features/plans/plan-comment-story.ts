@@ -1,15 +1,15 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { expect } from "vitest";
-import { type PlanPorts, planDocumentOf } from "../../../../src/features/plans/plan-document-of.ts";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
+import type { PlanCommentContext } from "../../../../src/features/plans/comment/frame.ts";
+import { type PlanPorts, planDocumentOf } from "../../../../src/features/plans/plan-document-of.ts";
 import type { PlanDocument } from "../../../../src/model/document/plan-document.ts";
 import { segmentPath } from "../../../../src/model/observed/observed-layout.ts";
 import type { RolloutEventBody } from "../../../../src/model/observed/rollout-event.ts";
-import type { PlanCommentContext } from "../../../../src/features/plans/comment/frame.ts";
 import { textFiles } from "../../desired/text-files.ts";
-import { COMMIT, provedRecord } from "./proved-record.ts";
-import { doorsOf, observedFiles, readScenario, type Scenario } from "./plan-scenario.ts";
 import { logOf } from "../../plan/rollout/rollout-log.ts";
+import { doorsOf, observedFiles, readScenario, type Scenario } from "./plan-scenario.ts";
+import { COMMIT, provedRecord } from "./proved-record.ts";
 
 export const FRAME: PlanCommentContext = {
   mark: {

@@ -1,7 +1,7 @@
 import { memorySimulator } from "../../../../src/adapters/memory/simulator.ts";
 import { parcelVerifier } from "../../../../src/adapters/signatures/verify-signature.ts";
-import type { PlanPorts } from "../../../../src/features/plans/plan-document-of.ts";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
+import type { PlanPorts } from "../../../../src/features/plans/plan-document-of.ts";
 import {
   FLEET_STATE_FILE,
   HEARTBEATS_FILE,

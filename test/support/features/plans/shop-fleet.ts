@@ -1,11 +1,11 @@
 import { createHash } from "node:crypto";
-import { planDocumentOf } from "../../../../src/features/plans/plan-document-of.ts";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
+import { planDocumentOf } from "../../../../src/features/plans/plan-document-of.ts";
 import type { PlanDocument } from "../../../../src/model/document/plan-document.ts";
 import type { ObservedState } from "../../../../src/observed/observed-state.ts";
 import { textFiles } from "../../desired/text-files.ts";
-import { provedRecord } from "./proved-record.ts";
 import { doorsOf } from "./plan-scenario.ts";
+import { provedRecord } from "./proved-record.ts";
 
 export type Files = Readonly<Record<string, string>>;
 

@@ -1,8 +1,8 @@
 import { expect } from "vitest";
+import type { JobTrigger } from "../../../../src/features/releases/application.ts";
 import { type ReleaseOptions, runRelease } from "../../../../src/features/releases/release.ts";
 import { releaseFailure } from "../../../../src/features/releases/release-result.ts";
 import { textContent } from "../../../../src/model/text-content.ts";
-import type { JobTrigger } from "../../../../src/features/releases/application.ts";
 import { PLAIN } from "../../../../src/output/text/colour.ts";
 import { type Trial, trial } from "../forge-fixture.ts";
 import { RELEASE_APP, RELEASE_PERMISSIONS } from "../release-routes.ts";

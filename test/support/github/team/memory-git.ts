@@ -1,5 +1,4 @@
 import { createHash } from "node:crypto";
-import { CounterHistory } from "../../../../src/workspace/counter-history.ts";
 import { cached } from "../../../../src/kit/cached.ts";
 import { isWithin } from "../../../../src/kit/paths.ts";
 import type { FileContent } from "../../../../src/model/file-content.ts";
@@ -9,6 +8,7 @@ import type { BranchEditor, BranchWriter } from "../../../../src/ports/desired-e
 import type { DesiredFiles } from "../../../../src/ports/desired-files.ts";
 import type { History } from "../../../../src/ports/history.ts";
 import type { Repository } from "../../../../src/ports/repository.ts";
+import { CounterHistory } from "../../../../src/workspace/counter-history.ts";
 import { repositoryFiles } from "../../desired/repository-files.ts";
 import { textFiles } from "../../desired/text-files.ts";
 

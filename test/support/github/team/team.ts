@@ -12,12 +12,12 @@ import { runCiAfterCancel } from "../../../../src/features/github/merge/after-ca
 import { runCiReconcile } from "../../../../src/features/github/merge/reconcile.ts";
 import { runCiPullRequest } from "../../../../src/features/github/plan/pull-request.ts";
 import { replanInRun, runCiReplan } from "../../../../src/features/github/plan/replan-overlaps.ts";
-import type { CommandResult } from "../../../../src/output/result.ts";
 import { readWorkflowEvent } from "../../../../src/model/github/workflow-event.ts";
 import { textContent } from "../../../../src/model/text-content.ts";
+import type { CommandResult } from "../../../../src/output/result.ts";
+import { PLAIN } from "../../../../src/output/text/colour.ts";
 import type { Forge } from "../../../../src/ports/forge.ts";
 import type { ObservedFiles } from "../../../../src/ports/observed-store.ts";
-import { PLAIN } from "../../../../src/output/text/colour.ts";
 import type { MemoryNode } from "../../../../src/simulation/memory-node.ts";
 import { givenSecrets } from "../../engine/given-secrets.ts";
 import { START } from "../forge-fixture.ts";

@@ -1,11 +1,11 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { setValue } from "../../../../src/features/releases/set-value.ts";
 import { readDraft } from "../../../../src/desired/draft.ts";
 import { parseNodeChanges } from "../../../../src/desired/edit/node-change.ts";
 import { setNode } from "../../../../src/desired/edit/node-edits.ts";
 import { overlayWrites } from "../../../../src/desired/edit/overlay.ts";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
+import { setValue } from "../../../../src/features/releases/set-value.ts";
 import { FLEET, textFiles } from "../../../support/desired/text-files.ts";
 
 const NODE = "name: a\nclass: server\naddress: a\nroles: [web]\n";

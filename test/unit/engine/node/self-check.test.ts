@@ -1,8 +1,8 @@
 import { afterEach, expect, it, vi } from "vitest";
 import { MemoryTransport } from "../../../../src/adapters/memory/memory-transport.ts";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
-import { FleetDesk } from "../../../support/workspace/fleet-desk.ts";
 import { fleetFile, nodeFile } from "../../../support/units/upgrade-desk.ts";
+import { FleetDesk } from "../../../support/workspace/fleet-desk.ts";
 
 const SELF_CHECK = { type: "self_check" };
 const MOTD = { type: "file", path: "/etc/motd", content: "hello\n" };

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { contentText } from "../../../../src/model/text-content.ts";
 import { unplanned } from "../../../invariants/laws/foresight.ts";
-import { FleetDesk } from "../../../support/workspace/fleet-desk.ts";
 import { flat } from "../../../support/units/upgrade-desk.ts";
+import { FleetDesk } from "../../../support/workspace/fleet-desk.ts";
 
 const NAMES = ["n1", "n2", "n3"];
 const port = (role, value) => ({ type: "file", path: `/etc/${role}`, content: value });

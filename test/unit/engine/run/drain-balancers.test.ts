@@ -2,8 +2,8 @@ import { describe, expect, it } from "vitest";
 import { ControllerKilled } from "../../../../src/adapters/memory/faults.ts";
 import { contentText } from "../../../../src/model/text-content.ts";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
-import { FleetDesk } from "../../../support/workspace/fleet-desk.ts";
 import { flat } from "../../../support/units/upgrade-desk.ts";
+import { FleetDesk } from "../../../support/workspace/fleet-desk.ts";
 import { file } from "./staged-fleet.ts";
 
 const WEB = ["w1", "w2", "w3"];

@@ -3,8 +3,8 @@ import { debianNode } from "../../../../src/adapters/memory/debian-node.ts";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
 import { contentText } from "../../../../src/model/text-content.ts";
 import { currentPlan, unitStatus } from "../../../../src/plan/fleet/unit-status.ts";
-import { FleetDesk, fleetFiles } from "../../../support/workspace/fleet-desk.ts";
 import { textFiles } from "../../../support/desired/text-files.ts";
+import { FleetDesk, fleetFiles } from "../../../support/workspace/fleet-desk.ts";
 import { desiredFleet, file, killed, World } from "./reconcile-world.ts";
 
 const MEMBERS = ["e1", "e2", "e3", "e4", "e5"];

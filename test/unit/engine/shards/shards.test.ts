@@ -7,7 +7,6 @@ import { loadDesired } from "../../../../src/desired/load-desired.ts";
 import { reconcile } from "../../../../src/engine/run/reconcile.ts";
 import { RunRecorder } from "../../../../src/engine/run/run-recorder.ts";
 import { WaveResults } from "../../../../src/engine/run/wave-results.ts";
-import { applyShard } from "../../../../src/features/github/shards/apply-shard.ts";
 import {
   type CollectedShardResults,
   collectShards,
@@ -16,9 +15,10 @@ import {
 import { partitionIntoShards } from "../../../../src/engine/shards/placement.ts";
 import type { Shard, WaveShardSet } from "../../../../src/engine/shards/sharded-wave.ts";
 import { Visits } from "../../../../src/engine/visit/visits.ts";
+import { packAsJson, unpackFromJson } from "../../../../src/features/github/plan/packed.ts";
+import { applyShard } from "../../../../src/features/github/shards/apply-shard.ts";
 import { sha256Hex } from "../../../../src/kit/digest.ts";
 import { type ShardSubmission, shardSubmissionSchema } from "../../../../src/model/observed/shard-submission.ts";
-import { packAsJson, unpackFromJson } from "../../../../src/features/github/plan/packed.ts";
 import { EMPTY_OBSERVED_STATE } from "../../../../src/observed/observed-state.ts";
 import type { UnitTarget } from "../../../../src/units/contract.ts";
 import { assignmentsOf, unitsOf } from "../../../../src/units/index.ts";

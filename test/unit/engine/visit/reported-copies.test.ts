@@ -1,11 +1,11 @@
 import { expect, it } from "vitest";
 import { unreportedCopies } from "../../../../src/engine/visit/reported-copies.ts";
+import { logEntries } from "../../../../src/features/rollouts/history/log-entries.ts";
 import type { NodeFacts } from "../../../../src/model/node/node-facts.ts";
 import { describeCopies } from "../../../../src/model/node/saved-copy.ts";
 import type { Marker } from "../../../../src/model/observed/marker.ts";
 import { remarkEvent } from "../../../../src/model/observed/remark-event.ts";
 import { rolloutEventSchema } from "../../../../src/model/observed/rollout-event.ts";
-import { logEntries } from "../../../../src/features/rollouts/history/log-entries.ts";
 import { parseOutcome, runRecord } from "../../../../src/shell/outcome-file.ts";
 
 const outcome = (...lines: string[]) => parseOutcome(["run 1 r1", ...lines, ""].join("\n"));

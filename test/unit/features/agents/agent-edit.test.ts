@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { runAgentEdit } from "../../../../src/features/agents/agent-edit.ts";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
+import { runAgentEdit } from "../../../../src/features/agents/agent-edit.ts";
 import type { DesiredEditor } from "../../../../src/ports/desired-editor.ts";
 import { node, textFiles } from "../../../support/desired/text-files.ts";
 

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { parse } from "yaml";
-import { readSettings } from "../../../../src/resources/ansible-role/pack-role.ts";
 import { renderPlaybookImport } from "../../../../src/features/ansible-import/report/imported-playbooks.ts";
+import { readSettings } from "../../../../src/resources/ansible-role/pack-role.ts";
 import { imported } from "./imported.ts";
 
 const UNKNOWN =

@@ -3,15 +3,18 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished } from "vitest";
 import { parse } from "yaml";
-import { ansibleSource } from "../../../../src/features/ansible-import/adapters/ansible-source.ts";
-import { vaultReader } from "../../../../src/features/ansible-import/adapters/ansible-vault.ts";
 import { readInventoryFiles } from "../../../../src/adapters/files/inventory-files.ts";
 import { readDraft } from "../../../../src/desired/draft.ts";
 import { overlayWrites } from "../../../../src/desired/edit/overlay.ts";
 import { expandRoles } from "../../../../src/desired/expansion/expand-roles.ts";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
+import { ansibleSource } from "../../../../src/features/ansible-import/adapters/ansible-source.ts";
+import { vaultReader } from "../../../../src/features/ansible-import/adapters/ansible-vault.ts";
 import { importInventory } from "../../../../src/features/ansible-import/inventory/import-inventory.ts";
-import { inventoryWithVaultNames, variableNames } from "../../../../src/features/ansible-import/inventory/vault-names.ts";
+import {
+  inventoryWithVaultNames,
+  variableNames,
+} from "../../../../src/features/ansible-import/inventory/vault-names.ts";
 import { importPlaybooks } from "../../../../src/features/ansible-import/playbooks/import-playbooks.ts";
 import { writeFiles } from "../../../slow/ansible/ansible.ts";
 import { FLEET, textFiles } from "../../../support/desired/text-files.ts";

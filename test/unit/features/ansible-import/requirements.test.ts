@@ -2,8 +2,8 @@ import { expect, it } from "vitest";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
 import { readVendorFile } from "../../../../src/desired/vendor/vendor-file.ts";
 import { vendoredStatus } from "../../../../src/desired/vendor/vendored-content.ts";
-import { PLAIN } from "../../../../src/output/text/colour.ts";
 import { renderPlaybookImport } from "../../../../src/features/ansible-import/report/imported-playbooks.ts";
+import { PLAIN } from "../../../../src/output/text/colour.ts";
 import { imported } from "./imported.ts";
 
 const REQUIREMENTS = {

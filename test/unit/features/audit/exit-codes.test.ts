@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { applyExitCode } from "../../../../src/features/rollouts/apply/apply-exit.ts";
 import { checkExitCode } from "../../../../src/features/audit/check.ts";
+import { applyExitCode } from "../../../../src/features/rollouts/apply/apply-exit.ts";
 import { type NodeOutcome, OUTCOMES, type OutcomeCode } from "../../../../src/model/node/node-outcome.ts";
 
 function outcomes(...codes: OutcomeCode[]): NodeOutcome[] {

@@ -3,8 +3,8 @@ import { loadDesired } from "../../../../src/desired/load-desired.ts";
 import { contentText } from "../../../../src/model/text-content.ts";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
 import { SAVED_STORAGE, ShopFleet, type Storage } from "../../../invariants/data-days/shop-fleet.ts";
-import type { Answer } from "../../../support/workspace/fleet-desk.ts";
 import { textFiles } from "../../../support/desired/text-files.ts";
+import type { Answer } from "../../../support/workspace/fleet-desk.ts";
 import { sampled } from "../../../tiers.ts";
 
 const OUTAGE = "the repository cannot be reached";

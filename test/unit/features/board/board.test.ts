@@ -3,9 +3,9 @@ import { parcelVerifier } from "../../../../src/adapters/signatures/verify-signa
 import { type BoardOptions, runBoard } from "../../../../src/features/board/board.ts";
 import type { Board } from "../../../../src/model/document/board.ts";
 import { textContent } from "../../../../src/model/text-content.ts";
+import { PLAIN } from "../../../../src/output/text/colour.ts";
 import type { ObservedFiles } from "../../../../src/ports/observed-store.ts";
 import type { Lineage, Repository, RepositoryStatus } from "../../../../src/ports/repository.ts";
-import { PLAIN } from "../../../../src/output/text/colour.ts";
 import { FLEET, node, role, textFiles } from "../../../support/desired/text-files.ts";
 
 const MAIN = "3".repeat(40);

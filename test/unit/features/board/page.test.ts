@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { renderBoard } from "../../../../src/features/board/render-board.ts";
 import { renderBoardPage } from "../../../../src/features/board/page/page.ts";
 import { todoItemsOf } from "../../../../src/features/board/page/todo-items.ts";
+import { renderBoard } from "../../../../src/features/board/render-board.ts";
 import { PLAIN } from "../../../../src/output/text/colour.ts";
+import { largeView, troubledFleet, viewOf } from "../../../support/features/board/page-fleet.ts";
 import { SimulatedFleet } from "../../../support/plan/fleet/simulated-run.ts";
 import { stateOf } from "../../../support/plan/recorded.ts";
-import { largeView, troubledFleet, viewOf } from "../../../support/features/board/page-fleet.ts";
 import { withHints } from "../../../support/with-hints.ts";
 
 /** Returns the text that a reader sees without styles and scripts. */

@@ -3,12 +3,12 @@ import { Ajv } from "ajv";
 import addFormats from "ajv-formats";
 import { describe, expect, it } from "vitest";
 import { boardJson } from "../../../../src/features/board/board-json.ts";
+import { boardMarkdown } from "../../../../src/features/board/board-markdown.ts";
+import { renderBoard } from "../../../../src/features/board/render-board.ts";
 import { boardSchema } from "../../../../src/model/document/board.ts";
 import { markerId } from "../../../../src/model/observed/marker.ts";
-import { boardExitCode, boardOf } from "../../../../src/plan/fleet/board.ts";
-import { renderBoard } from "../../../../src/features/board/render-board.ts";
-import { boardMarkdown } from "../../../../src/features/board/board-markdown.ts";
 import { PLAIN } from "../../../../src/output/text/colour.ts";
+import { boardExitCode, boardOf } from "../../../../src/plan/fleet/board.ts";
 import { COMMIT, NOW, SimulatedFleet } from "../../../support/plan/fleet/simulated-run.ts";
 import { heartbeat, item, report, stateOf } from "../../../support/plan/recorded.ts";
 

@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
 import { runAudit } from "../../../../src/features/audit/audit.ts";
-import { WHOLE_FLEET } from "../../../../src/workspace/selectors.ts";
 import { describeDifference } from "../../../../src/features/audit/report/describe-difference.ts";
-import { phraseMarkdown } from "../../../../src/output/text/phrase.ts";
 import { PLAIN } from "../../../../src/output/text/colour.ts";
+import { phraseMarkdown } from "../../../../src/output/text/phrase.ts";
+import { WHOLE_FLEET } from "../../../../src/workspace/selectors.ts";
 import { appliedFleet, auditedFleet } from "../../../support/github/team/audited-fleets.ts";
 import { nextCommands } from "../../../support/github/team/shop.ts";
 import { HOUR } from "../../../support/github/team/team.ts";

@@ -2,13 +2,13 @@ import { mkdtempSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
+import type { ReconcileResult } from "../../../../src/engine/run/reconcile-result.ts";
+import type { ShardAssignment } from "../../../../src/engine/shards/collect.ts";
+import type { Shard } from "../../../../src/engine/shards/sharded-wave.ts";
 import { readJobArtifact } from "../../../../src/features/github/adapters/job-artifacts.ts";
 import { workflowRun } from "../../../../src/features/github/adapters/workflow-run.ts";
 import { parseShardResult, writeShardInputs } from "../../../../src/features/github/shards/shard-files.ts";
 import { WaveJobs } from "../../../../src/features/github/shards/wave-jobs.ts";
-import type { ReconcileResult } from "../../../../src/engine/run/reconcile-result.ts";
-import type { ShardAssignment } from "../../../../src/engine/shards/collect.ts";
-import type { Shard } from "../../../../src/engine/shards/sharded-wave.ts";
 import type { NodeOutcome } from "../../../../src/model/node/node-outcome.ts";
 
 /** Writes two shards of a wave to a directory, as the previous job would. */

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { PLAIN } from "../../../../src/output/text/colour.ts";
 import { renderImportedNode } from "../../../../src/features/machine-import/report/imported-node.ts";
+import { PLAIN } from "../../../../src/output/text/colour.ts";
 
 it("node import escapes control characters in paths from the machine", () => {
   const gaps = [{ kind: "file", name: "/etc/x\r\u009b2Jnext: rollcall node remove web-01", detail: "" }] as const;

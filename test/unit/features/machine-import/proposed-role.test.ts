@@ -3,12 +3,12 @@ import { readDraft } from "../../../../src/desired/draft.ts";
 import { overlayWrites } from "../../../../src/desired/edit/overlay.ts";
 import { expandRoles } from "../../../../src/desired/expansion/expand-roles.ts";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
-import type { NodeFacts, UnitFact } from "../../../../src/model/node/node-facts.ts";
-import { UNKNOWN_UNIT } from "../../../../src/model/node/node-facts.ts";
-import { parseSurvey } from "../../../../src/shell/queries/survey.ts";
 import { machineQueries } from "../../../../src/features/machine-import/machine/machine-queries.ts";
 import { findMentionedPaths } from "../../../../src/features/machine-import/machine/named-paths.ts";
 import { proposedRole, roleWrites } from "../../../../src/features/machine-import/machine/proposed-role.ts";
+import type { NodeFacts, UnitFact } from "../../../../src/model/node/node-facts.ts";
+import { UNKNOWN_UNIT } from "../../../../src/model/node/node-facts.ts";
+import { parseSurvey } from "../../../../src/shell/queries/survey.ts";
 import { FLEET, textFiles } from "../../../support/desired/text-files.ts";
 
 const SURVEY = `host web-01

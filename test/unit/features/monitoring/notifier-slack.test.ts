@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { Notifier } from "../../../../src/features/monitoring/notifier.ts";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
+import { Notifier } from "../../../../src/features/monitoring/notifier.ts";
 import { textFiles } from "../../../support/desired/text-files.ts";
 import { givenSecrets } from "../../../support/engine/given-secrets.ts";
 

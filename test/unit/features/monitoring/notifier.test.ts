@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
-import { Notifier } from "../../../../src/features/monitoring/notifier.ts";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
+import { Notifier } from "../../../../src/features/monitoring/notifier.ts";
+import { PLAIN } from "../../../../src/output/text/colour.ts";
 import type { Notification } from "../../../../src/plan/rollout/notifications.ts";
 import type { Webhook } from "../../../../src/ports/webhook.ts";
-import { PLAIN } from "../../../../src/output/text/colour.ts";
 import { textFiles } from "../../../support/desired/text-files.ts";
 import { givenSecrets } from "../../../support/engine/given-secrets.ts";
 

@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
-import { validateNewRegistrations } from "../../../../src/desired/parcels/new-registrations.ts";
 import { readDraft } from "../../../../src/desired/draft.ts";
-import { fleetFiles } from "../../../support/workspace/fleet-desk.ts";
+import { validateNewRegistrations } from "../../../../src/desired/parcels/new-registrations.ts";
 import { textFiles } from "../../../support/desired/text-files.ts";
 import { parcelFiles } from "../../../support/units/parcel-files.ts";
+import { fleetFiles } from "../../../support/workspace/fleet-desk.ts";
 
 const NAMES = ["n1", "n2", "n3"];
 const BASE = fleetFiles(NAMES, 1, "site\n");

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { prepareRegistration } from "../../../../src/features/parcels/prepare-registration.ts";
 import { guardedEdit } from "../../../../src/desired/edit/guarded-edit.ts";
 import { overlayWrites } from "../../../../src/desired/edit/overlay.ts";
 import { newParcel, withdrawParcel } from "../../../../src/desired/edit/parcel-edits.ts";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
+import { prepareRegistration } from "../../../../src/features/parcels/prepare-registration.ts";
 import type { DesiredFiles } from "../../../../src/ports/desired-files.ts";
 import { FLEET, node, textFiles } from "../../../support/desired/text-files.ts";
 

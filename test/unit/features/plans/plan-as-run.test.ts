@@ -4,9 +4,9 @@ import { runPlan, runSimulation } from "../../../../src/features/plans/plan.ts";
 import type { PlanDocument } from "../../../../src/model/document/plan-document.ts";
 import type { RolloutEvent } from "../../../../src/model/observed/rollout-event.ts";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
-import { FleetDesk } from "../../../support/workspace/fleet-desk.ts";
-import { NOTHING_OBSERVED } from "../../../support/features/plans/proved-record.ts";
 import { doorsOf } from "../../../support/features/plans/plan-scenario.ts";
+import { NOTHING_OBSERVED } from "../../../support/features/plans/proved-record.ts";
+import { FleetDesk } from "../../../support/workspace/fleet-desk.ts";
 
 interface Simulated {
   readonly runs: readonly { readonly rollouts: readonly { readonly id: string; readonly events: RolloutEvent[] }[] }[];

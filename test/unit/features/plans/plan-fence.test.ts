@@ -4,8 +4,8 @@ import { runPlan, runSimulation } from "../../../../src/features/plans/plan.ts";
 import { planDocumentSchema } from "../../../../src/model/document/plan-document.ts";
 import { textContent } from "../../../../src/model/text-content.ts";
 import type { Lineage } from "../../../../src/ports/repository.ts";
-import { COMMIT } from "../../../support/features/plans/proved-record.ts";
 import { doorsOf, readScenario } from "../../../support/features/plans/plan-scenario.ts";
+import { COMMIT } from "../../../support/features/plans/proved-record.ts";
 
 /** These scenarios were reconciled at generation 41 and changed afterwards, with and without incrementing it. */
 const raised = readScenario(readFileSync("test/fixtures/scenarios/plan/content-and-restart.txt", "utf8"));

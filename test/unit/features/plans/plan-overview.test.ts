@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
+import { renderOfferedPlan } from "../../../../src/features/github/comments/offered-plan.ts";
+import { planComment } from "../../../../src/features/plans/comment/plan-comment.ts";
+import { renderPlan } from "../../../../src/features/plans/terminal/render-plan.ts";
 import type { PlanDocument } from "../../../../src/model/document/plan-document.ts";
 import { FORGE_BODY_LIMIT } from "../../../../src/model/github/forge.ts";
-import { renderOfferedPlan } from "../../../../src/features/github/comments/offered-plan.ts";
-import { renderPlan } from "../../../../src/features/plans/terminal/render-plan.ts";
-import { planComment } from "../../../../src/features/plans/comment/plan-comment.ts";
 import { PLAIN } from "../../../../src/output/text/colour.ts";
 import { FRAME } from "../../../support/features/plans/plan-comment-story.ts";
 import {

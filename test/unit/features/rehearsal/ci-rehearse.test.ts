@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import { refused } from "../../../../src/output/result.ts";
+import { runCiRehearse } from "../../../../src/features/rehearsal/ci-rehearse.ts";
 import { readWorkflowEvent } from "../../../../src/model/github/workflow-event.ts";
 import { parseRehearsalSummary } from "../../../../src/model/rehearsal/summary.ts";
-import { runCiRehearse } from "../../../../src/features/rehearsal/ci-rehearse.ts";
+import { refused } from "../../../../src/output/result.ts";
 import { WrittenRun } from "../../../support/github/written-run.ts";
 
 const [BASE, HEAD, MERGE] = ["a", "b", "c"].map((digit) => digit.repeat(40));

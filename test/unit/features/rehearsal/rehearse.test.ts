@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
-import { rehearseInMemory } from "../../../support/features/rehearsal/simulated-rehearsal.ts";
 import { withReferencedShop } from "../../../support/desired/repository-files.ts";
 import { FLEET, node, role } from "../../../support/desired/text-files.ts";
+import { rehearseInMemory } from "../../../support/features/rehearsal/simulated-rehearsal.ts";
 
 const FLEET_FILE = "roster/fleet.yaml";
 const UNTIL_REBOOT = "base passed, change passed, health passed, reboot passed";

@@ -3,8 +3,8 @@ import { sha256Hex } from "../../../../src/kit/digest.ts";
 import { simulatedImageId } from "../../../../src/simulation/stacks/memory-engine.ts";
 import { MigratingFleet } from "../../../invariants/data-days/migrating-fleet.ts";
 import { readFile, savedRecords } from "../../../invariants/record-days/shop.ts";
-import { typeCommand } from "../../../support/workspace/type-command.ts";
 import { role, STAGING, shop, valuesOn } from "../../../support/github/team/shop.ts";
+import { typeCommand } from "../../../support/workspace/type-command.ts";
 
 const inOneLine = (text: string): string => text.replace(/\s+/g, " ");
 

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { contentText } from "../../../../src/model/text-content.ts";
-import { FleetDesk, fleetFiles } from "../../../support/workspace/fleet-desk.ts";
 import { Team } from "../../../support/github/team/team.ts";
+import { FleetDesk, fleetFiles } from "../../../support/workspace/fleet-desk.ts";
 
 const NAMES = ["n1", "n2"];
 const DISK_FULL = { code: "write-failed", detail: "No space left on device", done: false } as const;

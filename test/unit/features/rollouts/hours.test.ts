@@ -4,8 +4,8 @@ import { EMPTY_OBSERVED_STATE } from "../../../../src/observed/observed-state.ts
 import { waveConcurrency } from "../../../../src/plan/waves/wave-concurrency.ts";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
 import { unitsOf } from "../../../../src/units/index.ts";
-import { FleetDesk } from "../../../support/workspace/fleet-desk.ts";
 import { textFiles } from "../../../support/desired/text-files.ts";
+import { FleetDesk } from "../../../support/workspace/fleet-desk.ts";
 
 const NODES = ["n1", "n2", "n3"];
 const MORNING = Date.parse("2026-11-30T09:00:00Z");

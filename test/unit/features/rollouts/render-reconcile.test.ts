@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { currentWarnings, type RolloutSummary } from "../../../../src/plan/rollout/summarize-rollout.ts";
 import { type ReconcileView, renderReconcile } from "../../../../src/features/rollouts/reconcile/render-reconcile.ts";
 import { PLAIN } from "../../../../src/output/text/colour.ts";
+import { currentWarnings, type RolloutSummary } from "../../../../src/plan/rollout/summarize-rollout.ts";
 
 type UnitView = ReconcileView["units"][number];
 const unit = (name: string, more: Partial<UnitView> = {}): UnitView => ({

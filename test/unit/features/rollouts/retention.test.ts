@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { RolloutEvent, RolloutEventBody } from "../../../../src/model/observed/rollout-event.ts";
 import { expiredRollouts } from "../../../../src/features/rollouts/history/retention.ts";
+import type { RolloutEvent, RolloutEventBody } from "../../../../src/model/observed/rollout-event.ts";
 import { digestOf } from "../../../support/plan/recorded.ts";
 import { begin, created, fail, logOf, signal, succeed, wave } from "../../../support/plan/rollout/rollout-log.ts";
 

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { runSecretImport } from "../../../../src/features/secrets/import-secrets.ts";
-import { MemoryTree, shown } from "../../../support/workspace/memory-editor.ts";
 import { FLEET } from "../../../support/desired/text-files.ts";
+import { MemoryTree, shown } from "../../../support/workspace/memory-editor.ts";
 
 const FILES = {
   "roster/fleet.yaml": FLEET,

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
+import { expectedDuration, nodeDurations } from "../../../../src/features/plans/document/expected-duration.ts";
 import type { PlannedGroup, PlannedItem } from "../../../../src/model/document/plan-document.ts";
 import type { RolloutEvent } from "../../../../src/model/observed/rollout-event.ts";
 import { blastRadius, wavesWithRestarts } from "../../../../src/plan/document/blast-radius.ts";
-import { expectedDuration, nodeDurations } from "../../../../src/features/plans/document/expected-duration.ts";
 import { planFleet } from "../../../../src/plan/fleet/planner.ts";
 import { FLEET, node as nodeFile, role, textFiles } from "../../../support/desired/text-files.ts";
 import { NOTHING_OBSERVED } from "../../../support/features/plans/proved-record.ts";

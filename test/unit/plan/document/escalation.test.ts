@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
+import { diffPlans } from "../../../../src/features/plans/document/plan-diff.ts";
 import { planDocumentOf } from "../../../../src/features/plans/plan-document-of.ts";
 import type { PlanDocument, PlannedItem } from "../../../../src/model/document/plan-document.ts";
 import { findEscalations } from "../../../../src/plan/document/escalation.ts";
-import { diffPlans } from "../../../../src/features/plans/document/plan-diff.ts";
 import { doorsOf, readScenario } from "../../../support/features/plans/plan-scenario.ts";
 
 async function planOf(name: string, edit = (text: string) => text): Promise<PlanDocument> {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { compareContents } from "../../../../src/plan/drift/content-comparison.ts";
 import { PLAIN } from "../../../../src/output/text/colour.ts";
 import { renderContentComparison } from "../../../../src/output/text/content-diff.ts";
+import { compareContents } from "../../../../src/plan/drift/content-comparison.ts";
 import { expectLinearGrowth } from "../../../support/linear-growth.ts";
 
 type Side = string | Uint8Array | null;

@@ -1,10 +1,10 @@
 import { expect, it } from "vitest";
 import type { DesiredState } from "../../../../src/desired/desired-state.ts";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
+import { describeUnreachable } from "../../../../src/features/board/board-view.ts";
 import { currentPlan } from "../../../../src/plan/fleet/unit-status.ts";
 import { unreachableNodes } from "../../../../src/plan/fleet/unreachable-nodes.ts";
 import { unreachableCause } from "../../../../src/plan/status/reachability.ts";
-import { describeUnreachable } from "../../../../src/features/board/board-view.ts";
 import { textFiles } from "../../../support/desired/text-files.ts";
 import { heartbeat, NO_RECORD } from "../../../support/plan/recorded.ts";
 

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
-import { FleetDesk, fleetFiles } from "../../../support/workspace/fleet-desk.ts";
 import { BACKUP, RecurringDesk } from "../../../support/units/recurring-desk.ts";
+import { FleetDesk, fleetFiles } from "../../../support/workspace/fleet-desk.ts";
 
 const NAMES = ["n1", "n2", "n3", "n4"];
 const PATCH = { kind: "patch", apply: undefined, verify: undefined, rollback: undefined };

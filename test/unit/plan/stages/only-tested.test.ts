@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
-import { renderActionComment, renderMergeStatus } from "../../../../src/features/github/status/merge-status.ts";
 import { packageListsMarkdown } from "../../../../src/features/github/merge/package-lists.ts";
+import { renderActionComment, renderMergeStatus } from "../../../../src/features/github/status/merge-status.ts";
 import { textFiles } from "../../../support/desired/text-files.ts";
 import { parcelFiles } from "../../../support/units/parcel-files.ts";
 import { BACKUP, RecurringDesk } from "../../../support/units/recurring-desk.ts";

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
+import { formatTrustChange } from "../../../../src/features/plans/overview/trust-words.ts";
 import { isAccessChange } from "../../../../src/model/document/trust-change.ts";
 import { trustChanges } from "../../../../src/plan/trust/trust-changes.ts";
 import { findUnreviewedTrust } from "../../../../src/plan/trust/unreviewed-trust.ts";
-import { formatTrustChange } from "../../../../src/features/plans/overview/trust-words.ts";
 import { node } from "../../../support/desired/text-files.ts";
 import { revision, role } from "./access-changes.ts";
 

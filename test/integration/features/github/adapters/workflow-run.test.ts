@@ -21,9 +21,8 @@ async function step(environment: Readonly<Record<string, string>>, { quiet = fal
   for (const name of FILES) vi.stubEnv(name, undefined);
   for (const [name, value] of Object.entries(environment)) vi.stubEnv(name, value);
   const file = `../../../../../src/features/github/adapters/workflow-run.ts?again=${randomUUID()}`;
-  const { workflowEvent, workflowRun }: typeof import("../../../../../src/features/github/adapters/workflow-run.ts") = await import(
-    file
-  );
+  const { workflowEvent, workflowRun }: typeof import("../../../../../src/features/github/adapters/workflow-run.ts") =
+    await import(file);
   const heard: string[] = [];
   const write = vi.spyOn(process.stdout, "write").mockImplementation((text) => heard.push(String(text)) > 0);
   onTestFinished(() => {

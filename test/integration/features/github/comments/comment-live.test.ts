@@ -4,11 +4,11 @@ import { MemoryStore } from "../../../../../src/adapters/memory/observed/memory-
 import { memorySimulator } from "../../../../../src/adapters/memory/simulator.ts";
 import { parcelVerifier } from "../../../../../src/adapters/signatures/verify-signature.ts";
 import { runCiLiveComment } from "../../../../../src/features/github/comments/comment-live.ts";
+import { planMarkLines } from "../../../../../src/features/plans/comment/plan-mark.ts";
 import { readWorkflowEvent } from "../../../../../src/model/github/workflow-event.ts";
 import type { NodeTarget } from "../../../../../src/model/node/node.ts";
 import type { NodeQueries } from "../../../../../src/model/node/node-query.ts";
 import type { Transport } from "../../../../../src/ports/transport.ts";
-import { planMarkLines } from "../../../../../src/features/plans/comment/plan-mark.ts";
 import { textFiles } from "../../../../support/desired/text-files.ts";
 import { closeServers, trial } from "../../../../support/github/forge-fixture.ts";
 import { WrittenRun } from "../../../../support/github/written-run.ts";

@@ -3,16 +3,16 @@ import { MemoryRefs } from "../../../../../src/adapters/memory/observed/memory-r
 import { MemoryStore } from "../../../../../src/adapters/memory/observed/memory-store.ts";
 import { memorySimulator } from "../../../../../src/adapters/memory/simulator.ts";
 import { parcelVerifier } from "../../../../../src/adapters/signatures/verify-signature.ts";
+import { loadDesired } from "../../../../../src/desired/load-desired.ts";
 import { runCiComment } from "../../../../../src/features/github/comments/comment.ts";
 import type { CiCommentPorts } from "../../../../../src/features/github/comments/comment-event.ts";
-import { loadDesired } from "../../../../../src/desired/load-desired.ts";
 import type { FileContent } from "../../../../../src/model/file-content.ts";
 import { readWorkflowEvent } from "../../../../../src/model/github/workflow-event.ts";
 import { FLEET_STATE_FILE } from "../../../../../src/model/observed/observed-layout.ts";
 import { contentText } from "../../../../../src/model/text-content.ts";
 import { appendEvents } from "../../../../../src/observed/append-events.ts";
-import type { ObservedFiles } from "../../../../../src/ports/observed-store.ts";
 import { PLAIN } from "../../../../../src/output/text/colour.ts";
+import type { ObservedFiles } from "../../../../../src/ports/observed-store.ts";
 import { textFiles } from "../../../../support/desired/text-files.ts";
 import { closeServers, trial } from "../../../../support/github/forge-fixture.ts";
 import { WrittenRun } from "../../../../support/github/written-run.ts";

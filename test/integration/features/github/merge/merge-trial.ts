@@ -20,12 +20,12 @@ import { runCiComment } from "../../../../../src/features/github/comments/commen
 import { runRequestedCommand } from "../../../../../src/features/github/comments/requested-command.ts";
 import { runCiReconcile } from "../../../../../src/features/github/merge/reconcile.ts";
 import { runCiPullRequest } from "../../../../../src/features/github/plan/pull-request.ts";
-import type { CommandResult } from "../../../../../src/output/result.ts";
+import { planMarkLines } from "../../../../../src/features/plans/comment/plan-mark.ts";
 import { readWorkflowEvent } from "../../../../../src/model/github/workflow-event.ts";
+import type { CommandResult } from "../../../../../src/output/result.ts";
+import { PLAIN } from "../../../../../src/output/text/colour.ts";
 import type { Forge } from "../../../../../src/ports/forge.ts";
 import type { ObservedFiles } from "../../../../../src/ports/observed-store.ts";
-import { planMarkLines } from "../../../../../src/features/plans/comment/plan-mark.ts";
-import { PLAIN } from "../../../../../src/output/text/colour.ts";
 import type { MemoryNode } from "../../../../../src/simulation/memory-node.ts";
 import { copyOf } from "../../../../invariants/laws/world/machines.ts";
 import { givenSecrets } from "../../../../support/engine/given-secrets.ts";

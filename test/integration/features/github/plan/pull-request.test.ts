@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { planDocumentSchema } from "../../../../../src/model/document/plan-document.ts";
 import { PLAN_COMMENT_MARKER, readPlanMark } from "../../../../../src/features/plans/comment/plan-mark.ts";
+import { planDocumentSchema } from "../../../../../src/model/document/plan-document.ts";
 import { closeServers } from "../../../../support/github/forge-fixture.ts";
 import { CHANGE, edge, PullRequestTrial } from "./pull-request-trial.ts";
 

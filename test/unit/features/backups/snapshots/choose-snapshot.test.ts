@@ -1,11 +1,11 @@
 import { expect, it } from "vitest";
-import { parseSnapshotList } from "../../../../../src/model/data/snapshot.ts";
 import {
   chooseSnapshot,
   dayResembling,
   isFutureTime,
   parseSnapshotChoice,
 } from "../../../../../src/features/backups/snapshots/choose-snapshot.ts";
+import { parseSnapshotList } from "../../../../../src/model/data/snapshot.ts";
 
 const line = (digit: string, place: number, state: string, day: number): string =>
   `snapshot ${digit.repeat(64)} ${place}-00000000 1 ${state} ${Date.UTC(2026, 11, day, 2, 30) / 1000} 1`;

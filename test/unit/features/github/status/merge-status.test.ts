@@ -1,11 +1,11 @@
 import { expect, it } from "vitest";
-import { FORGE_BODY_LIMIT } from "../../../../../src/model/github/forge.ts";
 import {
   readPlanCommentParts,
   renderMergeStatus,
   withMergeStatus,
 } from "../../../../../src/features/github/status/merge-status.ts";
 import { planMarkLines } from "../../../../../src/features/plans/comment/plan-mark.ts";
+import { FORGE_BODY_LIMIT } from "../../../../../src/model/github/forge.ts";
 
 const ID = "a".repeat(40);
 const HEAD = planMarkLines({ base: ID, head: ID, merge: ID, observed: null, digest: "0".repeat(64) }).join("\n");

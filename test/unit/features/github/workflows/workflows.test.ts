@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { gitHistory } from "../../../../../src/adapters/git/git-history.ts";
+import { withVersionStamp } from "../../../../../src/features/github/workflows/templates/stamp.ts";
 import { runWorkflows } from "../../../../../src/features/github/workflows/workflows.ts";
 import { PLAIN } from "../../../../../src/output/text/colour.ts";
-import { withVersionStamp } from "../../../../../src/features/github/workflows/templates/stamp.ts";
 import { textFiles } from "../../../../support/desired/text-files.ts";
 import { releasedWorkflows } from "../../../../support/workflows/written-workflows.ts";
 

@@ -2,6 +2,13 @@ import { parse } from "yaml";
 import { debianNode } from "../../../../../src/adapters/memory/debian-node.ts";
 import { MemoryTransport } from "../../../../../src/adapters/memory/memory-transport.ts";
 import type { RunContext } from "../../../../../src/engine/node/run-context.ts";
+import {
+  type ImportedMachine,
+  type ImportPorts,
+  runImportNode,
+} from "../../../../../src/features/machine-import/import-node.ts";
+import type { ReportedWorkload } from "../../../../../src/features/machine-import/machine/reported-workloads.ts";
+import { ambientVariable } from "../../../../../src/features/machine-import/projects/read-project.ts";
 import type { NodeQueries } from "../../../../../src/model/node/node-query.ts";
 import { type ProbeQuery, probeKey } from "../../../../../src/model/node/probe.ts";
 import { managedSecret, secretFile } from "../../../../../src/model/secret/managed-secret.ts";
@@ -9,13 +16,6 @@ import { PLAIN } from "../../../../../src/output/text/colour.ts";
 import { type Dotenv, evaluateDotenv, parseDotenv } from "../../../../../src/resources/compose/project/dotenv.ts";
 import { putLink } from "../../../../../src/simulation/files/file-operations.ts";
 import { repositoryPackage } from "../../../../../src/simulation/packages/package-repository.ts";
-import {
-  type ImportedMachine,
-  type ImportPorts,
-  runImportNode,
-} from "../../../../../src/features/machine-import/import-node.ts";
-import { ambientVariable } from "../../../../../src/features/machine-import/projects/read-project.ts";
-import type { ReportedWorkload } from "../../../../../src/features/machine-import/machine/reported-workloads.ts";
 import { repositoryFiles } from "../../../../support/desired/repository-files.ts";
 import { FLEET, role } from "../../../../support/desired/text-files.ts";
 import { givenSecrets } from "../../../../support/engine/given-secrets.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { FORGE_BODY_LIMIT } from "../../../../../src/model/github/forge.ts";
-import { planComment } from "../../../../../src/features/plans/comment/plan-comment.ts";
 import { planSummary } from "../../../../../src/features/github/plan/plan-summary.ts";
+import { planComment } from "../../../../../src/features/plans/comment/plan-comment.ts";
+import { FORGE_BODY_LIMIT } from "../../../../../src/model/github/forge.ts";
 import { documentOf, FRAME, largeStory, storyOf } from "../../../../support/features/plans/plan-comment-story.ts";
 
 describe("the plan comment for a thousand nodes", () => {

@@ -1,5 +1,12 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { planAnnotations } from "../../../../../src/features/github/plan/plan-annotations.ts";
+import { planSummary } from "../../../../../src/features/github/plan/plan-summary.ts";
+import { planComment } from "../../../../../src/features/plans/comment/plan-comment.ts";
+import { PLAN_COMMENT_MARKER, readPlanMark } from "../../../../../src/features/plans/comment/plan-mark.ts";
+import { notableDecisions } from "../../../../../src/features/plans/overview/dangers.ts";
+import { trustOverview } from "../../../../../src/features/plans/overview/new-nodes.ts";
+import { planOverview } from "../../../../../src/features/plans/overview/plan-overview.ts";
 import {
   DECISION_CODES,
   ITEM_KINDS,
@@ -11,13 +18,6 @@ import {
 import { TRUST_CODES } from "../../../../../src/model/document/trust-change.ts";
 import { FORGE_BODY_LIMIT } from "../../../../../src/model/github/forge.ts";
 import { SUMMARY_LIMIT } from "../../../../../src/ports/workflow-run.ts";
-import { notableDecisions } from "../../../../../src/features/plans/overview/dangers.ts";
-import { trustOverview } from "../../../../../src/features/plans/overview/new-nodes.ts";
-import { planOverview } from "../../../../../src/features/plans/overview/plan-overview.ts";
-import { planAnnotations } from "../../../../../src/features/github/plan/plan-annotations.ts";
-import { planComment } from "../../../../../src/features/plans/comment/plan-comment.ts";
-import { PLAN_COMMENT_MARKER, readPlanMark } from "../../../../../src/features/plans/comment/plan-mark.ts";
-import { planSummary } from "../../../../../src/features/github/plan/plan-summary.ts";
 import { FRAME } from "../../../../support/features/plans/plan-comment-story.ts";
 
 /** Generates arbitrary user text, much of which is significant in a GitHub comment. */

@@ -3,8 +3,8 @@ import { marked } from "marked";
 import { expect, it } from "vitest";
 import { planComment } from "../../../../../src/features/plans/comment/plan-comment.ts";
 import { markdownText } from "../../../../../src/output/markdown/markdown-text.ts";
-import { readScenario } from "../../../../support/features/plans/plan-scenario.ts";
 import { documentOf, FRAME } from "../../../../support/features/plans/plan-comment-story.ts";
+import { readScenario } from "../../../../support/features/plans/plan-scenario.ts";
 
 async function commentWith(resource: object): Promise<string> {
   const story = readFileSync("test/fixtures/scenarios/plan/content-and-restart.txt", "utf8");

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
+import { planComment } from "../../../../../src/features/plans/comment/plan-comment.ts";
 import { planDocumentSchema } from "../../../../../src/model/document/plan-document.ts";
 import { FORGE_BODY_LIMIT } from "../../../../../src/model/github/forge.ts";
-import { planComment } from "../../../../../src/features/plans/comment/plan-comment.ts";
 import { expectGolden, FRAME } from "../../../../support/features/plans/plan-comment-story.ts";
 import { planShop, SHOP_CHANGES } from "../../../../support/features/plans/shop-fleet.ts";
 

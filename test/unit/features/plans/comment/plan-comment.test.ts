@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
+import { decisionKey } from "../../../../../src/features/plans/comment/decisions.ts";
+import type { PlanCommentContext } from "../../../../../src/features/plans/comment/frame.ts";
+import { planComment } from "../../../../../src/features/plans/comment/plan-comment.ts";
+import { diffPlans } from "../../../../../src/features/plans/document/plan-diff.ts";
 import type { PlanDocument } from "../../../../../src/model/document/plan-document.ts";
 import { FORGE_BODY_LIMIT } from "../../../../../src/model/github/forge.ts";
 import type { RolloutEventBody } from "../../../../../src/model/observed/rollout-event.ts";
-import { diffPlans } from "../../../../../src/features/plans/document/plan-diff.ts";
-import { planComment } from "../../../../../src/features/plans/comment/plan-comment.ts";
-import { decisionKey } from "../../../../../src/features/plans/comment/decisions.ts";
-import type { PlanCommentContext } from "../../../../../src/features/plans/comment/frame.ts";
-import { begin, created, fail, wave } from "../../../../support/plan/rollout/rollout-log.ts";
 import { documentOf, expectGolden, FRAME, storyOf } from "../../../../support/features/plans/plan-comment-story.ts";
+import { begin, created, fail, wave } from "../../../../support/plan/rollout/rollout-log.ts";
 
 const ESCAPED: readonly RolloutEventBody[] = [
   created([["web-01"], ["web-02", "web-03"]], {

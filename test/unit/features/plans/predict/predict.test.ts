@@ -5,11 +5,11 @@ import { memorySimulator } from "../../../../../src/adapters/memory/simulator.ts
 import type { DesiredState } from "../../../../../src/desired/desired-state.ts";
 import { nodeWork } from "../../../../../src/engine/node/node-work.ts";
 import { observeNode } from "../../../../../src/engine/node/observe-node.ts";
+import { convergeNode } from "../../../../../src/engine/visit/converge-node.ts";
 import { indexDesiredState } from "../../../../../src/features/plans/predict/known-state.ts";
 import { predictNodes } from "../../../../../src/features/plans/predict/predict.ts";
 import type { NodePrediction } from "../../../../../src/features/plans/predict/prediction.ts";
 import { SIMULATED_SECRETS } from "../../../../../src/features/plans/predict/simulated-run.ts";
-import { convergeNode } from "../../../../../src/engine/visit/converge-node.ts";
 import type { ObservedState } from "../../../../../src/observed/observed-state.ts";
 import type { MemoryNode } from "../../../../../src/simulation/memory-node.ts";
 import { provedRecord } from "../../../../support/features/plans/proved-record.ts";

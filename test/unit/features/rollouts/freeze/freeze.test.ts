@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
+import { fingerprintPlan } from "../../../../../src/features/github/plan/plan-fingerprint.ts";
+import { slackMessage } from "../../../../../src/features/monitoring/slack-message.ts";
 import { type Board, boardSchema } from "../../../../../src/model/document/board.ts";
 import { cloudEventSchema } from "../../../../../src/model/document/cloud-event.ts";
 import { planDocumentSchema } from "../../../../../src/model/document/plan-document.ts";
 import { contentText } from "../../../../../src/model/text-content.ts";
-import { fingerprintPlan } from "../../../../../src/features/github/plan/plan-fingerprint.ts";
-import { slackMessage } from "../../../../../src/features/monitoring/slack-message.ts";
 import { FleetDesk, fleetFiles } from "../../../../support/workspace/fleet-desk.ts";
 
 const NAMES = ["n1", "n2", "n3"];

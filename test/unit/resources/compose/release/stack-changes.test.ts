@@ -1,7 +1,7 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: Compose has the same syntax for its variables
 import { describe, expect, it } from "vitest";
-import { stackRecordPath } from "../../../../../src/model/node/stack-facts.ts";
 import { differingImages } from "../../../../../src/features/audit/findings/image-versions.ts";
+import { stackRecordPath } from "../../../../../src/model/node/stack-facts.ts";
 import { renderOperation } from "../../../../../src/shell/operations/index.ts";
 import { putFile } from "../../../../../src/simulation/files/file-operations.ts";
 import { simulatedImageId } from "../../../../../src/simulation/stacks/memory-engine.ts";
