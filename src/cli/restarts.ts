@@ -131,9 +131,12 @@ function addDataCommands(program: Command, run: ActionWrapper): void {
           );
         }
 
-        const { runRestore } = await import("../features/backups/restore/restore.ts");
+        const restore =
+          to === null
+            ? (await import("../features/backups/restore/restore.ts")).runRestore
+            : (await import("../features/rollback/restore-to-release.ts")).runRestoreToRelease;
         return fleet.untilInterrupted((ports, report) =>
-          runRestore({ ...fleet, ...ports, report }, { ...options, ...caller }),
+          restore({ ...fleet, ...ports, report }, { ...options, ...caller }),
         );
       }),
     );

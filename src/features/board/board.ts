@@ -1,7 +1,7 @@
 import type { Board } from "../../model/document/board.ts";
 import { type CommandResult, EXIT, refused } from "../../output/result.ts";
 import { boardExitCode } from "../../plan/fleet/board.ts";
-import { unknownUnitRefusal } from "../rollouts/status/rollout-view.ts";
+import { unknownUnitRefusal } from "../../workspace/unknown-unit.ts";
 import { boardJson } from "./board-json.ts";
 import { boardMarkdown } from "./board-markdown.ts";
 import { renderBriefBoard } from "./brief-board.ts";

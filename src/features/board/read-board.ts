@@ -11,20 +11,20 @@ import type { NodePendingUpdates } from "../../output/text/pending-updates.ts";
 import { boardOf } from "../../plan/fleet/board.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { NO_FILES } from "../../ports/no-files.ts";
+import type { ObservedStore } from "../../ports/observed-store.ts";
 import type { Repository } from "../../ports/repository.ts";
 import { checkMergeFence } from "../../workspace/check-merge-fence.ts";
 import { createAncestorReader } from "../../workspace/earlier-commits.ts";
 import { loadState } from "../../workspace/load-state.ts";
 import type { Ports } from "../../workspace/ports.ts";
 import { withTrustedParcels } from "../../workspace/trusted-parcels.ts";
-import type { PlanPorts } from "../plans/plan-document-of.ts";
 import { withStacks } from "./board-stacks.ts";
 
-export type BoardPorts = Pick<PlanPorts, "repository" | "store" | "clock"> &
-  Pick<Ports, "signatures"> & {
-    /** True when showing a past time. Heartbeats have no history, so no node then counts as unreachable. */
-    readonly isPast?: true;
-  };
+export type BoardPorts = Pick<Ports, "repository" | "clock" | "signatures"> & {
+  readonly store: (branch: string) => Pick<ObservedStore, "read">;
+  /** True when showing a past time. Heartbeats have no history, so no node then counts as unreachable. */
+  readonly isPast?: true;
+};
 
 export interface RecordedFleet {
   readonly board: Board;

@@ -31,3 +31,5 @@ export function isLegacyState(files: ObservedFiles): boolean {
     paths.some((path) => path.startsWith("rollouts/") && has(path, "second_look"))
   );
 }
+
+export const BACKUP_PREFIX = "refs/rollcall/before-migration";

@@ -5,9 +5,9 @@ import { type CommandResult, EXIT } from "../../output/result.ts";
 import type { Paint } from "../../output/text/colour.ts";
 import { nextSteps } from "../../output/text/next-steps.ts";
 import { escapeUnprintable } from "../../output/text/printable.ts";
-import { BACKUP_PREFIX } from "./adapters/legacy-refs.ts";
 import type { MigratedFile } from "./convert-files.ts";
 import type { ConvertedState } from "./convert-state.ts";
+import { BACKUP_PREFIX } from "./legacy-format.ts";
 
 /** The outcome of a migration. `changes` or `state` is null if that part needed no conversion. */
 interface Migration {

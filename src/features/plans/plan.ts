@@ -4,6 +4,7 @@ import { formatAdvice, formatCommand } from "../../model/next-step.ts";
 import { FLEET_STATE_FILE } from "../../model/observed/observed-layout.ts";
 import { isExceptedFromFreeze } from "../../observed/freeze.ts";
 import { pickJsonFields } from "../../output/json/fields.ts";
+import { reconcileJson } from "../../output/json/runs.ts";
 import { type CommandResult, EXIT, refused } from "../../output/result.ts";
 import { boardExitCode, boardOf } from "../../plan/fleet/board.ts";
 import type { MergeRefusal } from "../../plan/fleet/merge-fence.ts";
@@ -14,7 +15,6 @@ import { declarationOf } from "../../units/index.ts";
 import { checkGenerationFence } from "../../workspace/check-merge-fence.ts";
 import { commitCommand, deployCommands, howToReachMainHint } from "../../workspace/next-step-to-main.ts";
 import { boardJson } from "../board/board-json.ts";
-import { reconcileJson } from "../rollouts/runs-json.ts";
 import { FAULT_HINT, parseFaults } from "./document/simulated-faults.ts";
 import {
   type PlanOrRefusal,

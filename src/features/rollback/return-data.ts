@@ -3,6 +3,7 @@ import { stageNameOf } from "../../desired/stage-of.ts";
 import { TODAY } from "../../engine/deployed/earlier-commits.ts";
 import { isWorkingOnData } from "../../engine/node/await-data-work.ts";
 import type { RunContext } from "../../engine/node/run-context.ts";
+import { unreadableVersion } from "../../engine/releases/unreadable-version.ts";
 import { isWithin } from "../../kit/paths.ts";
 import { type DataStatus, IS_CLOSED, SKIPS_JOBS } from "../../model/data/data-status.ts";
 import { unreportedRestore } from "../../model/data/restore-record.ts";
@@ -23,7 +24,6 @@ import { judgePresentData, judgeSnapshot } from "../backups/restore/judge-snapsh
 import { type RestoreOrder, refusal } from "../backups/restore/restore-order.ts";
 import { type RestoreFleet, RestoreRun } from "../backups/restore/restore-run.ts";
 import { describeOtherImages } from "../backups/snapshots/choose-snapshot.ts";
-import { unreadableVersion } from "./request/rollback-request.ts";
 
 /** The data of one stack on one node that goes back with its role. */
 export interface ReturningData {

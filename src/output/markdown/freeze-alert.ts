@@ -1,7 +1,7 @@
-import { exceptionAdvice } from "../../features/github/status/hold-paragraphs.ts";
 import { formatTimestamp } from "../../kit/format-timestamp.ts";
-import { describeFreezeTerms, type Freeze } from "../../observed/freeze.ts";
+import { describeFreezeTerms, exceptionStep, type Freeze, isExceptedFromFreeze } from "../../observed/freeze.ts";
 import { truncateText } from "../text/truncate-text.ts";
+import { markdownAdvice } from "./comment-advice.ts";
 import { markdownText } from "./markdown-text.ts";
 
 /** Returns the Markdown paragraph that announces a freeze, or none if there is no freeze. `units` wait for it. */
@@ -19,3 +19,14 @@ export function freezeAlert(freeze: Freeze | null | undefined, units: readonly s
     ].join("\n"),
   ];
 }
+
+/** Says how these units can pass a freeze, or nothing if it does not hold them. */
+export function exceptionAdvice(freeze: Freeze, units: readonly string[]): readonly string[] {
+  if (units.every((unit) => isExceptedFromFreeze(freeze, unit))) return [];
+  return [
+    `To let only this change pass, comment ${markdownAdvice([exceptionStep(freeze, units.slice(0, MAX_EXCEPTIONS))])}.`,
+  ];
+}
+
+/** The advice must leave room for the rest of its comment. */
+const MAX_EXCEPTIONS = 50;

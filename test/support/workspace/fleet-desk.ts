@@ -21,6 +21,7 @@ import { type ActionOptions, runActionCommand } from "../../../src/features/rest
 import { REBOOT_ACTION } from "../../../src/features/restarts/reboot-action.ts";
 import { restartAction } from "../../../src/features/restarts/restart-action.ts";
 import { runRevert } from "../../../src/features/revert/revert.ts";
+import { runRestoreToRelease } from "../../../src/features/rollback/restore-to-release.ts";
 import { type RollbackOptions, runRollbackCommand } from "../../../src/features/rollback/rollback.ts";
 import { runApply } from "../../../src/features/rollouts/apply/apply.ts";
 import {
@@ -286,8 +287,9 @@ export class FleetDesk {
       dryRun: false,
     };
     const ports = { ...this.#doors(), interrupted: () => this.isInterrupted };
+    const restore = more.to ? runRestoreToRelease : runRestore;
     return this.#answer(
-      runRestore(ports, { ...order, node, reason: "lost", actor: "octocat", holder: "octocat", ...more }),
+      restore(ports, { ...order, node, reason: "lost", actor: "octocat", holder: "octocat", ...more }),
     );
   }
 

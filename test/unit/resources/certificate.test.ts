@@ -4,6 +4,7 @@ import { MemoryTransport } from "../../../src/adapters/memory/memory-transport.t
 import { MemoryStore } from "../../../src/adapters/memory/observed/memory-store.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { nodeWork } from "../../../src/engine/node/node-work.ts";
+import { auditJson } from "../../../src/features/audit/audit-json.ts";
 import { audit } from "../../../src/features/audit/findings/audit-fleet.ts";
 import { auditSections } from "../../../src/features/audit/report/audit-sections.ts";
 import { auditTitle, needsAuditIssue } from "../../../src/features/github/audit/audit-issue.ts";
@@ -12,7 +13,6 @@ import { renderBoardAndMetricsFiles } from "../../../src/features/rollouts/obser
 import { unitKey } from "../../../src/model/node/node-query.ts";
 import { BOARD_FILE, METRICS_FILE } from "../../../src/model/observed/observed-layout.ts";
 import { contentText } from "../../../src/model/text-content.ts";
-import { auditJson } from "../../../src/output/json/checks.ts";
 import { certificateOrder } from "../../../src/resources/certificate/certificate-order.ts";
 import { orderOf } from "../../../src/resources/certificate/certificate-spec.ts";
 import { deployHook } from "../../../src/resources/certificate/deploy-hook.ts";

@@ -6,9 +6,9 @@ import type { Paint } from "../../../output/text/colour.ts";
 import { fitText } from "../../../output/text/fit-lines.ts";
 import { fitTable } from "../../../output/text/fit-table.ts";
 import { formatAge, formatTimeAgo } from "../../../output/text/format-age.ts";
+import { formatSize } from "../../../output/text/format-size.ts";
 import { nextLines } from "../../../output/text/next-steps.ts";
 import { escapeUnprintable } from "../../../output/text/printable.ts";
-import { formatSize } from "../../backups/snapshots/render-snapshots.ts";
 import type { AnsweringNode, RunningNode, UnreadNode } from "./running-node.ts";
 import type { ServiceRow } from "./service-rows.ts";
 

@@ -1,33 +1,29 @@
-import type { DesiredState, Node } from "../../../desired/desired-state.ts";
-import { stageNameOf } from "../../../desired/stage-of.ts";
+import type { Node } from "../../../desired/desired-state.ts";
 import { secretValues } from "../../../engine/node/secret-values.ts";
 import { ExpectedError } from "../../../kit/expected-error.ts";
 import { shortSnapshotId } from "../../../model/data/snapshot.ts";
 import { isOpenOutcome, OUTCOMES } from "../../../model/node/node-outcome.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../../../output/result.ts";
-import type { ObservedStore } from "../../../ports/observed-store.ts";
 import { checkReason } from "../../../workspace/check-reason.ts";
 import { refuseCopiedFleet } from "../../../workspace/copied-fleet.ts";
-import { recordRollback } from "../../rollback/record-rollback.ts";
-import type { RollbackPorts } from "../../rollback/rollback.ts";
 import { unwrittenStore } from "../../rollouts/apply/preview-apply.ts";
 import type { OpenedRun } from "../../rollouts/locked-run.ts";
-import { loadMainRun, type MainRun, runOnMain } from "../../rollouts/main-run.ts";
+import { loadMainRun, type MainRun, type MainRunPorts, runOnMain } from "../../rollouts/main-run.ts";
 import { restoreJson } from "../data-json.ts";
 import { resolveDataSubject } from "../snapshots/data-subject.ts";
 import { checkSnapshotOption } from "../snapshots/snapshot-option.ts";
 import { findReleaseWithImages } from "./find-release.ts";
 import { type RestoreView, renderRestore } from "./render-restore.ts";
-import { reportRestores } from "./report-restores.ts";
+import { type ReportPorts, reportRestores } from "./report-restores.ts";
 import { type EarlierReleases, NodeRestore, type RestoreResult } from "./restore-node.ts";
 import {
   type RestoreOrder,
   RestoreRefusal,
-  refusal,
   stepAfterFailure,
   stepAfterUnknownResult,
   stepOf,
 } from "./restore-order.ts";
+import type { FleetWithHistory } from "./rotated-secrets.ts";
 
 export interface RestoreOptions extends Omit<RestoreOrder, "node"> {
   /** A node's name or alias. */
@@ -38,10 +34,19 @@ export interface RestoreOptions extends Omit<RestoreOrder, "node"> {
   readonly holder: string;
 }
 
+export type RestorePorts = MainRunPorts & ReportPorts & { readonly history: FleetWithHistory["history"] };
+
+/** Checks the rollback that `--to` asks for, and returns the function that records it. */
+type PrepareRollback = (node: Node, opened: OpenedRun & MainRun) => Promise<() => Promise<void>>;
+
 const INSTALL_BACKUP = { do: "reconcile", effect: "installs main's backup, or says why it cannot" } as const;
 
 /** Runs `rollcall restore` under the fleet lock. It reads main, never the working tree. */
-export async function runRestore(ports: RollbackPorts, options: RestoreOptions): Promise<CommandResult> {
+export async function runRestore(
+  ports: RestorePorts,
+  options: RestoreOptions,
+  prepareRollback?: PrepareRollback,
+): Promise<CommandResult> {
   const wrong = checkOptions(options, ports.clock.now());
   if (wrong !== null) return refused(wrong, EXIT.usage);
 
@@ -54,7 +59,7 @@ export async function runRestore(ports: RollbackPorts, options: RestoreOptions):
   const store = options.dryRun ? unwrittenStore(await main.store.read()) : main.store;
   const holder = options.dryRun ? null : `${options.holder}, restore`;
   return runOnMain(ports, { ...main, store }, { actor: options.actor, holder }, (opened) =>
-    runOpened(ports, options, opened),
+    runOpened(ports, options, opened, prepareRollback),
   );
 }
 
@@ -77,9 +82,10 @@ function checkOptions(
 }
 
 async function runOpened(
-  ports: RollbackPorts,
+  ports: RestorePorts,
   options: RestoreOptions,
   opened: OpenedRun & MainRun,
+  prepareRollback: PrepareRollback | undefined,
 ): Promise<CommandResult> {
   const { merged, run, state, recorder, notifier, commits } = opened;
   const subject = resolveDataSubject(state, options.unit, [options.node]);
@@ -102,7 +108,11 @@ async function runOpened(
 
   let result: RestoreResult;
   try {
-    const releases = await earlierReleases(ports, order, state, opened);
+    const history = { state, observedState: recorder.observedState, commits };
+    const releases: EarlierReleases = {
+      requestRollback: (await prepareRollback?.(order.node, opened)) ?? (async () => {}),
+      findRelease: (data, images) => findReleaseWithImages(order.node, data, images, history),
+    };
     result = await new NodeRestore(order, { ...fleet, ...releases }, run).run();
   } catch (error) {
     if (!(error instanceof ExpectedError)) throw error;
@@ -117,42 +127,6 @@ async function runOpened(
   }
 
   return reportRestores(ports, await notifier.withDeliveryResult(resultOf(order, result)), [result]);
-}
-
-/** The rollback of `--to` is tried first without being written, so that its refusal changes nothing. */
-async function earlierReleases(
-  ports: RollbackPorts,
-  { node, unit, to, reason, actor }: RestoreOrder & Pick<RestoreOptions, "actor"> & { readonly reason: string },
-  state: DesiredState,
-  { merged, store, run, recorder, commits }: OpenedRun & MainRun,
-): Promise<EarlierReleases> {
-  const record = async (target: ObservedStore): Promise<void> => {
-    if (unit === null || to === null) return;
-
-    const asked = {
-      units: [unit],
-      to,
-      stage: stageNameOf(node, state),
-      reason: reason || "a dry run",
-      without: [],
-      dryRun: false,
-    };
-    const allowed = { allowsIrreversible: true, allowsSeveral: true, comment: null, pullRequest: null };
-    const recorded = await recordRollback(ports, merged, target, {
-      ...asked,
-      ...allowed,
-      actor,
-      runId: `${run.runId}-request`,
-    });
-    if ("code" in recorded) throw refusal(recorded.code, recorded.message, recorded.hint);
-  };
-  if (to !== null) await record(unwrittenStore(await store.read()));
-
-  const history = { state, observedState: recorder.observedState, commits };
-  return {
-    findRelease: (data, images) => findReleaseWithImages(node, data, images, history),
-    requestRollback: () => record(store),
-  };
 }
 
 function resultOf(order: RestoreOrder, { data, visits, notes, lacksBackup }: RestoreResult): CommandResult {

@@ -3,10 +3,11 @@ import { ExpectedError } from "../../../kit/expected-error.ts";
 import { type CommandResult, EXIT, refused } from "../../../output/result.ts";
 import { assignmentsOf } from "../../../units/index.ts";
 import { dataOf } from "../../../units/node-data.ts";
+import { withLeadingNode } from "../../../workspace/leading-node.ts";
 import { loadMainRun, type MainRunPorts } from "../../rollouts/main-run.ts";
 import { snapshotsJson } from "../data-json.ts";
 import { NodeRepository } from "../node-repository.ts";
-import { resolveDataSubject, withLeadingNode } from "./data-subject.ts";
+import { resolveDataSubject } from "./data-subject.ts";
 import { type ListedData, renderSnapshots } from "./render-snapshots.ts";
 
 /** Runs `rollcall backup --list`. The nodes read their repositories, and nothing is locked or recorded. */

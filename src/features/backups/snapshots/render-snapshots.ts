@@ -1,6 +1,7 @@
 import { formatTimestamp } from "../../../kit/format-timestamp.ts";
 import { type Snapshot, shortSnapshotId } from "../../../model/data/snapshot.ts";
 import type { Paint } from "../../../output/text/colour.ts";
+import { formatSize } from "../../../output/text/format-size.ts";
 import { escapeUnprintable } from "../../../output/text/printable.ts";
 import { countingBackups } from "./choose-snapshot.ts";
 
@@ -34,9 +35,4 @@ export function renderSnapshots(unit: string, listed: readonly ListedData[], pai
     return [paint.bold(`${name} on ${node}`), ...(rows.length === 0 ? [problem] : rows)];
   });
   return `${lines.length === 0 ? `${unit} has no stack or data directory` : lines.join("\n")}\n`;
-}
-
-export function formatSize(bytes: number): string {
-  const power = Math.min(4, Math.floor(Math.log10(Math.max(1, bytes)) / 3));
-  return `${(bytes / 1000 ** power).toFixed(power === 0 ? 0 : 1)} ${["B", "kB", "MB", "GB", "TB"][power]}`;
 }

@@ -25,12 +25,10 @@ import { formatCommand } from "../../../model/next-step.ts";
 import { withBranchFormat } from "../../../model/observed/format-guard.ts";
 import type { ObservedFiles, ObservedWrites } from "../../../ports/observed-store.ts";
 import type { ObservedBranches } from "../convert-state.ts";
-import { MIGRATION_RECORD } from "../legacy-format.ts";
+import { BACKUP_PREFIX, MIGRATION_RECORD } from "../legacy-format.ts";
 
 /** The state format version that migration produces. Both 0.1.0 builds refuse to read it. */
 const FORMAT = 2;
-
-export const BACKUP_PREFIX = "refs/rollcall/before-migration";
 const BACKUP: RefNames = {
   observed: `${BACKUP_PREFIX}/observed`,
   live: `${BACKUP_PREFIX}/observed-live`,

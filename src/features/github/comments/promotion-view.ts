@@ -10,23 +10,7 @@ import {
   isRevert,
   nameChanges,
 } from "../../plans/overview/other-changes.ts";
-
-/** The units that one form of `/rollcall promote` releases. */
-export interface PromotionChoice {
-  readonly units: readonly string[];
-  /** Those of them that cannot be promoted without a reason now, and that keep the others waiting. */
-  readonly unready: readonly string[];
-}
-
-/** What a promotion would release. */
-export interface PromotionView {
-  /** The other changes that it includes. */
-  readonly carried: readonly CarriedChange[];
-  /** The units that were asked for and that wait for a stage. */
-  readonly asked: PromotionChoice;
-  /** Set if it would release a part of another pull request, or a later one, so that its author has to choose. */
-  readonly choices: { readonly all: PromotionChoice; readonly partial: PromotionChoice } | null;
-}
+import type { PromotionChoice, PromotionView } from "../../rollouts/signals/promotion-scope.ts";
 
 const LIMITS = { characters: 200, lines: 8 };
 

@@ -1,6 +1,7 @@
 import { referencesOf } from "../../../desired/edit/referenced-writes.ts";
 import { loadDesired } from "../../../desired/load-desired.ts";
 import { stateSigners } from "../../../desired/state-signers.ts";
+import type { WorkflowFile } from "../../../model/github/workflow-file.ts";
 import { pickJsonFields } from "../../../output/json/fields.ts";
 import { type CommandResult, EXIT, refused } from "../../../output/result.ts";
 import type { Forge } from "../../../ports/forge.ts";
@@ -8,12 +9,7 @@ import type { Repository } from "../../../ports/repository.ts";
 import { deployKeyFindings, readDeployKeyState } from "../setup/deploy-key.ts";
 import { RELEASE_LAUNCHER } from "../workflows/templates/release-launcher.ts";
 import { isForeignWorkflow } from "../workflows/templates/stamp.ts";
-import {
-  pathFilterFindings,
-  type WorkflowFile,
-  workflowFindings,
-  workflowTriggers,
-} from "../workflows/workflow-findings.ts";
+import { pathFilterFindings, workflowFindings, workflowTriggers } from "../workflows/workflow-findings.ts";
 import { policyFindings, retentionFindings } from "./actions-findings.ts";
 import { environmentFindings } from "./environment-findings.ts";
 import { reachFindings } from "./reach-findings.ts";

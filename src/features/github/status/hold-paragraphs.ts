@@ -1,6 +1,7 @@
 import type { RoleChange } from "../../../model/observed/rollback-events.ts";
-import { describeFreeze, exceptionStep, type Freeze, isExceptedFromFreeze } from "../../../observed/freeze.ts";
+import { describeFreeze, type Freeze } from "../../../observed/freeze.ts";
 import { markdownAdvice } from "../../../output/markdown/comment-advice.ts";
+import { exceptionAdvice } from "../../../output/markdown/freeze-alert.ts";
 import { markdownCode, markdownText } from "../../../output/markdown/markdown-text.ts";
 import { phraseMarkdown } from "../../../output/text/phrase.ts";
 import { truncateText } from "../../../output/text/truncate-text.ts";
@@ -29,17 +30,6 @@ export function rollbackParagraphs(holds: readonly RollbackHoldView[]): readonly
 export function heldParagraphs(held: readonly HeldChange[]): readonly string[] {
   return held.slice(0, LIMITS.lines).map((change) => phraseMarkdown(describeHeldChange(change), LIMITS));
 }
-
-/** Says how these units can pass a freeze, or nothing if it does not hold them. */
-export function exceptionAdvice(freeze: Freeze, units: readonly string[]): readonly string[] {
-  if (units.every((unit) => isExceptedFromFreeze(freeze, unit))) return [];
-  return [
-    `To let only this change pass, comment ${markdownAdvice([exceptionStep(freeze, units.slice(0, MAX_EXCEPTIONS))])}.`,
-  ];
-}
-
-/** The advice must leave room for the rest of its comment. */
-const MAX_EXCEPTIONS = 50;
 
 export function frozenParagraphs(freeze: Freeze | null, units: readonly string[]): readonly string[] {
   if (freeze === null) return [];

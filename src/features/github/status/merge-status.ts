@@ -11,12 +11,8 @@ import { failuresFirst, isSettledStatus } from "../../../plan/fleet/unit-status.
 import { labelStatus } from "../../board/status-labels.ts";
 import { PLAN_COMMENT_MARKER } from "../../plans/comment/plan-mark.ts";
 import type { HeldChange } from "../../plans/overview/held-changes.ts";
-import {
-  carriedParagraph,
-  describeUnready,
-  type PromotionView,
-  promotionCommands,
-} from "../comments/promotion-view.ts";
+import type { PromotionView } from "../../rollouts/signals/promotion-scope.ts";
+import { carriedParagraph, describeUnready, promotionCommands } from "../comments/promotion-view.ts";
 import { failureLine, type MergeRow, savedLogsLines } from "../merge/merge-summary.ts";
 import { type Notified, notifiedLines, readNotified } from "../merge/notified.ts";
 import { packageListsMarkdown } from "../merge/package-lists.ts";

@@ -1,17 +1,11 @@
 import { parse } from "yaml";
 import * as z from "zod";
+import type { WorkflowFile } from "../../../model/github/workflow-file.ts";
 import { formatCommand } from "../../../model/next-step.ts";
 import type { WorkflowTriggers } from "../doctor/actions-findings.ts";
 import type { RepoFinding } from "../doctor/repo-finding.ts";
 import { KEY_SECRET, REQUIRED_CHECK, ruleFinding } from "../doctor/repo-findings.ts";
 import { readVersionStamp } from "./templates/stamp.ts";
-
-/** A file in .github/workflows. */
-export interface WorkflowFile {
-  /** The file name without its directory. */
-  readonly file: string;
-  readonly text: string;
-}
 
 /** The `ci` subcommands, each of which has a generated workflow of the same name. */
 const VERBS = ["pull-request", "reconcile", "audit", "comment"] as const;

@@ -1,6 +1,7 @@
 import { parse } from "yaml";
 import type { DesiredState } from "../../../desired/desired-state.ts";
 import { referencesOf } from "../../../desired/edit/referenced-writes.ts";
+import type { WorkflowFile } from "../../../model/github/workflow-file.ts";
 import { formatCommand } from "../../../model/next-step.ts";
 import { type CommandResult, EXIT, refused } from "../../../output/result.ts";
 import type { History } from "../../../ports/history.ts";
@@ -21,7 +22,7 @@ import {
   workflowDigestOf,
 } from "./templates/stamp.ts";
 import { workflowTexts } from "./templates/workflow-files.ts";
-import { isSingleCheckJob, type WorkflowFile } from "./workflow-findings.ts";
+import { isSingleCheckJob } from "./workflow-findings.ts";
 
 interface Options extends Pick<WorkflowSetup, "branch" | "directory" | "rehearses"> {
   /** Pushes what the workflows need to the remote before any file is written, and returns one line per action taken. */

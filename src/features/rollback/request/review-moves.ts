@@ -4,6 +4,7 @@ import { type LoadedVersion, loadDeployedFleet } from "../../../engine/deployed/
 import { readWriters } from "../../../engine/releases/code-history.ts";
 import type { Release } from "../../../engine/releases/list-releases.ts";
 import type { MergedFleet } from "../../../engine/releases/release-changes.ts";
+import { unfitVersion, unreadableVersion } from "../../../engine/releases/unreadable-version.ts";
 import { cached } from "../../../kit/cached.ts";
 import { abbreviateList } from "../../../kit/text.ts";
 import { type RollbackPin, RULES } from "../../../model/observed/rollback-events.ts";
@@ -28,7 +29,6 @@ import { directoriesAbove } from "../../../resources/paths/unsafe-path.ts";
 import type { Unit } from "../../../units/contract.ts";
 import { unitsOf } from "../../../units/index.ts";
 import { describeNewSecrets, describeReplacedMachines } from "./lasting-changes.ts";
-import { unfitVersion, unreadableVersion } from "./rollback-request.ts";
 
 /** A node that goes back, or that stays at its version if `step` is null. */
 export interface Move {

@@ -1,4 +1,3 @@
-import { ExpectedError } from "../../../kit/expected-error.ts";
 import type { Advice, Hint, RollBackRoleCommand } from "../../../model/next-step.ts";
 import { redirectToRollback } from "../../../plan/record/return-advice.ts";
 
@@ -36,20 +35,6 @@ export function ambiguous(message: string): RollbackRefusal {
 }
 
 export const NOTHING_TO_ROLL_BACK = "nothing-to-roll-back";
-
-export function unreadableVersion(unit: string, commit: string): ExpectedError {
-  return new ExpectedError(`${unit} cannot be read from commit ${commit.slice(0, 12)} of main's history`, {
-    code: "unreadable-version",
-    hint: "fetch the whole history of main; if it was rewritten, merge a correction instead",
-  });
-}
-
-export function unfitVersion(unit: string, commit: string): ExpectedError {
-  return new ExpectedError(`${unit} of commit ${commit.slice(0, 12)} cannot be rendered with today's nodes`, {
-    code: "unreadable-version",
-    hint: "its templates need a role, label or variable that the nodes no longer have; merge a correction instead",
-  });
-}
 
 /** Returns the command for a request. It keeps the options, so that advice never turns a dry run into a real one. */
 export function commandOf({

@@ -1,3 +1,4 @@
+import type { WorkflowFile } from "../../../model/github/workflow-file.ts";
 import { RECONCILE } from "../../../model/next-step.ts";
 import type { FreezeEvent } from "../../../model/observed/freeze-event.ts";
 import { ACTION_NAMES, actionUnitId, isOnRole } from "../../../model/operator-action.ts";
@@ -13,16 +14,9 @@ import { obeys } from "../../../plan/waves/hold-table.ts";
 import type { ObservedFiles, ObservedWrites } from "../../../ports/observed-store.ts";
 import { checkReason } from "../../../workspace/check-reason.ts";
 import type { RunFactory } from "../../../workspace/ports.ts";
-import type { WorkflowFile } from "../../github/workflows/workflow-findings.ts";
+import { unknownUnitRefusal } from "../../../workspace/unknown-unit.ts";
 import { renderBoardAndMetricsFiles } from "../observed-pages.ts";
-import {
-  isRefusal,
-  knownUnits,
-  type RolloutPorts,
-  type RolloutView,
-  readRollouts,
-  unknownUnitRefusal,
-} from "../status/rollout-view.ts";
+import { isRefusal, knownUnits, type RolloutPorts, type RolloutView, readRollouts } from "../status/rollout-view.ts";
 import { notifyFreezes } from "./notify-freezes.ts";
 import { describeOutdatedPins } from "./outdated-pins.ts";
 import { parseUntil } from "./parse-until.ts";

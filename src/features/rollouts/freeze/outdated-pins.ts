@@ -1,5 +1,5 @@
+import type { WorkflowFile } from "../../../model/github/workflow-file.ts";
 import { formatCommand } from "../../../model/next-step.ts";
-import type { WorkflowFile } from "../../github/workflows/workflow-findings.ts";
 
 /** The first version that reads the state format of a freeze. */
 const FIRST_VERSION = "0.4.0";

@@ -7,6 +7,7 @@ import { startDueRounds } from "../../../engine/run/start-rounds.ts";
 import type { WaveShardSet } from "../../../engine/shards/sharded-wave.ts";
 import { Visits } from "../../../engine/visit/visits.ts";
 import { referencedFilesJson } from "../../../output/json/referenced-files.ts";
+import { reconcileJson } from "../../../output/json/runs.ts";
 import { type CommandResult, EXIT, refused } from "../../../output/result.ts";
 import type { Notification } from "../../../plan/rollout/notifications.ts";
 import { withRecordedRounds } from "../../../plan/rounds/recorded-rounds.ts";
@@ -18,7 +19,7 @@ import { hasRemoteMain, howToReachMainHint } from "../../../workspace/next-step-
 import { withPhaseNotifications } from "../../monitoring/phase-notifications.ts";
 import { openLockedRun } from "../locked-run.ts";
 import { renderedRolesFile } from "../observed-pages.ts";
-import { reconcileJson, shardedWaveJson } from "../runs-json.ts";
+import { shardedWaveJson } from "../runs-json.ts";
 import { admitMerge } from "./admit-merge.ts";
 import { reconcileExitCode } from "./reconcile-exit-code.ts";
 import type { ReconcileOptions, ReconcilePorts } from "./reconcile-options.ts";

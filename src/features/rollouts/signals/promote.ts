@@ -10,7 +10,8 @@ import type { NextUnitAction, UnitPlan, UnitStage } from "../../../plan/fleet/fl
 import { rolloutStatus, stageStatus } from "../../../plan/fleet/unit-status.ts";
 import { isReadyForApproval } from "../../../plan/stages/promotion-readiness.ts";
 import { firstClosedStage } from "../../../plan/waves/plan-stages.ts";
-import { type RolloutView, unknownUnitRefusal } from "../status/rollout-view.ts";
+import { unknownUnitRefusal } from "../../../workspace/unknown-unit.ts";
+import type { RolloutView } from "../status/rollout-view.ts";
 
 interface PromotionRequest {
   readonly unit: string;

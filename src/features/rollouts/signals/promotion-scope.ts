@@ -5,7 +5,7 @@ import { rolledBackChanges } from "../../../plan/rollback/role-rollback.ts";
 import { verifiedProof } from "../../../plan/stages/carried-change.ts";
 import { staysBehind } from "../../../plan/stages/promotion-readiness.ts";
 import { firstClosedStage } from "../../../plan/waves/plan-stages.ts";
-import type { PromotionChoice, PromotionView } from "../../github/comments/promotion-view.ts";
+
 import type { CarriedChange, EarlierChange } from "../../plans/overview/other-changes.ts";
 import { createRevertJudge, type RevertJudge, type RevertJudgePorts } from "../../revert/judge-reverts.ts";
 import { findUnreleasedChanges, type UnreleasedChanges } from "./earlier-changes.ts";
@@ -167,4 +167,21 @@ export class PromotionScopes {
 
 function isSameChange(one: EarlierChange, other: EarlierChange): boolean {
   return (one.pullRequest ?? one.commit) === (other.pullRequest ?? other.commit);
+}
+
+/** The units that one form of `/rollcall promote` releases. */
+export interface PromotionChoice {
+  readonly units: readonly string[];
+  /** Those of them that cannot be promoted without a reason now, and that keep the others waiting. */
+  readonly unready: readonly string[];
+}
+
+/** What a promotion would release. */
+export interface PromotionView {
+  /** The other changes that it includes. */
+  readonly carried: readonly CarriedChange[];
+  /** The units that were asked for and that wait for a stage. */
+  readonly asked: PromotionChoice;
+  /** Set if it would release a part of another pull request, or a later one, so that its author has to choose. */
+  readonly choices: { readonly all: PromotionChoice; readonly partial: PromotionChoice } | null;
 }

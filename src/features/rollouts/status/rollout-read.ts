@@ -2,6 +2,7 @@ import { withLead } from "../../../model/combine-advice.ts";
 import type { RolloutDocument } from "../../../model/document/rollout-document.ts";
 import { RECONCILE } from "../../../model/next-step.ts";
 import type { JsonObject } from "../../../output/json/fields.ts";
+import { unitStatusJson } from "../../../output/json/runs.ts";
 import { type CommandResult, EXIT, refused } from "../../../output/result.ts";
 import { type AllowedSignal, allowedSignals } from "../../../plan/fleet/allowed-signals.ts";
 import { isSettledStatus, type UnitStatus } from "../../../plan/fleet/unit-status.ts";
@@ -23,7 +24,7 @@ import {
   readRollouts,
   selectRollout,
 } from "./rollout-view.ts";
-import { groupJson, rolloutSummaryJson, signalJson, unitStatusJson } from "./rollouts-json.ts";
+import { groupJson, rolloutSummaryJson, signalJson } from "./rollouts-json.ts";
 
 /** Runs `rollout list`, which shows current and unfinished rollouts, or every rollout with `all`. */
 export async function runRolloutList(ports: RolloutPorts, { all }: { readonly all: boolean }): Promise<CommandResult> {

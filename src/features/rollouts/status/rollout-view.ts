@@ -1,6 +1,5 @@
 import type { DesiredState } from "../../../desired/desired-state.ts";
 import { loadDesired } from "../../../desired/load-desired.ts";
-import { findClosestName } from "../../../desired/schema/nearest.ts";
 import { withHistory } from "../../../engine/releases/with-history.ts";
 import { hasErrors } from "../../../kit/diagnostic.ts";
 import { isActionUnit } from "../../../model/operator-action.ts";
@@ -17,6 +16,7 @@ import type { ObservedFiles, ObservedStore } from "../../../ports/observed-store
 import type { Unit } from "../../../units/contract.ts";
 import { createAncestorReader } from "../../../workspace/earlier-commits.ts";
 import type { Ports } from "../../../workspace/ports.ts";
+import { unknownUnitRefusal } from "../../../workspace/unknown-unit.ts";
 import { type GroupStatus, groupStatuses } from "./group-status.ts";
 
 export type RolloutPorts = Pick<Ports, "repository" | "store" | "clock">;
@@ -145,14 +145,6 @@ export function parseUnitArgument(written: string, view: RolloutView): NamedUnit
   if (digest === null || /^[0-9a-f]{4,64}$/.test(digest)) return { unit, digest };
   const hint = `specify the first digits of the rollout's digest, such as ${unit}@0123456789ab`;
   return { code: "unknown-rollout", message: `${digest} is not a digest`, hint };
-}
-
-export function unknownUnitRefusal(unit: string, known: readonly string[]): Refusal {
-  const bare = known.find((candidate) => candidate.slice(candidate.indexOf(":") + 1) === unit);
-  const near = bare ?? findClosestName(unit, known);
-  const here = known.length === 0 ? "none yet" : known.slice(0, 12).join(", ");
-  const hint = near === undefined ? `units here: ${here}` : `did you mean ${near}?`;
-  return { code: "unknown-unit", message: `there is no unit ${unit}`, hint };
 }
 
 /**

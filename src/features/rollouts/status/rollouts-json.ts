@@ -1,13 +1,9 @@
 import { formatAdvice, formatStep } from "../../../model/next-step.ts";
 import { type JsonObject, pickJsonFields } from "../../../output/json/fields.ts";
+import { unitStatusJson } from "../../../output/json/runs.ts";
 import type { AllowedSignal } from "../../../plan/fleet/allowed-signals.ts";
-import type { UnitStatus } from "../../../plan/fleet/unit-status.ts";
 import type { GroupStatus } from "./group-status.ts";
 import type { RolloutLine } from "./render-rollout-list.ts";
-
-export function unitStatusJson(status: UnitStatus): JsonObject {
-  return { standing: status.standing, detail: status.detail, hint: formatAdvice(status.advice) };
-}
 
 export function signalJson(signal: AllowedSignal): JsonObject {
   return { command: formatStep(signal.step), effect: signal.effect };

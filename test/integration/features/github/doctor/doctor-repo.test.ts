@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { runDoctorRepo } from "../../../../../src/features/github/doctor/doctor-repo.ts";
 import type { RepoFinding } from "../../../../../src/features/github/doctor/repo-finding.ts";
-import type { WorkflowFile } from "../../../../../src/features/github/workflows/workflow-findings.ts";
+import type { WorkflowFile } from "../../../../../src/model/github/workflow-file.ts";
 import { PLAIN } from "../../../../../src/output/text/colour.ts";
 import { textFiles } from "../../../../support/desired/text-files.ts";
 import { closeServers, type Trial, trial } from "../../../../support/github/forge-fixture.ts";

@@ -2,8 +2,8 @@ import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import type { ActionSource } from "../../../../../src/features/github/workflows/templates/parts.ts";
 import { workflowTexts } from "../../../../../src/features/github/workflows/templates/workflow-files.ts";
-import type { WorkflowFile } from "../../../../../src/features/github/workflows/workflow-findings.ts";
 import { describeOutdatedPins } from "../../../../../src/features/rollouts/freeze/outdated-pins.ts";
+import type { WorkflowFile } from "../../../../../src/model/github/workflow-file.ts";
 
 function workflows(controller: ActionSource): readonly WorkflowFile[] {
   const texts = workflowTexts({ controller, secrets: [], signer: null, shardSize: null });
