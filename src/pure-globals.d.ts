@@ -1,15 +1,32 @@
-// These are the only globals that pure code may use. It is compiled with `types: []` (tsconfig.pure.json), so the
-// compiler rejects `process`, `fetch`, `console` and timers.
+// These are the only globals outside cli/ and the adapters. That code is compiled with `types: []` (tsconfig.pure.json),
+// so the compiler rejects `process`, `fetch`, `console` and timers.
 interface TextEncoder {
   encode(text: string): Uint8Array;
 }
 declare var TextEncoder: { new (): TextEncoder };
 interface TextDecoder {
-  decode(bytes: Uint8Array, options?: { stream?: boolean }): string;
+  decode(bytes?: Uint8Array, options?: { stream?: boolean }): string;
 }
 declare var TextDecoder: { new (label?: string, options?: { fatal?: boolean; ignoreBOM?: boolean }): TextDecoder };
 declare function btoa(binary: string): string;
 declare function atob(base64: string): string;
+declare var URLSearchParams: { new (values: Record<string, string>): { toString(): string } };
+interface AbortSignal {
+  readonly aborted: boolean;
+}
+declare var AbortSignal: { any(signals: readonly AbortSignal[]): AbortSignal };
+declare var AbortController: { new (): { readonly signal: AbortSignal; abort(): void } };
+
+// Only sessions and the progress of a restore may import timers. The architecture test enforces that.
+declare module "node:timers" {
+  interface Timeout {
+    unref(): this;
+  }
+  export function setTimeout(run: (value?: never) => void, ms: number): Timeout;
+  export function clearTimeout(timer: Timeout | undefined): void;
+  export function setInterval(run: () => void, ms: number): Timeout;
+  export function clearInterval(timer: Timeout): void;
+}
 
 // Only the template sandbox may import these modules, to stop runaway templates. The architecture test enforces that.
 declare module "node:vm" {

@@ -12,7 +12,7 @@ const LONG_SECONDS = 100;
 const SUITE_ORDER = ["invariants", "slow", "fleet", "unit", "integration", "browser"];
 
 /** These files run last. They load so much code that their worker starts every later program three times as slowly. */
-const BULKY = ["repository/doctor-repo", "queries/hostile-answers", "integration/workflows/"];
+const BULKY = ["doctor/doctor-repo", "queries/hostile-answers", "integration/features/github/workflows/"];
 
 function rankOf(file: string): number {
   if (BULKY.some((name) => file.includes(name))) return SUITE_ORDER.length;

@@ -18,8 +18,8 @@ export const CORE = [
   "integration/compatibility/releases/output",
   "integration/compatibility/releases/stored-state",
   // The decisions about rollbacks and data, on nodes in memory.
-  "unit/engine/rollback/",
-  "unit/engine/data/",
+  "unit/features/rollback/",
+  "unit/features/backups/",
   "unit/resources/compose/data/",
   "invariants/data-days/",
   "invariants/record-days/",
@@ -27,7 +27,7 @@ export const CORE = [
   "integration/shell/backup-files",
   "integration/shell/retention",
   // Checks that an edit of any script or message can fail.
-  "unit/commands/week/",
+  "unit/output/week/",
   "integration/shell/names",
 ];
 

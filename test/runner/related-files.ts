@@ -6,14 +6,16 @@ const MIRRORS = ["unit", "integration"];
 /** The subjects that have another name in src/. */
 const SUBJECTS = new Map([
   ["backup", "data"],
+  ["backups", "data"],
   ["releases", "rollback"],
+  ["revert", "rollback"],
+  ["rollouts", "rollout"],
   ["ansible-import", "ansible"],
   ["machine-import", "server-in-use"],
-  ["workflows", "github"],
 ]);
 
 /** The judge in plan/record/ is tested through the runs that ask it. */
-const JUDGE = { source: "src/plan/record/", tests: ["unit/engine/rollback/", "invariants/record-days/"] };
+const JUDGE = { source: "src/plan/record/", tests: ["unit/features/rollback/", "invariants/record-days/"] };
 
 /** Returns the test files for a changed path of the repository. It goes by the names of directories, not by imports. */
 export function relatedFiles(path: string, files: readonly string[]): string[] {

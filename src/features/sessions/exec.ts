@@ -1,3 +1,4 @@
+import { clearTimeout, setTimeout } from "node:timers";
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { loadDesired } from "../../desired/load-desired.ts";
 import { nodeTarget } from "../../engine/node/node-work.ts";

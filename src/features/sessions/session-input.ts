@@ -1,3 +1,4 @@
+import { setTimeout } from "node:timers";
 import type { OperatorConsole } from "../../ports/terminal.ts";
 import { inputFrame } from "../../shell/session.ts";
 

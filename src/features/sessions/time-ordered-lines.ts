@@ -1,3 +1,4 @@
+import { clearTimeout, setTimeout } from "node:timers";
 import type { LogEntry } from "../../shell/logs.ts";
 
 export interface NodeLogEntry extends LogEntry {

@@ -1,5 +1,5 @@
 // Makes contract.json from GitHub's published OpenAPI description (npm @octokit/openapi, file
-// generated/api.github.com.json): `node test/support/github/trim-contract.mjs PATH`. What is kept is what src/adapters/github uses.
+// generated/api.github.com.json): `node test/support/github/trim-contract.mjs PATH`. What is kept is what src/features/github/adapters uses.
 import { readFileSync, writeFileSync } from "node:fs";
 
 const repo = "/repos/{owner}/{repo}";

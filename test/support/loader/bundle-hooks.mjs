@@ -1,7 +1,8 @@
 export const ROOT = new URL("../../../", import.meta.url);
 
 /** These need large packages, or have effects when they load. Bundled files never import them. */
-const LOADED_SINGLY = /^src\/(cli\/|tools\/|adapters\/(?!memory\/)|kit\/digest\.ts$|[^/]+$)/;
+const LOADED_SINGLY =
+  /^src\/(cli\/|features\/(\w+-import|rehearsal|first-release|[^/]+\/adapters)\/|adapters\/(?!memory\/)|kit\/digest\.ts$|[^/]+$)/;
 
 export function isBundled(path) {
   return path.startsWith("src/") && path.endsWith(".ts") && !LOADED_SINGLY.test(path);

@@ -84,8 +84,8 @@ describe("the architecture checker", () => {
     ],
     [
       "upward, import() type",
-      { path: "src/plan/a.ts", text: 'type B = import("../render/b.ts").B;' },
-      "plan must not import render",
+      { path: "src/plan/a.ts", text: 'type B = import("../output/b.ts").B;' },
+      "plan must not import output",
     ],
     [
       "upward, re-export",
@@ -94,8 +94,8 @@ describe("the architecture checker", () => {
     ],
     [
       "upward, lazily",
-      { path: "src/render/a.ts", text: 'await import("../engine/b.ts");' },
-      "render must not import engine",
+      { path: "src/output/a.ts", text: 'await import("../workspace/b.ts");' },
+      "output must not import workspace",
     ],
     [
       "between neighbours",
@@ -104,12 +104,16 @@ describe("the architecture checker", () => {
     ],
     ["of an adapter by the engine", one("src/engine/a.ts", "../adapters/ssh/b.ts"), "engine must not import adapters"],
     ["of the pure part by an adapter", one("src/adapters/a.ts", "../plan/b.ts"), "adapters must not import plan"],
-    ["of a tool by the loop", one("src/commands/a.ts", "../tools/rehearsal/plan/b.ts"), "only through cli/"],
-    ["of a tool by a port", one("src/ports/a.ts", "../tools/rehearsal/plan/b.ts"), "only through cli/"],
-    ["of a tool by a tool", one("src/tools/first-release/a.ts", "../rehearsal/plan/b.ts"), "only through cli/"],
-    ["upward within a tool", one("src/tools/rehearsal/plan/a.ts", "../engine/b.ts"), "plan must not import engine"],
-    ["of node: in a tool's pure part", one("src/tools/rehearsal/plan/a.ts", "node:fs"), "must not import node:fs"],
-    ["of main", one("src/commands/a.ts", "../main.ts"), "commands must not import main"],
+    ["of a feature by the loop", one("src/engine/a.ts", "../features/plans/b.ts"), "engine must not import features"],
+    ["of a feature by a port", one("src/ports/a.ts", "../features/plans/b.ts"), "ports must not import features"],
+    ["of a feature by an adapter", one("src/adapters/a.ts", "../features/plans/b.ts"), "must not import features"],
+    ["of a feature by the workspace", one("src/workspace/a.ts", "../features/plans/b.ts"), "must not import features"],
+    ["of an adapter by a feature", one("src/features/plans/a.ts", "../../adapters/git/b.ts"), "not import adapters"],
+    ["of its own adapter by a feature", one("src/features/github/a.ts", "./adapters/b.ts"), "not import adapters"],
+    ["of the command line by a feature", one("src/features/plans/a.ts", "../../cli/b.ts"), "must not import cli"],
+    ["of node: in a feature", one("src/features/rehearsal/plan/a.ts", "node:fs"), "must not import node:fs"],
+    ["of timers in a plan", one("src/features/plans/a.ts", "node:timers"), "must not import node:timers"],
+    ["of main", one("src/workspace/a.ts", "../main.ts"), "workspace must not import main"],
     ["of tests", one("src/kit/a.ts", "../../test/kit/a.ts"), "outside src/"],
     ["of node: in the pure part", one("src/engine/a.ts", "node:fs"), "engine must not import node:fs"],
     ["of a package in the pure part", one("src/plan/a.ts", "zod"), "plan must not import zod"],
@@ -142,6 +146,18 @@ describe("the architecture checker", () => {
     expect(importViolations(ring)).toEqual(["src/kit/a.ts: imports itself by way of src/kit/b.ts, src/kit/c.ts"]);
   });
 
+  it("rejects a circle of features, although no file imports itself", () => {
+    const ring = [
+      one("src/features/board/a.ts", "../plans/a.ts"),
+      one("src/features/plans/b.ts", "../audit/a.ts"),
+      one("src/features/audit/b.ts", "../board/b.ts"),
+    ];
+    expect(importViolations(ring)).toEqual([
+      "src/features/board: imports itself by way of src/features/plans, src/features/audit",
+    ]);
+    expect(importViolations(ring.slice(1))).toEqual([]);
+  });
+
   it("rejects a source directory that belongs to no layer", () => {
     expect(importViolations([one("src/attic/a.ts", "../kit/b.ts")])).toEqual([
       expect.stringContaining("not on the map"),
@@ -162,7 +178,7 @@ describe("the architecture checker", () => {
   it("accepts allowed file names and imports", () => {
     expect(fileViolations([{ path: "src/agents/service.ts", text: "x\n".repeat(300) }])).toEqual([]);
     expect(
-      importViolations([one("src/cli/a.ts", "../adapters/ssh/a.ts", "ssh2", "node:fs", "../commands/b.ts")]),
+      importViolations([one("src/cli/a.ts", "../adapters/ssh/a.ts", "ssh2", "node:fs", "../features/plans/b.ts")]),
     ).toEqual([]);
     expect(importViolations([one("src/adapters/a.ts", "../ports/b.ts", "../shell/b.ts", "node:net")])).toEqual([]);
   });

@@ -8,8 +8,8 @@ export interface SourceFile {
 }
 
 /**
- * The layers of src/, lowest first. A file may import its own layer and lower rows, but no sibling in its row.
- * A tool's directory belongs to the layer of its name. The rest of a tool is a layer with the tool's name.
+ * The layers of src/, lowest first. A file may import its own layer and lower rows, but no sibling in its row. All
+ * features are one layer, in which they must not form a circle.
  */
 const LAYERS: readonly (readonly string[])[] = [
   ["kit"],
@@ -19,11 +19,12 @@ const LAYERS: readonly (readonly string[])[] = [
   ["shell", "templates", "shell-analysis"],
   ["resources", "registration", "strategies", "observed"],
   ["desired"],
-  ["units", "ansible-import", "machine-import"],
+  ["units"],
   ["plan"],
-  ["render", "engine"],
-  ["commands"],
-  ["first-release"],
+  ["engine"],
+  ["output"],
+  ["workspace"],
+  ["features"],
   ["cli"],
   ["main"],
 ];
@@ -37,38 +38,29 @@ const NARROWER: Readonly<Record<string, readonly string[]>> = {
   "shell-analysis": ["model", "kit"],
 };
 
-/** Only these directories may import adapters. Everything else goes through ports. */
-const SEES_ADAPTERS = ["cli", "first-release"];
-
-/**
- * The packages that pure code may use, with the directories allowed to import each. Others are limited to {@link
- * EFFECTFUL}.
- */
+/** The packages that pure code may use, with the directories below src/ that may import each. */
 const PURE_PACKAGES: Readonly<Record<string, readonly string[]>> = {
-  zod: ["model", "resources", "desired", "ansible-import", "machine-import", "commands"],
-  yaml: ["model", "templates", "resources", "desired", "ansible-import", "machine-import", "commands"],
+  zod: ["model", "resources", "desired", "features"],
+  yaml: ["model", "templates", "resources", "desired", "features"],
   "@noble/hashes": ["kit", "templates"],
   "ipaddr.js": ["templates"],
   "minijinja-js": ["templates"],
   "node:vm": ["templates"],
   "node:process": ["templates"],
+  "node:timers": ["features/sessions", "features/backups/restore"],
   "@cfworker/json-schema": ["desired"],
   croner: ["kit"],
-  diff: ["plan"],
+  diff: ["plan", "features/plans", "features/revert"],
   unbash: ["shell-analysis"],
 };
-const EFFECTFUL = ["adapters", "first-release", "cli", "main"];
 
-const PURE_LAYERS = LAYERS.slice(
-  0,
-  LAYERS.findIndex((row) => row.includes("commands")),
-)
-  .flat()
-  .filter((directory) => directory !== "ports" && directory !== "engine");
+function isAdapter(file: string): boolean {
+  return /^src\/(features\/[^/]+\/)?adapters\//.test(file);
+}
 
 /** Pure files compile without Node's types (tsconfig.pure.json), so the compiler rejects timers, process and console there. */
 export function isPure(file: string): boolean {
-  return PURE_LAYERS.includes(layerOf(file));
+  return !isAdapter(file) && !["cli", "main"].includes(layerOf(file));
 }
 
 /** Directories whose members are listed in an index.ts and must not import each other. */
@@ -84,7 +76,17 @@ const CATALOGUES = [
 /** Returns a `file: problem` line for each import that violates the layers in src/README.md. */
 export function importViolations(files: readonly SourceFile[]): string[] {
   const edges = files.filter((file) => file.path.startsWith("src/")).flatMap(importsOf);
-  return [...edges.flatMap((edge) => edgeProblem(edge) ?? []), ...catalogueProblems(edges), ...cycleProblems(edges)];
+  const local = edges.filter((edge) => edge.local);
+  const betweenFeatures = local
+    .map(({ from, to }) => ({ from: featureOf(from), to: featureOf(to) }))
+    .filter(({ from, to }) => from !== "" && to !== "" && from !== to);
+
+  return [
+    ...edges.flatMap((edge) => edgeProblem(edge) ?? []),
+    ...catalogueProblems(edges),
+    ...cycleProblems(local),
+    ...new Set(cycleProblems(betweenFeatures)),
+  ];
 }
 
 interface Edge {
@@ -107,16 +109,15 @@ function edgeProblem(edge: Edge): string | undefined {
   if (!onMap(from)) return `${edge.from}: src/${from} is not on the map; give it a row here and in src/README.md`;
   if (!edge.local) return packageProblem(edge, from);
   if (!edge.to.startsWith("src/")) return `${edge.from}: imports ${edge.to}, which is outside src/`;
-  const tool = toolOf(edge.to);
-  if (tool !== null && tool !== toolOf(edge.from) && from !== "cli")
-    return `${edge.from}: imports ${edge.to}; a tool is reached only through cli/`;
+
   const to = layerOf(edge.to);
+  if (isAdapter(edge.to) && isPure(edge.from)) return `${edge.from}: ${from} must not import adapters (${edge.to})`;
   if (from === to || mayImport(from, to)) return undefined;
   return `${edge.from}: ${from} must not import ${to} (${edge.to})`;
 }
 
 function mayImport(from: string, to: string): boolean {
-  if (to === "adapters") return SEES_ADAPTERS.includes(from);
+  if (to === "adapters") return from !== "main";
   const narrower = NARROWER[from];
   if (narrower !== undefined) return narrower.includes(to);
   return rowOf(to) < rowOf(from);
@@ -126,12 +127,12 @@ const rowOf = (directory: string): number => LAYERS.findIndex((names) => names.i
 const onMap = (directory: string): boolean => directory === "adapters" || rowOf(directory) !== -1;
 
 function packageProblem(edge: Edge, from: string): string | undefined {
-  if (EFFECTFUL.includes(from)) return undefined;
+  if (!isPure(edge.from)) return undefined;
   const name = edge.to
     .split("/")
     .slice(0, edge.to.startsWith("@") ? 2 : 1)
     .join("/");
-  if (PURE_PACKAGES[name]?.includes(from) === true) return undefined;
+  if (PURE_PACKAGES[name]?.some((directory) => edge.from.startsWith(`src/${directory}/`))) return undefined;
   return `${edge.from}: ${from} must not import ${edge.to}`;
 }
 
@@ -154,9 +155,9 @@ function catalogueProblems(edges: readonly Edge[]): string[] {
   });
 }
 
-function cycleProblems(edges: readonly Edge[]): string[] {
+function cycleProblems(edges: readonly Pick<Edge, "from" | "to">[]): string[] {
   const targets = new Map<string, string[]>();
-  for (const { from, to, local } of edges) if (local) targets.set(from, [...(targets.get(from) ?? []), to]);
+  for (const { from, to } of edges) targets.set(from, [...(targets.get(from) ?? []), to]);
   const finished = new Set<string>();
   const problems: string[] = [];
   const visit = (file: string, trail: readonly string[]): void => {
@@ -170,13 +171,12 @@ function cycleProblems(edges: readonly Edge[]): string[] {
   return problems;
 }
 
-/** Returns `plan` for files in src/plan/ and src/tools/rehearsal/plan/, and `main` for files directly in src/. */
+/** Returns `plan` for files in src/plan/, and `main` for files directly in src/. */
 function layerOf(file: string): string {
-  const [, first = "main", tool = "", part = ""] = path.dirname(file).split("/");
-  if (first !== "tools") return first;
-  return onMap(part) ? part : tool;
+  return path.dirname(file).split("/")[1] ?? "main";
 }
 
-function toolOf(file: string): string | null {
-  return /^src\/tools\/([^/]+)\//.exec(file)?.[1] ?? null;
+/** Returns the directory of a file's feature, or "" outside the features. */
+function featureOf(file: string): string {
+  return /^src\/features\/[^/]+/.exec(file)?.[0] ?? "";
 }

@@ -11,14 +11,16 @@ const MATCHES = [
 /** A command that has a variant of `NextStep`, written as text in a layer that decides what to advise. */
 const WRITTEN_ADVICE =
   /\b(format|recommend)Command\("(rollout|reconcile|apply|check|revert|unfreeze|parcel withdraw)\b/;
-const ADVISING_LAYERS = /^src\/(tools\/[\w-]+\/)?(plan|engine|units|observed)\//;
+const ADVISING_LAYERS =
+  /^src\/(plan|engine|units|observed|features\/(backups|restarts|rollback|rehearsal|\w+\/(document|predict|findings|prepare)))\//;
 
 /** These read the messages of other programs and libraries, which have no codes. */
 const FOREIGN = [
   "src/adapters/",
-  "src/tools/rehearsal/adapters/",
-  "src/tools/ansible-import/",
-
+  "src/features/github/adapters/",
+  "src/features/rehearsal/adapters/",
+  "src/features/roster/adapters/",
+  "src/features/ansible-import/",
   "src/templates/",
   "src/kit/schedule.ts",
   "src/features/roster/sync/read-node-list.ts",

@@ -48,7 +48,7 @@ it.each([
 
 it("the judge, repairs, rollbacks and unattended merges ask the data policy, and not its inputs", () => {
   const callers = sources.filter(({ path }) =>
-    /^(plan\/|engine\/rollback\/|resources\/compose\/.*(irreversible-release|replaced-images|service-changes|compare-stack|stack-images))/.test(
+    /^(plan\/|features\/(plans\/document|rollback\/request|revert\/prepare)\/|resources\/compose\/.*(irreversible-release|replaced-images|service-changes|compare-stack|stack-images))/.test(
       path,
     ),
   );

@@ -25,16 +25,16 @@ describe("the lint rule against hints that spell a command", () => {
   it("finds no violation", () => expect(spelledCommands(sources, COMMANDS)).toEqual([]));
 
   it.each([
-    ["src/commands/a.ts", 'refused({ hint: "rollcall node list" });'],
-    ["src/commands/a.ts", 'const FIX =\n  "wait, then run rollcall migrate";'],
+    ["src/features/audit/a.ts", 'refused({ hint: "rollcall node list" });'],
+    ["src/features/audit/a.ts", 'const FIX =\n  "wait, then run rollcall migrate";'],
     ["src/desired/a.ts", "warn(path, `Run rollcall secret set $" + "{name}.`);"],
     ["src/plan/a.ts", "const next = `rollcall $" + "{words}`;"],
-    ["src/render/a.ts", 'const step = { do: "run", command: "rollcall board --json" };'],
+    ["src/features/audit/render-audit.ts", 'const step = { do: "run", command: "rollcall board --json" };'],
   ])("flags in %s the code %s", (path, text) => expect(spelledCommands([{ path, text }], COMMANDS)).toHaveLength(1));
 
   it.each(['const hint = "see rollcall manual https";', 'const hint = "rollcall cannot edit this file";'])(
     "accepts the code %s",
-    (text) => expect(spelledCommands([{ path: "src/commands/a.ts", text }], COMMANDS)).toEqual([]),
+    (text) => expect(spelledCommands([{ path: "src/features/audit/a.ts", text }], COMMANDS)).toEqual([]),
   );
 });
 
@@ -51,7 +51,7 @@ describe("a recommended command", () => {
     'formatCommand("plan", "--no-such-flag")',
     "formatCommand(name)",
   ])("is refused if it is built as %s", async (text) => {
-    expect(await complaintsOf(recommendedCommands([{ path: "src/commands/a.ts", text }]))).toHaveLength(1);
+    expect(await complaintsOf(recommendedCommands([{ path: "src/features/audit/a.ts", text }]))).toHaveLength(1);
   });
 
   it("has quotes only where a shell or the reader needs them", () => {

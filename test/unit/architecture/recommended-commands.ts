@@ -18,14 +18,16 @@ const FILLED = "1";
 /** These hold no hints. `../cli/printed-commands.test.ts` parses the commands in their text. */
 const NOT_HINTS = [
   // The layout of output, and generated workflows.
-  /^src\/(tools\/[\w-]+\/)?render\//,
+  /^src\/output\/(text|nodes|markdown)\//,
+  /^src\/features\/(.*\/)?(render-[\w-]+\.ts$|(report|page|terminal|overview|comment|templates|reference)\/)/,
   // The help, and the tables from which `explain` and the reference are written.
   /^src\/cli\/help\.ts$/,
-  /^src\/commands\/explain\/\w+-codes\.ts$/,
+  /^src\/features\/manual\/codes\/\w+-codes\.ts$/,
   /^src\/desired\/schema\/json-schemas\.ts$/,
   /^src\/plan\/waves\/(hold-table|purpose)\.ts$/,
   // The text of files that rollcall writes.
-  /^src\/desired\/(edit\/(assistant-notes|new-fleet)|parcels\/(starter|statement))\.ts$/,
+  /^src\/features\/roster\/init\/(assistant-notes|new-fleet)\.ts$/,
+  /^src\/desired\/parcels\/(starter|statement)\.ts$/,
   /^src\/units\/agents\/service-files\.ts$/,
 ];
 

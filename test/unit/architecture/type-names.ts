@@ -12,7 +12,7 @@ const TESTS_OF_A_NAME = [
 ];
 
 /** The playbook importer writes manifests as a user does, and rearranges what it has written. */
-const EXEMPT = ["src/resources/", "src/tools/ansible-import/playbooks/"];
+const EXEMPT = ["src/resources/", "src/features/ansible-import/playbooks/"];
 
 /** Finds code that decides by the name of a resource type, and would therefore miss a new one. */
 export function typeNameViolations(files) {

@@ -28,12 +28,12 @@ it("--help loads no heavy package, and no adapter except those for environment, 
   const loaded = await loadedBy("src/cli/program.ts");
   expect(loaded).toContain("commander");
   expect(loaded).not.toMatch(
-    /^(zod|yaml|unbash|simple-git|src\/(tools\/[\w-]+\/)?adapters\/(?!system\/(streams|environment|command-state)\.).*)$/m,
+    /^(zod|yaml|unbash|simple-git|src\/(features\/[\w-]+\/)?adapters\/(?!system\/(streams|environment|command-state)\.).*)$/m,
   );
 });
 
 it("commands that only read the repository load neither the SSH nor the GitHub code", async () => {
   const loaded = await loadedBy("src/cli/fleet.ts");
   expect(loaded).toContain("src/adapters/git/git-repository.ts");
-  expect(loaded).not.toMatch(/^(ssh2|log-update|src\/adapters\/(ssh|github|secrets)\/.*)$/m);
+  expect(loaded).not.toMatch(/^(ssh2|log-update|src\/(adapters\/(ssh|secrets)|features\/github\/adapters)\/.*)$/m);
 });

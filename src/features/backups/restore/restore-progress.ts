@@ -1,3 +1,4 @@
+import { clearInterval, setInterval } from "node:timers";
 import type { RunContext } from "../../../engine/node/run-context.ts";
 import type { NodeTarget } from "../../../model/node/node.ts";
 import { NO_QUERIES } from "../../../model/node/node-query.ts";

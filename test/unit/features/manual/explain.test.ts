@@ -17,7 +17,7 @@ it("explain describes a known code, and suggests the closest one for a typo", ()
 });
 
 const source = readdirSync("src", { recursive: true, encoding: "utf8" })
-  .filter((path) => path.endsWith(".ts") && !path.startsWith("commands/explain/"))
+  .filter((path) => path.endsWith(".ts") && !path.startsWith("features/manual/codes/"))
   .map((path) => readFileSync(`src/${path}`, "utf8"))
   .join("\n");
 
