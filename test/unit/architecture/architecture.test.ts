@@ -1,4 +1,5 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { dirname } from "node:path";
 import ts from "typescript";
 import { describe, expect, it } from "vitest";
 import { fileViolations } from "./files.ts";
@@ -14,14 +15,26 @@ const repository: SourceFile[] = ["src", "test"]
   .filter((path) => code.test(path))
   .map((path) => ({ path, text: readFileSync(path, "utf8") }));
 
+/** The README of the shell also names paths on nodes, and that of the table of programs names none. */
+const readmes = readdirSync("src", { recursive: true, encoding: "utf8" })
+  .filter((path) => path.endsWith("README.md") && !/^shell(\/README|-analysis)/.test(path))
+  .map((path) => `src/${path}`);
+
 describe("the architecture in src/README.md", () => {
   it("is checked against a non-empty list of source files", () => {
     expect(repository.filter((file) => file.path.startsWith("src/")).length).toBeGreaterThan(20);
   });
-  it("names only files and directories that exist", () => {
-    const named = [...readFileSync("src/README.md", "utf8").matchAll(/`((?!test\/)[\w./-]+(?:\/|\.ts))`/g)];
-    expect(named.length).toBeGreaterThan(100);
-    expect(named.map(([, path]) => path).filter((path) => !existsSync(`src/${path}`))).toEqual([]);
+  it.each([...readmes, ".github/CONTRIBUTING.md"])("has only paths that exist in %s", (readme) => {
+    const paths = readme.startsWith("src/") ? /`([\w./-]+(?:\/|\.ts|\.sh))`/g : /`((?:src|test)\/[a-z\d./-]+)`/g;
+    const named = Array.from(readFileSync(readme, "utf8").matchAll(paths), ([, path]) => path);
+    const exists = (path) => [dirname(readme), "src", "."].some((start) => existsSync(`${start}/${path}`));
+    expect(named.length).toBeGreaterThan(3);
+    expect(named.filter((path) => !exists(path))).toEqual([]);
+  });
+  it.each(readdirSync("src/features"))("lists the feature %s, which has a README and its file in cli/", (name) => {
+    expect(readFileSync("src/README.md", "utf8")).toContain(`(features/${name}/README.md)`);
+    expect(readmes).toContain(`src/features/${name}/README.md`);
+    expect(readdirSync("src/cli")).toContain(`${name}.ts`);
   });
   it("is respected by every import", () => expect(importViolations(repository)).toEqual([]));
   it("has exactly its pure files in tsconfig.pure.json", () => {
