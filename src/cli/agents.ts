@@ -3,12 +3,12 @@ import type { AgentEditKind } from "../features/agents/agent-edits.ts";
 import type { AgentCommand } from "../features/agents/agent-status.ts";
 import type { CommandResult } from "../output/result.ts";
 import type { Selection } from "../workspace/selectors.ts";
-import { type SelectionFlags, selectionFromFlags, withSelection } from "./audit.ts";
 import { FORMER_SPELLING } from "./deprecated.ts";
 import type { FleetContext } from "./fleet.ts";
+import { checkRepositorySettings } from "./github.ts";
+import { type SelectionFlags, selectionFromFlags, withSelection } from "./node-selection.ts";
 import { GENERATION_OPTION, parseWholeNumber } from "./options.ts";
 import type { ActionWrapper } from "./output.ts";
-import { checkRepositorySettings } from "./roster/repository.ts";
 import { withSessionPorts } from "./sessions.ts";
 
 const STATUS_COMMANDS = {

@@ -5,16 +5,24 @@ import { originalEnvironment } from "../adapters/system/environment.ts";
 import type { AgeKey } from "../features/github/setup/setup-secrets.ts";
 import { RefusedError } from "../kit/expected-error.ts";
 import { recommendCommand } from "../model/next-step.ts";
+import type { CommandResult } from "../output/result.ts";
 import { EXIT, type Refusal, refused } from "../output/result.ts";
+import { directoryWriter } from "./directory-writer.ts";
 import type { FleetContext } from "./fleet.ts";
+import { addCiCommands } from "./github/ci.ts";
 import { parseWholeNumber } from "./options.ts";
 import type { ActionWrapper } from "./output.ts";
-import { directoryWriter } from "./roster/repository.ts";
 
 /** The reference of this version's released GitHub action, or an empty string. build.mjs defines it. */
 declare const __ROLLCALL_ACTION__: string;
 
-export function addWorkflows(program: Command, run: ActionWrapper): void {
+export function addGitHubCommands(program: Command, run: ActionWrapper): void {
+  addWorkflows(program, run);
+  addGitHubSetup(program, run);
+  addCiCommands(program, run);
+}
+
+function addWorkflows(program: Command, run: ActionWrapper): void {
   program
     .command("workflows")
     .description("show the fleet repository's GitHub workflows, for this version of rollcall")
@@ -105,7 +113,7 @@ interface SetupFlags {
   readonly commentSigning: boolean;
 }
 
-export function addGitHubSetup(program: Command, run: ActionWrapper): void {
+function addGitHubSetup(program: Command, run: ActionWrapper): void {
   program
     .command("github")
     .description("configure the fleet's repository on GitHub")
@@ -181,4 +189,20 @@ async function readAgeKey(file: string): Promise<AgeKey | Refusal> {
 function approvalCount(text: string): number {
   if (!/^(\d|10)$/.test(text)) throw new InvalidArgumentError("It must be a number from 0 to 10.");
   return Number(text);
+}
+
+/** Runs `doctor --repo` with GITHUB_TOKEN. The repository is GITHUB_REPOSITORY if set, and otherwise `origin`. */
+export async function checkRepositorySettings({ directory, repository }: FleetContext): Promise<CommandResult> {
+  const { runDoctorRepo } = await import("../features/github/doctor/doctor-repo.ts");
+  const { forgeFromEnvironment } = await import("../features/github/adapters/forge.ts");
+  const { RELEASE_LAUNCHER } = await import("../features/github/workflows/templates/release-launcher.ts");
+  const { workflowFiles } = await import("../features/github/adapters/workflow-files.ts");
+  const GITHUB_REPOSITORY = originalEnvironment().GITHUB_REPOSITORY || (await repository.remote()) || "";
+  const setup = forgeFromEnvironment({ ...originalEnvironment(), GITHUB_REPOSITORY });
+  if (setup.kind === "problem") return refused(setup, EXIT.failed);
+  return runDoctorRepo({
+    repository,
+    forge: setup.forge,
+    workflows: () => workflowFiles(directory, [RELEASE_LAUNCHER]),
+  });
 }

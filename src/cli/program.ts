@@ -6,26 +6,26 @@ import type { Hint } from "../model/next-step.ts";
 import { type CommandResult, EXIT, refused } from "../output/result.ts";
 import { addAgentCommands } from "./agents.ts";
 import { addImportCommands } from "./ansible-import.ts";
-import { addNodeCommands } from "./audit.ts";
+import { addAuditCommands } from "./audit.ts";
+import { addBackupCommands } from "./backups.ts";
+import { addBoardCommand } from "./board.ts";
 import { withCheckoutGuard } from "./checkout-guard.ts";
 import { addCompletion } from "./completion.ts";
 import { addMigrate, addMigrationAdvice } from "./first-release.ts";
-import { addCiCommands } from "./github/ci.ts";
-import { addGitHubSetup, addWorkflows } from "./github.ts";
+import { addGitHubCommands } from "./github.ts";
 import { addHelp, FULL_HELP } from "./help.ts";
-import { addManual } from "./manual.ts";
+import { addKeepCommand } from "./keep.ts";
+import { addExplain, addGeneratedCommands, addManual } from "./manual.ts";
+import { addMetricsCommand } from "./monitoring.ts";
 import { type ActionWrapper, printFailure, printResult } from "./output.ts";
 import { addParcelCommands } from "./parcels.ts";
-import { addPlanCommands } from "./plans.ts";
+import { addPlanCommand } from "./plans.ts";
 import { addRehearse } from "./rehearsal.ts";
 import { addReleaseCommand } from "./releases.ts";
-import { addActionCommands } from "./restarts.ts";
+import { addRestartCommands } from "./restarts.ts";
+import { addRevertCommand } from "./revert.ts";
 import { addRollbackCommand } from "./rollback.ts";
-import { addFreezeCommands } from "./rollouts/freeze.ts";
 import { addRolloutCommands } from "./rollouts.ts";
-import { addBootstrap } from "./roster/bootstrap.ts";
-import { addExplain, addGeneratedCommands, addInit, addValidate } from "./roster/repository.ts";
-import { addVendorCommands } from "./roster/vendor.ts";
 import { addRosterCommands } from "./roster.ts";
 import { addSecretCommands } from "./secrets.ts";
 import { addSessionCommands } from "./sessions.ts";
@@ -117,32 +117,29 @@ export function commandLine(version: string, wrapper: ActionWrapper): Command {
     .configureHelp(FULL_HELP)
     .exitOverride()
     .configureOutput({ writeErr: () => {} });
-  addInit(program, run);
 
-  addValidate(program, run);
-  addNodeCommands(program, run);
-  addSessionCommands(program, run);
-  addPlanCommands(program, run);
-  addRehearse(program, run);
+  addPlanCommand(program, run);
   addRolloutCommands(program, run);
-
-  addActionCommands(program, run);
-  addReleaseCommand(program, run);
+  addBoardCommand(program, run);
+  addMetricsCommand(program, run);
+  addAuditCommands(program, run);
+  addKeepCommand(program, run);
   addRollbackCommand(program, run);
-  addFreezeCommands(program, run);
+  addRevertCommand(program, run);
+  addRestartCommands(program, run);
+  addBackupCommands(program, run);
+  addReleaseCommand(program, run);
   addRosterCommands(program, run);
   addSecretCommands(program, run);
-  addVendorCommands(program, run);
-
-  addBootstrap(program, run);
+  addSessionCommands(program, run);
+  addRehearse(program, run);
   addImportCommands(program, run);
+
+  // The help lists commands that belong to none of its groups in this order.
   addParcelCommands(program, run);
   addGeneratedCommands(program, run);
-  addWorkflows(program, run);
-  addGitHubSetup(program, run);
   addMigrate(program, run);
-
-  addCiCommands(program, run);
+  addGitHubCommands(program, run);
   addAgentCommands(program, run);
   addCompletion(program, run);
   addManual(program, run);

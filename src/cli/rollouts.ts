@@ -1,13 +1,17 @@
 import { type Command, Option } from "commander";
-import type { MetricsFormat } from "../features/monitoring/metrics-text.ts";
 import type { OperatorCommand } from "../features/rollouts/signals/rollout-signal.ts";
 import { FORMER_SPELLING } from "./deprecated.ts";
 import { BUDGET_OPTION, BY_OPTION, parseDurationOption, parseWholeNumber } from "./options.ts";
 import type { ActionWrapper } from "./output.ts";
+import { addApply } from "./rollouts/apply.ts";
+import { addFreezeCommands } from "./rollouts/freeze.ts";
 
 /** Adds the commands that run, inspect and control rollouts. */
 export function addRolloutCommands(program: Command, run: ActionWrapper): void {
   addReconcile(program, run);
+  addApply(program, run);
+  addFreezeCommands(program, run);
+
   const rollout = program.command("rollout").description("show and control rollouts");
   rollout
     .command("list")
@@ -41,21 +45,6 @@ function addLog(program: Command, run: ActionWrapper): void {
       run(async (fleet, about: string | undefined, { most, events }: { most: number; events: boolean }) => {
         const log = await import("../features/rollouts/history/log.ts");
         return events ? log.runEvents(fleet, about ?? null) : log.runLog(fleet, { about: about ?? null, most });
-      }),
-    );
-  program
-    .command("metrics")
-    .description("print metrics in the OpenMetrics format")
-    .addOption(
-      new Option("--format <format>", "declare the type of counters, as this format requires").choices([
-        "openmetrics",
-        "prometheus",
-      ]),
-    )
-    .action(
-      run(async (fleet, { format }: { format?: MetricsFormat }) => {
-        const { runMetrics } = await import("../features/monitoring/metrics.ts");
-        return runMetrics(fleet, format);
       }),
     );
 }

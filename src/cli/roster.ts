@@ -2,21 +2,30 @@ import type { Command } from "commander";
 import type { NodeFlags } from "../features/roster/nodes/node-edit.ts";
 import type { UnitStatementFlags } from "../features/roster/nodes/node-statements.ts";
 import { addAgentEdits } from "./agents.ts";
-import { addNodeLeaveCommand } from "./audit.ts";
 import { addDeprecatedNodeFlags } from "./deprecated.ts";
 import type { FleetContext } from "./fleet.ts";
 import { addNodeImportCommand } from "./machine-import.ts";
 import { AT_OPTION, collectOption, fleetAsOf, GENERATION_OPTION, parseWholeNumber } from "./options.ts";
 import type { ActionWrapper } from "./output.ts";
+import { addKeyCommand, addNodeLeaveCommand } from "./roster/access.ts";
+import { addBootstrap } from "./roster/bootstrap.ts";
 import { addNodeFactsCommand } from "./roster/facts.ts";
+import { addInit, addValidate } from "./roster/repository.ts";
 import { addNodeSyncCommand, openScanner, SCAN_OPTION } from "./roster/sync.ts";
+import { addVendorCommands } from "./roster/vendor.ts";
 
 interface Guard {
   readonly generation?: number | null;
 }
 
-/** Adds the commands that edit the roster and the generation. */
+/** Adds the commands that create a fleet, and read and edit its files. */
 export function addRosterCommands(program: Command, run: ActionWrapper): void {
+  addInit(program, run);
+  addValidate(program, run);
+  addVendorCommands(program, run);
+  addBootstrap(program, run);
+  addKeyCommand(program, run);
+
   const node = program.command("node").description("list, show and edit the nodes of the roster");
   addReaders(node, run);
   addNodeLeaveCommand(node, run);
@@ -65,18 +74,6 @@ export function addRosterCommands(program: Command, run: ActionWrapper): void {
       run(async (fleet, { generation = null }: Guard) => {
         const { runNewIdentity } = await import("../features/roster/fleet-identity.ts");
         return runNewIdentity(fleet, { generation });
-      }),
-    );
-
-  program
-    .command("revert")
-    .description("prepare a revert in the working tree and increment the generation")
-    .argument("<what>", "a commit, or role:<name> for its previous completed version")
-    .option(...GENERATION_OPTION)
-    .action(
-      run(async (fleet, what: string, { generation = null }: Guard) => {
-        const { runRevert } = await import("../features/revert/revert.ts");
-        return runRevert(fleet, { what, generation });
       }),
     );
 

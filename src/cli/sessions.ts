@@ -6,8 +6,8 @@ import { formatCommand } from "../model/next-step.ts";
 import type { Freeze } from "../observed/freeze.ts";
 import type { CommandResult } from "../output/result.ts";
 import type { StackService } from "../shell/session.ts";
-import { addNodeSelectingCommand, type SelectionFlags, selectionFromFlags } from "./audit.ts";
 import type { FleetContext } from "./fleet.ts";
+import { addNodeSelectingCommand, type SelectionFlags, selectionFromFlags } from "./node-selection.ts";
 import { collectOption, parseDurationOption, parseWholeNumber } from "./options.ts";
 import { type ActionWrapper, terminalPaint } from "./output.ts";
 

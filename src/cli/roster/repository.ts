@@ -1,9 +1,7 @@
 import { lstatSync } from "node:fs";
-import { dirname, resolve } from "node:path";
+import { resolve } from "node:path";
 import type { Command } from "commander";
-import { originalEnvironment } from "../../adapters/system/environment.ts";
-import { type CommandResult, EXIT, refused } from "../../output/result.ts";
-import type { FleetContext } from "../fleet.ts";
+import { EXIT, refused } from "../../output/result.ts";
 import type { ActionWrapper } from "../output.ts";
 import { readPublicKeyFile } from "./public-key-file.ts";
 
@@ -77,67 +75,4 @@ export function addValidate(program: Command, run: ActionWrapper): void {
         return runVars(await fleet.repository.workingTree(), node);
       }),
     );
-}
-
-/** Adds the `schemas` and `docs` commands, which generate files from the code. */
-export function addGeneratedCommands(program: Command, run: ActionWrapper): void {
-  program
-    .command("schemas")
-    .description("print the JSON Schemas of the repository's files, for editors")
-    .option("--write <dir>", "write them into this directory")
-    .action(
-      run(async (_fleet, options: { write?: string }) => {
-        const { runSchemas } = await import("../../features/manual/reference/schemas.ts");
-        return runSchemas(directoryWriter(options.write));
-      }),
-    );
-  program
-    .command("docs")
-    .description("generate the reference pages; to read them, use manual")
-    .option("--write <dir>", "write them into this directory")
-    .action(
-      run(async (_fleet, options: { write?: string }) => {
-        const { runDocs } = await import("../../features/manual/reference/docs.ts");
-        return runDocs(directoryWriter(options.write));
-      }),
-    );
-}
-
-export function directoryWriter(directory: string | undefined): ((file: string, text: string) => Promise<void>) | null {
-  if (directory === undefined) return null;
-  return async (file, text) => {
-    const { mkdir } = await import("node:fs/promises");
-    const { writeFileAtomically } = await import("../../adapters/files/atomic-write.ts");
-    await mkdir(dirname(`${directory}/${file}`), { recursive: true });
-    await writeFileAtomically(`${directory}/${file}`, text);
-  };
-}
-
-export function addExplain(program: Command, run: ActionWrapper): void {
-  program
-    .command("explain")
-    .description("explain an error or status code, such as locked-out")
-    .argument("<code>")
-    .action(
-      run(async (_fleet, code: string) => {
-        const { explain } = await import("../../features/manual/codes/explain.ts");
-        return explain(code);
-      }),
-    );
-}
-
-/** Runs `doctor --repo` with GITHUB_TOKEN. The repository is GITHUB_REPOSITORY if set, and otherwise `origin`. */
-export async function checkRepositorySettings({ directory, repository }: FleetContext): Promise<CommandResult> {
-  const { runDoctorRepo } = await import("../../features/github/doctor/doctor-repo.ts");
-  const { forgeFromEnvironment } = await import("../../features/github/adapters/forge.ts");
-  const { RELEASE_LAUNCHER } = await import("../../features/github/workflows/templates/release-launcher.ts");
-  const { workflowFiles } = await import("../../features/github/adapters/workflow-files.ts");
-  const GITHUB_REPOSITORY = originalEnvironment().GITHUB_REPOSITORY || (await repository.remote()) || "";
-  const setup = forgeFromEnvironment({ ...originalEnvironment(), GITHUB_REPOSITORY });
-  if (setup.kind === "problem") return refused(setup, EXIT.failed);
-  return runDoctorRepo({
-    repository,
-    forge: setup.forge,
-    workflows: () => workflowFiles(directory, [RELEASE_LAUNCHER]),
-  });
 }
