@@ -110,7 +110,7 @@ async function runOpened(
   try {
     const history = { state, observedState: recorder.observedState, commits };
     const releases: EarlierReleases = {
-      requestRollback: (await prepareRollback?.(order.node, opened)) ?? (async () => {}),
+      requestRollback: prepareRollback ? await prepareRollback(order.node, opened) : async () => {},
       findRelease: (data, images) => findReleaseWithImages(order.node, data, images, history),
     };
     result = await new NodeRestore(order, { ...fleet, ...releases }, run).run();
