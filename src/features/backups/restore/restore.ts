@@ -45,7 +45,7 @@ const INSTALL_BACKUP = { do: "reconcile", effect: "installs main's backup, or sa
 export async function runRestore(
   ports: RestorePorts,
   options: RestoreOptions,
-  prepareRollback?: PrepareRollback,
+  prepareRollback: PrepareRollback = async () => async () => {},
 ): Promise<CommandResult> {
   const wrong = checkOptions(options, ports.clock.now());
   if (wrong !== null) return refused(wrong, EXIT.usage);
@@ -85,7 +85,7 @@ async function runOpened(
   ports: RestorePorts,
   options: RestoreOptions,
   opened: OpenedRun & MainRun,
-  prepareRollback: PrepareRollback | undefined,
+  prepareRollback: PrepareRollback,
 ): Promise<CommandResult> {
   const { merged, run, state, recorder, notifier, commits } = opened;
   const subject = resolveDataSubject(state, options.unit, [options.node]);
@@ -110,7 +110,7 @@ async function runOpened(
   try {
     const history = { state, observedState: recorder.observedState, commits };
     const releases: EarlierReleases = {
-      requestRollback: prepareRollback ? await prepareRollback(order.node, opened) : async () => {},
+      requestRollback: await prepareRollback(order.node, opened),
       findRelease: (data, images) => findReleaseWithImages(order.node, data, images, history),
     };
     result = await new NodeRestore(order, { ...fleet, ...releases }, run).run();
