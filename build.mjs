@@ -142,10 +142,20 @@ async function textFiles(directory, inFleet = directory) {
 async function licenses(inputs) {
   const folders = inputs.flatMap((path) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(path)?.[0] ?? []);
   const texts = [...new Set(folders)].sort().map(async (folder) => {
-    const { name, version, license } = JSON.parse(await readFile(join(root, folder, "package.json"), "utf8"));
+    const manifest = JSON.parse(await readFile(join(root, folder, "package.json"), "utf8"));
     const file = (await readdir(join(root, folder))).find((one) => /^(licen[cs]e|copying)/i.test(one));
-    const text = file === undefined ? "" : await readFile(join(root, folder, file), "utf8");
-    return `${name} ${version} (${license})\n\n${text.trim()}\n`;
+    const text =
+      file === undefined ? await standardLicense(manifest) : await readFile(join(root, folder, file), "utf8");
+    return `${manifest.name} ${manifest.version} (${manifest.license})\n\n${text.trim()}\n`;
   });
   return (await Promise.all(texts)).join(`\n${"-".repeat(80)}\n`);
+}
+
+/** Returns the text for a package that only names its license. Those licenses' terms are the same in every copy. */
+async function standardLicense({ name, license, author }) {
+  if (license === "Apache-2.0") return readFile(join(root, "LICENSE"), "utf8");
+  if (license !== "MIT") throw new Error(`${name} has no license file, and build.mjs has no text for ${license}`);
+
+  const copy = await readFile(join(root, "node_modules/zod/LICENSE"), "utf8");
+  return `Copyright (c) ${author.name ?? author}\n\n${copy.slice(copy.indexOf("Permission is hereby granted"))}`;
 }

@@ -6,6 +6,7 @@ const SOURCES = [
   "schemas",
   "docs",
   "CHANGELOG.md",
+  "LICENSE",
   ".github/SECURITY.md",
   "host-roles",
   "library",
