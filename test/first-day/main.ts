@@ -1,4 +1,4 @@
-// `npm run first-day`: see "The first day on github.com" in .github/CONTRIBUTING.md.
+// `npm run first-day`: see "The first day on github.com" in .github/PUBLISHING.md.
 import { tryFirstDay } from "./try-first-day.ts";
 
 const print = (line: string): void => void process.stdout.write(`${line}\n`);

@@ -14,6 +14,7 @@ const PAGES = [
   "CHANGELOG.md",
   "src/README.md",
   ".github/CONTRIBUTING.md",
+  ".github/PUBLISHING.md",
   ".github/SECURITY.md",
   ...MANUAL,
 ];
