@@ -14,8 +14,7 @@ import {
   type RawResource,
   tmuxServerResources,
 } from "./agents/agent-resources.ts";
-import { CONTINUOUS_UNIT_DEFAULTS } from "./continuous-unit-defaults.ts";
-import type { ApplicableUnit, Assignment, Declaration, Unit, UnitKind, UnitTarget } from "./contract.ts";
+import type { AgentUnit, ApplicableUnit, Assignment, Declaration, UnitKind, UnitTarget } from "./contract.ts";
 import { unitTarget } from "./unit-target.ts";
 
 /**
@@ -105,7 +104,7 @@ function digestOf(agent: Agent | null, fleet: Fleet): string {
   return sha256Hex(stableJson(writtenOf(agent, fleet)));
 }
 
-function unitOf({ agents, targets, digest }: Group, { rollout, defaults }: Fleet): Unit {
+function unitOf({ agents, targets, digest }: Group, { rollout, defaults }: Fleet): AgentUnit {
   const [agent = null] = agents;
   return {
     id: unitId("agent", nameOf(agent)),
@@ -120,7 +119,10 @@ function unitOf({ agents, targets, digest }: Group, { rollout, defaults }: Fleet
     strategy: "waves",
     policy: { canary: null, concurrent: false, failureThreshold: rollout.failureThreshold },
     pace: { parallel: rollout.parallel, hours: rollout.hours, interrupts: true },
-    ...CONTINUOUS_UNIT_DEFAULTS,
+    rollback: null,
+    notes: [],
+    onFailure: "print",
+    reboot: "never",
     confirmWaitMs: defaults.confirmWaitMs,
     ...(agent === null ? { rollback: "it leaves a node with its last agent" } : { independent: true }),
     targets,

@@ -1,4 +1,4 @@
-import type { Fleet, Node } from "../desired/desired-state.ts";
+import type { Node } from "../desired/desired-state.ts";
 import type { Parcel, ParcelSteps } from "../desired/parcels/parcel.ts";
 import { payloadOf } from "../model/node/step.ts";
 import type { DeclaredResource } from "../resources/contract.ts";
@@ -6,45 +6,19 @@ import type { ProcedureSpec } from "../resources/procedure/procedure-spec.ts";
 import { verificationOf } from "../resources/procedure/verify.ts";
 import { quote } from "../shell/text.ts";
 import { analyzeShellStep, type StepVerdict } from "../shell-analysis/analyze-shell-step.ts";
-import type { Unit } from "./contract.ts";
+import type { CommandUnit, ParcelBase } from "./contract.ts";
 
-/** The fields of a unit that depend on its kind of parcel. */
-export type ParcelKindSettings = Pick<
-  Unit,
-  | "provable"
-  | "byHand"
-  | "strategy"
-  | "policy"
-  | "pace"
-  | "mustFailFirst"
-  | "rollback"
-  | "notes"
-  | "recovery"
-  | "reversible"
-  | "onFailure"
-  | "kin"
-  | "earlierUpgrades"
-  | "isStep"
-  | "portable"
-  | "onlyTested"
-  | "yieldsToRoles"
->;
-
-export function commandUnit(parcel: Parcel, steps: ParcelSteps, { rollout }: Fleet): ParcelKindSettings {
-  const { risk, canary, concurrent } = parcel;
+export function commandUnit(base: ParcelBase, parcel: Parcel, steps: ParcelSteps): CommandUnit {
   const { provable, byHand } = proofOf(steps);
   return {
+    ...base,
+    kind: "command",
     provable,
     byHand,
-    mustFailFirst: provable,
-    strategy: risk === "safe" ? "safe" : "waves",
-    policy: { canary, concurrent, failureThreshold: rollout.failureThreshold },
-    pace: { parallel: rollout.parallel, hours: rollout.hours, interrupts: true },
+    // In many rounds there is nothing to do, which says nothing against `verify`.
+    mustFailFirst: provable && parcel.recurrence === undefined,
     rollback: steps.rollback,
     notes: [],
-    recovery: null,
-    reversible: false,
-    portable: true,
     onFailure: steps.onFailure,
   };
 }

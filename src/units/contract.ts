@@ -12,15 +12,18 @@ import type { DeclaredResource } from "../resources/contract.ts";
 import type { WavePolicy } from "../strategies/contract.ts";
 import type { TemplateScope } from "../templates/render-template.ts";
 
-/** A kind of unit: role, parcel or agent. Code outside its own file and its loader treats all kinds alike. */
-export interface UnitKind {
+/**
+ * Reads the units whose ids have one prefix (`role`, `parcel` or `agent`) from the desired state. The planner and the
+ * engine treat the resulting units differently, by the `kind` of each {@link Unit}.
+ */
+export interface UnitKind<U extends Unit = Unit> {
   readonly name: UnitKindName;
   /** Whether an undeclared unit is released from its nodes. False for one-time changes, which stay done. */
   readonly releases: boolean;
   /** The name of the unit that all others of this kind depend on, or null if there is none. */
   readonly base: string | null;
   /** Returns every declared unit of this kind with its target nodes, in run order. */
-  units(state: DesiredState): readonly Unit[];
+  units(state: DesiredState): readonly U[];
   /** Returns the declarations of these units, independent of any node. */
   declarations(state: DesiredState): readonly Declaration[];
   /** Returns what these units require of one node, in apply order. */
@@ -104,17 +107,18 @@ export interface Assignment extends ApplicableUnit {
   readonly scope?: TemplateScope;
 }
 
-/**
- * Anything that is rolled out (a role, parcel or agent), in the form that the planner, status and board use for all
- * kinds.
- */
-export interface Unit {
+/** Anything that is rolled out. `unit-predicates.ts` names what several kinds share. */
+export type Unit = RoleUnit | AgentUnit | ParcelUnit | ActionUnit;
+
+/** A one-time change, which no run repeats automatically on a machine where it was verified. */
+export type ParcelUnit = CommandUnit | PatchUnit | UpgradeUnit;
+
+interface CommonUnitFields {
   /** The unit's id, such as `role:edge`. */
   readonly id: string;
-  readonly kind: UnitKindName;
   /** A one-line title: a role's description or a parcel's title. */
   readonly title: string;
-  /** A role's version, or null for other units. */
+  /** The version that markers and documents state. It is null except for a declared role. */
   readonly version: number | null;
   /** The unit's digest, which identifies its rollout. */
   readonly digest: string;
@@ -131,47 +135,10 @@ export interface Unit {
   readonly strategy: StrategyName;
   readonly policy: WavePolicy;
   readonly pace: RolloutPace;
-  /** Set if the unit may be applied in one visit together with other new independent units. */
-  readonly independent?: true;
-  /** Whether rollcall can verify the unit on a node. Some parcels cannot be verified. */
-  readonly provable: boolean;
-  /** Set for a role of which only each node can tell whether it is verified. `doubt` says why it probably is not. */
-  readonly verifiability?: { readonly doubt: string | null };
-  /** False for a one-time change, which no run repeats automatically on a machine where it was verified. */
-  readonly repeats: boolean;
-  /**
-   * Whether verification must first fail on some node, so that a pre-existing state cannot pass as proof that the
-   * change works.
-   */
-  readonly mustFailFirst: boolean;
-  /** Why the unit must be applied manually, or null if runs apply it. */
-  readonly byHand: string | null;
-  /** Why no run may apply the unit and what to do about it, or null if runs may. */
-  readonly refusal: { readonly detail: string; readonly advice: Advice } | null;
-  /** Whether the unit waits for `rollout start` after it is merged. */
-  readonly startsByHand: boolean;
   /** The declared way to roll the unit back on a node, or null if it is reverted in git. */
   readonly rollback: string | null;
   /** One-line notes for reviewers, shown in the plan. */
   readonly notes: readonly string[];
-  /** Instructions for an operator if a node's automatic rollback fails, or null if there are none. */
-  readonly recovery: string | null;
-  /** Whether `rollback parcel:ID` can restore the previous state on every node. */
-  readonly reversible: boolean;
-  /** Set if the unit needs only SSH and a POSIX shell, so that it also runs on `os: macos`. */
-  readonly portable?: true;
-  /** Whether the rollback was forced, so that it replaces files that were edited after the upgrade. */
-  readonly overwritesEdits?: boolean;
-  /** Set if this is the earlier version of a role to which `rollback` returns. */
-  readonly isReturning?: true;
-  /** Other upgrades of the same service. Whichever was applied last is the one in effect on a node. */
-  readonly kin?: readonly string[];
-  /** Those of `kin` that were registered before it. */
-  readonly earlierUpgrades?: readonly string[];
-  /** Set for an upgrade that is not the newest, and is a unit only while some node's path leads through it. */
-  readonly isStep?: true;
-  /** The parcels that this one supersedes. */
-  readonly supersedes?: readonly string[];
   /** Whether a run rolls back a failed change automatically, or only prints how to. */
   readonly onFailure: "print" | "rollback";
   /**
@@ -180,8 +147,6 @@ export interface Unit {
   readonly confirmWaitMs: number;
   /** With `if-needed`, a node reboots after the change if its OS requests it. */
   readonly reboot: "never" | "if-needed";
-  /** The gates that were bypassed when the unit was registered. */
-  readonly escapes: readonly GateOverride[];
   /**
    * All nodes that should have the unit, including those that decline or claim it, and all that must release it. Sorted
    * by name.
@@ -189,20 +154,86 @@ export interface Unit {
   readonly targets: readonly UnitTarget[];
   /** The units that must be applied on a node before this one. */
   readonly requires: readonly string[];
-  /** For a role that may hold or need data, the roles whose repository is asked before its first start. */
+}
+
+export interface RoleUnit extends CommonUnitFields {
+  readonly kind: "role";
+  /** Set if only each node can tell whether the role is verified. `doubt` says why it probably is not. */
+  readonly verifiability?: { readonly doubt: string | null };
+  /** If the role may hold or need data, the roles whose repository is asked before its first start. */
   readonly followsBackups?: readonly string[];
-  /** Set for a recurring parcel. The unit then stands for the newest round, whose digest and nodes it has. */
+  /** Set if this is the earlier version to which `rollback` returns. */
+  readonly isReturning?: true;
+}
+
+export interface AgentUnit extends CommonUnitFields {
+  readonly kind: "agent";
+  /** Set if it may be applied in one visit together with other new agents, which the tmux server may not. */
+  readonly independent?: true;
+}
+
+interface CommonParcelFields extends CommonUnitFields {
+  /** Why no run may apply the parcel and what to do about it, or null if runs may. */
+  readonly refusal: { readonly detail: string; readonly advice: Advice } | null;
+  /** Whether the parcel waits for `rollout start` after it is merged. */
+  readonly startsByHand: boolean;
+  /** The gates that were bypassed when the parcel was registered. */
+  readonly escapes: readonly GateOverride[];
+  /** The parcels that this one supersedes. */
+  readonly supersedes: readonly string[];
+}
+
+/** The fields of a parcel's unit that are known before its kind is considered. */
+export type ParcelBase = Omit<CommonParcelFields, "rollback" | "notes" | "onFailure">;
+
+/** A parcel of shell steps. It needs only SSH and a POSIX shell, so it also runs on `os: macos`. */
+export interface CommandUnit extends CommonParcelFields {
+  readonly kind: "command";
+  /** Whether rollcall can verify the parcel on a node. */
+  readonly provable: boolean;
+  /**
+   * Whether verification must first fail on some node, so that a pre-existing state cannot pass as proof that the
+   * change works.
+   */
+  readonly mustFailFirst: boolean;
+  /** Why the parcel must be applied manually, or null if runs apply it. */
+  readonly byHand: string | null;
+  /** Set if the parcel recurs. The unit then stands for the newest round, whose digest and nodes it has. */
   readonly recurrence?: Recurrence;
-  /** Set for the unit that stands for an operator's action. `role` is null for an action on nodes. */
-  readonly action?: { readonly name: ActionName; readonly role: string | null };
-  /** True if restoring what the unit changed in a role does not undo the unit, as for a patch. */
-  readonly yieldsToRoles?: true;
-  /** A parcel's maintenance window. It replaces `pace.hours`, and also holds merges and manual runs. */
-  readonly window?: TimeWindow;
-  /** Set for a patch parcel whose later stages install only what the earlier ones have. */
-  readonly onlyTested?: true;
-  /** The unit's position in an upgrade group, if it belongs to one. */
+}
+
+/** A parcel that installs package updates. Restoring what it changed in a role does not undo it. */
+export interface PatchUnit extends CommonParcelFields {
+  readonly kind: "patch";
+  /** Whether later stages install only what the earlier ones have. */
+  readonly onlyTested: boolean;
+  /** Set if the parcel recurs, as for a {@link CommandUnit}. */
+  readonly recurrence?: Recurrence;
+}
+
+/** A parcel that upgrades a service. It is the only kind that `rollback parcel:ID` can undo on every node. */
+export interface UpgradeUnit extends CommonParcelFields {
+  readonly kind: "upgrade";
+  /** Other upgrades of the same service. Whichever was applied last is the one in effect on a node. */
+  readonly kin: readonly string[];
+  /** Those of `kin` that were registered before it. */
+  readonly earlierUpgrades: readonly string[];
+  /** True if it is not the newest, and is a unit only while some node's path leads through it. */
+  readonly isStep: boolean;
+  /** Instructions for an operator if a node's automatic rollback fails. */
+  readonly recovery: string;
+  /** Its position in an upgrade group, if it belongs to one. */
   readonly group?: UpgradeGroupPosition;
+  /** Whether its rollback was forced, so that it replaces files that were edited after the upgrade. */
+  readonly overwritesEdits?: boolean;
+}
+
+/** An operator's action, such as `restart`, which is rolled out although no file declares it. */
+export interface ActionUnit extends CommonUnitFields {
+  readonly kind: "action";
+  readonly action: ActionName;
+  /** The role on which it acts, or null for an action on nodes. */
+  readonly role: string | null;
 }
 
 /**
@@ -238,6 +269,8 @@ export interface RolloutPace {
   readonly interrupts: boolean;
   /** The hours in which a scheduled run may start more nodes, or null for any time. */
   readonly hours: TimeWindow | null;
+  /** A parcel's maintenance window. It replaces `hours`, and also holds merges and manual runs. */
+  readonly window?: TimeWindow;
 }
 
 export interface UnitTarget extends RolloutTarget {

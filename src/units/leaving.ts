@@ -9,7 +9,6 @@ import type { NodeReport } from "../model/observed/node-record.ts";
 import { parseUnit, unitId } from "../model/unit.ts";
 import type { ObservedState } from "../observed/observed-state.ts";
 import { unitOfItem } from "../observed/recorded-items.ts";
-import { CONTINUOUS_UNIT_DEFAULTS } from "./continuous-unit-defaults.ts";
 import type { Unit, UnitTarget } from "./contract.ts";
 import { UNIT_KIND_CATALOGUE, unitKindOf } from "./kinds.ts";
 import { unitTarget } from "./unit-target.ts";
@@ -113,8 +112,8 @@ function leftovers(report: NodeReport | undefined): readonly string[] {
  */
 function deletedUnit(id: string, targets: readonly UnitTarget[], { rollout, defaults }: Fleet): Unit[] {
   const kind = unitKindOf(id)?.name;
-  // Leave alone a kind of unit that only a newer rollcall knows.
-  if (kind === undefined) return [];
+  // A parcel stays done, and a kind of unit that only a newer rollcall knows is left alone.
+  if (kind === undefined || kind === "parcel") return [];
 
   const digest = sha256Hex(`${id} released`);
   return [
@@ -126,7 +125,10 @@ function deletedUnit(id: string, targets: readonly UnitTarget[], { rollout, defa
       targets,
       title: "manifest deleted",
       version: null,
-      ...CONTINUOUS_UNIT_DEFAULTS,
+      rollback: null,
+      notes: [],
+      onFailure: "print",
+      reboot: "never",
       secrets: [],
       requires: [],
       enforced: true,

@@ -1,12 +1,19 @@
-import type { DesiredState, Node } from "../desired/desired-state.ts";
+import type { DesiredState, Fleet, Node } from "../desired/desired-state.ts";
 import { currentNamesByAlias } from "../desired/former-names.ts";
 import type { Parcel, Registration, Upgrade, UpgradeGroupChange } from "../desired/parcels/parcel.ts";
 import { compareRegistrations } from "../desired/parcels/registration-order.ts";
 import { type UnitId, unitId } from "../model/unit.ts";
 import type { DeclaredResource } from "../resources/contract.ts";
-import type { ParcelKindSettings } from "./command-parcel.ts";
 import { commandParcelResources, commandUnit, isManualParcel } from "./command-parcel.ts";
-import type { ApplicableUnit, Assignment, Unit, UnitKind, UpgradeGroupPosition } from "./contract.ts";
+import type {
+  ApplicableUnit,
+  Assignment,
+  ParcelBase,
+  ParcelUnit,
+  Unit,
+  UnitKind,
+  UpgradeGroupPosition,
+} from "./contract.ts";
 import { withCrossedMigration } from "./earlier-upgrades.ts";
 import { patchResource, patchUnit } from "./patch-parcel.ts";
 import { unitTarget } from "./unit-target.ts";
@@ -14,7 +21,7 @@ import { upgradeResources, upgradeUnit } from "./upgrade-parcel.ts";
 import { isStepOfSomeNode, isUpgradeAssigned, upgradeTargets } from "./upgrade-targets.ts";
 
 /** The unit kind for parcels, which are changes that happen once, or once in each round. */
-export const PARCEL_KIND: UnitKind = {
+export const PARCEL_KIND: UnitKind<ParcelUnit> = {
   name: "parcel",
   releases: false,
   base: null,
@@ -141,50 +148,48 @@ function unitTargets(parcel: ActiveParcel, state: DesiredState): Unit["targets"]
   return state.nodes.flatMap((node) => (names.has(node.name) ? unitTarget(node, "converge", digestOf(parcel)) : []));
 }
 
-function parcelUnit(parcel: ActiveParcel, state: DesiredState): Unit[] {
-  const { start, after, risk, reboot, refusal, registration, group, recurrence } = parcel;
+function parcelUnit(parcel: ActiveParcel, state: DesiredState): ParcelUnit[] {
+  const { change, group, recurrence } = parcel;
   const targets = unitTargets(parcel, state);
   if (targets.length === 0 && (recurrence === undefined || isReplaced(parcel, state))) return [];
 
+  const base = parcelBase(parcel, targets, state.fleet);
+  if (change.kind === "upgrade") return [{ ...upgradeUnit(base, parcel, change, state), ...(group && { group }) }];
+
+  const unit = change.kind === "patch" ? patchUnit(base, change) : commandUnit(base, parcel, change);
+  if (recurrence === undefined) return [unit];
+  return [{ ...unit, recurrence: { ...recurrence, targets: targetsOf(parcel, state) } }];
+}
+
+function parcelBase(parcel: ActiveParcel, targets: Unit["targets"], { rollout, defaults }: Fleet): ParcelBase {
+  const { risk, canary, concurrent, window, registration } = parcel;
   const digest = digestOf(parcel);
-  return [
-    {
-      id: idOf(parcel),
-      kind: "parcel",
-      title: parcel.title,
-      version: null,
-      digest,
-      spec: digest,
-      secrets: [],
-      enforced: true,
-      repeats: false,
-      risk,
-      reboot,
-      refusal,
-      startsByHand: start === "manual",
-      confirmWaitMs: state.fleet.defaults.confirmWaitMs,
-      escapes: [...registration.escapes, ...bypassed(parcel)].map((override) => ({ ...override, at: registration.at })),
-      targets,
-      requires: after,
-      ...(parcel.supersedes.length === 0 ? {} : { supersedes: parcel.supersedes.map((id) => unitId("parcel", id)) }),
-      ...(group === undefined ? {} : { group }),
-      ...(parcel.window && { window: parcel.window }),
-      ...particularsOf(parcel, state),
-      // In many rounds there is nothing to do, which says nothing against `verify`.
-      ...(recurrence && { recurrence: { ...recurrence, targets: targetsOf(parcel, state) }, mustFailFirst: false }),
-    },
-  ];
+  return {
+    id: idOf(parcel),
+    title: parcel.title,
+    version: null,
+    digest,
+    spec: digest,
+    secrets: [],
+    enforced: true,
+    risk,
+    strategy: risk === "safe" ? "safe" : "waves",
+    policy: { canary, concurrent, failureThreshold: rollout.failureThreshold },
+    pace: { parallel: rollout.parallel, hours: rollout.hours, interrupts: true, ...(window && { window }) },
+    reboot: parcel.reboot,
+    refusal: parcel.refusal,
+    startsByHand: parcel.start === "manual",
+    confirmWaitMs: defaults.confirmWaitMs,
+    escapes: [...registration.escapes, ...bypassed(parcel)].map((override) => ({ ...override, at: registration.at })),
+    targets,
+    requires: parcel.after,
+    supersedes: parcel.supersedes.map((id) => unitId("parcel", id)),
+  };
 }
 
 function isReplaced(parcel: ActiveParcel, state: DesiredState): boolean {
   const isSuperseded = activeParcels(state).some(({ supersedes }) => supersedes.includes(parcel.id));
   return isSuperseded && targetsOf(parcel, state).length === 0;
-}
-
-function particularsOf(parcel: ActiveParcel, state: DesiredState): ParcelKindSettings {
-  const { change } = parcel;
-  if (change.kind === "patch") return patchUnit(parcel, state.fleet);
-  return change.kind === "upgrade" ? upgradeUnit(parcel, change, state) : commandUnit(parcel, change, state.fleet);
 }
 
 function resourcesOf(

@@ -1,4 +1,4 @@
-import type { DesiredState, Fleet, Node } from "../desired/desired-state.ts";
+import type { DesiredState, Node } from "../desired/desired-state.ts";
 import type { Parcel, Patch } from "../desired/parcels/parcel.ts";
 import { stageOf } from "../desired/stage-of.ts";
 import type { PatchRestart } from "../model/node/node-operation.ts";
@@ -6,8 +6,7 @@ import type { DeclaredResource } from "../resources/contract.ts";
 import { declaredService } from "../resources/declared-services.ts";
 import { resourceProvides } from "../resources/index.ts";
 import type { PatchSpec } from "../resources/patch/patch-spec.ts";
-import type { ParcelKindSettings } from "./command-parcel.ts";
-import type { Assignment } from "./contract.ts";
+import type { Assignment, ParcelBase, PatchUnit } from "./contract.ts";
 import { ROLE_KIND } from "./role.ts";
 
 const REMOVAL_NOTES = {
@@ -16,25 +15,16 @@ const REMOVAL_NOTES = {
   all: ["removes packages that are no longer needed"],
 } as const satisfies Record<Patch["autoremove"], readonly string[]>;
 
-export function patchUnit({ risk, canary, concurrent, change }: Parcel, { rollout }: Fleet): ParcelKindSettings {
-  const onlyTested = change.kind === "patch" && change.onlyTested;
-  const restarts = change.kind === "patch" && change.restart === "if-needed";
+export function patchUnit(base: ParcelBase, { onlyTested, restart, autoremove }: Patch): PatchUnit {
   return {
-    ...(onlyTested && { onlyTested }),
-    yieldsToRoles: true,
-    provable: true,
-    byHand: null,
-    mustFailFirst: false,
-    strategy: risk === "safe" ? "safe" : "waves",
-    policy: { canary, concurrent, failureThreshold: rollout.failureThreshold },
-    pace: { parallel: rollout.parallel, hours: rollout.hours, interrupts: true },
+    ...base,
+    kind: "patch",
+    onlyTested,
     rollback: "none: updates are not undone; each node records the versions that changed",
     notes: [
-      ...(restarts ? ["may restart the declared services that use replaced files"] : []),
-      ...(change.kind === "patch" ? REMOVAL_NOTES[change.autoremove] : []),
+      ...(restart === "if-needed" ? ["may restart the declared services that use replaced files"] : []),
+      ...REMOVAL_NOTES[autoremove],
     ],
-    recovery: null,
-    reversible: false,
     onFailure: "print",
   };
 }

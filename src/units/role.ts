@@ -25,8 +25,7 @@ import { isServiceType, startedServices } from "../resources/declared-services.t
 import { isHealthCheck } from "../resources/health-check.ts";
 import { resourceType } from "../resources/index.ts";
 import { secretRefsOf } from "../resources/marked-secrets.ts";
-import { CONTINUOUS_UNIT_DEFAULTS } from "./continuous-unit-defaults.ts";
-import type { Assignment, Unit, UnitKind, UnitReverter, UnitTarget } from "./contract.ts";
+import type { Assignment, RoleUnit, UnitKind, UnitReverter, UnitTarget } from "./contract.ts";
 import { digestWithoutNodeIdentity, roleNodeDigest } from "./node-digest.ts";
 import { unitTarget } from "./unit-target.ts";
 
@@ -125,12 +124,12 @@ function withoutIdleChecks(resources: readonly DeclaredResource[]): readonly Dec
 }
 
 /** Returns the role units in run order: `host` first, each role after those it requires, and otherwise by name. */
-function roleUnits(state: DesiredState): Unit[] {
+function roleUnits(state: DesiredState): RoleUnit[] {
   const having = nodesByRole(state);
   const ordered = inOrder(state.roles, [...state.roles.keys()].sort());
   const backups = ordered.filter(declaresRepository);
 
-  return ordered.map((role): Unit => {
+  return ordered.map((role): RoleUnit => {
     const nodes = having.get(role.name) ?? [];
     const targets = nodes.map((node) => targetOf(roleOnNode(role, node, state), node));
     // Values may be swapped between nodes, so the spec of a Jinja role includes which node gets which result.
@@ -179,7 +178,7 @@ function factsGuard({ name, rendering }: Role): readonly DeclaredResource[] {
   return Object.keys(spec.stated).length === 0 ? [] : [{ role: name, spec, content: null }];
 }
 
-function unitOf(role: Role, spec: string, targets: readonly UnitTarget[], { rollout, defaults }: Fleet): Unit {
+function unitOf(role: Role, spec: string, targets: readonly UnitTarget[], { rollout, defaults }: Fleet): RoleUnit {
   const { after, firstInstall, canary = null, concurrent = false, parallel, hours, failureThreshold } = role.rollout;
   return {
     id: unitId("role", role.name),
@@ -204,7 +203,8 @@ function unitOf(role: Role, spec: string, targets: readonly UnitTarget[], { roll
       hours: hours ?? rollout.hours,
       interrupts: mayInterruptServices(role),
     },
-    ...CONTINUOUS_UNIT_DEFAULTS,
+    rollback: null,
+    notes: [],
     ...verifiabilityOf(role),
     reboot: role.reboot,
     onFailure: role.rollout.onFailure ?? rollout.onFailure,
@@ -214,7 +214,7 @@ function unitOf(role: Role, spec: string, targets: readonly UnitTarget[], { roll
   };
 }
 
-function verifiabilityOf({ resources = [] }: Role): Pick<Unit, "verifiability"> {
+function verifiabilityOf({ resources = [] }: Role): Pick<RoleUnit, "verifiability"> {
   const doubtful = resources.filter(({ spec }) => resourceType(spec.type).unverified !== undefined);
   if (doubtful.length === 0) return {};
   const [doubt = null] = doubtful.flatMap(

@@ -15,8 +15,7 @@ import {
   type UpgradeSpec,
 } from "../resources/upgrade/upgrade-spec.ts";
 import { renderTemplate } from "../templates/render-template.ts";
-import type { ParcelKindSettings } from "./command-parcel.ts";
-import type { Unit } from "./contract.ts";
+import type { ParcelBase, UpgradeUnit } from "./contract.ts";
 import type { DeclaredConfig } from "./earlier-upgrades.ts";
 import {
   baseArtifactsOf,
@@ -39,12 +38,8 @@ const TIERS: Readonly<Record<Upgrade["migration"], string>> = {
   breaking: "by itself, program and configs; the old version may not start on the new state (tier 3)",
 };
 
-/** Returns the unit settings of a `kind: upgrade` parcel, which rolls back automatically on failure. */
-export function upgradeUnit(
-  parcel: Parcel,
-  upgrade: Upgrade,
-  state: DesiredState,
-): ParcelKindSettings & Pick<Unit, "refusal"> {
+/** Returns the unit of a `kind: upgrade` parcel, which rolls back automatically on failure. */
+export function upgradeUnit(base: ParcelBase, parcel: Parcel, upgrade: Upgrade, state: DesiredState): UpgradeUnit {
   const {
     fleet: { rollout },
     profiles,
@@ -69,12 +64,11 @@ export function upgradeUnit(
   };
 
   return {
-    provable: true,
-    byHand: null,
-    mustFailFirst: false,
+    ...base,
+    kind: "upgrade",
     strategy: type,
     policy: { canary: null, concurrent: false, failureThreshold, ...(type === "waves" ? {} : { batch }) },
-    pace: { parallel: rollout.parallel, hours: rollout.hours, interrupts: type === "waves" },
+    pace: { ...base.pace, interrupts: type === "waves" },
     rollback: TIERS[migration],
     refusal: parcel.refusal ?? unusableConfig(unvalidated, profiles.get(upgrade.profile), state),
     notes: [
@@ -86,10 +80,9 @@ export function upgradeUnit(
       ...inherited.map(({ path, parcel: from }) => `where ${path} differs, it is written as ${from.id} declared it`),
     ],
     recovery: recoveryOf(upgrade, profiles.get(upgrade.profile)),
-    reversible: true,
     kin: isStep ? earlierUpgrades : all.filter((id) => id !== own),
     earlierUpgrades,
-    ...(isStep && { isStep }),
+    isStep,
     onFailure: "rollback",
   };
 }
@@ -277,7 +270,7 @@ function unusableConfig(
   inherited: readonly DeclaredConfig[],
   profile: Profile | undefined,
   state: DesiredState,
-): Unit["refusal"] {
+): UpgradeUnit["refusal"] {
   if (profile === undefined) return null;
 
   for (const config of inherited) {

@@ -6,6 +6,7 @@ import { ownerOf, parseUnit, unitOfOwner } from "../model/unit.ts";
 import { didYouMeanHint, type Refusal } from "../output/result.ts";
 import { assignmentsOf, declarationsOf } from "../units/index.ts";
 import { PARCEL_KIND } from "../units/parcel.ts";
+import { replacedParcelsOf } from "../units/unit-predicates.ts";
 
 /** The nodes and roles selected on the command line. If all lists are empty, the whole fleet is selected. */
 export interface Selection {
@@ -129,9 +130,7 @@ function byRole(state: DesiredState, name: string, asked: string): ResolvedSelec
   if (nodes.size > 0) return { asked, kind: "role", nodes, role: name };
 
   // Nodes still have an earlier upgrade or parcel while the one that replaces it waits.
-  const successors = PARCEL_KIND.units(state).filter(({ kin = [], supersedes = [] }) =>
-    [...kin, ...supersedes].includes(name),
-  );
+  const successors = PARCEL_KIND.units(state).filter((parcel) => replacedParcelsOf(parcel).includes(name));
   const waiting = new Set(successors.flatMap(({ targets }) => targets.map(({ node }) => node)));
   if (waiting.size > 0) return { asked, kind: "role", nodes: waiting, role: name };
 

@@ -3,7 +3,7 @@ import type { Parcel } from "../desired/parcels/parcel.ts";
 import { signatureProblems } from "../engine/parcels/signature-problems.ts";
 import { unitId } from "../model/unit.ts";
 import type { ObservedState } from "../observed/observed-state.ts";
-import { proofStatus } from "../plan/status/proof-status.ts";
+import { parcelProofStatus } from "../plan/status/proof-status.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
 import type { SignatureVerifier } from "../ports/parcel-signatures.ts";
 import { upgradesByProfile } from "../units/earlier-upgrades.ts";
@@ -49,7 +49,7 @@ export async function withTrustedParcels(state: DesiredState, trust: Trust): Pro
     const targets = state.nodes.filter(({ name }) => targetsOf.get(unitId("parcel", id))?.has(name));
     return targets.some((node) => {
       const context = { observedState, ignores: () => undefined };
-      const proof = proofStatus({ id: unitId("parcel", id), repeats: false }, digest, node, context);
+      const proof = parcelProofStatus(unitId("parcel", id), digest, node, context);
       return proof.kind !== "valid" || isWithinRecheckPeriod(once, proof.proof.at, now);
     });
   };

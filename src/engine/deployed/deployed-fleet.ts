@@ -19,6 +19,7 @@ import type { DeclaredResource } from "../../resources/contract.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
 import type { Assignment, Unit } from "../../units/contract.ts";
 import { assignmentsOf, type PinnedState, unitsOf } from "../../units/index.ts";
+import { followedBackupsOf, isParcel } from "../../units/unit-predicates.ts";
 import { unitTarget } from "../../units/unit-target.ts";
 import { AssignmentIndex } from "./assignment-index.ts";
 import type { EarlierCommits } from "./earlier-commits.ts";
@@ -94,7 +95,7 @@ async function loadVersions(versions: readonly DeployedVersion[], context: LoadC
 
   const source = await loadCommit(first, context);
   const declared = source && unitsOf(source, EMPTY_OBSERVED_STATE).find(({ id }) => id === first.unit);
-  if (source === null || !declared || declared.refusal !== null) return [];
+  if (source === null || !declared || (isParcel(declared) && declared.refusal !== null)) return [];
 
   const { unit_digest: digest, spec, version: number } = first.proof;
   const then = new AssignmentIndex(source, first.unit, nodes);
@@ -142,16 +143,16 @@ async function loadVersions(versions: readonly DeployedVersion[], context: LoadC
   const replaced = new Set(found.map(({ version }) => version.node));
   const targets = [...declared.targets.filter(({ node }) => !replaced.has(node)), ...found.map(({ target }) => target)];
   // A commit that is loaded with other peers does not say which role has the backup.
-  const followsBackups = (hasOtherPeers ? waiting : declared).followsBackups ?? [];
-  const unit = {
+  const followsBackups = followedBackupsOf(hasOtherPeers ? waiting : declared);
+  const unit: Unit = {
     ...declared,
-    followsBackups,
     digest,
     spec,
     version: number,
     targets,
-    startsByHand: false,
-    mustFailFirst: false,
+    ...(declared.kind === "role" && { followsBackups }),
+    ...(isParcel(declared) && { startsByHand: false }),
+    ...(declared.kind === "command" && { mustFailFirst: false }),
   };
   const read = found.map(({ version, assignment }) => ({ version, waiting: waiting.id, unit, assignment, source }));
   if (first.returnsFrom === undefined) return read;
@@ -181,7 +182,7 @@ function returningFrom(later: Assignment | undefined, read: ReadVersion): ReadVe
   return {
     ...read,
     later,
-    unit: { ...unit, isReturning: true },
+    unit: unit.kind === "role" ? { ...unit, isReturning: true } : unit,
     assignment: { ...assignment, resources, returnsFrom: later?.resources ?? [] },
   };
 }
@@ -192,7 +193,9 @@ async function loadCommit(
   currentNodes?: ReadonlySet<string>,
 ): Promise<DesiredState | null> {
   const state = await commits.load(proof.commit, unit, { ...surroundings, currentNodes });
-  return state !== null && waiting.reversible ? withOnlyUpgrade(state, parseUnit(unit)?.name ?? "", main) : state;
+  return state !== null && waiting.kind === "upgrade"
+    ? withOnlyUpgrade(state, parseUnit(unit)?.name ?? "", main)
+    : state;
 }
 
 /** A rollback may use every value that is still deployed on the node, or that main still has. A repair needs a successor. */

@@ -6,6 +6,7 @@ import { attemptedWaves, followsAny } from "../../plan/fleet/attempts.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { visitKey } from "../../plan/waves/purpose.ts";
 import { nodeIn } from "../../units/assignment-in.ts";
+import { isParcel } from "../../units/unit-predicates.ts";
 
 /** Decides when a run restores deployed versions, and makes sure that it tries each node and unit once. */
 export class RepairQueue {
@@ -21,9 +22,9 @@ export class RepairQueue {
         const { unit, repairs, deployed } = plan;
         const shown = new Set(repairs.map(({ node }) => node));
         const attempted = deployed.length === 0 ? [] : attemptedWaves(plan).flat();
-        const unshown = unit.repeats
-          ? attempted
-          : unit.targets.map(({ node }) => node).filter((node) => !shown.has(node));
+        const unshown = isParcel(unit)
+          ? unit.targets.map(({ node }) => node).filter((node) => !shown.has(node))
+          : attempted;
         return unshown.map((node) => visitKey(unit.id, node));
       }),
     );

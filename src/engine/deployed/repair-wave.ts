@@ -22,6 +22,7 @@ import type { SecretValues } from "../../resources/contract.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
 import { nodeIn } from "../../units/assignment-in.ts";
 import type { Unit } from "../../units/contract.ts";
+import { isReturningRole } from "../../units/unit-predicates.ts";
 import { announceWave } from "../run/announce-wave.ts";
 import type { DrainContext, FinishedVisit, RolloutRun } from "../run/rollout-run.ts";
 import { runWaves } from "../run/run-waves.ts";
@@ -134,7 +135,7 @@ async function announceRepair(
   const plan = { ...planned, next };
   const state = { ...fleet.state, fleet: { ...fleet.state.fleet, generation: source.fleet.generation } };
   const visits = await openVisits(state);
-  const lacking = unit.isReturning
+  const lacking = isReturningRole(unit)
     ? own.flatMap((version) => incompleteReturn(version, visits.checks.secrets) ?? [])
     : [];
   for (const visit of lacking) context.onNode(visit);
@@ -165,7 +166,7 @@ async function announceRepair(
   const running = new RunningWave(plan, wave, repair);
   const listFinished = (): readonly string[] => {
     // A node that does not answer must not keep a bad release on the others.
-    const hasFailed = unit.isReturning ? outcomes.some(isFinalFailure) : running.hasFailed;
+    const hasFailed = isReturningRole(unit) ? outcomes.some(isFinalFailure) : running.hasFailed;
     return hasFailed ? [...names] : wave.nodes.filter((node) => repair.visited.has(visitKey(unit.id, node)));
   };
   return { wave: { running, nodes: wave.nodes, context: repair }, listFinished };

@@ -8,6 +8,7 @@ import { WITHHELD } from "../../plan/drift/withheld.ts";
 import { isInCrashLoop } from "../../plan/isolation/faults.ts";
 import { declaredService, isServiceType } from "../../resources/declared-services.ts";
 import type { Unit } from "../../units/contract.ts";
+import { isParcel, isReboot } from "../../units/unit-predicates.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { explainError, outputFilter, serviceLogSummary } from "../visit/determine-node-outcome.ts";
@@ -25,7 +26,7 @@ export function withDamage(
   { unit, first }: { readonly unit: Unit; readonly first: ObservedNode },
   run: RunContext,
 ): NodeOutcome {
-  if (unit.action?.name === "reboot" && broken.length > 0) return withUndoneByReboot(outcome, broken);
+  if (isReboot(unit) && broken.length > 0) return withUndoneByReboot(outcome, broken);
   if (outcome.outcome !== "converged") return outcome;
   if (broken.length > 0) return { ...outcome, ...failureOf(unit, broken, first, run) };
 
@@ -46,7 +47,7 @@ function failureOf(unit: Unit, broken: readonly DriftEntry[], after: ObservedNod
   );
   const summary = crashed === undefined ? "" : serviceLogSummary(crashed, { after, redact });
   const log = summary === "" ? "" : `: ${summary}`;
-  if (unit.repeats || unit.action) {
+  if (!isParcel(unit)) {
     const { wasEngineRestarted } = after.facts;
     const message = `${wasEngineRestarted ? `${ENGINE_RESTARTED}; ` : ""}it broke ${describeBroken(broken)}${log}`;
     return {

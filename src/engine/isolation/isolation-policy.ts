@@ -1,6 +1,7 @@
 import { baselineName } from "../../plan/isolation/baseline-notes.ts";
 import { faultsAfterParcel, faultsOf } from "../../plan/isolation/faults.ts";
 import type { Unit } from "../../units/contract.ts";
+import { isParcel, isReboot } from "../../units/unit-predicates.ts";
 
 /** How the kind of a visit changes what it answers for. */
 export interface IsolationPolicy {
@@ -22,15 +23,14 @@ export interface IsolationPolicy {
 }
 
 export function isolationPolicyOf(unit: Unit): IsolationPolicy {
-  const { repeats, action, reboot, yieldsToRoles = false } = unit;
-  const isParcel = !repeats && action === undefined;
+  const { kind, reboot } = unit;
   return {
     baselineName: baselineName(unit),
-    changesUnit: action === undefined,
-    appliesRole: repeats && action === undefined,
-    guardsParcels: isParcel,
-    answersForBoot: action !== undefined || yieldsToRoles || reboot !== "never",
-    hasOwnRules: yieldsToRoles || action?.name === "reboot",
-    faultsOf: isParcel ? faultsAfterParcel : faultsOf,
+    changesUnit: kind !== "action",
+    appliesRole: kind === "role" || kind === "agent",
+    guardsParcels: isParcel(unit),
+    answersForBoot: kind === "action" || kind === "patch" || reboot !== "never",
+    hasOwnRules: kind === "patch" || isReboot(unit),
+    faultsOf: isParcel(unit) ? faultsAfterParcel : faultsOf,
   };
 }

@@ -21,6 +21,7 @@ import {
   readStoredBaseline,
 } from "../../shell/baseline/baseline.ts";
 import type { Assignment, Unit } from "../../units/contract.ts";
+import { isIndependentAgent } from "../../units/unit-predicates.ts";
 import type { NodeWork } from "../node/node-work.ts";
 import { type ObservedNode, observeNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
@@ -107,7 +108,7 @@ export class Isolation {
 
   #planWatch(before: ObservedNode): CrashWatch | null {
     const { unit, others, followsStart } = this.#visit;
-    if (others !== undefined) return unit.independent === true ? null : planSharedWatch(before);
+    if (others !== undefined) return isIndependentAgent(unit) ? null : planSharedWatch(before);
     return followsStart === undefined ? null : planCrashWatch(before, this.#servicesAtStake(), followsStart);
   }
 

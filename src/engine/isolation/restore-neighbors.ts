@@ -8,6 +8,7 @@ import { isDown } from "../../plan/isolation/faults.ts";
 import { declaredService } from "../../resources/declared-services.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import { resourceType } from "../../resources/index.ts";
+import { isParcel } from "../../units/unit-predicates.ts";
 import { compareWithFacts, type ObservedNode, withoutChanges } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { applySteps, type ConvergeResult } from "../visit/converge-node.ts";
@@ -49,7 +50,7 @@ async function restoreAfterFailure<Result extends Ended>(
   if (broken.length === 0) return ended;
   if (outcome.outcome !== "rolled-back") {
     // A parcel has its own message and advice for a conflict.
-    if (!isolation.unit.repeats) return ended;
+    if (isParcel(isolation.unit)) return ended;
     const message = `${outcome.message}; still broken: ${describeBroken(broken)}`;
     return { ...ended, outcome: withCause({ ...outcome, message }, { kind: "damage" }) };
   }

@@ -8,6 +8,7 @@ import { REPOSITORY_READING } from "../../shell/backup/backup-queries.ts";
 import { IMAGE_VOLUMES } from "../../shell/compose/data/image-volumes.ts";
 import type { Unit } from "../../units/contract.ts";
 import { backupOf, listUnstartedData } from "../../units/node-data.ts";
+import { followedBackupsOf } from "../../units/unit-predicates.ts";
 import type { NodeWork } from "./node-work.ts";
 import type { RunContext } from "./run-context.ts";
 
@@ -76,7 +77,7 @@ export function withMissingBackup(unit: Unit, { node, everyRole }: NodeWork, fac
   const starting = listUnstartedData(everyRole, facts).filter(({ role }) => role.unit === unit.id);
   // A stack that the backup follows keeps its place, unless it declares storage.
   const mustWait = starting.some(
-    ({ set }) => unit.followsBackups?.includes(backup.unit) || storageOf(set, "covered", "possible").length > 0,
+    ({ set }) => followedBackupsOf(unit).includes(backup.unit) || storageOf(set, "covered", "possible").length > 0,
   );
   return mustWait ? withProblem(facts, `${backup.unit} is not applied`) : null;
 }

@@ -6,6 +6,7 @@ import { foldRollout } from "../../plan/rollout/fold-rollout.ts";
 import type { Rollout } from "../../plan/rollout/rollout.ts";
 import type { StageResult } from "../../plan/stages/tested-patches.ts";
 import { visitKey } from "../../plan/waves/purpose.ts";
+import { isParcel } from "../../units/unit-predicates.ts";
 import type { RolloutRun } from "./rollout-run.ts";
 
 /** The part of a unit's plan that is needed to run its next wave. */
@@ -44,7 +45,7 @@ export async function announceWave(plan: StartingPlan, context: RolloutRun): Pro
   const number = logPlannedWaves(plan, context);
   const isStarted = (): boolean =>
     recorder.observedState.rollouts.get(id)?.some(({ event }) => event === "start-requested") === true;
-  if (unit.startsByHand && rollout === null && !isStarted()) {
+  if (isParcel(unit) && unit.startsByHand && rollout === null && !isStarted()) {
     const signal = { event: "signal", signal: "pause", reason: "start: manual" } as const;
     recorder.append(unit.id, unit.digest, { ...signal, nodes: [], accept_already_true: false });
     stopCheck.recorded(await recorder.flush(`chore(rollout): ${id}: waits for somebody to start it`));

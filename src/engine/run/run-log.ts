@@ -9,6 +9,7 @@ import { resourceType } from "../../resources/index.ts";
 import { upgradesByProfile } from "../../units/earlier-upgrades.ts";
 import { assignmentsOf } from "../../units/index.ts";
 import { dataOf } from "../../units/node-data.ts";
+import { isRecurring } from "../../units/unit-predicates.ts";
 import { endExpiredActions } from "./end-actions.ts";
 import { logMergedTrials } from "./merged-trials.ts";
 import type { ReconcileRequest } from "./reconcile-request.ts";
@@ -95,9 +96,7 @@ export function logRunEnd(
   for (const plan of units) logMergedTrials(plan, request);
 
   const isOpenRound = ({ unit, cells }: UnitPlan): boolean =>
-    unit.recurrence !== undefined &&
-    cells.some(({ state }) => state === "pending") &&
-    !isRoundOver(unit, recorder.observedState);
+    isRecurring(unit) && cells.some(({ state }) => state === "pending") && !isRoundOver(unit, recorder.observedState);
   const hasOpenRound = !isCutShort && units.some(isOpenRound);
   if (!hasOpenRound && reviews.length === 0) return;
 

@@ -14,6 +14,7 @@ import type { RecordedFleet } from "../../plan/record/writers.ts";
 import { assignmentIn } from "../../units/assignment-in.ts";
 import type { Assignment, Unit } from "../../units/contract.ts";
 import { dataOf } from "../../units/node-data.ts";
+import { isReturningRole } from "../../units/unit-predicates.ts";
 import { isTakeover } from "../node/observe-node.ts";
 import type { WaveContext } from "./rollout-run.ts";
 
@@ -33,7 +34,7 @@ export class WaveMoves {
     const { commit, state, recorder } = this.#context;
     const role = this.#roleFor(target);
     // `rollback` has asked the judge already, and an unmerged change is a person's own decision.
-    if (role === undefined || commit === null || this.#unit.isReturning) return null;
+    if (role === undefined || commit === null || isReturningRole(this.#unit)) return null;
 
     const purpose = this.#purposeOf(role, target);
     // `restore` asks the judge before the node has its request.

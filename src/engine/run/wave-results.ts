@@ -56,7 +56,8 @@ export class WaveResults {
    */
   #isInconclusive({ marker }: VisitResult): boolean {
     const { unit, rollout } = this.#plan;
-    if (!unit.mustFailFirst || this.#hasAnySuccess || rollout?.acceptsAlreadyTrue === true) return false;
+    const mustFailFirst = unit.kind === "command" && unit.mustFailFirst;
+    if (!mustFailFirst || this.#hasAnySuccess || rollout?.acceptsAlreadyTrue === true) return false;
     return marker?.result === "converged" && marker.proved?.grade === "already-true";
   }
 
@@ -138,7 +139,7 @@ export class WaveResults {
     if (isApplied) this.#succeeded.push(target);
     else if (isFinalOutcome(outcome)) this.#failed.push(target);
 
-    const stopsAtOnce = stopsWholeRollout(outcome, unit) || (unit.action !== undefined && stopsAction(outcome));
+    const stopsAtOnce = stopsWholeRollout(outcome, unit) || (unit.kind === "action" && stopsAction(outcome));
     this.stopsWave ||= stopsAtOnce || this.#hasReachedThreshold();
   }
 

@@ -51,7 +51,7 @@ export function shouldShardWave(
   size: number,
   { state, recorder, run }: RolloutRun,
 ): boolean {
-  if (asked !== null || (unit.mustFailFirst && proved.length === 0)) return false;
+  if (asked !== null || (unit.kind === "command" && unit.mustFailFirst && proved.length === 0)) return false;
   // Jobs start at different times, so they cannot start nodes together.
   if ((next.waves[0]?.length ?? 0) <= size || next.together || next.concurrent) return false;
   // Only the job that holds the lock can ask which nodes a held change has reached.

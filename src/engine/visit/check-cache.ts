@@ -16,6 +16,7 @@ import { RELEASE_RECORDS } from "../../shell/release-record.ts";
 import { KEPT_VALIDATIONS } from "../../shell/services/kept-validations.ts";
 import type { Assignment, Unit } from "../../units/contract.ts";
 import { assignmentsOf, isWithinRecheckPeriod } from "../../units/index.ts";
+import { isParcel } from "../../units/unit-predicates.ts";
 import { type IsolatedVisit, Isolation } from "../isolation/isolation.ts";
 import { needsRepositoryAnswer, withKnownAnswer } from "../node/ask-repository.ts";
 import { MachineIdIndex } from "../node/machine-ids.ts";
@@ -141,7 +142,7 @@ export class CheckCache {
 
   /** Checks nodes that are about to be visited for `unit`, and makes sure that the check covers that unit. */
   async checkForUnit(unit: Unit, names: readonly string[], run: RunContext): Promise<readonly NodeCheckResult[]> {
-    if (!unit.repeats) {
+    if (isParcel(unit)) {
       this.#visited.set(unit.id, new Set([...(this.#visited.get(unit.id) ?? []), ...names]));
       for (const name of names) {
         const check = this.#checks.get(name)?.observation;
@@ -292,5 +293,5 @@ export class CheckCache {
 
 /** Returns the roles whose slow checks a visit needs. A one-time unit needs all, because it fails if it breaks another. */
 export function rolesToCheck(...units: readonly Unit[]): ReadonlySet<string> | null {
-  return units.every(({ repeats }) => repeats) ? new Set(units.map(({ id }) => ownerOf(id))) : null;
+  return units.some(isParcel) ? null : new Set(units.map(({ id }) => ownerOf(id)));
 }

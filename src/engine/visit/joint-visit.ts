@@ -7,6 +7,7 @@ import { ownerOf } from "../../model/unit.ts";
 import { planRollback, whyWithheld } from "../../plan/drift/rollback.ts";
 import { overwritesOf } from "../../shell/operations/index.ts";
 import type { Unit } from "../../units/contract.ts";
+import { isIndependentAgent } from "../../units/unit-predicates.ts";
 import { confirmDamage } from "../isolation/confirm-damage.ts";
 import { withFailedRoles } from "../isolation/crash-watch.ts";
 import { withDamage } from "../isolation/describe-damage.ts";
@@ -54,7 +55,7 @@ export async function runJointVisit(
     new Map(parts.map(({ unit, attempt }) => [unit.id, attempt.record])),
   );
 
-  const joint = { id: parts[0]?.unit.id ?? "", onFailure: "print", recovery: null } as const;
+  const joint = { id: parts[0]?.unit.id ?? "", onFailure: "print" } as const;
   const othersFollow = parts.some(({ attempt }) => attempt.othersFollow);
   const ended = await settleChange(before, { ...made, rollbacks: [] }, joint, othersFollow, run);
   const { after: met } = ended;
@@ -188,7 +189,7 @@ class JointSettlement {
       .filter((rollback) => rollback.unit === unit.id)
       .map((rollback) => ({ ...rollback, onFailure: unit.onFailure === "rollback" }));
 
-    const steps = unit.independent === true ? [] : this.#stepsOf(unit);
+    const steps = isIndependentAgent(unit) ? [] : this.#stepsOf(unit);
     const policy = { unit, digest: target.digest, earlier: attempt.earlier };
     const withheld = steps.length === 0 ? undefined : (whyWithheld(steps, before.facts, policy) ?? undefined);
 
@@ -218,7 +219,7 @@ function rollback(
   facts: NodeFacts,
   health: HealthExpectation | undefined,
 ): UnitRollback | null {
-  if (unit.independent === true) return null;
+  if (isIndependentAgent(unit)) return null;
 
   const isReload = (operation: NodeOperation) => operation.do === "reload-daemon";
   const own = steps.map((step) =>

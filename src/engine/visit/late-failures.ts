@@ -135,7 +135,7 @@ async function readAfter(waitMs: number, node: string, { unit, cache, run }: Con
 
 /** Judges visits by the latest checks of their nodes. A node that does not answer has not failed. */
 async function findFailures(visits: readonly AppliedVisit[], { unit, cache, run }: Context): Promise<LateFailure[]> {
-  const checks = await cache.check(nodesOf(visits), run, unit.yieldsToRoles ? null : rolesToCheck(unit));
+  const checks = await cache.check(nodesOf(visits), run, unit.kind === "patch" ? null : rolesToCheck(unit));
   const answered = visits.filter((_, index) => checks[index]?.outcome === null);
   const failures = await inParallel(answered, run.parallel, async (visit) => {
     const observed = cache.observedFor(unit, visit.target.node);

@@ -18,6 +18,7 @@ import { finishRecord } from "../../plan/record/next-record.ts";
 import type { VisitOptions } from "../../resources/capabilities.ts";
 import { resourceType } from "../../resources/index.ts";
 import type { Unit } from "../../units/contract.ts";
+import { isParcel } from "../../units/unit-predicates.ts";
 import type { Isolation } from "../isolation/isolation.ts";
 import type { Neighbors } from "../isolation/neighbors.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
@@ -284,12 +285,9 @@ export function verificationGradeOfVisit(
 }
 
 /** Describes a visit to resource types. Releasing a one-time unit, such as a parcel, means undoing it. */
-export function visitKind(
-  { repeats, overwritesEdits = false }: Unit,
-  { action }: RolloutTarget,
-  isCanary: boolean,
-): VisitOptions {
-  return { undoes: action === "release" && !repeats, isCanary, overwritesEdits };
+export function visitKind(unit: Unit, { action }: RolloutTarget, isCanary: boolean): VisitOptions {
+  const overwritesEdits = unit.kind === "upgrade" && unit.overwritesEdits === true;
+  return { undoes: action === "release" && isParcel(unit), isCanary, overwritesEdits };
 }
 
 /** Returns whether a marker is that of a failed or interrupted attempt at this digest. */

@@ -10,7 +10,7 @@ import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import { storedAttempts } from "../../plan/drift/stored-attempts.ts";
 import { undoDirectory } from "../../shell/undo/undo-directory.ts";
-import type { Unit } from "../../units/contract.ts";
+import type { Unit, UpgradeUnit } from "../../units/contract.ts";
 import type { Isolation } from "../isolation/isolation.ts";
 import { restoreNeighbors } from "../isolation/restore-neighbors.ts";
 import { withNotedHealth } from "../node/health-expectation.ts";
@@ -20,7 +20,7 @@ import { applySteps, type ConvergeResult } from "./converge-node.ts";
 import { describeLostHealth } from "./restored-health.ts";
 import { waitForHealth } from "./waits.ts";
 
-type Undoable = Pick<Unit, "id" | "recovery">;
+type Undoable = Pick<Unit, "id"> & Partial<Pick<UpgradeUnit, "recovery">>;
 
 /** The time allowed for a rollback to run, in addition to `confirm_wait`. */
 const ROLLBACK_TIME_MS = 120_000;
@@ -45,7 +45,7 @@ export async function judgeRollback<Ended extends Pick<ConvergeResult, "outcome"
 export async function settleChange(
   before: ObservedNode,
   ended: ConvergeResult,
-  unit: Pick<Unit, "id" | "onFailure" | "recovery">,
+  unit: Undoable & Pick<Unit, "onFailure">,
   othersFollow: boolean,
   run: RunContext,
 ): Promise<ConvergeResult> {
@@ -219,7 +219,7 @@ async function awaitSelfRollback(
  * null if the change should be retried. An upgrade that was rolled back this way is retried, since it did not fail.
  */
 export function unattendedRollbackOutcome(
-  unit: Undoable & Pick<Unit, "reversible">,
+  unit: Unit,
   digest: string,
   observed: ObservedNode,
   earlier: Marker | undefined,
@@ -229,7 +229,7 @@ export function unattendedRollbackOutcome(
   const record = facts.undone.get(unit.id);
   const isOfThisChange = earlier?.result === "begun" && earlier.digest === digest && earlier.run_id === record?.runId;
   if (record === undefined || !isOfThisChange || record.state === "stays") return null;
-  if (unit.reversible && record.state !== "undo-failed") return null;
+  if (unit.kind === "upgrade" && record.state !== "undo-failed") return null;
 
   const node = work.node.name;
   if (record.state === "undoing")
@@ -267,7 +267,7 @@ function withRollbackResult(
   const reason = secrets.redact(why);
   if (result === "stays") return withMessage({ ...failed, outcome: "failed" }, `not rolled back: ${reason}`);
 
-  const words = [`its rollback failed: ${reason}`, ...(recovery === null ? [] : [recovery])].join("; ");
+  const words = [`its rollback failed: ${reason}`, ...(recovery === undefined ? [] : [recovery])].join("; ");
   return withMessage({ ...failed, outcome: "failed-rollback" }, words);
 }
 
@@ -282,7 +282,7 @@ function withRestoredHealth(
   if (lost === null) return outcome;
 
   // This comes first, because long messages are cut.
-  const words = [`restored, still unhealthy: ${lost}`, ...(recovery === null ? [] : [recovery])];
+  const words = [`restored, still unhealthy: ${lost}`, ...(recovery === undefined ? [] : [recovery])];
   const message = [...words, `the change had failed with: ${outcome.message}`].join("; ");
   return withCause({ ...outcome, outcome: "failed-rollback", message }, { isForwardOnly: true });
 }

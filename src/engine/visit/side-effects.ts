@@ -3,6 +3,7 @@ import { unitOfOwner } from "../../model/unit.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import type { Unit } from "../../units/contract.ts";
+import { isReturningRole } from "../../units/unit-predicates.ts";
 import { confirmDamage } from "../isolation/confirm-damage.ts";
 import { withDamage } from "../isolation/describe-damage.ts";
 import type { Isolation } from "../isolation/isolation.ts";
@@ -76,7 +77,7 @@ export function whyNeverReversed(
   { unit, target }: Pick<StartedVisit, "unit" | "target">,
   { revokesAccess }: Isolation,
 ): string | null {
-  if (unit.isReturning || visitKind(unit, target, false).undoes) return "it is itself a rollback";
+  if (isReturningRole(unit) || visitKind(unit, target, false).undoes) return "it is itself a rollback";
   return revokesAccess ? "it revokes access" : null;
 }
 
@@ -85,7 +86,7 @@ async function judgePatchReboot(
   { unit, target: { digest }, attempt: { earlier }, before, run }: StartedVisit,
 ): Promise<ConvergeResult["outcome"]> {
   const hasRebooted = after.facts.identity.bootId !== before.facts.identity.bootId;
-  if (!unit.yieldsToRoles || unit.reboot === "never" || !(hasRebooted || isUnfinishedAttempt(earlier, digest)))
+  if (unit.kind !== "patch" || unit.reboot === "never" || !(hasRebooted || isUnfinishedAttempt(earlier, digest)))
     return outcome;
   return withLostUnits(outcome, after, { digest, wasReported: !hasRebooted && earlier?.result === "differs" }, run);
 }

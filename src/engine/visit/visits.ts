@@ -7,6 +7,7 @@ import type { VisitOptions } from "../../resources/capabilities.ts";
 import { declaredServices } from "../../resources/declared-services.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import type { Unit } from "../../units/contract.ts";
+import { isIndependentAgent, isParcel } from "../../units/unit-predicates.ts";
 import { withMissingBackup } from "../node/ask-repository.ts";
 import { withHealthExpectation } from "../node/health-expectation.ts";
 import { buildNodeReport } from "../node/node-report.ts";
@@ -72,7 +73,7 @@ export class Visits {
 
   /** Uploads the payloads that the unit's checks may need, before the results of those checks are used. */
   async uploadPayloads(unit: Unit, names: readonly string[], run: RunContext): Promise<void> {
-    if (unit.independent === true) return;
+    if (isIndependentAgent(unit)) return;
     await inParallel(names, run.parallel, async (name) => {
       const observed = this.checks.observedFor(unit, name);
       if (observed === null) return;
@@ -110,7 +111,7 @@ export class Visits {
 
   /** Does what can fail before the node is drained or changed. Returns the failed result, or null if the visit can go on. */
   async prepare(unit: Unit, { node }: RolloutTarget, run: RunContext): Promise<VisitResult | null> {
-    if (!unit.repeats) return null;
+    if (isParcel(unit)) return null;
 
     const [check] = await this.checks.check([node], run, rolesToCheck(unit));
     const observed = check?.outcome === null ? this.checks.observedFor(unit, node) : null;
@@ -147,7 +148,7 @@ export class Visits {
     const isolated = {
       ...change,
       neighbors,
-      ...(unit.repeats && { followsStart: this.#started.precede(unit, target.node) }),
+      ...(!isParcel(unit) && { followsStart: this.#started.precede(unit, target.node) }),
     };
     const isolation = mayBreak ? await this.checks.isolate(checked, isolated, run) : null;
     const before = isolation?.before ?? checked;
@@ -155,7 +156,7 @@ export class Visits {
     const visit = { unit, target, attempt, before, isolation, check, run };
     const changed = await new NodeChange(visit, this.checks, this.#started).run();
     const { after, isUnreachable } = changed;
-    if (after !== null && unit.repeats && changed.outcome.outcome === "converged") await keepValidations(after, run);
+    if (after !== null && !isParcel(unit) && changed.outcome.outcome === "converged") await keepValidations(after, run);
 
     // The slow checks of other roles run last, so that they never delay a confirmation or rollback.
     if (after === null || after === before || isUnreachable) return this.#finishVisit(visit, changed);
@@ -209,7 +210,7 @@ export class Visits {
     const isReleased = target.action === "release" && isConverged;
 
     this.#started.note(unit, node, before.facts, after.facts);
-    const kindOfRelease = unit.repeats ? "released" : "restored";
+    const kindOfRelease = isParcel(unit) ? "restored" : "released";
     this.selfChecks.noteVisit(after, unit.id, isReleased ? kindOfRelease : null);
 
     if (isConverged && rollback !== null)
@@ -266,7 +267,7 @@ export class Visits {
   /** Whether a change of these units may interrupt anything there. A service that starts for the first time does not. */
   interrupts(units: readonly Unit[], name: string): boolean {
     return units.some((unit) => {
-      const observed = unit.repeats && unit.reboot === "never" ? this.checks.observedFor(unit, name) : null;
+      const observed = !isParcel(unit) && unit.reboot === "never" ? this.checks.observedFor(unit, name) : null;
       if (observed === null) return true;
 
       const changesOnlyItself = observed.entries.every(

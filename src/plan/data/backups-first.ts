@@ -1,3 +1,4 @@
+import { followedBackupsOf } from "../../units/unit-predicates.ts";
 import type { UnitPlan } from "../fleet/fleet-plan.ts";
 
 /**
@@ -10,7 +11,7 @@ export function withBackupsFirst(plans: readonly UnitPlan[]): readonly UnitPlan[
 
   const placed = plans.map((plan, index) => {
     // Half a place puts a role between its backup and the next unit.
-    const behindBackups = (plan.unit.followsBackups ?? []).map((id) => placeIfDue(id) + 0.5);
+    const behindBackups = followedBackupsOf(plan.unit).map((id) => placeIfDue(id) + 0.5);
     return { plan, place: Math.max(index, ...behindBackups) };
   });
   return placed.sort((a, b) => a.place - b.place).map(({ plan }) => plan);

@@ -6,6 +6,7 @@ import { driftFromProof } from "../../observed/found-drift.ts";
 import { startedServices } from "../../resources/declared-services.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
 import { assignmentsOf } from "../../units/index.ts";
+import { isParcel, isRecurring, replacedParcelsOf } from "../../units/unit-predicates.ts";
 import { adoptsAllDrift, isAdoptedBy } from "../keep/adopted-drift.ts";
 import { isBackAtVerified } from "../record/release-on.ts";
 import { pinnedVersion } from "../rollback/pinned-versions.ts";
@@ -45,10 +46,10 @@ interface UnitState {
 export function deployedVersions({ unit, cells, proofs }: UnitState, context: DeployedContext): DeployedVersion[] {
   if (!unit.enforced || context.observedState.states.size === 0) return [];
   // An earlier round is over, so there is nothing to compare or restore.
-  if (unit.recurrence !== undefined) return [];
+  if (isRecurring(unit)) return [];
 
   const withdrawn = new Set<string>(context.withdrawn.map(({ parcel }) => unitId("parcel", parcel)));
-  const line = new Set([unit.id, ...(unit.kin ?? []), ...(unit.supersedes ?? [])].filter((id) => !withdrawn.has(id)));
+  const line = new Set([unit.id, ...replacedParcelsOf(unit)].filter((id) => !withdrawn.has(id)));
   const lastOn = (node: string) => lastVerifiedMarker(context.seen.get(node)?.state?.markers ?? [], line);
   const pinnedOn = (node: string) => pinnedVersion(context.rollback, context.seen.get(node), context.observedState);
   const versionOn = (node: string) => pinnedOn(node) ?? verifiedVersion(node, lastOn(node), context);
@@ -60,14 +61,14 @@ export function deployedVersions({ unit, cells, proofs }: UnitState, context: De
     if (seen === undefined || seen.node.inactive !== undefined || isExempt(cell)) return [];
 
     const pinned = pinnedOn(target.node);
-    const isRestored = target.node === context.restored && unit.repeats && target.action === "converge";
+    const isRestored = target.node === context.restored && !isParcel(unit) && target.action === "converge";
     const own = pinned ?? (isRestored ? lastRunVersion(lastOn(target.node), seen, context) : null);
     if (own !== null) return own;
 
     if (cell?.state !== "pending" || cell.reason === "data-missing") return [];
     // A restore passes a freeze only with what its node has run. The stage's version would be a change there.
     if (isRestored && context.isInstallHeld) return [];
-    if ((target.action === "release" && !unit.repeats) || target.after !== undefined) return [];
+    if ((target.action === "release" && isParcel(unit)) || target.after !== undefined) return [];
 
     const last = lastOn(target.node);
     const facts = { unit, target, seen, line, context };
@@ -195,13 +196,14 @@ function stageInstallOf(
   const isNewMachine = last === undefined || last.machine_id !== seen.machine;
 
   // The targets of a parcel are fixed, so a new node never gets an earlier one.
-  const isTarget = target.action === "converge" && (waiting.repeats || waiting.reversible || last !== undefined);
+  const isTarget =
+    target.action === "converge" && (!isParcel(waiting) || waiting.kind === "upgrade" || last !== undefined);
   const mayNeedInstall = isTarget && (isNewMachine || last.result !== "converged");
   if (!mayNeedInstall) return null;
 
   const version = stages.of(target, last);
   if (version === null || !(isNewMachine || wasInstallBegun(version, facts))) return null;
-  if (waiting.reversible && !mayInstallUpgrade(version.unit, last?.unit, facts.context)) return null;
+  if (waiting.kind === "upgrade" && !mayInstallUpgrade(version.unit, last?.unit, facts.context)) return null;
 
   const isRepair = ({ unit }: Marker): boolean => unit === version.unit && wasInstallBegun(version, facts);
   const condition = unfinishedCondition(isRepair, facts) ?? "missing";

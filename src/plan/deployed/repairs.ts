@@ -3,6 +3,7 @@ import { type Advice, RECONCILE } from "../../model/next-step.ts";
 import { rolloutId } from "../../model/unit.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import type { Unit } from "../../units/contract.ts";
+import { isParcel } from "../../units/unit-predicates.ts";
 import type { PlanOptions, UnitPlan } from "../fleet/fleet-plan.ts";
 import { isNamedByOperator } from "../fleet/plan-context.ts";
 import type { BoardCell } from "../status/cell.ts";
@@ -43,7 +44,7 @@ export function dueRepairs(candidates: readonly DeployedVersion[], rules: Repair
     if (condition === "missing") return isUnasked || isExplicit;
 
     // Like the newest parcel, an earlier one is repeated only if the operator selects it.
-    const isSelected = unit.repeats || [unit.id, version.unit].some((id) => options.units?.has(id));
+    const isSelected = !isParcel(unit) || [unit.id, version.unit].some((id) => options.units?.has(id));
     if (condition === "failed") return isExplicit && (isSelected || isInstall);
     if (!isRepairable(version) || !(isSelected || rules.isHealable(drift))) return false;
     return isExplicit || (isUnasked && options.heal && mayHeal({ items: drift, ignored }) && !version.isAdopted);
@@ -51,7 +52,7 @@ export function dueRepairs(candidates: readonly DeployedVersion[], rules: Repair
 
   const selected = options.atOnce === true ? [] : candidates.filter(({ node }) => options.nodes?.has(node) !== false);
   const isRestored = ({ isInstall }: DeployedVersion): boolean =>
-    unit.repeats &&
+    !isParcel(unit) &&
     !options.restores?.later.has(unit.id) &&
     (isInstall || options.restores?.units.has(unit.id) === true);
   return selected
@@ -148,7 +149,7 @@ export function repairAdvice({
   const more = others.length === 0 ? "" : `; also ${abbreviateList(others.map(({ node }) => node))}`;
   const manual = repairsOnRequest.find((version) => differing.includes(version) && !isReturning(version));
   const apply: Advice = manual
-    ? [{ do: "apply", ...(!unit.repeats && { unit: manual.unit }), nodes: [manual.node] }]
+    ? [{ do: "apply", ...(isParcel(unit) && { unit: manual.unit }), nodes: [manual.node] }]
     : [];
 
   return {

@@ -72,7 +72,7 @@ const HEALTH_NOTES = ["passed", "tolerated", "running"] as const;
 
 /** The settings that decide how a unit's visit is rolled back. */
 export interface UndoPolicy {
-  readonly unit: Pick<Unit, "id" | "onFailure" | "confirmWaitMs" | "reversible">;
+  readonly unit: Pick<Unit, "id" | "onFailure" | "confirmWaitMs" | "kind">;
   /** The digest that is being applied to this node. */
   readonly digest: string;
   /** The result of the unit's previous visit to the node. */
@@ -133,7 +133,9 @@ export function planRollback(steps: readonly Step[], facts: NodeFacts, policy: U
   ];
   const needsNoDecision = isWhole && unit.onFailure === "rollback" && commands.length === 0;
   const dead =
-    unit.reversible || (plan.isUrgent && needsNoDecision) ? ({ until: "finish", waitMs: DEAD_RUN_MS } as const) : null;
+    unit.kind === "upgrade" || (plan.isUrgent && needsNoDecision)
+      ? ({ until: "finish", waitMs: DEAD_RUN_MS } as const)
+      : null;
 
   // A rollback also runs those that other changes have stored, but it must end at a change that has stayed.
   const hasKeptChange = hasReleaseWithoutRollback(stored, policy);

@@ -1,5 +1,6 @@
 import { stableJson } from "../../kit/stable-json.ts";
 import type { Marker } from "../../model/observed/marker.ts";
+import { followedBackupsOf, isParcel } from "../../units/unit-predicates.ts";
 import { withBackupsFirst } from "../data/backups-first.ts";
 import type { NextUnitAction, UnitPlan } from "./fleet-plan.ts";
 
@@ -69,7 +70,7 @@ export function sharedVisitKey(
 ): string | null {
   const [wave = []] = next.waves;
   const joins =
-    unit.repeats &&
+    !isParcel(unit) &&
     next.together !== true &&
     unit.reboot === "never" &&
     !followsAny(unit, due) &&
@@ -79,5 +80,5 @@ export function sharedVisitKey(
 
 /** Returns whether a unit has to come after one of these. */
 export function followsAny(unit: UnitPlan["unit"], ids: ReadonlySet<string>): boolean {
-  return [...unit.requires, ...(unit.policy.after ?? []), ...(unit.followsBackups ?? [])].some((id) => ids.has(id));
+  return [...unit.requires, ...(unit.policy.after ?? []), ...followedBackupsOf(unit)].some((id) => ids.has(id));
 }

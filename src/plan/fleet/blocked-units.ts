@@ -2,6 +2,7 @@ import { addToGroup } from "../../kit/group-by.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
+import { isParcel } from "../../units/unit-predicates.ts";
 import { type Blocker, blocker, unitBlocker } from "./blocker.ts";
 import type { UnitPlan } from "./fleet-plan.ts";
 
@@ -62,7 +63,7 @@ export function delayRemovals(
 }
 
 function isLeaving({ next, unit }: UnitPlan): boolean {
-  return unit.repeats && next.kind === "start" && next.targets.some(({ action }) => action === "release");
+  return !isParcel(unit) && next.kind === "start" && next.targets.some(({ action }) => action === "release");
 }
 
 /**
@@ -72,7 +73,7 @@ function isLeaving({ next, unit }: UnitPlan): boolean {
 function pendingByNode(plans: readonly UnitPlan[]): ReadonlyMap<string, readonly PendingUnit[]> {
   const pending = new Map<string, PendingUnit[]>();
   for (const { unit, cells } of plans) {
-    if (unit.reversible || !unit.enforced) continue;
+    if (unit.kind === "upgrade" || !unit.enforced) continue;
     for (const [index, target] of unit.targets.entries())
       if (cells[index]?.state === "pending") addToGroup(pending, target.node, { unit, target });
   }

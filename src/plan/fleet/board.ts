@@ -7,6 +7,7 @@ import type { Board, BoardUnit } from "../../model/document/board.ts";
 import { RECONCILE } from "../../model/next-step.ts";
 import { activeFreeze } from "../../observed/freeze.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
+import { isRecurring, storedKindOf } from "../../units/unit-predicates.ts";
 import { FINAL_ROLLOUT_STATES, type Rollout } from "../rollout/rollout.ts";
 import { currentWarnings } from "../rollout/summarize-rollout.ts";
 import { describeSchedule } from "../rounds/describe-schedule.ts";
@@ -39,7 +40,7 @@ export function boardOf(
     observed: { commit: observedState.commit, read_at: lastAnswer(observedState), unsigned: false },
     ...(freeze !== null && { freeze }),
     units: plan.units
-      .filter(({ unit }) => unit.targets.length > 0 || unit.recurrence !== undefined)
+      .filter(({ unit }) => unit.targets.length > 0 || isRecurring(unit))
       .map((plan) => unitOf(plan, aging.get(plan.unit.id) ?? [])),
     silent: unreachableNodes(state.nodes, observedState.heartbeats, state, plan.units, now).map((node) => ({
       ...node,
@@ -81,7 +82,7 @@ function unitOf(plan: UnitPlan, aging: readonly AgingStatus[]): BoardUnit {
 
   return {
     unit: unit.id,
-    kind: unit.kind,
+    kind: storedKindOf(unit),
     title: unit.title,
     version: unit.version,
     digest: unit.digest,
@@ -113,7 +114,7 @@ function unitOf(plan: UnitPlan, aging: readonly AgingStatus[]): BoardUnit {
 
 function scheduleOf(plan: UnitPlan): Pick<BoardUnit, "schedule"> {
   const { unit, nextRound } = plan;
-  if (unit.recurrence === undefined || nextRound === undefined) return {};
+  if (!isRecurring(unit) || nextRound === undefined) return {};
 
   const { schedule, round } = unit.recurrence;
   const current = round === null || round.number === 0 ? null : round;

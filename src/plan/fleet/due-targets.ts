@@ -3,6 +3,7 @@ import type { ObservedState } from "../../observed/observed-state.ts";
 import { isSecretChange } from "../../observed/recorded-items.ts";
 import type { WaveCandidate } from "../../strategies/contract.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
+import { isParcel } from "../../units/unit-predicates.ts";
 import type { Rollout } from "../rollout/rollout.ts";
 import { type BoardCell, isUnrepairable, skipReasonOf } from "../status/cell.ts";
 import type { OpenVisits } from "../status/open-visits.ts";
@@ -73,7 +74,7 @@ export function dueTargets(
   if (cells.every(({ state }) => state !== "pending")) return [];
 
   // Drift from a parcel is repaired only if the operator selected that parcel explicitly, except for an upgrade's configs.
-  const isAsked = unit.repeats || options.units?.has(unit.id) === true;
+  const isAsked = !isParcel(unit) || options.units?.has(unit.id) === true;
   const provenDigests = verifiedDigests(unit, context.observedState);
   const known: DueOptions = {
     ...begun,
@@ -126,7 +127,8 @@ function isLeftToNextRun(unit: Unit, { node, action }: UnitTarget, mayRepeat: bo
 function targetFacts(unit: Unit, { node: name, digest }: UnitTarget, proof: ProofStatus, context: PlanContext) {
   const facts = context.facts.get(name);
   if (facts === undefined) throw new Error(`${name} is a target of ${unit.id} and no node`);
-  const unseen = unit.reversible && lastComparedItems(unit, name, digest, context)?.some(isHealthUnconfirmed) === true;
+  const unseen =
+    unit.kind === "upgrade" && lastComparedItems(unit, name, digest, context)?.some(isHealthUnconfirmed) === true;
   const purpose = purposeOf(unit, context.current.get(unit.id) ?? null);
   const unavailable = isHeldDown(name, purpose, context) || (facts.missedLastContact && isVisited(unit, name, context));
   return { proof, unavailable, missedLastContact: facts.missedLastContact, observedAt: facts.observedAt, unseen };
@@ -158,7 +160,7 @@ function dueTarget(
   const marker = proof.kind === "unfinished" ? proof.marker : null;
   const isSame = marker?.digest === digest;
   // A patch is never rolled back, so a retry on another node could leave two of them broken.
-  const isUnfinishedPatch = isSame && unit.yieldsToRoles === true;
+  const isUnfinishedPatch = isSame && unit.kind === "patch";
   const isOpen = open.has(node) || (isUnfinishedPatch && marker?.result === "begun");
   const hasFailedOften = "marker" in proof && proof.marker.failures > 1;
   const isFirst = isOpen || isUnfinishedPatch || unseen || (isNamed && marker !== null);

@@ -2,6 +2,7 @@ import type { Advice } from "../../model/next-step.ts";
 import type { SkipReason, StrategyName, WaveReasons } from "../../model/observed/rollout-event.ts";
 import type { NodeTraits } from "../../strategies/contract.ts";
 import type { GateOverride, Unit } from "../../units/contract.ts";
+import { isParcel } from "../../units/unit-predicates.ts";
 import type { DeployedVersion, UnverifiedRelease } from "../deployed/deployed-version.ts";
 import type { RoleRollback } from "../rollback/role-rollback.ts";
 import type { HeldRollout } from "../rollout/holder.ts";
@@ -166,7 +167,8 @@ export interface NextRound {
 
 /** Returns the gate overrides from a unit's registration and its rollout, which are shown wherever the unit is. */
 export function overridesOf({ unit, rollout }: Pick<UnitPlan, "unit" | "rollout">): GateOverride[] {
-  return [...unit.escapes, ...(rollout?.escapes ?? [])].map(({ gate, reason, by, at }) => ({ gate, reason, by, at }));
+  const registered = isParcel(unit) ? unit.escapes : [];
+  return [...registered, ...(rollout?.escapes ?? [])].map(({ gate, reason, by, at }) => ({ gate, reason, by, at }));
 }
 
 /** What the next run will do with a unit. */

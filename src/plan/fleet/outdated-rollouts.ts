@@ -70,7 +70,7 @@ export function nodesBrokenBy(
   units: readonly Unit[],
   current: ReadonlyMap<string, Rollout>,
 ): ReadonlyMap<string, string> {
-  const upgrades = units.filter(({ reversible }) => reversible);
+  const upgrades = units.filter(({ kind }) => kind === "upgrade");
   return new Map(
     upgrades.flatMap(({ id }) => {
       const { failures, skipped } = current.get(id) ?? { failures: [], skipped: new Set() };

@@ -1,5 +1,6 @@
 import { startsWithCommand } from "../../model/combine-advice.ts";
 import type { Unit } from "../../units/contract.ts";
+import { isParcel } from "../../units/unit-predicates.ts";
 import { findAwaitingItem } from "../data/awaiting-cause.ts";
 import { type DeployedVersion, isReturning } from "../deployed/deployed-version.ts";
 import { deployedVersions, startsStoppedStack } from "../deployed/find-deployed.ts";
@@ -78,7 +79,7 @@ export function planUnit(declared: Unit, context: UnitPlanContext, earlier: Bloc
   const isWanted = ({ candidate: { node }, because }: DueTarget): boolean =>
     options.restores === undefined ||
     (node === options.restores.node &&
-      unit.repeats &&
+      !isParcel(unit) &&
       !options.restores.later.has(unit.id) &&
       (because === "joined" || (options.restores.units.has(unit.id) && !hasOwnRelease(node, unit, context))) &&
       !deployed.some((version) => version.node === node));
@@ -128,7 +129,7 @@ export function planUnit(declared: Unit, context: UnitPlanContext, earlier: Bloc
       deployed,
     ),
     deployed,
-    ...(unit.reversible && { stranded: findStrandedNodes(cells, context.observedState.reports) }),
+    ...(unit.kind === "upgrade" && { stranded: findStrandedNodes(cells, context.observedState.reports) }),
     ...repairsOf({ unit, next, deployed }, missing.length > 0, context),
     rollout,
     open,
@@ -151,7 +152,7 @@ export function planUnit(declared: Unit, context: UnitPlanContext, earlier: Bloc
     stages,
     packageLists: packageLists(unit, stages, context.staging),
     uncompared: unit.targets
-      .filter((_, index) => unit.repeats && proofs[index]?.kind === "unread")
+      .filter((_, index) => !isParcel(unit) && proofs[index]?.kind === "unread")
       .map(({ node }) => node),
     supersedes: supersededRollouts(unit, holds.rollouts.get(unit.id) ?? [], rollout),
   };

@@ -1,6 +1,7 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit } from "../../units/contract.ts";
+import { isParcel } from "../../units/unit-predicates.ts";
 import { inReverseOrder } from "../rollback/rollback-status.ts";
 import { withNextRound } from "../rounds/next-round.ts";
 import { visitKey } from "../waves/purpose.ts";
@@ -71,7 +72,7 @@ function selectedPart(plan: UnitPlan, wanted: ReadonlySet<string>): readonly Uni
 
 /** Returns the finished parcel targets, for use as `PlanOptions.finished`. */
 export function finishedParcels({ units }: FleetPlan): ReadonlySet<string> {
-  const cells = units.filter(({ unit }) => !unit.repeats).flatMap((plan) => plan.cells);
+  const cells = units.filter(({ unit }) => isParcel(unit)).flatMap((plan) => plan.cells);
   const finished = cells.filter((cell) => cell.state !== "pending" || cell.reason === "proof-lost");
   return new Set(finished.map(({ unit, node }) => visitKey(unit, node)));
 }

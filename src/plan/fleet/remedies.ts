@@ -4,7 +4,8 @@ import { withLead } from "../../model/combine-advice.ts";
 import type { Advice, NextStep } from "../../model/next-step.ts";
 import { rolloutId } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
-import type { Unit } from "../../units/contract.ts";
+import type { ParcelUnit, Unit } from "../../units/contract.ts";
+import { isParcel, isRecurring, isUpgradeStep } from "../../units/unit-predicates.ts";
 import { hasLostResources } from "../isolation/lost-resources.ts";
 import {
   adviseAfterOpening,
@@ -75,7 +76,7 @@ function usualRemedies(
   surroundings: Surroundings,
 ): Advice {
   const { observedState, units } = surroundings;
-  const { id, digest, repeats, rollback } = unit;
+  const { id, digest, rollback } = unit;
   if (rollout?.reason?.code === "inconclusive") return [acceptAlreadyTrueStep(id)];
   const retry: NextStep = { do: "retry", unit: id };
   if (rollout?.rolledBack) return [retry, { do: "force", unit: id, needsReason: true }];
@@ -85,7 +86,7 @@ function usualRemedies(
     rollout?.failures.get(node)?.cause.kind === "drain";
   // Reverting a change cannot help if its drain failed before anything was changed.
   if (failed.length > 0 && failed.every(isUntried)) return [retry];
-  if (!repeats) return oneTimeRemedies(unit, failed, rollout, surroundings);
+  if (isParcel(unit)) return oneTimeRemedies(unit, failed, rollout, surroundings);
 
   const hasWorked = observedState.rollouts.get(rolloutId(id, digest))?.some(({ event }) => event === "completed");
   const isRequired = () => [...units.values()].some(({ requires }) => requires.includes(id));
@@ -100,19 +101,20 @@ function usualRemedies(
 }
 
 function oneTimeRemedies(
-  unit: Unit,
+  unit: ParcelUnit,
   failed: readonly DueTarget[],
   rollout: Rollout | null,
   { observedState, units, isSomewhere }: Surroundings,
 ): Advice {
-  const { id, yieldsToRoles } = unit;
+  const { id, kind } = unit;
   const undone = rollout === null ? [] : conflictingUnits(rollout);
-  const forNodes = yieldsToRoles ? patchRemedies(id, failed, undone.length > 0, observedState) : null;
+  const forNodes = kind === "patch" ? patchRemedies(id, failed, undone.length > 0, observedState) : null;
   if (forNodes !== null) return forNodes;
   if (undone.length === 0) return parcelRemedies(unit, isSomewhere, { do: "retry", unit: id });
 
   // A retry would cause the same conflict on the next node, so one of the parcels must be withdrawn.
-  const parcels = [id, ...undone.filter((other) => units.get(other)?.repeats === false)];
+  const others = undone.flatMap((other) => units.get(other) ?? []).filter(isParcel);
+  const parcels = [id, ...others.map((other) => other.id)];
   return parcels.map((parcel) => ({ do: "withdraw", unit: parcel }));
 }
 
@@ -146,17 +148,14 @@ function patchRemedies(
   ];
 }
 
-function parcelRemedies(
-  { id, reversible, isStep, recurrence, yieldsToRoles }: Unit,
-  isSomewhere: boolean,
-  retry: NextStep,
-): Advice {
+function parcelRemedies(unit: ParcelUnit, isSomewhere: boolean, retry: NextStep): Advice {
+  const { id, kind } = unit;
   // Withdrawing a recurring parcel would end its schedule, although only one round has failed.
-  if (recurrence !== undefined) return [retry, { do: "cancel", unit: id, needsReason: true }];
+  if (isRecurring(unit)) return [retry, { do: "cancel", unit: id, needsReason: true }];
   // A patch has no content that could be wrong, and withdrawing it would leave the other nodes without their updates.
-  if (yieldsToRoles) return [retry, { do: "withdraw", unit: id }];
+  if (kind === "patch") return [retry, { do: "withdraw", unit: id }];
   // Withdrawing a step that works on other nodes would strand those that still need it.
-  if (isStep && isSomewhere) return [retry];
+  if (isUpgradeStep(unit) && isSomewhere) return [retry];
   // Withdrawing an upgrade would leave it installed, so suggest a rollback instead.
-  return [{ do: reversible && isSomewhere ? "rollback" : "withdraw", unit: id }, retry];
+  return [{ do: kind === "upgrade" && isSomewhere ? "rollback" : "withdraw", unit: id }, retry];
 }

@@ -1,5 +1,6 @@
 import type { NodeTraits } from "../../strategies/contract.ts";
 import type { Unit } from "../../units/contract.ts";
+import { isRecurring } from "../../units/unit-predicates.ts";
 import type { Rollout } from "../rollout/rollout.ts";
 import { isRoundOver } from "../rounds/next-round.ts";
 import type { ProofStatus } from "../status/proof-status.ts";
@@ -13,9 +14,9 @@ import { markerOf } from "./plan-context.ts";
 /** Returns the verification status of each target, as far as runs may act on it. */
 export function targetProofs(unit: Unit, rollout: Rollout | null, context: PlanContext): readonly ProofStatus[] {
   const proofs = withSkippedMacs(unit, proofStatusesOf(unit, { ...context, rollout }, context.seen), rollout, context);
-  if (unit.reversible)
+  if (unit.kind === "upgrade")
     return unit.targets.map((target, index) => proofOnPath(unit, target, proofs[index] ?? { kind: "none" }, context));
-  if (unit.recurrence !== undefined) return withMissedRound(unit, proofs, context);
+  if (isRecurring(unit)) return withMissedRound(unit, proofs, context);
   return context.state.earlierRoles === undefined ? proofs : proofs.map((proof) => withRules(proof, context));
 }
 
@@ -51,7 +52,7 @@ function withSkippedMacs(
   { options, observedState, state }: PlanContext,
 ): readonly ProofStatus[] {
   if (
-    unit.portable !== true ||
+    unit.kind !== "command" ||
     options.isNewGeneration === true ||
     observedState.reconciled?.generation !== state.fleet.generation
   )

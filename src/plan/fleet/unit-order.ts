@@ -1,5 +1,6 @@
 import { compareText } from "../../kit/compare-text.ts";
 import type { Unit } from "../../units/contract.ts";
+import { isParcel, isUpgradeStep } from "../../units/unit-predicates.ts";
 import { findDamagingUpgrade } from "../upgrades/damaged-service.ts";
 import { awaitedSteps } from "../upgrades/upgrade-steps.ts";
 import { visitKey } from "../waves/purpose.ts";
@@ -31,7 +32,7 @@ export function blockersOf(
   context: UnitPlanContext,
 ): BlockersByNode {
   const { order, blocked, heldRotations, comingSteps, brokenBy } = context;
-  const onPaths = unit.reversible ? unit.targets.filter(({ after }) => after !== undefined) : [];
+  const onPaths = unit.kind === "upgrade" ? unit.targets.filter(({ after }) => after !== undefined) : [];
   const steps = new Map(onPaths.map((target) => [target.node, awaitedSteps(target, comingSteps)]));
   const causes =
     missing.length + (unit.policy.after?.length ?? 0) + unit.requires.length + earlier.size + heldRotations.size;
@@ -86,7 +87,7 @@ export function noteMissingNodes(
 ): void {
   const coming = new Set(asked?.attempt ?? (next.kind === "start" ? next.waves.flat() : []));
   const isExpected = context.options.visited === undefined && context.options.units?.has(unit.id) !== false;
-  if (unit.isStep && isExpected) for (const node of coming) context.comingSteps.add(visitKey(unit.id, node));
+  if (isUpgradeStep(unit) && isExpected) for (const node of coming) context.comingSteps.add(visitKey(unit.id, node));
 
   const awaitedHosts = [
     ...[...(rollout?.failures.values() ?? [])].flatMap(({ cause }) => (cause.kind === "drain" ? cause.host : [])),
@@ -121,12 +122,12 @@ function leftBehind(
 }
 
 export function requiringOf(
-  { id, repeats }: Unit,
+  unit: Unit,
   due: readonly DueTarget[],
   { observedState }: PlanContext,
 ): ReadonlySet<string> {
-  const leaving = repeats ? due.filter(({ because }) => because === "leaving") : [];
-  return new Set(leaving.flatMap(({ candidate }) => unitsRequiring(id, candidate.node, observedState.states)));
+  const leaving = isParcel(unit) ? [] : due.filter(({ because }) => because === "leaving");
+  return new Set(leaving.flatMap(({ candidate }) => unitsRequiring(unit.id, candidate.node, observedState.states)));
 }
 
 /** Returns the nodes whose current machine never had the unit and will not get it in this run. */

@@ -5,6 +5,7 @@ import type { UnitStatusCode } from "../../model/document/unit-status-code.ts";
 import { type Advice, RECONCILE, type RolloutCommand } from "../../model/next-step.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit } from "../../units/contract.ts";
+import { roundOf } from "../../units/unit-predicates.ts";
 import { type RepairAdvice, repairAdvice } from "../deployed/repairs.ts";
 import { describeSchedule } from "../rounds/describe-schedule.ts";
 import type { BoardCell, PendingReason } from "../status/cell.ts";
@@ -107,7 +108,7 @@ function scheduleStatus(status: UnitStatus, plan: Pick<UnitPlan, "unit" | "held"
     return { standing: "scheduled", detail: `${held.hold.detail}; ${schedule}`, advice };
   }
 
-  const hasRound = (unit.recurrence?.round?.number ?? 0) > 0 && unit.targets.length > 0;
+  const hasRound = (roundOf(unit)?.number ?? 0) > 0 && unit.targets.length > 0;
   if (!hasRound) return { standing: "scheduled", detail: schedule, advice: [] };
   return isDue ? { ...status, detail: [status.detail, schedule].filter(Boolean).join("; ") } : null;
 }
@@ -136,7 +137,7 @@ export function rolloutStatus({ unit, cells, next }: Pick<UnitPlan, "unit" | "ce
         const unfinished = `the change is unfinished on ${abbreviateList(next.waves.flat())}`;
         return { standing: stoppedAs(state), detail: `${detail}; ${unfinished}`, advice: [RECONCILE] };
       }
-      const round = unit.recurrence?.round?.number;
+      const round = roundOf(unit)?.number;
       const detail = round === undefined ? BECAUSE[next.because] : `round ${round} is not finished`;
       return { standing: "due", detail, advice: [RECONCILE] };
     }

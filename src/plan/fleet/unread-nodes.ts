@@ -1,4 +1,5 @@
 import type { Unit, UnitTarget } from "../../units/contract.ts";
+import { isParcel } from "../../units/unit-predicates.ts";
 import { isReturning } from "../deployed/deployed-version.ts";
 import { outsideSecretsOf } from "../stages/new-secrets.ts";
 import type { BoardCell } from "../status/cell.ts";
@@ -19,7 +20,7 @@ export function unreadNodes(
   const { availability, facts } = context;
   const isLimited = next.kind === "waiting" && next.stage === undefined;
   const due = next.kind === "start" ? next.waves.flat() : isLimited ? next.nodes : [];
-  const moved = unit.repeats ? [] : unit.targets.filter((_, index) => needsCheck(proofs[index]));
+  const moved = isParcel(unit) ? unit.targets.filter((_, index) => needsCheck(proofs[index])) : [];
 
   // Only a read shows whether the members of a first install already run its service.
   const isInstalling = unit.policy.firstInstall !== undefined && next.kind === "start";
@@ -47,7 +48,7 @@ function needsCheck(proof: ProofStatus | undefined): boolean {
  * unit is in place.
  */
 function unreadOn(unit: Unit, cells: readonly BoardCell[], context: PlanContext): readonly string[] {
-  if (unit.reversible)
+  if (unit.kind === "upgrade")
     return unit.targets.flatMap((target, index) =>
       isUnjudged(unit, target, cells[index], context) ? [target.node] : [],
     );
@@ -67,7 +68,7 @@ function unreadOn(unit: Unit, cells: readonly BoardCell[], context: PlanContext)
 
 /** A secret can get or lose a new value at any time, so every selected node that has received this version is read. */
 function holdersOfOutsideSecrets(unit: Unit, { cells, proofs }: TargetStates, context: PlanContext): readonly string[] {
-  if (!context.readsAllForSecrets || !unit.repeats || !unit.enforced || outsideSecretsOf(unit).length === 0) return [];
+  if (!context.readsAllForSecrets || isParcel(unit) || !unit.enforced || outsideSecretsOf(unit).length === 0) return [];
   return unit.targets.flatMap(({ node, digest }, index) => {
     if (context.options.nodes?.has(node) === false) return [];
     const state = cells[index]?.state;

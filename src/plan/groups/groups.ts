@@ -21,9 +21,9 @@ interface Surroundings {
  * that are still installed. Call it for every unit, in run order.
  */
 export function applyGroupOrder(unit: Unit, next: NextUnitAction, context: Surroundings): NextUnitAction {
-  const { id, group } = unit;
-  if (group === undefined) return next;
+  if (unit.kind !== "upgrade" || unit.group === undefined) return next;
 
+  const { id, group } = unit;
   const isBack = (unit: string) => (context.current.get(unit)?.rolledBack ?? null) !== null;
   const first = isBack(id)
     ? group.components
@@ -67,17 +67,18 @@ export interface GroupRollbackSignal {
  * Implements `rollback_all`: once a component fails, returns rollback signals for all started components, last first.
  */
 export function groupRollbackSignals(plans: readonly UnitPlan[]): readonly GroupRollbackSignal[] {
-  return plans.flatMap(({ unit: { id, group, isStep }, next }) => {
+  return plans.flatMap(({ unit: failed, next }) => {
+    if (failed.kind !== "upgrade") return [];
+
+    const { id, group, isStep } = failed;
     // Other nodes have long gone past this upgrade, and one that catches up must not roll them back.
     if (isStep) return [];
     if (group?.policy !== "rollback_all" || next.kind !== "stopped" || next.state !== "failed") return [];
 
     const reason = `${group.id}: ${id} failed`;
     return plans
-      .filter(
-        ({ unit, rollout }) =>
-          unit.group?.id === group.id && !unit.isStep && rollout !== null && rollout.rolledBack === null,
-      )
+      .filter(({ unit }) => unit.kind === "upgrade" && unit.group?.id === group.id && !unit.isStep)
+      .filter(({ rollout }) => rollout !== null && rollout.rolledBack === null)
       .reverse()
       .map(({ unit }) => ({
         unit: unit.id,

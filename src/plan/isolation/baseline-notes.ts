@@ -2,6 +2,7 @@ import { sha256Hex } from "../../kit/digest.ts";
 import type { Baseline } from "../../model/node/baseline.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import type { Unit } from "../../units/contract.ts";
+import { isParcel } from "../../units/unit-predicates.ts";
 import { changeNote } from "../drift/stored-attempts.ts";
 import { type FaultyResource, withoutLostResources } from "./lost-resources.ts";
 
@@ -33,9 +34,9 @@ export interface BaselineAttempt {
 type Notes = Pick<Baseline, "id" | "notes">;
 
 /** Parcels and actions come and go, so each kind shares one name, and their files do not accumulate on a node. */
-export function baselineName({ id, kind, repeats, action }: Unit): string {
-  if (action !== undefined) return action.name;
-  return repeats ? id : kind;
+export function baselineName(unit: Unit): string {
+  if (unit.kind === "action") return unit.action;
+  return isParcel(unit) ? "parcel" : unit.id;
 }
 
 /** Decides which of the faults that a node has now are not the doing of this change, or of an earlier attempt at it. */

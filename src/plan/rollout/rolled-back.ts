@@ -24,7 +24,7 @@ export function rolledBackUnit(unit: Unit, rollout: Rollout | null, { states }: 
     ...unit,
     targets,
     policy,
-    overwritesEdits: rollout.forced,
+    ...(unit.kind === "upgrade" && { overwritesEdits: rollout.forced }),
     strategy: "all_at_once",
     pace: { ...unit.pace, hours: null, interrupts: true },
   };

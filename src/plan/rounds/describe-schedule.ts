@@ -1,9 +1,10 @@
 import { formatStep } from "../../model/next-step.ts";
+import { isRecurring } from "../../units/unit-predicates.ts";
 import type { UnitPlan } from "../fleet/fleet-plan.ts";
 
 /** Says when a recurring parcel's next round begins, or why it has not. */
 export function describeSchedule({ unit, nextRound }: Pick<UnitPlan, "unit" | "nextRound">): string {
-  if (nextRound === undefined || unit.recurrence === undefined) return "";
+  if (nextRound === undefined || !isRecurring(unit)) return "";
 
   const { schedule, round } = unit.recurrence;
   const { at, isDue, starts, obstacle } = nextRound;

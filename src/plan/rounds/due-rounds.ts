@@ -3,6 +3,7 @@ import type { Parcel } from "../../desired/parcels/parcel.ts";
 import type { RolloutEvent, RolloutEventBody } from "../../model/observed/rollout-event.ts";
 import { parseUnit, rolloutId } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
+import { isRecurring, roundOf } from "../../units/unit-predicates.ts";
 import type { UnitPlan } from "../fleet/fleet-plan.ts";
 import { currentPlan } from "../fleet/unit-status.ts";
 import { recordedRounds, roundDigest } from "./recorded-rounds.ts";
@@ -26,15 +27,15 @@ export function dueRounds(state: DesiredState, observedState: ObservedState, now
     const parcel = state.parcels.get(parseUnit(plan.unit.id)?.name ?? "");
     if (parcel === undefined || plan.nextRound === undefined) return [];
     if (plan.nextRound.starts) return [roundStart(parcel, plan, plan.nextRound.at ?? "", observedState)];
-    if (plan.unit.recurrence?.round !== null) return [];
+    if (!isRecurring(plan.unit) || plan.unit.recurrence.round !== null) return [];
     const body = { event: "round-started", number: 0, due_at: now.toISOString(), nodes: [] as string[] } as const;
     return [{ unit: plan.unit.id, events: [{ digest: parcel.digest, body }], expired: [] }];
   });
 }
 
 function roundStart(parcel: Parcel, { unit, held }: UnitPlan, dueAt: string, { rollouts }: ObservedState): RoundStart {
-  const number = (unit.recurrence?.round?.number ?? 0) + 1;
-  const nodes = [...(unit.recurrence?.targets ?? [])];
+  const number = (roundOf(unit)?.number ?? 0) + 1;
+  const nodes = isRecurring(unit) ? [...unit.recurrence.targets] : [];
   const start = {
     digest: roundDigest(parcel, number, dueAt),
     body: { event: "round-started", number, due_at: dueAt, nodes },

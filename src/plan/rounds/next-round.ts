@@ -2,6 +2,7 @@ import { nextTimes } from "../../kit/schedule.ts";
 import { rolloutId } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit } from "../../units/contract.ts";
+import { isRecurring } from "../../units/unit-predicates.ts";
 import type { UnitPlan } from "../fleet/fleet-plan.ts";
 import type { Holds } from "../waves/holds.ts";
 
@@ -19,7 +20,7 @@ export function isRoundOver({ id, digest }: Unit, { rollouts }: Pick<ObservedSta
 /** Adds the next round to the plan of a recurring parcel. Other plans are returned as they are. */
 export function withNextRound(plan: UnitPlan, { observedState, holds, now }: RoundContext): UnitPlan {
   const { unit, next, held } = plan;
-  if (unit.recurrence === undefined) return plan;
+  if (!isRecurring(unit)) return plan;
 
   const { schedule, round } = unit.recurrence;
   const log = observedState.rollouts.get(rolloutId(unit.id, unit.digest)) ?? [];

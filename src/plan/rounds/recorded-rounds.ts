@@ -7,7 +7,7 @@ import { sha256Hex } from "../../kit/digest.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import { rolloutId, unitId } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
-import { proofStatus } from "../status/proof-status.ts";
+import { parcelProofStatus } from "../status/proof-status.ts";
 
 type Logs = ObservedState["rollouts"];
 
@@ -68,9 +68,9 @@ function currentRound(parcel: Parcel, state: DesiredState, observedState: Observ
   const started = new Set(round.nodes.map((name) => currentNames.get(name) ?? name));
   const selected = new Set(parcel.recurrence?.targets);
 
-  const unit = { id: unitId("parcel", parcel.id), repeats: false };
+  const unit = unitId("parcel", parcel.id);
   const mayBeReplaced = (node: Node): boolean => {
-    const proof = proofStatus(unit, round.digest, node, { observedState, ignores: () => undefined });
+    const proof = parcelProofStatus(unit, round.digest, node, { observedState, ignores: () => undefined });
     return proof.kind === "other-machine" || (proof.kind === "unread" && proof.marker.address !== addressOf(node));
   };
   const nodes = state.nodes.filter((node) => started.has(node.name) && selected.has(node.name) && !mayBeReplaced(node));

@@ -123,7 +123,7 @@ export function stageGate(input: GateInput, context: StageContext): StageGate {
 
 /** Returns the nodes that ran an `only_tested` patch, if all of their package lists were removed with them. */
 function lostTesters({ unit, index }: GateInput, { stageOf: indexes, observedState }: StageContext): readonly string[] {
-  if (unit.onlyTested !== true || index === 0) return [];
+  if (unit.kind !== "patch" || !unit.onlyTested || index === 0) return [];
   const hasList = ([node, own]: readonly [string, number]): boolean =>
     own < index && markerOf(unit, node, observedState)?.proved?.unit_digest === unit.digest;
   if ([...indexes].some(hasList)) return [];

@@ -29,7 +29,7 @@ export function stageResults(
   { fleet, nodes, roles }: DesiredState,
   markerOn: MarkerLookup,
 ): readonly StageResult[] {
-  if (unit.onlyTested !== true) return [];
+  if (unit.kind !== "patch" || !unit.onlyTested) return [];
   const results = nodes.flatMap((node): StageResult[] => {
     const result = resultOn(unit, node.name, markerOn);
     return result?.packages === undefined ? [] : [{ stage: stageOf(node, fleet.stages, roles), result }];
@@ -52,7 +52,7 @@ const SHOWN_FOR_MS = 30 * 24 * 3_600_000;
 
 /** Lists what earlier stages installed while an approval is awaited, and what later stages skipped or did not test. */
 export function packageLists(unit: Unit, stages: readonly UnitStage[], context: StageContext): readonly PackageList[] {
-  if (unit.onlyTested !== true) return [];
+  if (unit.kind !== "patch" || !unit.onlyTested) return [];
 
   const markerOn: MarkerLookup = (node, id) =>
     context.observedState.states.get(node)?.markers.find((marker) => marker.unit === id);

@@ -3,6 +3,7 @@ import { type Advice, formatAdvice, formatStep } from "../../model/next-step.ts"
 import { withoutRevision } from "../../model/secret/managed-secret.ts";
 import { describeSecretChange } from "../../observed/recorded-items.ts";
 import type { Unit } from "../../units/contract.ts";
+import { isParcel, isRecurring, roundOf } from "../../units/unit-predicates.ts";
 import { hasLostResources } from "../isolation/lost-resources.ts";
 import { describeRollback } from "../rollout/fold-rollout.ts";
 import { acceptAlreadyTrueStep } from "../rollout/fold-rollout-signal.ts";
@@ -53,7 +54,7 @@ function excluded({ node, unit, generation }: PendingTargetContext): PendingCaus
     const advice: Advice = [{ do: "enable", node: node.name, generation }];
     return { reason: "disabled", since: null, detail: "the roster says enabled: false", advice };
   }
-  if (node.os === "linux" || (node.os === "macos" && unit.portable === true)) return null;
+  if (node.os === "linux" || (node.os === "macos" && unit.kind === "command")) return null;
 
   const advice: Advice = [{ do: "decline", node: node.name, unit: unit.id, generation }];
   return {
@@ -65,13 +66,13 @@ function excluded({ node, unit, generation }: PendingTargetContext): PendingCaus
 }
 
 function refused({ unit }: PendingTargetContext): PendingCause | null {
-  return unit.refusal === null ? null : { reason: "refused", since: null, ...unit.refusal };
+  return isParcel(unit) && unit.refusal !== null ? { reason: "refused", since: null, ...unit.refusal } : null;
 }
 
 /** Explains why a node does not qualify for a unit, according to its last check. Each run reads it again. */
 function unqualified({ unit, target, node, compared }: PendingTargetContext): PendingCause | null {
   if (target.blocked !== undefined) return { reason: "not-qualified", since: null, ...target.blocked };
-  if (!unit.reversible || target.action === "release" || target.after !== undefined) return null;
+  if (unit.kind !== "upgrade" || target.action === "release" || target.after !== undefined) return null;
 
   const item = compared?.find(({ action_to_apply: { params } }) => WHY_NOT.has(reasonOf(params)));
   if (item === undefined) return null;
@@ -93,7 +94,7 @@ function unqualified({ unit, target, node, compared }: PendingTargetContext): Pe
  */
 function broken({ unit, target, node, brokenBy }: PendingTargetContext): PendingCause | null {
   const other = brokenBy.get(node.name);
-  if (!unit.reversible || target.action === "release" || other === undefined || other === unit.id) return null;
+  if (unit.kind !== "upgrade" || target.action === "release" || other === undefined || other === unit.id) return null;
   const detail = `${other} failed there and could not be rolled back`;
   return { reason: "not-qualified", since: null, detail, advice: [{ do: "retry", unit: other, nodes: [node.name] }] };
 }
@@ -117,7 +118,7 @@ function rolledBack({ unit, target, rollout }: PendingTargetContext): PendingCau
 
 /** Explains a unit that must be applied manually. */
 function byHand({ node, unit, target, generation }: PendingTargetContext): PendingCause | null {
-  if (unit.byHand === null || target.action === "release") return null;
+  if (unit.kind !== "command" || unit.byHand === null || target.action === "release") return null;
   const advice: Advice = [{ do: "claim", node: node.name, unit: unit.id, generation }];
   return { reason: "by-hand", since: null, detail: `must be done by hand: ${unit.byHand}`, advice };
 }
@@ -130,7 +131,10 @@ function failed({ unit, target, node, rollout, damage, proof }: PendingTargetCon
   const { outcome, message, at } = failure;
   if (outcome === "inconclusive")
     return { reason: "inconclusive", since: at, detail: message, advice: [acceptAlreadyTrueStep(unit.id)] };
-  if (outcome === "conflict" || (unit.yieldsToRoles && proof.kind === "unfinished" && hasLostResources(proof.marker)))
+  if (
+    outcome === "conflict" ||
+    (unit.kind === "patch" && proof.kind === "unfinished" && hasLostResources(proof.marker))
+  )
     return {
       reason: "failed",
       since: at,
@@ -148,8 +152,8 @@ function failed({ unit, target, node, rollout, damage, proof }: PendingTargetCon
 }
 
 /** Returns the command that helps after a one-time change has undone a resource of another unit on these nodes. */
-function conflictRemedy({ id, yieldsToRoles }: Pick<Unit, "id" | "yieldsToRoles">, nodes: readonly string[]): Advice {
-  return [yieldsToRoles ? { do: "apply", nodes } : { do: "withdraw", unit: id }];
+function conflictRemedy({ id, kind }: Unit, nodes: readonly string[]): Advice {
+  return [kind === "patch" ? { do: "apply", nodes } : { do: "withdraw", unit: id }];
 }
 
 function markedDown({ node, down, generation }: PendingTargetContext): PendingCause | null {
@@ -226,7 +230,7 @@ function unproved(pendingTarget: PendingTargetContext): PendingCause | null {
     }
     case "missed-round": {
       const apply = formatAdvice(applyByName(unit, pendingTarget.node));
-      const detail = `missed round ${unit.recurrence?.round?.number}, and waits for the next; to run it now: ${apply}`;
+      const detail = `missed round ${roundOf(unit)?.number}, and waits for the next; to run it now: ${apply}`;
       return { reason: "missed-round", since: rollout?.lastAt ?? null, detail, advice: [] };
     }
     case "elsewhere": {
@@ -255,7 +259,7 @@ function unproved(pendingTarget: PendingTargetContext): PendingCause | null {
       );
     case "other-digest": {
       const { version, at } = proof.proof;
-      const earlier = unit.recurrence === undefined ? "version" : "round";
+      const earlier = isRecurring(unit) ? "round" : "version";
       const what = version === null ? `has an earlier ${earlier}` : `has version ${version}`;
       return of("other-digest", rollout?.createdAt ?? null, `${what}, applied ${day(at)}`);
     }
@@ -271,19 +275,19 @@ function lost(
   const { items, ignored } = drift;
   const since = earliestDiscovery(items);
   const what = summarizeDriftItems(items);
-  if (contested && !unit.repeats) {
+  if (contested && isParcel(unit)) {
     const cause = of("proof-lost", since, joinNotes("a later change undid it", what));
     return { ...cause, advice: [{ do: "withdraw", unit: unit.id }] };
   }
 
   const isSkipped = rollout?.skipped.has(node.name) === true;
   const isFixable = !items.every(isUnfixableByApply);
-  const apply: Advice = unit.repeats ? [{ do: "apply", nodes: [node.name] }] : applyByName(unit, node);
+  const apply: Advice = isParcel(unit) ? applyByName(unit, node) : [{ do: "apply", nodes: [node.name] }];
   const own: Advice = isFixable ? apply : [{ do: "check", nodes: [node.name] }];
 
   // Do not suggest an apply while the unit is paused or canceled, because it would do nothing.
   const isHeld = held !== null && isFixable;
-  const advice = (heal && unit.repeats && mayHeal(drift)) || isSkipped || isHeld ? next : own;
+  const advice = (heal && !isParcel(unit) && mayHeal(drift)) || isSkipped || isHeld ? next : own;
   // The operator's shell may lack the secrets that scheduled runs have, so name them.
   const isAsked = startsWithCommand(advice, "apply") && unit.secrets.length > 0;
   const needs = isAsked

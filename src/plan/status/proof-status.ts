@@ -14,7 +14,6 @@ import {
   unitOfItem,
 } from "../../observed/recorded-items.ts";
 import { HEALTH_UNKNOWN } from "../../resources/upgrade/upgrade-spec.ts";
-import type { Unit } from "../../units/contract.ts";
 import { type DriftIgnoreMatcher, listIgnoredResources } from "./ignored-drift.ts";
 
 /**
@@ -73,14 +72,19 @@ export interface ProofContext {
   readonly ignores: DriftIgnoreMatcher;
 }
 
-/** Evaluates a unit's marker on a node against the declared `digest`. Only the result `valid` means applied. */
-export function proofStatus(
-  { id, repeats, kin = [] }: Pick<Unit, "id" | "repeats" | "kin">,
-  digest: string,
-  node: Node,
-  context: ProofContext,
-): ProofStatus {
-  return evaluateMarker({ id, repeats, kin }, digest, summarizeObservedNode(node, context.observedState), context);
+/** Evaluates a parcel's marker on a node by itself, without regard to its rounds or to other upgrades. */
+export function parcelProofStatus(id: string, digest: string, node: Node, context: ProofContext): ProofStatus {
+  const seen = summarizeObservedNode(node, context.observedState);
+  return evaluateMarker({ id, isOneTime: true, isRound: false, kin: [] }, digest, seen, context);
+}
+
+/** What decides whether a marker still counts. */
+interface MarkerSubject {
+  readonly id: string;
+  readonly isOneTime: boolean;
+  readonly isRound: boolean;
+  /** The units that overtake this one if they are applied after it. */
+  readonly kin: readonly string[];
 }
 
 /** The observed state of one node, gathered once for evaluating all of its units. */
@@ -114,8 +118,9 @@ export function summarizeObservedNode(node: Node, { states, reports, heartbeats 
   return { node, state, report, observedAt, machine, isClean };
 }
 
+/** Evaluates a unit's marker on a node against the declared `digest`. Only the result `valid` means applied. */
 export function evaluateMarker(
-  { id, repeats, kin = [], recurrence }: Pick<Unit, "id" | "repeats" | "kin" | "recurrence">,
+  { id, isOneTime, isRound, kin }: MarkerSubject,
   digest: string,
   seen: NodeObservedSummary,
   context: ProofContext,
@@ -128,15 +133,15 @@ export function evaluateMarker(
   if (result !== "converged" || proof === null) return { kind: "unfinished", marker };
   if (marker.digest !== digest) return { kind: "other-digest", marker, proof };
   // A finished round stays finished, whatever happens to the node afterwards.
-  if (recurrence !== undefined) return { kind: "valid", marker, proof, lastRead: marker.at };
+  if (isRound) return { kind: "valid", marker, proof, lastRead: marker.at };
 
   // A parcel stays applied on a machine that changes its address, but only a read shows whether it is the same machine.
   const hasMoved = marker.address !== addressOf(node);
-  if (hasMoved && (repeats || seen.report?.address !== addressOf(node))) {
+  if (hasMoved && (!isOneTime || seen.report?.address !== addressOf(node))) {
     const what = node.hostKey === undefined ? "address" : "address or host key";
     return { kind: "unread", marker, why: `its ${what} changed; it was applied at ${marker.address}` };
   }
-  if (repeats && node.adopt !== null && Date.parse(marker.at) < Date.parse(node.adopt.at))
+  if (!isOneTime && node.adopt !== null && Date.parse(marker.at) < Date.parse(node.adopt.at))
     return { kind: "unread", marker, why: "another fleet managed the node since" };
 
   const by = seen.state?.markers.find((other) => kin.includes(other.unit) && isAfter(other, marker));
@@ -145,7 +150,7 @@ export function evaluateMarker(
   const known = seen.machine;
   if (marker.machine_id !== known || marker.machine_id !== (node.machineId ?? known))
     return { kind: "other-machine", marker, known };
-  if (repeats && marker.visited_as !== null)
+  if (!isOneTime && marker.visited_as !== null)
     return { kind: "unread", marker, why: `${marker.visited_as} was at its address since` };
   return evaluateAgainstReport(marker, proof, seen, context);
 }

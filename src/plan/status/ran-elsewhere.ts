@@ -3,6 +3,7 @@ import { addressOf } from "../../desired/node-address.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit } from "../../units/contract.ts";
+import { isParcel, isRecurring } from "../../units/unit-predicates.ts";
 import type { Rollout } from "../rollout/rollout.ts";
 import type { ProofStatus } from "./proof-status.ts";
 
@@ -22,11 +23,11 @@ export function withRunsOnOtherMachines(
   rollout: Rollout | null,
   { nodes, observedState }: Known,
 ): readonly ProofStatus[] {
-  if (unit.repeats || unit.reversible || proofs.every(({ kind }) => kind === "valid")) return proofs;
+  if (!isParcel(unit) || unit.kind === "upgrade" || proofs.every(({ kind }) => kind === "valid")) return proofs;
 
   const addressByName = new Map(rollout?.succeeded);
   const nameByAddress = new Map<string, string>();
-  const isOfThisRound = ({ digest }: Marker): boolean => unit.recurrence === undefined || digest === unit.digest;
+  const isOfThisRound = ({ digest }: Marker): boolean => !isRecurring(unit) || digest === unit.digest;
   for (const { node, markers, formerly = [] } of observedState.states.values()) {
     const marker = markers.find(
       (candidate) => candidate.unit === unit.id && candidate.result === "converged" && isOfThisRound(candidate),

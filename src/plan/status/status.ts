@@ -2,6 +2,7 @@ import type { Node } from "../../desired/desired-state.ts";
 import { isStateDamaged } from "../../observed/damage.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
+import { isParcel, isProvable, isRecurring } from "../../units/unit-predicates.ts";
 import { awaitingCause, findAwaitingItem } from "../data/awaiting-cause.ts";
 import type { BoardCell } from "./cell.ts";
 import { downStatus } from "./down-verdict.ts";
@@ -64,9 +65,11 @@ export function proofStatusesOf(
   context: Pick<StatusContext, "nodes" | "observedState" | "ignores" | "rollout">,
   seen: ReadonlyMap<string, NodeObservedSummary> = summarizeObservedNodes(context),
 ): readonly ProofStatus[] {
+  const kin = unit.kind === "upgrade" ? unit.kin : [];
+  const subject = { id: unit.id, isOneTime: isParcel(unit), isRound: isRecurring(unit), kin };
   const proofs = unit.targets.map(({ node: name, digest }) => {
     const node = seen.get(name);
-    return node === undefined ? NO_PROOF : evaluateMarker(unit, digest, node, context);
+    return node === undefined ? NO_PROOF : evaluateMarker(subject, digest, node, context);
   });
   return withRunsOnOtherMachines(unit, proofs, context.rollout, context);
 }
@@ -79,7 +82,8 @@ export function summarizeObservedNodes({
 }
 
 function cellOf(unit: Unit, target: UnitTarget, proof: ProofStatus, context: StatusContext): BoardCell {
-  if (proof.kind === "valid" && unit.provable && proof.proof.unverified === undefined && target.action === "converge") {
+  const canBeApplied = isProvable(unit) && target.action === "converge";
+  if (proof.kind === "valid" && canBeApplied && proof.proof.unverified === undefined) {
     const { grade, at } = proof.proof;
     return { node: target.node, unit: unit.id, state: "applied", grade, at, lastRead: proof.lastRead };
   }
@@ -136,7 +140,7 @@ function pendingCell(
     missing: target.action === "release" ? [] : missing,
     illegible,
     // Only observe-mode units and upgrades need the last comparison to explain their status.
-    compared: unit.enforced && !unit.reversible ? null : comparedItems(unit.id, target.digest, node, context),
+    compared: unit.enforced && unit.kind !== "upgrade" ? null : comparedItems(unit.id, target.digest, node, context),
     contested: contested.has(unit.id),
     brokenBy,
     now,

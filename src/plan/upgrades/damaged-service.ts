@@ -1,6 +1,7 @@
 import { assetsOf } from "../../resources/assets.ts";
 import type { Unit } from "../../units/contract.ts";
 import { declarationOf } from "../../units/index.ts";
+import { isParcel } from "../../units/unit-predicates.ts";
 import { isNamedByOperator, markerOf, type PlanContext } from "../fleet/plan-context.ts";
 
 /**
@@ -9,7 +10,7 @@ import { isNamedByOperator, markerOf, type PlanContext } from "../fleet/plan-con
  */
 export function findDamagingUpgrade(unit: Unit, node: string, context: PlanContext): string | null {
   const upgrade = context.brokenBy.get(node);
-  if (upgrade === undefined || !unit.repeats || isNamedByOperator(unit, context)) return null;
+  if (upgrade === undefined || isParcel(unit) || isNamedByOperator(unit, context)) return null;
   // A rebuilt machine has none of that data.
   if (markerOf(upgrade, node, context)?.machine_id !== context.seen.get(node)?.machine) return null;
   const assetsOfUnit = (id: string): readonly string[] =>

@@ -3,6 +3,7 @@ import { stageOf } from "../../desired/stage-of.ts";
 import type { NodeReport } from "../../model/observed/node-record.ts";
 import { unitOfItem } from "../../observed/recorded-items.ts";
 import { OTHER_VERSION } from "../../resources/upgrade/upgrade-spec.ts";
+import { isUpgradeStep } from "../../units/unit-predicates.ts";
 import type { UnitPlan } from "../fleet/fleet-plan.ts";
 import type { PendingReason } from "../status/cell.ts";
 
@@ -24,7 +25,7 @@ export function findNodesBehind(
   reports: ReadonlyMap<string, NodeReport>,
   { nodes, roles, fleet }: DesiredState,
 ): readonly NodeBehind[] {
-  const upgrades = plans.filter(({ unit }) => unit.reversible);
+  const upgrades = plans.filter(({ unit }) => unit.kind === "upgrade");
   const stages = new Map(
     upgrades.length === 0 ? [] : nodes.map((node) => [node.name, stageOf(node, fleet.stages, roles)]),
   );
@@ -41,7 +42,7 @@ export function findNodesBehind(
       const isQueued = rollout?.nodes.get(node)?.state === "pending";
       const isBehind =
         action === "release"
-          ? unit.isStep === true || hasRollbackRun
+          ? isUpgradeStep(unit) || hasRollbackRun
           : isStranded(unit.id, report) || (reached.has(stages.get(node)) && !isQueued);
       const what = action === "release" ? "it has not been rolled back" : "it lacks this upgrade";
       return isBehind ? { node, unit: unit.id, detail: [what, cell.detail].filter(Boolean).join("; ") } : [];

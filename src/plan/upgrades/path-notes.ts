@@ -11,7 +11,7 @@ import { upgradeHistory } from "./upgrade-history.ts";
 /** Adds the versions through which the pending nodes go to an upgrade's notes. A rollback installs none of the others. */
 export function withPathNotes(unit: Unit, cells: readonly BoardCell[], context: PlanContext): Unit {
   const { state, observedState, seen } = context;
-  const change = unit.reversible ? state.parcels.get(parseUnit(unit.id)?.name ?? "")?.change : undefined;
+  const change = unit.kind === "upgrade" ? state.parcels.get(parseUnit(unit.id)?.name ?? "")?.change : undefined;
   if (change?.kind !== "upgrade") return unit;
 
   const history = upgradeHistory(change.profile, state, observedState);

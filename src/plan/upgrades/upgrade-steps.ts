@@ -1,5 +1,6 @@
 import type { RecordedItem } from "../../observed/recorded-items.ts";
-import type { Unit, UnitTarget } from "../../units/contract.ts";
+import type { Unit, UnitTarget, UpgradeUnit } from "../../units/contract.ts";
+import { isUpgradeStep } from "../../units/unit-predicates.ts";
 import type { FleetPlan, NextUnitAction } from "../fleet/fleet-plan.ts";
 import { markerOf, type PlanContext } from "../fleet/plan-context.ts";
 import type { ProofStatus } from "../status/proof-status.ts";
@@ -11,7 +12,12 @@ function mayFollowPaths({ state, observedState, options }: PlanContext): boolean
 }
 
 /** Corrects the status of an upgrade on a node for the other upgrades on its path. */
-export function proofOnPath(unit: Unit, target: UnitTarget, status: ProofStatus, context: PlanContext): ProofStatus {
+export function proofOnPath(
+  unit: UpgradeUnit,
+  target: UnitTarget,
+  status: ProofStatus,
+  context: PlanContext,
+): ProofStatus {
   const marker = markerOf(unit.id, target.node, context);
   if (target.isPassed && marker?.proved) return { kind: "valid", marker, proof: marker.proved, lastRead: marker.at };
   if (status.kind === "valid" && unit.isStep && target.action === "converge")
@@ -19,7 +25,7 @@ export function proofOnPath(unit: Unit, target: UnitTarget, status: ProofStatus,
   if (status.kind !== "overtaken" || !mayFollowPaths(context)) return status;
 
   const known = context.seen.get(target.node)?.machine ?? null;
-  const isByEarlier = unit.earlierUpgrades?.includes(status.by.unit) === true;
+  const isByEarlier = unit.earlierUpgrades.includes(status.by.unit);
   if (!isByEarlier && status.by.machine_id === known) return status;
 
   return status.marker.machine_id === known
@@ -37,7 +43,7 @@ export function awaitedSteps({ node, after = [] }: UnitTarget, coming: ReadonlyS
 
 /** Returns the steps that a plan shows, for use as `PlanOptions.knownSteps`. */
 export function knownSteps({ units }: FleetPlan): ReadonlySet<string> {
-  const steps = units.filter(({ unit }) => unit.isStep);
+  const steps = units.filter(({ unit }) => isUpgradeStep(unit));
   return new Set(
     steps.flatMap(({ unit }) =>
       unit.targets.flatMap(({ node, isPassed }) => (isPassed ? [] : visitKey(unit.id, node))),
@@ -46,20 +52,20 @@ export function knownSteps({ units }: FleetPlan): ReadonlySet<string> {
 }
 
 /** A step that comes up during a run is left to the next one, whose plan can show it. */
-export function isUnforeseenStep({ id, isStep }: Unit, node: string, { options }: PlanContext): boolean {
-  return isStep === true && options.knownSteps?.has(visitKey(id, node)) === false;
+export function isUnforeseenStep(unit: Unit, node: string, { options }: PlanContext): boolean {
+  return isUpgradeStep(unit) && options.knownSteps?.has(visitKey(unit.id, node)) === false;
 }
 
 /** Holds back a step that releases without upgrade paths did not take. */
 export function afterUpgradeOfRollcall(unit: Unit, next: NextUnitAction, context: PlanContext): NextUnitAction {
-  if (unit.isStep !== true || next.kind !== "start" || mayFollowPaths(context)) return next;
+  if (!isUpgradeStep(unit) || next.kind !== "start" || mayFollowPaths(context)) return next;
   const detail = "some nodes need it before the newest upgrade; it waits for the next commit, or for an apply";
   return { kind: "stopped", state: "paused", detail, advice: [{ do: "apply", unit: unit.id }] };
 }
 
 /** Returns whether `drift.heal` covers this drift from an upgrade. Anything but an edited config needs an `apply`. */
-export function isHealable({ reversible }: Unit, drift: readonly RecordedItem[], context: PlanContext): boolean {
+export function isHealable({ kind }: Unit, drift: readonly RecordedItem[], context: PlanContext): boolean {
   const isConfig = ({ action_to_apply: { verb, params } }: RecordedItem): boolean =>
     verb === "write" || (Array.isArray(params?.reasons) && params.reasons.join() === "config");
-  return reversible && context.state.fleet.drift.heal && drift.every(isConfig) && mayFollowPaths(context);
+  return kind === "upgrade" && context.state.fleet.drift.heal && drift.every(isConfig) && mayFollowPaths(context);
 }

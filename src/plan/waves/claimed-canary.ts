@@ -3,6 +3,7 @@ import type { Advice, NextStep } from "../../model/next-step.ts";
 import type { NodeTraits } from "../../strategies/contract.ts";
 import { strategy } from "../../strategies/index.ts";
 import type { Unit } from "../../units/contract.ts";
+import { isProvable } from "../../units/unit-predicates.ts";
 import type { DueTarget } from "../fleet/due-targets.ts";
 import type { NextUnitAction, UnitPlan } from "../fleet/fleet-plan.ts";
 import type { ProofStatus } from "../status/proof-status.ts";
@@ -18,14 +19,11 @@ interface CanaryInput extends Pick<UnitPlan, "unit" | "rollout" | "proved"> {
 }
 
 /** Returns the nodes that have this exact version of a role, but could not verify it. */
-export function unverifiedNodes(
-  { targets, spec, verifiability }: Unit,
-  proofs: readonly ProofStatus[],
-): readonly UnverifiedNode[] {
-  if (verifiability === undefined) return [];
-  return targets.flatMap((target, index) => {
+export function unverifiedNodes(unit: Unit, proofs: readonly ProofStatus[]): readonly UnverifiedNode[] {
+  if (unit.kind !== "role" || unit.verifiability === undefined) return [];
+  return unit.targets.flatMap((target, index) => {
     const status = proofs[index];
-    const why = status?.kind === "valid" && status.proof.spec === spec ? status.proof.unverified : undefined;
+    const why = status?.kind === "valid" && status.proof.spec === unit.spec ? status.proof.unverified : undefined;
     return why === undefined || target.action !== "converge" ? [] : { ...target, why };
   });
 }
@@ -35,12 +33,12 @@ export function unverifiedNodes(
  * approved. Those still never count as applied.
  */
 export function listAcceptedCanaries({ unit, rollout, proved, unverified = [] }: CanaryInput): readonly NodeTraits[] {
-  if (rollout === null || (unit.provable && unverified.length === 0)) return proved;
+  if (rollout === null || (isProvable(unit) && unverified.length === 0)) return proved;
   const accepted = new Set(unit.strategy === "safe" ? rollout.succeeded.keys() : rollout.approvedNodes);
-  const claims = unit.provable
+  const claims = isProvable(unit)
     ? unverified.filter(({ node }) => accepted.has(node))
     : targetsByName(unit, [...accepted]);
-  return [...(unit.provable ? proved : []), ...claims.map((node) => ({ ...node, isClaimed: true as const }))];
+  return [...(isProvable(unit) ? proved : []), ...claims.map((node) => ({ ...node, isClaimed: true as const }))];
 }
 
 /**
@@ -57,21 +55,21 @@ function targetsByName({ targets }: Unit, names: readonly string[]): readonly No
  */
 export function claimedCanary(input: CanaryInput): NextUnitAction | null {
   const { unit, rollout, proved, due, atOnce, unverified = [] } = input;
-  if (rollout === null || rollout.forced || atOnce || (unit.provable && unverified.length === 0)) return null;
+  if (rollout === null || rollout.forced || atOnce || (isProvable(unit) && unverified.length === 0)) return null;
 
   const isRepeat = ({ isOwn, because, candidate }: DueTarget): boolean =>
-    unit.provable ? isOwn || because === "leaving" : rollout.succeeded.has(candidate.node);
+    isProvable(unit) ? isOwn || because === "leaving" : rollout.succeeded.has(candidate.node);
   if (due.every(isRepeat)) return null;
 
-  const all = unit.provable ? unverified.map(({ node }) => node) : [...rollout.succeeded.keys()];
+  const all = isProvable(unit) ? unverified.map(({ node }) => node) : [...rollout.succeeded.keys()];
   const claimed = all.filter((node) => rollout.succeeded.has(node) && !rollout.approvedNodes.has(node));
   if (strategy(unit.strategy).holds(targetsByName(unit, claimed), proved, unit.policy) !== "unproved") return null;
 
-  const why = unit.provable
+  const why = isProvable(unit)
     ? `of ${unverified.find(({ node }) => claimed.includes(node))?.why}`
     : "the parcel cannot be verified";
   const detail = `the canary ${abbreviateList(claimed)} is only claimed, because ${why}; check it by hand before the next wave`;
   const approve: NextStep = { do: "approve-canary", unit: unit.id };
-  const advice: Advice = unit.provable ? [approve] : [approve, { do: "withdraw", unit: unit.id }];
+  const advice: Advice = isProvable(unit) ? [approve] : [approve, { do: "withdraw", unit: unit.id }];
   return { kind: "stopped", state: "paused", detail, advice };
 }

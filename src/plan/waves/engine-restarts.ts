@@ -16,10 +16,10 @@ const ENGINE_COMMAND =
   /\bsystemctl\s+(\S+-)?(restart|stop)\s+(docker|containerd)\b|\bservice\s+docker\s+(restart|stop)\b/;
 
 /** Returns whether a unit may restart the container engine. Merely installing and starting it restarts nothing. */
-export function mayRestartEngine({ id, action }: Unit, state: DesiredState): boolean {
-  if (action !== undefined && action.name !== "restart") return false;
-  const resources = declarationsOf(state).get(action?.role ?? ownerOf(id))?.resources ?? [];
-  return resources.some((resource) => (action ? isEngine(resource) : restartsEngine(resource)));
+export function mayRestartEngine(unit: Unit, state: DesiredState): boolean {
+  const resourcesOf = (owner: string) => declarationsOf(state).get(owner)?.resources ?? [];
+  if (unit.kind !== "action") return resourcesOf(ownerOf(unit.id)).some(restartsEngine);
+  return unit.action === "restart" && unit.role !== null && resourcesOf(unit.role).some(isEngine);
 }
 
 function isEngine({ spec }: DeclaredResource): boolean {

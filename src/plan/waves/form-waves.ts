@@ -158,7 +158,7 @@ function wavesOf(
   const own = now.filter(goesFirst);
   const others = now.filter((target) => !goesFirst(target)).map(({ candidate }) => candidate);
 
-  const input = { policy: unit.policy, others: unit.action ? [] : othersOf(unit, now, proved) };
+  const input = { policy: unit.policy, others: unit.kind === "action" ? [] : othersOf(unit, now, proved) };
   if (others.every(({ unavailable }) => unavailable)) {
     const alone = strategy("safe").waves({ ...input, candidates: now.map(({ candidate }) => candidate), proved: [] });
     const why =
@@ -199,7 +199,7 @@ function becauseOf(due: readonly DueTarget[], rollout: Rollout | null): StartAct
  * stops at any failure, so it tries one of them alone.
  */
 function openFirst(waves: WaveList["waves"], now: readonly DueTarget[], request: WaveRequest): WaveList["waves"] {
-  const open = now.filter(({ isOpen, candidate }) => isOpen || (request.unit.yieldsToRoles && candidate.halfway));
+  const open = now.filter(({ isOpen, candidate }) => isOpen || (request.unit.kind === "patch" && candidate.halfway));
   const hasCanaryWave = request.proved.length === 0 && request.unit.strategy !== "safe";
   const blocksRollout = (): boolean =>
     !hasCanaryWave && !request.rollout?.forced && failureHold(open, request) !== null;

@@ -9,6 +9,7 @@ import type { Freeze } from "../../observed/freeze.ts";
 import { activeFreeze, describeFreeze, isExceptedFromFreeze } from "../../observed/freeze.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit } from "../../units/contract.ts";
+import { isParcel } from "../../units/unit-predicates.ts";
 import type { NextUnitAction } from "../fleet/fleet-plan.ts";
 import { type RoleRollback, roleRollbacks, rollbackHold } from "../rollback/role-rollback.ts";
 import { unblockAdvice } from "../rollout/fold-rollout-signal.ts";
@@ -60,7 +61,7 @@ export class Holds {
       this.#unreviewed(work),
       this.#freeze(work),
       this.#time("hours", rolloutHoursOf(work.unit), work, [RECONCILE]),
-      this.#time("window", work.unit.window ?? null, work, [{ do: "apply", unit: work.unit.id }]),
+      this.#time("window", work.unit.pace.window ?? null, work, [{ do: "apply", unit: work.unit.id }]),
     ];
     return found.find((hold) => hold !== null && !ignored.includes(hold.kind)) ?? null;
   }
@@ -96,7 +97,7 @@ export class Holds {
       const hold = { kind: "pause", state: held.state, detail: held.hold.detail, advice: unblockAdvice(held) } as const;
       if (unit === work.unit) return hold;
       // A parcel that is canceled or has not started is not in progress on any node.
-      if (unit.repeats || (held.hold.signal === "pause" && held.wave > 0))
+      if (!isParcel(unit) || (held.hold.signal === "pause" && held.wave > 0))
         return { ...hold, detail: `${unit.id} is ${hold.detail}` };
     }
     return null;
@@ -138,13 +139,13 @@ export class Holds {
 }
 
 /** Returns the hours in which a scheduled run may start a unit, or null if there is no limit, as for safe changes. */
-export function rolloutHoursOf({ risk, pace, window }: Pick<Unit, "risk" | "pace" | "window">): TimeWindow | null {
-  return risk === "safe" || window !== undefined ? null : pace.hours;
+export function rolloutHoursOf({ risk, pace }: Pick<Unit, "risk" | "pace">): TimeWindow | null {
+  return risk === "safe" || pace.window !== undefined ? null : pace.hours;
 }
 
 /** Returns whether the unit's window or hours were open at `since`, and are closed now. */
 export function hasWindowClosed(unit: Unit, since: Date, now: Date): boolean {
-  const window = unit.window ?? rolloutHoursOf(unit);
+  const window = unit.pace.window ?? rolloutHoursOf(unit);
   return window !== null && nextWindowOpening(window, now) !== null && nextWindowOpening(window, since) === null;
 }
 

@@ -6,16 +6,17 @@ import { resourceType } from "../../resources/index.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
 import type { Unit } from "../../units/contract.ts";
 import { declarationsOf } from "../../units/index.ts";
+import { isParcel } from "../../units/unit-predicates.ts";
 
 /**
  * Returns whether a unit may interrupt a role. That holds for the role itself, any parcel, an action on nodes, anything that may reboot,
  * and a role that restarts its services or writes their files.
  */
 export function mayInterrupt(unit: Unit, role: Role, state: DesiredState): boolean {
-  if (unit.action !== undefined && !unit.pace.interrupts) return false;
+  if (unit.kind === "action" && !unit.pace.interrupts) return false;
 
-  const owner = unit.action?.role ?? ownerOf(unit.id);
-  if (owner === role.name || unit.action?.role === null || !unit.repeats || unit.reboot !== "never") return true;
+  const owner = unit.kind === "action" ? unit.role : ownerOf(unit.id);
+  if (owner === role.name || owner === null || isParcel(unit) || unit.reboot !== "never") return true;
   if (!isRendered(role)) return false;
 
   const services = role.resources.flatMap(({ spec }) => serviceNames(spec));

@@ -3,6 +3,7 @@ import type { Advice, NextStep } from "../../model/next-step.ts";
 import type { OutcomeCode } from "../../model/node/node-outcome.ts";
 import { strategy } from "../../strategies/index.ts";
 import type { Unit } from "../../units/contract.ts";
+import { isParcel, isUpgradeStep } from "../../units/unit-predicates.ts";
 import type { DueTarget } from "../fleet/due-targets.ts";
 import type { NextUnitAction, UnitPlan } from "../fleet/fleet-plan.ts";
 import { describeFailure, describeRollback } from "../rollout/fold-rollout.ts";
@@ -41,7 +42,7 @@ export function planChange(given: ChangeInput, fleet: WaveFleet): NextUnitAction
 
   const due = situation.due.filter(({ candidate: { node } }) => rollout?.skipped.has(node) !== true);
   if (due.length === 0) return afterRollback(rollout) ?? settled(situation);
-  if (unit.refusal !== null) return { kind: "stopped", state: "paused", ...unit.refusal };
+  if (isParcel(unit) && unit.refusal !== null) return { kind: "stopped", state: "paused", ...unit.refusal };
   if (given.hold === null || given.hold.postpones) return planDueTargets(situation, due, fleet);
 
   // A damaged log does not say reliably which visits are unfinished.
@@ -173,7 +174,7 @@ function needsApproval({ candidate }: DueTarget, { unit, rollout, upgraded = [] 
 function unapproved({ unit, upgraded = [] }: ChangeInput): NextUnitAction {
   const detail = `the canary ${upgraded.join(", ")} has it; the others wait for an approval`;
   const approve: NextStep = { do: "approve-canary", unit: unit.id };
-  const advice: Advice = unit.isStep ? [approve] : [approve, { do: "rollback", unit: unit.id }];
+  const advice: Advice = isUpgradeStep(unit) ? [approve] : [approve, { do: "rollback", unit: unit.id }];
   return { kind: "stopped", state: "paused", detail, advice };
 }
 

@@ -1,5 +1,6 @@
 import { rolloutId } from "../../model/unit.ts";
 import type { Unit } from "../../units/contract.ts";
+import { isReturningRole } from "../../units/unit-predicates.ts";
 import { plainDueTarget } from "../fleet/due-targets.ts";
 import type { UnitPlan } from "../fleet/fleet-plan.ts";
 import { formWavesByStage, type WaveFleet } from "./form-waves.ts";
@@ -15,7 +16,7 @@ export function planRepair(
   const rollout = fleet.holds.rollouts.get(unit.id)?.find(({ id }) => id === rolloutId(unit.id, unit.digest)) ?? null;
   const due = targets.map((target) => ({ ...plainDueTarget(target, "heal"), isOwn: true }));
   const request = {
-    purpose: unit.isReturning ? "role-rollback" : "repair",
+    purpose: isReturningRole(unit) ? "role-rollback" : "repair",
     trigger: "reconcile",
     unit,
     rollout,

@@ -1,4 +1,5 @@
 import type { UnitTarget } from "../../units/contract.ts";
+import { isParcel, isProvable } from "../../units/unit-predicates.ts";
 import { blocker } from "../fleet/blocker.ts";
 import type { DueTarget } from "../fleet/due-targets.ts";
 import type { NextUnitAction, UnitStage } from "../fleet/fleet-plan.ts";
@@ -105,9 +106,9 @@ function exemptions(
   const isCompleted = due.every(({ candidate }) => !outdated.has(candidate.node));
   // Only upgrades gain targets after their registration, and a node that the rollout has listed is not one of those.
   const isNew = ({ because, candidate }: DueTarget): boolean =>
-    because === "heal" || (unit.reversible && isCompleted && rollout?.nodes.has(candidate.node) !== true);
+    because === "heal" || (unit.kind === "upgrade" && isCompleted && rollout?.nodes.has(candidate.node) !== true);
   const isExempt = (target: DueTarget): boolean =>
-    isRunning(target) && (unit.repeats || (restoresParcels === true && isNew(target)));
+    isRunning(target) && (!isParcel(unit) || (restoresParcels === true && isNew(target)));
   return new Set(due.filter(isExempt).map(({ candidate }) => candidate.node));
 }
 
@@ -116,7 +117,7 @@ function withoutClaimsOf(
   { unit, rollout }: ChangeInput,
   isElsewhere: (node: string) => boolean,
 ): ChangeInput["rollout"] {
-  if (rollout === null || unit.provable) return rollout;
+  if (rollout === null || isProvable(unit)) return rollout;
   return {
     ...rollout,
     succeeded: new Map([...rollout.succeeded].filter(([node]) => !isElsewhere(node))),

@@ -1,4 +1,5 @@
 import type { Unit } from "../../units/contract.ts";
+import { isRecurring } from "../../units/unit-predicates.ts";
 import type { Rollout } from "../rollout/rollout.ts";
 
 /** The reasons for which a run touches a node, each with the description that the manual shows. */
@@ -20,9 +21,9 @@ export type Purpose = keyof typeof PURPOSES;
 export type Trigger = "schedule" | "reconcile" | "operator";
 
 /** Returns the purpose for which the newest version of a unit is applied. */
-export function purposeOf({ recurrence, action }: Unit, rollout: Pick<Rollout, "rolledBack"> | null): Purpose {
-  if (action !== undefined) return action.name;
-  if (recurrence !== undefined) return "round";
+export function purposeOf(unit: Unit, rollout: Pick<Rollout, "rolledBack"> | null): Purpose {
+  if (unit.kind === "action") return unit.action;
+  if (isRecurring(unit)) return "round";
   return rollout?.rolledBack ? "rollback" : "change";
 }
 

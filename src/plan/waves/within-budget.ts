@@ -3,6 +3,7 @@ import { cached } from "../../kit/cached.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { ownerOf, unitOfOwner } from "../../model/unit.ts";
 import type { Unit } from "../../units/contract.ts";
+import { isParcel } from "../../units/unit-predicates.ts";
 import { type Blocker, blocker, distinctBlockers } from "../fleet/blocker.ts";
 import type { NextUnitAction, StartAction } from "../fleet/fleet-plan.ts";
 import type { Availability } from "./availability.ts";
@@ -161,7 +162,7 @@ class Budget {
       kind: "stopped",
       state: "paused",
       detail,
-      advice: this.#unit.repeats ? [] : [{ do: "withdraw", unit: this.#unit.id }],
+      advice: isParcel(this.#unit) ? [{ do: "withdraw", unit: this.#unit.id }] : [],
     };
   }
 

@@ -25,8 +25,8 @@
   replace: '{ const key = unit.id + target.node; if (boardCellsOf[key]?.state !== "applied") boardCellsOf[key] = cellOf(unit, target, proofs[index] ?? NO_PROOF, context); return boardCellsOf[key]; });'
 - rows: [1.claimed-noop, 2.unprovable-claimed-only, 5.both-ok-claimed]
   file: src/plan/status/status.ts
-  find: proof.kind === "valid" && unit.provable &&
-  replace: proof.kind === "valid" &&
+  find: canBeApplied = isProvable(unit) &&
+  replace: canBeApplied =
 - rows: [1.applied]
   file: src/plan/status/proof-status.ts
   find: if (marker.digest !== digest) return
@@ -209,7 +209,7 @@
   replace: 'how: "unknown"'
 - rows: [5.both-ok]
   file: src/plan/status/status.ts
-  find: proof.kind === "valid" && unit.provable &&
+  find: proof.kind === "valid" && canBeApplied &&
   replace: false &&
 - rows: [5.verify-fails]
   file: src/engine/visit/determine-node-outcome.ts

@@ -123,7 +123,7 @@ describe("the rollout units derived from roles", () => {
       enforced: false,
       policy: { canary: null, concurrent: false },
     });
-    expect(edge).toMatchObject({ strategy: "waves", enforced: true, title: "Edge proxy.", version: 1, provable: true });
+    expect(edge).toMatchObject({ kind: "role", strategy: "waves", enforced: true, title: "Edge proxy.", version: 1 });
     expect(edge).toMatchObject({ policy: { canary: "a", concurrent: true }, requires: ["role:base"] });
   });
 });

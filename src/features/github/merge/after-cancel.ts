@@ -1,6 +1,7 @@
 import { addToGroup } from "../../../kit/group-by.ts";
 import { type CommandResult, EXIT } from "../../../output/result.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
+import { isRecurring } from "../../../units/unit-predicates.ts";
 import type { Ports } from "../../../workspace/ports.ts";
 import { readRollouts } from "../../rollouts/status/rollout-view.ts";
 import { GitHubReporter, reportProblemLines } from "../github-reporter.ts";
@@ -32,7 +33,7 @@ export async function runCiAfterCancel(
     const statuses = new MergeStatuses({ ...ports, reporter, page, redact: (text) => text });
     await statuses.followUnits(
       fleet,
-      due.filter(({ unit }) => unit.recurrence === undefined),
+      due.filter(({ unit }) => !isRecurring(unit)),
       true,
     );
     await statuses.update(fleet, plans, "command");

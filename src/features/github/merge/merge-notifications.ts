@@ -11,6 +11,7 @@ import { isSettledStatus, unitStatus } from "../../../plan/fleet/unit-status.ts"
 import type { RolloutState } from "../../../plan/rollout/rollout.ts";
 import { verifiedProof } from "../../../plan/stages/carried-change.ts";
 import type { CommitState, DeploymentState } from "../../../ports/forge.ts";
+import { isRecurring } from "../../../units/unit-predicates.ts";
 import { isSameOffer, readPlanOffer } from "../comments/offered-plan.ts";
 import { ALL_ISSUES, type IssueSync } from "../issue-sync.ts";
 import { renderActionComment } from "../status/merge-status.ts";
@@ -73,7 +74,9 @@ export class MergeNotifications {
     const needsOwnIssue = (plan: UnitPlan): boolean => isTouched(plan) && !alarms.includes(plan);
 
     const isUnsettled = (plan: UnitPlan): boolean => !isSettledStatus(unitStatus(plan));
-    const withoutIssue = plans.filter((plan) => !isRound(plan) && !open.has(rolloutId(plan.unit.id, plan.unit.digest)));
+    const withoutIssue = plans.filter(
+      (plan) => !isRecurring(plan.unit) && !open.has(rolloutId(plan.unit.id, plan.unit.digest)),
+    );
     await statuses.followUnits(
       fleet,
       withoutIssue.filter((plan) => isTouched(plan) || isUnsettled(plan)),
@@ -83,7 +86,7 @@ export class MergeNotifications {
     for (const plan of plans) {
       const id = rolloutId(plan.unit.id, plan.unit.digest);
       const mark = open.get(id);
-      const number = isRound(plan) ? undefined : statuses.pullRequestOf(plan.unit.id);
+      const number = isRecurring(plan.unit) ? undefined : statuses.pullRequestOf(plan.unit.id);
       open.delete(id);
       if (number !== undefined) {
         if (mark !== undefined) await this.#close(mark, `The rollout continues on pull request ${number}.`);
@@ -91,7 +94,7 @@ export class MergeNotifications {
       }
 
       // Most rounds pass without anybody's help, and an issue for each of them would be noise.
-      const isNews = isRound(plan) ? last && unitAdvice(plan).needsPerson !== null : needsOwnIssue(plan);
+      const isNews = isRecurring(plan.unit) ? last && unitAdvice(plan).needsPerson !== null : needsOwnIssue(plan);
       const view = isNews || mark !== undefined ? rolloutView(plan, this.#ports.page) : null;
       if (view !== null) await this.#keepRolloutIssue(plan, view, last);
     }
@@ -230,12 +233,8 @@ function isOnlyRepaired({ unit, cells }: UnitPlan, observedState: ObservedState)
   );
 }
 
-function isRound({ unit }: UnitPlan): boolean {
-  return unit.recurrence !== undefined;
-}
-
 function whyEnded(rollout: string, plans: readonly UnitPlan[]): string {
-  const isOldRound = plans.some((plan) => isRound(plan) && rollout.startsWith(`${plan.unit.id}@`));
+  const isOldRound = plans.some((plan) => isRecurring(plan.unit) && rollout.startsWith(`${plan.unit.id}@`));
   return isOldRound ? "A later round has begun." : "The main branch no longer declares this version.";
 }
 

@@ -8,6 +8,7 @@ import { summarizeUnitAfterRun } from "../../../plan/fleet/unit-after.ts";
 import { unitStatus } from "../../../plan/fleet/unit-status.ts";
 import type { Rollout } from "../../../plan/rollout/rollout.ts";
 import { describeSchedule } from "../../../plan/rounds/describe-schedule.ts";
+import { roundOf } from "../../../units/unit-predicates.ts";
 import type { RolloutIssueView } from "./merge-issues.ts";
 import type { MergeRow } from "./merge-summary.ts";
 
@@ -62,7 +63,7 @@ function wavesOf(rollout: Rollout): Pick<MergeRow, "wave" | "waves" | "failed"> 
  */
 export function rolloutView(plan: UnitPlan, run: string | null): RolloutIssueView | null {
   const { unit, rollout } = plan;
-  const round = unit.recurrence?.round ?? null;
+  const round = roundOf(unit);
   if (rollout === null && round === null) return null;
 
   const row = mergeSummaryRow(plan);

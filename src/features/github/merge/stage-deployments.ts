@@ -10,6 +10,7 @@ import { isReturning } from "../../../plan/deployed/deployed-version.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
 import type { PendingReason } from "../../../plan/status/cell.ts";
 import type { DeploymentState } from "../../../ports/forge.ts";
+import { isRecurring } from "../../../units/unit-predicates.ts";
 import type { Ports } from "../../../workspace/ports.ts";
 import { type RolloutPorts, type RolloutView, readRollouts } from "../../rollouts/status/rollout-view.ts";
 import { GitHubReporter } from "../github-reporter.ts";
@@ -79,7 +80,7 @@ function findArrivals(
 
   // Each round of a recurring parcel would otherwise take the place of the newest release.
   return plans
-    .filter(({ unit }) => unit.recurrence === undefined)
+    .filter(({ unit }) => !isRecurring(unit))
     .flatMap((plan) =>
       [...groupBy(plan.cells, ({ node }) => environments.get(node) ?? FLEET_ENVIRONMENT)].flatMap(
         ([environment, cells]) => {

@@ -11,6 +11,7 @@ import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
 import { unitAdvice } from "../../../plan/fleet/unit-advice.ts";
 import { currentPlan, isSettledStatus, unitStatus } from "../../../plan/fleet/unit-status.ts";
 import { nameChanges, rolledBackChanges } from "../../../plan/rollback/role-rollback.ts";
+import { isRecurring } from "../../../units/unit-predicates.ts";
 import type { Ports } from "../../../workspace/ports.ts";
 import { PLAN_COMMENT_MARKER } from "../../plans/comment/plan-mark.ts";
 import type { HeldChange } from "../../plans/overview/held-changes.ts";
@@ -91,7 +92,7 @@ export class MergeStatuses {
       const earlier = head === fleet.commit ? fleet.state : await history.stateAt(head);
       const plans = earlier === null ? [] : currentPlan(earlier, fleet.observedState, this.#ports.clock.now()).units;
       for (const plan of plans.filter(
-        (candidate) => !isSettledStatus(unitStatus(candidate)) && candidate.unit.recurrence === undefined,
+        (candidate) => !isSettledStatus(unitStatus(candidate)) && !isRecurring(candidate.unit),
       ))
         await this.#followCommits(history, await history.originsOf(plan.unit.id, pendingNodes(plan), head));
 
@@ -157,7 +158,7 @@ export class MergeStatuses {
       const needs = own.flatMap((plan, index) => {
         const needsPerson = unitAdvice(plan).needsPerson ?? describeLastingHold(plan, held, plans);
         // A round has an issue of its own.
-        if (needsPerson === null || plan.unit.recurrence !== undefined) return [];
+        if (needsPerson === null || isRecurring(plan.unit)) return [];
         if (rows[index]?.standing === "staged" && !mayApprove) return [];
         return [{ key: situationKey(`${plan.unit.id} ${needsPerson}`), rows: rows.slice(index, index + 1) }];
       });

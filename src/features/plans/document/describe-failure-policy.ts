@@ -2,12 +2,11 @@ import type { PlannedGroup, PlannedItem } from "../../../model/document/plan-doc
 import type { NextUnitAction } from "../../../plan/fleet/fleet-plan.ts";
 import { RUNS_COMMAND } from "../../../shell/operations/contract.ts";
 import type { Unit } from "../../../units/contract.ts";
-
-type FailurePolicy = Pick<Unit, "onFailure" | "repeats" | "rollback" | "confirmWaitMs">;
+import { isParcel } from "../../../units/unit-predicates.ts";
 
 /** Describes for reviewers what happens to a node if the unit fails there. */
 export function describeFailurePolicy(
-  unit: FailurePolicy,
+  unit: Unit,
   next: NextUnitAction,
   groups: readonly Pick<PlannedGroup, "items">[],
 ): string {
@@ -24,7 +23,7 @@ export function describeFailurePolicy(
   return `${describeOutcome(unit, next, items)}${guard}`;
 }
 
-function describeOutcome(unit: FailurePolicy, next: NextUnitAction, items: readonly PlannedItem[]): string {
+function describeOutcome(unit: Unit, next: NextUnitAction, items: readonly PlannedItem[]): string {
   const command = items.find(({ irreversible }) => irreversible === RUNS_COMMAND);
   const lasting = whyNoRollback(
     unit,
@@ -40,15 +39,15 @@ function describeOutcome(unit: FailurePolicy, next: NextUnitAction, items: reado
 }
 
 /** Returns why a change cannot be rolled back, or null if all of it can. */
-function whyNoRollback(unit: FailurePolicy, next: NextUnitAction, items: readonly PlannedItem[]): string | null {
-  if (!unit.repeats && unit.rollback === null) return "it names no rollback";
-  if (unit.repeats && next.kind === "start" && next.because === "heal") return "it repairs what was changed there";
+function whyNoRollback(unit: Unit, next: NextUnitAction, items: readonly PlannedItem[]): string | null {
+  if (isParcel(unit) && unit.rollback === null) return "it names no rollback";
+  if (!isParcel(unit) && next.kind === "start" && next.because === "heal") return "it repairs what was changed there";
   const item = items.find(({ irreversible }) => irreversible !== undefined);
   return item === undefined ? null : `${item.id ?? item.resource} ${item.irreversible}`;
 }
 
 export function rollsBackAutomatically(
-  unit: FailurePolicy,
+  unit: Unit,
   next: NextUnitAction,
   groups: readonly Pick<PlannedGroup, "items">[],
 ): boolean {

@@ -9,6 +9,7 @@ import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
 import { hasLiveRestore, interruptedStacks, mayRestartEngine } from "../../../plan/waves/engine-restarts.ts";
 import { isServiceType } from "../../../resources/declared-services.ts";
 import { assignmentsOf } from "../../../units/index.ts";
+import { isParcel } from "../../../units/unit-predicates.ts";
 
 // These notes say what the change of a role means for the other roles of its nodes.
 
@@ -20,7 +21,7 @@ interface Fleet {
 
 /** Names the running stacks that a restart of their engine would interrupt. */
 export function engineRestartNotes(plan: UnitPlan, { state, observedState }: Fleet): readonly string[] {
-  if (!plan.unit.repeats || !mayRestartEngine(plan.unit, state)) return [];
+  if (isParcel(plan.unit) || !mayRestartEngine(plan.unit, state)) return [];
 
   const names = new Set(reviewedNodes(plan));
   const nodesByStack = new Map<string, string[]>();

@@ -3,9 +3,9 @@ import { nextTimes } from "../../../kit/schedule.ts";
 import type { PlannedSchedule } from "../../../model/document/planned-schedule.ts";
 import { parseUnit } from "../../../model/unit.ts";
 import { resourceType } from "../../../resources/index.ts";
-import type { Unit } from "../../../units/contract.ts";
 import { declarationOf } from "../../../units/index.ts";
 import { PARCEL_KIND } from "../../../units/parcel.ts";
+import { isRecurring, type RecurringUnit } from "../../../units/unit-predicates.ts";
 
 interface ScheduleSource {
   readonly state: DesiredState;
@@ -38,7 +38,7 @@ export function plannedSchedules({ state, baseState, now }: ScheduleSource): Pla
         digest: parcel.digest,
         repeat: repeat.text,
         zone: repeat.zone,
-        ...(unit.window && { window: unit.window.text }),
+        ...(unit.pace.window && { window: unit.pace.window.text }),
         next: nextTimes(repeat, now, SHOWN_ROUNDS).map((time) => time.toISOString()),
         is_new: !before.has(unit.id),
         nodes: added.map(({ name }) => name).sort(),
@@ -56,13 +56,13 @@ export function plannedSchedules({ state, baseState, now }: ScheduleSource): Pla
   });
 }
 
-function recurringUnits(state: DesiredState): readonly Unit[] {
+function recurringUnits(state: DesiredState): readonly RecurringUnit[] {
   const hasAny = [...state.parcels.values()].some(({ recurrence }) => recurrence !== undefined);
-  return hasAny ? PARCEL_KIND.units(state).filter(({ recurrence }) => recurrence !== undefined) : [];
+  return hasAny ? PARCEL_KIND.units(state).filter(isRecurring) : [];
 }
 
-function targetsOf({ id, recurrence }: Unit, { nodes }: DesiredState): readonly Node[] {
-  const selected = new Set(recurrence?.targets);
+function targetsOf({ id, recurrence }: RecurringUnit, { nodes }: DesiredState): readonly Node[] {
+  const selected = new Set(recurrence.targets);
   return nodes.filter(
     ({ name, inactive, declines }) =>
       selected.has(name) && inactive !== "retired" && !declines.some(({ unit }) => unit === id),

@@ -28,6 +28,7 @@ import { assignmentIn } from "../../../units/assignment-in.ts";
 import type { Unit } from "../../../units/contract.ts";
 import { declarationOf } from "../../../units/index.ts";
 import { dataOf } from "../../../units/node-data.ts";
+import { isParcel, isProvable, roundOf, storedKindOf } from "../../../units/unit-predicates.ts";
 import { adoptionNotes } from "./adoption-notes.ts";
 import { companionNotes } from "./companion-notes.ts";
 import { describeFailurePolicy, rollsBackAutomatically } from "./describe-failure-policy.ts";
@@ -108,22 +109,23 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
     ...recheckNotes(groups),
     ...exampleNotes(groups),
     ...(hours === null ? [] : [`scheduled runs continue only ${hours.text}`]),
-    ...(unit.window === undefined ? [] : [`nodes start only ${unit.window.text}`]),
+    ...(unit.pace.window === undefined ? [] : [`nodes start only ${unit.pace.window.text}`]),
   ];
 
-  const doubt = unit.verifiability?.doubt ?? null;
+  const doubt = doubtOf(unit);
+  const round = roundOf(unit);
   return {
     unit: unit.id,
-    kind: unit.kind,
+    kind: storedKindOf(unit),
     title: unit.title,
     version: unit.version === null ? null : { from: context.versionBefore(plan), to: unit.version },
     digest: unit.digest,
     risk: unit.risk,
     strategy: next.kind === "start" ? next.strategy : (rollout?.strategy ?? unit.strategy),
     enforced: unit.enforced,
-    provable: unit.provable && doubt === null,
+    provable: isProvable(unit) && doubt === null,
     ...(doubt === null ? {} : { why_unprovable: doubt }),
-    ...(unit.recurrence?.round && { round: unit.recurrence.round.number }),
+    ...(round && { round: round.number }),
     next: nextOf(next, plan),
     waves,
     reasons: reasonsOf(plan),
@@ -237,9 +239,15 @@ function recheckNotes(groups: readonly PlannedGroup[]): readonly string[] {
   );
 }
 
+/** Returns why the nodes probably cannot verify a role, or null. */
+function doubtOf(unit: Unit): string | null {
+  return unit.kind === "role" ? (unit.verifiability?.doubt ?? null) : null;
+}
+
 /** Describes how to roll a unit back: a parcel's own rollback step, or reverting a role to its previous version. */
-function rollbackOf({ repeats, rollback }: Unit, reverted: string): Pick<PlannedUnit["rollback"], "how" | "tier"> {
-  if (repeats) return { how: rollback ?? formatStep(redirectToRevert(reverted)), tier: "declared" };
+function rollbackOf(unit: Unit, reverted: string): Pick<PlannedUnit["rollback"], "how" | "tier"> {
+  const { rollback } = unit;
+  if (!isParcel(unit)) return { how: rollback ?? formatStep(redirectToRevert(reverted)), tier: "declared" };
   return rollback === null ? { how: "it names no rollback", tier: "none" } : { how: rollback.trim(), tier: "declared" };
 }
 

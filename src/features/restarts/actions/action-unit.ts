@@ -1,7 +1,6 @@
 import type { DesiredState, Node } from "../../../desired/desired-state.ts";
 import { type ActionName, actionUnitId } from "../../../model/operator-action.ts";
-import { CONTINUOUS_UNIT_DEFAULTS } from "../../../units/continuous-unit-defaults.ts";
-import type { Unit } from "../../../units/contract.ts";
+import type { ActionUnit } from "../../../units/contract.ts";
 import { unitTarget } from "../../../units/unit-target.ts";
 
 /**
@@ -13,12 +12,13 @@ export function buildActionUnit(
   digest: string,
   nodes: readonly Node[],
   { fleet, roles }: DesiredState,
-): Unit {
+): ActionUnit {
   const own = role === null ? undefined : roles.get(role)?.rollout;
   return {
-    ...CONTINUOUS_UNIT_DEFAULTS,
     id: actionUnitId(name, role),
-    kind: "role",
+    kind: "action",
+    action: name,
+    role,
     title: `${name.charAt(0).toUpperCase()}${name.slice(1)}${role === null ? "" : ` of ${role}`}`,
     version: null,
     digest,
@@ -29,9 +29,11 @@ export function buildActionUnit(
     strategy: "waves",
     policy: { canary: own?.canary ?? null, concurrent: false, failureThreshold: 0 },
     pace: { parallel: own?.parallel ?? fleet.rollout.parallel, interrupts, hours: null },
+    rollback: null,
+    notes: [],
+    onFailure: "print",
     confirmWaitMs: fleet.defaults.confirmWaitMs,
     reboot: name === "reboot" ? "if-needed" : "never",
-    action: { name, role },
     targets: nodes.map((node) => unitTarget(node, "converge", digest)),
     requires: [],
   };

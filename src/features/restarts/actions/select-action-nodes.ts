@@ -12,6 +12,7 @@ import type { Circumstances } from "../../../plan/waves/hold-table.ts";
 import { obeys } from "../../../plan/waves/hold-table.ts";
 import type { Assignment, Unit } from "../../../units/contract.ts";
 import { assignmentsOf } from "../../../units/index.ts";
+import { isParcel } from "../../../units/unit-predicates.ts";
 import { validMarkers } from "../../plans/predict/known-state.ts";
 import type { ActionRefusal, NodeTask, OperatorAction } from "./contract.ts";
 
@@ -53,7 +54,7 @@ export async function selectActionNodes(
 
   const installed = plans.map(({ unit, deployed }) => ({
     unit,
-    deployed: deployed.filter((version) => unit.repeats && describesNode(version)),
+    deployed: deployed.filter((version) => !isParcel(unit) && describesNode(version)),
   }));
   const deployed = await loadDeployedFleet(state, installed, new Set(state.nodes.map(({ name }) => name)), commits);
   const declining = new Set(own?.cells.flatMap(({ node, state }) => (state === "not-for-me" ? node : [])));
@@ -80,7 +81,7 @@ export async function selectActionNodes(
   });
 
   const concerned = own ? [own] : plans.filter(({ unit }) => unit.targets.some(({ node }) => names.has(node)));
-  const changing = own ? [own, ...plans.filter(({ unit }) => !unit.repeats)] : concerned;
+  const changing = own ? [own, ...plans.filter(({ unit }) => isParcel(unit))] : concerned;
   const [unfinished] = assessed.flatMap(({ node, absent }) =>
     absent === null && action.needsFinishedChanges ? (findUnfinishedChange(node.name, changing, fleet) ?? []) : [],
   );
@@ -141,7 +142,7 @@ function findUnfinishedChange(
   const valid = validMarkers(node, observedState);
   const plan = plans.find(({ unit, deployed, open, rollout }) => {
     const isBegun = markers.some((marker) => marker.unit === unit.id && marker.result === "begun");
-    if (!unit.repeats) return isBegun && open.has(node) && rollout?.skipped.has(node) !== true;
+    if (isParcel(unit)) return isBegun && open.has(node) && rollout?.skipped.has(node) !== true;
     if (deployed.some((version) => version.node === node && isReturning(version))) return true;
     const isPartial = deployed.some((version) => version.node === node && version.condition === "partial");
     return !valid.has(unit.id) && (isBegun || isPartial);

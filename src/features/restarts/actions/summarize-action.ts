@@ -11,6 +11,7 @@ import { Availability } from "../../../plan/waves/availability.ts";
 import { hasDrainRecord } from "../../../plan/waves/drain-record.ts";
 import { isServiceType } from "../../../resources/declared-services.ts";
 import { isHealthCheck } from "../../../resources/health-check.ts";
+import { isReboot } from "../../../units/unit-predicates.ts";
 import type { ActionNodeSummary, ActionSummary } from "./action-summary.ts";
 import type { PreparedAction } from "./run-action.ts";
 
@@ -78,7 +79,7 @@ function resultOn(
     return result(stopsAction(last.outcome) ? "failed" : "unreachable", last.outcome, last.message, last.cause);
 
   if (proved.some((other) => other.node === node)) {
-    const notes = [(unit.action?.name !== "reboot" && last?.message) || "", describeStopped(last?.stopped)];
+    const notes = [(!isReboot(unit) && last?.message) || "", describeStopped(last?.stopped)];
     return result(last === undefined ? "done-earlier" : "done", "converged", notes.filter(Boolean).join("; "));
   }
 

@@ -11,6 +11,7 @@ import type { RolloutTarget } from "../../../model/observed/rollout-event.ts";
 import { unitOfOwner } from "../../../model/unit.ts";
 import { unitOfItem } from "../../../observed/recorded-items.ts";
 import type { Unit } from "../../../units/contract.ts";
+import { followedBackupsOf } from "../../../units/unit-predicates.ts";
 /** What the visits of a dry run would have done, in order. */
 export interface PreviewLog {
   /** The observation that each visit would have acted on. */
@@ -65,7 +66,7 @@ export class PreviewVisits extends Visits {
   }
 
   override requireBackup(unit: Unit, check: NodeCheckResult, run: RunContext): NodeCheckResult {
-    const isInstalled = unit.followsBackups?.some((backup) => wasVisited(this.#log, check.node, backup));
+    const isInstalled = followedBackupsOf(unit).some((backup) => wasVisited(this.#log, check.node, backup));
     return isInstalled ? check : super.requireBackup(unit, check, run);
   }
 

@@ -19,7 +19,7 @@ export function unappliedUpgrades(
   selected: ReadonlySet<string> | null,
   { parcels }: DesiredState,
 ): (node: string) => readonly UnappliedUpgrade[] {
-  const upgrades = units.filter(({ unit }) => unit.reversible);
+  const upgrades = units.filter(({ unit }) => unit.kind === "upgrade");
   const named = [...(selected ?? [])].filter((id) => parcels.get(parseUnit(id)?.name ?? "")?.change.kind === "upgrade");
   const cells = new Map<UnitPlan, ReadonlyMap<string, BoardCell>>();
   const cellOf = (plan: UnitPlan, node: string): BoardCell | undefined =>

@@ -5,6 +5,7 @@ import { rolledBackChanges } from "../../../plan/rollback/role-rollback.ts";
 import { verifiedProof } from "../../../plan/stages/carried-change.ts";
 import { staysBehind } from "../../../plan/stages/promotion-readiness.ts";
 import { firstClosedStage } from "../../../plan/waves/plan-stages.ts";
+import { isRecurring } from "../../../units/unit-predicates.ts";
 
 import type { CarriedChange, EarlierChange } from "../../plans/overview/other-changes.ts";
 import { createRevertJudge, type RevertJudge, type RevertJudgePorts } from "../../revert/judge-reverts.ts";
@@ -152,7 +153,7 @@ export class PromotionScopes {
       const stage = firstClosedStage(plan?.stages.filter((candidate) => candidate.name === name) ?? []);
       if (plan === undefined || stage === undefined) return null;
       // A round belongs to no merge.
-      if (plan.unit.recurrence !== undefined) return { unit, stage: stage.name, included: [], undone: [] };
+      if (isRecurring(plan.unit)) return { unit, stage: stage.name, included: [], undone: [] };
 
       const { state, observedState, commit: head } = this.#fleet;
       const nodes = stage.nodes.map((node) => ({

@@ -5,6 +5,7 @@ import { type CommandResult, EXIT, refused } from "../../../output/result.ts";
 import { nextLines } from "../../../output/text/next-steps.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
 import type { ObservedStore } from "../../../ports/observed-store.ts";
+import { roundOf } from "../../../units/unit-predicates.ts";
 
 interface RoundRequest {
   readonly reason: string | null;
@@ -24,7 +25,7 @@ export async function requestRound(
   { reason, by, runId }: RoundRequest,
   now: Date,
 ): Promise<CommandResult> {
-  const name = `round ${(unit.recurrence?.round?.number ?? 0) + 1}`;
+  const name = `round ${(roundOf(unit)?.number ?? 0) + 1}`;
   const obstacle = nextRound?.obstacle ?? null;
   if (obstacle !== null) {
     const message = `${unit.id}: ${name} cannot begin: ${obstacle.detail}`;

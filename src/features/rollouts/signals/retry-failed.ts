@@ -45,9 +45,9 @@ export function failedUnits(plan: FleetPlan, { nodes, units }: RetryScope): read
 }
 
 /** An `apply` that repairs or rebuilds a node must not repeat the change that did the harm, unless it names that unit. */
-function isHarmlessToRetry({ reversible, policy }: Unit, failure: RolloutFailure | undefined): boolean {
+function isHarmlessToRetry({ kind, policy }: Unit, failure: RolloutFailure | undefined): boolean {
   if (failure === undefined) return true;
-  if (reversible && (policy.batch?.approval === true || failure.outcome === "failed-rollback")) return false;
+  if (kind === "upgrade" && (policy.batch?.approval === true || failure.outcome === "failed-rollback")) return false;
   return failure.cause.kind !== "damage";
 }
 

@@ -11,7 +11,9 @@ import { namesToRetry, needsReason } from "../../../plan/rollout/fold-rollout-si
 import { findPausedOrCancelledRollout } from "../../../plan/rollout/holder.ts";
 import { FINAL_ROLLOUT_STATES, type Rollout } from "../../../plan/rollout/rollout.ts";
 import type { ObservedFiles, ObservedWrites, WriteResult } from "../../../ports/observed-store.ts";
+import type { Unit } from "../../../units/contract.ts";
 import { isContinuousUnit } from "../../../units/kinds.ts";
+import { isParcel, isProvable, isRecurring, isUpgradeStep } from "../../../units/unit-predicates.ts";
 import { checkReason } from "../../../workspace/check-reason.ts";
 import { componentToSkip, signalGroup } from "../status/group.ts";
 import { renderRecordedSignal } from "../status/render-rollout.ts";
@@ -127,12 +129,18 @@ function asLogged(
   return { ...signal, nodes: signal.nodes.map((name) => (known.has(name) ? name : logged(name))) };
 }
 
+/** Returns whether a node may end up with a unit that it could not verify. */
+function mayBeClaimed(unit: Unit): boolean {
+  return unit.kind === "role" ? unit.verifiability !== undefined : !isProvable(unit);
+}
+
 function refuseIrreversible(
   { say }: OperatorSignal,
   { unit }: NamedUnit,
   { reversible, wanted, units }: RolloutView,
 ): Refusal | null {
-  if (say === "rollback" && units.get(unit)?.isStep) return notNewest(unit);
+  const declared = units.get(unit);
+  if (say === "rollback" && declared !== undefined && isUpgradeStep(declared)) return notNewest(unit);
   if (say !== "rollback" || isContinuousUnit(unit) || reversible?.has(unit) !== false) return null;
   return wanted?.has(unit) === true ? ONE_WAY : notAsked(unit);
 }
@@ -191,12 +199,12 @@ function verdictOn(
   if (rollout !== null && isRefusal(rollout)) return { kind: "refused", refusal: rollout };
 
   const declared = units.get(unit);
-  if (signal.say === "start" && declared?.startsByHand === true) {
+  if (signal.say === "start" && declared !== undefined && isParcel(declared) && declared.startsByHand) {
     if (rollout === null) return { kind: "start-early", unit, digest: declared.digest };
     if (rollout.hold !== null && rollout.wave === 0 && rollout.round === 1) return { kind: "say", rollout };
   }
 
-  if (rollout === null && declared?.recurrence !== undefined && signal.say !== "start") {
+  if (rollout === null && declared !== undefined && isRecurring(declared) && signal.say !== "start") {
     const message = `${unit} has not run a round yet, so there is nothing to ${signal.say}`;
     return { kind: "refused", refusal: { code: "no-rollout", message, hint: [{ do: "withdraw", unit }] } };
   }
@@ -206,7 +214,7 @@ function verdictOn(
     signal: signal.say,
     nodes: signal.nodes,
     acceptAlreadyTrue: signal.acceptAlreadyTrue,
-    mayBeClaimed: declared?.provable === false || declared?.verifiability !== undefined,
+    mayBeClaimed: declared !== undefined && mayBeClaimed(declared),
   });
   if (answer.allowed && rollout !== null) return { kind: "say", rollout };
   if (answer.allowed) return { kind: "refused", refusal: noRolloutRefusal(unit) };
@@ -309,7 +317,7 @@ function answerOf(
   const before = verdict.rollout;
   const after = readUnitRollouts(record.files, before.unit).find(({ id }) => id === before.id) ?? before;
   const current = isCurrentRollout(after, wanted);
-  const isPatch = plans?.some(({ unit }) => unit.id === before.unit && unit.yieldsToRoles) === true;
+  const isPatch = plans?.some(({ unit }) => unit.id === before.unit && unit.kind === "patch") === true;
   const effect = effectOf(signal, before, current, isPatch);
 
   return {

@@ -24,7 +24,9 @@ export interface GroupStatus {
 }
 
 export function groupStatuses(plans: readonly UnitPlan[]): ReadonlyMap<string, GroupStatus> {
-  const places = new Map(plans.flatMap(({ unit: { group } }) => (group === undefined ? [] : [[group.id, group]])));
+  const places = new Map(
+    plans.flatMap(({ unit }) => (unit.kind === "upgrade" && unit.group ? [[unit.group.id, unit.group]] : [])),
+  );
   return new Map([...places].map(([id, place]) => [id, statusOf(place, plans)]));
 }
 

@@ -6,13 +6,9 @@ import type { Unit } from "../../../units/contract.ts";
  * Builds the output of `rollout get --json`. `current` is whether main declares this version, and `about` is the unit
  * as declared there.
  */
-export function rolloutDocument(
-  rollout: Rollout,
-  current: boolean | null,
-  about: Pick<Unit, "title" | "notes" | "group"> | undefined,
-): RolloutDocument {
+export function rolloutDocument(rollout: Rollout, current: boolean | null, about: Unit | undefined): RolloutDocument {
   const { id, unit, digest, round, state, reason, generation, commit, strategy, wave, reasons } = rollout;
-  const group = about?.group === undefined ? null : { id: about.group.id, index: about.group.index };
+  const group = about?.kind === "upgrade" && about.group ? { id: about.group.id, index: about.group.index } : null;
   const targets = new Map(rollout.targets.map((target) => [target.node, target]));
   return {
     title: about?.title ?? "",

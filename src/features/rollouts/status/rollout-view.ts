@@ -82,7 +82,8 @@ export async function readRollouts(ports: RolloutPorts): Promise<RolloutView> {
     // Restarts take no signals, and only `history` shows them.
     rollouts: foldAll(observedState.rollouts).filter(({ unit }) => !isActionUnit(unit)),
     wanted: plans === null ? null : new Map(plans.map(({ unit }) => [unit.id, unit.digest])),
-    reversible: plans === null ? null : new Set(plans.filter(({ unit }) => unit.reversible).map(({ unit }) => unit.id)),
+    reversible:
+      plans === null ? null : new Set(plans.filter(({ unit }) => unit.kind === "upgrade").map(({ unit }) => unit.id)),
     units: new Map(plans?.map(({ unit }) => [unit.id, unit])),
     statuses: new Map(plans?.map((plan) => [plan.unit.id, unitStatus(plan)])),
     aliases: new Map(state?.nodes.map(({ name, aliases }) => [name, aliases])),

@@ -19,7 +19,7 @@ function prepared(steps: readonly Step[], confirmWaitMs = 180_000) {
   putFile(web, "/etc/a", "before");
   const paths = ["/etc/a", "/etc/new"].map((path) => ({ path, hash: false, entries: false }));
   const facts = answerQueries(web, { ...NO_QUERIES, paths });
-  const unit = { id: UNIT, onFailure: "rollback", confirmWaitMs, reversible: false } as const;
+  const unit = { id: UNIT, onFailure: "rollback", confirmWaitMs, kind: "role" } as const;
   const rollback = planRollback(steps, facts, { unit, digest: "d", earlier: undefined });
   return { web, way: reach(web), rollback: rollback as UnitRollback };
 }

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { proofStatus } from "../../../../src/plan/status/proof-status.ts";
+import { parcelProofStatus } from "../../../../src/plan/status/proof-status.ts";
 import { MACHINE, marker, NO_RECORD, report, stateOf } from "../../../support/plan/recorded.ts";
 
 it.each([
@@ -18,7 +18,7 @@ it.each([
     const [node] = stateOf({ "web-01": {} }, {}).nodes;
     if (node === undefined) throw new Error("there is no node");
     const { digest = "" } = markers[0] ?? {};
-    const standing = proofStatus({ id: unit, repeats: false }, digest, node, {
+    const standing = parcelProofStatus(unit, digest, node, {
       observedState,
       ignores: () => undefined,
     });

@@ -10,7 +10,6 @@ import { drainCause } from "../../../../src/plan/status/drain-cause.ts";
 import { openVisitsOf } from "../../../../src/plan/status/open-visits.ts";
 import type { StatusContext } from "../../../../src/plan/status/status.ts";
 import { readDrainRecords } from "../../../../src/plan/waves/drain-record.ts";
-import { CONTINUOUS_UNIT_DEFAULTS } from "../../../../src/units/continuous-unit-defaults.ts";
 import type { Unit } from "../../../../src/units/contract.ts";
 import { digestOf, heartbeat, item, MACHINE, marker, NO_RECORD, report } from "../../../support/plan/recorded.ts";
 import { begin, created, fail, logOf, signal, succeed, wave } from "../../../support/plan/rollout/rollout-log.ts";
@@ -94,11 +93,25 @@ export type StatusCase = z.output<typeof statusCase>;
 type UnitCase = Pick<StatusCase, "provable" | "repeats" | "enforced" | "release" | "by_hand" | "refusal">;
 
 export function unitOf({ provable, repeats = true, enforced, release, by_hand, refusal }: UnitCase): Unit {
+  const isCommand = !provable || !repeats || Boolean(by_hand) || Boolean(refusal);
+  const command = {
+    kind: "command",
+    provable,
+    mustFailFirst: false,
+    byHand: by_hand ?? null,
+    refusal: refusal ? { detail: refusal.detail, advice: [{ do: "run", command: refusal.hint }] } : null,
+    startsByHand: false,
+    escapes: [],
+    supersedes: [],
+  } as const;
   return {
-    ...CONTINUOUS_UNIT_DEFAULTS,
+    ...(isCommand ? command : { kind: "role" }),
+    rollback: null,
+    notes: [],
+    onFailure: "print",
+    reboot: "never",
     confirmWaitMs: 180_000,
     id: "role:edge",
-    kind: "role",
     title: "Edge.",
     version: 3,
     digest: digestOf("2"),
@@ -109,10 +122,6 @@ export function unitOf({ provable, repeats = true, enforced, release, by_hand, r
     strategy: "waves",
     policy: { canary: null, concurrent: false, failureThreshold: 0.2 },
     pace: { parallel: 10, interrupts: false, hours: null },
-    provable,
-    repeats,
-    byHand: by_hand ?? null,
-    refusal: refusal ? { detail: refusal.detail, advice: [{ do: "run", command: refusal.hint }] } : null,
     targets: [
       { node: "web-01", action: release ? "release" : "converge", digest: digestOf("1"), class: "server", os: "linux" },
     ],
