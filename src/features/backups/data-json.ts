@@ -1,7 +1,7 @@
 import type { Snapshot } from "../../model/data/snapshot.ts";
 import { formatStep } from "../../model/next-step.ts";
 import { type JsonObject, pickJsonFields } from "../../output/json/fields.ts";
-import type { RestoreView } from "./restore/render-restore.ts";
+import type { RestoreView } from "./restore/result/render-restore.ts";
 import type { ExtractionView } from "./snapshots/render-extraction.ts";
 import type { ListedData } from "./snapshots/render-snapshots.ts";
 

@@ -20,7 +20,7 @@ import { requestRestore } from "../../shell/backup/backup-operations.ts";
 import { assignmentIn, nodeIn } from "../../units/assignment-in.ts";
 import { dataOf, type RoleData, sparedPathsOf } from "../../units/node-data.ts";
 import { NodeRepository, type SnapshotContents } from "../backups/node-repository.ts";
-import { judgePresentData, judgeSnapshot } from "../backups/restore/judge-snapshot.ts";
+import { judgePresentData, judgeSnapshot } from "../backups/restore/plan/judge-snapshot.ts";
 import { type RestoreOrder, refusal } from "../backups/restore/restore-order.ts";
 import { type RestoreFleet, RestoreRun } from "../backups/restore/restore-run.ts";
 import { describeOtherImages } from "../backups/snapshots/choose-snapshot.ts";

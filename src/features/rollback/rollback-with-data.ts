@@ -12,9 +12,9 @@ import { type RoleRollback, roleRollbacks } from "../../plan/rollback/role-rollb
 import type { ObservedStore } from "../../ports/observed-store.ts";
 import { assignmentIn } from "../../units/assignment-in.ts";
 import { dataOf } from "../../units/node-data.ts";
+import type { FleetWithHistory } from "../backups/restore/plan/rotated-secrets.ts";
 import { NodeRestore, type RestoreResult } from "../backups/restore/restore-node.ts";
 import { RestoreRefusal, stepAfterFailure, stepAfterUnknownResult } from "../backups/restore/restore-order.ts";
-import type { FleetWithHistory } from "../backups/restore/rotated-secrets.ts";
 import type { RollbackOrder } from "./record-rollback.ts";
 import type { ReturnedData } from "./render-rollback.ts";
 import { orderOf, planDataRollback, type ReturningData } from "./return-data.ts";

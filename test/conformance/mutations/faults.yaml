@@ -436,7 +436,7 @@
 - name: core-restore-ignores-later-job
   test: test/unit/features/rollback/below-data.test.ts
   title: a snapshot that a later job has converted
-  file: src/features/backups/restore/plan-restore.ts
+  file: src/features/backups/restore/plan/plan-restore.ts
   find: await refuseLaterWriter(
   replace: void (
 - name: core-restore-replaces-stayed-release
@@ -474,19 +474,19 @@
 - name: core-uncovered-storage-starts-empty
   test: test/unit/features/backups/first-start.test.ts
   title: a path that no backup covers waits until it is filled
-  file: src/features/backups/restore/plan-restore.ts
+  file: src/features/backups/restore/plan/plan-restore.ts
   find: start.selectEmpty(unsavedStorageOf(data.set))
   replace: "[]"
 - name: core-move-back-takes-outdated-backup
   test: test/unit/features/backups/restore.test.ts
   title: a move back before any other run
-  file: src/features/backups/restore/plan-restore.ts
+  file: src/features/backups/restore/plan/plan-restore.ts
   find: throw refuseOutdated(
   replace: void (
 - name: core-held-move-stops-old-node
   test: test/unit/features/backups/restore.test.ts
   title: a move during a freeze is refused
-  file: src/features/backups/restore/plan-restore.ts
+  file: src/features/backups/restore/plan/plan-restore.ts
   find: if (!isRepeatedMove)
   replace: if (false)
 - name: core-data-goes-back-too-far

@@ -19,23 +19,24 @@ import { dataStatusOf, installedBackup, requestedSnapshot } from "../../../resou
 import { acknowledgeRestore, requestRestore, runBackupCommand } from "../../../shell/backup/backup-operations.ts";
 import { backupOf, dataOf, declaredAccountsOf, type RoleData, sparedPathsOf } from "../../../units/node-data.ts";
 import { NodeRepository } from "../node-repository.ts";
-import { describeStoppedData, listUnaskedData, refuseEmptySelection, selectData } from "../select-data.ts";
 import { chooseSnapshot, LATEST, parseSnapshotChoice } from "../snapshots/choose-snapshot.ts";
-import { type DataSource, openDataSource } from "./data-source.ts";
-import { SourceDrain } from "./drain-source.ts";
-import { chooseRestoredRelease, type SavedCode } from "./find-release.ts";
-import { isWrittenByCommands } from "./judge-snapshot.ts";
+import { SourceDrain } from "./execute/drain-source.ts";
+import { withRestoreProgress } from "./execute/restore-progress.ts";
 import { listLateProxies } from "./late-proxies.ts";
+import { type DataSource, openDataSource } from "./plan/data-source.ts";
+import { chooseRestoredRelease, type SavedCode } from "./plan/find-release.ts";
+import { isWrittenByCommands } from "./plan/judge-snapshot.ts";
 import {
   planRestore,
   type RestoreSetting,
   refuseHalfRollback,
   refuseLaterCommands,
   withoutSnapshot,
-} from "./plan-restore.ts";
-import { previewRoom } from "./preview-room.ts";
-import { findRebuildObstacles, refuseObstacles } from "./rebuild-obstacles.ts";
-import { findRepeatedRestore } from "./repeated-restore.ts";
+} from "./plan/plan-restore.ts";
+import { findRebuildObstacles, refuseObstacles } from "./plan/rebuild-obstacles.ts";
+import { findRepeatedRestore } from "./plan/repeated-restore.ts";
+import { describeRotatedPassword, describeRotatedSecrets, type FleetWithHistory } from "./plan/rotated-secrets.ts";
+import { describeStoppedData, listUnaskedData, refuseEmptySelection, selectData } from "./plan/select-data.ts";
 import {
   orderWords,
   type PlannedRestore,
@@ -46,9 +47,8 @@ import {
   stepAfterUnknownResult,
   stepOf,
 } from "./restore-order.ts";
-import { withRestoreProgress } from "./restore-progress.ts";
 import { RestoreRun } from "./restore-run.ts";
-import { describeRotatedPassword, describeRotatedSecrets, type FleetWithHistory } from "./rotated-secrets.ts";
+import { previewRoom } from "./result/preview-room.ts";
 
 export interface RestoredData {
   readonly name: string;

@@ -12,9 +12,8 @@ import { loadMainRun, type MainRun, type MainRunPorts, runOnMain } from "../../r
 import { restoreJson } from "../data-json.ts";
 import { resolveDataSubject } from "../snapshots/data-subject.ts";
 import { checkSnapshotOption } from "../snapshots/snapshot-option.ts";
-import { findReleaseWithImages } from "./find-release.ts";
-import { type RestoreView, renderRestore } from "./render-restore.ts";
-import { type ReportPorts, reportRestores } from "./report-restores.ts";
+import { findReleaseWithImages } from "./plan/find-release.ts";
+import type { FleetWithHistory } from "./plan/rotated-secrets.ts";
 import { type EarlierReleases, NodeRestore, type RestoreResult } from "./restore-node.ts";
 import {
   type RestoreOrder,
@@ -23,7 +22,8 @@ import {
   stepAfterUnknownResult,
   stepOf,
 } from "./restore-order.ts";
-import type { FleetWithHistory } from "./rotated-secrets.ts";
+import { type RestoreView, renderRestore } from "./result/render-restore.ts";
+import { type ReportPorts, reportRestores } from "./result/report-restores.ts";
 
 export interface RestoreOptions extends Omit<RestoreOrder, "node"> {
   /** A node's name or alias. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { planVerification } from "../../../../src/features/backups/restore/repeated-restore.ts";
+import { planVerification } from "../../../../src/features/backups/restore/plan/repeated-restore.ts";
 import { MigratingFleet } from "../../../invariants/data-days/migrating-fleet.ts";
 import { ShopFleet } from "../../../invariants/data-days/shop-fleet.ts";
 import { advisedCommands, typeCommand } from "../../../support/workspace/type-command.ts";

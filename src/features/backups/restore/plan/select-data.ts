@@ -1,9 +1,9 @@
-import type { ObservedNode } from "../../engine/node/observe-node.ts";
-import { lastingStorageOf, storageOf } from "../../resources/data/data-set.ts";
-import { dataStatusOf } from "../../resources/data/node-records.ts";
-import { dataOf, firstStartOf, listUnstartedData, type RoleData } from "../../units/node-data.ts";
-import { findRepeatedRestore, isReportedMissing } from "./restore/repeated-restore.ts";
-import { type RestoreOrder, refusal } from "./restore/restore-order.ts";
+import type { ObservedNode } from "../../../../engine/node/observe-node.ts";
+import { lastingStorageOf, storageOf } from "../../../../resources/data/data-set.ts";
+import { dataStatusOf } from "../../../../resources/data/node-records.ts";
+import { dataOf, firstStartOf, listUnstartedData, type RoleData } from "../../../../units/node-data.ts";
+import { type RestoreOrder, refusal } from "../restore-order.ts";
+import { findRepeatedRestore, isReportedMissing } from "./repeated-restore.ts";
 
 /** Selects the data that an order concerns. What waits or is being restored goes first, and a role's other data only on request. */
 export function selectData(order: RestoreOrder, observed: ObservedNode): readonly RoleData[] {

@@ -1,18 +1,18 @@
-import type { DesiredState } from "../../../desired/desired-state.ts";
-import { stageNameOf } from "../../../desired/stage-of.ts";
-import { observeAfterWork } from "../../../engine/node/await-data-work.ts";
-import { nodeTarget } from "../../../engine/node/node-work.ts";
-import type { RunContext } from "../../../engine/node/run-context.ts";
-import { NO_QUERIES } from "../../../model/node/node-query.ts";
-import { type DataHolder, sharesStage } from "../../../plan/data/data-ledger.ts";
-import { dataStatusOf } from "../../../resources/data/node-records.ts";
-import { serviceNames } from "../../../resources/declared-services.ts";
-import { TRANSFER_MS } from "../../../shell/backup/backup-operations.ts";
-import { DATA_STATUSES } from "../../../shell/backup/backup-queries.ts";
-import { assignmentsOf } from "../../../units/index.ts";
-import { dataOf, type RoleData } from "../../../units/node-data.ts";
-import { NodeRepository } from "../node-repository.ts";
-import { type RestoreOrder, refusal } from "./restore-order.ts";
+import type { DesiredState } from "../../../../desired/desired-state.ts";
+import { stageNameOf } from "../../../../desired/stage-of.ts";
+import { observeAfterWork } from "../../../../engine/node/await-data-work.ts";
+import { nodeTarget } from "../../../../engine/node/node-work.ts";
+import type { RunContext } from "../../../../engine/node/run-context.ts";
+import { NO_QUERIES } from "../../../../model/node/node-query.ts";
+import { type DataHolder, sharesStage } from "../../../../plan/data/data-ledger.ts";
+import { dataStatusOf } from "../../../../resources/data/node-records.ts";
+import { serviceNames } from "../../../../resources/declared-services.ts";
+import { TRANSFER_MS } from "../../../../shell/backup/backup-operations.ts";
+import { DATA_STATUSES } from "../../../../shell/backup/backup-queries.ts";
+import { assignmentsOf } from "../../../../units/index.ts";
+import { dataOf, type RoleData } from "../../../../units/node-data.ts";
+import { NodeRepository } from "../../node-repository.ts";
+import { type RestoreOrder, refusal } from "../restore-order.ts";
 
 /** The node from which data moves. */
 export type DataSource = AnsweringSource | UnavailableSource;

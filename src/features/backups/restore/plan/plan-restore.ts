@@ -1,18 +1,17 @@
-import type { ObservedNode } from "../../../engine/node/observe-node.ts";
-import type { FleetHistory } from "../../../engine/releases/fleet-history.ts";
-import { isWithin } from "../../../kit/paths.ts";
-import { abbreviateList } from "../../../kit/text.ts";
-import { IS_CLOSED, IS_ROLLBACK } from "../../../model/data/data-status.ts";
-import { parseRestoreRecord, unreportedRestore } from "../../../model/data/restore-record.ts";
-import { type Snapshot, type SnapshotList, shortSnapshotId } from "../../../model/data/snapshot.ts";
-import { type Advice, recommendCommand } from "../../../model/next-step.ts";
-import { describeObjections } from "../../../plan/record/judge-move.ts";
-import { selectTelling, storageOf, unsavedStorageOf } from "../../../resources/data/data-set.ts";
-import { dataStatusOf, requestedSnapshot } from "../../../resources/data/node-records.ts";
-import { resourceType } from "../../../resources/index.ts";
-import { dataOf, firstStartOf, type RoleData } from "../../../units/node-data.ts";
-import type { NodeRepository } from "../node-repository.ts";
-import { needsSnapshot, refuseEmptySelection } from "../select-data.ts";
+import type { ObservedNode } from "../../../../engine/node/observe-node.ts";
+import type { FleetHistory } from "../../../../engine/releases/fleet-history.ts";
+import { isWithin } from "../../../../kit/paths.ts";
+import { abbreviateList } from "../../../../kit/text.ts";
+import { IS_CLOSED, IS_ROLLBACK } from "../../../../model/data/data-status.ts";
+import { parseRestoreRecord, unreportedRestore } from "../../../../model/data/restore-record.ts";
+import { type Snapshot, type SnapshotList, shortSnapshotId } from "../../../../model/data/snapshot.ts";
+import { type Advice, recommendCommand } from "../../../../model/next-step.ts";
+import { describeObjections } from "../../../../plan/record/judge-move.ts";
+import { selectTelling, storageOf, unsavedStorageOf } from "../../../../resources/data/data-set.ts";
+import { dataStatusOf, requestedSnapshot } from "../../../../resources/data/node-records.ts";
+import { resourceType } from "../../../../resources/index.ts";
+import { dataOf, firstStartOf, type RoleData } from "../../../../units/node-data.ts";
+import type { NodeRepository } from "../../node-repository.ts";
 import {
   chooseSnapshot,
   countingBackups,
@@ -21,12 +20,13 @@ import {
   describeSnapshot,
   LATEST,
   parseSnapshotChoice,
-} from "../snapshots/choose-snapshot.ts";
-import { findOtherRepositories, type KnownRepositories } from "../snapshots/other-repositories.ts";
+} from "../../snapshots/choose-snapshot.ts";
+import { findOtherRepositories, type KnownRepositories } from "../../snapshots/other-repositories.ts";
+import { type PlannedRestore, type RestoreOrder, refusal, stepAfterFailure, stepOf } from "../restore-order.ts";
 import type { DataSource } from "./data-source.ts";
 import { declaredRole, judgeCommands, judgePresentData, judgeSnapshot, mayStartMain } from "./judge-snapshot.ts";
 import { findRepeatedRestore, isSameRestore, planVerification } from "./repeated-restore.ts";
-import { type PlannedRestore, type RestoreOrder, refusal, stepAfterFailure, stepOf } from "./restore-order.ts";
+import { needsSnapshot, refuseEmptySelection } from "./select-data.ts";
 
 /** How many earlier backups a refusal offers. */
 const OFFERED = 3;

@@ -1,9 +1,9 @@
 import { clearInterval, setInterval } from "node:timers";
-import type { RunContext } from "../../../engine/node/run-context.ts";
-import type { NodeTarget } from "../../../model/node/node.ts";
-import { NO_QUERIES } from "../../../model/node/node-query.ts";
-import { probeAnswerLines } from "../../../model/node/probe.ts";
-import { RESTORE_PROGRESS } from "../../../shell/backup/backup-queries.ts";
+import type { RunContext } from "../../../../engine/node/run-context.ts";
+import type { NodeTarget } from "../../../../model/node/node.ts";
+import { NO_QUERIES } from "../../../../model/node/node-query.ts";
+import { probeAnswerLines } from "../../../../model/node/probe.ts";
+import { RESTORE_PROGRESS } from "../../../../shell/backup/backup-queries.ts";
 
 const INTERVAL_MS = 10_000;
 

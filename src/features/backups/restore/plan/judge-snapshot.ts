@@ -1,13 +1,13 @@
-import type { ObservedNode } from "../../../engine/node/observe-node.ts";
-import { withHistoryOfMove } from "../../../engine/releases/code-history.ts";
-import type { FleetHistory } from "../../../engine/releases/fleet-history.ts";
-import { COMMANDS } from "../../../model/node/release-record.ts";
-import { moveTo } from "../../../plan/record/fleet-moves.ts";
-import { type Judgment, judgeMove, type Move } from "../../../plan/record/judge-move.ts";
-import { writersInSnapshot } from "../../../plan/record/release-on.ts";
-import { codeOfRole } from "../../../plan/record/role-code.ts";
-import { assignmentIn } from "../../../units/assignment-in.ts";
-import type { RoleData } from "../../../units/node-data.ts";
+import type { ObservedNode } from "../../../../engine/node/observe-node.ts";
+import { withHistoryOfMove } from "../../../../engine/releases/code-history.ts";
+import type { FleetHistory } from "../../../../engine/releases/fleet-history.ts";
+import { COMMANDS } from "../../../../model/node/release-record.ts";
+import { moveTo } from "../../../../plan/record/fleet-moves.ts";
+import { type Judgment, judgeMove, type Move } from "../../../../plan/record/judge-move.ts";
+import { writersInSnapshot } from "../../../../plan/record/release-on.ts";
+import { codeOfRole } from "../../../../plan/record/role-code.ts";
+import { assignmentIn } from "../../../../units/assignment-in.ts";
+import type { RoleData } from "../../../../units/node-data.ts";
 
 /** Asks the judge whether a release may start on a snapshot. Returns null if that has no record of the role. */
 export async function judgeSnapshot(

@@ -1,16 +1,16 @@
-import { abbreviateList } from "../../../kit/text.ts";
-import { managedSecret, secretFile, withoutRevision } from "../../../model/secret/managed-secret.ts";
-import { attemptsOf } from "../../../plan/releases/attempts.ts";
-import type { History } from "../../../ports/history.ts";
-import { BACKUP_ENV_FILE } from "../../../resources/data/node-records.ts";
-import { secretRefsOf } from "../../../resources/marked-secrets.ts";
-import { declaredPath } from "../../../resources/paths/declared-path.ts";
-import { assignmentIn } from "../../../units/assignment-in.ts";
-import type { Assignment } from "../../../units/contract.ts";
-import { assignmentsOf } from "../../../units/index.ts";
-import { dataOf } from "../../../units/node-data.ts";
-import type { PlannedRestore } from "./restore-order.ts";
-import type { RestoreFleet } from "./restore-run.ts";
+import { abbreviateList } from "../../../../kit/text.ts";
+import { managedSecret, secretFile, withoutRevision } from "../../../../model/secret/managed-secret.ts";
+import { attemptsOf } from "../../../../plan/releases/attempts.ts";
+import type { History } from "../../../../ports/history.ts";
+import { BACKUP_ENV_FILE } from "../../../../resources/data/node-records.ts";
+import { secretRefsOf } from "../../../../resources/marked-secrets.ts";
+import { declaredPath } from "../../../../resources/paths/declared-path.ts";
+import { assignmentIn } from "../../../../units/assignment-in.ts";
+import type { Assignment } from "../../../../units/contract.ts";
+import { assignmentsOf } from "../../../../units/index.ts";
+import { dataOf } from "../../../../units/node-data.ts";
+import type { PlannedRestore } from "../restore-order.ts";
+import type { RestoreFleet } from "../restore-run.ts";
 
 // Git tells which secrets have changed, so a snapshot needs no hash from which one could be guessed.
 

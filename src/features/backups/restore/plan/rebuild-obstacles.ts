@@ -1,16 +1,16 @@
-import { roleManifestPath } from "../../../desired/layout.ts";
-import type { ObservedNode } from "../../../engine/node/observe-node.ts";
-import type { RunContext } from "../../../engine/node/run-context.ts";
-import { adviceOf } from "../../../model/next-step.ts";
-import { ACCOUNT_FILES, accountOf, hasLocalGroup } from "../../../model/node/accounts.ts";
-import { NO_QUERIES } from "../../../model/node/node-query.ts";
-import { requirementsOf } from "../../../plan/drift/requirements.ts";
-import { presentStack } from "../../../resources/compose/find-stack.ts";
-import type { DeclaredResource } from "../../../resources/contract.ts";
-import { directoryQuery, idInDirectory } from "../../../resources/directory-accounts.ts";
-import { resourceType } from "../../../resources/index.ts";
-import { quoteWords } from "../../../shell/text.ts";
-import { type RestoreOrder, type RestoreRefusal, refusal, stepOf } from "./restore-order.ts";
+import { roleManifestPath } from "../../../../desired/layout.ts";
+import type { ObservedNode } from "../../../../engine/node/observe-node.ts";
+import type { RunContext } from "../../../../engine/node/run-context.ts";
+import { adviceOf } from "../../../../model/next-step.ts";
+import { ACCOUNT_FILES, accountOf, hasLocalGroup } from "../../../../model/node/accounts.ts";
+import { NO_QUERIES } from "../../../../model/node/node-query.ts";
+import { requirementsOf } from "../../../../plan/drift/requirements.ts";
+import { presentStack } from "../../../../resources/compose/find-stack.ts";
+import type { DeclaredResource } from "../../../../resources/contract.ts";
+import { directoryQuery, idInDirectory } from "../../../../resources/directory-accounts.ts";
+import { resourceType } from "../../../../resources/index.ts";
+import { quoteWords } from "../../../../shell/text.ts";
+import { type RestoreOrder, type RestoreRefusal, refusal, stepOf } from "../restore-order.ts";
 
 /** Something that a new machine lacks, and that no enforced role provides. */
 export interface RebuildObstacle {

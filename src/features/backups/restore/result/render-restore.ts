@@ -1,15 +1,15 @@
-import { type Snapshot, shortSnapshotId } from "../../../model/data/snapshot.ts";
-import { describeSwap, type SwapResult } from "../../../model/data/swap-result.ts";
-import { type Advice, formatStep } from "../../../model/next-step.ts";
-import { type NodeOutcome, OUTCOMES } from "../../../model/node/node-outcome.ts";
-import { failureLines } from "../../../output/nodes/visit-lines.ts";
-import type { Paint } from "../../../output/text/colour.ts";
-import { fitText } from "../../../output/text/fit-lines.ts";
-import { formatSize } from "../../../output/text/format-size.ts";
-import { adviceText, alternativeLines, nextSteps } from "../../../output/text/next-steps.ts";
-import { escapeUnprintable } from "../../../output/text/printable.ts";
-import { shortUnitName } from "../../../output/text/sentences.ts";
-import { describeSnapshot } from "../snapshots/choose-snapshot.ts";
+import { type Snapshot, shortSnapshotId } from "../../../../model/data/snapshot.ts";
+import { describeSwap, type SwapResult } from "../../../../model/data/swap-result.ts";
+import { type Advice, formatStep } from "../../../../model/next-step.ts";
+import { type NodeOutcome, OUTCOMES } from "../../../../model/node/node-outcome.ts";
+import { failureLines } from "../../../../output/nodes/visit-lines.ts";
+import type { Paint } from "../../../../output/text/colour.ts";
+import { fitText } from "../../../../output/text/fit-lines.ts";
+import { formatSize } from "../../../../output/text/format-size.ts";
+import { adviceText, alternativeLines, nextSteps } from "../../../../output/text/next-steps.ts";
+import { escapeUnprintable } from "../../../../output/text/printable.ts";
+import { shortUnitName } from "../../../../output/text/sentences.ts";
+import { describeSnapshot } from "../../snapshots/choose-snapshot.ts";
 
 interface DataView {
   readonly name: string;

@@ -1,17 +1,17 @@
-import type { ObservedNode } from "../../../engine/node/observe-node.ts";
-import { type RestoreRecord, unreportedRestore } from "../../../model/data/restore-record.ts";
-import { type SnapshotList, shortSnapshotId } from "../../../model/data/snapshot.ts";
-import { DATA_MISSING } from "../../../resources/data/awaited-data.ts";
-import { dataStatusOf } from "../../../resources/data/node-records.ts";
-import type { RoleData } from "../../../units/node-data.ts";
+import type { ObservedNode } from "../../../../engine/node/observe-node.ts";
+import { type RestoreRecord, unreportedRestore } from "../../../../model/data/restore-record.ts";
+import { type SnapshotList, shortSnapshotId } from "../../../../model/data/snapshot.ts";
+import { DATA_MISSING } from "../../../../resources/data/awaited-data.ts";
+import { dataStatusOf } from "../../../../resources/data/node-records.ts";
+import type { RoleData } from "../../../../units/node-data.ts";
 import {
   chooseSnapshot,
   countingBackups,
   describeSnapshot,
   LATEST,
   parseSnapshotChoice,
-} from "../snapshots/choose-snapshot.ts";
-import { type PlannedRestore, type RestoreOrder, refusal, stepOf } from "./restore-order.ts";
+} from "../../snapshots/choose-snapshot.ts";
+import { type PlannedRestore, type RestoreOrder, refusal, stepOf } from "../restore-order.ts";
 
 /** Returns whether an order means a recorded restore. Its words count too, because `latest` moves on with each backup. */
 export function isSameRestore({ snapshot, from }: RestoreOrder, record: RestoreRecord, list?: SnapshotList): boolean {

@@ -1,9 +1,9 @@
-import type { RunContext } from "../../../engine/node/run-context.ts";
-import { type DrainCommand, drainMarkerEntries, drainNode } from "../../../engine/run/drains.ts";
-import { Visits } from "../../../engine/visit/visits.ts";
-import { unitOfOwner } from "../../../model/unit.ts";
-import { Availability } from "../../../plan/waves/availability.ts";
-import type { RestoreFleet } from "./restore-run.ts";
+import type { RunContext } from "../../../../engine/node/run-context.ts";
+import { type DrainCommand, drainMarkerEntries, drainNode } from "../../../../engine/run/drains.ts";
+import { Visits } from "../../../../engine/visit/visits.ts";
+import { unitOfOwner } from "../../../../model/unit.ts";
+import { Availability } from "../../../../plan/waves/availability.ts";
+import type { RestoreFleet } from "../restore-run.ts";
 
 /** Takes the old node of a move out of service for the roles that leave it, so that it finishes its requests before it stops. */
 export class SourceDrain {
