@@ -93,12 +93,16 @@ export function addBackupCommands(program: Command, run: ActionWrapper): void {
           );
         }
 
-        const restore =
-          to === null
-            ? (await import("../features/backups/restore/restore.ts")).runRestore
-            : (await import("../features/rollback/restore-to-release.ts")).runRestoreToRelease;
+        if (to !== null) {
+          const { runRestoreToRelease } = await import("../features/rollback/restore-to-release.ts");
+          return fleet.untilInterrupted((ports, report) =>
+            runRestoreToRelease({ ...fleet, ...ports, report }, { ...options, ...caller }),
+          );
+        }
+
+        const { runRestore } = await import("../features/backups/restore/restore.ts");
         return fleet.untilInterrupted((ports, report) =>
-          restore({ ...fleet, ...ports, report }, { ...options, ...caller }),
+          runRestore({ ...fleet, ...ports, report }, { ...options, ...caller, to }),
         );
       }),
     );

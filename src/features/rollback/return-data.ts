@@ -21,8 +21,8 @@ import { assignmentIn, nodeIn } from "../../units/assignment-in.ts";
 import { dataOf, type RoleData, sparedPathsOf } from "../../units/node-data.ts";
 import { NodeRepository, type SnapshotContents } from "../backups/node-repository.ts";
 import { judgePresentData, judgeSnapshot } from "../backups/restore/plan/judge-snapshot.ts";
-import { type RestoreOrder, refusal } from "../backups/restore/restore-order.ts";
-import { type RestoreFleet, RestoreRun } from "../backups/restore/restore-run.ts";
+import { type RestoreFlags, refusal } from "../backups/restore/restore-order.ts";
+import { historyOf, type RestoreFleet, RestoreRun } from "../backups/restore/restore-run.ts";
 import { describeOtherImages } from "../backups/snapshots/choose-snapshot.ts";
 
 /** The data of one stack on one node that goes back with its role. */
@@ -103,7 +103,7 @@ async function planOne(
       `${node.name} is still working on its data for an earlier run`,
       "repeat the command later",
     );
-  const history = { ...fleet, observedState: fleet.recorder.observedState };
+  const history = historyOf(fleet);
 
   const status = dataStatusOf(set.name, facts);
   const oldestUndone = parseSavedReleases(status.releases).findLast(({ generation }) => generation >= since);
@@ -195,7 +195,7 @@ function describeMisfit(set: DataSet, { images, storage }: SnapshotContents): st
 }
 
 /** Returns the order that restores one snapshot of a recorded rollback, or else all that the node has been asked for. */
-export function orderOf(unit: string, node: Node, snapshot?: Snapshot): RestoreOrder {
+export function orderOf(unit: string, node: Node, snapshot?: Snapshot): RestoreFlags {
   return {
     node,
     unit,

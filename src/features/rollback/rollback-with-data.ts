@@ -13,8 +13,9 @@ import type { ObservedStore } from "../../ports/observed-store.ts";
 import { assignmentIn } from "../../units/assignment-in.ts";
 import { dataOf } from "../../units/node-data.ts";
 import type { FleetWithHistory } from "../backups/restore/plan/rotated-secrets.ts";
-import { NodeRestore, type RestoreResult } from "../backups/restore/restore-node.ts";
+import { restoreNode } from "../backups/restore/restore-node.ts";
 import { RestoreRefusal, stepAfterFailure, stepAfterUnknownResult } from "../backups/restore/restore-order.ts";
+import type { RestoreResult } from "../backups/restore/result/restore-result.ts";
 import type { RollbackOrder } from "./record-rollback.ts";
 import type { ReturnedData } from "./render-rollback.ts";
 import { orderOf, planDataRollback, type ReturningData } from "./return-data.ts";
@@ -55,10 +56,9 @@ export async function rollBackData(
     await record();
 
     const restores: RestoreResult[] = [];
-    const releases = { findRelease: async () => null, requestRollback: record };
     for (const [node, stacks] of groupBy(planned, (stack) => stack.node)) {
       // One visit of the role restores all that the node has been asked for.
-      const result = await new NodeRestore({ ...orderOf(unit, node), reason }, { ...fleet, ...releases }, run).run();
+      const result = await restoreNode({ ...orderOf(unit, node), kind: "rollback", reason }, fleet, run);
       restores.push(result);
       for (const stack of stacks) data[planned.indexOf(stack)] = returnedData(unit, stack, result);
       if (data.some((returned) => returned.node === node.name && !returned.isDone)) break;

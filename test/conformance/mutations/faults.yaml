@@ -430,9 +430,9 @@
 - name: core-half-a-rollback-is-canceled
   test: test/invariants/data-days/release-days.test.ts
   title: canceled only
-  file: src/features/backups/restore/restore-node.ts
-  find: await refuseHalfRollback(
-  replace: void (
+  file: src/features/backups/restore/kinds/start-empty.ts
+  find: if (!cancelsRestore || role.returnsFrom === undefined)
+  replace: if (true)
 - name: core-restore-ignores-later-job
   test: test/unit/features/rollback/below-data.test.ts
   title: a snapshot that a later job has converted
@@ -442,8 +442,8 @@
 - name: core-restore-replaces-stayed-release
   test: test/unit/resources/compose/data/closed-release.test.ts
   title: restore --as-is keeps a failed release that has opened
-  file: src/features/backups/restore/restore-node.ts
-  find: this.#visits.unverified.set(
+  file: src/features/backups/restore/plan/failed-releases.ts
+  find: visits.unverified.set(
   replace: void (
 
 # The core: empty starts and lost writes

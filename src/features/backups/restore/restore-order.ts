@@ -1,13 +1,10 @@
 import type { Node } from "../../../desired/desired-state.ts";
 import { ExpectedError } from "../../../kit/expected-error.ts";
-import type { RestoreRecord } from "../../../model/data/restore-record.ts";
-import type { Snapshot } from "../../../model/data/snapshot.ts";
 import { formatAdvice, type Hint, type NextStep } from "../../../model/next-step.ts";
 import { restoreStep } from "../../../plan/record/return-advice.ts";
-import type { RoleData } from "../../../units/node-data.ts";
 
-/** What an operator asks of `restore`. */
-export interface RestoreOrder {
+/** The command line of `restore`. Advice spells another command by changing some of these. */
+export interface RestoreFlags {
   readonly node: Node;
   /** Null serves every role that waits on the node. */
   readonly unit: string | null;
@@ -25,21 +22,29 @@ export interface RestoreOrder {
   readonly dryRun: boolean;
 }
 
-/** What happens to one stack's or directory's data. */
-export interface PlannedRestore {
-  readonly data: RoleData;
-  /** Null if it starts as it is, or if its last backup has yet to be taken. */
-  readonly snapshot: Snapshot | null;
-  /** The name of the node in the repository's address. */
-  readonly repository: string;
-  /** Whether the node has data, which is saved and replaced. */
-  readonly overwrites: boolean;
-  /** Set if it has no backup, and starts as it is. */
-  readonly isMissing?: true;
-  /** Whether the node already has this request from an earlier run. */
-  readonly isRequested: boolean;
-  /** Set if the node has even finished it, so that only its role is verified. */
-  readonly finished?: RestoreRecord;
+interface OwnDataOrder extends RestoreFlags {
+  /** `rollback` finishes the requests that `rollback --with-data` has left on the node. */
+  readonly kind: "empty" | "snapshot" | "rollback";
+  readonly reason: string;
+}
+
+export interface MoveOrder extends RestoreFlags {
+  readonly kind: "move";
+  readonly from: string;
+  readonly reason: string;
+}
+
+/** What an operator asks for. `to` can join a snapshot or a move. */
+export type RestoreOrder = OwnDataOrder | MoveOrder;
+
+export function parseRestoreOrder(flags: RestoreFlags, reason: string): RestoreOrder {
+  const { isEmpty, from } = flags;
+  if (isEmpty) return { ...flags, kind: "empty", reason };
+  return from === null ? { ...flags, kind: "snapshot", reason } : { ...flags, kind: "move", from, reason };
+}
+
+export function readsOwnRepository({ kind }: RestoreOrder): boolean {
+  return kind === "snapshot" || kind === "rollback";
 }
 
 /** Returns the words of the command line, without the reason. */
@@ -53,7 +58,7 @@ export function orderWords({
   keepsImages,
   to,
   dryRun,
-}: RestoreOrder): string[] {
+}: RestoreFlags): string[] {
   return [
     ...(unit === null ? [] : [unit]),
     node.name,
@@ -67,18 +72,18 @@ export function orderWords({
   ];
 }
 
-export function stepOf(order: RestoreOrder, effect?: string): NextStep {
+export function stepOf(order: RestoreFlags, effect?: string): NextStep {
   return restoreStep(orderWords(order), effect);
 }
 
 /** Once the data has arrived, the role fails like any other, and a second restore would replace what it has written since. */
-export function stepAfterFailure(order: RestoreOrder, hasArrived: boolean): NextStep {
+export function stepAfterFailure(order: RestoreFlags, hasArrived: boolean): NextStep {
   return hasArrived
     ? { do: "show-board", effect: "says how to repair the role; its data needs no further restore" }
     : { ...stepOf(order), before: "correct the cause, then " };
 }
 
-export function stepAfterUnknownResult(order: RestoreOrder): NextStep {
+export function stepAfterUnknownResult(order: RestoreFlags): NextStep {
   return stepOf(order, "reads the result, and does only what is left");
 }
 

@@ -5,6 +5,7 @@ import type { EarlierCommits } from "../../../engine/deployed/earlier-commits.ts
 import type { ObservedNode } from "../../../engine/node/observe-node.ts";
 import type { RunContext } from "../../../engine/node/run-context.ts";
 import { missingSecrets } from "../../../engine/node/secret-values.ts";
+import type { FleetHistory } from "../../../engine/releases/fleet-history.ts";
 import { reconcile } from "../../../engine/run/reconcile.ts";
 import type { Planner } from "../../../engine/run/reconcile-request.ts";
 import type { ReconcileResult } from "../../../engine/run/reconcile-result.ts";
@@ -12,7 +13,9 @@ import type { RunRecorder } from "../../../engine/run/run-recorder.ts";
 import { CheckCache } from "../../../engine/visit/check-cache.ts";
 import type { NodeCheckResult } from "../../../engine/visit/node-check.ts";
 import { Visits } from "../../../engine/visit/visits.ts";
+import { ExpectedError } from "../../../kit/expected-error.ts";
 import type { Advice } from "../../../model/next-step.ts";
+import { OUTCOMES } from "../../../model/node/node-outcome.ts";
 import { withoutWaiting } from "../../../plan/data/awaiting-cause.ts";
 import { isReturning, type UnverifiedRelease } from "../../../plan/deployed/deployed-version.ts";
 import { attemptedWaves } from "../../../plan/fleet/attempts.ts";
@@ -23,6 +26,8 @@ import { rolloutStatus } from "../../../plan/fleet/unit-status.ts";
 import { summarizeObservedNode } from "../../../plan/status/proof-status.ts";
 import type { SecretValues } from "../../../resources/contract.ts";
 import { TRANSFER_MS } from "../../../shell/backup/backup-operations.ts";
+import type { RoleData } from "../../../units/node-data.ts";
+import { listLateProxies } from "./late-proxies.ts";
 import { refusal } from "./restore-order.ts";
 
 export interface RestoreFleet {
@@ -35,7 +40,11 @@ export interface RestoreFleet {
   readonly interrupted: () => boolean;
 }
 
-interface HeldRole {
+export function historyOf(fleet: RestoreFleet): FleetHistory {
+  return { ...fleet, observedState: fleet.recorder.observedState };
+}
+
+export interface HeldRole {
   readonly unit: string;
   readonly cause: string;
   readonly advice: Advice;
@@ -48,6 +57,10 @@ export class RestoreRun {
   readonly #node: string;
   readonly #fleet: RestoreFleet;
   readonly #run: RunContext;
+  readonly #outcomes: ReconcileResult["outcomes"][number][] = [];
+  readonly #causes = new Set<string>();
+  #lateProxies: readonly string[] = [];
+  #isPrepared = false;
   /** The last reading, until a visit may have changed the node. */
   #lastRead: ObservedNode | null = null;
   /** The reading with which a successful restore has ended. It serves the next `observe`. */
@@ -59,6 +72,25 @@ export class RestoreRun {
     this.#node = node;
     this.#fleet = { ...fleet, state: { ...state, restoring: node, fleet: { ...state.fleet, defaults } } };
     this.#run = run;
+  }
+
+  get failedVisits(): ReconcileResult["outcomes"] {
+    return this.#outcomes.filter(({ outcome }) => !OUTCOMES[outcome].good);
+  }
+
+  /** The last visit of each unit. */
+  get lastVisits(): ReconcileResult["outcomes"] {
+    return [...new Map(this.#outcomes.map((outcome) => [outcome.unit, outcome])).values()];
+  }
+
+  /** The causes of a failure that no visit reports. */
+  get causes(): readonly string[] {
+    return [...this.#causes];
+  }
+
+  /** Whether the node has got the roles that the restored ones require. */
+  get isPrepared(): boolean {
+    return this.#isPrepared;
   }
 
   /** Reads the node, and compares it with the releases that it gets. */
@@ -82,8 +114,40 @@ export class RestoreRun {
     return (await this.#check(checks)).observed;
   }
 
-  /** Installs the roles that the machine lacks, except the `later` ones, and visits `units`, whose data has been requested. */
-  async visit(units: ReadonlySet<string>, later: ReadonlySet<string>): Promise<ReconcileResult> {
+  /** Installs the roles that the machine lacks, except those of this data, and returns the node as it is then. */
+  async installPrerequisites(selected: readonly RoleData[], observed: ObservedNode): Promise<ObservedNode> {
+    this.#lateProxies = listLateProxies(observed);
+    await this.visit([], [...selected.map(({ role }) => role.unit), ...this.#lateProxies]);
+    this.#isPrepared = true;
+    return this.#outcomes.length > 0 ? this.observe() : observed;
+  }
+
+  /** Starts the roles of this data, and then the late proxies. Returns the node afterwards, or null if it cannot be read. */
+  async startRoles(planned: readonly { readonly data: RoleData }[]): Promise<ObservedNode | null> {
+    const units = planned.map(({ data }) => data.role.unit);
+    const early = units.filter((unit) => !this.#lateProxies.includes(unit));
+    const late = units.filter((unit) => this.#lateProxies.includes(unit));
+
+    await this.visit(early, this.#lateProxies);
+    // The roles of the first visit are left out, so that one that has failed is not tried again.
+    if (this.#lateProxies.length > 0) await this.visit(late, early);
+
+    const unvisited = new Set(units.filter((unit) => !this.#outcomes.some((outcome) => outcome.unit === unit)));
+    const held = unvisited.size > 0 ? this.listHeldRoles(unvisited, true) : [];
+    for (const { cause } of held) this.#causes.add(cause);
+
+    try {
+      return await this.observe();
+    } catch (error) {
+      if (!(error instanceof ExpectedError)) throw error;
+      this.#causes.add(`the result could not be read: ${error.message}`);
+      return null;
+    }
+  }
+
+  /** Installs the roles that the machine lacks, except the `later` ones, and visits those whose data has been requested. */
+  async visit(requested: readonly string[], later: readonly string[]): Promise<void> {
+    const units = new Set(requested);
     const { state, secrets } = this.#fleet;
     const planner: Planner = (...input) => {
       const plan = planFleet(...input);
@@ -95,12 +159,12 @@ export class RestoreRun {
     if (units.size === 0 && this.#lastRead !== null) visits.checks.reuse(this.#lastRead, this.#run);
     this.#lastRead = null;
 
-    const result = await reconcile(
+    const { outcomes, stopped } = await reconcile(
       {
         ...this.#fleet,
         planner,
         visits,
-        options: this.#options(units, later),
+        options: this.#options(units, new Set(later)),
         checkFirst: [this.#node],
         missingSecrets: missingSecrets(state, secrets),
         budgetMs: null,
@@ -110,10 +174,13 @@ export class RestoreRun {
       this.#run,
     );
 
+    this.#outcomes.push(...outcomes);
+    if (stopped !== null)
+      this.#causes.add(`the run ended early: ${stopped.reason === "unrecorded" ? stopped.message : stopped.reason}`);
+
     const last = visits.checks.observation(this.#node);
-    const isRestored = units.size > 0 && result.outcomes.every(({ outcome }) => outcome === "converged");
+    const isRestored = units.size > 0 && outcomes.every(({ outcome }) => outcome === "converged");
     this.#afterVisit = isRestored && last?.kind === "observed" ? last.observed : null;
-    return result;
   }
 
   /**

@@ -12,10 +12,11 @@ import { loadMainRun, type MainRun, type MainRunPorts, runOnMain } from "../../r
 import { restoreJson } from "../data-json.ts";
 import { resolveDataSubject } from "../snapshots/data-subject.ts";
 import { checkSnapshotOption } from "../snapshots/snapshot-option.ts";
-import { findReleaseWithImages } from "./plan/find-release.ts";
 import type { FleetWithHistory } from "./plan/rotated-secrets.ts";
-import { type EarlierReleases, NodeRestore, type RestoreResult } from "./restore-node.ts";
+import { restoreNode } from "./restore-node.ts";
 import {
+  parseRestoreOrder,
+  type RestoreFlags,
   type RestoreOrder,
   RestoreRefusal,
   stepAfterFailure,
@@ -24,8 +25,9 @@ import {
 } from "./restore-order.ts";
 import { type RestoreView, renderRestore } from "./result/render-restore.ts";
 import { type ReportPorts, reportRestores } from "./result/report-restores.ts";
+import type { RestoreResult } from "./result/restore-result.ts";
 
-export interface RestoreOptions extends Omit<RestoreOrder, "node"> {
+export interface RestoreOptions extends Omit<RestoreFlags, "node"> {
   /** A node's name or alias. */
   readonly node: string;
   readonly reason: string | null;
@@ -36,16 +38,23 @@ export interface RestoreOptions extends Omit<RestoreOrder, "node"> {
 
 export type RestorePorts = MainRunPorts & ReportPorts & { readonly history: FleetWithHistory["history"] };
 
-/** Checks the rollback that `--to` asks for, and returns the function that records it. */
-type PrepareRollback = (node: Node, opened: OpenedRun & MainRun) => Promise<() => Promise<void>>;
+type RestoreWork = (order: RestoreOrder, fleet: FleetWithHistory, main: MainRun) => Promise<RestoreResult>;
 
 const INSTALL_BACKUP = { do: "reconcile", effect: "installs main's backup, or says why it cannot" } as const;
 
-/** Runs `rollcall restore` under the fleet lock. It reads main, never the working tree. */
-export async function runRestore(
+/** Runs `rollcall restore`. With `--to`, the command is a rollback too, and starts in that feature. */
+export function runRestore(
+  ports: RestorePorts,
+  options: RestoreOptions & { readonly to: null },
+): Promise<CommandResult> {
+  return withRestoreOrder(ports, options, (order, fleet, { run }) => restoreNode(order, fleet, run));
+}
+
+/** Parses the order, does the work under the fleet lock, and reports it. It reads main, never the working tree. */
+export async function withRestoreOrder(
   ports: RestorePorts,
   options: RestoreOptions,
-  prepareRollback: PrepareRollback = async () => async () => {},
+  work: RestoreWork,
 ): Promise<CommandResult> {
   const wrong = checkOptions(options, ports.clock.now());
   if (wrong !== null) return refused(wrong, EXIT.usage);
@@ -59,7 +68,7 @@ export async function runRestore(
   const store = options.dryRun ? unwrittenStore(await main.store.read()) : main.store;
   const holder = options.dryRun ? null : `${options.holder}, restore`;
   return runOnMain(ports, { ...main, store }, { actor: options.actor, holder }, (opened) =>
-    runOpened(ports, options, opened, prepareRollback),
+    runOpened(ports, options, opened, work),
   );
 }
 
@@ -85,7 +94,7 @@ async function runOpened(
   ports: RestorePorts,
   options: RestoreOptions,
   opened: OpenedRun & MainRun,
-  prepareRollback: PrepareRollback,
+  work: RestoreWork,
 ): Promise<CommandResult> {
   const { merged, run, state, recorder, notifier, commits } = opened;
   const subject = resolveDataSubject(state, options.unit, [options.node]);
@@ -94,7 +103,7 @@ async function runOpened(
   const secrets = await secretValues(state, run.secrets);
   if ("kind" in secrets) return refused(secrets, EXIT.refused);
 
-  const order = { ...options, node: subject.nodes[0] as Node, reason: options.reason ?? "" };
+  const order = parseRestoreOrder({ ...options, node: subject.nodes[0] as Node }, options.reason ?? "");
   const fleet = {
     state,
     commit: merged.commit,
@@ -108,12 +117,7 @@ async function runOpened(
 
   let result: RestoreResult;
   try {
-    const history = { state, observedState: recorder.observedState, commits };
-    const releases: EarlierReleases = {
-      requestRollback: await prepareRollback(order.node, opened),
-      findRelease: (data, images) => findReleaseWithImages(order.node, data, images, history),
-    };
-    result = await new NodeRestore(order, { ...fleet, ...releases }, run).run();
+    result = await work(order, fleet, opened);
   } catch (error) {
     if (!(error instanceof ExpectedError)) throw error;
     const ownHint = error instanceof RestoreRefusal ? error.advice : error.hint;
@@ -146,7 +150,7 @@ function resultOf(order: RestoreOrder, { data, visits, notes, lacksBackup }: Res
   const view: RestoreView = {
     node: order.node.name,
     from: order.from,
-    isEmpty: order.isEmpty,
+    isEmpty: order.kind === "empty",
     isDryRun: order.dryRun,
     data,
     visits,

@@ -1,10 +1,9 @@
-import type { DesiredState } from "../../../../desired/desired-state.ts";
 import { stageNameOf } from "../../../../desired/stage-of.ts";
 import { observeAfterWork } from "../../../../engine/node/await-data-work.ts";
 import { nodeTarget } from "../../../../engine/node/node-work.ts";
 import type { RunContext } from "../../../../engine/node/run-context.ts";
 import { NO_QUERIES } from "../../../../model/node/node-query.ts";
-import { type DataHolder, sharesStage } from "../../../../plan/data/data-ledger.ts";
+import { listDataHolders, sharesStage } from "../../../../plan/data/data-ledger.ts";
 import { dataStatusOf } from "../../../../resources/data/node-records.ts";
 import { serviceNames } from "../../../../resources/declared-services.ts";
 import { TRANSFER_MS } from "../../../../shell/backup/backup-operations.ts";
@@ -12,12 +11,15 @@ import { DATA_STATUSES } from "../../../../shell/backup/backup-queries.ts";
 import { assignmentsOf } from "../../../../units/index.ts";
 import { dataOf, type RoleData } from "../../../../units/node-data.ts";
 import { NodeRepository } from "../../node-repository.ts";
-import { type RestoreOrder, refusal } from "../restore-order.ts";
+import { type MoveOrder, refusal } from "../restore-order.ts";
+import type { RestoreFleet } from "../restore-run.ts";
 
 /** The node from which data moves. */
 export type DataSource = AnsweringSource | UnavailableSource;
 
-interface AnsweringSource {
+export interface AnsweringSource {
+  /** Its name as it was typed. */
+  readonly from: string;
   readonly names: readonly string[];
   readonly isAnswering: true;
   readonly repository: NodeRepository;
@@ -30,6 +32,7 @@ interface AnsweringSource {
 }
 
 interface UnavailableSource {
+  readonly from: string;
   readonly names: readonly string[];
   readonly isAnswering: false;
   /** Why it can take no last backup. */
@@ -38,11 +41,12 @@ interface UnavailableSource {
 
 /** Only git and observed state decide which node may be stopped and read. Nothing that a node says does. */
 export async function openDataSource(
-  { node, from }: RestoreOrder & { readonly from: string },
+  { node, from }: MoveOrder,
   selected: readonly RoleData[],
-  { state, holders }: { readonly state: DesiredState; readonly holders: readonly DataHolder[] },
+  { state, recorder }: RestoreFleet,
   run: RunContext,
 ): Promise<DataSource> {
+  const holders = listDataHolders(state, recorder.observedState);
   const stage = stageNameOf(node, state);
   // All selected data is checked. Its entries name the same node, so the first one serves.
   const [holder] = selected.map(({ set: { name }, role }) => {
@@ -72,7 +76,7 @@ export async function openDataSource(
   });
 
   const names = [holder?.node ?? from, ...(holder?.aliases ?? [])];
-  const without = (obstacle: string): DataSource => ({ names, isAnswering: false, obstacle });
+  const without = (obstacle: string): DataSource => ({ from, names, isAnswering: false, obstacle });
   const source = state.nodes.find(({ name }) => name === holder?.node);
   if (source === undefined || source.inactive !== undefined) return without("does not answer");
 
@@ -110,6 +114,7 @@ export async function openDataSource(
 
   const hasHandedOver = selected.every(({ set }) => dataStatusOf(set.name, facts)["handed-over"] !== undefined);
   return {
+    from,
     names,
     isAnswering: true,
     hasHandedOver,

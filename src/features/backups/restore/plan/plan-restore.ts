@@ -22,10 +22,18 @@ import {
   parseSnapshotChoice,
 } from "../../snapshots/choose-snapshot.ts";
 import { findOtherRepositories, type KnownRepositories } from "../../snapshots/other-repositories.ts";
-import { type PlannedRestore, type RestoreOrder, refusal, stepAfterFailure, stepOf } from "../restore-order.ts";
+import type { NodeSelection, Restore, RestorePlan } from "../contract.ts";
+import type { PlannedRestore } from "../planned-restore.ts";
+import { withoutSnapshot } from "../planned-restore.ts";
+import { type RestoreOrder, refusal, stepAfterFailure, stepOf } from "../restore-order.ts";
+import { historyOf } from "../restore-run.ts";
 import type { DataSource } from "./data-source.ts";
-import { declaredRole, judgeCommands, judgePresentData, judgeSnapshot, mayStartMain } from "./judge-snapshot.ts";
+import { findReleaseWithImages } from "./find-release.ts";
+import { refuseHeldRoles } from "./held-roles.ts";
+import { declaredRole, judgeCommands, judgeSnapshot } from "./judge-snapshot.ts";
+import { refuseRebuildObstacles } from "./rebuild-obstacles.ts";
 import { findRepeatedRestore, isSameRestore, planVerification } from "./repeated-restore.ts";
+import { describeRotatedSecrets } from "./rotated-secrets.ts";
 import { needsSnapshot, refuseEmptySelection } from "./select-data.ts";
 
 /** How many earlier backups a refusal offers. */
@@ -36,16 +44,13 @@ const FILL_STORAGE = {
   text: "copy or mount the files that no backup covers, and repeat the command",
 } as const;
 
-export interface RestoreSetting {
+interface RestoreSetting {
   readonly observed: ObservedNode;
   readonly repository: NodeRepository;
   readonly history: FleetHistory;
   /** Null unless the data moves from another node. */
   readonly source: DataSource | null;
-  /** Throws if a role could not start even with its data. */
-  refuseHeldRoles(chosen: readonly RoleData[]): void;
-  /** Returns the release of a role that has these images, if the node can return to it together with its data. */
-  findRelease(data: RoleData, images: ReadonlyMap<string, string>): Promise<string | null>;
+  readonly initialHistory: FleetHistory;
 }
 
 interface DataWithSnapshots {
@@ -53,13 +58,47 @@ interface DataWithSnapshots {
   readonly list: SnapshotList;
 }
 
+interface DueData {
+  readonly due: readonly DataWithSnapshots[];
+  /** Whether the order names a snapshot of this data by its id. */
+  readonly isNamed: boolean;
+}
+
 /** Chooses a snapshot for each selected data. It refuses the whole order if any has none, or has two readings. */
 export async function planRestore(
+  restore: Restore,
+  node: NodeSelection,
+  source: DataSource | null,
+): Promise<RestorePlan> {
+  const { order, fleet, initialHistory } = restore;
+  const { observed, selected, repository } = node;
+  const setting = { observed, repository, source, history: historyOf(fleet), initialHistory };
+
+  await refuseRebuildObstacles(restore, node, async () =>
+    planDueData(order, await listDueData(order, selected, setting), setting),
+  );
+  const listed = await listDueData(order, selected, setting);
+
+  // The other refusals offer commands that a hold would stop. A repeated move must first say that its data has arrived.
+  const chosen = listed.due.map(({ data }) => data);
+  const isRepeatedMove = source?.isAnswering === true && source.hasHandedOver;
+  if (!isRepeatedMove) refuseHeldRoles(restore, chosen, observed);
+  const planned = await planDueData(order, listed, setting);
+  if (isRepeatedMove) refuseHeldRoles(restore, chosen, observed);
+
+  const unfinished = planned.filter(({ finished }) => finished === undefined);
+  await Promise.all(unfinished.map(({ data }) => refuseLaterCommands(order, data, setting)));
+
+  const notes: string[] = [];
+  for (const entry of planned) notes.push(...(await describeRotatedSecrets(entry, fleet)));
+  return { node, planned, notes };
+}
+
+async function listDueData(
   order: RestoreOrder,
   selected: readonly RoleData[],
-  setting: RestoreSetting,
-): Promise<readonly PlannedRestore[]> {
-  const { observed, repository, source } = setting;
+  { observed, repository, source }: RestoreSetting,
+): Promise<DueData> {
   const listed: DataWithSnapshots[] = [];
   for (const data of selected)
     listed.push({ data, list: await repository.listSnapshots(data.set.name, source?.names) });
@@ -73,16 +112,20 @@ export async function planRestore(
   );
   const due = named.length > 0 ? named : holding;
   if (due.length === 0) throw refuseEmptySelection(order);
+  return { due, isNamed: named.length > 0 };
+}
 
-  // The other refusals offer commands that a hold would stop. A repeated move must first say that its data has arrived.
-  const chosen = due.map(({ data }) => data);
-  const isRepeatedMove = source?.isAnswering === true && source.hasHandedOver;
-  if (!isRepeatedMove) setting.refuseHeldRoles(chosen);
+async function planDueData(
+  order: RestoreOrder,
+  { due, isNamed }: DueData,
+  setting: RestoreSetting,
+): Promise<readonly PlannedRestore[]> {
+  const { observed, source } = setting;
 
   // A source that answers still takes a last backup.
-  const needsBackups = named.length === 0 && !source?.isAnswering;
+  const needsBackups = !isNamed && !source?.isAnswering;
   const missing = due.filter((entry) => needsBackups && !hasBackup(entry, observed));
-  const unsaved = chosen.flatMap((data) => listUnsavedStorage(data, observed));
+  const unsaved = due.flatMap(({ data }) => listUnsavedStorage(data, observed));
   if (missing.length > 0 && !order.allowsMissing)
     throw refuseMissing(order, missing, due.length, unsaved, await findOtherRepositories(observed, setting.history));
   if (unsaved.length > 0 && !order.allowsMissing) throw refuseUnsaved(order, unsaved);
@@ -92,8 +135,6 @@ export async function planRestore(
     if (missing.includes(entry)) planned.push({ ...withoutSnapshot(entry.data), isMissing: true });
     else planned.push(await planOne(order, entry.data, entry.list, setting));
   }
-
-  if (isRepeatedMove) setting.refuseHeldRoles(chosen);
   return planned;
 }
 
@@ -123,10 +164,6 @@ function refuseUnsaved(order: RestoreOrder, unsaved: readonly string[]): Error {
 
 function describeUnsaved(unsaved: readonly string[]): string {
   return `no backup covers ${unsaved.join(", ")}, which would start empty`;
-}
-
-export function withoutSnapshot(data: RoleData): PlannedRestore {
-  return { data, snapshot: null, repository: "", overwrites: false, isRequested: false };
 }
 
 async function planOne(
@@ -235,7 +272,9 @@ async function refuseOtherImages(
   const changes = describeOtherImages(images, data.set.images);
   if (changes.length === 0 || order.keepsImages) return;
 
-  const release = await setting.findRelease(data, images);
+  // A rollback has chosen its release already, so no other is offered.
+  const release =
+    order.kind === "rollback" ? null : await findReleaseWithImages(order.node, data, images, setting.initialHistory);
   if (order.to !== null && order.to === release) return;
 
   const keep = stepOf(
@@ -272,10 +311,10 @@ async function refuseLaterWriter(
   ]);
 }
 
-export async function refuseLaterCommands(
+async function refuseLaterCommands(
   order: RestoreOrder,
   { role, set }: RoleData,
-  { observed, history }: Pick<RestoreSetting, "observed" | "history">,
+  { observed, history }: RestoreSetting,
 ): Promise<void> {
   if (order.keepsImages || order.to !== null) return;
   // `rollback` has asked the judge already.
@@ -289,25 +328,6 @@ export async function refuseLaterCommands(
     "starts the earlier release, which must be able to work with the rest",
   );
   throw refusal("other-images", `${describeObjections(judgment)}, and only ${set.name} goes back`, [accept]);
-}
-
-/** Canceling only the restore of a rollback would start its earlier release on the later data. */
-export async function refuseHalfRollback(
-  order: RestoreOrder,
-  { role, set }: RoleData,
-  { observed, history }: Pick<RestoreSetting, "observed" | "history">,
-): Promise<void> {
-  const cancelsRestore = dataStatusOf(set.name, observed.facts).request !== undefined;
-  if (!cancelsRestore || role.returnsFrom === undefined) return;
-
-  const judgment = await judgePresentData(declaredRole(role, observed), observed, history);
-  if (judgment.verdict === "allowed") return;
-
-  const finish = stepOf({ ...order, isEmpty: false }, "finishes the rollback with its data");
-  const giveUp = { do: "start", unit: role.unit, effect: "gives up the rollback; then repeat your command" } as const;
-  const advice = (await mayStartMain(role.unit, observed, history)) ? [finish, giveUp] : [finish];
-  const message = `${role.unit} is returning to an earlier release, but ${describeObjections(judgment)}`;
-  throw refusal("other-images", message, advice);
 }
 
 function refuseUnknownSnapshot(

@@ -10,18 +10,37 @@ import type { DeclaredResource } from "../../../../resources/contract.ts";
 import { directoryQuery, idInDirectory } from "../../../../resources/directory-accounts.ts";
 import { resourceType } from "../../../../resources/index.ts";
 import { quoteWords } from "../../../../shell/text.ts";
-import { type RestoreOrder, type RestoreRefusal, refusal, stepOf } from "../restore-order.ts";
+import type { NodeSelection, Restore } from "../contract.ts";
+import { type RestoreOrder, RestoreRefusal, refusal, stepOf } from "../restore-order.ts";
 
 /** Something that a new machine lacks, and that no enforced role provides. */
-export interface RebuildObstacle {
+interface RebuildObstacle {
   readonly cause: string;
   readonly cure: string;
   /** The units that cannot start because of it. */
   readonly blocked: readonly string[];
 }
 
+/** Each attempt at a rebuild takes minutes, so one refusal also has what `planFurther` would refuse next. */
+export async function refuseRebuildObstacles(
+  { order, run }: Restore,
+  { selected, observed }: NodeSelection,
+  planFurther?: () => Promise<unknown>,
+): Promise<void> {
+  const units = selected.map(({ role }) => role.unit);
+  const obstacles = await findRebuildObstacles(units, observed, run);
+  if (obstacles.length === 0) return;
+
+  try {
+    await planFurther?.();
+  } catch (error) {
+    throw error instanceof RestoreRefusal ? refuseObstacles(order, obstacles, error) : error;
+  }
+  throw refuseObstacles(order, obstacles, null);
+}
+
 /** Lists the obstacles of all roles of the node, if one of them keeps one of these units from starting. */
-export async function findRebuildObstacles(
+async function findRebuildObstacles(
   units: readonly string[],
   observed: ObservedNode,
   run: RunContext,
@@ -31,7 +50,7 @@ export async function findRebuildObstacles(
 }
 
 /** `further` is what would stop the restore once the obstacles are gone. Its advice then takes the place of a plain repeat. */
-export function refuseObstacles(
+function refuseObstacles(
   order: RestoreOrder,
   obstacles: readonly RebuildObstacle[],
   further: RestoreRefusal | null,

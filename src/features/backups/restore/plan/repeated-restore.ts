@@ -11,7 +11,8 @@ import {
   LATEST,
   parseSnapshotChoice,
 } from "../../snapshots/choose-snapshot.ts";
-import { type PlannedRestore, type RestoreOrder, refusal, stepOf } from "../restore-order.ts";
+import type { PlannedRestore } from "../planned-restore.ts";
+import { type RestoreOrder, refusal, stepOf } from "../restore-order.ts";
 
 /** Returns whether an order means a recorded restore. Its words count too, because `latest` moves on with each backup. */
 export function isSameRestore({ snapshot, from }: RestoreOrder, record: RestoreRecord, list?: SnapshotList): boolean {
@@ -31,7 +32,7 @@ export function findRepeatedRestore(
   list?: SnapshotList,
 ): RestoreRecord | null {
   const record = unreportedRestore(dataStatusOf(data.set.name, observed.facts));
-  if (record === null || order.isEmpty || isReportedMissing(data, observed)) return null;
+  if (record === null || order.kind === "empty" || isReportedMissing(data, observed)) return null;
   // An earlier release must not start on what the present one has made of the same snapshot.
   if (order.to !== null && !record.isRollback) return null;
   return isSameRestore(order, record, list) ? record : null;

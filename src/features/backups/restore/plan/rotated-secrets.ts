@@ -9,7 +9,7 @@ import { assignmentIn } from "../../../../units/assignment-in.ts";
 import type { Assignment } from "../../../../units/contract.ts";
 import { assignmentsOf } from "../../../../units/index.ts";
 import { dataOf } from "../../../../units/node-data.ts";
-import type { PlannedRestore } from "../restore-order.ts";
+import type { PlannedRestore } from "../planned-restore.ts";
 import type { RestoreFleet } from "../restore-run.ts";
 
 // Git tells which secrets have changed, so a snapshot needs no hash from which one could be guessed.

@@ -1,13 +1,40 @@
 import type { ObservedNode } from "../../../../engine/node/observe-node.ts";
 import { lastingStorageOf, storageOf } from "../../../../resources/data/data-set.ts";
 import { dataStatusOf } from "../../../../resources/data/node-records.ts";
-import { dataOf, firstStartOf, listUnstartedData, type RoleData } from "../../../../units/node-data.ts";
-import { type RestoreOrder, refusal } from "../restore-order.ts";
+import { backupOf, dataOf, firstStartOf, listUnstartedData, type RoleData } from "../../../../units/node-data.ts";
+import { NodeRepository } from "../../node-repository.ts";
+import type { NodeSelection, Restore } from "../contract.ts";
+import { type RestoreOrder, readsOwnRepository, refusal, stepOf } from "../restore-order.ts";
 import { findRepeatedRestore, isReportedMissing } from "./repeated-restore.ts";
 
-/** Selects the data that an order concerns. What waits or is being restored goes first, and a role's other data only on request. */
-export function selectData(order: RestoreOrder, observed: ObservedNode): readonly RoleData[] {
-  const { unit, snapshot, from, isEmpty } = order;
+/** Selects the data that the order concerns. It refuses a node that has none, or no backup that rollcall can read. */
+export function selectNodeData({ order, run }: Restore, observed: ObservedNode): NodeSelection {
+  const { name } = order.node;
+  const isEmpty = order.kind === "empty";
+  const backup = backupOf(observed.work.everyRole);
+  const awaitsMove = dataOf(observed.work.roles).some(({ resource }) => resource.expectedData !== undefined);
+  if (backup === null && !(isEmpty && awaitsMove))
+    throw refusal("no-backup", `no role gives ${name} a backup`, "see: rollcall manual guides/backups");
+
+  const repository = new NodeRepository(observed.work.target, run);
+  const node = { observed, selected: selectData(order, observed), repository };
+  if (withUnaskedData(order, node).length === 0) throw refuseEmptySelection(order);
+  if (backup === null || !("external" in backup) || isEmpty) return node;
+
+  const fill = { do: "reconcile", before: `restore it with ${backup.external}, then ` } as const;
+  const empty = stepOf({ ...order, snapshot: null, from: null, isEmpty: true }, "starts without the data");
+  throw refusal("no-backup", `${backup.external} backs ${name} up, and rollcall cannot read that`, [fill, empty]);
+}
+
+/** Adds the data that may turn out to wait once the repository can be asked. */
+export function withUnaskedData(order: RestoreOrder, { selected, observed }: NodeSelection): readonly RoleData[] {
+  const names = new Set(selected.map(({ set }) => set.name));
+  return [...selected, ...listUnaskedData(order, observed).filter(({ set }) => !names.has(set.name))];
+}
+
+/** What waits or is being restored goes first, and a role's other data only on request. */
+function selectData(order: RestoreOrder, observed: ObservedNode): readonly RoleData[] {
+  const { kind, unit, snapshot } = order;
   const own = dataOf(observed.work.roles).filter(
     ({ role, set }) => !set.isStopped && (unit === null || role.unit === unit),
   );
@@ -16,14 +43,14 @@ export function selectData(order: RestoreOrder, observed: ObservedNode): readonl
     throw refusal("nothing-to-restore", stopped.join("; "), "merge state: present, and repeat the restore");
 
   // Without a repository, an empty start cannot depend on its answer.
-  const unasked = isEmpty ? listUnaskedData(order, observed) : [];
+  const unasked = kind === "empty" ? listUnaskedData(order, observed) : [];
   const waiting = own.filter(
     (data) => unasked.includes(data) || isWaiting(data, observed) || findRepeatedRestore(order, data, observed),
   );
   if (unit === null || (waiting.length > 0 && snapshot === null)) return waiting;
 
   // Only the repository can tell whether the rest has any data.
-  if (from === null && !isEmpty) return own;
+  if (readsOwnRepository(order)) return own;
   return own.filter((data) => needsSnapshot(data, observed) || data.resource.expectedData !== undefined);
 }
 
@@ -35,8 +62,8 @@ export function describeStoppedData({ unit }: RestoreOrder, { work }: ObservedNo
 }
 
 /** Lists the order's data that has not started on a machine whose repository cannot be asked yet. A move reads another. */
-export function listUnaskedData({ unit, from }: RestoreOrder, { work, facts }: ObservedNode): readonly RoleData[] {
-  if (facts.repository !== undefined || from !== null) return [];
+function listUnaskedData({ kind, unit }: RestoreOrder, { work, facts }: ObservedNode): readonly RoleData[] {
+  if (facts.repository !== undefined || kind === "move") return [];
   return listUnstartedData(work.roles, facts).filter(({ role }) => unit === null || role.unit === unit);
 }
 

@@ -1,6 +1,6 @@
 import type { Room } from "../../../../model/data/swap-result.ts";
 import type { NodeRepository } from "../../node-repository.ts";
-import type { PlannedRestore } from "../restore-order.ts";
+import type { PlannedRestore } from "../planned-restore.ts";
 
 const CONSEQUENCES: Readonly<Record<Exclude<Room, "ample">, string>> = {
   "for-both": "the node has little free disk or memory, so its services would be stopped during the transfer",

@@ -1,5 +1,5 @@
-import { type Snapshot, shortSnapshotId } from "../../../../model/data/snapshot.ts";
-import { describeSwap, type SwapResult } from "../../../../model/data/swap-result.ts";
+import { shortSnapshotId } from "../../../../model/data/snapshot.ts";
+import { describeSwap } from "../../../../model/data/swap-result.ts";
 import { type Advice, formatStep } from "../../../../model/next-step.ts";
 import { type NodeOutcome, OUTCOMES } from "../../../../model/node/node-outcome.ts";
 import { failureLines } from "../../../../output/nodes/visit-lines.ts";
@@ -10,27 +10,14 @@ import { adviceText, alternativeLines, nextSteps } from "../../../../output/text
 import { escapeUnprintable } from "../../../../output/text/printable.ts";
 import { shortUnitName } from "../../../../output/text/sentences.ts";
 import { describeSnapshot } from "../../snapshots/choose-snapshot.ts";
-
-interface DataView {
-  readonly name: string;
-  readonly unit: string;
-  readonly snapshot: Snapshot | null;
-  readonly overwrites: boolean;
-  readonly replaced: string | null;
-  readonly swap: SwapResult;
-  readonly isMissing: boolean;
-  readonly hasArrived: boolean;
-  readonly isDone: boolean;
-  readonly isUnknown: boolean;
-  readonly wasRestored: boolean;
-}
+import type { RestoredData } from "./restore-result.ts";
 
 export interface RestoreView {
   readonly node: string;
   readonly from: string | null;
   readonly isEmpty: boolean;
   readonly isDryRun: boolean;
-  readonly data: readonly DataView[];
+  readonly data: readonly RestoredData[];
   readonly visits: readonly (NodeOutcome & { readonly unit: string })[];
   readonly notes: readonly string[];
   /** The commands that bring back what was replaced. */
@@ -91,19 +78,19 @@ function briefLines(
   ];
 }
 
-function describeSource({ snapshot }: DataView, { from }: RestoreView): string {
+function describeSource({ snapshot }: RestoredData, { from }: RestoreView): string {
   if (snapshot !== null) return `${describeSnapshot(snapshot)} (${formatSize(snapshot.bytes)})`;
   return from === null ? "its backup" : `a last backup, for which it is stopped on ${from}`;
 }
 
-function describePlanned(data: DataView, view: RestoreView): string {
+function describePlanned(data: RestoredData, view: RestoreView): string {
   if (view.isEmpty || data.isMissing) return "would start with its storage as it is";
   if (data.wasRestored)
     return `would only be verified, because an earlier command has restored ${describeSource(data, view)}`;
   return `would get ${describeSource(data, view)}${data.overwrites ? "; its present data would be saved, and then replaced" : ""}`;
 }
 
-function describeResult(data: DataView, view: RestoreView, paint: Paint): string {
+function describeResult(data: RestoredData, view: RestoreView, paint: Paint): string {
   const saved = data.replaced === null ? "" : `; what it had is in snapshot ${shortSnapshotId(data.replaced)}`;
   if (!data.hasArrived && data.isUnknown) return `${paint.yellow("the result is not known yet")}${saved}`;
   if (!data.hasArrived) return `${paint.red("not finished")}${saved}`;

@@ -1,7 +1,7 @@
 import { ExpectedError } from "../../../../kit/expected-error.ts";
 import type { CommandResult } from "../../../../output/result.ts";
 import { escapeUnprintable } from "../../../../output/text/printable.ts";
-import type { RestoreResult } from "../restore-node.ts";
+import type { RestoreResult } from "./restore-result.ts";
 
 export interface ReportPorts {
   /** Prints the command's result before the command has ended. */
