@@ -1,4 +1,5 @@
 import type { DeclaredResource } from "../resources/contract.ts";
+import { asFile } from "../resources/file/file-spec.ts";
 import { displaySecretMarks, secretReferences } from "../templates/jinja/secret-marks.ts";
 
 /**
@@ -8,7 +9,7 @@ import { displaySecretMarks, secretReferences } from "../templates/jinja/secret-
 export function withSecretMarks(declared: DeclaredResource, text: string, statesMode: boolean): DeclaredResource {
   const marked = secretReferences(JSON.stringify(declared.spec) + text);
   if (marked.length === 0) return declared;
-  const isPrivate = !statesMode && "mode" in declared.spec && declared.content !== null;
+  const isPrivate = !statesMode && asFile(declared.spec) !== undefined && declared.content !== null;
   return {
     ...declared,
     marked,

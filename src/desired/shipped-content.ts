@@ -3,6 +3,9 @@ import type { FileContent } from "../model/file-content.ts";
 import { textContent } from "../model/text-content.ts";
 import { type DesiredFiles, realPathOf } from "../ports/desired-files.ts";
 import type { ResourceSpec } from "../resources/contract.ts";
+import { declaredSource } from "../resources/declared-content.ts";
+import { resourceType } from "../resources/index.ts";
+import { isDeclaredPresent } from "../resources/paths/declared-path.ts";
 import { gitPlaceholderProblem } from "./git-pointer.ts";
 import { roleFilesDirectory } from "./layout.ts";
 import type { ProblemText } from "./problem-at.ts";
@@ -18,17 +21,12 @@ export interface ResourceContentResult {
  * whether content is required.
  */
 export function readResourceContent(spec: ResourceSpec, role: string, files: DesiredFiles): ResourceContentResult {
-  const { state, line, content = line, source }: ShippingKeys = spec;
-  if (state === "absent") return { content: null, problem: null };
-  if (typeof content === "string") return { content: textContent(content), problem: null };
-  return typeof source === "string" ? fromSource(source, role, files) : { content: null, problem: null };
-}
+  if (!isDeclaredPresent({ spec })) return { content: null, problem: null };
 
-interface ShippingKeys extends ResourceSpec {
-  readonly state?: unknown;
-  readonly line?: unknown;
-  readonly content?: unknown;
-  readonly source?: unknown;
+  const inline = resourceType(spec.type).content?.inline?.(spec);
+  if (inline !== undefined) return { content: textContent(inline), problem: null };
+  const source = declaredSource(spec);
+  return source !== undefined ? fromSource(source, role, files) : { content: null, problem: null };
 }
 
 function fromSource(source: string, role: string, files: DesiredFiles): ResourceContentResult {

@@ -1,5 +1,5 @@
 import { unitKey } from "../model/node/node-query.ts";
-import type { ContainerSettings } from "./capabilities.ts";
+import type { ContainerSettings } from "./compose/container-settings.ts";
 import type { DeclaredResource, ResourceSpec } from "./contract.ts";
 import { resourceType } from "./index.ts";
 import type { Service } from "./service-contract.ts";

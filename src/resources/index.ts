@@ -1,12 +1,14 @@
 import { compareText } from "../kit/compare-text.ts";
-import type { ResourceTypeName } from "../model/node/drift-item.ts";
+import type { ProvidedKind } from "./capabilities/provides.ts";
 import * as declarable from "./catalogue.ts";
 import { certificateOrder } from "./certificate/certificate-order.ts";
-import type { ResourceSpec, ResourceType } from "./contract.ts";
+import type { ResourceSpec } from "./contract.ts";
 import { factsType } from "./facts/facts.ts";
 import { health } from "./health/health.ts";
+import { KNOWN_TYPES, resourceType } from "./known-types.ts";
 import { patch } from "./patch/patch.ts";
 import { procedure } from "./procedure/procedure.ts";
+import type { ResourceType } from "./resource-type.ts";
 import { session } from "./session/session.ts";
 import { upgrade } from "./upgrade/upgrade.ts";
 import { upgradeConfig } from "./upgrade/upgrade-config.ts";
@@ -16,21 +18,20 @@ export const RESOURCE_CATALOGUE = (Object.values(declarable) as unknown as Resou
   compareText(a.type, b.type),
 );
 
-const BY_NAME = new Map<ResourceTypeName, ResourceType>(
-  [...RESOURCE_CATALOGUE, health, factsType, procedure, patch, session, upgrade, upgradeConfig, certificateOrder].map(
-    (type) => [type.type, type as unknown as ResourceType],
-  ),
-);
+const GENERATED = [health, factsType, procedure, patch, session, upgrade, upgradeConfig, certificateOrder];
 
-/** Returns the resource type with this name. Throws for an unknown name, which validation rules out. */
-export function resourceType(name: ResourceTypeName): ResourceType {
-  const type = BY_NAME.get(name);
-  if (type === undefined) throw new Error(`resource type ${name} is not in the catalogue`);
-  return type;
+for (const type of [...RESOURCE_CATALOGUE, ...GENERATED]) KNOWN_TYPES.set(type.type, type as unknown as ResourceType);
+
+export { resourceType };
+
+export const TYPE_NAMES: readonly string[] = [...KNOWN_TYPES.keys()];
+
+export function resourceProvides(spec: Pick<ResourceSpec, "type">, kind: ProvidedKind): boolean {
+  return resourceType(spec.type).provides?.kind === kind;
 }
 
-export const TYPE_NAMES: readonly string[] = [...BY_NAME.keys()];
-
-export function resourceProvides(spec: Pick<ResourceSpec, "type">, what: ResourceType["provides"]): boolean {
-  return resourceType(spec.type).provides === what;
+/** Returns the name or path of what a resource creates, if that is of this kind. */
+export function providedName(spec: ResourceSpec, kind: ProvidedKind): string | undefined {
+  const { provides } = resourceType(spec.type);
+  return provides?.kind === kind ? provides.name(spec) : undefined;
 }

@@ -5,7 +5,8 @@ import type { DeclaredResource } from "../resources/contract.ts";
 import { type BackupSettings, type DataContext, type DataSet, hasRepository } from "../resources/data/data-set.ts";
 import { sparedPathsIn } from "../resources/data/declared-files.ts";
 import { FirstStart } from "../resources/data/first-start.ts";
-import { resourceType } from "../resources/index.ts";
+import { providedName, resourceType } from "../resources/index.ts";
+import { namedAccounts } from "../resources/named-accounts.ts";
 import type { SparedPaths } from "../simulation/backups.ts";
 import type { Assignment } from "./contract.ts";
 
@@ -54,15 +55,13 @@ export function sparedPathsOf({ storage }: DataSet, roles: readonly Assignment[]
 
 /** Returns the users and groups that roles declare, or that they name as the owners of this data. */
 export function declaredAccountsOf({ resource }: RoleData, roles: readonly Assignment[]): readonly string[] {
-  const accounts = roles
-    .flatMap(({ resources }) => resources)
-    .filter(({ spec }) => ["user", "group"].includes(spec.type));
-  const names = [resource, ...accounts].flatMap(({ spec }): unknown[] => [
-    spec !== resource.spec && "name" in spec && spec.name,
-    "owner" in spec && spec.owner,
-    "group" in spec && spec.group,
-  ]);
-  return [...new Set(names.filter((name) => typeof name === "string"))];
+  const specs = roles.flatMap(({ resources }) => resources.map(({ spec }) => spec));
+  const declared = specs.flatMap((spec) => {
+    const name = providedName(spec, "account") ?? providedName(spec, "group");
+    return name === undefined ? [] : [name, namedAccounts(spec).group];
+  });
+  const { owner, group } = namedAccounts(resource.spec);
+  return [...new Set([owner, group, ...declared].filter((name) => name !== undefined))];
 }
 
 export function backupOf(roles: readonly Assignment[]): BackupSettings | null {

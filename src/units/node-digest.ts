@@ -8,6 +8,7 @@ import { decodeUtf8 } from "../kit/text.ts";
 import { MAX_TEXT_BYTES } from "../model/node/node-query.ts";
 import { withoutRevisions } from "../model/secret/managed-secret.ts";
 import type { DeclaredResource, ResourceSpec, SecretValues } from "../resources/contract.ts";
+import { isTemplate } from "../resources/declared-content.ts";
 import { resourceType } from "../resources/index.ts";
 import { bindResource, secretRefsOf } from "../resources/marked-secrets.ts";
 import { nodeTemplateScope } from "../templates/node-scope.ts";
@@ -87,11 +88,11 @@ const contentFieldsCache = new WeakMap<ResourceSpec, string>();
 function partsOf(resource: DeclaredResource): readonly Part[] {
   const { spec, content } = resource;
   if (content === null) return [cached(fieldsCache, spec, () => fieldsOf(spec, {}))];
-  const isTemplate = "template" in spec && spec.template === true;
+
   const withoutContent = { content: undefined, source: undefined, template: undefined };
   return [
     cached(contentFieldsCache, spec, () => fieldsOf(spec, withoutContent)),
-    isTemplate ? resource : content.sha256,
+    isTemplate(spec) ? resource : content.sha256,
   ];
 }
 

@@ -4,7 +4,7 @@ import { stageOf } from "../desired/stage-of.ts";
 import type { PatchRestart } from "../model/node/node-operation.ts";
 import type { DeclaredResource } from "../resources/contract.ts";
 import { declaredService } from "../resources/declared-services.ts";
-import { resourceProvides } from "../resources/index.ts";
+import { asPackage } from "../resources/package/package-spec.ts";
 import type { PatchSpec } from "../resources/patch/patch-spec.ts";
 import type { Assignment, ParcelBase, PatchUnit } from "./contract.ts";
 import { ROLE_KIND } from "./role.ts";
@@ -75,10 +75,6 @@ function startedUnits(
 }
 
 function declaredPackages(roles: readonly Assignment[]): readonly { name: string; isPinned: boolean }[] {
-  const specs = roles.flatMap(({ resources }) => resources.map(({ spec }) => spec));
-  return specs.flatMap((spec) =>
-    resourceProvides(spec, "package") && "name" in spec
-      ? { name: String(spec.name).replace(/:.*/, ""), isPinned: "version" in spec && spec.version !== "present" }
-      : [],
-  );
+  const packages = roles.flatMap(({ resources }) => resources.flatMap(({ spec }) => asPackage(spec) ?? []));
+  return packages.map(({ name, version }) => ({ name: name.replace(/:.*/, ""), isPinned: version !== "present" }));
 }

@@ -231,7 +231,7 @@ function secretsOf({ resources = [] }: Role): readonly string[] {
 function mayInterruptServices({ resources = [], reboot }: Role): boolean {
   return (
     reboot !== "never" ||
-    resources.some(({ spec }) => isServiceType(spec.type) || resourceType(spec.type).hasUnknownEffects)
+    resources.some(({ spec }) => isServiceType(spec.type) || resourceType(spec.type).sideEffects?.areUnknown)
   );
 }
 

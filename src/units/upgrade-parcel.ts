@@ -6,8 +6,10 @@ import type { FileContent } from "../model/file-content.ts";
 import { textContent } from "../model/text-content.ts";
 import { unitId } from "../model/unit.ts";
 import type { DeclaredResource } from "../resources/contract.ts";
+import { isTemplate } from "../resources/declared-content.ts";
 import { resourceType } from "../resources/index.ts";
 import { secretRefsOf } from "../resources/marked-secrets.ts";
+import { isCreatedOnly } from "../resources/paths/declared-path.ts";
 import {
   type PreviousVersion,
   ROLLBACK_HEALTH_WAIT_MS,
@@ -198,7 +200,7 @@ function firstContent(path: string, node: Node, state: DesiredState): UpgradeSpe
   const resource = resourcesAt(path, node, state).find(({ spec }) => isCreatedOnly(spec));
   const content = resource?.content ?? null;
   if (resource === undefined || content === null || secretRefsOf(resource).length > 0) return [];
-  return Reflect.get(resource.spec, "template") === true ? [] : [{ path, content }];
+  return isTemplate(resource.spec) ? [] : [{ path, content }];
 }
 
 function healthOf({ strategy }: Upgrade, { health }: Profile): UpgradeSpec["health"] {
@@ -256,10 +258,6 @@ function resourcesAt(path: string, node: Node, state: DesiredState): readonly De
   return ROLE_KIND.assignments(node, state).flatMap(({ resources }) =>
     resources.filter(({ spec }) => resourceType(spec.type).assets(spec).includes(`path:${path}`)),
   );
-}
-
-function isCreatedOnly(spec: DeclaredResource["spec"]): boolean {
-  return "create_only" in spec && spec.create_only === true;
 }
 
 /**

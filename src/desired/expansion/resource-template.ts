@@ -4,7 +4,7 @@ import { withExecutableBit } from "../../model/file-content.ts";
 import { textContent } from "../../model/text-content.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
-import { RESOURCE_CATALOGUE } from "../../resources/index.ts";
+import { declaredSource, isTemplate } from "../../resources/declared-content.ts";
 import { MAX_TEMPLATE_OUTPUT } from "../../templates/jinja/functions/signature.ts";
 import { hasJinja } from "../../templates/jinja/template.ts";
 import { limitError, TemplateError, typeError } from "../../templates/jinja/template-error.ts";
@@ -16,6 +16,7 @@ import { roleFilesDirectory } from "../layout.ts";
 import { completeEntry } from "../roles/complete-composites.ts";
 import type { IndexedResource, RoleFile } from "../roles/read-role.ts";
 import { readResource, readShippedResource } from "../roles/read-role.ts";
+import { contentKeysOf, writtenTypeOf } from "../roles/written-keys.ts";
 import { withSecretMarks } from "../secret-marks.ts";
 import {
   catchExpansionError,
@@ -63,7 +64,12 @@ export class ResourceTemplate {
     files: DesiredFiles,
     renderer: TemplateRenderer,
   ) {
-    const { for_each, when = [], only, template, content, ...fields } = written;
+    const { for_each, when = [], only, ...keys } = written;
+    const { template, content } = contentKeysOf(written);
+    const fields: Record<string, TemplateValue> = keys;
+    if (template !== undefined) delete fields.template;
+    if (content !== undefined) delete fields.content;
+
     this.#role = role;
     this.#index = index;
     this.#origin = { source: role.source, path: ["resources", index] };
@@ -106,7 +112,7 @@ export class ResourceTemplate {
     const { diagnostics } = readResource(
       this.#role.source,
       this.#index,
-      toSchemaInput({ ...this.#fields, content }, this.#origin),
+      toSchemaInput(withContent(this.#fields, content), this.#origin),
     );
 
     return [
@@ -212,15 +218,15 @@ export class ResourceTemplate {
     aliases: ReadonlyMap<string, readonly string[]>,
   ): readonly IndexedResource[] {
     const rendered = scope.evaluate(this.#fields, this.#origin, item) as TemplateValueMap;
+    const type = writtenTypeOf(rendered);
     // `restart_on`, `reload_on` and `run_on` refer to other entries, so each id is replaced by the ids of that entry's
     // instances.
     const fields = mapValues(rendered, (value, key) =>
-      key.endsWith("_on") && isList(value)
+      type?.triggers?.keys?.includes(key) && isList(value)
         ? this.#renderer.shared(value.flatMap((id) => aliases.get(String(id)) ?? id))
         : value,
     );
 
-    const type = RESOURCE_CATALOGUE.find((candidate) => candidate.type === fields.type);
     if (type?.templating?.typedKeys !== undefined) this.#inheritVariables(fields, scope);
     if (fields.id === null) fields.id = type?.templating?.loopId?.(fields, this.alias) ?? null;
 
@@ -229,12 +235,12 @@ export class ResourceTemplate {
 
     const content = this.#inlineContent(scope, item);
     const resources = cached(this.#checked, this.#identities.keyOf([...Object.values(fields), content]), () =>
-      this.#check({ ...fields, content }),
+      this.#check(withContent(fields, content)),
     );
 
     return resources.map((resource) => {
       // A composite resource marks those of its files that are templates.
-      const isMarked = Reflect.get(resource.declared.spec, "template") === true;
+      const isMarked = isTemplate(resource.declared.spec);
       const text =
         (this.#isTemplate || isMarked) && content === null ? this.#renderedFile(resource.declared, scope, item) : null;
       return cached(this.#rendered, this.#identities.keyOf([resource, text]), () => {
@@ -276,11 +282,12 @@ export class ResourceTemplate {
     scope: VariableScope,
     item: TemplateValue | undefined,
   ): string | null {
-    if (content === null || !("source" in spec)) return null;
+    const source = declaredSource(spec);
+    if (content === null || source === undefined) return null;
     const role = this.#role.stem;
     return String(
       scope.render(
-        () => this.#renderer.content(content, `${roleFilesDirectory(role)}${spec.source}`, role),
+        () => this.#renderer.content(content, `${roleFilesDirectory(role)}${source}`, role),
         childOrigin(this.#origin, "source"),
         item,
       ),
@@ -299,4 +306,8 @@ export class ResourceTemplate {
     if (diagnostics.length > 0) throw new ExpansionError(diagnostics);
     return value;
   }
+}
+
+function withContent(fields: TemplateValueMap, content: TemplateValue): TemplateValueMap {
+  return content === null ? fields : { ...fields, content };
 }

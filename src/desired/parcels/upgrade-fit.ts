@@ -3,8 +3,13 @@ import { baseName } from "../../kit/paths.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import type { YamlPath } from "../../model/yaml/place.ts";
 import type { ResourceSpec } from "../../resources/contract.ts";
-import { resourceProvides, resourceType } from "../../resources/index.ts";
-import type { PathSpec } from "../../resources/paths/path-owner.ts";
+import { providedName, resourceType } from "../../resources/index.ts";
+import {
+  declaredAttributes,
+  declaredPath,
+  isCreatedOnly,
+  isDeclaredPresent,
+} from "../../resources/paths/declared-path.ts";
 import { runtimeOf } from "../../resources/upgrade/runtimes/index.ts";
 import { renderTemplate } from "../../templates/render-template.ts";
 import type { DraftEntry, FleetDraft } from "../draft.ts";
@@ -147,21 +152,20 @@ function owners(
  * the hint.
  */
 function ownershipConflict(spec: ResourceSpec, file: string, whose: string, place: string): ProblemText | null {
-  const why = resourceProvides(spec, "directory") ? openDirectory(spec as PathSpec, file) : null;
+  const why = openDirectory(spec, file);
   if (why !== null) {
     const message = `no upgrade replaces ${file}: its directory ${why}, as ${whose} declares`;
     const hint = `${place}, make the directory writable only by root, and give the service a separate directory for its data.`;
     return { code: "unsafe-path", message, hint };
   }
 
-  if (resourceType(spec.type).edits && Reflect.get(spec, "path") === file) {
+  if (resourceType(spec.type).edits && declaredPath({ spec }) === file) {
     const hint = `${place}, remove ${spec.id}, and put its text into the upgrade's template.`;
     const message = `${file} is edited by ${whose}, and each would undo the other`;
     return { code: "two-owners", severity: "warning", isErrorIfNew: true, about: file, message, hint };
   }
 
-  const isBroughtOnce = "create_only" in spec && spec.create_only === true;
-  if (isBroughtOnce || !resourceType(spec.type).assets(spec).includes(`path:${file}`)) return null;
+  if (isCreatedOnly(spec) || !resourceType(spec.type).assets(spec).includes(`path:${file}`)) return null;
 
   const hint = `${place}, set \`create_only: true\` so that the role installs only the first version, or remove the resource.`;
   return { code: "two-owners", message: `${file} is declared by ${whose}, too`, hint };
@@ -171,9 +175,12 @@ function ownershipConflict(spec: ResourceSpec, file: string, whose: string, plac
  * Returns why a declared parent directory of `file` is unsafe, or null if it is safe. The node makes the same check
  * during the upgrade.
  */
-function openDirectory({ path, state, owner, mode }: PathSpec, file: string): string | null {
-  if (!file.startsWith(`${path}/`)) return null;
-  if (state === "absent") return "is to be removed";
+function openDirectory(spec: ResourceSpec, file: string): string | null {
+  const path = providedName(spec, "directory");
+  if (path === undefined || !file.startsWith(`${path}/`)) return null;
+  if (!isDeclaredPresent({ spec })) return "is to be removed";
+
+  const { owner, mode = "0" } = declaredAttributes(spec);
   if (owner !== "root" && owner !== "0") return `belongs to ${owner}`;
   return (Number.parseInt(mode, 8) & 0o022) === 0 ? null : "is writable by users other than root";
 }

@@ -42,7 +42,8 @@ function laterDefaults(alwaysHashed: readonly string[], schema: z.ZodType): Read
   return defaults;
 }
 
-function shapeOf(schema: z.core.$ZodType): z.ZodRawShape {
+/** Returns the keys of a schema, each with its own schema. */
+export function shapeOf(schema: z.core.$ZodType): z.ZodRawShape {
   if (schema instanceof z.ZodPipe) return { ...shapeOf(schema.in), ...shapeOf(schema.out) };
   return schema instanceof z.ZodObject ? schema.shape : {};
 }

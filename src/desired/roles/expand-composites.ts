@@ -3,11 +3,10 @@ import { addToGroup } from "../../kit/group-by.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { ResourceSpec, WrittenResource } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
+import { watchedLists } from "../../resources/watched-resources.ts";
 import { roleFilesDirectory } from "../layout.ts";
 import type { ProblemText } from "../problem-at.ts";
 import { suggestReference } from "../shipped-content.ts";
-
-const REFERENCES = ["restart_on", "reload_on", "run_on"];
 
 /**
  * Expands composite resources, such as a package list or a directory tree, into individual resources. The parts keep
@@ -55,10 +54,9 @@ export function expandComposites<Placed extends { readonly spec: ResourceSpec }>
   if (partsOf.size === 0) return expanded;
 
   return expanded.map((resource) => {
-    if (!REFERENCES.some((key) => key in resource.spec)) return resource;
-    const references = Object.entries(resource.spec)
-      .filter(([key]) => REFERENCES.includes(key))
-      .map(([key, ids]) => [key, (ids as readonly string[]).flatMap((id) => partsOf.get(id) ?? id)]);
+    const lists = watchedLists(resource.spec);
+    if (lists.length === 0) return resource;
+    const references = lists.map(([key, ids]) => [key, ids.flatMap((id) => partsOf.get(id) ?? id)]);
     return { ...resource, spec: { ...resource.spec, ...Object.fromEntries(references) } };
   });
 }

@@ -1,7 +1,7 @@
 import { isWithin } from "../../kit/paths.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
-import { declaredPath, isDeclaredPresent } from "../../resources/paths/declared-path.ts";
+import { declaredAttributes, declaredPath, isDeclaredPresent } from "../../resources/paths/declared-path.ts";
 import { partAttributesOf } from "../../resources/paths/part-attributes.ts";
 import { ATTRIBUTES, type FileAttribute, withImpliedPreserve } from "../../resources/paths/preserved-attributes.ts";
 import { findOuterParts } from "./complete-composites.ts";
@@ -49,7 +49,7 @@ function writableSources({ spec }: DeclaredResource): readonly string[] {
 
 function preservableAttributes({ declared: { spec, marked }, unstated = [] }: Entry): readonly FileAttribute[] {
   const part = partAttributesOf(spec);
-  const defaulted = part?.unstated ?? unstated.filter((key) => Reflect.get(spec, key) !== undefined);
+  const defaulted = part?.unstated ?? unstated.filter((key) => declaredAttributes(spec)[key] !== undefined);
 
   // Only a stated mode may let other accounts read a secret.
   const isPrivate = marked !== undefined || part?.isPrivate === true;

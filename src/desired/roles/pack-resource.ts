@@ -1,7 +1,7 @@
 import { cached } from "../../kit/cached.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
-import type { PackedResource, ShippedFiles } from "../../resources/capabilities.ts";
-import type { ResourceSpec } from "../../resources/contract.ts";
+import type { PackedResource } from "../../resources/capabilities/packing.ts";
+import type { ResourceSpec, ShippedFiles } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { gitPlaceholderProblem } from "../git-pointer.ts";
 import { roleFilesDirectory } from "../layout.ts";

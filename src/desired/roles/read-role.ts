@@ -2,9 +2,11 @@ import type { Diagnostic } from "../../kit/diagnostic.ts";
 import type { YamlSource } from "../../model/yaml/read-yaml.ts";
 import type { YamlValue } from "../../model/yaml/values.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
-import type { DeclaredResource, ResourceType } from "../../resources/contract.ts";
+import type { DeclaredResource } from "../../resources/contract.ts";
+import { declaredSource } from "../../resources/declared-content.ts";
 import { RESOURCE_CATALOGUE } from "../../resources/index.ts";
 import type { FileAttribute } from "../../resources/paths/preserved-attributes.ts";
+import type { ResourceType } from "../../resources/resource-type.ts";
 import type { TemplateValue, TemplateValueMap } from "../../templates/jinja/value.ts";
 import { mapValues } from "../../templates/jinja/value.ts";
 import { fileDigest, tracksExecutableBits } from "../executable-bits.ts";
@@ -23,6 +25,7 @@ import { preserveMountedAttributes, unstatedAttributes } from "./mounted-attribu
 import { packResource } from "./pack-resource.ts";
 import { findReferenceProblem } from "./reference-problem.ts";
 import { typedKeysOf, untypedKeyProblems } from "./typed-keys.ts";
+import { contentKeysOf } from "./written-keys.ts";
 
 /** A parsed role manifest, with the content of the files that its resources use. */
 export interface RoleFile extends Omit<RoleKeys, "resources"> {
@@ -87,14 +90,19 @@ export function readManifest(source: YamlSource): ValidationResult<RoleManifest>
   return { value: { ...top.value, resources, complete: resources.length === list.length }, diagnostics };
 }
 
+/** A type may have a key `template` of its own, which its schema validates once the entry is rendered. */
+const KEYS_WITHOUT_TEMPLATE = expansionKeysSchema.omit({ template: true });
+
 function readJinjaManifest(source: YamlSource): ValidationResult<RoleManifest> {
   const { health = [], ...keys } = source.value;
   const top = withTypedVariables(validateAgainstSchema(roleSchema, keys, source), source);
   if (top.value === null) return { ...top, value: null };
 
-  const read = top.value.resources.map((value, index) =>
-    validateAgainstSchema(expansionKeysSchema, value as YamlValue, source, ["resources", index]),
-  );
+  const read = top.value.resources.map((value, index) => {
+    const hasTemplateKey = contentKeysOf(Object(value)).template !== undefined;
+    const schema = hasTemplateKey ? expansionKeysSchema : KEYS_WITHOUT_TEMPLATE;
+    return validateAgainstSchema(schema, value as YamlValue, source, ["resources", index]);
+  });
   const varsSchema = top.value.vars_schema === undefined ? undefined : readVarsSchema(source);
   const diagnostics = [...read, varsSchema].flatMap((result) => result?.diagnostics ?? []);
   if (diagnostics.length > 0) return { value: null, diagnostics };
@@ -184,7 +192,7 @@ export function withShippedFiles(
     return { value: { ...value, unexpanded: { ...manifest.unexpanded, files: Object.fromEntries(own) } }, diagnostics };
   }
 
-  if (diagnostics.length === 0 && manifest.resources.every(({ spec }) => !("source" in spec)))
+  if (diagnostics.length === 0 && manifest.resources.every(({ spec }) => declaredSource(spec) === undefined))
     rolesWithoutFiles.set(manifest, value);
   return { value, diagnostics };
 }

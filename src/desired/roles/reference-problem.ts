@@ -6,7 +6,9 @@ import {
   type SourceReference,
 } from "../../model/desired-paths.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
+import { asStack } from "../../resources/compose/find-stack.ts";
 import type { ResourceSpec } from "../../resources/contract.ts";
+import { declaredSource } from "../../resources/declared-content.ts";
 import { resourceType } from "../../resources/index.ts";
 import { roleManifestPath, VENDOR_FILE } from "../layout.ts";
 import type { ProblemText } from "../problem-at.ts";
@@ -14,12 +16,13 @@ import { readVendorFile } from "../vendor/vendor-file.ts";
 
 interface Entry {
   readonly index: number;
-  readonly spec: ResourceSpec & { readonly source?: unknown; readonly ship?: unknown };
+  readonly spec: ResourceSpec;
 }
 
 /** Checks that a rendered entry whose `source` starts with a slash is the reference whose files have been listed. */
 export function findReferenceProblem({ index, spec }: Entry, role: string, files: DesiredFiles): ProblemText | null {
-  const { source, ship } = spec;
+  const source = declaredSource(spec);
+  const ship = asStack(spec)?.ship;
   if (!isRepositorySource(source))
     return ship === undefined ? null : invalid("ship needs a source that starts with /", "Remove ship.");
   if (source === "/" && ship === undefined)

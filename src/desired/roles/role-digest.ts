@@ -1,5 +1,6 @@
 import { sha256Hex } from "../../kit/digest.ts";
 import { stableJson } from "../../kit/stable-json.ts";
+import { declaredSource } from "../../resources/declared-content.ts";
 import { roleSchema } from "../schema/role.ts";
 import { omitDefaultsForDigest, specForDigest } from "./digest-form.ts";
 import type { RoleFile } from "./read-role.ts";
@@ -21,10 +22,11 @@ export function roleContentDigest(role: RoleFile): string {
 }
 
 function digested({ resources, complete: _complete, ...manifest }: RoleFile) {
-  const files = resources.flatMap(({ declared: { spec, content } }) =>
-    content !== null && "source" in spec ? [{ source: spec.source, sha256: content.sha256 }] : [],
-  );
-  files.sort((a, b) => (String(a.source) < String(b.source) ? -1 : 1));
+  const files = resources.flatMap(({ declared: { spec, content } }) => {
+    const source = declaredSource(spec);
+    return content === null || source === undefined ? [] : [{ source, sha256: content.sha256 }];
+  });
+  files.sort((a, b) => (a.source < b.source ? -1 : 1));
   return {
     ...omitDefaultsForDigest(ALWAYS_HASHED, roleSchema, manifest),
     resources: resources.map(({ declared: { spec, only } }) => ({ ...specForDigest(spec), only })),

@@ -1,15 +1,11 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import type { YamlSource } from "../../model/yaml/read-yaml.ts";
-import { RESOURCE_CATALOGUE } from "../../resources/index.ts";
 import { problemAt } from "../problem-at.ts";
-
-const TYPED_KEYS = new Map<unknown, readonly string[]>(
-  RESOURCE_CATALOGUE.map(({ type, templating }) => [type, templating?.typedKeys ?? []]),
-);
+import { writtenTypeOf } from "./written-keys.ts";
 
 /** Returns the keys of a written resource whose values keep the types that variables have. */
 export function typedKeysOf(written: unknown): readonly string[] {
-  return TYPED_KEYS.get(Reflect.get(Object(written), "type")) ?? [];
+  return writtenTypeOf(written)?.templating?.typedKeys ?? [];
 }
 
 /** Without `syntax: jinja` every value is text, and a program would read the text `false` as true. */

@@ -1,5 +1,6 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { type DesiredFiles, realPathOf } from "../../ports/desired-files.ts";
+import { asStack, isStackType } from "../../resources/compose/find-stack.ts";
 import { readRoleEntry } from "../draft.ts";
 import { changedBits, tracksExecutableBits } from "../executable-bits.ts";
 import { FLEET_FILE, roleOfFile } from "../layout.ts";
@@ -24,6 +25,7 @@ export function checkUntrackedBits(base: DesiredFiles, head: DesiredFiles): read
 }
 
 function buildsImages({ resources, unexpanded }: RoleFile): boolean {
-  const all = unexpanded?.resources ?? resources.map(({ declared }) => declared.spec);
-  return all.some((spec) => "build" in spec);
+  if (unexpanded !== undefined)
+    return unexpanded.resources.some(({ type, build }) => isStackType(String(type)) && build !== undefined);
+  return resources.some(({ declared }) => asStack(declared.spec)?.build !== undefined);
 }

@@ -1,4 +1,5 @@
 import type { DeclaredResource } from "../../resources/contract.ts";
+import { asCron } from "../../resources/cron/cron-spec.ts";
 import { declaredService } from "../../resources/declared-services.ts";
 import { resourceType } from "../../resources/index.ts";
 import { declaredPath, isDeclaredPresent, wholeFileContent } from "../../resources/paths/declared-path.ts";
@@ -158,7 +159,7 @@ function startersOf(name: string, resource: DeclaredResource): readonly string[]
 }
 
 function isEnabledByScript(name: string, { spec }: DeclaredResource): boolean {
-  const runsAtBoot = Object.values(spec).includes("@reboot");
+  const runsAtBoot = asCron(spec)?.schedule === "@reboot";
   return (resourceType(spec.type).runs?.(spec) ?? []).some(({ text }) => {
     const words = text.split(/[^\w@.:-]+/);
     const isNamed = words.includes(name) || words.includes(name.replace(/\.service$/, ""));

@@ -2,6 +2,7 @@ import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { collectFileContents, type FileContent, MAX_INLINE_BYTES } from "../../model/file-content.ts";
 import { OWNED_LIMIT } from "../../model/node/owned-resource.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
+import { isTemplate } from "../../resources/declared-content.ts";
 import { resourceProvides } from "../../resources/index.ts";
 import type { DraftEntry, FleetDraft } from "../draft.ts";
 import type { RoleExpansion } from "../expansion/expand-roles.ts";
@@ -42,7 +43,7 @@ function oversizedFiles({ files }: FleetDraft): readonly Diagnostic[] {
 }
 
 function unstreamed({ spec, content }: DeclaredResource): readonly FileContent[] {
-  const isPlainFile = resourceProvides(spec, "file") && !("template" in spec && spec.template === true);
+  const isPlainFile = resourceProvides(spec, "file") && !isTemplate(spec);
   return content === null || (isPlainFile && content.size > MAX_INLINE_BYTES) ? [] : [content];
 }
 

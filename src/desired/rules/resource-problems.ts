@@ -5,6 +5,7 @@ import type { YamlPath } from "../../model/yaml/place.ts";
 import type { DeclaredResource, ResourceProblem } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import type { PathWrite } from "../../resources/path-write.ts";
+import { declaredPath } from "../../resources/paths/declared-path.ts";
 import { skippedFileProblems } from "../../resources/paths/skipped-files.ts";
 import type { DraftEntry } from "../draft.ts";
 import type { ProblemText } from "../problem-at.ts";
@@ -48,7 +49,7 @@ function problemsOf(declared: DeclaredResource, siblings: readonly DeclaredResou
 
 /** Types without a `path` choose the names of their files themselves. */
 function writesOf(declared: DeclaredResource): readonly PathWrite[] {
-  return "path" in declared.spec ? resourceType(declared.spec.type).writes(declared) : [];
+  return declaredPath(declared) !== null ? resourceType(declared.spec.type).writes(declared) : [];
 }
 
 /** Caches the roles that passed this rule, because several desired states share them. */

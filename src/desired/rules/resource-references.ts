@@ -5,7 +5,14 @@ import { isStoppedStack } from "../../resources/compose/find-stack.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { declaredService, serviceNames } from "../../resources/declared-services.ts";
 import { resourceProvides, resourceType } from "../../resources/index.ts";
-import { declaredPath, isDeclaredPresent } from "../../resources/paths/declared-path.ts";
+import {
+  declaredLinkTarget,
+  declaredPath,
+  isCreatedOnly,
+  isDeclaredPresent,
+  isPurging,
+  ownsFile,
+} from "../../resources/paths/declared-path.ts";
 import { analyzeShellStep } from "../../shell-analysis/analyze-shell-step.ts";
 import { linkTarget } from "../../simulation/files/file-tree.ts";
 import type { FleetDraft } from "../draft.ts";
@@ -118,8 +125,9 @@ export const checkPathsBelowLinks: ValidationRule = (draft) => {
   const nodesOf = nodeFinder(draft);
   const links = everyResource(draft).flatMap((link) => {
     const path = declaredPath(link);
-    if (path === null || !("target" in link.spec) || !isDeclaredPresent(link)) return [];
-    return { link, prefix: `${path}/`, target: linkTarget(path, String(link.spec.target)) };
+    const target = declaredLinkTarget(link.spec);
+    if (path === null || target === undefined || !isDeclaredPresent(link)) return [];
+    return { link, prefix: `${path}/`, target: linkTarget(path, target) };
   });
   if (links.length === 0) return [];
 
@@ -144,12 +152,13 @@ export const checkPathsBelowLinks: ValidationRule = (draft) => {
 export const checkPurgedDirectories: ValidationRule = (draft) => {
   const nodesOf = nodeFinder(draft);
   const fillers = everyResource(draft).filter(
-    (resource) => resourceType(resource.spec.type).fillsPath?.(resource.spec) === true && isDeclaredPresent(resource),
+    (resource) =>
+      resourceType(resource.spec.type).file?.isFilled?.(resource.spec) === true && isDeclaredPresent(resource),
   );
 
   return draft.roles.flatMap((entry) =>
     entry.value.resources.flatMap(({ index, declared }) => {
-      if (!("purge" in declared.spec) || declared.spec.purge !== true) return [];
+      if (!isPurging(declared.spec)) return [];
 
       const filler = fillers.find(
         (resource) => declaredPath(resource) === declaredPath(declared) && shareNode(resource, declared, nodesOf),
@@ -210,7 +219,6 @@ function startsService({ spec }: DeclaredResource, name: string): boolean {
   return mayRestart && serviceNames(spec).includes(name);
 }
 
-function ownsContent({ spec, content }: DeclaredResource): boolean {
-  const isCreatedOnly = "create_only" in spec && spec.create_only === true;
-  return resourceProvides(spec, "file") && (content !== null || "vars" in spec) && !isCreatedOnly;
+function ownsContent(resource: DeclaredResource): boolean {
+  return resourceProvides(resource.spec, "file") && ownsFile(resource) && !isCreatedOnly(resource.spec);
 }

@@ -1,5 +1,6 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { abbreviateList } from "../../kit/text.ts";
+import { declaredSource, isTemplate } from "../../resources/declared-content.ts";
 import { nodeTemplateScope } from "../../templates/node-scope.ts";
 import type { TemplateProblem } from "../../templates/parse-template.ts";
 import { renderTemplate } from "../../templates/render-template.ts";
@@ -22,10 +23,6 @@ export const checkTemplateVariables: ValidationRule = (draft) => {
     );
   });
 };
-
-function isTemplate(spec: { readonly template?: unknown } | object): boolean {
-  return "template" in spec && spec.template === true;
-}
 
 interface Finding extends TemplateProblem {
   readonly nodes: string[];
@@ -50,7 +47,7 @@ function findings(
     }
   }
 
-  const source = "source" in spec && typeof spec.source === "string" ? spec.source : null;
+  const source = declaredSource(spec) ?? null;
   return [...found.values()].map((finding) => placed(role, resource, source, finding));
 }
 

@@ -1,4 +1,5 @@
 import { declaredPath } from "../../resources/paths/declared-path.ts";
+import { watchedLists } from "../../resources/watched-resources.ts";
 import { diagnosticAtEntry, type ValidationRule } from "./rule.ts";
 
 const NETWORK_FILE = /^\/etc\/(network\/interfaces|netplan\/|systemd\/network\/|NetworkManager\/|sysconfig\/network)/;
@@ -14,9 +15,10 @@ export const checkNetworkReload: ValidationRule = ({ roles }) =>
       if (!NETWORK_FILE.test(path) || declared.content === null) return [];
 
       const triggers = entry.value.resources.flatMap((other) =>
-        listed(other.declared.spec, "restart_on", "reload_on", "run_on"),
+        watchedLists(other.declared.spec).flatMap(([, ids]) => ids),
       );
-      if (triggers.includes(declared.spec.id) || listed(declared.spec, "restarts", "reloads").length > 0) return [];
+      const { id, restarts = [], reloads = [] } = declared.spec;
+      if (triggers.includes(id) || restarts.length > 0 || reloads.length > 0) return [];
 
       return diagnosticAtEntry(entry, ["resources", index, "path"], {
         code: "not-loaded",
@@ -26,7 +28,3 @@ export const checkNetworkReload: ValidationRule = ({ roles }) =>
       });
     }),
   );
-
-function listed(spec: object, ...keys: readonly string[]): readonly unknown[] {
-  return Object.entries(spec).flatMap(([key, value]) => (keys.includes(key) ? value : []));
-}

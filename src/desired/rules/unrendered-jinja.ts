@@ -1,7 +1,10 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import type { YamlPath } from "../../model/yaml/place.ts";
+import { isTemplate } from "../../resources/declared-content.ts";
+import { resourceType } from "../../resources/index.ts";
 import type { DraftEntry } from "../draft.ts";
 import type { RoleFile } from "../roles/read-role.ts";
+import { contentKeysOf } from "../roles/written-keys.ts";
 import { diagnosticAtEntry, type ValidationRule } from "./rule.ts";
 
 /**
@@ -23,12 +26,13 @@ export const checkUnrenderedJinja: ValidationRule = ({ roles }) =>
       Object.entries(spec).flatMap(([key, value]) => {
         const isLogic =
           key === "template" &&
-          value === true &&
+          isTemplate(spec) &&
           content !== null &&
           /\{%[-+]?\s*[a-z]/.test(new TextDecoder().decode(content.bytes()));
         if (isLogic) return warn(["resources", index, key], "{% … %} in this template reaches the node as text");
+        const isContent = key === "content" && resourceType(spec.type).content !== undefined;
         const isField =
-          key !== "content" && key !== "id" && /\{\{\s*(node|vars|facts|item)\./.test(JSON.stringify(value) ?? "");
+          !isContent && key !== "id" && /\{\{\s*(node|vars|facts|item)\./.test(JSON.stringify(value) ?? "");
         return isField ? warn(["resources", index, key], `{{ … }} in ${key} reaches the node as text`) : [];
       }),
     );
@@ -42,7 +46,8 @@ export const checkUnrenderedJinja: ValidationRule = ({ roles }) =>
  * is ignored.
  */
 function unmarkedTemplates(role: DraftEntry<RoleFile>): readonly Diagnostic[] {
-  return (role.value.unexpanded?.resources ?? []).flatMap(({ template, content, source }, index) => {
+  return (role.value.unexpanded?.resources ?? []).flatMap((entry, index) => {
+    const { template, content, source } = contentKeysOf(entry);
     const isInline = typeof content === "string" && /\{[{%][-+]?\s*[A-Za-z_('"]/.test(content);
     const isShipped = typeof source === "string" && source.endsWith(".j2");
     if (template !== undefined || !(isInline || isShipped)) return [];

@@ -7,6 +7,7 @@ import type { FleetDraft } from "../draft.ts";
 import type { RoleExpansion } from "../expansion/expand-roles.ts";
 import { fileKind, roleFilesDirectory } from "../layout.ts";
 import { fileDiagnostic } from "../problem-at.ts";
+import { contentKeysOf, writtenTypeOf } from "../roles/written-keys.ts";
 
 /** Warns about files under a role's `files/` directory that no resource uses. */
 export const checkUnusedFiles = (
@@ -55,11 +56,14 @@ export const checkUnusedFiles = (
   });
 };
 
-const SOURCE_KEYS = ["source", "dependencies", "playbook_dir"];
-
-function sources(role: string, records: readonly object[]): Set<string> {
-  const named = records.flatMap((spec) =>
-    SOURCE_KEYS.flatMap((key) => Reflect.get(spec, key) ?? []).map((source) => listedSourceOf(spec, source)),
-  );
+/** The entries are parsed, or unrendered if their role has `syntax: jinja`. */
+function sources(role: string, entries: readonly object[]): Set<string> {
+  const named = entries.flatMap((entry) => {
+    const fields = Object.fromEntries(Object.entries(entry));
+    const others = (writtenTypeOf(entry)?.packing?.sourceKeys ?? []).map((key) => fields[key]);
+    return [contentKeysOf(fields).source, ...others]
+      .flatMap((source) => source ?? [])
+      .map((source) => listedSourceOf(fields, source));
+  });
   return new Set(named.map((source) => `${roleFilesDirectory(role)}${source}`));
 }

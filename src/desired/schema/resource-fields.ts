@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { duration } from "../../model/scalar.ts";
-import type { ResourceType } from "../../resources/contract.ts";
+import type { ResourceType } from "../../resources/resource-type.ts";
 import { adaptSchemaForEditors } from "./json-schemas.ts";
 
 /** The documentation of one key of a resource or fleet file. */

@@ -7,6 +7,7 @@ import type { DriftEntry } from "../../plan/drift/drift.ts";
 import { WITHHELD } from "../../plan/drift/withheld.ts";
 import { isInCrashLoop } from "../../plan/isolation/faults.ts";
 import { declaredService, isServiceType } from "../../resources/declared-services.ts";
+import { declaredPath } from "../../resources/paths/declared-path.ts";
 import type { Unit } from "../../units/contract.ts";
 import { isParcel, isReboot } from "../../units/unit-predicates.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
@@ -79,8 +80,8 @@ function withUndoneByReboot(outcome: NodeOutcome, lost: readonly DriftEntry[]): 
   return { ...outcome, outcome: "not-converged", message };
 }
 
-function isBelowRun({ resource: { spec } }: DriftEntry): boolean {
-  return "path" in spec && /^(\/var)?\/run\//.test(String(spec.path));
+function isBelowRun({ resource }: DriftEntry): boolean {
+  return /^(\/var)?\/run\//.test(declaredPath(resource) ?? "");
 }
 
 export function describeBroken(broken: readonly DriftEntry[]): string {

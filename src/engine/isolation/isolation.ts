@@ -161,7 +161,7 @@ export class Isolation {
   /** The visit of a role does not run the slow checks of others until it is confirmed. */
   #isJudged({ resource, item }: DriftEntry): boolean {
     const { whole, ignores } = this.#visit;
-    if (this.#policy.appliesRole && resourceType(resource.spec.type).hasUnknownEffects) return false;
+    if (this.#policy.appliesRole && resourceType(resource.spec.type).sideEffects?.areUnknown) return false;
     return ignores(whole.node.name, item) === undefined;
   }
 

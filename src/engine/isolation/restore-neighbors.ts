@@ -117,7 +117,7 @@ async function repair(
 function isRestorable(entry: DriftEntry): boolean {
   const { finding, resource } = entry;
   if (finding.verb === "noop" || finding.verb === "run") return false;
-  return isOfRole(entry) && !resourceType(resource.spec.type).hasUnknownEffects;
+  return isOfRole(entry) && !resourceType(resource.spec.type).sideEffects?.areUnknown;
 }
 
 function hasPendingRestart({ resource }: DriftEntry, { pending }: NodeFacts): boolean {

@@ -77,7 +77,10 @@ function isDueBecauseOf(
   return ours.some((other) => {
     const path = declaredPath(other);
     if (path !== null && because.includes(`file:${path}`)) return true;
-    return because.includes(other.spec.id) && (type.trigger?.(resource, other, facts, role.resources) ?? null) !== null;
+    return (
+      because.includes(other.spec.id) &&
+      (type.triggers?.causedBy(resource, other, facts, role.resources) ?? null) !== null
+    );
   });
 }
 

@@ -7,7 +7,7 @@ import { mergeQueries, NO_QUERIES, type NodeQueries } from "../../model/node/nod
 import type { Marker } from "../../model/observed/marker.ts";
 import type { EarlierSecrets } from "../../model/secret/earlier-secrets.ts";
 import { historyQueries } from "../../plan/drift/secret-history.ts";
-import type { VisitOptions } from "../../resources/capabilities.ts";
+import type { VisitOptions } from "../../resources/capabilities/parcel.ts";
 import type { DeclaredResource, ResourceBinding, SecretValues } from "../../resources/contract.ts";
 import { isServiceType } from "../../resources/declared-services.ts";
 import { resourceType } from "../../resources/index.ts";

@@ -4,6 +4,7 @@ import type { DeclaredResource } from "../../resources/contract.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import { resourceType } from "../../resources/index.ts";
 import type { PathWrite } from "../../resources/path-write.ts";
+import { isCreatedOnly } from "../../resources/paths/declared-path.ts";
 
 /**
  * Describes the verified resources of one unit for the node's self-check, as `KIND UNIT MODE OWNER SHA256 NAME`. The
@@ -28,7 +29,7 @@ function describeResource(unit: string, resource: DeclaredResource, facts: NodeF
   const { spec } = resource;
   const type = resourceType(spec.type);
   // Others change these files: the service itself, an upgrade, or a renewal.
-  if (Reflect.get(spec, "create_only") === true || type.issued !== undefined) return [];
+  if (isCreatedOnly(spec) || type.issued !== undefined) return [];
 
   const service = type.service?.(spec);
   const units = service?.unit && service.isStarted ? [service.name] : (type.parcel?.presupposes?.(spec).units ?? []);

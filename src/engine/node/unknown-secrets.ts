@@ -8,8 +8,7 @@ import type { DeclaredResource } from "../../resources/contract.ts";
 import { isServiceType } from "../../resources/declared-services.ts";
 import { resourceType } from "../../resources/index.ts";
 import { heldSecretRefsOf } from "../../resources/marked-secrets.ts";
-import { declaredPath, isDeclaredPresent } from "../../resources/paths/declared-path.ts";
-import { ownsFile } from "../../resources/paths/filled-directory.ts";
+import { declaredPath, isCreatedOnly, isDeclaredPresent, ownsFile } from "../../resources/paths/declared-path.ts";
 import type { NodeWork } from "./node-work.ts";
 import type { RunContext } from "./run-context.ts";
 import { type SecretHistory, secretHistories } from "./secret-histories.ts";
@@ -97,7 +96,7 @@ async function isRemoved(
 
   const replacesIt = (declaredResource: DeclaredResource): boolean =>
     historySubjectOf(declaredResource) === subject &&
-    !isCreateOnly(declaredResource) &&
+    !isCreatedOnly(declaredResource.spec) &&
     (ownsFile(declaredResource) ||
       !isDeclaredPresent(declaredResource) ||
       (declaredResource.spec.id === resource && declaredResource.content !== null));
@@ -107,10 +106,6 @@ async function isRemoved(
   const paths = [{ path: subject, hash: false, entries: false }];
   const answer = await run.transport.observe(work.target, { ...NO_QUERIES, paths });
   return answer.kind === "observed" && answer.facts.paths.get(subject)?.found === null;
-}
-
-function isCreateOnly({ spec }: DeclaredResource): boolean {
-  return "create_only" in spec && spec.create_only === true;
 }
 
 /**

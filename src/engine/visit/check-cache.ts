@@ -9,7 +9,7 @@ import type { ObservedState } from "../../observed/observed-state.ts";
 import { STORED_ATTEMPTS } from "../../plan/drift/stored-attempts.ts";
 import { driftIgnoreMatcher } from "../../plan/status/ignored-drift.ts";
 import { withUpgradePaths } from "../../plan/upgrades/recorded-paths.ts";
-import type { VisitOptions } from "../../resources/capabilities.ts";
+import type { VisitOptions } from "../../resources/capabilities/parcel.ts";
 import type { SecretValues } from "../../resources/contract.ts";
 import { STORED_BASELINES } from "../../shell/baseline/baseline.ts";
 import { RELEASE_RECORDS } from "../../shell/release-record.ts";

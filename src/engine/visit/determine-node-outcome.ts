@@ -359,7 +359,7 @@ function laterCause({ resource, finding }: DriftEntry, { steps, earlier, before 
   const later = new Set(ran.slice(own + 1));
   const causes = before.work.everyRole
     .flatMap(({ resources }) => resources)
-    .filter(({ spec }) => later.has(spec.id) && resourceType(spec.type).hasSideEffects)
+    .filter(({ spec }) => later.has(spec.id) && resourceType(spec.type).sideEffects?.mayCreateAnything)
     .map(({ spec }) => spec.id);
   return causes.length === 0 ? "" : `; it was written, and then changed by ${abbreviateList(causes)}`;
 }

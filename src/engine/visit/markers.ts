@@ -15,7 +15,7 @@ import type { DriftEntry } from "../../plan/drift/drift.ts";
 import { ownedResource } from "../../plan/drift/released.ts";
 import { noteLostResources } from "../../plan/isolation/lost-resources.ts";
 import { finishRecord } from "../../plan/record/next-record.ts";
-import type { VisitOptions } from "../../resources/capabilities.ts";
+import type { VisitOptions } from "../../resources/capabilities/parcel.ts";
 import { resourceType } from "../../resources/index.ts";
 import type { Unit } from "../../units/contract.ts";
 import { isParcel } from "../../units/unit-predicates.ts";

@@ -11,7 +11,8 @@ export class SkippedCommands {
     if (after === null || ran === undefined) return;
     for (const { role, resource, finding } of before.entries) {
       const { id, type } = resource.spec;
-      if (finding.verb !== "run" || resourceType(type).hasSideEffects !== true || ran.includes(id)) continue;
+      if (finding.verb !== "run" || resourceType(type).sideEffects?.mayCreateAnything !== true || ran.includes(id))
+        continue;
       if (!after.entries.some((entry) => entry.resource.spec.id === id))
         this.#keys.add(`${before.work.node.name} ${role.name} ${id}`);
     }

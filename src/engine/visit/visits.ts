@@ -3,7 +3,7 @@ import type { Marker } from "../../model/observed/marker.ts";
 import type { RolloutTarget } from "../../model/observed/rollout-event.ts";
 import { ownerOf } from "../../model/unit.ts";
 import { noteLostResources } from "../../plan/isolation/lost-resources.ts";
-import type { VisitOptions } from "../../resources/capabilities.ts";
+import type { VisitOptions } from "../../resources/capabilities/parcel.ts";
 import { declaredServices } from "../../resources/declared-services.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import type { Unit } from "../../units/contract.ts";

@@ -18,6 +18,7 @@ import { type ManualChange, manualChangeOf } from "../../plan/keep/manual-change
 import type { DesiredEditor, FileWrite } from "../../ports/desired-editor.ts";
 import { type DesiredFiles, realPathOf } from "../../ports/desired-files.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
+import { declaredPath } from "../../resources/paths/declared-path.ts";
 import { editCommandResult, runEdit } from "../../workspace/edit-result.ts";
 import type { Ports } from "../../workspace/ports.ts";
 import { loadSelectedFleet, type NodePorts, type SelectedFleet } from "../../workspace/selected-fleet.ts";
@@ -134,7 +135,7 @@ async function editFor(
 ): Promise<KeptEdit | CommandResult> {
   const { item, resource } = entry;
   const read: EditedFile | KeepRefusal =
-    "path" in item.declared ? await readEditedFile(observed, entry, change, run) : { text: null };
+    declaredPath(resource) !== null ? await readEditedFile(observed, entry, change, run) : { text: null };
   if ("code" in read) return refuseKeep(item, read);
 
   const rendered = new TextDecoder("utf-8", { ignoreBOM: true }).decode(resource.content?.bytes());

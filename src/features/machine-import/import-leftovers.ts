@@ -42,7 +42,7 @@ export function findLeftovers(
     leftOut: undeclared,
     declaredPaths,
     filledPaths: resources.flatMap((resource) =>
-      resourceType(resource.spec.type).provides === "directory" ? [] : (declaredPath(resource) ?? []),
+      resourceType(resource.spec.type).provides?.kind === "directory" ? [] : (declaredPath(resource) ?? []),
     ),
     observedRoles: roles.flatMap((role) => (role.mode === "observe" && role.resources.length > 0 ? role.name : [])),
     stacks,

@@ -1,7 +1,7 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
-import { declaredPath } from "../../resources/paths/declared-path.ts";
+import { declaredPath, isDeclaredPresent } from "../../resources/paths/declared-path.ts";
 import { nodeIn } from "../../units/assignment-in.ts";
 import type { Assignment } from "../../units/contract.ts";
 import { assignmentsOf } from "../../units/index.ts";
@@ -36,6 +36,6 @@ function resourcesOf(assignments: readonly Assignment[]): readonly DeclaredResou
 
 function isRevocation(resource: DeclaredResource): boolean {
   const { spec } = resource;
-  if (resourceType(spec.type).removal(spec) !== null || !("state" in spec) || spec.state !== "absent") return false;
+  if (resourceType(spec.type).removal(spec) !== null || isDeclaredPresent(resource)) return false;
   return concernsAccess(resource) || trustCodeOf(declaredPath(resource) ?? "") !== null;
 }

@@ -7,7 +7,7 @@ import { assetsOf } from "../../resources/assets.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
-import { declaredPath } from "../../resources/paths/declared-path.ts";
+import { declaredPath, isCreatedOnly } from "../../resources/paths/declared-path.ts";
 import { scriptWrites } from "../../resources/script-writes.ts";
 import type { Assignment } from "../../units/contract.ts";
 import { setsIdBits } from "../trust/access-files.ts";
@@ -47,7 +47,7 @@ export function withoutRevokedAccess(
   if (isSetuid(resource) && !successors.some(isSetuid)) return withheld;
 
   const type = resourceType(resource.spec.type);
-  if (type.provides !== "account" && type.provides !== "group") {
+  if (type.provides?.kind !== "account" && type.provides?.kind !== "group") {
     const isRevoked = grantsAccess(resource) && !successors.some((other) => hasEveryLine(other, resource));
     return isRevoked ? withheld : resource;
   }
@@ -73,7 +73,7 @@ export function filesThatServicesLack(
   drains: boolean,
 ): readonly string[] {
   const types = resources.map(({ spec }) => resourceType(spec.type));
-  const mayStartService = types.some(({ service, hasUnknownEffects }) => service !== undefined || hasUnknownEffects);
+  const mayStartService = types.some(({ service, sideEffects }) => service !== undefined || sideEffects?.areUnknown);
   if (!drains && !mayStartService) return [];
 
   const isProvided = (resource: DeclaredResource): boolean =>
@@ -93,7 +93,7 @@ export function assetsTakenFrom(
   enforced: readonly DeclaredResource[],
 ): CurrentDeclarations["takenAssets"] {
   if (registeredAt === null) return new Set(enforced.flatMap(assetsOf));
-  const maintained = enforced.filter(({ spec }) => !("create_only" in spec && spec.create_only === true));
+  const maintained = enforced.filter(({ spec }) => !isCreatedOnly(spec));
   return new Set(maintained.flatMap(assetsOf).filter((asset) => !asset.startsWith("unit:")));
 }
 
@@ -145,7 +145,7 @@ export function restoresAccess(resource: DeclaredResource, later: CurrentDeclara
 
 /** Returns whether a resource can let someone in, as an account, a key or a trust path does. */
 export function concernsAccess(resource: DeclaredResource): boolean {
-  const { provides } = resourceType(resource.spec.type);
+  const provides = resourceType(resource.spec.type).provides?.kind;
   return provides === "account" || provides === "group" || isSetuid(resource) || grantsAccess(resource);
 }
 

@@ -5,6 +5,7 @@ import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { containerCommands } from "../../model/node/planned-container.ts";
 import { resourceName } from "../../model/node/resource-name.ts";
 import { SIMULATED_VERSION } from "../../model/node/simulated-machine.ts";
+import { asCommand } from "../../resources/command/command-spec.ts";
 import type { DeclaredResource, ResourceFinding } from "../../resources/contract.ts";
 import { isAwaiting } from "../../resources/data/awaited-data.ts";
 import { TRIGGERED_REASONS } from "../../resources/due-restart.ts";
@@ -12,8 +13,7 @@ import { isHealthCheck } from "../../resources/health-check.ts";
 import { resourceProvides, resourceType } from "../../resources/index.ts";
 import { omitSecretRevealingFields } from "../../resources/marked-secrets.ts";
 import { mayLockOut } from "../../resources/may-lock-out.ts";
-import { declaredPath } from "../../resources/paths/declared-path.ts";
-import { ownsFile } from "../../resources/paths/filled-directory.ts";
+import { declaredPath, ownsFile } from "../../resources/paths/declared-path.ts";
 import type { DriftEntry } from "../drift/drift.ts";
 import { serviceForConfigFile } from "../drift/lockout.ts";
 import { EDITED_PART, FORMER_PART } from "../drift/release-drift.ts";
@@ -76,7 +76,11 @@ function rechecks(
   { role, resource, finding, release }: DriftEntry,
   entries: readonly DriftEntry[],
 ): Pick<PlannedItem, "rechecks"> {
-  if (finding.verb === "noop" || release !== undefined || resourceType(resource.spec.type).hasSideEffects !== true)
+  if (
+    finding.verb === "noop" ||
+    release !== undefined ||
+    resourceType(resource.spec.type).sideEffects?.mayCreateAnything !== true
+  )
     return {};
   const later = unchangedAfter({ role, resource }, entries);
   return later.length === 0 ? {} : { rechecks: later.map(shownName) };
@@ -95,8 +99,8 @@ function unchangedAfter(
 
 /** Returns the id of a command if its author chose one. Other resources are best named by what they manage. */
 export function idField({ spec }: DeclaredResource): Pick<PlannedItem, "id"> {
-  const isChosen = resourceType(spec.type).hasSideEffects === true && !spec.id.startsWith(`${spec.type}:`);
-  return isChosen && "run" in spec ? { id: spec.id } : {};
+  const isChosen = !spec.id.startsWith(`${spec.type}:`);
+  return isChosen && asCommand(spec) !== undefined ? { id: spec.id } : {};
 }
 
 function shownName(resource: DeclaredResource): string {
@@ -125,7 +129,7 @@ export function detailField({ spec }: DeclaredResource, finding: ResourceFinding
 
 /** Notes that later resources are reapplied after an archive or checkout, which may overwrite their files. */
 function describeReapplied({ role, resource, finding }: DriftEntry, entries: readonly DriftEntry[]): string {
-  if (finding.verb !== "write" || !resourceType(resource.spec.type).fillsPath?.(resource.spec)) return "";
+  if (finding.verb !== "write" || !resourceType(resource.spec.type).file?.isFilled?.(resource.spec)) return "";
   const names = unchangedAfter({ role, resource }, entries)
     .filter((other) => declaredPath(other)?.startsWith(`${declaredPath(resource)}/`) && !ownsFile(other))
     .map(shownName);

@@ -1,6 +1,7 @@
 import { isWithin } from "../../kit/paths.ts";
 import { MAX_TEXT_BYTES } from "../../model/node/node-query.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
+import { asDirectory } from "../../resources/directory/directory-spec.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import { resourceType } from "../../resources/index.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
@@ -63,12 +64,12 @@ function afterPathChange(resources: readonly DeclaredResource[], acted: Readonly
 
   for (const [index, resource] of resources.entries()) {
     const path = declaredPath(resource);
-    const { edits, fillsPath, provides } = resourceType(resource.spec.type);
-    const dependsOnPath = edits !== undefined || fillsPath?.(resource.spec) === true;
+    const { edits, file, provides } = resourceType(resource.spec.type);
+    const dependsOnPath = edits !== undefined || file?.isFilled?.(resource.spec) === true;
     if (dependsOnPath && changed.some((earlier) => earlier === ANY_PATH || isWithin(path ?? "", earlier))) return index;
     if (edits || !acted.has(resource)) continue;
     // Creating an account also creates its home directory and changes several files in /etc.
-    if (provides === "account") changed.push(ANY_PATH);
+    if (provides?.kind === "account") changed.push(ANY_PATH);
     else if (path !== null) changed.push(path);
   }
   return -1;
@@ -86,7 +87,8 @@ function afterAttributeChange(resources: readonly DeclaredResource[], acted: Rea
     const path = declaredPath(resource) ?? "";
     if (preservedAttributes(spec).length > 0 && setters.some((earlier) => maySetAttributes(earlier, path)))
       return index;
-    if (resourceType(spec.type).provides === "account" || "recurse" in spec || "parents" in spec)
+    const { recurse, parents } = asDirectory(spec) ?? {};
+    if (resourceType(spec.type).provides?.kind === "account" || recurse !== undefined || parents !== undefined)
       setters.push(resource);
   }
   return -1;
@@ -96,13 +98,15 @@ function maySetAttributes(earlier: DeclaredResource, path: string): boolean {
   const own = declaredPath(earlier);
   // An account has no path, and brings a home directory with files.
   if (own === null) return true;
-  return ("recurse" in earlier.spec && isWithin(path, own)) || ("parents" in earlier.spec && isWithin(own, path));
+  const { recurse, parents } = asDirectory(earlier.spec) ?? {};
+  return (recurse !== undefined && isWithin(path, own)) || (parents !== undefined && isWithin(own, path));
 }
 
 function afterSideEffects(resources: readonly DeclaredResource[], acted: ReadonlySet<DeclaredResource>): number {
   const first = resources.findIndex(
     (resource) =>
-      acted.has(resource) && (resourceType(resource.spec.type).hasSideEffects === true || movesKeyFiles(resource)),
+      acted.has(resource) &&
+      (resourceType(resource.spec.type).sideEffects?.mayCreateAnything === true || movesKeyFiles(resource)),
   );
   if (first === -1) return -1;
 

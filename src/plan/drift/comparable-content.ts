@@ -3,6 +3,7 @@ import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { secretPlaceholder } from "../../model/secret/secret-placeholder.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
+import { declaredAttributes } from "../../resources/paths/declared-path.ts";
 import { partAttributesOf } from "../../resources/paths/part-attributes.ts";
 import type { DriftEntry } from "./drift.ts";
 
@@ -106,7 +107,7 @@ function pathsWithSecrets({ owned }: NodeFacts): ReadonlySet<string> {
 
 /** Hides a file that only its owner can read, now or as declared, because such files usually hold keys or passwords. */
 function hiddenByMode(onNode: string, { spec }: DeclaredResource): string | null {
-  const modes = [onNode, ...("mode" in spec ? [String(spec.mode)] : [])];
+  const modes = [onNode, declaredAttributes(spec).mode ?? onNode];
   const isPrivate = modes.some((mode) => (Number.parseInt(mode, 8) & 0o044) === 0);
   return isPrivate ? "only its owner can read it" : null;
 }

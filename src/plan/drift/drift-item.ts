@@ -1,4 +1,5 @@
 import type { DriftItem } from "../../model/node/drift-item.ts";
+import { asCommand } from "../../resources/command/command-spec.ts";
 import type { DeclaredResource, ObservedResourceState, ResourceFinding } from "../../resources/contract.ts";
 import { omitSecretRevealingFields } from "../../resources/marked-secrets.ts";
 
@@ -23,7 +24,7 @@ export function driftItem(of: {
     action_to_apply: { verb, params: { ...omitSecretRevealingFields(of.resource, params), reasons } },
     severity,
     ...(codeOf === undefined ? {} : { code: codeOf(of.finding) }),
-    idempotent: !("idempotent" in spec) || spec.idempotent !== false,
+    idempotent: asCommand(spec)?.idempotent !== false,
     discovered_at: of.at,
   };
 }

@@ -126,7 +126,7 @@ export function compareNode(
 
       changingIds.add(resource.spec.id);
       for (const asset of changedAssets(resource)) changing.add(asset);
-      earlierDrift ||= type.hasSideEffects === true || type.assets(resource.spec).length > 0;
+      earlierDrift ||= type.sideEffects?.mayCreateAnything === true || type.assets(resource.spec).length > 0;
     }
   }
   return { entries, changes: { changing, earlierDrift } };

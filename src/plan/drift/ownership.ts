@@ -3,7 +3,8 @@ import { directoryOf } from "../../kit/paths.ts";
 import { assetsOf, normalizeAsset } from "../../resources/assets.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { resourceProvides } from "../../resources/index.ts";
-import { declaredPath, isDeclaredPresent } from "../../resources/paths/declared-path.ts";
+import { declaredPath, isDeclaredPresent, isPurging } from "../../resources/paths/declared-path.ts";
+import { asSystemdUnit } from "../../resources/systemd-unit/unit-spec.ts";
 import type { ApplicableUnit } from "../../units/contract.ts";
 
 /** Looks up what a node's roles declare or need, to protect it from removal. */
@@ -56,13 +57,12 @@ export function declaredAssets(roles: readonly ApplicableUnit[]): DeclaredAssets
 /** Returns the directories from which these roles remove everything undeclared. */
 export function purgedDirectories(roles: readonly ApplicableUnit[]): ReadonlySet<string> {
   const purging = roles.flatMap(({ resources }) =>
-    resources.filter(
-      (resource) => "purge" in resource.spec && resource.spec.purge === true && isDeclaredPresent(resource),
-    ),
+    resources.filter((resource) => isPurging(resource.spec) && isDeclaredPresent(resource)),
   );
   return new Set(purging.flatMap((resource) => declaredPath(resource) ?? []));
 }
 
 function unitFileOf({ spec }: DeclaredResource): readonly string[] {
-  return "unit_file" in spec && typeof spec.unit_file === "string" ? [normalizeAsset(`path:${spec.unit_file}`)] : [];
+  const file = asSystemdUnit(spec)?.unit_file;
+  return file === undefined ? [] : [normalizeAsset(`path:${file}`)];
 }

@@ -4,6 +4,7 @@ import { mergeQueries, NO_QUERIES, type NodeQueries } from "../../model/node/nod
 import type { OwnedResource } from "../../model/node/owned-resource.ts";
 import type { DeclaredResource, ResourceSpec } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
+import { declaredPath } from "../../resources/paths/declared-path.ts";
 import { STACK_DIRECTORIES } from "../../shell/compose/recorded-stacks.ts";
 import type { ApplicableUnit } from "../../units/contract.ts";
 import { type DeclaredAssets, declaredAssets } from "./ownership.ts";
@@ -91,7 +92,7 @@ function readOwned(owned: readonly OwnedResource[], { assets, byId }: Names): Ow
 export function releasedResourceQueries(released: readonly OwnedEntry[]): NodeQueries {
   const resources = released.flatMap(({ gone }) => (gone === null ? [] : [gone, ...triggeredUnitsOf(gone)]));
   const queries = resources.map(({ spec }) => resourceType(spec.type).queries(spec));
-  const hasPaths = resources.some(({ spec }) => "path" in spec);
+  const hasPaths = resources.some((resource) => declaredPath(resource) !== null);
   return mergeQueries(hasPaths ? [...queries, { ...NO_QUERIES, probes: [STACK_DIRECTORIES] }] : queries);
 }
 

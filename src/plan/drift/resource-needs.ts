@@ -5,12 +5,15 @@ import type {
   ResourceDependency,
   ResourceFinding,
 } from "../../resources/contract.ts";
-import { resourceProvides, resourceType } from "../../resources/index.ts";
+import { asDownload } from "../../resources/download/download-spec.ts";
+import { providedName, resourceProvides, resourceType } from "../../resources/index.ts";
+import { namedAccounts } from "../../resources/named-accounts.ts";
 import { warningFinding } from "../../resources/not-in-force.ts";
 import { pathInside } from "../../resources/paths/canonical-path.ts";
-import { declaredPath, isDeclaredPresent } from "../../resources/paths/declared-path.ts";
+import { declaredLinkTarget, declaredPath, isDeclaredPresent } from "../../resources/paths/declared-path.ts";
 import { neededPathsWithin } from "../../resources/paths/resources-by-path.ts";
 import { unsatisfiableFinding } from "../../resources/unsatisfiable.ts";
+import { asUser } from "../../resources/user/user-spec.ts";
 
 /**
  * Returns a function that lists what these resources declare or depend on. It is lazy because few comparisons need it.
@@ -35,6 +38,7 @@ const NEED_BY_ASSET_KIND: Readonly<Record<string, ResourceDependency["kind"]>> =
 function ownNeeds(by: DeclaredResource, facts: NodeFacts): readonly ResourceDependency[] {
   const { spec } = by;
   const type = resourceType(spec.type);
+  const { owner, group } = namedAccounts(spec);
   const { paths = [], accounts = [], groups = [] } = type.needs?.(spec, facts) ?? {};
 
   const named = (kind: ResourceDependency["kind"], names: readonly unknown[]): readonly ResourceDependency[] =>
@@ -47,8 +51,8 @@ function ownNeeds(by: DeclaredResource, facts: NodeFacts): readonly ResourceDepe
   return [
     ...managed,
     ...named("path", [declaredPath(by), ...paths]),
-    ...named("account", [Reflect.get(spec, "owner"), ...accounts]),
-    ...named("group", [Reflect.get(spec, "group"), ...groups]),
+    ...named("account", [owner, ...accounts]),
+    ...named("group", [group, ...groups]),
   ];
 }
 
@@ -78,7 +82,7 @@ export function refuseRemovalIfInUse(
 
 function isTaken({ kind, name, by }: ResourceDependency, removed: DeclaredResource, facts: NodeFacts): boolean {
   const { spec } = removed;
-  if (kind !== "path") return resourceProvides(spec, kind) && Reflect.get(spec, "name") === name;
+  if (kind !== "path") return providedName(spec, kind) === name;
 
   const path = declaredPath(removed);
   if (path === null) return generatedPaths(removed, facts).includes(name) && pointsTo(name, by);
@@ -88,7 +92,8 @@ function isTaken({ kind, name, by }: ResourceDependency, removed: DeclaredResour
   // A file may be removed so that a command or an edit creates it again.
   if (facts.paths.get(path)?.found?.type !== "directory") return inside === "" && pointsTo(name, by);
   // An archive removes only its own files, and spares those that are needed.
-  return resourceType(spec.type).sparesNeeded?.(spec) !== true;
+  // The removal of an archive keeps the files that other resources need.
+  return asDownload(spec)?.unpack !== true;
 }
 
 /** Returns the files of a resource whose type decides their paths, such as a cron job. A removed account leaves its files. */
@@ -102,5 +107,5 @@ function generatedPaths(resource: DeclaredResource, facts: NodeFacts): readonly 
 /** Returns whether the path is the target of a link or the shell of an account. */
 function pointsTo(path: string, resource: DeclaredResource): boolean {
   const { spec } = resource;
-  return "target" in spec ? declaredPath(resource) !== path : Reflect.get(spec, "shell") === path;
+  return declaredLinkTarget(spec) !== undefined ? declaredPath(resource) !== path : asUser(spec)?.shell === path;
 }

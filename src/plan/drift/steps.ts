@@ -171,8 +171,8 @@ class PendingNotes {
     const enforced = roles.filter(({ mode }) => mode === "enforce");
     this.#triggers = enforced.flatMap(({ resources }) =>
       resources.flatMap((dependent) => {
-        const { trigger } = resourceType(dependent.spec.type);
-        return trigger === undefined ? [] : (changed) => trigger(dependent, changed, facts, resources);
+        const { triggers } = resourceType(dependent.spec.type);
+        return triggers === undefined ? [] : (changed) => triggers.causedBy(dependent, changed, facts, resources);
       }),
     );
 

@@ -99,7 +99,8 @@ function findInapplicableEdits(entries: readonly DriftEntry[]): readonly DriftEn
 function mayChange(entry: DriftEntry, path: string | null): boolean {
   const { resource } = entry;
   return (
-    hasAction(entry) && (resourceType(resource.spec.type).hasSideEffects === true || declaredPath(resource) === path)
+    hasAction(entry) &&
+    (resourceType(resource.spec.type).sideEffects?.mayCreateAnything === true || declaredPath(resource) === path)
   );
 }
 

@@ -13,7 +13,7 @@ const GRANTING_FILES: ReadonlySet<FileTrustCode | null> = new Set(["sudo", "ssh-
 export function revokesAccess({ resource, finding, item }: DriftEntry): boolean {
   if (finding.verb === "noop" || item.observed === null) return false;
   const { access, provides, writes } = resourceType(resource.spec.type);
-  if (provides !== "account" && provides !== "group")
+  if (provides?.kind !== "account" && provides?.kind !== "group")
     return writes(resource).some(({ path }) => GRANTING_FILES.has(trustCodeOf(path)));
   if (finding.verb === "remove" || finding.reasons.includes("shell")) return true;
   const declared = access?.grants(resource.spec) ?? [];

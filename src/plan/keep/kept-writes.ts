@@ -12,8 +12,9 @@ import { decodeUtf8 } from "../../kit/text.ts";
 import type { DriftItem } from "../../model/node/drift-item.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
-import type { ComposeSpec } from "../../resources/compose/compose-spec.ts";
+import { asStack } from "../../resources/compose/find-stack.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
+import { resourceType } from "../../resources/index.ts";
 import { partAttributesOf } from "../../resources/paths/part-attributes.ts";
 import type { Assignment } from "../../units/contract.ts";
 import { assignmentsOf } from "../../units/index.ts";
@@ -44,7 +45,7 @@ export function keptWrites(request: KeepRequest): KeptWrites {
   const manifest = textOf(files, roleManifestPath(item.role)) ?? "";
   const entries = readResourceEntries(manifest);
 
-  const nameKey = "path" in item.declared ? "path" : "name";
+  const nameKey = resourceType(item.resource.type).file === undefined ? "name" : "path";
   const ofType = [...entries.entries()].filter(([, entry]) => entry.get("type") === item.resource.type);
   const candidates = [
     ...ofType.filter(([, entry]) => entry.get(nameKey) === item.declared[nameKey]),
@@ -72,7 +73,7 @@ export function keptWrites(request: KeepRequest): KeptWrites {
 /** Loading renders a Jinja template, so only the stack still knows which of its files was one. */
 function isStackTemplate({ state, node, item }: KeepRequest): boolean {
   return resourcesOn(state, node.name).some(({ spec }) => {
-    const { directory, templates = [] } = spec as Partial<ComposeSpec>;
+    const { directory, templates = [] } = asStack(spec) ?? {};
     return templates.some((name) => `${directory}/${name}` === item.declared.path);
   });
 }

@@ -1,6 +1,7 @@
 import type { Node } from "../../desired/desired-state.ts";
 import type { RecordedItem } from "../../observed/recorded-items.ts";
-import type { DeclaredResource, KeptProperty } from "../../resources/contract.ts";
+import type { KeptProperty } from "../../resources/capabilities/keep.ts";
+import type { DeclaredResource } from "../../resources/contract.ts";
 import { TRIGGERED_REASONS } from "../../resources/due-restart.ts";
 import { resourceType } from "../../resources/index.ts";
 import { bindResource, secretRefsOf } from "../../resources/marked-secrets.ts";

@@ -1,6 +1,7 @@
 import { RULES } from "../../model/observed/rollback-events.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
+import { resourceType } from "../../resources/index.ts";
 import type { ResourceText } from "../../units/node-digest.ts";
 import { hasOnlyOtherValues } from "./places.ts";
 import type { RenderedResource, Rendering } from "./rendering.ts";
@@ -109,7 +110,8 @@ function findAddition(id: string, later: Rendering, { earlier, releases, stays }
 
 /** Returns whether a resource has a state with which `revert` undoes an addition. */
 function isRemoval({ spec }: DeclaredResource): boolean {
-  return "state" in spec && (spec.state === "absent" || spec.state === "stopped");
+  const state = resourceType(spec.type).state?.(spec);
+  return state === "absent" || state === "stopped";
 }
 
 function isReordered(earlier: Rendering, later: Rendering): boolean {

@@ -3,6 +3,7 @@ import type { OwnedFact, OwnedResource } from "../../model/node/owned-resource.t
 import { assetsOf } from "../../resources/assets.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
+import { isCreatedOnly } from "../../resources/paths/declared-path.ts";
 import type { ApplicableUnit } from "../../units/contract.ts";
 import { trustCodeOf } from "../trust/trust-paths.ts";
 
@@ -14,8 +15,9 @@ export function isRemovedByRollback(resource: DeclaredResource): boolean {
   const { spec } = resource;
   const type = resourceType(spec.type);
   const removal = type.removal(spec);
-  const mayHoldData = "create_only" in spec && spec.create_only === true;
-  const isPackageOrAccount = type.provides === "package" || type.provides === "account" || type.provides === "group";
+  const mayHoldData = isCreatedOnly(spec);
+  const kind = type.provides?.kind;
+  const isPackageOrAccount = kind === "package" || kind === "account" || kind === "group";
   if (removal === null || removal === "stays" || mayHoldData || isPackageOrAccount) return false;
 
   return type.writes(resource).every(({ path }) => trustCodeOf(path) === null);
@@ -61,7 +63,7 @@ function triggersOf(
 ): Readonly<Record<string, string>> {
   const triggers = siblings
     .filter(({ spec }) => !resourceType(spec.type).containers)
-    .flatMap((resource) => resourceType(resource.spec.type).trigger?.(resource, added, facts, siblings) ?? []);
+    .flatMap((resource) => resourceType(resource.spec.type).triggers?.causedBy(resource, added, facts, siblings) ?? []);
 
   const entries = (["restart", "reload"] as const).flatMap((how) => {
     const watching = triggers

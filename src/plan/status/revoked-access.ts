@@ -7,6 +7,7 @@ import { exceptionStep, type Freeze, isExceptedFromFreeze } from "../../observed
 import type { RecordedItem } from "../../observed/recorded-items.ts";
 import { resourceType } from "../../resources/index.ts";
 import { heldSecretRefsOf } from "../../resources/marked-secrets.ts";
+import { asUser } from "../../resources/user/user-spec.ts";
 import type { Assignment } from "../../units/contract.ts";
 import { assignmentsOf } from "../../units/index.ts";
 import { hasSecret } from "../deployed/revoked-resources.ts";
@@ -98,7 +99,7 @@ function isCertainRevocation(entry: DriftEntry, facts: NodeFacts): boolean {
   const { access, removal } = resourceType(spec.type);
   if (removal(spec) === null) return access?.admitsLogin(spec, facts) ?? true;
   if (access === undefined) return false;
-  if ("shell" in spec && /\/(nologin|false)$/.test(String(spec.shell))) return access.admitsLogin(spec, facts);
+  if (/\/(nologin|false)$/.test(asUser(spec)?.shell ?? "")) return access.admitsLogin(spec, facts);
 
   const reasons = finding.reasons.filter((reason) => reason !== "shell");
   return revokesAccess({ ...entry, finding: { ...finding, reasons } });

@@ -1,6 +1,6 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { resourceName } from "../../model/node/resource-name.ts";
-import type { ContainerSettings } from "../../resources/capabilities.ts";
+import type { ContainerSettings } from "../../resources/compose/container-settings.ts";
 import { presentStack } from "../../resources/compose/find-stack.ts";
 import { declaredStackNames } from "../../resources/compose/undeclared-stack.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";

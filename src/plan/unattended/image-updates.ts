@@ -4,7 +4,7 @@ import { cached } from "../../kit/cached.ts";
 import { stableJson } from "../../kit/stable-json.ts";
 import { resourceName } from "../../model/node/resource-name.ts";
 import { unitId } from "../../model/unit.ts";
-import type { DeclaredImages, ServiceImage } from "../../resources/capabilities.ts";
+import type { DeclaredImages, ServiceImage } from "../../resources/compose/container-settings.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import { resourceType } from "../../resources/index.ts";

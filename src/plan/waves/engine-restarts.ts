@@ -7,6 +7,7 @@ import type { DeclaredResource } from "../../resources/contract.ts";
 import { declaredService, declaredServices } from "../../resources/declared-services.ts";
 import { resourceType } from "../../resources/index.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
+import { asSystemdUnit } from "../../resources/systemd-unit/unit-spec.ts";
 import type { Unit } from "../../units/contract.ts";
 import { assignmentsOf, declarationsOf } from "../../units/index.ts";
 
@@ -29,9 +30,9 @@ function isEngine({ spec }: DeclaredResource): boolean {
 function restartsEngine(resource: DeclaredResource): boolean {
   const { spec } = resource;
   const type = resourceType(spec.type);
-  const { state, version, restart_on: triggers = [] } = spec as { state?: string; version?: string; restart_on?: [] };
-  if (isEngine(resource)) return state === "stopped" || triggers.length > 0;
-  if (type.assets(spec).some((asset) => ENGINE_PACKAGE.test(asset))) return state === "absent" || version !== undefined;
+  const unit = asSystemdUnit(spec);
+  if (unit !== undefined && isEngine(resource)) return unit.state === "stopped" || unit.restart_on.length > 0;
+  if (type.assets(spec).some((asset) => ENGINE_PACKAGE.test(asset))) return true;
   return (
     ENGINE_UNITS.some((unit) => spec.restarts?.includes(unit) || declaredPath(resource)?.includes(`/${unit}`)) ||
     (type.runs?.(spec) ?? []).some(({ text }) => ENGINE_COMMAND.test(text))

@@ -36,7 +36,7 @@ export function mayInterrupt(unit: Unit, role: Role, state: DesiredState): boole
     const path = declaredPath(resource);
     const named = [...(spec.restarts ?? []), ...(spec.reloads ?? []), declaredService(spec)?.name.name];
     return (
-      resourceType(spec.type).hasUnknownEffects === true ||
+      resourceType(spec.type).sideEffects?.areUnknown === true ||
       services.some((name) => named.includes(name)) ||
       isUnitFile(path) ||
       (path !== null && (unitFiles.includes(`${path}\n`) || isMounted(path)))

@@ -1,6 +1,6 @@
 import { cached } from "../../kit/cached.ts";
 import { MAX_TEXT_BYTES } from "../../model/node/node-query.ts";
-import type { ShippedFiles } from "../capabilities.ts";
+import type { ShippedFiles } from "../contract.ts";
 import { isLiterally, mapOrEmpty, type RoleTask, readAnsibleDocument, shortModuleName } from "./role-tasks.ts";
 import type { Unverifiable } from "./unverifiable.ts";
 

@@ -1,9 +1,11 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
 import { NO_QUERIES } from "../../model/node/node-query.ts";
-import type { CompareContext, DeclaredResource, ResourceFinding, ResourceType, ReviewableScript } from "../contract.ts";
+import type { CompareContext, DeclaredResource, ResourceFinding, ReviewableScript } from "../contract.ts";
 import { driftFinding } from "../drift-finding.ts";
+import { maySiblingInstall } from "../earlier-installs.ts";
 import { warningFinding } from "../not-in-force.ts";
+import type { ResourceType } from "../resource-type.ts";
 import { scriptWrites } from "../script-writes.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import { analyzeRole } from "./analyze-role.ts";
@@ -30,11 +32,9 @@ export const ansibleRole: ResourceType<AnsibleRoleSpec> = {
   docs: ANSIBLE_ROLE_DOCS,
   schema: ansibleRoleSchema,
   guards: true,
-  hasSideEffects: true,
-  hasUnknownEffects: true,
   whyIrreversible: (_spec, _earlier, isChanged) => (isChanged ? "ran an Ansible role" : null),
   templating: { typedKeys: ["vars", "params", "hosts", "secret_files"] },
-  packing: { sources: sourcesOf, pack: packRole },
+  packing: { sources: sourcesOf, pack: packRole, sourceKeys: ["dependencies", "playbook_dir"] },
   problems: roleProblems,
   bind: (resource, { scope }): BoundRole => ({
     ...resource,
@@ -78,6 +78,8 @@ export const ansibleRole: ResourceType<AnsibleRoleSpec> = {
       return tasks.length === 0 ? null : `${spec.id}: ${describeUnverifiable(tasks, tasks.length)}`;
     },
   },
+  sideEffects: { mayCreateAnything: true, areUnknown: true },
+  content: { source: ({ source }) => source },
 };
 
 function listingPath(spec: AnsibleRoleSpec): string {
@@ -156,10 +158,9 @@ function compare(
 }
 
 /** Returns whether an earlier package, archive or command is about to change, and so may bring what is missing. */
-function mayInstallAnsible({ changing, changingIds, siblings }: CompareContext): boolean {
+function mayInstallAnsible(context: CompareContext): boolean {
   return (
-    [...changing].some((asset) => /^(package|unpacked|created):/.test(asset)) ||
-    siblings.some(({ spec }) => changingIds.has(spec.id) && ("run" in spec || "url" in spec))
+    [...context.changing].some((asset) => /^(package|unpacked|created):/.test(asset)) || maySiblingInstall(context)
   );
 }
 

@@ -1,4 +1,4 @@
-import type { ShippedFiles } from "../capabilities.ts";
+import type { ShippedFiles } from "../contract.ts";
 import { roleTasks } from "./analyze-role.ts";
 import { mapOrEmpty, readAnsibleDocument } from "./role-tasks.ts";
 

@@ -4,7 +4,8 @@ import { baseName } from "../../kit/paths.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import { textContent } from "../../model/text-content.ts";
 import { containsSecret, filterMark } from "../../templates/jinja/secret-marks.ts";
-import type { PackedResource, ShippedFiles } from "../capabilities.ts";
+import type { PackedResource } from "../capabilities/packing.ts";
+import type { ShippedFiles } from "../contract.ts";
 import { textOf } from "./analyze-role.ts";
 import { type AnsibleRoleSpec, type InventoryNode, playbookPath } from "./ansible-role-spec.ts";
 

@@ -9,11 +9,12 @@ import { checkMessage } from "../check-message.ts";
 import { commandEnvSchema, missingSecrets, secretRefs } from "../command/command-env.ts";
 import { buildCommandScript, commandStep } from "../command/command-script.ts";
 import { commonKeys, singleLineSchema, sourcePath, withDefaultId } from "../common-keys.ts";
-import type { DeclaredResource, ResourceFinding, ResourceType } from "../contract.ts";
+import type { DeclaredResource, ResourceFinding } from "../contract.ts";
 import { inlineSecretProblems } from "../key-problems.ts";
 import { warningFinding } from "../not-in-force.ts";
 import { NOT_OBSERVED } from "../paths/path-docs.ts";
 import { resourceError } from "../paths/path-problems.ts";
+import type { ResourceType } from "../resource-type.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import { shellCommandSchema } from "../validate-key.ts";
 
@@ -116,6 +117,7 @@ export const assert: ResourceType<AssertSpec> = {
     return typeof warning === "string" ? [warning] : [];
   },
   actions: () => [],
+  content: { source: ({ source }) => source, isTemplate: ({ template }) => template === true },
 };
 
 function compare(resource: DeclaredResource<AssertSpec>, { checks }: NodeFacts): ResourceFinding | null {

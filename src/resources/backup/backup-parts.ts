@@ -1,7 +1,7 @@
 import { BACKUP_DIRECTORY } from "../../model/data/data-status.ts";
 import type { DeclaredResource, WrittenResource } from "../contract.ts";
 import { BACKUP_ENV_FILE } from "../data/node-records.ts";
-import { declaredPath } from "../paths/declared-path.ts";
+import { asEnv } from "../env/env-spec.ts";
 import { type BackupSpec, DEFAULTS } from "./backup-spec.ts";
 
 const TIMER = "rollcall-backup.timer";
@@ -62,8 +62,8 @@ export function expandBackup(spec: BackupSpec): readonly WrittenResource[] | nul
 
 /** Points the part with the repository's address at a directory of the node, and returns any other resource as it is. */
 export function withLocalRepository(resource: DeclaredResource): DeclaredResource {
-  const { spec } = resource;
-  if (declaredPath(resource) !== BACKUP_ENV_FILE || !("vars" in spec)) return resource;
-  const vars = { ...(spec.vars as object), RESTIC_REPOSITORY: "/var/backups/rollcall" };
+  const spec = asEnv(resource.spec);
+  if (spec?.path !== BACKUP_ENV_FILE) return resource;
+  const vars = { ...spec.vars, RESTIC_REPOSITORY: "/var/backups/rollcall" };
   return { ...resource, spec: { ...spec, vars } as typeof spec };
 }

@@ -4,7 +4,7 @@ import { NO_QUERIES } from "../../model/node/node-query.ts";
 import { activateBackup, removeBackup } from "../../shell/backup/backup-operations.ts";
 import { DATA_STATUSES } from "../../shell/backup/backup-queries.ts";
 import { simulateActivation } from "../../simulation/backups.ts";
-import type { CompareContext, DeclaredResource, ResourceFinding, ResourceProblem, ResourceType } from "../contract.ts";
+import type { CompareContext, DeclaredResource, ResourceFinding, ResourceProblem } from "../contract.ts";
 import { backupFacts } from "../data/backup-facts.ts";
 import { BACKUP_ASSET } from "../data/data-set.ts";
 import { BACKUP_ENV_FILE, dataStatuses, INSTALLED_BACKUP, installedBackup } from "../data/node-records.ts";
@@ -13,6 +13,7 @@ import { driftFinding } from "../drift-finding.ts";
 import { joinWarnings } from "../not-in-force.ts";
 import { declaredPath } from "../paths/declared-path.ts";
 import { resourceError } from "../paths/path-problems.ts";
+import type { ResourceType } from "../resource-type.ts";
 import { singleAction } from "../single-action.ts";
 import { expandBackup } from "./backup-parts.ts";
 import { type BackupSpec, backupSchema, DAY_MS, describeDestination, intervalOf, settingsOf } from "./backup-spec.ts";
@@ -47,6 +48,8 @@ export const backup: ResourceType<BackupSpec> = {
     ],
   },
   schema: backupSchema,
+  state: ({ state }) => state,
+  shownKeys: ["schedule"],
   expand: expandBackup,
   backsUp: (spec) => {
     if (spec.state === "absent") return null;

@@ -2,7 +2,7 @@ import * as z from "zod";
 import { absolutePath } from "../../model/scalar.ts";
 import { assumeFile } from "../../simulation/assumptions.ts";
 import { commonKeys, singleLineSchema, withDefaultId } from "../common-keys.ts";
-import type { DeclaredResource, ResourceType } from "../contract.ts";
+import type { DeclaredResource } from "../contract.ts";
 import type { LineEdit } from "../edits/file-edit.ts";
 import {
   EDIT_REASONS,
@@ -16,6 +16,7 @@ import {
 import { fstabProblems } from "../edits/fstab-problems.ts";
 import { requiredWhenPresent } from "../key-problems.ts";
 import { resourceError } from "../paths/path-problems.ts";
+import type { ResourceType } from "../resource-type.ts";
 
 const schema = z
   .strictObject({
@@ -55,6 +56,7 @@ export const block: ResourceType<BlockSpec> = {
     ],
   },
   schema,
+  state: ({ state }) => state,
   problems: ({ spec }) => [
     ...fileEditProblems(spec),
     ...fstabProblems(spec, "content", spec.content),
@@ -71,6 +73,7 @@ export const block: ResourceType<BlockSpec> = {
     state === "absent" ? null : { path, name, ...(marker === undefined ? {} : { marker }), state: "absent" },
   ...fileEditor(edit),
   seed: (node, spec, isLeaving) => assumeFile(node, spec.path, isLeaving ? `${markers(spec).join("\n…\n")}\n` : ""),
+  content: { inline: ({ content }) => content },
 };
 
 function markers({ name, marker = `# {mark} rollcall ${name}` }: BlockSpec): readonly [string, string] {

@@ -2,13 +2,16 @@ import * as z from "zod";
 import { directoryOf } from "../../kit/paths.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { mergeQueries, NO_QUERIES } from "../../model/node/node-query.ts";
-import type { Action, CompareContext, DeclaredResource, ResourceFinding, ResourceType } from "../contract.ts";
+import { asStack } from "../compose/find-stack.ts";
+import type { Action, CompareContext, DeclaredResource, ResourceFinding } from "../contract.ts";
 import { driftFinding } from "../drift-finding.ts";
 import { warningFinding } from "../not-in-force.ts";
 import { generatedFileWrite } from "../path-write.ts";
 import { pathExistsOnNode } from "../paths/path-comparison.ts";
 import { compareRegularFile, pathQueries, putRegularFile } from "../paths/regular-file.ts";
+import type { ResourceType } from "../resource-type.ts";
 import { singleAction } from "../single-action.ts";
+import { asSystemdUnit } from "../systemd-unit/unit-spec.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import { ORDER_DOCS } from "./certificate-docs.ts";
 import { hookPath, type OrderSpec, wantedLines } from "./certificate-spec.ts";
@@ -74,6 +77,7 @@ export const certificateOrder: ResourceType<OrderSpec> = {
     const hows = servicesOf(params).map(({ how }) => how);
     return hows.includes("restart") ? "restart" : (hows[0] ?? null);
   },
+  accounts: { group: ({ group }) => group },
 };
 
 /** The names come from the node, and go into reports. */
@@ -138,9 +142,8 @@ function compareHook(spec: OrderSpec, facts: NodeFacts, context: CompareContext)
 }
 
 function hasValidation({ spec }: DeclaredResource): boolean {
-  const commands =
-    "reload_with" in spec ? Object.values(spec.reload_with ?? {}) : spec.type === "systemd_unit" ? [spec] : [];
-  return commands.some((command) => "validate" in command && command.validate !== undefined);
+  const reloads = Object.values(asStack(spec)?.reload_with ?? {});
+  return [asSystemdUnit(spec), ...reloads].some((service) => service?.validate !== undefined);
 }
 
 const UNVALIDATED_HOOK = warningFinding(

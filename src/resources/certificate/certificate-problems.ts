@@ -1,6 +1,7 @@
 import type { DeclaredResource, ResourceProblem } from "../contract.ts";
 import { exclusiveKeyProblems, requiredWhenPresent } from "../key-problems.ts";
 import { resourceError } from "../paths/path-problems.ts";
+import { watchedLists } from "../watched-resources.ts";
 import type { CertificateSpec } from "./certificate-spec.ts";
 
 export function certificateProblems(
@@ -69,8 +70,8 @@ function domainProblems({ domains = [], dns }: CertificateSpec): readonly Resour
 /** These keys react only to what rollcall changes, and a renewal happens without rollcall. */
 function triggerProblems({ id }: CertificateSpec, siblings: readonly DeclaredResource[]): readonly ResourceProblem[] {
   return siblings.flatMap(({ spec }) =>
-    Object.entries(spec).flatMap(([key, ids]) =>
-      ["restart_on", "reload_on", "run_on"].includes(key) && Array.isArray(ids) && ids.includes(id)
+    watchedLists(spec).flatMap(([key, ids]) =>
+      ids.includes(id)
         ? resourceError(
             "invalid-value",
             "",

@@ -3,12 +3,13 @@ import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
 import { mergeQueries, NO_QUERIES } from "../../model/node/node-query.ts";
 import { putDirectories } from "../../simulation/files/file-operations.ts";
-import type { DeclaredResource, ResourceFinding, ResourceType } from "../contract.ts";
+import type { DeclaredResource, ResourceFinding } from "../contract.ts";
 import { driftFinding } from "../drift-finding.ts";
 import { pathExistsOnNode } from "../paths/path-comparison.ts";
 import { pathQueries } from "../paths/regular-file.ts";
 import { setLink } from "../paths/set-link.ts";
 import { removeTree } from "../paths/tree-operations.ts";
+import type { ResourceType } from "../resource-type.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import { CERTIFICATE_DOCS } from "./certificate-docs.ts";
@@ -35,6 +36,8 @@ export const certificate: ResourceType<CertificateSpec> = {
   query: "openssl x509 of each certificate, certbot's renewal settings, and systemctl show of its timer",
   docs: CERTIFICATE_DOCS,
   schema: certificateSchema,
+  state: ({ state }) => state,
+  shownKeys: ["group", "domains", "server"],
   problems: certificateProblems,
   issued: { order: orderOf },
   agingFacts,
@@ -73,6 +76,7 @@ export const certificate: ResourceType<CertificateSpec> = {
   seed: (node, { name }, isLeaving) => {
     if (isLeaving) putDirectories(node, servedDirectory(name));
   },
+  accounts: { group: ({ group }) => group },
 };
 
 function linksOf(name: string): readonly { readonly path: string; readonly target: string }[] {

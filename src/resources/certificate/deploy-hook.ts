@@ -4,6 +4,7 @@ import { validateUnitCommand } from "../../shell/services/validate-dependents.ts
 import { quote } from "../../shell/text.ts";
 import type { DeclaredResource, ResourceSpec } from "../contract.ts";
 import type { RegularFile } from "../paths/regular-file.ts";
+import { asSystemdUnit } from "../systemd-unit/unit-spec.ts";
 import { hookPath, isCertificate, type OrderSpec, servedDirectory } from "./certificate-spec.ts";
 import COPIES from "./copies.sh";
 import DEPLOY_HOOK from "./deploy-hook.sh";
@@ -34,8 +35,8 @@ export function notifiedServices(name: string, resources: readonly DeclaredResou
 
 /** Returns the account whose systemd manager runs the unit, or null for the system's, if the resource declares that unit. */
 function managersOf(unit: string, spec: ResourceSpec): readonly (string | null)[] {
-  if (spec.type !== "systemd_unit" || !("name" in spec) || spec.name !== unit) return [];
-  return ["user" in spec && typeof spec.user === "string" ? spec.user : null];
+  const declared = asSystemdUnit(spec);
+  return declared?.name === unit ? [declared.user ?? null] : [];
 }
 
 /** Defines `notify_services`, which tries every service, and fails if one did. A stopped service stays stopped. */

@@ -12,6 +12,7 @@ import type { DeclaredResource, ResourceSpec } from "../contract.ts";
 
 /** The user, working directory and environment for a command's `run`, `unless` and `undo`. */
 export interface CommandExecutionOptions extends ResourceSpec {
+  readonly type: "command" | "assert";
   readonly user?: string | undefined;
   readonly cwd?: string | undefined;
   readonly env?: Readonly<Record<string, string | { readonly secret_ref: string }>> | undefined;

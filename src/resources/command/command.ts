@@ -1,4 +1,3 @@
-import * as z from "zod";
 import { sha256Hex } from "../../kit/digest.ts";
 import { stableJson } from "../../kit/stable-json.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
@@ -6,18 +5,15 @@ import type { NodeOperation } from "../../model/node/node-operation.ts";
 import type { CheckQuery, UnitName } from "../../model/node/node-query.ts";
 import { NO_QUERIES, unitKey } from "../../model/node/node-query.ts";
 import { COMMANDS, type Code, codePart } from "../../model/node/release-record.ts";
-import { absolutePath, account, boolean, text } from "../../model/scalar.ts";
 import { secretPlaceholder } from "../../model/secret/secret-placeholder.ts";
 import { isUnfinishedResult } from "../../shell/unfinished-result.ts";
 import { replayPath } from "../../simulation/from-report.ts";
 import { checkMessage } from "../check-message.ts";
-import { commonKeys, withDefaultId } from "../common-keys.ts";
 import type {
   CompareContext,
   DeclaredResource,
   ResourceFinding,
   ResourceProblem,
-  ResourceType,
   ReviewableScript,
 } from "../contract.ts";
 import { driftFinding } from "../drift-finding.ts";
@@ -26,56 +22,16 @@ import { inlineSecretProblems } from "../key-problems.ts";
 import { declaredPath } from "../paths/declared-path.ts";
 import { pathExistsOnNode } from "../paths/path-comparison.ts";
 import { resourceError } from "../paths/path-problems.ts";
+import type { ResourceType } from "../resource-type.ts";
 import { scriptWrites } from "../script-writes.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
-import { shellCommandSchema } from "../validate-key.ts";
 import { COMMAND_DOCS } from "./command-docs.ts";
-import { commandEnvSchema, missingSecrets, secretRefs } from "./command-env.ts";
+import { missingSecrets, secretRefs } from "./command-env.ts";
 import { buildCommandScript, commandStep, executeCommandOperation } from "./command-script.ts";
+import type { CommandSpec } from "./command-spec.ts";
+import { commandSchema } from "./command-spec.ts";
 import { hasNewSecrets, recordUsedSecrets, usedSecretsQuery } from "./used-secrets.ts";
-
-const schema = z
-  .strictObject({
-    type: z.literal("command"),
-    ...commonKeys,
-    run: shellCommandSchema.describe(
-      "Shell lines, run by sh with `LC_ALL=C` and stdin closed. The last exit status counts, so begin a script with `set -e`. It may take `defaults.step_timeout` (180s).",
-    ),
-    creates: absolutePath.optional().describe("A path that the command creates. It runs only while that is missing."),
-    unless: shellCommandSchema
-      .optional()
-      .describe(
-        "A read-only check, limited to 30 seconds. The command runs when it fails, and it must pass afterwards. Audits run it too.",
-      ),
-    explain: boolean
-      .optional()
-      .describe("true: what a failing `unless` prints is shown as the reason, and stored in observed state."),
-    run_on: z
-      .array(text)
-
-      .optional()
-      .describe(
-        "Ids of resources above. The command also runs when one of them changes, even if that run is interrupted.",
-      ),
-    undo: shellCommandSchema
-      .optional()
-      .describe(
-        "Reverses the command in a rollback, and must be safe to repeat. It runs first. After a change in `run_on`, it runs once the files are restored if it equals `run`, or if the command was only repeated for files that existed.",
-      ),
-    user: account.optional().describe("Who runs `run`, `unless` and `undo`. Default: root."),
-    cwd: absolutePath.optional().describe("Their working directory. Default: `/`."),
-    env: commandEnvSchema.optional().describe("Their environment: name → value, or `{ secret_ref: … }`."),
-    idempotent: boolean
-      .prefault("true")
-      .describe(
-        "false: the command may change something each time it runs. Needs a reason, and stays a warning in every report.",
-      ),
-    reason: text.optional().describe("Why idempotent is false, for whoever reads the warning."),
-  })
-  .transform(withDefaultId);
-
-type CommandSpec = z.output<typeof schema>;
 
 const COMMAND_NOT_FOUND = 127;
 
@@ -94,8 +50,7 @@ export const command: ResourceType<CommandSpec> = {
   summary: "A shell command, with the path that it creates, a check of its result, or the changes that trigger it.",
   query: "lstat of creates; the exit status of unless",
   docs: COMMAND_DOCS,
-  hasSideEffects: true,
-  schema,
+  schema: commandSchema,
   problems: ({ spec }, siblings) => [
     ...conditionProblems(spec),
     ...(spec.creates?.includes("*") ? [CREATES_PATTERN] : []),
@@ -127,15 +82,20 @@ export const command: ResourceType<CommandSpec> = {
   observe: (resource, facts) => ({ has_run: hasRun(resource, facts) }),
   compare,
   actions: (resource, finding) => singleAction(finding.verb, operations(resource, finding)),
-  trigger: (resource, other) =>
-    other.role === resource.role && resource.spec.run_on?.includes(other.spec.id)
-      ? { unit: triggerName(resource), how: "restart" }
-      : null,
   describe: (_spec, { params }) =>
     params.unverified === true ? "unverified: neither unless nor a health check proves its result" : "",
   replay: (node, { creates }) => {
     if (typeof creates === "string") replayPath(node, { path: creates }, null);
   },
+  sideEffects: { mayCreateAnything: true, mayInstall: () => true },
+  triggers: {
+    causedBy: (resource, other) =>
+      other.role === resource.role && resource.spec.run_on?.includes(other.spec.id)
+        ? { unit: triggerName(resource), how: "restart" }
+        : null,
+    keys: ["run_on"],
+  },
+  accounts: { user: ({ user }) => user },
 };
 
 function codeOfCommand({ id, run, creates, unless, cwd, env, undo }: CommandSpec): Code | null {

@@ -6,12 +6,13 @@ import { putFile } from "../../simulation/files/file-operations.ts";
 import { disownStack } from "../../simulation/stacks/disown-stack.ts";
 import { simulateStackRemoval } from "../../simulation/stacks/stack-operations.ts";
 import { undoWaitingEdits } from "../../simulation/stacks/stop-stack.ts";
-import type { DeclaredResource, ResourceProblem, ResourceType } from "../contract.ts";
+import type { DeclaredResource, ResourceProblem } from "../contract.ts";
 import { mayAwaitData } from "../data/awaited-data.ts";
 import type { DeclaredStorage } from "../data/data-set.ts";
 import { withData } from "../data/with-data.ts";
 import { requiredWhenPresent } from "../key-problems.ts";
 import { pathProblems, resourceError } from "../paths/path-problems.ts";
+import type { ResourceType } from "../resource-type.ts";
 import type { Service } from "../service-contract.ts";
 import { imagesOfDockerfile } from "./build/dockerfile-images.ts";
 import { COMPOSE_DOCS } from "./compose-docs.ts";
@@ -41,6 +42,7 @@ const stack: ResourceType<ComposeSpec> = {
   query: "`docker ps` and `docker inspect`, once for all stacks; what rollcall has recorded of each stack",
   docs: COMPOSE_DOCS,
   schema: composeSchema,
+  state: ({ state }) => state,
   guards: true,
   expand: expandStack,
   complete: completeStack,
@@ -96,10 +98,6 @@ const stack: ResourceType<ComposeSpec> = {
     if (params.restart === true) return "restart";
     return params.reload === true ? "reload" : null;
   },
-  trigger: ({ spec }, other) =>
-    spec.state === "stopped" || triggeredServices(spec, other).length === 0
-      ? null
-      : { unit: stackService(spec).name, how: "restart" },
   images: stackImages,
   whyIrreversible: whyReleaseIsIrreversible,
   codeOf: codeOfStack,
@@ -114,6 +112,13 @@ const stack: ResourceType<ComposeSpec> = {
       const networks = joined.map((network) => network.name);
       return { name, privileges, mounts, networks, registries };
     }),
+  triggers: {
+    causedBy: ({ spec }, other) =>
+      spec.state === "stopped" || triggeredServices(spec, other).length === 0
+        ? null
+        : { unit: stackService(spec).name, how: "restart" },
+  },
+  content: { source: ({ source }) => source },
 };
 
 /** The `compose` resource type, which runs a Compose project from the repository's files. */

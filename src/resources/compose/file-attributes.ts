@@ -1,8 +1,9 @@
 import { isWithin } from "../../kit/paths.ts";
 import type { DeclaredResource } from "../contract.ts";
+import { asEnv } from "../env/env-spec.ts";
 import { declaredPath } from "../paths/declared-path.ts";
 import type { PartAttributes } from "../paths/part-attributes.ts";
-import type { ComposeSpec, StackVariables } from "./compose-spec.ts";
+import type { ComposeSpec } from "./compose-spec.ts";
 import type { StackModel } from "./project/stack-model.ts";
 import { filesWrittenInPlace } from "./proxy/reloads.ts";
 
@@ -13,7 +14,7 @@ export function withAttributes(part: DeclaredResource, spec: ComposeSpec, model:
   const mode = statedFor(name, spec.modes);
   const [owner, group] = statedFor(name, spec.owners)?.split(":") ?? [];
   const stated = { ...(mode !== undefined && { mode }), ...(owner !== undefined && { owner, group }) };
-  const { vars = {} } = part.spec as { readonly vars?: StackVariables };
+  const vars = asEnv(part.spec)?.vars ?? {};
   const hasSecrets = part.marked !== undefined || Object.values(vars).some((value) => typeof value !== "string");
 
   // A container may run as any user, so a file that it mounts stays readable.

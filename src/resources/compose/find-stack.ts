@@ -3,12 +3,12 @@ import type { ComposeSpec } from "./compose-spec.ts";
 
 /** Returns the declaration of a stack that runs or is stopped, or undefined for any other resource. */
 export function presentStack({ spec }: DeclaredResource): ComposeSpec | undefined {
-  const stack = spec.type === "compose" ? (spec as ComposeSpec) : undefined;
+  const stack = asStack(spec);
   return stack?.state === "absent" ? undefined : stack;
 }
 
 export function isStoppedStack({ spec }: { readonly spec: { readonly type: string } }): boolean {
-  return spec.type === "compose" && (spec as ComposeSpec).state === "stopped";
+  return asStack(spec)?.state === "stopped";
 }
 
 /** Returns the stack of that name among a role's resources. */
@@ -18,4 +18,9 @@ export function findStack(resources: readonly DeclaredResource[], name: string):
 
 export function isStackType(type: string): boolean {
   return type === "compose";
+}
+
+/** Returns the declaration if it is of this type. */
+export function asStack(spec: { readonly type: string }): ComposeSpec | undefined {
+  return spec.type === "compose" ? (spec as ComposeSpec) : undefined;
 }

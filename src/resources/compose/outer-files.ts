@@ -5,18 +5,12 @@ import { textContent } from "../../model/text-content.ts";
 import { secretMark } from "../../templates/jinja/secret-marks.ts";
 import { composeEnvText } from "../compose-env-text.ts";
 import type { DeclaredResource, ResourceSpec } from "../contract.ts";
+import { declaredSource } from "../declared-content.ts";
+import { asEnv } from "../env/env-spec.ts";
+import { asFile } from "../file/file-spec.ts";
 import { declaredPath, isDeclaredPresent } from "../paths/declared-path.ts";
 import type { StackVariables } from "./compose-spec.ts";
 import type { StackFile, StackFiles } from "./project/stack-files.ts";
-
-/** The keys of a `file` or an `env` that decide its content. */
-interface ContentKeys extends ResourceSpec {
-  readonly source?: string;
-  readonly create_only?: boolean;
-  readonly template?: boolean;
-  readonly vars?: StackVariables;
-  readonly format?: string;
-}
 
 /** Returns the files among these resources whose whole content a plan knows. */
 export function readOuterFiles(resources: readonly DeclaredResource[], filesDirectory: string): StackFiles {
@@ -26,7 +20,8 @@ export function readOuterFiles(resources: readonly DeclaredResource[], filesDire
     const content = knownContentOf(resource);
     if (path === null || content === null) continue;
 
-    const { source, vars = {} }: ContentKeys = resource.spec;
+    const source = declaredSource(resource.spec);
+    const vars = asEnv(resource.spec)?.vars ?? {};
     const hasSecrets = resource.marked !== undefined || Object.values(vars).some((value) => typeof value !== "string");
     // The lines of inline content are not those of the manifest, so its problems are placed at its path on the node.
     files.set(path, { file: source === undefined ? path : filesDirectory + source, content, outer: { hasSecrets } });
@@ -36,14 +31,17 @@ export function readOuterFiles(resources: readonly DeclaredResource[], filesDire
 
 /** Returns the content of a resource's file with a mark for each secret, or null if it is decided later or elsewhere. */
 export function knownContentOf(resource: DeclaredResource): FileContent | null {
-  const { type, vars = {}, create_only, template }: ContentKeys = resource.spec;
   if (!isDeclaredPresent(resource)) return null;
-  if (type === "env") return textContent(composeEnvText(markSecrets(vars)));
-  return type === "file" && !create_only && !template ? resource.content : null;
+
+  const env = asEnv(resource.spec);
+  if (env !== undefined) return textContent(composeEnvText(markSecrets(env.vars)));
+  const file = asFile(resource.spec);
+  return file !== undefined && !file.create_only && !file.template ? resource.content : null;
 }
 
-export function isQuotedForSystemd({ type, format = "systemd" }: ContentKeys): boolean {
-  return type === "env" && format === "systemd";
+export function isQuotedForSystemd(spec: ResourceSpec): boolean {
+  const env = asEnv(spec);
+  return env !== undefined && (env.format ?? "systemd") === "systemd";
 }
 
 export function markSecrets(vars: StackVariables): ReadonlyMap<string, string> {

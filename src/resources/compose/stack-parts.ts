@@ -2,12 +2,13 @@ import { relativePath } from "../../kit/paths.ts";
 import { listedSourceOf } from "../../model/desired-paths.ts";
 import { textContent } from "../../model/text-content.ts";
 import { replaceMarks, secretReferences } from "../../templates/jinja/secret-marks.ts";
-import type { ShippedFiles } from "../capabilities.ts";
 import { composeEnvText } from "../compose-env-text.ts";
-import type { DeclaredResource, WrittenResource } from "../contract.ts";
+import type { DeclaredResource, ShippedFiles, WrittenResource } from "../contract.ts";
+import { declaredSource, isTemplate } from "../declared-content.ts";
+import { asEnv } from "../env/env-spec.ts";
 import { declaredPath } from "../paths/declared-path.ts";
 import { directoriesAbove } from "../paths/unsafe-path.ts";
-import { type ComposeSpec, projectVariables, type StackVariables } from "./compose-spec.ts";
+import { type ComposeSpec, projectVariables } from "./compose-spec.ts";
 import { withAttributes } from "./file-attributes.ts";
 import { markSecrets, readOuterFiles } from "./outer-files.ts";
 import { type DefaultVariables, readDefaultVariables } from "./project/default-variables.ts";
@@ -131,7 +132,7 @@ function withDummySecrets(name: string, text: string): ShippedFiles[number] {
 function listChecksums(parts: readonly DeclaredResource[]): Readonly<Record<string, string>> {
   const checksums: Record<string, string> = {};
   for (const part of parts) {
-    const isFilledLater = part.marked !== undefined || ("template" in part.spec && part.spec.template === true);
+    const isFilledLater = part.marked !== undefined || isTemplate(part.spec);
     if (part.content !== null && !isFilledLater) checksums[declaredPath(part) ?? ""] = part.content.sha256;
   }
   return checksums;
@@ -143,7 +144,7 @@ function withDefaultVariables(
   values: DefaultVariables["values"],
 ): readonly DeclaredResource[] {
   const withDefaults = (part: DeclaredResource): DeclaredResource => {
-    const vars = { ...values, ...(part.spec as { readonly vars?: StackVariables }).vars };
+    const vars = { ...values, ...asEnv(part.spec)?.vars };
     const spec = { ...part.spec, vars };
     const marked = secretReferences(JSON.stringify(spec));
     return { ...part, spec, ...(marked.length > 0 && { marked }) };
@@ -159,7 +160,8 @@ export function stackInputs(
   const files = new Map<string, StackFile>();
   const variables = new Map<string, string>();
   for (const part of parts) {
-    const { source, vars = {} } = part.spec as { readonly source?: string; readonly vars?: StackVariables };
+    const source = declaredSource(part.spec);
+    const vars = asEnv(part.spec)?.vars ?? {};
     if (part.content !== null)
       files.set(declaredPath(part) ?? "", { file: filesDirectory + source, content: part.content });
     for (const [name, value] of markSecrets(vars)) variables.set(name, value);

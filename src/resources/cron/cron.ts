@@ -1,12 +1,9 @@
-import * as z from "zod";
 import { mergeQueries } from "../../model/node/node-query.ts";
-import { account } from "../../model/scalar.ts";
 import { defineOperation } from "../../shell/operations/contract.ts";
 import { quote } from "../../shell/text.ts";
 import { assumeFile } from "../../simulation/assumptions.ts";
-import type { TemplatingCapability } from "../capabilities.ts";
-import { commonKeys, environmentName, presenceSchema, withDefaultId } from "../common-keys.ts";
-import type { ResourceProblem, ResourceType } from "../contract.ts";
+import type { TemplatingCapability } from "../capabilities/templating.ts";
+import type { ResourceProblem } from "../contract.ts";
 import { inlineSecretProblems, requiredWhenPresent } from "../key-problems.ts";
 import { generatedFileWrite } from "../path-write.ts";
 import { pathExistsOnNode } from "../paths/path-comparison.ts";
@@ -21,39 +18,12 @@ import {
   REGULAR_FILE_REASONS,
   seedRegularFile,
 } from "../paths/regular-file.ts";
+import type { ResourceType } from "../resource-type.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
-import { isCronSchedule, scheduleWarnings } from "./schedule.ts";
-
-const schema = z
-  .strictObject({
-    type: z.literal("cron"),
-    ...commonKeys,
-    name: z
-      .string()
-      .regex(/^[\w-]{1,100}$/, "must hold only letters, digits, _ and -, because cron ignores other file names")
-      .describe("Names the file, `/etc/cron.d/rollcall-NAME`."),
-    schedule: z
-      .string()
-      .refine(isCronSchedule, 'must be five fields such as "30 2 * * mon-fri", or a keyword such as "@daily"')
-      .optional()
-      .describe("Five cron fields, or a keyword such as `@daily`. At the end of a range, write Sunday as 7."),
-    run: z
-      .string()
-      .regex(/^[^\0\r\n]+\n?$/, "must be one line; put a longer script in a file")
-      .overwrite((text) => text.replace(/\n$/, ""))
-      .optional()
-      .describe("One line of shell. A `%` needs no escaping, and `\\%` also means `%`, as in a crontab."),
-    user: account.default("root").describe("The user who runs it."),
-    env: z
-      .record(environmentName, z.string().regex(/^[^\p{Cc}"]*$/u, "must be one line without double quotes"))
-      .optional()
-      .describe("Variables such as `MAILTO` or `PATH`. Every user can read them, and cron does not expand `$NAME`."),
-    state: presenceSchema,
-  })
-  .transform(withDefaultId);
-
-type CronSpec = z.output<typeof schema>;
+import type { CronSpec } from "./cron-spec.ts";
+import { cronSchema } from "./cron-spec.ts";
+import { scheduleWarnings } from "./schedule.ts";
 
 const DAEMONS = ["/usr/sbin/cron", "/usr/sbin/crond", "/lib/systemd/system/cron.target"] as const;
 
@@ -162,7 +132,9 @@ export const cron: ResourceType<CronSpec> = {
       ...REGULAR_FILE_REASONS,
     ],
   },
-  schema,
+  schema: cronSchema,
+  state: ({ state }) => state,
+  shownKeys: ["schedule"],
   problems: ({ spec }) => problems(spec),
   templating: { misreadInsertion },
   needs: ({ user }) => ({ accounts: [user] }),
@@ -192,4 +164,6 @@ export const cron: ResourceType<CronSpec> = {
     assumeFile(node, DAEMONS[0], "");
     seedRegularFile(node, fileOf(spec).path, isLeaving);
   },
+  accounts: { user: ({ user }) => user },
+  sideEffects: { mayInstall: ({ run }) => run !== undefined },
 };

@@ -1,7 +1,8 @@
 import { type DataStatus, IS_CLOSED } from "../../model/data/data-status.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { unitOfOwner } from "../../model/unit.ts";
-import type { DataCapability, DeclaredResource, ResourceFinding } from "../contract.ts";
+import type { DataCapability } from "../capabilities/data.ts";
+import type { DeclaredResource, ResourceFinding } from "../contract.ts";
 import { type DataSet, hasRepository } from "./data-set.ts";
 import { FirstStart } from "./first-start.ts";
 import { dataStatusOf, requestedSnapshot } from "./node-records.ts";

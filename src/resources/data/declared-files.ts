@@ -1,7 +1,7 @@
 import { isWithin } from "../../kit/paths.ts";
 import type { SparedPaths } from "../../simulation/backups.ts";
 import type { DeclaredResource } from "../contract.ts";
-import { declaredPath, isDeclaredPresent } from "../paths/declared-path.ts";
+import { declaredPath, isCreatedOnly, isDeclaredPresent } from "../paths/declared-path.ts";
 
 /** Returns the files in these directories whose whole content a role enforces. Git restores those, and they may hold secrets. */
 export function declaredFilesIn(
@@ -29,7 +29,7 @@ export function sparedPathsIn(directories: readonly string[], resources: readonl
 
 function isWholeFile({ spec, content }: DeclaredResource): boolean {
   const isWhole = spec.type === "env" || (spec.type === "file" && content !== null);
-  return isWhole && !("create_only" in spec && spec.create_only);
+  return isWhole && !isCreatedOnly(spec);
 }
 
 function pathsIn(

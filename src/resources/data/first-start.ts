@@ -1,7 +1,8 @@
 import { abbreviateList } from "../../kit/text.ts";
 import { wasSavedEmpty } from "../../model/data/data-status.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
-import type { DataCapability, DeclaredResource } from "../contract.ts";
+import type { DataCapability } from "../capabilities/data.ts";
+import type { DeclaredResource } from "../contract.ts";
 import {
   type DataSet,
   type DeclaredStorage,

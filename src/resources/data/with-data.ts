@@ -4,16 +4,10 @@ import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
 import { declareData } from "../../shell/backup/backup-operations.ts";
 import { DATA_STATUSES } from "../../shell/backup/backup-queries.ts";
-import type {
-  Action,
-  CompareContext,
-  DataCapability,
-  DeclaredResource,
-  ResourceFinding,
-  ResourceSpec,
-  ResourceType,
-} from "../contract.ts";
+import type { DataCapability } from "../capabilities/data.ts";
+import type { Action, CompareContext, DeclaredResource, ResourceFinding, ResourceSpec } from "../contract.ts";
 import { driftFinding } from "../drift-finding.ts";
+import type { ResourceType } from "../resource-type.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import { findAwaitedData, mayAwaitData } from "./awaited-data.ts";
 import { backupFacts } from "./backup-facts.ts";

@@ -6,27 +6,16 @@ import { defineProbe } from "../../simulation/assumptions.ts";
 import type { CompareContext, DeclaredResource, ResourceFinding } from "../contract.ts";
 import { driftFinding } from "../drift-finding.ts";
 import { pathInside } from "../paths/canonical-path.ts";
-import { declaredPath } from "../paths/declared-path.ts";
-import { ownsFile } from "../paths/filled-directory.ts";
-import {
-  type PreservingSpec,
-  preservedAttributes,
-  withoutPreserved,
-  withWrittenPreserve,
-} from "../paths/preserved-attributes.ts";
+import { declaredAttributes, declaredPath, ownsFile } from "../paths/declared-path.ts";
+import { preservedAttributes, withoutPreserved, withWrittenPreserve } from "../paths/preserved-attributes.ts";
 import { neededPathsWithin, resourcesAt, resourcesBelow } from "../paths/resources-by-path.ts";
 import type { TreeAttributes } from "../paths/tree-operations.ts";
 import { attributesKey, removeTree, setAttributes } from "../paths/tree-operations.ts";
 import { directoriesAbove } from "../paths/unsafe-path.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
+import type { DirectoryContent } from "./directory-spec.ts";
+import { asDirectory } from "./directory-spec.ts";
 import script from "./mismatches.sh";
-
-export interface DirectoryContent extends PreservingSpec {
-  readonly path: string;
-  readonly purge?: boolean | undefined;
-  readonly recurse?: boolean | undefined;
-  readonly file_mode?: string | undefined;
-}
 
 /** A placeholder entry for plans, which do not know what a directory contains. */
 const PLACEHOLDER_ENTRY = "(every undeclared entry)";
@@ -121,9 +110,9 @@ function ownsAttributes(resource: DeclaredResource): boolean {
 
 /** Returns whether a resource inside the directory declares an attribute that `recurse` would set differently. */
 function contradicts({ spec }: DeclaredResource, outer: DirectoryContent): boolean {
-  const inner = attributesOf(
-    withoutPreserved(withWrittenPreserve(spec) as DeclaredResource["spec"] & DirectoryContent),
-  );
+  const written = withWrittenPreserve(spec);
+  const stated = withoutPreserved(declaredAttributes(written));
+  const inner = attributesOf({ ...stated, path: outer.path, file_mode: asDirectory(written)?.file_mode });
   const wanted = attributesOf(outer);
   // chown would clear a declared set-id bit.
   if (inner.owner === undefined && /^[2-7]/.test(inner.fileMode ?? "")) return true;

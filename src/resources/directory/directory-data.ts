@@ -5,21 +5,18 @@ import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { type ProbeQuery, probeAnswerLines } from "../../model/node/probe.ts";
 import { holdWriters, restoreDirectoryData, TRANSFER_MS } from "../../shell/backup/backup-operations.ts";
 import { DIRECTORY_FILLING, OTHER_DIRECTORIES } from "../../shell/backup/backup-queries.ts";
+import type { DataCapability } from "../capabilities/data.ts";
 import { DATABASE_DIRECTORY } from "../compose/data/data-services.ts";
-import type {
-  Action,
-  CompareContext,
-  DataCapability,
-  DeclaredResource,
-  ResourceFinding,
-  ResourceProblem,
-} from "../contract.ts";
+import type { Action, CompareContext, DeclaredResource, ResourceFinding, ResourceProblem } from "../contract.ts";
 import { awaitingFinding, isRestoreDue } from "../data/awaited-data.ts";
 import { FILLINGS, type Filling } from "../data/data-set.ts";
 import { declaredFilesIn } from "../data/declared-files.ts";
 import { dataStatusOf } from "../data/node-records.ts";
+import { asFile } from "../file/file-spec.ts";
+import { declaredPath } from "../paths/declared-path.ts";
 import type { PathDeclaration } from "../paths/path-owner.ts";
 import { resourceError } from "../paths/path-problems.ts";
+import { asSystemdUnit } from "../systemd-unit/unit-spec.ts";
 import {
   dependentValidations,
   serverValidationsOf,
@@ -93,18 +90,16 @@ export const DIRECTORY_DATA: DataCapability<Declared> = {
 };
 
 function isProgram({ spec }: DeclaredResource): boolean {
-  if (spec.type === "file") return "mode" in spec && (Number.parseInt(String(spec.mode), 8) & 0o111) !== 0;
-  if (spec.type === "package") return "version" in spec && spec.version !== undefined;
-  return ["download", "git", "link"].includes(spec.type);
+  const file = asFile(spec);
+  if (file !== undefined) return (Number.parseInt(file.mode ?? "0", 8) & 0o111) !== 0;
+  return ["package", "download", "git", "link"].includes(spec.type);
 }
 
 function restartsUnit({ spec }: DeclaredResource, unit: string, siblings: readonly DeclaredResource[]): boolean {
-  if ("path" in spec && String(spec.path).includes(`/systemd/system/${unit}`)) return true;
+  if (declaredPath({ spec })?.includes(`/systemd/system/${unit}`)) return true;
 
-  const service = siblings.find(
-    (other) => other.spec.type === "systemd_unit" && "name" in other.spec && other.spec.name === unit,
-  )?.spec;
-  const watched = service && "restart_on" in service && Array.isArray(service.restart_on) ? service.restart_on : [];
+  const service = siblings.map((other) => asSystemdUnit(other.spec)).find((other) => other?.name === unit);
+  const watched = service?.restart_on ?? [];
   return watched.includes(spec.id) || spec.restarts?.some((name) => [name, `${name}.service`].includes(unit)) === true;
 }
 
@@ -262,5 +257,5 @@ function withDeclaredFiles<Same extends Declared>(resource: Same, siblings: read
 }
 
 function isUnit({ spec }: DeclaredResource, unit: string): boolean {
-  return "name" in spec && spec.name === unit;
+  return asSystemdUnit(spec)?.name === unit;
 }

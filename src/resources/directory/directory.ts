@@ -12,7 +12,6 @@ import type {
   ObservedResourceState,
   ResourceFinding,
   ResourceProblem,
-  ResourceType,
   WrittenResource,
 } from "../contract.ts";
 import { isRestoring, withData } from "../data/with-data.ts";
@@ -35,9 +34,9 @@ import {
 import { mayReplaceKind, WRONG_KIND } from "../paths/replaced-kind.ts";
 import { removeTree } from "../paths/tree-operations.ts";
 import { directoryQueries, rejectUnsafePath } from "../paths/unsafe-path.ts";
+import type { ResourceType } from "../resource-type.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
-import type { DirectoryContent } from "./directory-content.ts";
 import { contentOperations, contentQueries, describeContent, withDirectoryContentDrift } from "./directory-content.ts";
 import {
   DIRECTORY_DATA,
@@ -48,13 +47,14 @@ import {
   withDataDrift,
 } from "./directory-data.ts";
 import { DIRECTORY_DOCS } from "./directory-docs.ts";
+import type { DirectoryTreeSpec } from "./directory-spec.ts";
 import { parentOperations } from "./parent-operations.ts";
 import { unpurgedSubdirectories } from "./unpurged-subdirectories.ts";
 
-export interface DirectorySpec extends PathDeclaration, DirectoryContent {
+export interface DirectorySpec extends PathDeclaration, DirectoryTreeSpec {
   readonly source?: string | undefined;
   readonly exclude?: readonly string[] | undefined;
-  readonly parents?: boolean | undefined;
+
   readonly force?: boolean | undefined;
   readonly data?: z.output<typeof directoryDataSchema>;
   readonly type: "directory";
@@ -113,14 +113,14 @@ const plainDirectory: ResourceType<DirectorySpec> = {
   type: "directory",
   alwaysHashed: ["mode", "owner", "group", "state"],
   replay: replayPath,
-  provides: "directory",
-  mayHoldData: true,
   summary:
     "A directory: its mode, owner and group, or its absence. Optionally a shipped tree, and what else it may contain.",
   query:
     "lstat of all paths and their parent directories; for paths to be removed, whether they are empty; `find` for purge and recurse",
   docs: DIRECTORY_DOCS,
   schema,
+  state: ({ state }) => state,
+  shownKeys: ["mode", "owner", "group"],
   problems: ({ spec }, siblings) => [
     ...dataProblems(spec, siblings),
     ...removablePathProblems(spec),
@@ -163,6 +163,9 @@ const plainDirectory: ResourceType<DirectorySpec> = {
     const own = singleAction(finding.verb, operations(resource, finding, facts));
     return isRestoring(finding) ? restoreActions(resource, finding, own, facts) : own;
   },
+  provides: { kind: "directory", name: ({ path }) => path },
+  file: { path: ({ path }) => path, attributes: (spec) => spec, purges: ({ purge }) => purge === true },
+  content: { source: ({ source }) => source },
 };
 
 export const directory = withData(plainDirectory, DIRECTORY_DATA);

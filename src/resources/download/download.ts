@@ -1,13 +1,10 @@
-import * as z from "zod";
 import { sha256Hex } from "../../kit/digest.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
 import type { ProbeQuery } from "../../model/node/probe.ts";
 import { probeAnswerLines } from "../../model/node/probe.ts";
-import { absolutePath, account, boolean, mode, sha256 } from "../../model/scalar.ts";
 import { putFileWithUnknownContent } from "../../simulation/from-report.ts";
-import { commonKeys, presenceSchema, publicUrl, relativePaths, withDefaultId } from "../common-keys.ts";
-import type { CompareContext, ResourceFinding, ResourceType } from "../contract.ts";
+import type { CompareContext, ResourceFinding } from "../contract.ts";
 import { driftFinding } from "../drift-finding.ts";
 import { requiredWhenPresent } from "../key-problems.ts";
 import { pathWrite } from "../path-write.ts";
@@ -27,15 +24,10 @@ import type { OwnedPath } from "../paths/path-comparison.ts";
 import { differingDeclaredAttributes, pathExistsOnNode } from "../paths/path-comparison.ts";
 import { IN_USE } from "../paths/path-docs.ts";
 import { removablePathProblems, resourceError } from "../paths/path-problems.ts";
-import {
-  describePreserved,
-  preserveSchema,
-  statedAndPreservedProblems,
-  withPreserved,
-} from "../paths/preserved-attributes.ts";
+import { describePreserved, statedAndPreservedProblems, withPreserved } from "../paths/preserved-attributes.ts";
 import { compareRegularFile, observePath, pathQueries, REGULAR_FILE_REASONS } from "../paths/regular-file.ts";
 import { rejectUnsafePath } from "../paths/unsafe-path.ts";
-import { proxySchema } from "../proxy-key.ts";
+import type { ResourceType } from "../resource-type.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import type { SharedArchivePaths, UnpackedArchive } from "./download-operations.ts";
@@ -47,50 +39,9 @@ import {
   unpackArchive,
   unpackedKey,
 } from "./download-operations.ts";
+import type { DownloadSpec } from "./download-spec.ts";
+import { downloadSchema } from "./download-spec.ts";
 import { pathsUsedByOtherResources } from "./shared-paths.ts";
-
-const schema = z
-  .strictObject({
-    type: z.literal("download"),
-    ...commonKeys,
-    url: publicUrl
-      .optional()
-      .describe("What the node fetches with curl or wget. With curl, `file:` names a file on the node."),
-    sha256: sha256.optional().describe("The checksum of the downloaded file. It is checked before anything changes."),
-    proxy: proxySchema,
-    path: absolutePath.describe(
-      "The file, or with `unpack` the directory. Several archives may share one if each has an `id`.",
-    ),
-    unpack: boolean
-      .prefault("false")
-      .describe(
-        "true: extract a tar or zip archive. Files of the previous archive are removed, and all others are kept.",
-      ),
-    strip_components: z
-      .string()
-      .regex(/^\d{1,2}$/, "must be a number from 0 to 99")
-      .transform(Number)
-      .meta({ type: "integer", minimum: 0, pattern: undefined })
-      .optional()
-      .describe("How many leading directories to drop from each name in the archive."),
-    exclude: relativePaths.describe(
-      "Paths or `*` patterns below `path` that are not unpacked, such as a LICENSE that two archives in one directory both have.",
-    ),
-    mode: mode
-      .optional()
-      .describe(
-        'Of `path`. Default: "0644" for a file, "0755" for a new directory. Unpacked files keep their modes, without set-id bits or write access for group and others. Changed content or a lost execute bit is drift.',
-      ),
-    owner: account
-      .optional()
-      .describe("Of `path`; root by default. Unpacked files belong to the directory's owner and group."),
-    group: account.optional().describe("Of `path`; root by default."),
-    preserve: preserveSchema,
-    state: presenceSchema,
-  })
-  .transform(withDefaultId);
-
-type DownloadSpec = z.output<typeof schema>;
 
 const SHARING_PARAMS = {
   spared: "the paths that other resources need, which are not removed",
@@ -131,11 +82,10 @@ export const download: ResourceType<DownloadSpec> = {
       ...REGULAR_FILE_REASONS,
     ],
   },
-  schema,
-  hasSideEffects: true,
-  fillsPath: ({ unpack }) => unpack,
+  schema: downloadSchema,
+  state: ({ state }) => state,
+  shownKeys: ["url", "mode", "owner", "group"],
   readsEarlier: ({ preserve }) => preserve !== undefined,
-  sparesNeeded: ({ unpack }) => unpack,
 
   problems: ({ spec }) => [
     ...removablePathProblems(spec),
@@ -172,6 +122,10 @@ export const download: ResourceType<DownloadSpec> = {
     if (isLeaving && spec.unpack) node.values.set(query(spec).key, "unknown");
     else if (isLeaving) putFileWithUnknownContent(node, spec.path);
   },
+  sideEffects: { mayCreateAnything: true, mayInstall: ({ url }) => url !== undefined },
+  file: { isFilled: ({ unpack }) => unpack, path: ({ path }) => path, attributes: (spec) => spec },
+  content: { isGenerated: ({ url, unpack }) => url !== undefined && !unpack },
+  network: { urls: ({ url, proxy }) => [url, proxy] },
 };
 
 function describeSource({ url, sha256: checksum, strip_components: stripped, exclude }: DownloadSpec): string {

@@ -1,6 +1,6 @@
 import type { CompareContext } from "../contract.ts";
 import { pathInside } from "../paths/canonical-path.ts";
-import { declaredPath } from "../paths/declared-path.ts";
+import { declaredLinkTarget, declaredPath } from "../paths/declared-path.ts";
 
 interface NeededPath {
   /** The path relative to the archive's directory, such as `.` or `./bin`. */
@@ -20,7 +20,7 @@ export function pathsUsedByOtherResources(
     if (inside === null || (by.spec.id === id && declaredPath(by) === directory)) return [];
     return {
       name: inside === "" ? "." : `./${inside}`,
-      isLinkTarget: "target" in by.spec && declaredPath(by) !== name,
+      isLinkTarget: declaredLinkTarget(by.spec) !== undefined && declaredPath(by) !== name,
       id: `${by.spec.id} of ${by.role}`,
     };
   });

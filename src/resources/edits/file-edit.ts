@@ -9,14 +9,7 @@ import { byteContent } from "../../model/text-content.ts";
 import { defineOperation } from "../../shell/operations/contract.ts";
 import { latin1Bytes, latin1ToText, quote, textToLatin1 } from "../../shell/text.ts";
 import { presenceSchema } from "../common-keys.ts";
-import type {
-  CompareContext,
-  DeclaredResource,
-  ResourceFinding,
-  ResourceProblem,
-  ResourceSpec,
-  ResourceType,
-} from "../contract.ts";
+import type { CompareContext, DeclaredResource, ResourceFinding, ResourceProblem, ResourceSpec } from "../contract.ts";
 import { driftFinding } from "../drift-finding.ts";
 import { exclusiveKeyProblems } from "../key-problems.ts";
 import { declaredPath, isDeclaredPresent } from "../paths/declared-path.ts";
@@ -34,6 +27,7 @@ import { observePath, pathQueries } from "../paths/regular-file.ts";
 import { type IgnoredSetting, SSHD_REASON, sshdQueries, sshdSettingFinding } from "../paths/sshd-settings.ts";
 import { rejectUnsafePath } from "../paths/unsafe-path.ts";
 import type { ReasonDoc, ResourceVerbDoc } from "../resource-docs.ts";
+import type { ResourceType } from "../resource-type.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import { validateKeySchema, validationRuns } from "../validate-key.ts";
@@ -195,6 +189,7 @@ type Hooks =
   | "shownContent"
   | "writes"
   | "edits"
+  | "file"
   | "readsEarlier";
 
 /** Builds the hooks of a resource type that edits lines in a file, given the function that computes the edit. */
@@ -246,6 +241,7 @@ export function fileEditor<R extends EditSpec>(
     },
     actions: (resource, finding, facts) =>
       singleAction(finding.verb, editOperations(resource, editOf(resource, facts), finding, facts)),
+    file: { path: ({ path }) => path },
   };
 }
 

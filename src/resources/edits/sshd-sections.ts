@@ -1,4 +1,5 @@
 import type { CompareContext, DeclaredResource } from "../contract.ts";
+import { resourceType } from "../known-types.ts";
 import { declaredPath } from "../paths/declared-path.ts";
 import type { IgnoredSetting } from "../paths/sshd-settings.ts";
 import { matchesAnyLine } from "./line-pattern.ts";
@@ -39,5 +40,7 @@ export function isMeantGlobally(
 }
 
 function textOf({ spec, content }: DeclaredResource): string {
-  return content === null ? String(Reflect.get(spec, "line") ?? "") : new TextDecoder().decode(content.bytes());
+  // An absent line still has its text, but no content.
+  const insertedText = spec.type === "line" ? resourceType(spec.type).content?.inline?.(spec) : undefined;
+  return content === null ? (insertedText ?? "") : new TextDecoder().decode(content.bytes());
 }

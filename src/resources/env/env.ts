@@ -6,25 +6,20 @@ import { secretRef, secretRefText } from "../../model/secret/secret-ref.ts";
 import { textContent } from "../../model/text-content.ts";
 import { replayPath } from "../../simulation/from-report.ts";
 import { commonKeys } from "../common-keys.ts";
-import type { DeclaredResource, ResourceBinding, ResourceType } from "../contract.ts";
+import type { DeclaredResource, ResourceBinding } from "../contract.ts";
 import { pathWrite } from "../path-write.ts";
 import { fileOperations } from "../paths/file-operations.ts";
 import { withPartAttributes } from "../paths/part-attributes.ts";
-import { ownerKeys, type PathSpec, pathOwnerHooks } from "../paths/path-owner.ts";
+import { ownerKeys, pathOwnerHooks } from "../paths/path-owner.ts";
 import { omitPreservedParams } from "../paths/preserved-attributes.ts";
 import { directoryQueries, rejectUnsafePath } from "../paths/unsafe-path.ts";
+import type { ResourceType } from "../resource-type.ts";
 import { singleAction } from "../single-action.ts";
 import { compareEnv, confirmRotation, maskedEnv, observeEnv } from "./env-comparison.ts";
 import { ENV_DOCS } from "./env-docs.ts";
-import { ENV_FORMAT_NAMES, type EnvFormatName, envFormatOf } from "./env-formats.ts";
+import { ENV_FORMAT_NAMES, envFormatOf } from "./env-formats.ts";
 import { envProblems } from "./env-problems.ts";
-
-export interface EnvSpec extends PathSpec {
-  readonly type: "env";
-  /** The variables in declaration order. A secret is given by reference, as in `{ secret_ref: "env:API_TOKEN" }`. */
-  readonly vars: Readonly<Record<string, string | { readonly secret_ref: string }>>;
-  readonly format?: EnvFormatName | undefined;
-}
+import type { EnvSpec } from "./env-spec.ts";
 
 const schema = z
   .strictObject({
@@ -53,11 +48,12 @@ export const env: ResourceType<EnvSpec> = {
   type: "env",
   alwaysHashed: ["vars", "mode", "owner", "group", "state"],
   replay: replayPath,
-  provides: "file",
   summary: "An environment file for systemd, Compose or a container, with secrets by reference.",
   query: "lstat of all paths and their parent directories; the content of small regular files",
   docs: ENV_DOCS,
   schema,
+  state: ({ state }) => state,
+  shownKeys: ["mode", "owner", "group"],
   problems: ({ spec }) => envProblems(spec),
   ...pathOwnerHooks,
   shownPath: (spec) => spec.path,
@@ -96,6 +92,9 @@ export const env: ResourceType<EnvSpec> = {
         ? fileOperations(withPartAttributes(spec, facts), content, finding, facts)
         : [],
     ),
+  provides: { kind: "file", name: ({ path }) => path },
+  file: { path: ({ path }) => path, attributes: (spec) => spec },
+  content: { isGenerated: () => true },
 };
 
 /**

@@ -3,7 +3,7 @@ import { formatCommand } from "../../model/next-step.ts";
 import type { FactName, Facts } from "../../model/node/declared-facts.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { MACHINE_FACTS, machineFacts } from "../../shell/machine-facts.ts";
-import type { ResourceType } from "../contract.ts";
+import type { ResourceType } from "../resource-type.ts";
 
 interface FactsSpec {
   readonly type: "facts";

@@ -15,7 +15,6 @@ import type {
   ResourceBinding,
   ResourceFinding,
   ResourceProblem,
-  ResourceType,
 } from "../contract.ts";
 import { warningFinding } from "../not-in-force.ts";
 import { pathWrite } from "../path-write.ts";
@@ -30,12 +29,10 @@ import {
   nonRegularFileFinding,
   withAttributeDefaults,
 } from "../paths/path-comparison.ts";
-import type { PathDeclaration } from "../paths/path-owner.ts";
 import { optionalOwnerKeys, pathOwnerHooks } from "../paths/path-owner.ts";
 import {
   describePreserved,
   omitPreservedParams,
-  type PreservingSpec,
   preserveSchema,
   withPreserved,
 } from "../paths/preserved-attributes.ts";
@@ -43,6 +40,7 @@ import { isNeededInside, mayReplaceKind, WRONG_KIND } from "../paths/replaced-ki
 import { DUPLICATE_LOG, describeDuplicateLog, logrotateQueries } from "../paths/rotated-logs.ts";
 import { sshdQueries, sshdSettingFinding } from "../paths/sshd-settings.ts";
 import { directoryQueries, rejectUnsafePath } from "../paths/unsafe-path.ts";
+import type { ResourceType } from "../resource-type.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import { validateKeySchema, validationRuns } from "../validate-key.ts";
@@ -50,19 +48,7 @@ import { refuseExposedSecret, refuseNewSecretInPart } from "./exposed-secret.ts"
 import { attributeOperations, compareAttributes, isAttributesOnly } from "./file-attributes.ts";
 import { FILE_DOCS } from "./file-docs.ts";
 import { fileProblems } from "./file-problems.ts";
-
-export interface FileSpec extends PathDeclaration, PreservingSpec {
-  readonly type: "file";
-  /** The inline content, which is written as UTF-8. */
-  readonly content?: string | undefined;
-  /** The path of the content under host-roles/<role>/files/, as an alternative to `content`. */
-  readonly source?: string | undefined;
-  /** Whether the content is rendered as a template for each node, instead of being written unchanged. */
-  readonly template: boolean;
-  /** If true, the file is created when it is missing, and is not compared afterwards. */
-  readonly create_only: boolean;
-  readonly validate?: string | undefined;
-}
+import type { FileSpec } from "./file-spec.ts";
 
 const schema = z
   .strictObject({
@@ -110,11 +96,12 @@ export const file: ResourceType<FileSpec> = {
   alwaysHashed: ["mode", "owner", "group", "state", "template", "create_only"],
   keeps: ["content", "mode", "owner", "group"],
   replay: replayPath,
-  provides: "file",
   summary: "A regular file: its content, mode, owner and group, or its absence.",
   query: "lstat of all paths and their parent directories; sha256sum of regular files",
   docs: FILE_DOCS,
   schema,
+  state: ({ state }) => state,
+  shownKeys: ["mode", "owner", "group"],
   problems: (resource): readonly ResourceProblem[] => fileProblems(resource),
   shownPath: (spec) => spec.path,
   describe: (spec, { reasons }) =>
@@ -158,6 +145,9 @@ export const file: ResourceType<FileSpec> = {
         ? attributeOperations(spec)
         : fileOperations(effective(spec, facts), content, finding, facts),
     ),
+  provides: { kind: "file", name: ({ path }) => path },
+  file: { path: ({ path }) => path, attributes: (spec) => spec, isCreatedOnly: ({ create_only }) => create_only },
+  content: { inline: ({ content }) => content, source: ({ source }) => source, isTemplate: ({ template }) => template },
 };
 
 /**

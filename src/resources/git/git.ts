@@ -10,13 +10,14 @@ import { defineOperation } from "../../shell/operations/contract.ts";
 import { quoteWords } from "../../shell/text.ts";
 import { defineProbe, setSimulatedValue } from "../../simulation/assumptions.ts";
 import { putDirectories } from "../../simulation/files/file-operations.ts";
+import { asCommand } from "../command/command-spec.ts";
 import { commonKeys, hasNoPassword, presenceSchema, withDefaultId } from "../common-keys.ts";
-import type { CompareContext, DeclaredResource, ResourceFinding, ResourceType } from "../contract.ts";
+import type { CompareContext, DeclaredResource, ResourceFinding } from "../contract.ts";
 import { driftFinding } from "../drift-finding.ts";
 import { requiredWhenPresent } from "../key-problems.ts";
 import { pathWrite } from "../path-write.ts";
 import asOwner from "../paths/as-owner.sh";
-import { declaredPath } from "../paths/declared-path.ts";
+import { declaredPath, ownsFile } from "../paths/declared-path.ts";
 import type { TreeChanges } from "../paths/filled-directory.ts";
 import {
   DIRECTORY_CONTENT_PARAMS,
@@ -25,7 +26,6 @@ import {
   guardedFiles,
   keptFiles,
   modifiedFiles,
-  ownsFile,
   prepareDirectory,
   withKeptFiles,
 } from "../paths/filled-directory.ts";
@@ -40,6 +40,7 @@ import { removeTree } from "../paths/tree-operations.ts";
 import trees from "../paths/trees.sh";
 import { rejectUnsafePath } from "../paths/unsafe-path.ts";
 import { exportProxy, proxySchema } from "../proxy-key.ts";
+import type { ResourceType } from "../resource-type.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import probeScript from "./checkouts.sh";
@@ -194,8 +195,8 @@ export const git: ResourceType<GitSpec> = {
     ],
   },
   schema,
-  hasSideEffects: true,
-  fillsPath: () => true,
+  state: ({ state }) => state,
+  shownKeys: ["repo", "commit", "owner", "group"],
 
   problems: ({ spec }) => [...removablePathProblems(spec), ...requiredWhenPresent(spec, "repo", "commit")],
   assets: ({ path }) => [`checkout:${path}`],
@@ -243,6 +244,9 @@ export const git: ResourceType<GitSpec> = {
     putDirectories(node, path);
     node.values.set(`git ${path}`, "unknown");
   },
+  sideEffects: { mayCreateAnything: true },
+  file: { isFilled: () => true, path: ({ path }) => path, attributes: (spec) => spec },
+  network: { urls: ({ repo, proxy }) => [repo, proxy] },
 };
 
 function compare(spec: GitSpec, facts: NodeFacts, context: CompareContext): ResourceFinding | null {
@@ -286,7 +290,8 @@ function withSecretFiles(
 
 /** Returns whether a resource is a command that uses a secret, which it could write into any file. */
 function runsWithSecret({ spec, marked }: DeclaredResource): boolean {
-  if (spec.type !== "command") return false;
-  const variables = Object.values(Reflect.get(spec, "env") ?? {});
+  const command = asCommand(spec);
+  if (command === undefined) return false;
+  const variables = Object.values(command.env ?? {});
   return marked !== undefined || variables.some((value) => typeof value !== "string");
 }

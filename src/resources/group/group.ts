@@ -6,11 +6,11 @@ import type { OperationRollback } from "../../shell/operations/contract.ts";
 import { defineOperation } from "../../shell/operations/contract.ts";
 import { quote, quoteWords } from "../../shell/text.ts";
 import { commonKeys, presenceSchema, withDefaultId } from "../common-keys.ts";
-import type { ResourceType } from "../contract.ts";
 import { DIRECTORY_REASON, directoryFinding, directoryQuery, idInDirectory } from "../directory-accounts.ts";
 import { driftFinding } from "../drift-finding.ts";
 import { haveSameValuesExcept } from "../key-problems.ts";
 import { EXISTS_REASON, IN_USE, MISSING_REASON, NOT_OBSERVED } from "../paths/path-docs.ts";
+import type { ResourceType } from "../resource-type.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 
@@ -83,7 +83,6 @@ const removeGroup = defineOperation<Group>("remove-group", {
 export const group: ResourceType<GroupSpec> = {
   type: "group",
   summary: "A local group.",
-  provides: "group",
   query: "the content of /etc/group, and getent for other groups",
   docs: {
     example: "- type: group\n  name: deployers\n  gid: 2000",
@@ -102,6 +101,7 @@ export const group: ResourceType<GroupSpec> = {
     ],
   },
   schema,
+  state: ({ state }) => state,
   problems: () => [],
   writes: () => [],
   assets: ({ name }) => [`group:${name}`],
@@ -135,4 +135,5 @@ export const group: ResourceType<GroupSpec> = {
   seed: (node, { name }, isLeaving) => {
     if (isLeaving) node.groups.add(name);
   },
+  provides: { kind: "group", name: ({ name }) => name },
 };

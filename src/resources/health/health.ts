@@ -1,9 +1,9 @@
 import * as z from "zod";
 import { NO_QUERIES } from "../../model/node/node-query.ts";
-import type { ResourceType } from "../contract.ts";
 import type { HealthSpec } from "../health-check.ts";
 import { healthCommand } from "../health-check.ts";
 import { REDIRECT_REASON, redirectWarning } from "../procedure/verify.ts";
+import type { ResourceType } from "../resource-type.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 
 export const health: ResourceType<HealthSpec> = {

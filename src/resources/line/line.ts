@@ -3,7 +3,7 @@ import { absolutePath } from "../../model/scalar.ts";
 import { assumeFile } from "../../simulation/assumptions.ts";
 import { containsSecret } from "../../templates/jinja/secret-marks.ts";
 import { commonKeys, withDefaultId } from "../common-keys.ts";
-import type { DeclaredResource, ResourceType } from "../contract.ts";
+import type { DeclaredResource } from "../contract.ts";
 import type { LineEdit } from "../edits/file-edit.ts";
 import {
   EDIT_REASONS,
@@ -19,6 +19,7 @@ import { fstabProblems } from "../edits/fstab-problems.ts";
 import { linePattern, matchesAnyLine, matchingLines } from "../edits/line-pattern.ts";
 import { haveSameValuesExcept, requiredWhenPresent } from "../key-problems.ts";
 import { resourceError } from "../paths/path-problems.ts";
+import type { ResourceType } from "../resource-type.ts";
 
 const schema = z
   .strictObject({
@@ -67,6 +68,7 @@ export const line: ResourceType<LineSpec> = {
     ],
   },
   schema,
+  state: ({ state }) => state,
   problems: ({ spec }) => [
     ...fileEditProblems(spec),
     ...fstabProblems(spec, "line", spec.line),
@@ -90,6 +92,7 @@ export const line: ResourceType<LineSpec> = {
   ...fileEditor(edit, displaces),
   seed: (node, { path, match, line: text }, isLeaving) =>
     assumeFile(node, path, isLeaving ? `${match === undefined ? text : placeholderLine(match)}\n` : ""),
+  content: { inline: ({ line }) => line },
 };
 
 /** Returns a placeholder for the lines that match a pattern, because a plan does not know the file's content. */

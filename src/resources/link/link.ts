@@ -6,7 +6,7 @@ import { putDirectories, putLink } from "../../simulation/files/file-operations.
 import { linkTarget } from "../../simulation/files/file-tree.ts";
 import { replayPath } from "../../simulation/from-report.ts";
 import { commonKeys, presenceSchema, singleLineSchema, withDefaultId } from "../common-keys.ts";
-import type { CompareContext, ResourceFinding, ResourceType } from "../contract.ts";
+import type { CompareContext, ResourceFinding } from "../contract.ts";
 import { driftFinding } from "../drift-finding.ts";
 import { haveSameValuesExcept, requiredWhenPresent } from "../key-problems.ts";
 import { pathWrite } from "../path-write.ts";
@@ -24,6 +24,7 @@ import { removablePathProblems } from "../paths/path-problems.ts";
 import { observePath, pathQueries } from "../paths/regular-file.ts";
 import { setLink } from "../paths/set-link.ts";
 import { rejectUnsafePath } from "../paths/unsafe-path.ts";
+import type { ResourceType } from "../resource-type.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 
@@ -67,6 +68,8 @@ export const link: ResourceType<LinkSpec> = {
     ],
   },
   schema,
+  state: ({ state }) => state,
+  shownKeys: ["target"],
   problems: ({ spec }) => [...removablePathProblems(spec), ...requiredWhenPresent(spec, "target")],
   ...pathOwnerHooks,
   needs: ({ path, target = "" }) => ({ paths: [linkTarget(path, target)] }),
@@ -84,6 +87,8 @@ export const link: ResourceType<LinkSpec> = {
     putLink(node, path, "/unknown");
   },
   replay: replayPath,
+  file: { path: ({ path }) => path, linkTarget: ({ target }) => target },
+  content: { isGenerated: ({ target }) => target !== undefined },
 };
 
 function compare(

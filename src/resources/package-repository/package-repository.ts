@@ -9,7 +9,7 @@ import type { OperationRollback } from "../../shell/operations/contract.ts";
 import { defineOperation } from "../../shell/operations/contract.ts";
 import { quote } from "../../shell/text.ts";
 import { commonKeys, presenceSchema, publicUrl, sourcePath, withDefaultId } from "../common-keys.ts";
-import type { CompareContext, DeclaredResource, ResourceFinding, ResourceProblem, ResourceType } from "../contract.ts";
+import type { CompareContext, DeclaredResource, ResourceFinding, ResourceProblem } from "../contract.ts";
 import { DNF5_REASON, refuseDnf5 } from "../dnf5.ts";
 import { driftFinding } from "../drift-finding.ts";
 import { exclusiveKeyProblems, requiredWhenPresent } from "../key-problems.ts";
@@ -26,6 +26,7 @@ import {
   REGULAR_FILE_REASONS,
   seedRegularFile,
 } from "../paths/regular-file.ts";
+import type { ResourceType } from "../resource-type.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 
@@ -191,6 +192,8 @@ export const packageRepository: ResourceType<RepositorySpec> = {
     ],
   },
   schema,
+  state: ({ state }) => state,
+  shownKeys: ["url"],
   problems: ({ spec, content }) => [
     ...keyProblems(content),
     ...requiredWhenPresent(spec, "url"),
@@ -222,6 +225,9 @@ export const packageRepository: ResourceType<RepositorySpec> = {
     for (const path of Object.values(pathsOf(spec)))
       seedRegularFile(node, path, isLeaving && path === definitionPath(spec));
   },
+  content: { source: ({ source }) => source, isGenerated: ({ url }) => url !== undefined },
+  network: { urls: ({ url }) => [url] },
+  sideEffects: { mayInstall: ({ url }) => url !== undefined },
 };
 
 function compare(

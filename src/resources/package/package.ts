@@ -11,35 +11,22 @@ import type {
   ObservedResourceState,
   ResourceFinding,
   ResourceProblem,
-  ResourceType,
 } from "../contract.ts";
 import { refuseDnf5 } from "../dnf5.ts";
 import { driftFinding } from "../drift-finding.ts";
 import { exclusiveKeyProblems, haveSameValuesExcept } from "../key-problems.ts";
 import { resourceError } from "../paths/path-problems.ts";
+import type { ResourceType } from "../resource-type.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import { automaticQuery, compareMark, isAutomatic, setMark } from "./automatic-mark.ts";
 import { compareDebianVersions } from "./debian-version.ts";
 import { PACKAGE_DOCS } from "./package-docs.ts";
 import { withHoldAndPurge } from "./package-options.ts";
+import type { PackageSpec } from "./package-spec.ts";
 
 const DATABASE_PACKAGE =
   /^(postgresql|timescaledb|mysql|mariadb|percona|mongodb|redis|valkey|elasticsearch|opensearch|clickhouse|cassandra|couchdb|influxdb|neo4j|etcd|rabbitmq)/;
-
-export interface PackageSpec {
-  readonly type: "package";
-  readonly id: string;
-  /** Package name: `curl`, or `libc6:i386` for one architecture. */
-  readonly name: string;
-  /** An exact package version, or `present` for any version. */
-  readonly version: string;
-  readonly names?: readonly string[] | undefined;
-  readonly hold?: boolean | undefined;
-  readonly purge?: boolean | undefined;
-  readonly recommends?: boolean | undefined;
-  readonly state: "present" | "absent";
-}
 
 const packageName = z
   .string()
@@ -92,12 +79,12 @@ export const packageType: ResourceType<PackageSpec> = {
       ? "is a database, whose newer version may have converted its data"
       : null,
   replay: replayPackage,
-  provides: "package",
   summary: "An apt or dnf package: installed in any version or an exact one, or absent.",
   query: "dpkg-query or rpm -q of all names; of all packages when a name may be virtual",
   docs: PACKAGE_DOCS,
-  hasSideEffects: true,
   schema,
+  state: ({ state }) => state,
+  shownKeys: ["version"],
   problems,
   writes: () => [],
   assets: (spec) => [`package:${spec.name}`],
@@ -129,6 +116,8 @@ export const packageType: ResourceType<PackageSpec> = {
   actions: (resource, finding, facts) =>
     singleAction(finding.verb, withHoldAndPurge(resource.spec, operations(resource, finding, facts), facts)),
   interrupts: ({ verb }) => (verb === "upgrade" || verb === "remove" ? "stop" : null),
+  provides: { kind: "package", name: ({ name }) => name },
+  sideEffects: { mayCreateAnything: true },
 };
 
 const PURGES_CERTIFICATES: ResourceProblem = {

@@ -2,6 +2,7 @@ import type { FileContent } from "../../model/file-content.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
 import type { ResourceFinding, ResourceSpec } from "../contract.ts";
+import { isCreatedOnly } from "./declared-path.ts";
 import { partAttributesOf } from "./part-attributes.ts";
 import type { OwnedPath } from "./path-comparison.ts";
 import { WRONG_KIND } from "./replaced-kind.ts";
@@ -22,7 +23,7 @@ export function fileOperations(
   if (finding.verb === "remove") return [{ do: "remove-file", path }];
   if (content === null) throw new Error(`${spec.id} has no content to write`);
 
-  const onlyNew = "create_only" in spec && spec.create_only === true;
+  const onlyNew = isCreatedOnly(spec);
   const keepsAcl = facts.paths.get(path)?.found?.acl !== undefined && !finding.reasons.includes("acl");
   const inPlace = partAttributesOf(spec)?.keepsInode === true && facts.paths.get(path)?.found?.type === "file";
   const more = { ...(onlyNew ? { onlyNew } : {}), ...(inPlace ? { inPlace } : {}), ...(keepsAcl ? { keepsAcl } : {}) };

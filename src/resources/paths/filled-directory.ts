@@ -2,9 +2,17 @@ import { isWithin } from "../../kit/paths.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
 import type { CompareContext, DeclaredResource, ResourceFinding } from "../contract.ts";
+import { asDirectory } from "../directory/directory-spec.ts";
 import { driftFinding } from "../drift-finding.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
-import { declaredPath, isDeclaredPresent, wholeFileContent } from "./declared-path.ts";
+import {
+  declaredAttributes,
+  declaredLinkTarget,
+  declaredPath,
+  isDeclaredPresent,
+  isPurging,
+  ownsFile,
+} from "./declared-path.ts";
 import type { OptionalFileAttributes } from "./path-comparison.ts";
 import { differingDeclaredAttributes, missingParentFinding, pathExistsOnNode } from "./path-comparison.ts";
 import { preservedAttributes } from "./preserved-attributes.ts";
@@ -72,7 +80,7 @@ export function modifiedFiles(
   const intended = resourcesBelow(directory, context)
     .filter(
       (resource) =>
-        ownsFile(resource) || resource.content !== null || !isDeclaredPresent(resource) || isSet(resource, "purge"),
+        ownsFile(resource) || resource.content !== null || !isDeclaredPresent(resource) || isPurging(resource.spec),
     )
     .flatMap((resource) => declaredPath(resource) ?? []);
   const modified = paths.filter((path) => !intended.some((other) => isWithin(path, other)));
@@ -82,16 +90,18 @@ export function modifiedFiles(
 
 function statesModeOf(resource: DeclaredResource, file: string): boolean {
   const path = declaredPath(resource);
-  if (path === null || ["mode", "file_mode"].every((key) => Reflect.get(resource.spec, key) === undefined))
-    return false;
+  const directory = asDirectory(resource.spec);
+  if (path === null || (declaredAttributes(resource.spec).mode ?? directory?.file_mode) === undefined) return false;
   if (file === path && preservedAttributes(resource.spec).includes("mode")) return false;
-  return isSet(resource, "recurse") ? isWithin(file, path) : file === path;
+  return directory?.recurse ? isWithin(file, path) : file === path;
 }
 
 /** Returns the mode that a resource declares for a file, directly or through a directory with `recurse`. */
 export function declaredModeOf(resource: DeclaredResource, file: string): string | undefined {
   if (!isDeclaredPresent(resource) || !statesModeOf(resource, file)) return undefined;
-  return Reflect.get(resource.spec, declaredPath(resource) === file ? "mode" : "file_mode");
+  return declaredPath(resource) === file
+    ? declaredAttributes(resource.spec).mode
+    : asDirectory(resource.spec)?.file_mode;
 }
 
 /**
@@ -111,7 +121,8 @@ export function withKeptFiles(
     .flatMap((resource) => {
       const path = declaredPath(resource) ?? "";
       // A command may need the original before it is first replaced. A link, though, could never replace a directory.
-      const isNew = facts.paths.has(path) && !pathExistsOnNode(path, facts) && !("target" in resource.spec);
+      const isNew =
+        facts.paths.has(path) && !pathExistsOnNode(path, facts) && declaredLinkTarget(resource.spec) === undefined;
       return isNew ? [] : `.${path.slice(directory.length)}`;
     });
 
@@ -146,13 +157,3 @@ export const DIRECTORY_CONTENT_PARAMS = {
   kept: "the files that other resources declare, which are left alone",
   guarded: "the files that another role edits; the change fails rather than replace one",
 } as const;
-
-export function ownsFile(resource: DeclaredResource): boolean {
-  const { spec } = resource;
-  if ("url" in spec) return !isSet(resource, "unpack");
-  return wholeFileContent(resource) !== null || "target" in spec || "vars" in spec;
-}
-
-function isSet({ spec }: DeclaredResource, key: string): boolean {
-  return Reflect.get(spec, key) === true;
-}

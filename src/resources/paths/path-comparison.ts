@@ -2,7 +2,7 @@ import { directoryOf } from "../../kit/paths.ts";
 import type { NodeFacts, PathFact } from "../../model/node/node-facts.ts";
 import type { CompareContext, ResourceFinding } from "../contract.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
-import { preservedAttributes } from "./preserved-attributes.ts";
+import type { PreservingSpec } from "./preserved-attributes.ts";
 
 /** A path with its declared mode, owner and group. */
 export interface OwnedPath {
@@ -51,9 +51,9 @@ export function nonRegularFileFinding(found: Found): ResourceFinding | null {
 }
 
 /** Returns which of `owner`, `group`, `mode` and `acl` differ from the declaration. */
-export function differingAttributes(spec: OwnedPath, found: Found): readonly string[] {
+export function differingAttributes(spec: OwnedPath & PreservingSpec, found: Found): readonly string[] {
   // An ACL refines the mode, so it is preserved with it.
-  const keepsAcl = preservedAttributes(spec).includes("mode");
+  const keepsAcl = spec.preserve?.includes("mode") === true;
   return [
     ...(sameAccount(spec.owner, found.owner, found.uid) ? [] : ["owner"]),
     ...(sameAccount(spec.group, found.group, found.gid) ? [] : ["group"]),
@@ -113,10 +113,10 @@ export function differingDeclaredAttributes(stated: OptionalFileAttributes, foun
 
 /** Fills in the default attributes: root as owner and group, and the given mode. */
 export function withAttributeDefaults<R extends OptionalFileAttributes>(
-  spec: R,
+  stated: R,
   mode: string,
 ): R & Omit<OwnedPath, "path"> {
   // Every comparison of a file comes here, and nearly all have their defaults already.
-  if (spec.mode && spec.owner && spec.group) return spec as R & Omit<OwnedPath, "path">;
-  return { ...spec, mode: spec.mode ?? mode, owner: spec.owner ?? "root", group: spec.group ?? "root" };
+  if (stated.mode && stated.owner && stated.group) return stated as R & Omit<OwnedPath, "path">;
+  return { ...stated, mode: stated.mode ?? mode, owner: stated.owner ?? "root", group: stated.group ?? "root" };
 }

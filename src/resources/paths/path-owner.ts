@@ -1,6 +1,7 @@
 import { account } from "../../model/scalar.ts";
 import { presenceSchema } from "../common-keys.ts";
-import type { ResourceSpec, ResourceType } from "../contract.ts";
+import type { ResourceSpec } from "../contract.ts";
+import type { ResourceType } from "../resource-type.ts";
 import { type OwnedPath, pathExistsOnNode } from "./path-comparison.ts";
 
 /** The declaration of a resource that owns one path, with its attributes. */

@@ -1,6 +1,7 @@
 import * as z from "zod";
 import type { PathFact } from "../../model/node/node-facts.ts";
 import type { ResourceFinding, ResourceProblem, ResourceSpec } from "../contract.ts";
+import { declaredAttributes } from "./declared-path.ts";
 import { resourceError } from "./path-problems.ts";
 
 export const ATTRIBUTES = ["owner", "group", "mode"] as const;
@@ -24,8 +25,8 @@ export const preserveSchema = z
   );
 
 /** Returns the attributes that a resource of any type preserves. */
-export function preservedAttributes(spec: object): readonly FileAttribute[] {
-  return (spec as PreservingSpec).preserve ?? [];
+export function preservedAttributes(spec: ResourceSpec): readonly FileAttribute[] {
+  return declaredAttributes(spec).preserve ?? [];
 }
 
 /** Adds to what a declaration preserves. {@link withWrittenPreserve} undoes that. */
@@ -46,7 +47,7 @@ export function withWrittenPreserve(spec: ResourceSpec): ResourceSpec & Preservi
 
 /** Returns the declaration without the attributes that only apply to a new path. */
 export function withoutPreserved<R extends PreservingSpec>(spec: R): R {
-  return { ...spec, ...Object.fromEntries(preservedAttributes(spec).map((key) => [key, undefined])) };
+  return { ...spec, ...Object.fromEntries((spec.preserve ?? []).map((key) => [key, undefined])) };
 }
 
 /** Returns the declaration with its preserved attributes taken from the node, if the path exists as that kind. */
@@ -85,7 +86,7 @@ export function describePreserved({ preserve }: PreservingSpec): string {
 
 /** Rejects a stated value for a preserved attribute, in a form of a resource that has no use for a value at creation. */
 export function statedAndPreservedProblems(spec: PreservingSpec, form: string): readonly ResourceProblem[] {
-  return preservedAttributes(spec)
+  return (spec.preserve ?? [])
     .filter((key) => spec[key] !== undefined)
     .map((key) =>
       resourceError(

@@ -2,7 +2,7 @@ import { directoryOf } from "../../kit/paths.ts";
 import type { CompareContext } from "../contract.ts";
 import type { ReasonDoc } from "../resource-docs.ts";
 import { pathInside } from "./canonical-path.ts";
-import { isDeclaredPresent } from "./declared-path.ts";
+import { isDeclaredPresent, isPurging } from "./declared-path.ts";
 import { neededPathsWithin, resourcesAt } from "./resources-by-path.ts";
 
 export const WRONG_KIND = "wrong-kind";
@@ -17,7 +17,7 @@ export const WRONG_KIND_REASON: ReasonDoc = {
 /** Returns whether an entry of the wrong kind at this path counts as undeclared, and so is purged. */
 export function mayReplaceKind(path: string, context: CompareContext): boolean {
   const purgesParent = resourcesAt(directoryOf(path), context).some(
-    (resource) => Reflect.get(resource.spec, "purge") === true && isDeclaredPresent(resource),
+    (resource) => isPurging(resource.spec) && isDeclaredPresent(resource),
   );
   return purgesParent && context.isApplied !== true;
 }

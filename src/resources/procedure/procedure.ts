@@ -2,13 +2,8 @@ import * as z from "zod";
 import { type CheckFact, MAX_CHECK_OUTPUT_BYTES, type NodeFacts } from "../../model/node/node-facts.ts";
 import { NO_QUERIES } from "../../model/node/node-query.ts";
 import type { StepText } from "../../model/node/step.ts";
-import type {
-  CompareContext,
-  ObservedResourceState,
-  ResourceFinding,
-  ResourceType,
-  ReviewableScript,
-} from "../contract.ts";
+import type { CompareContext, ObservedResourceState, ResourceFinding, ReviewableScript } from "../contract.ts";
+import type { ResourceType } from "../resource-type.ts";
 import { scriptWrites } from "../script-writes.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import { PROCEDURE_DOCS } from "./procedure-docs.ts";
@@ -23,6 +18,7 @@ export const procedure: ResourceType<ProcedureSpec> = {
   docs: PROCEDURE_DOCS,
   // This type is generated from a parcel's manifest, and cannot be declared in a role.
   schema: z.custom<ProcedureSpec>(() => false),
+  shownKeys: ["shell"],
   problems: () => [],
   runs,
   assets: () => [],

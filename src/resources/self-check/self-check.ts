@@ -6,8 +6,9 @@ import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import { absolutePath } from "../../model/scalar.ts";
 import { setSimulatedValue } from "../../simulation/assumptions.ts";
 import { commonKeys, presenceSchema, withDefaultId } from "../common-keys.ts";
-import type { DeclaredResource, ResourceType, WrittenResource } from "../contract.ts";
+import type { DeclaredResource, WrittenResource } from "../contract.ts";
 import { driftFinding } from "../drift-finding.ts";
+import type { ResourceType } from "../resource-type.ts";
 import { singleAction } from "../single-action.ts";
 import { installedMetricsFile, readLastCheck, SELF_CHECK_STATE, SIMULATED, setSelfCheck } from "./node-directory.ts";
 
@@ -115,6 +116,8 @@ export const selfCheck: ResourceType<SelfCheckSpec> = {
     ],
   },
   schema,
+  state: ({ state }) => state,
+  shownKeys: ["schedule"],
   expand,
   isSelfCheck: true,
   agingFacts,

@@ -9,9 +9,10 @@ import {
   TERMINALS_SERVICE,
 } from "../../model/node/terminals.ts";
 import { absolutePath } from "../../model/scalar.ts";
-import type { DeclaredResource, ObservedResourceState, ResourceFinding, ResourceType } from "../contract.ts";
+import type { DeclaredResource, ObservedResourceState, ResourceFinding } from "../contract.ts";
 import { serviceInterruptionOf } from "../due-restart.ts";
 import { declaredPath } from "../paths/declared-path.ts";
+import type { ResourceType } from "../resource-type.ts";
 import { singleAction } from "../single-action.ts";
 import { compareTmuxServer } from "./holder-comparison.ts";
 import { type ComparedSession, compareSession } from "./session-comparison.ts";
@@ -51,6 +52,7 @@ export const session: ResourceType<SessionSpec> = {
     "systemctl show of the agents; sessions of their tmux server; lstat of the directories that only rollcall writes",
   docs: SESSION_DOCS,
   schema,
+  state: ({ state }) => state,
   guards: true,
   problems: () => [],
   runs: ({ command, user }) => (command === "" ? [] : [{ step: "apply", text: command, as: user }]),
@@ -70,14 +72,17 @@ export const session: ResourceType<SessionSpec> = {
   compare: ({ spec }, facts, context) =>
     spec.name === RESERVED_TMUX_SESSION ? compareTmuxServer(spec, facts) : compareSession(spec, facts, context),
   actions: (resource, finding) => singleAction(finding.verb, operations(resource, finding)),
-  trigger: ({ spec, role }, other) =>
-    spec.state === "started" &&
-    spec.name !== RESERVED_TMUX_SESSION &&
-    other.role === role &&
-    declaredPath(other) !== null
-      ? { unit: { name: serviceOf(spec.name), user: null }, how: "restart" }
-      : null,
   interrupts: serviceInterruptionOf,
+  triggers: {
+    causedBy: ({ spec, role }, other) =>
+      spec.state === "started" &&
+      spec.name !== RESERVED_TMUX_SESSION &&
+      other.role === role &&
+      declaredPath(other) !== null
+        ? { unit: { name: serviceOf(spec.name), user: null }, how: "restart" }
+        : null,
+  },
+  accounts: { user: ({ user }) => user },
 };
 
 function serviceOf(name: string): string {

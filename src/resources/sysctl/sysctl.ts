@@ -1,4 +1,3 @@
-import * as z from "zod";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { mergeQueries } from "../../model/node/node-query.ts";
 import { probeAnswerLines } from "../../model/node/probe.ts";
@@ -6,8 +5,7 @@ import type { OperationRollback } from "../../shell/operations/contract.ts";
 import { defineOperation } from "../../shell/operations/contract.ts";
 import { quote } from "../../shell/text.ts";
 import { defineProbe } from "../../simulation/assumptions.ts";
-import { commonKeys, presenceSchema, withDefaultId } from "../common-keys.ts";
-import type { CompareContext, DeclaredResource, ResourceFinding, ResourceType } from "../contract.ts";
+import type { CompareContext, DeclaredResource, ResourceFinding } from "../contract.ts";
 import { driftFinding } from "../drift-finding.ts";
 import { requiredWhenPresent } from "../key-problems.ts";
 import { warningFinding } from "../not-in-force.ts";
@@ -20,32 +18,14 @@ import {
   REGULAR_FILE_REASONS,
   seedRegularFile,
 } from "../paths/regular-file.ts";
+import type { ResourceType } from "../resource-type.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
-import { isSameValue, kernelValue } from "./kernel-value.ts";
+import { isSameValue } from "./kernel-value.ts";
 import liveValues from "./live-values.sh";
 import { conflictingValue, describeBootConflict, parameterFiles, SYSCTL_CONF } from "./sysctl-files.ts";
-
-const schema = z
-  .strictObject({
-    type: z.literal("sysctl"),
-    ...commonKeys,
-    name: z
-      .string()
-      .max(200)
-      .regex(/^[a-z]\w*(\.[\w@-]+(\/[\w@-]+)*)+$/, "must be a kernel parameter such as vm.swappiness")
-      .describe("The kernel parameter. Write a dot in an interface name as a slash."),
-    value: z
-      .string()
-      .regex(/^[^\0\r\n]*$/, "must be one line")
-      .overwrite(kernelValue)
-      .optional()
-      .describe("As in sysctl.conf. `true`, `yes` and `on` mean 1, and their opposites 0."),
-    state: presenceSchema,
-  })
-  .transform(withDefaultId);
-
-type SysctlSpec = z.output<typeof schema>;
+import type { SysctlSpec } from "./sysctl-spec.ts";
+import { procPath, sysctlSchema } from "./sysctl-spec.ts";
 
 const LIVE = defineProbe({
   name: "sysctl",
@@ -93,10 +73,6 @@ fi`,
   flush: "itself",
 });
 
-function procPath({ name }: SysctlSpec): string {
-  return `/proc/sys/${name.replace(/[./]/g, (sign) => (sign === "." ? "/" : "."))}`;
-}
-
 function isStored(spec: SysctlSpec, facts: NodeFacts): boolean {
   return parameterFiles(spec).some(({ path }) => pathExistsOnNode(path, facts));
 }
@@ -138,8 +114,9 @@ export const sysctl: ResourceType<SysctlSpec> = {
       ...REGULAR_FILE_REASONS,
     ],
   },
-  schema,
-  kernelPath: procPath,
+  schema: sysctlSchema,
+  state: ({ state }) => state,
+  shownKeys: ["value"],
   problems: ({ spec }) => requiredWhenPresent(spec, "value"),
   assets: (spec) =>
     parameterFiles(spec)

@@ -4,16 +4,10 @@ import type { NodeOperation, UnitValidation } from "../../model/node/node-operat
 import { NO_QUERIES, type UnitName, unitKey } from "../../model/node/node-query.ts";
 import { absolutePath, account, boolean, text } from "../../model/scalar.ts";
 import { commonKeys } from "../common-keys.ts";
-import type {
-  Action,
-  CompareContext,
-  DeclaredResource,
-  ObservedResourceState,
-  ResourceFinding,
-  ResourceType,
-} from "../contract.ts";
+import type { Action, CompareContext, DeclaredResource, ObservedResourceState, ResourceFinding } from "../contract.ts";
 import { serviceInterruptionOf } from "../due-restart.ts";
 import { haveSameValuesExcept } from "../key-problems.ts";
+import type { ResourceType } from "../resource-type.ts";
 import { singleAction } from "../single-action.ts";
 import { isCrashLooping, isMasked, isUnitActive, unitExists } from "../unit-state.ts";
 import { shellCommandSchema, validationRuns } from "../validate-key.ts";
@@ -23,6 +17,7 @@ import { compareUnit } from "./unit-comparison.ts";
 import { UNIT_DOCS } from "./unit-docs.ts";
 import { unitProblems } from "./unit-problems.ts";
 import { unitService } from "./unit-service.ts";
+import type { UnitSpec } from "./unit-spec.ts";
 import { triggerOf } from "./unit-triggers.ts";
 import {
   dependentValidations,
@@ -32,24 +27,6 @@ import {
   validationsWithKept,
   withServerValidations,
 } from "./unit-validations.ts";
-
-export interface UnitSpec {
-  readonly type: "systemd_unit";
-  readonly id: string;
-  /** The unit's name with its suffix, such as `caddy.service` or `backup@home.timer`. */
-  readonly name: string;
-  /** Whether the unit runs. If omitted, this is not managed. */
-  readonly state?: "started" | "stopped" | undefined;
-  readonly enabled?: boolean | undefined;
-  /** The path of the unit file, which must exist before the unit is started or enabled. */
-  readonly unit_file?: string | undefined;
-  readonly restart_on: readonly string[];
-  readonly reload_on: readonly string[];
-  readonly validate?: string | undefined;
-  readonly must_succeed?: boolean | undefined;
-  /** The account whose user manager runs the unit. It is omitted for system units. */
-  readonly user?: string | undefined;
-}
 
 const schema = z
   .strictObject({
@@ -100,6 +77,7 @@ export const systemdUnit: ResourceType<UnitSpec> = {
   query: "systemctl show and is-enabled of all units of a manager; lstat of unit_file",
   docs: UNIT_DOCS,
   schema,
+  state: ({ state }) => state,
   problems: (resource, siblings) => unitProblems(resource, siblings),
   needs: ({ unit_file, user }) => ({ paths: [unit_file], accounts: [user] }),
   writes: () => [],
@@ -123,8 +101,6 @@ export const systemdUnit: ResourceType<UnitSpec> = {
     ...validation(resource, finding, facts),
     ...singleAction(finding.verb, operations(resource, finding, facts)),
   ],
-  trigger: (resource, other, facts, siblings) =>
-    triggerOf(resource.spec, resource.role, other, unitFact(resource.spec, facts), siblings),
   describe: ({ name }, finding) =>
     name.endsWith(".socket") && serviceInterruptionOf(finding) !== null
       ? "also restarts its service, if that runs"
@@ -134,6 +110,12 @@ export const systemdUnit: ResourceType<UnitSpec> = {
   service: unitService,
   agrees: (one, other) => haveSameValuesExcept(one, other, "restart_on", "reload_on", "validate", "must_succeed"),
   interrupts: (change) => (change.verb === "stop" ? "stop" : serviceInterruptionOf(change)),
+  triggers: {
+    causedBy: (resource, other, facts, siblings) =>
+      triggerOf(resource.spec, resource.role, other, unitFact(resource.spec, facts), siblings),
+    keys: ["restart_on", "reload_on"],
+  },
+  accounts: { user: ({ user }) => user },
 };
 
 function compare(

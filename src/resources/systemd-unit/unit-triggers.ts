@@ -6,6 +6,7 @@ import type { CompareContext, DeclaredResource, RestartTrigger } from "../contra
 import { declaredPath } from "../paths/declared-path.ts";
 import { declaredTriggerFor, findTriggerAssets } from "../unit-notices.ts";
 import { environmentFiles, matchesGlob, readUnitSettings } from "../unit-settings.ts";
+import { asSystemdUnit } from "./unit-spec.ts";
 
 /** The keys of a systemd unit's declaration that decide when it is restarted. */
 export interface TriggeredUnit {
@@ -140,7 +141,7 @@ function isDeclaredBefore(
   const byUnit = cached(DECLARED_BEFORE, siblings, () => new Map<string, ReadonlySet<string>>());
   const ids = cached(byUnit, unit.name, () => {
     const specs = siblings.map(({ spec }) => spec);
-    const place = specs.findIndex((spec) => spec.type === "systemd_unit" && "name" in spec && spec.name === unit.name);
+    const place = specs.findIndex((spec) => asSystemdUnit(spec)?.name === unit.name);
     const above = specs.slice(0, Math.max(place, 0));
     return new Set(above.some(({ type }) => type === "package") ? above.map(({ id }) => id) : []);
   });

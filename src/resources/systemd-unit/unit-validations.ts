@@ -6,14 +6,13 @@ import { hasKeptValidation } from "../../shell/services/kept-validations.ts";
 import type { DeclaredResource, ResourceFinding } from "../contract.ts";
 import type { NodeResources } from "../service-contract.ts";
 import { isFreeOfSecrets } from "../validate-key.ts";
+import { asSystemdUnit } from "./unit-spec.ts";
 
 /** Returns the `validate` commands that any role declares for a unit, apart from those with a secret. */
 function declaredValidations({ name, user }: UnitName, resources: NodeResources): readonly string[] {
   const commands = resources.flatMap((resource) => {
-    const { spec } = resource.shown ?? resource;
-    if (spec.type !== "systemd_unit" || !("name" in spec) || spec.name !== name) return [];
-    const owner = "user" in spec ? (spec.user ?? null) : null;
-    return owner === user && "validate" in spec && typeof spec.validate === "string" ? spec.validate : [];
+    const unit = asSystemdUnit((resource.shown ?? resource).spec);
+    return unit?.name === name && (unit.user ?? null) === user ? (unit.validate ?? []) : [];
   });
   return [...new Set(commands)].filter(isFreeOfSecrets).sort();
 }
@@ -38,9 +37,7 @@ export function validationsOfDependents(
   const { id = unit.name, triggers = [] } = facts.units.get(unitKey(unit)) ?? {};
   // The services of a socket are stopped for its restart.
   const stopping = [id, ...(id.endsWith(".socket") ? triggers : [])];
-  const declared = resources.flatMap(({ spec }) =>
-    spec.type === "systemd_unit" && "name" in spec ? String(spec.name) : [],
-  );
+  const declared = resources.flatMap(({ spec }) => asSystemdUnit(spec)?.name ?? []);
 
   return [...new Set(declared)].flatMap((name) => {
     const other = facts.units.get(unitKey({ ...unit, name }));

@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { NO_QUERIES } from "../../model/node/node-query.ts";
 import { replayPath } from "../../simulation/from-report.ts";
-import type { ResourceType } from "../contract.ts";
+import type { ResourceType } from "../resource-type.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import { UPGRADE_CONFIG_DOCS } from "./upgrade-docs.ts";
 import type { UpgradeConfigSpec } from "./upgrade-spec.ts";
@@ -38,4 +38,5 @@ export const upgradeConfig: ResourceType<UpgradeConfigSpec> = {
   parcel: {
     forVisit: (spec, { undoes }) => ({ ...spec, direction: undoes ? "back" : "forward" }),
   },
+  file: { path: ({ path }) => path },
 };

@@ -1,8 +1,9 @@
 import * as z from "zod";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { replayService } from "../../simulation/from-report.ts";
-import type { Action, ResourceFinding, ResourceType } from "../contract.ts";
+import type { Action, ResourceFinding } from "../contract.ts";
 import type { PathWrite } from "../path-write.ts";
+import type { ResourceType } from "../resource-type.ts";
 import type { NodeResources } from "../service-contract.ts";
 import {
   dependentValidations,
@@ -34,6 +35,7 @@ export const upgrade: ResourceType<UpgradeSpec> = {
   docs: UPGRADE_DOCS,
   // This type is generated from a parcel and a profile, and cannot be declared in a role.
   schema: z.custom<UpgradeSpec>(() => false),
+  shownKeys: ["version"],
   problems: () => [],
   needs: ({ program, kept }) => ({ paths: [program, ...kept] }),
   assets: (spec) => (spec.direction === "install" ? [] : runtimeOf(spec.runtime).assets(spec)),

@@ -14,10 +14,10 @@ import type {
   ObservedResourceState,
   ResourceFinding,
   ResourceProblem,
-  ResourceType,
 } from "../contract.ts";
 import { directoryFinding, directoryQuery, idInDirectory } from "../directory-accounts.ts";
 import { haveSameValuesExcept } from "../key-problems.ts";
+import type { ResourceType } from "../resource-type.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import { accountPartsToKeep, removalOperations } from "./account-removal.ts";
@@ -34,24 +34,7 @@ import {
   readSshLoginSettings,
 } from "./login.ts";
 import { USER_DOCS } from "./user-docs.ts";
-
-export interface UserSpec {
-  readonly type: "user";
-  readonly id: string;
-  readonly name: string;
-  readonly system: boolean;
-  readonly uid?: number | undefined;
-  readonly create_home?: boolean | undefined;
-  readonly group?: string | undefined;
-  readonly comment?: string | undefined;
-  readonly append?: boolean | undefined;
-  /** The home directory. Like `shell`, `groups` and `authorized_keys`, it is not managed if omitted. */
-  readonly home?: string | undefined;
-  readonly shell?: string | undefined;
-  readonly groups?: readonly string[] | undefined;
-  readonly authorized_keys?: readonly string[] | undefined;
-  readonly state: "present" | "absent";
-}
+import type { UserSpec } from "./user-spec.ts";
 
 const publicKey = z
   .string()
@@ -112,12 +95,13 @@ const PRIMARY_GROUP = "primary group ";
 export const user: ResourceType<UserSpec> = {
   type: "user",
   alwaysHashed: ["system", "state"],
-  provides: "account",
   summary: "A system or login account: its uid, home, shell, groups and the keys that may log in as it.",
   query:
     "/etc/passwd, /etc/group, getent for other accounts, sshd's effective settings, and every key file that sshd reads for the account",
   docs: USER_DOCS,
   schema,
+  state: ({ state }) => state,
+  shownKeys: ["group", "shell"],
   problems,
   needs: (spec, facts) => ({
     paths: [
@@ -173,6 +157,8 @@ export const user: ResourceType<UserSpec> = {
   describe: (_spec, { params }) =>
     ["uid", "home", "shell"].flatMap((key) => (params[key] === undefined ? [] : `${key} ${params[key]}`)).join(", "),
   actions: (resource, finding, facts) => singleAction(finding.verb, operations(resource, finding, facts)),
+  provides: { kind: "account", name: ({ name }) => name },
+  accounts: { group: ({ group }) => group },
 };
 
 function queries(spec: UserSpec): NodeQueries {

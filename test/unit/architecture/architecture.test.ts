@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest";
 import { fileViolations } from "./files.ts";
 import { importViolations, isPure, type SourceFile } from "./imports.ts";
 import { messageMatches } from "./message-matches.ts";
-import { typeNameViolations } from "./type-names.ts";
+import { keyTestViolations, typeNameViolations } from "./type-names.ts";
 
 const code = /\.(ts|mts|mjs|sh)$/;
 const repository: SourceFile[] = ["src", "test"]
@@ -58,6 +58,36 @@ describe("the lint rule against testing resource type names", () => {
   ])("flags the code %s", (text) => {
     expect(typeNameViolations([{ path: "src/plan/a.ts", text }])).toHaveLength(1);
   });
+});
+
+describe("the lint rule against guessing at a resource's keys", () => {
+  it("finds no violation", () => expect(keyTestViolations(repository)).toEqual([]));
+
+  it.each([
+    '"source" in spec',
+    "key in resource.spec",
+    '"path" in item.declared',
+    "(spec as { path?: string }).path",
+    "spec as Partial<ComposeSpec>",
+    "spec as unknown as Record<string, unknown>",
+    'import type { PathSpec } from "../resources/paths/path-owner.ts"; spec as PathSpec',
+    "Object(spec).owner",
+    'Object.hasOwn(spec, "state")',
+    'Reflect.get(other.spec, "user")',
+    "function field(spec: object) {}",
+    "type Entry = ResourceSpec & { source?: unknown }",
+    "interface Shipping extends ResourceSpec { content?: unknown }",
+    "(written: WrittenResource) => written.source",
+    "({ source }: WrittenResource) => source",
+  ])("flags the code %s, also in a helper of the types", (text) => {
+    const files = ["src/plan/a.ts", "src/resources/a.ts", "src/resources/git/a.ts"].map((path) => ({ path, text }));
+    expect(keyTestViolations(files)).toHaveLength(3);
+  });
+
+  it.each(["spec.restarts", "asUser(spec)?.shell", "spec as ComposeSpec", '"code" in result'])(
+    "accepts the code %s",
+    (text) => expect(keyTestViolations([{ path: "src/plan/a.ts", text }])).toEqual([]),
+  );
 });
 
 describe("the lint rule against sentences as data", () => {

@@ -142,7 +142,10 @@ function packageProblem(edge: Edge, from: string): string | undefined {
 function catalogueProblems(edges: readonly Edge[]): string[] {
   return CATALOGUES.flatMap((directory) => {
     const index = `${directory}/index.ts`;
-    const inside = (file: string) => file.startsWith(`${directory}/`) && file !== `${directory}/contract.ts`;
+    const shared = ["contract", "resource-type", "known-types", "capabilities/provides"].map(
+      (name) => `${directory}/${name}.ts`,
+    );
+    const inside = (file: string) => file.startsWith(`${directory}/`) && !shared.includes(file);
     const lists = [index, `${directory}/catalogue.ts`];
     const members = new Set(
       edges.filter((edge) => lists.includes(edge.from) && inside(edge.to)).map((edge) => edge.to),

@@ -1,6 +1,8 @@
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
+import { asCommand } from "../../../resources/command/command-spec.ts";
 import type { ComposeSpec } from "../../../resources/compose/compose-spec.ts";
 import type { ServiceClaims, ServiceModel } from "../../../resources/compose/project/stack-model.ts";
+import { asCron } from "../../../resources/cron/cron-spec.ts";
 import type { DraftEntry } from "../../draft.ts";
 import type { IndexedResource, RoleFile } from "../../roles/read-role.ts";
 
@@ -48,7 +50,7 @@ export function findCreatingCommands(
   resources: readonly PlacedResource[],
 ): readonly PlacedResource[] {
   return resources.filter(({ declared: { spec } }) => {
-    const run = "run" in spec ? String(spec.run) : "";
+    const run = (asCommand(spec) ?? asCron(spec))?.run ?? "";
     return run.includes(`${kind} create`) && run.split(/[^\w.-]+/).includes(name);
   });
 }

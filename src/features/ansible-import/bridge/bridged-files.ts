@@ -3,7 +3,7 @@ import { baseName } from "../../../kit/paths.ts";
 import { textContent } from "../../../model/text-content.ts";
 import { hasVaultText } from "../../../resources/ansible-role/analyze-role.ts";
 import { isRoleFile, MAX_ROLE_BYTES } from "../../../resources/ansible-role/pack-role.ts";
-import type { ShippedFiles } from "../../../resources/capabilities.ts";
+import type { ShippedFiles } from "../../../resources/contract.ts";
 import type { TemplateValue, TemplateValueMap } from "../../../templates/jinja/value.ts";
 import { tryTranslate, Untranslatable, untranslatable } from "../playbooks/findings.ts";
 import { yamlText } from "../playbooks/manifest-text.ts";

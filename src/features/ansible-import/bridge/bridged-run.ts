@@ -8,7 +8,7 @@ import {
 } from "../../../resources/ansible-role/analyze-role.ts";
 import { levelsAbove } from "../../../resources/ansible-role/ansible-role-spec.ts";
 import { shortModuleName } from "../../../resources/ansible-role/role-tasks.ts";
-import type { ShippedFiles } from "../../../resources/capabilities.ts";
+import type { ShippedFiles } from "../../../resources/contract.ts";
 import type { TemplateValue, TemplateValueMap } from "../../../templates/jinja/value.ts";
 import type { FleetVariables } from "../playbooks/fleet-variables.ts";
 import { type RoleUse, resolveRoleDependencies } from "../playbooks/plays.ts";

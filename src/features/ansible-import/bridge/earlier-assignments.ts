@@ -1,5 +1,5 @@
 import { expressionsInValue } from "../../../resources/ansible-role/analyze-role.ts";
-import type { ShippedFiles } from "../../../resources/capabilities.ts";
+import type { ShippedFiles } from "../../../resources/contract.ts";
 import type { TemplateValue, TemplateValueMap } from "../../../templates/jinja/value.ts";
 import { tryTranslate, Untranslatable } from "../playbooks/findings.ts";
 import type { FleetVariables } from "../playbooks/fleet-variables.ts";

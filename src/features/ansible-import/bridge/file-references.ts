@@ -1,6 +1,6 @@
 import { type PlacedTask, roleTasks, textOf } from "../../../resources/ansible-role/analyze-role.ts";
 import { mapOrEmpty, shortModuleName } from "../../../resources/ansible-role/role-tasks.ts";
-import type { ShippedFiles } from "../../../resources/capabilities.ts";
+import type { ShippedFiles } from "../../../resources/contract.ts";
 
 /** A file on the controller that a task or a template reads. Its name may contain Jinja. */
 export interface FileReference {

@@ -1,6 +1,6 @@
 import { baseName } from "../../../kit/paths.ts";
 import { expressionsInValue, roleTasks } from "../../../resources/ansible-role/analyze-role.ts";
-import type { ShippedFiles } from "../../../resources/capabilities.ts";
+import type { ShippedFiles } from "../../../resources/contract.ts";
 import type { TemplateValue, TemplateValueMap } from "../../../templates/jinja/value.ts";
 import type { FleetVariables } from "../playbooks/fleet-variables.ts";
 import type { PlayStep } from "../playbooks/steps.ts";

@@ -1,6 +1,6 @@
 import { baseName } from "../../../kit/paths.ts";
 import { analyzeRole, roleTasks } from "../../../resources/ansible-role/analyze-role.ts";
-import type { ShippedFiles } from "../../../resources/capabilities.ts";
+import type { ShippedFiles } from "../../../resources/contract.ts";
 import type { AnsibleProject } from "../playbooks/project.ts";
 import { containsJinja, parentDirectoryOf } from "../playbooks/values.ts";
 import { cannotBridge } from "./bridged-files.ts";

@@ -6,6 +6,7 @@ import { mergeQueries, NO_QUERIES } from "../../../model/node/node-query.ts";
 import { modelOf } from "../../../resources/compose/compose-spec.ts";
 import { presentStack } from "../../../resources/compose/find-stack.ts";
 import { usedPaths } from "../../../resources/compose/release/former-files.ts";
+import { declaredSource } from "../../../resources/declared-content.ts";
 import { declaredPath } from "../../../resources/paths/declared-path.ts";
 import type { NodeWarning } from "./node-warnings.ts";
 
@@ -53,7 +54,7 @@ function listStackSources(work: NodeWork): readonly StackSource[] {
       // Once a stack is expanded, only its files name their source.
       const [main = ""] = modelOf(stack).files;
       const part = resources.find((resource) => declaredPath(resource) === `${stack.directory}/${main}`);
-      const mainSource = part !== undefined && "source" in part.spec ? String(part.spec.source) : main;
+      const mainSource = (part && declaredSource(part.spec)) ?? main;
 
       const source = roleFilesDirectory(name) + mainSource.slice(0, -main.length);
       return { resource: `compose:${stack.name}`, directory: stack.directory, source, used: usedPaths(stack) };

@@ -1,9 +1,9 @@
 import { resourceFields } from "../../../desired/schema/resource-fields.ts";
 import { groupBy } from "../../../kit/group-by.ts";
 import { SEVERITIES, type Severity } from "../../../model/node/drift-item.ts";
-import type { ResourceType } from "../../../resources/contract.ts";
 import { RESOURCE_CATALOGUE, resourceType } from "../../../resources/index.ts";
 import type { ReasonDoc, ResourceVerbDoc } from "../../../resources/resource-docs.ts";
+import type { ResourceType } from "../../../resources/resource-type.ts";
 import { fieldTable, inlineCode, markdownTable } from "./docs-table.ts";
 
 const GENERATED = "<!-- Generated from src/resources/ by `npm run docs`; a test keeps it fresh. -->";

@@ -40,7 +40,7 @@ export function expectedDuration(
   const hasChecks = assignment?.resources.some(({ spec }) => isHealthCheck(spec));
   const waits = groups.some(({ items }) => hasChecks || items.some(isWatched));
   const waitMs = waits ? (assignment?.healthWaitMs ?? 0) : 0;
-  const isOpaque = assignment?.resources.some(({ spec }) => resourceType(spec.type).hasUnknownEffects);
+  const isOpaque = assignment?.resources.some(({ spec }) => resourceType(spec.type).sideEffects?.areUnknown);
   if (perNode === undefined && (waitMs === 0 || isOpaque)) return null;
 
   const fresh = new Set(

@@ -107,29 +107,13 @@ function secretUses(state: DesiredState): readonly { name: string; revision: str
   );
 }
 
-/** The keys of resources whose old value no diff shows. */
-const FIELDS = [
-  "version",
-  "url",
-  "repo",
-  "commit",
-  "target",
-  "value",
-  "schedule",
-  "mode",
-  "owner",
-  "group",
-  "shell",
-  "domains",
-  "server",
-];
-
 function changedFields(base: DesiredState, head: DesiredState): readonly PlanCause[] {
   const before = resourcesByName(base);
   return [...resourcesByName(head)].flatMap(([key, resources]) => {
     const old = before.get(key) ?? [];
     const places = resources.slice(0, 1).map(({ spec }) => resourceName(spec, spec));
-    return FIELDS.flatMap((name) => {
+    const shownKeys = resources.slice(0, 1).flatMap(({ spec }) => resourceType(spec.type).shownKeys ?? []);
+    return shownKeys.flatMap((name) => {
       const was = valuesOf(old, name);
       const is = valuesOf(resources, name);
       const from = was.filter((value) => !is.includes(value));
@@ -163,7 +147,7 @@ function resourcesByName(state: DesiredState): ReadonlyMap<string, readonly Decl
 }
 
 function valuesOf(resources: readonly DeclaredResource[], key: string): readonly (string | null)[] {
-  const values = resources.map(({ spec }) => (spec as unknown as Readonly<Record<string, unknown>>)[key]);
+  const values = resources.map(({ spec }) => Object.entries(spec).find(([name]) => name === key)?.[1]);
   const texts = values.map((value) => (Array.isArray(value) ? value.toSorted().join(" ") : value));
   return [...new Set(texts.map((value) => (typeof value === "string" ? value : null)))];
 }

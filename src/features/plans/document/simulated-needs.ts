@@ -4,9 +4,13 @@ import { type UnitName, unitKey } from "../../../model/node/node-query.ts";
 import type { SimulatedPackage, SimulatedPrerequisites } from "../../../model/node/simulated-machine.ts";
 import type { DeclaredResource } from "../../../resources/contract.ts";
 import { declaredService } from "../../../resources/declared-services.ts";
-import { resourceProvides, resourceType } from "../../../resources/index.ts";
+import { providedName, resourceProvides, resourceType } from "../../../resources/index.ts";
+import { namedAccounts } from "../../../resources/named-accounts.ts";
+import { asPackage } from "../../../resources/package/package-spec.ts";
 import { declaredPath } from "../../../resources/paths/declared-path.ts";
 import { directoriesAbove } from "../../../resources/paths/unsafe-path.ts";
+import { asSystemdUnit } from "../../../resources/systemd-unit/unit-spec.ts";
+import { asUser } from "../../../resources/user/user-spec.ts";
 import { putDirectories } from "../../../simulation/files/file-operations.ts";
 import type { MemoryNode } from "../../../simulation/memory-node.ts";
 
@@ -45,10 +49,12 @@ export function simulatedPrerequisites(
       .map(nameOf),
   );
 
-  const named = all.map(({ spec }) => field(spec, "owner") ?? field(spec, "user")).filter(isText);
+  const mentioned = all.map(({ spec }) => namedAccounts(spec));
+  const named = mentioned.map(({ owner, user }) => owner ?? user).filter(isText);
   const going = leaving.filter(({ spec }) => resourceProvides(spec, "account")).map(nameOf);
   const accounts = [...named, ...going].filter((account) => !made.has(account));
-  const groups = [...all.map(({ spec }) => field(spec, "group")).filter(isText), ...all.flatMap(groupsOf)];
+  const supplementary = all.flatMap(({ spec }) => asUser(spec)?.groups ?? []);
+  const groups = [...mentioned.map(({ group }) => group).filter(isText), ...supplementary];
 
   const presupposed = all.flatMap(({ spec }) => resourceType(spec.type).parcel?.presupposes?.(spec) ?? []);
   const services = presupposed.flatMap((need) => need.units);
@@ -88,10 +94,10 @@ export function seedSimulation(
     if (resourceProvides(resource.spec, "file") && resource.content !== null) node.assumed.delete(pathOf(resource));
 
   const creator = wanted.findIndex(
-    ({ spec }) => resourceType(spec.type).hasSideEffects || resourceProvides(spec, "account"),
+    ({ spec }) => resourceType(spec.type).sideEffects?.mayCreateAnything || resourceProvides(spec, "account"),
   );
-  for (const { spec } of known)
-    for (const name of [field(spec, "owner"), field(spec, "group")].filter(isText)) node.assumedOwners.add(name);
+  for (const { owner, group } of known.map(({ spec }) => namedAccounts(spec)))
+    for (const name of [owner, group].filter(isText)) node.assumedOwners.add(name);
   assumeCreatedDirectories(node, [...known, ...wanted]);
   assumeParents(node, known, known);
   if (creator !== -1) assumeParents(node, wanted.slice(creator + 1), wanted);
@@ -154,7 +160,8 @@ function assetsOf({ spec }: DeclaredResource): readonly string[] {
 }
 
 function isToGo({ spec }: DeclaredResource): boolean {
-  return ["absent", "stopped"].includes(field(spec, "state") ?? "") || field(spec, "enabled") === "false";
+  const state = resourceType(spec.type).state?.(spec);
+  return state === "absent" || state === "stopped" || asSystemdUnit(spec)?.enabled === false;
 }
 
 function packagesOf(
@@ -162,11 +169,10 @@ function packagesOf(
   leaving: readonly DeclaredResource[],
   units: ReadonlyMap<string, readonly UnitName[]>,
 ): SimulatedPackage[] {
-  const packages = all.filter(({ spec }) => resourceProvides(spec, "package"));
-  const gone = new Set(leaving.map(({ spec }) => field(spec, "name")));
-  return sorted(packages.map(({ spec }) => field(spec, "name") ?? "")).map((name) => {
-    const named = packages.filter(({ spec }) => field(spec, "name") === name);
-    const versions = named.map(({ spec }) => field(spec, "version")).filter(isText);
+  const packages = all.flatMap(({ spec }) => asPackage(spec) ?? []);
+  const gone = new Set(leaving.map(({ spec }) => providedName(spec, "package")));
+  return sorted(packages.map(({ name }) => name)).map((name) => {
+    const versions = packages.filter((spec) => spec.name === name).map(({ version }) => version);
     return {
       name,
       versions: sorted(versions.filter((version) => version !== "present")),
@@ -195,7 +201,9 @@ function undeclaredParents(
   among: readonly DeclaredResource[],
 ): readonly string[] {
   const declared = new Set([...directoryPaths(among), ...createdPaths(among)]);
-  const paths = resources.flatMap(({ spec }) => ["path", "unit_file"].map((key) => field(spec, key)).filter(isText));
+  const paths = resources.flatMap((resource) =>
+    [declaredPath(resource) ?? undefined, asSystemdUnit(resource.spec)?.unit_file].filter(isText),
+  );
   const parents = paths.map(directoryOf).filter((directory) => !declared.has(directory));
   // A directory inside a declared directory cannot exist before that one is created.
   return parents.filter((directory) => !directoriesAbove(directory).some((above) => declared.has(above)));
@@ -226,8 +234,7 @@ function unitSources(before: readonly Declarations[], after: readonly Declaratio
     for (const [place, resource] of resources.entries()) {
       const unit = unitOf(resource);
       if (unit === undefined || fileNames(unit.name).some((file) => files.has(file))) continue;
-      const above = resources.slice(0, place).filter(({ spec }) => resourceProvides(spec, "package"));
-      const names = above.map(({ spec }) => field(spec, "name") ?? "");
+      const names = resources.slice(0, place).flatMap(({ spec }) => providedName(spec, "package") ?? []);
       const stem = unit.name.replace(/(@.*)?\.[a-z]+$/, "");
       const bringer = unit.user === null ? (names.find((name) => name === stem) ?? names.at(-1)) : undefined;
       if (bringer === undefined) own.set(unitKey(unit), unit);
@@ -247,23 +254,12 @@ function unitOf({ spec }: DeclaredResource): UnitName | undefined {
   return service?.unit && service.name;
 }
 
-function pathOf({ spec }: DeclaredResource): string {
-  return field(spec, "path") ?? "";
+function pathOf(resource: DeclaredResource): string {
+  return declaredPath(resource) ?? "";
 }
 
 function nameOf({ spec }: DeclaredResource): string {
-  return field(spec, "name") ?? "";
-}
-
-/** Returns the supplementary groups of an account, which must exist before it is created. */
-function groupsOf({ spec }: DeclaredResource): readonly string[] {
-  return "groups" in spec && Array.isArray(spec.groups) ? (spec.groups as readonly string[]) : [];
-}
-
-/** Reads a scalar field of a resource spec as a string, whatever the resource's type. */
-function field(record: object, key: string): string | undefined {
-  const value = (record as Readonly<Record<string, unknown>>)[key];
-  return value === undefined || typeof value === "object" ? undefined : String(value);
+  return resourceType(spec.type).provides?.name(spec) ?? "";
 }
 
 function isText(value: string | undefined): value is string {

@@ -127,7 +127,7 @@ function assurancesOf(
   removed: readonly string[],
 ): readonly string[] {
   const removesAccount = effects.some(
-    ({ item }) => item.kind === "remove" && resourceType(item.type).provides === "account",
+    ({ item }) => item.kind === "remove" && resourceType(item.type).provides?.kind === "account",
   );
   return [
     removed.length === 0 && "nothing removed",

@@ -27,6 +27,7 @@ import { assetsOf } from "../../../resources/assets.ts";
 import { isStoppedStack } from "../../../resources/compose/find-stack.ts";
 import { asRunning } from "../../../resources/compose/release/stopped-stack.ts";
 import type { DeclaredResource } from "../../../resources/contract.ts";
+import { isTemplate } from "../../../resources/declared-content.ts";
 import { isHealthCheck } from "../../../resources/health-check.ts";
 import { resourceType } from "../../../resources/index.ts";
 import { asReportedFields } from "../../../simulation/from-report.ts";
@@ -315,7 +316,7 @@ function withExample(
   { isOwn, spec, content }: DeclaredResource,
   { name, address }: Node,
 ): PlannedItem {
-  const isRendered = isOwn === true || ("template" in spec && spec.template === true);
+  const isRendered = isOwn === true || isTemplate(spec);
   if (!isRendered || item.content === null) return item;
   const text =
     JSON.stringify(item.content) +

@@ -2,6 +2,7 @@ import type { DesiredState } from "../../../desired/desired-state.ts";
 import type { RehearsalSettings } from "../../../model/rehearsal/settings.ts";
 import { withoutRevision } from "../../../model/secret/managed-secret.ts";
 import type { DeclaredResource } from "../../../resources/contract.ts";
+import { declaredSource } from "../../../resources/declared-content.ts";
 import { secretRefsOf } from "../../../resources/marked-secrets.ts";
 import { resourcesOf, textOfResource } from "./node-versions.ts";
 
@@ -45,6 +46,7 @@ function isNamedAsPassword(reference: string): boolean {
 
 function isRealCertificate(resource: DeclaredResource, replaced: readonly string[]): boolean {
   const { spec, role } = resource;
-  const isReplaced = "source" in spec && replaced.includes(`host-roles/${role}/files/${spec.source}`);
+  const source = declaredSource(spec);
+  const isReplaced = source !== undefined && replaced.includes(`host-roles/${role}/files/${source}`);
   return !isReplaced && textOfResource(resource).includes("-----BEGIN CERTIFICATE-----");
 }

@@ -1,5 +1,5 @@
 import type { Node } from "../../../desired/desired-state.ts";
-import { resourceType } from "../../../resources/index.ts";
+import { asSysctl, procPath } from "../../../resources/sysctl/sysctl-spec.ts";
 import type { Machine } from "./machine.ts";
 import { identifiersOf, type NodeVersions, resourcesOfNode } from "./node-versions.ts";
 
@@ -63,7 +63,9 @@ export function layOutMachines(
       sshPorts: unique(all.map(({ node }) => node.port)),
       logins: unique(all.map(({ node }) => node.user)),
       sysctls: unique(
-        resourcesOfNode(versions).flatMap(({ spec }) => resourceType(spec.type).kernelPath?.(spec) ?? []),
+        resourcesOfNode(versions)
+          .flatMap(({ spec }) => asSysctl(spec) ?? [])
+          .map(procPath),
       ).sort(),
     };
   });

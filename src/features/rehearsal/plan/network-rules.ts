@@ -1,12 +1,12 @@
 import type { DesiredState } from "../../../desired/desired-state.ts";
 import type { DeclaredResource } from "../../../resources/contract.ts";
 import { declaredContainers } from "../../../resources/declared-services.ts";
+import { resourceType } from "../../../resources/index.ts";
 import { type Endpoint, endpointsOfUrl, type NetworkRules } from "./machine.ts";
 import { isLocalHost } from "./machine-layout.ts";
 import { type FleetChange, identifiersOf, type NodeVersions, resourcesOfNode } from "./node-versions.ts";
 
 /** The fields in which resource types name a server to download from. */
-const URL_FIELDS = ["url", "repo", "proxy"];
 
 /** GitHub answers downloads with a redirect to one of these hosts. */
 const GITHUB_DOWNLOADS = [
@@ -57,9 +57,7 @@ function parseHost(written: string): readonly Endpoint[] {
 }
 
 function endpointsOfResource({ spec }: DeclaredResource): readonly Endpoint[] {
-  const urls = Object.entries(spec).flatMap(([field, value]) =>
-    URL_FIELDS.includes(field) && typeof value === "string" ? value : [],
-  );
+  const urls = (resourceType(spec.type).network?.urls(spec) ?? []).filter((url) => url !== undefined);
   const registries = declaredContainers(spec)
     .flatMap((settings) => settings.registries)
     .flatMap(({ host }) => [host, ...(REGISTRY_SERVERS.get(host) ?? [])]);

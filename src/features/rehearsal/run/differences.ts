@@ -49,7 +49,8 @@ function differencesOf(observed: ObservedNode, state: DesiredState, run: RunCont
         key: `${host} ${role} ${id}`,
         resource: id,
         isHealth: isHealthCheck({ type }),
-        mayStay: resourceType(type).mayHoldData === true && entry?.finding.reasons.includes("missing") === true,
+        mayStay:
+          resourceType(type).provides?.kind === "directory" && entry?.finding.reasons.includes("missing") === true,
         node: host,
         unit: unitOfOwner(role),
         message,

@@ -9,6 +9,7 @@ import type { ObservedState } from "../../../observed/observed-state.ts";
 import { isRemovedByRollback } from "../../../plan/rollback/additions.ts";
 import type { FileWrite } from "../../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
+import { asStack } from "../../../resources/compose/find-stack.ts";
 import type { DeclaredResource } from "../../../resources/contract.ts";
 import { resourceType } from "../../../resources/index.ts";
 import { assignmentIn, nodeIn } from "../../../units/assignment-in.ts";
@@ -106,7 +107,7 @@ function keepsRole({ unit, node }: Addition, { reverted }: States): boolean {
 }
 
 function stackDirectory({ spec }: DeclaredResource): string | null {
-  return resourceType(spec.type).containers !== undefined && "directory" in spec ? String(spec.directory) : null;
+  return asStack(spec)?.directory ?? null;
 }
 
 /** A stack that is declared absent removes its own `.env`. */
@@ -120,7 +121,7 @@ function mayRemove(addition: Addition, states: States): boolean {
   const { current, reverted } = states;
   const type = resourceType(resource.spec.type);
   // Only the node can tell whether a directory holds data.
-  if (fate === null || type.provides === "directory" || !isRemovedByRollback(resource)) return false;
+  if (fate === null || type.provides?.kind === "directory" || !isRemovedByRollback(resource)) return false;
 
   // An id can have moved to a path that the node has not got yet, and text that looks like a template would be expanded.
   const keys = Object.entries(type.removal(resource.spec) ?? {});
@@ -173,10 +174,10 @@ function removalEntry({ resource, node }: Addition, { current, reverted }: State
   const remaining = resourcesOn(reverted, node);
   const triggers = all.flatMap((entry) => {
     const type = resourceType(entry.spec.type);
-    if (type.trigger === undefined || type.containers) return [];
+    if (type.triggers === undefined || type.containers) return [];
 
     const ofSameRole = all.filter(({ role }) => role === entry.role);
-    const trigger = type.trigger(entry, resource, NO_FACTS, ofSameRole);
+    const trigger = type.triggers.causedBy(entry, resource, NO_FACTS, ofSameRole);
     const isSystemUnit = trigger?.unit.user === null;
     const remains = remaining.some((other) => other.spec.id === entry.spec.id);
     return isSystemUnit ? { ...trigger, remains } : [];

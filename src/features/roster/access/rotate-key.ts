@@ -3,6 +3,7 @@ import { pickJsonFields } from "../../../output/json/fields.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../../../output/result.ts";
 import type { DeclaredResource } from "../../../resources/contract.ts";
 import { isDeclaredPresent } from "../../../resources/paths/declared-path.ts";
+import { asUser } from "../../../resources/user/user-spec.ts";
 import type { Ports, RunFactory } from "../../../workspace/ports.ts";
 import { type NodePorts, runOverNodes } from "../../../workspace/selected-fleet.ts";
 import { WHOLE_FLEET } from "../../../workspace/selectors.ts";
@@ -57,7 +58,8 @@ function declaredKeys(works: readonly NodeWork[], { removed }: KeyRotation): Ref
   for (const { everyRole, target } of works)
     for (const resource of everyRole.flatMap(({ resources }) => resources)) {
       const { role, spec, shown } = resource;
-      if ("authorized_keys" in spec && "name" in spec && spec.name === target.user)
+      const account = asUser(spec);
+      if (account?.authorized_keys !== undefined && account.name === target.user)
         return { code: "keys-declared", message: `role ${role} declares the authorized_keys of ${target.user}`, hint };
       if (!scanned.has(resource) && containsKey(resource, removed))
         return {

@@ -8,6 +8,7 @@ import type { CommandResult } from "../../../output/result.ts";
 import { didYouMeanHint, EXIT, refused } from "../../../output/result.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import type { SecretValues } from "../../../resources/contract.ts";
+import { declaredSource } from "../../../resources/declared-content.ts";
 import { isHealthCheck } from "../../../resources/health-check.ts";
 import { resourceType } from "../../../resources/index.ts";
 import { bindResource } from "../../../resources/marked-secrets.ts";
@@ -71,7 +72,7 @@ function described({ name, resources, rendering }: Role, node: Node, files: Desi
       .map((resource) => bindResource(resource, { secrets: BY_REFERENCE, scope: nodeTemplateScope(node) }))
       .map(({ spec, content }) => ({
         ...spec,
-        referenced_file: findReferencedSource(files, name, spec),
+        referenced_file: findReferencedSource(files, name, declaredSource(spec)),
         template: undefined,
         derived: undefined,
         ...(content === null ? {} : { content: undefined, ...shownContent(content) }),

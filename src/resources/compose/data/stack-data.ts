@@ -5,7 +5,8 @@ import { type ProbeQuery, probeAnswerLines } from "../../../model/node/probe.ts"
 import type { ContainerFact } from "../../../model/node/stack-facts.ts";
 import { MOUNT_FILLING } from "../../../shell/backup/backup-queries.ts";
 import { encodeBase64Lines, quoteWords } from "../../../shell/text.ts";
-import type { DataCapability, DeclaredResource, ReviewableScript } from "../../contract.ts";
+import type { DataCapability } from "../../capabilities/data.ts";
+import type { DeclaredResource, ReviewableScript } from "../../contract.ts";
 import { FILLINGS, lastingStorageOf } from "../../data/data-set.ts";
 import { declaredFilesIn } from "../../data/declared-files.ts";
 import { dataStatuses, dataStatusOf, hasRecordOf } from "../../data/node-records.ts";

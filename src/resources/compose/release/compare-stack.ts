@@ -5,6 +5,7 @@ import { type ContainerFact, STACK_RECORD_VERSION } from "../../../model/node/st
 import type { CompareContext, DeclaredResource, ResourceFinding } from "../../contract.ts";
 import { isRestoreDue } from "../../data/awaited-data.ts";
 import { driftFinding } from "../../drift-finding.ts";
+import { maySiblingInstall } from "../../earlier-installs.ts";
 import { notInForceFinding, warningFinding } from "../../not-in-force.ts";
 import { isDeclaredPresent } from "../../paths/declared-path.ts";
 import { unsatisfiableFinding } from "../../unsatisfiable.ts";
@@ -397,11 +398,8 @@ export function secretRefsOfStack(spec: ComposeSpec): readonly string[] {
   return [...new Set([...secretRefsOfServices(spec), ...passwords])];
 }
 
-function mayChangeEngine({ changing, changingIds, siblings }: CompareContext): boolean {
-  return (
-    [...changing].some((asset) => ENGINE_ASSET.test(asset)) ||
-    siblings.some(({ spec }) => changingIds.has(spec.id) && ("run" in spec || "url" in spec))
-  );
+function mayChangeEngine(context: CompareContext): boolean {
+  return [...context.changing].some((asset) => ENGINE_ASSET.test(asset)) || maySiblingInstall(context);
 }
 
 /** An earlier step may mount a disk, copy the data or start the engine. The node then checks the storage after it. */

@@ -1,9 +1,9 @@
 import { isWithin } from "../../../kit/paths.ts";
 import { stableJson } from "../../../kit/stable-json.ts";
-import type { DeclaredImages, ServiceImage } from "../../capabilities.ts";
 import type { DeclaredResource } from "../../contract.ts";
 import { declaredPath } from "../../paths/declared-path.ts";
 import { type ComposeSpec, modelOf } from "../compose-spec.ts";
+import type { DeclaredImages, ServiceImage } from "../container-settings.ts";
 import { dataPolicyOf } from "../data/data-policy.ts";
 import { readOuterFiles } from "../outer-files.ts";
 import { type ComposeMap, composeMap } from "../project/compose-value.ts";

@@ -13,8 +13,8 @@ import { parcelPages } from "../../../../src/features/manual/reference/parcel-pa
 import { resourcePages } from "../../../../src/features/manual/reference/resource-pages.ts";
 import { rosterPages } from "../../../../src/features/manual/reference/roster-pages.ts";
 import { EXAMPLE_FILES, type ExampleFile } from "../../../../src/features/roster/init/example-files.ts";
-import type { ResourceType } from "../../../../src/resources/contract.ts";
 import { RESOURCE_CATALOGUE, resourceType } from "../../../../src/resources/index.ts";
+import type { ResourceType } from "../../../../src/resources/resource-type.ts";
 import { declare, readCases } from "../../../support/resources/resource-case.ts";
 
 const pages = resourcePages();

@@ -126,8 +126,8 @@ async function findMissingOwners(
 }
 
 function mayCreateAccounts({ spec }: DeclaredResource): boolean {
-  const { provides, hasSideEffects } = resourceType(spec.type);
-  return hasSideEffects === true || provides === "account" || provides === "group";
+  const { provides, sideEffects } = resourceType(spec.type);
+  return sideEffects?.mayCreateAnything === true || provides?.kind === "account" || provides?.kind === "group";
 }
 
 /** Lists the owners of stacks that are not on the node, unless a step before the stack may still create them. */

@@ -3,6 +3,7 @@ import { managedSecret, secretFile, withoutRevision } from "../../../../model/se
 import { attemptsOf } from "../../../../plan/releases/attempts.ts";
 import type { History } from "../../../../ports/history.ts";
 import { BACKUP_ENV_FILE } from "../../../../resources/data/node-records.ts";
+import { asEnv } from "../../../../resources/env/env-spec.ts";
 import { secretRefsOf } from "../../../../resources/marked-secrets.ts";
 import { declaredPath } from "../../../../resources/paths/declared-path.ts";
 import { assignmentIn } from "../../../../units/assignment-in.ts";
@@ -86,8 +87,8 @@ export async function describeRotatedPassword(
 
 function findPassword(role: Assignment | undefined): string | undefined {
   const file = role?.resources.find((resource) => declaredPath(resource) === BACKUP_ENV_FILE);
-  if (file === undefined || !("vars" in file.spec)) return undefined;
+  if (file === undefined) return undefined;
 
-  const password = JSON.stringify((file.spec.vars as Record<string, unknown>).RESTIC_PASSWORD ?? "");
+  const password = JSON.stringify(asEnv(file.spec)?.vars.RESTIC_PASSWORD ?? "");
   return secretRefsOf(file).find((reference) => password.includes(reference));
 }

@@ -1,0 +1,36 @@
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { ProbeQuery } from "../../model/node/probe.ts";
+import type { Code } from "../../model/node/release-record.ts";
+import type { DeclaredResource } from "../contract.ts";
+import type { DataSet, Filling } from "../data/data-set.ts";
+
+/** The hooks of a resource type whose resources can hold data. */
+export interface DataCapability<Resource> {
+  /** Returns the name that its data has, or would have. */
+  nameOf(resource: Resource): string;
+  /** Returns null if the resource is absent, or is no data. */
+  setOf(resource: Resource): DataSet | null;
+  /** Adds what the data's declaration takes from the other resources of its role. */
+  withSiblings?<Same extends Resource>(resource: Same, siblings: readonly DeclaredResource[]): Same;
+  /** Returns null if the node cannot tell now. */
+  fillingOf(source: string, facts: NodeFacts, resource: Resource): Filling | null;
+  /** Returns whether it runs with volumes that only its images declare, or null if the node does not show that. */
+  hasImageVolumes?(resource: Resource, facts: NodeFacts): boolean | null;
+  /** Returns whether rollcall has deployed the resource on this machine. */
+  isDeployed(resource: Resource, facts: NodeFacts): boolean;
+  /** Names the code that may have converted its data since an earlier version, and that no record lists. `changed` is of its role. */
+  listUnrecordedCode(
+    resource: Resource,
+    earlier: Resource,
+    changed: readonly DeclaredResource[],
+    siblings: readonly DeclaredResource[],
+  ): readonly string[];
+  /** Returns the images that may convert its data, although records do not count them as code. */
+  listUnrecordedImages?(resource: Resource): Code["parts"];
+  /** Returns the queries that `describeLeftData` needs. */
+  leftDataQueries(resource: Resource): readonly ProbeQuery[];
+  /** Describes the undeclared data beside which its first start would be empty, as after a rename, or returns null. */
+  describeLeftData(resource: Resource, facts: NodeFacts, isDeclared: (name: string) => boolean): string | null;
+  /** Describes such data for the result of a first start, if nothing shows that it is its own. */
+  describePossibleRename?(resource: Resource, facts: NodeFacts, isDeclared: (name: string) => boolean): string | null;
+}
