@@ -14,7 +14,7 @@ export interface ResourceSpec {
   readonly confirm?: boolean | undefined;
   readonly restarts?: readonly string[] | undefined;
   readonly reloads?: readonly string[] | undefined;
-  /** What {@link ResourceType.complete} has read from other resources. It is in no digest and no report. */
+  /** What `CompositeCapability.complete` has read from other resources. It is in no digest and no report. */
   readonly derived?: unknown;
 }
 
@@ -42,7 +42,7 @@ export interface DeclaredResource<R extends ResourceSpec = ResourceSpec> {
   readonly isImplied?: true;
   /** For a part of a composite resource, the keys of the manifest from which its own keys come. */
   readonly writtenKeys?: Readonly<Record<string, string>>;
-  /** The secret values of the current run, set by {@link ResourceType.bind}. */
+  /** The secret values of the current run, set by `BindingCapability.bind`. */
   readonly secrets?: SecretValues;
   /** The references of the secrets that templates inserted into the declaration or content as placeholders. */
   readonly marked?: readonly string[];
@@ -109,7 +109,7 @@ export interface ResourceFinding {
 
 /** Information about the node's other resources that a comparison may use. */
 export interface CompareContext {
-  /** The assets (see {@link ResourceType.assets}) of earlier resources on this node that are about to change. */
+  /** The assets (see `ResourceType.assets`) of earlier resources on this node that are about to change. */
   readonly changing: ReadonlySet<string>;
   /** The ids of the resources in the same role that are about to change. */
   readonly changingIds: ReadonlySet<string>;

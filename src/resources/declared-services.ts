@@ -1,8 +1,8 @@
 import { unitKey } from "../model/node/node-query.ts";
-import type { ContainerSettings } from "./compose/container-settings.ts";
+import type { Service } from "./capabilities/service.ts";
+import { declaredContainers } from "./compose/container-settings.ts";
 import type { DeclaredResource, ResourceSpec } from "./contract.ts";
 import { resourceType } from "./index.ts";
-import type { Service } from "./service-contract.ts";
 
 export interface DeclaredService extends Service {
   /** The id of the resource that declares it. */
@@ -17,7 +17,7 @@ interface Declarations {
 
 /** Returns the service that a resource declares, or null. */
 export function declaredService(spec: ResourceSpec): DeclaredService | null {
-  const service = resourceType(spec.type).service?.(spec);
+  const service = resourceType(spec.type).service?.of(spec);
   return service === undefined ? null : { ...service, id: spec.id, key: unitKey(service.name) };
 }
 
@@ -25,10 +25,6 @@ export function declaredService(spec: ResourceSpec): DeclaredService | null {
 export function serviceNames(spec: ResourceSpec): readonly string[] {
   const service = declaredService(spec);
   return service === null ? [] : [service.name.name, ...(service.parts ?? [])];
-}
-
-export function declaredContainers(spec: ResourceSpec): readonly ContainerSettings[] {
-  return resourceType(spec.type).containers?.(spec) ?? [];
 }
 
 /** Returns the paths on the node that a resource's containers mount. */

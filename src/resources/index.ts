@@ -35,3 +35,8 @@ export function providedName(spec: ResourceSpec, kind: ProvidedKind): string | u
   const { provides } = resourceType(spec.type);
   return provides?.kind === kind ? provides.name(spec) : undefined;
 }
+
+/** Returns whether a resource is applied once rather than enforced, so that a difference is not a manual change. */
+export function appliesOnce({ type }: Pick<ResourceSpec, "type">): boolean {
+  return resourceType(type).parcel !== undefined;
+}

@@ -14,18 +14,18 @@ import { unsatisfiableFinding } from "./unsatisfiable.ts";
 
 /** Returns the references of all secrets that a resource needs, whether declared directly or inserted by a template. */
 export function secretRefsOf({ spec, marked = [] }: DeclaredResource): readonly string[] {
-  return [...(resourceType(spec.type).secretRefs?.(spec) ?? []), ...marked];
+  return [...(resourceType(spec.type).binding?.secretRefs?.(spec) ?? []), ...marked];
 }
 
 /** Returns the references of the secrets whose values a resource leaves on its node. */
 export function heldSecretRefsOf(resource: DeclaredResource): readonly string[] {
-  return resourceType(resource.spec.type).heldSecretRefs?.(resource.spec) ?? secretRefsOf(resource);
+  return resourceType(resource.spec.type).binding?.heldSecretRefs?.(resource.spec) ?? secretRefsOf(resource);
 }
 
 /** Fills in a resource's secrets and other run-time values before it is compared. */
 export function bindResource(resource: DeclaredResource, binding: ResourceBinding): DeclaredResource {
   const filled = resource.marked === undefined ? resource : withSecretValues(resource, binding.secrets);
-  return resourceType(resource.spec.type).bind?.(filled, binding) ?? filled;
+  return resourceType(resource.spec.type).binding?.bind(filled, binding) ?? filled;
 }
 
 function withSecretValues(resource: DeclaredResource, secrets: SecretValues): DeclaredResource {

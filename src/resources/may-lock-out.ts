@@ -22,7 +22,7 @@ const ASSETS = [
 /** Returns whether changing this resource could lock the controller out of the node. */
 export function mayLockOut(resource: DeclaredResource): boolean {
   const { spec } = resource;
-  if (spec.confirm === true || resourceType(spec.type).mayLockOut?.(spec) === true) return true;
+  if (spec.confirm === true || resourceType(spec.type).disruption?.mayLockOut?.(spec) === true) return true;
   return [...assetsOf(resource), `path:${declaredPath(resource)}`].some(controlsAccess);
 }
 

@@ -1,6 +1,7 @@
 import type { DesiredState, Node } from "../desired/desired-state.ts";
 import { cached } from "../kit/cached.ts";
 import type { NodeFacts } from "../model/node/node-facts.ts";
+import { backupSettingsOf } from "../resources/backup/backup-spec.ts";
 import type { DeclaredResource } from "../resources/contract.ts";
 import { type BackupSettings, type DataContext, type DataSet, hasRepository } from "../resources/data/data-set.ts";
 import { sparedPathsIn } from "../resources/data/declared-files.ts";
@@ -66,7 +67,7 @@ export function declaredAccountsOf({ resource }: RoleData, roles: readonly Assig
 
 export function backupOf(roles: readonly Assignment[]): BackupSettings | null {
   const own = (role: Assignment): BackupSettings | null =>
-    role.resources.map(({ spec }) => resourceType(spec.type).backsUp?.(spec)).find(Boolean) ?? null;
+    role.resources.map(({ spec }) => backupSettingsOf(spec)).find(Boolean) ?? null;
   return roles.map((role) => cached(backupByRole, role, () => own(role))).find(Boolean) ?? null;
 }
 
@@ -74,7 +75,7 @@ export function repositoryAddressOf(roles: readonly Assignment[]): string | null
   const specs = roles
     .filter((role) => hasRepository(backupOf([role])))
     .flatMap(({ resources }) => resources.map(({ spec }) => spec));
-  const backup = specs.find((spec) => resourceType(spec.type).backsUp?.(spec));
+  const backup = specs.find((spec) => backupSettingsOf(spec));
   return backup && "repository" in backup ? String(backup.repository).replace(/(.)\/$/, "$1") : null;
 }
 

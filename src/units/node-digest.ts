@@ -54,8 +54,8 @@ function anonymousPart({ spec, content }: DeclaredResource, node: Node): string 
   return stableJson([
     type.assets(spec),
     spec.id,
-    type.runs?.(spec),
-    type.shownPath === undefined ? fields : anonymize(fields, node),
+    type.scripts?.runs(spec),
+    type.diff === undefined ? fields : anonymize(fields, node),
     anonymize(text, node),
   ]);
 }

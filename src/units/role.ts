@@ -18,6 +18,7 @@ import { sha256Hex } from "../kit/digest.ts";
 import { addToGroup } from "../kit/group-by.ts";
 import { formatCommand, recommendCommand } from "../model/next-step.ts";
 import { ownerOf, unitId } from "../model/unit.ts";
+import { backupSettingsOf } from "../resources/backup/backup-spec.ts";
 import { isStoppedStack } from "../resources/compose/find-stack.ts";
 import type { DeclaredResource } from "../resources/contract.ts";
 import { hasRepository } from "../resources/data/data-set.ts";
@@ -151,7 +152,7 @@ function followsBackup(role: Role, backup: Role, roles: DesiredState["roles"]): 
 }
 
 function declaresRepository({ resources = [] }: Role): boolean {
-  return resources.some(({ spec }) => hasRepository(resourceType(spec.type).backsUp?.(spec)));
+  return resources.some(({ spec }) => hasRepository(backupSettingsOf(spec)));
 }
 
 function mayHoldData({ resources = [] }: Role): boolean {

@@ -1,5 +1,7 @@
 import { groupBy } from "../../kit/group-by.ts";
 import { directoryOf, isWithin } from "../../kit/paths.ts";
+import { modelOf } from "../../resources/compose/compose-spec.ts";
+import { isStack } from "../../resources/compose/find-stack.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { declaredPath, isDeclaredPresent } from "../../resources/paths/declared-path.ts";
@@ -14,7 +16,7 @@ interface Part {
 }
 
 function needsCompletion({ declared }: Part): boolean {
-  return resourceType(declared.spec.type).complete !== undefined;
+  return resourceType(declared.spec.type).composite?.complete !== undefined;
 }
 
 /** Lets each composite resource read its parts, once those have their content. */
@@ -54,7 +56,12 @@ function completeParts(
 ): readonly Part[] {
   const resourcesOf = (some: readonly Part[]): readonly DeclaredResource[] => some.map(({ declared }) => declared);
   const directory = roleFilesDirectory(whole.role);
-  const completed = resourceType(whole.spec.type).complete?.(whole, resourcesOf(parts), directory, resourcesOf(outer));
+  const completed = resourceType(whole.spec.type).composite?.complete?.(
+    whole,
+    resourcesOf(parts),
+    directory,
+    resourcesOf(outer),
+  );
   return completed?.map((declared) => ({ index, declared })) ?? parts;
 }
 
@@ -68,7 +75,7 @@ export function findOuterParts<Found extends Part>(
   readers: readonly Part[],
   candidates: readonly Found[],
 ): readonly Found[] {
-  const paths = readers.flatMap(({ declared: { spec } }) => resourceType(spec.type).outerPaths?.(spec) ?? []);
+  const paths = readers.flatMap(({ declared }) => (isStack(declared) ? modelOf(declared.spec).outerPaths : []));
   if (paths.length === 0) return [];
   return candidates.filter(({ declared }) => paths.some((path) => isWithin(declaredPath(declared) ?? "", path)));
 }

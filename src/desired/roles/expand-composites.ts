@@ -33,7 +33,7 @@ export function expandComposites<Placed extends { readonly spec: ResourceSpec }>
         });
       return found.sort();
     };
-    const parts = resourceType(resource.spec.type).expand?.(resource.spec, list) ?? null;
+    const parts = resourceType(resource.spec.type).composite?.expand(resource.spec, list) ?? null;
     if (parts === null) return resource;
 
     return parts.flatMap((part) => {

@@ -1,6 +1,6 @@
 import { isWithin } from "../../kit/paths.ts";
+import { declaredContainers } from "../../resources/compose/container-settings.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
-import { resourceType } from "../../resources/index.ts";
 import { declaredAttributes, declaredPath, isDeclaredPresent } from "../../resources/paths/declared-path.ts";
 import { partAttributesOf } from "../../resources/paths/part-attributes.ts";
 import { ATTRIBUTES, type FileAttribute, withImpliedPreserve } from "../../resources/paths/preserved-attributes.ts";
@@ -42,7 +42,7 @@ export function preserveMountedAttributes<Placed extends Entry>(entries: readonl
 }
 
 function writableSources({ spec }: DeclaredResource): readonly string[] {
-  const containers = resourceType(spec.type).containers?.(spec) ?? [];
+  const containers = declaredContainers(spec);
   const mounts = containers.flatMap((container) => container.mounts);
   return mounts.filter(({ source, isWritable }) => isWritable && source.startsWith("/")).map(({ source }) => source);
 }

@@ -53,7 +53,7 @@ export function findReferenceProblem({ index, spec }: Entry, role: string, files
       message: `a vendored role cannot ship ${source} from this repository`,
       hint: `Keep its files in the role, or make the role your own by deleting its entry in ${VENDOR_FILE}.`,
     };
-  return findUnusablePath(reference, resourceType(spec.type).expand === undefined, files);
+  return findUnusablePath(reference, resourceType(spec.type).composite === undefined, files);
 }
 
 function findUnusablePath(

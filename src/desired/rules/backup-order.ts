@@ -1,5 +1,6 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { ownerOf } from "../../model/unit.ts";
+import { backupSettingsOf } from "../../resources/backup/backup-spec.ts";
 import { hasRepository } from "../../resources/data/data-set.ts";
 import { resourceType } from "../../resources/index.ts";
 import type { FleetDraft } from "../draft.ts";
@@ -10,9 +11,7 @@ import { diagnosticAtEntry, nodesByRole, type ValidationRule } from "./rule.ts";
 /** A role that waits for its data applies nothing, so a rebuilt machine must get its backup from roles without any. */
 export const checkBackupOrder: ValidationRule = (draft) =>
   draft.roles.flatMap((entry): Diagnostic | [] => {
-    const backup = entry.value.resources.find(({ declared: { spec } }) =>
-      hasRepository(resourceType(spec.type).backsUp?.(spec)),
-    );
+    const backup = entry.value.resources.find(({ declared: { spec } }) => hasRepository(backupSettingsOf(spec)));
     if (backup === undefined) return [];
 
     const place = ["resources", backup.index, "type"];

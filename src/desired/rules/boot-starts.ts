@@ -160,7 +160,7 @@ function startersOf(name: string, resource: DeclaredResource): readonly string[]
 
 function isEnabledByScript(name: string, { spec }: DeclaredResource): boolean {
   const runsAtBoot = asCron(spec)?.schedule === "@reboot";
-  return (resourceType(spec.type).runs?.(spec) ?? []).some(({ text }) => {
+  return (resourceType(spec.type).scripts?.runs(spec) ?? []).some(({ text }) => {
     const words = text.split(/[^\w@.:-]+/);
     const isNamed = words.includes(name) || words.includes(name.replace(/\.service$/, ""));
     return isNamed && (runsAtBoot || words.some((word) => /^(enable|reenable|add-wants|add-requires)$/.test(word)));

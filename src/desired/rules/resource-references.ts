@@ -181,7 +181,7 @@ const judgedChecks = new Map<string, ReturnType<typeof analyzeShellStep>>();
 export const validateReadOnlyChecks: ValidationRule = ({ roles }) =>
   roles.flatMap((entry) =>
     entry.value.resources.flatMap(({ index, declared: { spec } }) =>
-      Object.entries(resourceType(spec.type).auditChecks?.(spec) ?? {}).flatMap(([key, text]) => {
+      Object.entries(resourceType(spec.type).scripts?.auditChecks?.(spec) ?? {}).flatMap(([key, text]) => {
         const { provable, reason, hint } = cached(judgedChecks, text, () =>
           analyzeShellStep({ text, field: "verify", shell: "sh" }),
         );

@@ -68,7 +68,7 @@ export function buildNodeReport(observed: ObservedNode, secrets: Pick<Secrets, "
 
   const aging = everyRole.flatMap(({ unit, resources }) =>
     resources
-      .flatMap((resource) => resourceType(resource.spec.type).agingFacts?.(resource, facts) ?? [])
+      .flatMap((resource) => resourceType(resource.spec.type).reporting?.agingFacts?.(resource, facts) ?? [])
       .map((fact) => ({ ...fact, unit })),
   );
 

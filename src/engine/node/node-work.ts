@@ -202,14 +202,14 @@ function isConfidential(roles: readonly Assignment[]): boolean {
  */
 export function secretQueries(roles: readonly ApplicableUnit[], isReadOnly: boolean): NodeQueries {
   const all = roles.flatMap((role) => role.resources);
-  const pathOf = ({ spec }: DeclaredResource): string => resourceType(spec.type).shownPath?.(spec) ?? spec.id;
+  const pathOf = ({ spec }: DeclaredResource): string => resourceType(spec.type).diff?.path(spec) ?? spec.id;
   const paths = new Set(all.filter((resource) => secretRefsOf(resource).length > 0).map(pathOf));
   if (paths.size === 0) return NO_QUERIES;
 
   const resources = all.filter((resource) => paths.has(pathOf(resource)));
   const secretTexts = resources.flatMap((resource) => {
-    const { edits, secretText } = resourceType(resource.spec.type);
-    return (edits && !isReadOnly ? null : secretText?.(resource)) ?? [];
+    const { edits, diff } = resourceType(resource.spec.type);
+    return (edits && !isReadOnly ? null : diff?.secretText?.(resource)) ?? [];
   });
   return mergeQueries([{ ...NO_QUERIES, secretTexts }, ...resources.map(historyQueries)]);
 }

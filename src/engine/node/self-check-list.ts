@@ -5,6 +5,7 @@ import { isHealthCheck } from "../../resources/health-check.ts";
 import { resourceType } from "../../resources/index.ts";
 import type { PathWrite } from "../../resources/path-write.ts";
 import { isCreatedOnly } from "../../resources/paths/declared-path.ts";
+import { isSelfCheck } from "../../resources/self-check/is-self-check.ts";
 
 /**
  * Describes the verified resources of one unit for the node's self-check, as `KIND UNIT MODE OWNER SHA256 NAME`. The
@@ -13,8 +14,7 @@ import { isCreatedOnly } from "../../resources/paths/declared-path.ts";
 export function selfCheckEntries(unit: string, resources: readonly DeclaredResource[], facts: NodeFacts): string[] {
   const described = resources.map((resource) => ({ resource, lines: describeResource(unit, resource, facts) }));
   const left = described.filter(
-    ({ resource, lines }) =>
-      lines.length === 0 && !isHealthCheck(resource.spec) && !resourceType(resource.spec.type).isSelfCheck,
+    ({ resource, lines }) => lines.length === 0 && !isHealthCheck(resource.spec) && !isSelfCheck(resource.spec),
   );
 
   return [
@@ -31,7 +31,7 @@ function describeResource(unit: string, resource: DeclaredResource, facts: NodeF
   // Others change these files: the service itself, an upgrade, or a renewal.
   if (isCreatedOnly(spec) || type.issued !== undefined) return [];
 
-  const service = type.service?.(spec);
+  const service = type.service?.of(spec);
   const units = service?.unit && service.isStarted ? [service.name] : (type.parcel?.presupposes?.(spec).units ?? []);
   const running = units.filter(({ name, user }) => user === null && facts.units.get(name)?.activeState === "active");
   return [

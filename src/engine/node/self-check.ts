@@ -6,8 +6,9 @@ import type { RecordedItem } from "../../observed/recorded-items.ts";
 import type { DriftIgnoreMatcher } from "../../plan/status/ignored-drift.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
-import { resourceType } from "../../resources/index.ts";
+import { appliesOnce, resourceType } from "../../resources/index.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
+import { isSelfCheck } from "../../resources/self-check/is-self-check.ts";
 import {
   FORGET_SELF_CHECK,
   installedMetricsFile,
@@ -65,7 +66,7 @@ export async function recordSelfCheck(
   const entries = verified.flatMap((role) => {
     const group = groupOf(role);
     // The upgrade that a role installs on a new machine is listed once it is verified as a unit.
-    const isOwn = ({ spec }: DeclaredResource): boolean => group !== role.unit || !resourceType(spec.type).appliesOnce;
+    const isOwn = ({ spec }: DeclaredResource): boolean => group !== role.unit || !appliesOnce(spec);
     const resources = role.resources.filter((resource) => isOwn(resource) && !isIgnored(resource));
     return group === null ? [] : selfCheckEntries(group, resources, facts);
   });
@@ -88,7 +89,7 @@ export async function recordSelfCheck(
 /** Returns whether a run has just released the self-check and kept it. Its list would go stale and raise false alarms. */
 function isAbandoned({ work, facts }: ObservedNode): boolean {
   const declared = work.everyRole.flatMap(({ resources }) => resources.map(({ spec }) => spec));
-  return ![...declared, ...facts.owned.resources].some(({ type }) => resourceType(type).isSelfCheck);
+  return ![...declared, ...facts.owned.resources].some(isSelfCheck);
 }
 
 /** Returns whether rollcall leaves a role or agent to someone else, so that what it once verified no longer counts. */

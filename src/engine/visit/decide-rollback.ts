@@ -33,7 +33,9 @@ export function decideRollback(ended: ConvergeResult, policy: UndoPolicy): Conve
   if (rollback?.notes === undefined) return ended;
 
   const irreversible = after.work.roles
-    .flatMap(({ resources }) => resources.filter(({ spec }) => resourceType(spec.type).runs).map(({ spec }) => spec.id))
+    .flatMap(({ resources }) =>
+      resources.filter(({ spec }) => resourceType(spec.type).scripts).map(({ spec }) => spec.id),
+    )
     .filter(
       (id) =>
         (ran.includes(id) && rollback.commands?.includes(id)) || attempts.some((notes) => hasRunCommand(notes, id)),

@@ -198,7 +198,7 @@ function remarksOf({ work, facts }: ObservedNode): readonly string[] {
 }
 
 function remarksOn(resource: DriftEntry["resource"], facts: ObservedNode["facts"]): readonly string[] {
-  return resourceType(resource.spec.type).remarks?.(resource, facts) ?? [];
+  return resourceType(resource.spec.type).reporting?.remarks?.(resource, facts) ?? [];
 }
 
 function describeClaim(observed: ObservedNode): string {

@@ -8,6 +8,8 @@ import { isStoppingError } from "../../plan/drift/stops.ts";
 import { storedAttempts } from "../../plan/drift/stored-attempts.ts";
 import { revokesAccess } from "../../plan/isolation/revokes-access.ts";
 import { assetsOf } from "../../resources/assets.ts";
+import { isStack } from "../../resources/compose/find-stack.ts";
+import { isFirstStart } from "../../resources/compose/release/stack-actions.ts";
 import { declaredServices } from "../../resources/declared-services.ts";
 import { resourceType } from "../../resources/index.ts";
 import type { Assignment } from "../../units/contract.ts";
@@ -93,8 +95,8 @@ function listAffectingRoles(observed: ObservedNode): readonly string[] {
     const own = units.get(role);
     if (own === undefined || confirm === true || needs.some((name) => name !== role && units.has(name))) return false;
 
-    const isFirstStart = firstStarts.some((entry) => entry.role.name === role && entry.resource.spec.id === resource);
-    return isFirstStart || operations.every((operation) => isPlain(operation, own));
+    const isNewStack = firstStarts.some((entry) => entry.role.name === role && entry.resource.spec.id === resource);
+    return isNewStack || operations.every((operation) => isPlain(operation, own));
   };
   const steps = planSteps(entries, affectedRoles(work), facts).steps.filter((step) => !isIndependent(step));
 
@@ -105,9 +107,7 @@ function listAffectingRoles(observed: ObservedNode): readonly string[] {
 }
 
 function listFirstStarts({ entries, facts }: ObservedNode): readonly DriftEntry[] {
-  return entries.filter(({ resource: { spec }, finding }) =>
-    resourceType(spec.type).isFirstStart?.(spec, finding, facts),
-  );
+  return entries.filter(({ resource, finding }) => isStack(resource) && isFirstStart(resource.spec, finding, facts));
 }
 
 /** Returns whether an operation has no side effects, and touches only its role's own `units` and stacks. */

@@ -4,8 +4,10 @@ import type { ChangeRequest, HealthWait, NodeOperation } from "../../model/node/
 import { RELOAD_TIMEOUT_MS, type Reload } from "../../model/node/reloads.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import { runningInvocations } from "../../model/node/watched-processes.ts";
-import type { ResourceSpec } from "../../resources/contract.ts";
-import { resourceType } from "../../resources/index.ts";
+import { modelOf } from "../../resources/compose/compose-spec.ts";
+import { asStack } from "../../resources/compose/find-stack.ts";
+import { stackOnNode } from "../../resources/compose/release/stack-state.ts";
+import { isTakeover } from "../../resources/compose/release/takeover.ts";
 import { reloadsOf } from "../../shell/operations/index.ts";
 import { healthCheckIds } from "../node/health-expectation.ts";
 import type { NodeWork } from "../node/node-work.ts";
@@ -65,12 +67,12 @@ function isPlainTakeover(
   own: readonly string[],
   { facts, steps }: Pick<EarlierPasses, "facts" | "steps">,
 ): boolean {
-  const specs = roles.flatMap(({ resources }) => resources).map(({ spec }) => spec);
-  const sourcesOf = (spec: ResourceSpec) => resourceType(spec.type).sourcesInTakeover?.(spec, facts) ?? null;
-  const taken = specs.filter((spec) => sourcesOf(spec) !== null);
+  const stacks = roles.flatMap(({ resources }) => resources).flatMap(({ spec }) => asStack(spec) ?? []);
+  const taken = stacks.filter(({ name }) => isTakeover(stackOnNode(name, facts)));
   if (taken.length === 0 || inheritedWait || !own.every((id) => health?.passed.has(id))) return false;
 
-  const sources = new Set(taken.flatMap((spec) => sourcesOf(spec) ?? []));
+  // These files are read only when the containers are created.
+  const sources = new Set(taken.flatMap((stack) => modelOf(stack).sources));
   const isInert = (operation: NodeOperation): boolean => {
     if (operation.do !== "write-file") return operation.do === "make-directory" || operation.do === "note-pending";
 

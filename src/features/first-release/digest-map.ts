@@ -92,5 +92,5 @@ function legacyNodeDigest({ resources }: Assignment, node: Node): string {
 
 function renderedDigest(resource: DeclaredResource, node: Node): string {
   const binding = { secrets: { valueOf: () => null, hash: () => "" }, scope: nodeTemplateScope(node) };
-  return (resourceType(resource.spec.type).bind?.(resource, binding) ?? resource).content?.sha256 ?? "";
+  return (resourceType(resource.spec.type).binding?.bind(resource, binding) ?? resource).content?.sha256 ?? "";
 }

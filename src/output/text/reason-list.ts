@@ -1,5 +1,5 @@
 import type { RecordedItem } from "../../observed/recorded-items.ts";
-import { resourceType } from "../../resources/index.ts";
+import { appliesOnce } from "../../resources/index.ts";
 
 const OTHER_PROGRAM: ReadonlySet<string> = new Set(["program", "version", "other-version"]);
 
@@ -13,6 +13,6 @@ export function reasonList({
 }: Pick<RecordedItem, "resource" | "action_to_apply">): readonly string[] {
   const { reasons, from, version = from } = action_to_apply.params ?? {};
   const codes = Array.isArray(reasons) ? reasons.map(String) : [];
-  const isOther = resourceType(resource.type).appliesOnce && codes.some((code) => OTHER_PROGRAM.has(code));
+  const isOther = appliesOnce(resource) && codes.some((code) => OTHER_PROGRAM.has(code));
   return isOther && typeof version === "string" ? [...codes, `runs ${version}`] : codes;
 }

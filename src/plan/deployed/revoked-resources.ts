@@ -168,7 +168,7 @@ function isSetuid(resource: DeclaredResource): boolean {
 }
 
 function scriptsOf({ spec }: DeclaredResource): string {
-  return (resourceType(spec.type).runs?.(spec) ?? []).map(({ text }) => text).join("\n");
+  return (resourceType(spec.type).scripts?.runs(spec) ?? []).map(({ text }) => text).join("\n");
 }
 
 /** A file to which main only adds lines takes no right away. */

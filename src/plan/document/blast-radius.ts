@@ -71,12 +71,12 @@ function lastHealthy(
 
 /** Returns whether a planned item may interrupt a running service. A service keeps running while it reloads. */
 function isInterrupting(item: PlannedItem): boolean {
-  const how = resourceType(item.type).interrupts?.(item) ?? null;
+  const how = resourceType(item.type).disruption?.interrupts?.(item) ?? null;
   return how !== null && how !== "reload" && (how !== "stop" || item.basis !== "unknown");
 }
 
 export function restartKindOf(item: PlannedItem): "restart" | "reload" | null {
-  const how = resourceType(item.type).interrupts?.(item) ?? null;
+  const how = resourceType(item.type).disruption?.interrupts?.(item) ?? null;
   if (how === "reload" && restartsInsteadOfReloading(serviceNameOfItem(item))) return "restart";
   return how === "stop" ? null : how;
 }

@@ -10,7 +10,7 @@ import type { DeclaredResource, ResourceFinding } from "../../resources/contract
 import { isAwaiting } from "../../resources/data/awaited-data.ts";
 import { TRIGGERED_REASONS } from "../../resources/due-restart.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
-import { resourceProvides, resourceType } from "../../resources/index.ts";
+import { appliesOnce, resourceProvides, resourceType } from "../../resources/index.ts";
 import { omitSecretRevealingFields } from "../../resources/marked-secrets.ts";
 import { mayLockOut } from "../../resources/may-lock-out.ts";
 import { declaredPath, ownsFile } from "../../resources/paths/declared-path.ts";
@@ -217,14 +217,12 @@ export function isOverwriting(
   return (
     (basis === "audit" || item.manual_change === true) &&
     (kind === "change" || kind === "create") &&
-    !resourceType(type).appliesOnce
+    !appliesOnce({ type })
   );
 }
 
 export function describeRecordedDrift(type: ResourceTypeName): string {
-  return resourceType(type).appliesOnce
-    ? "as it was last read"
-    : "changed on the node since the last run; will be overwritten";
+  return appliesOnce({ type }) ? "as it was last read" : "changed on the node since the last run; will be overwritten";
 }
 
 /** Explains an item in one line. The text is the same for equivalent nodes, so that they can be grouped. */
@@ -235,7 +233,7 @@ function whyOf(
   const { params, verb } = finding;
   if (typeof params.login === "string") return params.login;
   if (release !== undefined && finding.verb !== "start") return releasedWhy(finding);
-  if (resourceType(resource.spec.type).appliesOnce && typeof params.reason === "string") return params.reason;
+  if (appliesOnce(resource.spec) && typeof params.reason === "string") return params.reason;
   if (verb === "noop") return isAwaiting(params) ? "waits for its data" : "cannot be applied as declared";
 
   const triggers = describeTriggers(finding);
@@ -248,7 +246,7 @@ function whyOf(
     case "audit":
       return describeRecordedDrift(resource.spec.type);
     case "unknown":
-      return declaredBefore && !resourceType(resource.spec.type).appliesOnce
+      return declaredBefore && !appliesOnce(resource.spec)
         ? "already managed, in a version that this plan cannot see; changed only if it differs"
         : "not applied here; shown as if nothing exists yet";
     case "desired":

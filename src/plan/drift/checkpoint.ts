@@ -117,14 +117,14 @@ function afterSideEffects(resources: readonly DeclaredResource[], acted: Readonl
       end !== -1 &&
       resources
         .slice(first, end + 1)
-        .every(({ spec }) => spec.type === resources[first]?.spec.type && resourceType(spec.type).runs === undefined)
+        .every(({ spec }) => spec.type === resources[first]?.spec.type && resourceType(spec.type).scripts === undefined)
     );
   };
 
   return resources.findIndex(
     (resource, index) =>
       index > first &&
-      (resourceType(resource.spec.type).readsEarlier?.(resource.spec) === true ||
+      (resourceType(resource.spec.type).sequence?.readsEarlier?.(resource.spec) === true ||
         (!acted.has(resource) && !isInBatch(index))),
   );
 }

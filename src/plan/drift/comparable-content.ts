@@ -40,13 +40,13 @@ export function comparableContents(
   return entries.flatMap(({ role, resource: bound, finding }) => {
     const resource = bound.shown ?? bound;
     const type = resourceType(resource.spec.type);
-    const path = type.shownPath?.(resource.spec);
+    const path = type.diff?.path(resource.spec);
     if (path === undefined || !changesContent(resource, finding)) return [];
 
     const found = facts.paths.get(path)?.found ?? null;
     if (found !== null && found.type !== "file") return [];
 
-    const declared = type.shownContent?.(resource, facts) ?? (finding.verb === "write" ? asInGit(resource) : null);
+    const declared = type.diff?.content?.(resource, facts) ?? (finding.verb === "write" ? asInGit(resource) : null);
     // The rest of an edited file belongs to the node and may be secret, so it is shown only for a simulated node.
     if (type.edits !== undefined && !isSimulated) return editedPart(role.name, resource, path);
 
@@ -58,7 +58,7 @@ export function comparableContents(
       declared,
       onNode: found === null ? null : { size: found.size, sha256: found.sha256 },
       hidden,
-      masked: hidden && type.maskedContent?.(resource, finding, facts),
+      masked: hidden && type.diff?.maskedContent?.(resource, finding, facts),
     };
   });
 }
@@ -83,7 +83,7 @@ function canHoldSecrets({ marked, spec }: DeclaredResource): boolean {
   return (
     marked !== undefined ||
     partAttributesOf(spec)?.isPrivate === true ||
-    resourceType(spec.type).secretRefs !== undefined
+    resourceType(spec.type).binding?.secretRefs !== undefined
   );
 }
 
@@ -93,15 +93,15 @@ function whyHidden(hasHeldSecrets: boolean, mode: string, resource: DeclaredReso
 
 /** Returns a resource's content with placeholders for its secrets, even if the run knows their values. */
 function asInGit(resource: DeclaredResource): FileContent | null {
-  const type = resourceType(resource.spec.type);
-  if (type.secretRefs === undefined || type.bind === undefined) return resource.content;
+  const { binding } = resourceType(resource.spec.type);
+  if (binding?.secretRefs === undefined) return resource.content;
   const secrets = { valueOf: secretPlaceholder, hash: () => "hidden" };
-  return type.bind(resource, { secrets, scope: new Map() }).content;
+  return binding.bind(resource, { secrets, scope: new Map() }).content;
 }
 
 /** Returns the paths at which rollcall wrote an environment file, which may still contain secrets. */
 function pathsWithSecrets({ owned }: NodeFacts): ReadonlySet<string> {
-  const secret = owned.resources.filter(({ type }) => resourceType(type).secretRefs !== undefined);
+  const secret = owned.resources.filter(({ type }) => resourceType(type).binding?.secretRefs !== undefined);
   return new Set(secret.flatMap(({ removal }) => removal?.path ?? []));
 }
 

@@ -1,6 +1,7 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { OwnedResource } from "../../model/node/owned-resource.ts";
-import { resourceType } from "../../resources/index.ts";
+import { isStack } from "../../resources/compose/find-stack.ts";
+import { formerFiles } from "../../resources/compose/release/former-files.ts";
 import type { ApplicableUnit } from "../../units/contract.ts";
 import { classifyOwnedResources, type OwnedClassification, type OwnedEntry } from "./released.ts";
 
@@ -16,12 +17,8 @@ export function withFormerParts(
 ): OwnedClassification {
   const parts = changing
     .flatMap(({ resources }) => resources)
-    .flatMap((resource) =>
-      (resourceType(resource.spec.type).formerParts?.(resource, facts) ?? []).map((part) => ({
-        ...part,
-        role: resource.role,
-      })),
-    );
+    .filter(isStack)
+    .flatMap((stack) => formerFiles(stack, facts).map((part) => ({ ...part, role: stack.role })));
   if (parts.length === 0) return reading;
 
   const listed = new Set(facts.owned.resources.map(({ removal }) => removal?.path));

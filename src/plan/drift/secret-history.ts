@@ -33,7 +33,7 @@ export function secretHistoryPath(pathOrId: string): string {
 }
 
 export function historySubjectOf({ spec }: DeclaredResource): string {
-  return resourceType(spec.type).shownPath?.(spec) ?? spec.id;
+  return resourceType(spec.type).diff?.path(spec) ?? spec.id;
 }
 
 export function historyQueries(resource: DeclaredResource): NodeQueries {
@@ -95,7 +95,7 @@ export function withSecretHistory(
     const unrecorded = heldSecretRefsOf(resource).filter(
       (other) => !known.some(({ reference }) => reference === other),
     );
-    return resourceType(resource.spec.type).confirmRotation?.(resource.spec, finding, unrecorded) ?? finding;
+    return resourceType(resource.spec.type).binding?.confirmRotation?.(resource.spec, finding, unrecorded) ?? finding;
   }
 
   const isOriginal = history.before === shortHash(resource.content?.sha256 ?? "", resource, facts);

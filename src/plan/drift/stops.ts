@@ -27,7 +27,7 @@ function isBlockingError({ resource, finding, release }: DriftEntry): boolean {
   return (
     release === undefined &&
     finding.severity === "error" &&
-    (resourceType(resource.spec.type).guards === true || finding.reasons.includes(STALE_SECRET))
+    (resourceType(resource.spec.type).sequence?.guards === true || finding.reasons.includes(STALE_SECRET))
   );
 }
 

@@ -1,6 +1,8 @@
 import { abbreviateList } from "../../kit/text.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { managedSecret } from "../../model/secret/managed-secret.ts";
+import { isStack } from "../../resources/compose/find-stack.ts";
+import { compareStackInPlace } from "../../resources/compose/release/compare-stack.ts";
 import type { CompareContext, DeclaredResource, ResourceFinding } from "../../resources/contract.ts";
 import { isRestoreDue } from "../../resources/data/awaited-data.ts";
 import { resourceType } from "../../resources/index.ts";
@@ -64,8 +66,8 @@ function withholdAccess(
       : unsatisfiableFinding("secret-absent", "going back needs the values of its secrets that the node has");
   }
 
-  const inPlace =
-    finding.severity === "error" ? null : resourceType(resource.spec.type).compareInPlace?.(resource, facts, context);
+  // A repair of a stack can still work with the secrets that are on the node.
+  const inPlace = finding.severity !== "error" && isStack(resource) && compareStackInPlace(resource, facts, context);
   if (inPlace) return inPlace;
 
   return {

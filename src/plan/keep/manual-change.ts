@@ -18,7 +18,7 @@ type Item = Pick<RecordedItem, "resource" | "declared" | "observed" | "action_to
 export function manualChangeOf({ resource, observed, action_to_apply: { params } }: Item): ManualChange | null {
   const found = asReportedFields(observed);
   const reasons: readonly unknown[] = Array.isArray(params?.reasons) ? params.reasons : [];
-  const values = (resourceType(resource.type).keeps ?? []).flatMap((property) => {
+  const values = (resourceType(resource.type).keep?.properties ?? []).flatMap((property) => {
     const value = found[property === "content" ? "sha256" : property];
     return reasons.includes(property) && typeof value === "string" && value !== "" ? [[property, value] as const] : [];
   });
@@ -40,7 +40,7 @@ export function adoptsManualChange(resource: DeclaredResource, item: Item): bool
   const found = asReportedFields(item.observed);
   if (declared.state !== "present" || declared.path !== before.path || declared.name !== before.name) return false;
 
-  return (resourceType(resource.spec.type).keeps ?? []).every((property) => {
+  return (resourceType(resource.spec.type).keep?.properties ?? []).every((property) => {
     if (property === "content")
       return resource.content === null ? !change.has(property) : resource.content.sha256 === found.sha256;
     // The item has the node's value of an attribute that the role leaves as it is.

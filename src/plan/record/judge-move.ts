@@ -72,7 +72,7 @@ export function judgeCrossing(
 ): readonly Objection[] {
   const declared = crossed.flatMap((pair): Objection | [] => {
     const { id, earlier, later, isChanged } = pair;
-    const why = later && resourceType(later.spec.type).whyIrreversible?.(later.spec, earlier?.spec, isChanged);
+    const why = later && resourceType(later.spec.type).rollback?.whyIrreversible(later.spec, earlier?.spec, isChanged);
     return why ? { data: codeOfResource(later)?.data ?? null, text: `${id} ${why}`, pair } : [];
   });
 

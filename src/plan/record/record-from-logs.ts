@@ -40,7 +40,7 @@ export function releaseOfProof({ digest, unit_digest, commit }: Proof): PresentR
 
 function verifiedWriters(unit: string, proof: Proof, { rollouts }: Logs): readonly Writer[] {
   const mayHaveCode = proof.resources.some(({ type }) =>
-    RESOURCE_CATALOGUE.some((known) => known.type === type && known.codeOf !== undefined),
+    RESOURCE_CATALOGUE.some((known) => known.type === type && known.rollback?.codeOf !== undefined),
   );
   return mayHaveCode
     ? [{ unit, commit: proof.commit, generation: proofGeneration(unit, proof, rollouts), code: null }]

@@ -18,7 +18,7 @@ export function codeOfRole(role: { readonly resources: readonly DeclaredResource
 }
 
 export function codeOfResource({ spec }: DeclaredResource): Code | null {
-  return resourceType(spec.type).codeOf?.(spec) ?? null;
+  return resourceType(spec.type).rollback?.codeOf?.(spec) ?? null;
 }
 
 export function partsFor(data: string, code: readonly Code[]): readonly CodePart[] {

@@ -1,6 +1,7 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { OwnedFact, OwnedResource } from "../../model/node/owned-resource.ts";
 import { assetsOf } from "../../resources/assets.ts";
+import { isStack } from "../../resources/compose/find-stack.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { isCreatedOnly } from "../../resources/paths/declared-path.ts";
@@ -62,7 +63,7 @@ function triggersOf(
   facts: NodeFacts,
 ): Readonly<Record<string, string>> {
   const triggers = siblings
-    .filter(({ spec }) => !resourceType(spec.type).containers)
+    .filter((resource) => !isStack(resource))
     .flatMap((resource) => resourceType(resource.spec.type).triggers?.causedBy(resource, added, facts, siblings) ?? []);
 
   const entries = (["restart", "reload"] as const).flatMap((how) => {

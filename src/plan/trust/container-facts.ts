@@ -1,10 +1,10 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { resourceName } from "../../model/node/resource-name.ts";
 import type { ContainerSettings } from "../../resources/compose/container-settings.ts";
+import { declaredContainers } from "../../resources/compose/container-settings.ts";
 import { presentStack } from "../../resources/compose/find-stack.ts";
 import { declaredStackNames } from "../../resources/compose/undeclared-stack.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
-import { declaredContainers } from "../../resources/declared-services.ts";
 import { declarationsOf } from "../../units/index.ts";
 import type { TrustFact } from "./trust-facts.ts";
 import { containsTrustPaths, conventionalHomeOwner, isCronPath, realPathOf, trustCodeOf } from "./trust-paths.ts";

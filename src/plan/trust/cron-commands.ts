@@ -8,7 +8,7 @@ import { isCronPath, realPathOf } from "./trust-paths.ts";
 /** Returns the scripts of a resource, and what it makes cron run by writing one of cron's files. */
 export function scriptsWithCronFiles(resource: DeclaredResource, exposed: readonly string[]): ReviewableScript[] {
   const type = resourceType(resource.spec.type);
-  const own = type.runs?.(resource.spec) ?? [];
+  const own = type.scripts?.runs(resource.spec) ?? [];
   if (own.some(({ step }) => step === "apply")) return [...own];
 
   const scheduled = type.writes(resource).flatMap(({ path, effect }): ReviewableScript[] => {

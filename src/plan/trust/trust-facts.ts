@@ -3,6 +3,7 @@ import { groupBy } from "../../kit/group-by.ts";
 import type { TrustCode } from "../../model/document/trust-change.ts";
 import { resourceName } from "../../model/node/resource-name.ts";
 import { RECIPIENTS_FILE, recipientsIn } from "../../model/secret/managed-secret.ts";
+import { backupSettingsOf } from "../../resources/backup/backup-spec.ts";
 import { resourceType } from "../../resources/index.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
 import { declarationsOf } from "../../units/index.ts";
@@ -159,7 +160,7 @@ export function grantFacts(state: DesiredState): readonly TrustFact[] {
 export function backupFacts(state: DesiredState): readonly TrustFact[] {
   return [...declarationsOf(state).values()].flatMap(({ name, resources }) =>
     resources.flatMap(({ spec }): TrustFact | [] => {
-      const backup = resourceType(spec.type).backsUp?.(spec);
+      const backup = backupSettingsOf(spec);
       const value = backup && ("external" in backup ? `left to ${backup.external}` : backup.destination);
       return value ? { code: "backup", node: null, subject: name, value } : [];
     }),

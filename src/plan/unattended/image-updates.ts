@@ -5,9 +5,10 @@ import { stableJson } from "../../kit/stable-json.ts";
 import { resourceName } from "../../model/node/resource-name.ts";
 import { unitId } from "../../model/unit.ts";
 import type { DeclaredImages, ServiceImage } from "../../resources/compose/container-settings.ts";
+import { isStack } from "../../resources/compose/find-stack.ts";
+import { stackImages } from "../../resources/compose/release/stack-images.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
-import { resourceType } from "../../resources/index.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
 import { declarationsOf } from "../../units/index.ts";
 import { roleOnNode } from "../../units/role.ts";
@@ -24,7 +25,7 @@ export interface ImageUpdate {
 
 /** Lists the services that both revisions have, and whose image differs on some node. `only` limits that to one role. */
 export function findImageUpdates(base: DesiredState, head: DesiredState, only?: string): readonly ImageUpdate[] {
-  const hasStacks = ({ resources = [] }: Role): boolean => resources.some(({ spec }) => resourceType(spec.type).images);
+  const hasStacks = ({ resources = [] }: Role): boolean => resources.some(isStack);
   const roles = [...head.roles.values()].flatMap((role) =>
     role.name === (only ?? role.name) && hasStacks(role) ? role.name : [],
   );
@@ -122,11 +123,7 @@ const imagesCache = new WeakMap<readonly DeclaredResource[], ReadonlyMap<Declare
 
 function imagesOf(resources: readonly DeclaredResource[]): ReadonlyMap<DeclaredResource, DeclaredImages> {
   return cached(imagesCache, resources, () => {
-    const entries = resources.flatMap((resource) => {
-      const images = resourceType(resource.spec.type).images?.(resource, resources);
-      return images === undefined ? [] : [[resource, images] as const];
-    });
-    return new Map(entries);
+    return new Map(resources.filter(isStack).map((stack) => [stack, stackImages(stack, resources)]));
   });
 }
 

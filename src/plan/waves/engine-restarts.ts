@@ -35,7 +35,7 @@ function restartsEngine(resource: DeclaredResource): boolean {
   if (type.assets(spec).some((asset) => ENGINE_PACKAGE.test(asset))) return true;
   return (
     ENGINE_UNITS.some((unit) => spec.restarts?.includes(unit) || declaredPath(resource)?.includes(`/${unit}`)) ||
-    (type.runs?.(spec) ?? []).some(({ text }) => ENGINE_COMMAND.test(text))
+    (type.scripts?.runs(spec) ?? []).some(({ text }) => ENGINE_COMMAND.test(text))
   );
 }
 

@@ -31,30 +31,16 @@ export const ansibleRole: ResourceType<AnsibleRoleSpec> = {
   query: "sha256sum of the role that last ran; if that is the declared one, `ansible-playbook --check`",
   docs: ANSIBLE_ROLE_DOCS,
   schema: ansibleRoleSchema,
-  guards: true,
-  whyIrreversible: (_spec, _earlier, isChanged) => (isChanged ? "ran an Ansible role" : null),
   templating: { typedKeys: ["vars", "params", "hosts", "secret_files"] },
   packing: { sources: sourcesOf, pack: packRole, sourceKeys: ["dependencies", "playbook_dir"] },
   problems: roleProblems,
-  bind: (resource, { scope }): BoundRole => ({
-    ...resource,
-    node: { name: scope.get("node.name") ?? "", address: scope.get("node.address") ?? "" },
-  }),
   assets: (spec) => [`ansible-role:${spec.directory}`],
   stands: () => true,
   removal: () => "stays",
-  readsEarlier: () => true,
-  runs,
   // A template or a variable decides what a task writes, so every change of the role counts for the paths that it names.
   writes: ({ files = [], content }) =>
     scriptWrites(`${content?.sha256}\n${analyzeRole(files).taskText.replaceAll(",", " ")}`),
-  shownPath: listingPath,
-  shownContent: ({ content }) => content,
   describe: () => "an Ansible role: its effects, including changes of access, are not listed and cannot be rolled back",
-  replay: (node, declared, observed) => {
-    const hasRun = observed?.copied !== false && observed?.check !== "unfinished";
-    node.saying.set(checkKeyOf(declared as unknown as AnsibleRoleSpec), hasRun ? "drift 0" : "unfinished");
-  },
   queries: (spec, _secrets, resource = { role: "", spec, content: null }) => ({
     ...NO_QUERIES,
     paths: [{ path: listingPath(spec), hash: true, entries: false }],
@@ -80,6 +66,22 @@ export const ansibleRole: ResourceType<AnsibleRoleSpec> = {
   },
   sideEffects: { mayCreateAnything: true, areUnknown: true },
   content: { source: ({ source }) => source },
+  sequence: { guards: true, readsEarlier: () => true },
+  rollback: { whyIrreversible: (_spec, _earlier, isChanged) => (isChanged ? "ran an Ansible role" : null) },
+  binding: {
+    bind: (resource, { scope }): BoundRole => ({
+      ...resource,
+      node: { name: scope.get("node.name") ?? "", address: scope.get("node.address") ?? "" },
+    }),
+  },
+  scripts: { runs },
+  diff: { path: listingPath, content: ({ content }) => content },
+  simulation: {
+    replay: (node, declared, observed) => {
+      const hasRun = observed?.copied !== false && observed?.check !== "unfinished";
+      node.saying.set(checkKeyOf(declared as unknown as AnsibleRoleSpec), hasRun ? "drift 0" : "unfinished");
+    },
+  },
 };
 
 function listingPath(spec: AnsibleRoleSpec): string {

@@ -57,7 +57,6 @@ const NOT_RENDERED = resourceError(
 
 export const assert: ResourceType<AssertSpec> = {
   type: "assert",
-  guards: true,
   summary: "A condition that a node must meet. While it does not, the role changes nothing there.",
   query: "the exit status and output of check",
   docs: {
@@ -73,11 +72,6 @@ export const assert: ResourceType<AssertSpec> = {
     ],
   },
   schema,
-  complete: (resource) => [
-    resource.content === null
-      ? resource
-      : { ...resource, spec: { ...resource.spec, derived: contentText(resource.content) } },
-  ],
   problems: ({ spec }) => [
     ...((spec.check === undefined) === (spec.source === undefined) ? [NEEDS_ONE_SCRIPT] : []),
     ...(spec.template ? [NOT_RENDERED] : []),
@@ -86,17 +80,6 @@ export const assert: ResourceType<AssertSpec> = {
       .map((key) => resourceError("invalid-value", key, "an assertion changes nothing", `remove ${key}`)),
     ...inlineSecretProblems("env", spec.env ?? {}),
   ],
-  // The environment is listed apart, so that the plan for a changed value does not repeat the whole script.
-  runs: (spec) =>
-    [buildCommandScript("", spec, secretPlaceholder).trimEnd(), scriptOf(spec)]
-      .filter((text) => text !== "")
-      .map((text) => ({ step: "validate", text, as: "root" })),
-  auditChecks: (spec) => ({
-    [spec.source === undefined ? "check" : "source"]: buildCommandScript(scriptOf(spec), spec, () => "hidden"),
-  }),
-  bind: (resource, { secrets }) => ({ ...resource, secrets }),
-  secretRefs,
-  heldSecretRefs: () => [],
   writes: () => [],
   assets: () => [],
   stands: () => true,
@@ -112,12 +95,34 @@ export const assert: ResourceType<AssertSpec> = {
     return result?.kind === "ran" ? { exit_status: result.exit } : null;
   },
   compare,
-  remarks(resource, facts) {
-    const warning = compare(resource, facts)?.params.warning;
-    return typeof warning === "string" ? [warning] : [];
-  },
   actions: () => [],
   content: { source: ({ source }) => source, isTemplate: ({ template }) => template === true },
+  sequence: { guards: true },
+  composite: {
+    complete: (resource) => [
+      resource.content === null
+        ? resource
+        : { ...resource, spec: { ...resource.spec, derived: contentText(resource.content) } },
+    ],
+    expand: () => null,
+  },
+  scripts: {
+    // The environment is listed apart, so that the plan for a changed value does not repeat the whole script.
+    runs: (spec) =>
+      [buildCommandScript("", spec, secretPlaceholder).trimEnd(), scriptOf(spec)]
+        .filter((text) => text !== "")
+        .map((text) => ({ step: "validate", text, as: "root" })),
+    auditChecks: (spec) => ({
+      [spec.source === undefined ? "check" : "source"]: buildCommandScript(scriptOf(spec), spec, () => "hidden"),
+    }),
+  },
+  binding: { bind: (resource, { secrets }) => ({ ...resource, secrets }), secretRefs, heldSecretRefs: () => [] },
+  reporting: {
+    remarks(resource, facts) {
+      const warning = compare(resource, facts)?.params.warning;
+      return typeof warning === "string" ? [warning] : [];
+    },
+  },
 };
 
 function compare(resource: DeclaredResource<AssertSpec>, { checks }: NodeFacts): ResourceFinding | null {

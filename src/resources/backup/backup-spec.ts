@@ -4,6 +4,8 @@ import { plural } from "../../kit/text.ts";
 import { duration } from "../../model/scalar.ts";
 import { secretRef, secretRefText } from "../../model/secret/secret-ref.ts";
 import { commonKeys, environmentName, presenceSchema, singleLineSchema, withDefaultId } from "../common-keys.ts";
+import type { ResourceSpec } from "../contract.ts";
+import type { BackupSettings } from "../data/data-set.ts";
 
 const secret = z.strictObject({ secret_ref: secretRef.transform(secretRefText) });
 const value = z.union([singleLineSchema, secret]);
@@ -88,4 +90,13 @@ export function settingsOf(spec: BackupSpec): string {
   const { retention = DEFAULTS.retentionMs, max_stall: stall = DEFAULTS.stallMs } = spec;
   const keep = Math.ceil(retention / intervalOf(spec));
   return `retention ${Math.ceil(retention / 1000)}\nkeep ${keep}\nstall ${Math.ceil(stall / 1000)}`;
+}
+
+/** Returns how a resource backs its node up, or null if it does not. */
+export function backupSettingsOf(spec: ResourceSpec): BackupSettings | null {
+  const backup = spec.type === "backup" ? (spec as BackupSpec) : undefined;
+  if (backup === undefined || backup.state === "absent") return null;
+  return backup.external === undefined
+    ? { intervalMs: intervalOf(backup), destination: describeDestination(backup) }
+    : { external: backup.external };
 }

@@ -16,7 +16,7 @@ import { resourceError } from "../paths/path-problems.ts";
 import type { ResourceType } from "../resource-type.ts";
 import { singleAction } from "../single-action.ts";
 import { expandBackup } from "./backup-parts.ts";
-import { type BackupSpec, backupSchema, DAY_MS, describeDestination, intervalOf, settingsOf } from "./backup-spec.ts";
+import { type BackupSpec, backupSchema, DAY_MS, settingsOf } from "./backup-spec.ts";
 import { addressProblems, diskQueries, systemDiskFinding, temporaryPathProblems } from "./repository-address.ts";
 import { strayVolumesFinding, VOLUME_MOUNTS } from "./stray-volumes.ts";
 
@@ -50,13 +50,6 @@ export const backup: ResourceType<BackupSpec> = {
   schema: backupSchema,
   state: ({ state }) => state,
   shownKeys: ["schedule"],
-  expand: expandBackup,
-  backsUp: (spec) => {
-    if (spec.state === "absent") return null;
-    return spec.external === undefined
-      ? { intervalMs: intervalOf(spec), destination: describeDestination(spec) }
-      : { external: spec.external };
-  },
   problems,
   assets: () => [BACKUP_ASSET],
   stands: (_resource, facts) => installedBackup(facts) !== null,
@@ -85,9 +78,12 @@ export const backup: ResourceType<BackupSpec> = {
     };
     return singleAction(verb, [activateBackup(activation), ...updateEmptiness(data?.declared.values() ?? [], facts)]);
   },
-  agingFacts: undeclaredFacts,
-  seed: (node, spec, isLeaving) => {
-    if (isLeaving) simulateActivation(node, { file: BACKUP_ENV_FILE, settings: settingsOf(spec), names: [] });
+  composite: { expand: expandBackup },
+  reporting: { agingFacts: undeclaredFacts },
+  simulation: {
+    seed: (node, spec, isLeaving) => {
+      if (isLeaving) simulateActivation(node, { file: BACKUP_ENV_FILE, settings: settingsOf(spec), names: [] });
+    },
   },
 };
 

@@ -72,8 +72,10 @@ export const block: ResourceType<BlockSpec> = {
   removal: ({ path, name, marker, state }) =>
     state === "absent" ? null : { path, name, ...(marker === undefined ? {} : { marker }), state: "absent" },
   ...fileEditor(edit),
-  seed: (node, spec, isLeaving) => assumeFile(node, spec.path, isLeaving ? `${markers(spec).join("\n…\n")}\n` : ""),
   content: { inline: ({ content }) => content },
+  simulation: {
+    seed: (node, spec, isLeaving) => assumeFile(node, spec.path, isLeaving ? `${markers(spec).join("\n…\n")}\n` : ""),
+  },
 };
 
 function markers({ name, marker = `# {mark} rollcall ${name}` }: BlockSpec): readonly [string, string] {

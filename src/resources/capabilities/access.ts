@@ -1,6 +1,6 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 
-/** The access rights that a resource grants. */
+/** For a resource that grants access. Plans ask it for trust changes, and rollbacks so that they restore no revoked right. */
 export interface AccessCapability<Spec> {
   /** Returns one line for each access right that the resource grants. Plans show changes to these in full. */
   grants(spec: Spec): readonly string[];

@@ -4,7 +4,10 @@ import type { Code } from "../../model/node/release-record.ts";
 import type { DeclaredResource } from "../contract.ts";
 import type { DataSet, Filling } from "../data/data-set.ts";
 
-/** The hooks of a resource type whose resources can hold data. */
+/**
+ * For a resource that can hold data. Backups, restores and the data ledger ask it what the data is and whether a node has
+ * it. `withData` in `data/with-data.ts` adds it to a type.
+ */
 export interface DataCapability<Resource> {
   /** Returns the name that its data has, or would have. */
   nameOf(resource: Resource): string;

@@ -1,4 +1,7 @@
-/** Changes part of a file that the resource does not own. */
+/**
+ * For a resource that changes part of a file that it does not own. Validation asks it to find edits that undo each other,
+ * and plans ask it so that they neither show nor remove the rest of the file.
+ */
 export interface EditCapability<Resource> {
   /**
    * Returns the lines that the resource keeps in its file, and a predicate for other lines that it would replace or

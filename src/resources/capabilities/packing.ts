@@ -1,7 +1,7 @@
 import type { FileContent } from "../../model/file-content.ts";
 import type { ShippedFiles } from "../contract.ts";
 
-/** Ships whole directories of the repository as one resource. */
+/** For a resource that ships whole directories of the repository. The loader asks it to combine them. */
 export interface PackingCapability<Spec> {
   /** Returns the directories below the role's `files/` that {@link pack} reads. */
   sources(spec: Spec): readonly string[];

@@ -2,7 +2,10 @@ import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { UnitName } from "../../model/node/node-query.ts";
 import type { PatchResult } from "../../model/observed/patch-result.ts";
 
-/** What the resources of parcels need beyond those of roles. */
+/**
+ * For the resources that parcels generate, which are applied once rather than enforced. Visits ask it to adapt them to a
+ * canary or a rollback, and for what a marker stores.
+ */
 export interface ParcelCapability<Spec, Resource> {
   /** If true, the output of the resource's check appears in reports, and is withheld when it may contain a secret. */
   readonly reportsOutput?: true;

@@ -1,4 +1,4 @@
-/** How a role with `syntax: jinja` renders the declaration. */
+/** For a resource that a role with `syntax: jinja` cannot render like any other. `desired/expansion/` asks it. */
 export interface TemplatingCapability {
   /** The keys whose values keep the types that variables have. They need `syntax: jinja`, and `vars` also gets `inherit_vars`. */
   readonly typedKeys?: readonly string[];

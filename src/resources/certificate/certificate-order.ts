@@ -73,11 +73,13 @@ export const certificateOrder: ResourceType<OrderSpec> = {
   compare,
   actions,
   describe,
-  interrupts: ({ params }) => {
-    const hows = servicesOf(params).map(({ how }) => how);
-    return hows.includes("restart") ? "restart" : (hows[0] ?? null);
-  },
   accounts: { group: ({ group }) => group },
+  disruption: {
+    interrupts: ({ params }) => {
+      const hows = servicesOf(params).map(({ how }) => how);
+      return hows.includes("restart") ? "restart" : (hows[0] ?? null);
+    },
+  },
 };
 
 /** The names come from the node, and go into reports. */

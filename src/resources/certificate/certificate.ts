@@ -40,7 +40,6 @@ export const certificate: ResourceType<CertificateSpec> = {
   shownKeys: ["group", "domains", "server"],
   problems: certificateProblems,
   issued: { order: orderOf },
-  agingFacts,
   assets: ({ name }) =>
     [servedDirectory(name), hookPath(name), ...linksOf(name).map(({ path }) => path)].map((path) => `path:${path}`),
   stands: ({ spec }, facts) => pathExistsOnNode(servedDirectory(spec.name), facts),
@@ -73,10 +72,13 @@ export const certificate: ResourceType<CertificateSpec> = {
     if (verb === "remove") return "certbot keeps its files";
     return reasons.includes("missing") ? `in ${servedDirectory(name)}/; a placeholder until it is issued` : "";
   },
-  seed: (node, { name }, isLeaving) => {
-    if (isLeaving) putDirectories(node, servedDirectory(name));
-  },
   accounts: { group: ({ group }) => group },
+  reporting: { agingFacts },
+  simulation: {
+    seed: (node, { name }, isLeaving) => {
+      if (isLeaving) putDirectories(node, servedDirectory(name));
+    },
+  },
 };
 
 function linksOf(name: string): readonly { readonly path: string; readonly target: string }[] {

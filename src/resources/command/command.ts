@@ -45,8 +45,6 @@ export const command: ResourceType<CommandSpec> = {
         ? `${entryId.replace(/^command:.*/, "command")}-${sha256Hex(JSON.stringify([run, user, cwd])).slice(0, 8)}`
         : null,
   },
-  whyIrreversible: ({ undo }, _earlier, isChanged) => (isChanged && undo === undefined ? "has no undo" : null),
-  codeOf: codeOfCommand,
   summary: "A shell command, with the path that it creates, a check of its result, or the changes that trigger it.",
   query: "lstat of creates; the exit status of unless",
   docs: COMMAND_DOCS,
@@ -58,11 +56,6 @@ export const command: ResourceType<CommandSpec> = {
     ...triggerProblems(spec, siblings),
     ...inlineSecretProblems("env", spec.env ?? {}),
   ],
-  bind: (resource, { secrets }) => (resource.spec.env === undefined ? resource : { ...resource, secrets }),
-  secretRefs,
-  runs,
-  auditChecks: ({ unless, env }) =>
-    unless === undefined ? {} : { unless: buildCommandScript(unless, { env }, () => "hidden") },
   // Only `unless` still needs the directory and the account after the command has run.
   needs: ({ unless, cwd, user }) => (unless === undefined ? {} : { paths: [cwd], accounts: [user] }),
   assets: ({ creates }) => (creates === undefined ? [] : [`created:${creates}`]),
@@ -84,9 +77,6 @@ export const command: ResourceType<CommandSpec> = {
   actions: (resource, finding) => singleAction(finding.verb, operations(resource, finding)),
   describe: (_spec, { params }) =>
     params.unverified === true ? "unverified: neither unless nor a health check proves its result" : "",
-  replay: (node, { creates }) => {
-    if (typeof creates === "string") replayPath(node, { path: creates }, null);
-  },
   sideEffects: { mayCreateAnything: true, mayInstall: () => true },
   triggers: {
     causedBy: (resource, other) =>
@@ -96,6 +86,24 @@ export const command: ResourceType<CommandSpec> = {
     keys: ["run_on"],
   },
   accounts: { user: ({ user }) => user },
+  rollback: {
+    whyIrreversible: ({ undo }, _earlier, isChanged) => (isChanged && undo === undefined ? "has no undo" : null),
+    codeOf: codeOfCommand,
+  },
+  binding: {
+    bind: (resource, { secrets }) => (resource.spec.env === undefined ? resource : { ...resource, secrets }),
+    secretRefs,
+  },
+  scripts: {
+    runs,
+    auditChecks: ({ unless, env }) =>
+      unless === undefined ? {} : { unless: buildCommandScript(unless, { env }, () => "hidden") },
+  },
+  simulation: {
+    replay: (node, { creates }) => {
+      if (typeof creates === "string") replayPath(node, { path: creates }, null);
+    },
+  },
 };
 
 function codeOfCommand({ id, run, creates, unless, cwd, env, undo }: CommandSpec): Code | null {

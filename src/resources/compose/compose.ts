@@ -6,6 +6,7 @@ import { putFile } from "../../simulation/files/file-operations.ts";
 import { disownStack } from "../../simulation/stacks/disown-stack.ts";
 import { simulateStackRemoval } from "../../simulation/stacks/stack-operations.ts";
 import { undoWaitingEdits } from "../../simulation/stacks/stop-stack.ts";
+import type { Service } from "../capabilities/service.ts";
 import type { DeclaredResource, ResourceProblem } from "../contract.ts";
 import { mayAwaitData } from "../data/awaited-data.ts";
 import type { DeclaredStorage } from "../data/data-set.ts";
@@ -13,8 +14,6 @@ import { withData } from "../data/with-data.ts";
 import { requiredWhenPresent } from "../key-problems.ts";
 import { pathProblems, resourceError } from "../paths/path-problems.ts";
 import type { ResourceType } from "../resource-type.ts";
-import type { Service } from "../service-contract.ts";
-import { imagesOfDockerfile } from "./build/dockerfile-images.ts";
 import { COMPOSE_DOCS } from "./compose-docs.ts";
 import { type ComposeSpec, composeSchema, modelOf, placeOf, stackServiceName } from "./compose-spec.ts";
 import { describeHiddenFiles } from "./data/hidden-files.ts";
@@ -26,14 +25,10 @@ import type { ServiceModel } from "./project/stack-model.ts";
 import { neededReloads, type Surroundings, switchOf } from "./proxy/callers.ts";
 import { keptValidationsOf, reloadOf } from "./proxy/reloads.ts";
 import { startsFirst, switchCheck } from "./proxy/start-first.ts";
-import { compareStack, compareStackInPlace, secretRefsOfServices, secretRefsOfStack } from "./release/compare-stack.ts";
-import { formerFiles } from "./release/former-files.ts";
-import { registryOf } from "./release/image-registry.ts";
-import { isFirstStart, stackActions } from "./release/stack-actions.ts";
-import { stackImages } from "./release/stack-images.ts";
+import { compareStack, secretRefsOfServices, secretRefsOfStack } from "./release/compare-stack.ts";
+import { stackActions } from "./release/stack-actions.ts";
 import { existsOnNode, observeStack, stackOnNode, stackState } from "./release/stack-state.ts";
 import { triggeredServices, triggerProblems } from "./release/stack-triggers.ts";
-import { isTakeover } from "./release/takeover.ts";
 import { completeStack, expandStack } from "./stack-parts.ts";
 
 const stack: ResourceType<ComposeSpec> = {
@@ -43,25 +38,15 @@ const stack: ResourceType<ComposeSpec> = {
   docs: COMPOSE_DOCS,
   schema: composeSchema,
   state: ({ state }) => state,
-  guards: true,
-  expand: expandStack,
-  complete: completeStack,
-  outerPaths: (spec) => modelOf(spec).outerPaths,
-  formerParts: formerFiles,
   problems,
-  bind: (resource, { secrets }) => ({ ...resource, secrets }),
-  secretRefs: secretRefsOfStack,
-  heldSecretRefs: secretRefsOfServices,
   writes: () => [],
   assets: ({ name }) => [stackServiceName(name)],
   needs: (spec) => ({ paths: spec.state === "absent" ? [] : [spec.directory, ...mountedDirectories(spec)] }),
-  readsEarlier: () => true,
   stands: ({ spec }, facts) => existsOnNode(stackOnNode(spec.name, facts)),
   removal: ({ name, state }) => {
     if (state === "stopped") return "stays";
     return state === "absent" ? null : { name, state: "absent" };
   },
-  runs: dataCommandsOf,
   queries: (spec, _secrets, bound) => ({
     ...NO_QUERIES,
     stacks: [spec.name],
@@ -75,43 +60,9 @@ const stack: ResourceType<ComposeSpec> = {
   }),
   observe: ({ spec }, facts) => observeStack(spec, facts),
   compare: compareStack,
-  compareInPlace: compareStackInPlace,
   actions: stackActions,
-  isFirstStart,
-  sourcesInTakeover: (spec, facts) => (isTakeover(stackOnNode(spec.name, facts)) ? modelOf(spec).sources : null),
-  remarks: ({ spec }, facts) => describeHiddenFiles(spec, stackOnNode(spec.name, facts)),
   describe: (_spec, finding) => describeContainers(finding),
-  seed: (node, { name, directory }, isLeaving) => {
-    if (isLeaving) putFile(node, stackRecordPath(name), stackRecordHeader({ role: "-", directory, files: [] }));
-  },
-  // The plan repeats any other drift as the audit found it.
-  replay: (node, { name }, observed, params) => {
-    if (typeof name !== "string") return;
-    const adopted = plannedContainers({ params }).filter(({ reason }) => reason === "adopted");
-    if (observed === null) simulateStackRemoval(node, { name });
-    else if (adopted.length > 0) disownStack(node, name, observed, adopted);
-    else undoWaitingEdits(node, name, plannedContainers({ params: { containers: params.waiting } }));
-  },
-  service: stackService,
-  interrupts: ({ verb, params }) => {
-    if (verb === "remove" || verb === "stop") return "stop";
-    if (params.restart === true) return "restart";
-    return params.reload === true ? "reload" : null;
-  },
-  images: stackImages,
-  whyIrreversible: whyReleaseIsIrreversible,
-  codeOf: codeOfStack,
-  containers: (spec) =>
-    modelOf(spec).services.map(({ name, image, build, privileges, mounts }) => {
-      const images = build === null ? [image] : imagesOfDockerfile(build);
-      const registries = images
-        .map((pulled) => registryOf(pulled, spec))
-        .map(({ host, login }) => ({ host, password: login?.password.secret_ref ?? null }));
-
-      const joined = modelOf(spec).claims.find(({ service }) => service === name)?.networks ?? [];
-      const networks = joined.map((network) => network.name);
-      return { name, privileges, mounts, networks, registries };
-    }),
+  service: { of: stackService },
   triggers: {
     causedBy: ({ spec }, other) =>
       spec.state === "stopped" || triggeredServices(spec, other).length === 0
@@ -119,6 +70,36 @@ const stack: ResourceType<ComposeSpec> = {
         : { unit: stackService(spec).name, how: "restart" },
   },
   content: { source: ({ source }) => source },
+  sequence: { guards: true, readsEarlier: () => true },
+  composite: { expand: expandStack, complete: completeStack },
+  binding: {
+    bind: (resource, { secrets }) => ({ ...resource, secrets }),
+    secretRefs: secretRefsOfStack,
+    heldSecretRefs: secretRefsOfServices,
+  },
+  scripts: { runs: dataCommandsOf },
+  reporting: { remarks: ({ spec }, facts) => describeHiddenFiles(spec, stackOnNode(spec.name, facts)) },
+  simulation: {
+    seed: (node, { name, directory }, isLeaving) => {
+      if (isLeaving) putFile(node, stackRecordPath(name), stackRecordHeader({ role: "-", directory, files: [] }));
+    },
+    // The plan repeats any other drift as the audit found it.
+    replay: (node, { name }, observed, params) => {
+      if (typeof name !== "string") return;
+      const adopted = plannedContainers({ params }).filter(({ reason }) => reason === "adopted");
+      if (observed === null) simulateStackRemoval(node, { name });
+      else if (adopted.length > 0) disownStack(node, name, observed, adopted);
+      else undoWaitingEdits(node, name, plannedContainers({ params: { containers: params.waiting } }));
+    },
+  },
+  disruption: {
+    interrupts: ({ verb, params }) => {
+      if (verb === "remove" || verb === "stop") return "stop";
+      if (params.restart === true) return "restart";
+      return params.reload === true ? "reload" : null;
+    },
+  },
+  rollback: { whyIrreversible: whyReleaseIsIrreversible, codeOf: codeOfStack },
 };
 
 /** The `compose` resource type, which runs a Compose project from the repository's files. */

@@ -1,3 +1,9 @@
+import type { ResourceSpec } from "../contract.ts";
+import { imagesOfDockerfile } from "./build/dockerfile-images.ts";
+import { modelOf } from "./compose-spec.ts";
+import { asStack } from "./find-stack.ts";
+import { registryOf } from "./release/image-registry.ts";
+
 export interface ContainerSettings {
   readonly name: string;
   /** The hosts that serve its image or those of its build, each with the reference of the secret that logs in there. */
@@ -28,4 +34,22 @@ export interface ServiceImage extends Pick<ContainerSettings, "name" | "mounts">
   readonly holds: "database" | "data" | null;
   /** Why a bad image could do harm that a rollback does not undo, such as "holds data". */
   readonly risks: readonly string[];
+}
+
+/** Returns the containers that a resource runs, for trust changes, rehearsals and the order of changes. */
+export function declaredContainers(declared: ResourceSpec): readonly ContainerSettings[] {
+  const spec = asStack(declared);
+  if (spec === undefined) return [];
+
+  const { services, claims } = modelOf(spec);
+  return services.map(({ name, image, build, privileges, mounts }) => {
+    const images = build === null ? [image] : imagesOfDockerfile(build);
+    const registries = images
+      .map((pulled) => registryOf(pulled, spec))
+      .map(({ host, login }) => ({ host, password: login?.password.secret_ref ?? null }));
+
+    const joined = claims.find(({ service }) => service === name)?.networks ?? [];
+    const networks = joined.map((network) => network.name);
+    return { name, privileges, mounts, networks, registries };
+  });
 }

@@ -24,3 +24,7 @@ export function isStackType(type: string): boolean {
 export function asStack(spec: { readonly type: string }): ComposeSpec | undefined {
   return spec.type === "compose" ? (spec as ComposeSpec) : undefined;
 }
+
+export function isStack(resource: DeclaredResource): resource is DeclaredResource<ComposeSpec> {
+  return isStackType(resource.spec.type);
+}

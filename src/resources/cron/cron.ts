@@ -141,10 +141,6 @@ export const cron: ResourceType<CronSpec> = {
   assets: (spec) => [`path:${fileOf(spec).path}`],
   stands: ({ spec }, facts) => pathExistsOnNode(fileOf(spec).path, facts),
   removal: ({ name, state }) => (state === "absent" ? null : { name, state: "absent" }),
-  shownPath: (spec) => fileOf(spec).path,
-  shownContent: ({ spec }) => fileOf(spec).content,
-  runs: ({ run, user, state }) =>
-    run === undefined || state === "absent" ? [] : [{ step: "apply", text: run, as: user }],
   writes: ({ spec }) => [generatedFileWrite(fileOf(spec))],
   queries: (spec) =>
     mergeQueries([pathQueries(fileOf(spec).path, { hash: true }), ...DAEMONS.map((path) => pathQueries(path))]),
@@ -160,10 +156,17 @@ export const cron: ResourceType<CronSpec> = {
       putRegularFile(fileOf(spec)),
     ]),
   describe: ({ schedule = "" }) => schedule,
-  seed: (node, spec, isLeaving) => {
-    assumeFile(node, DAEMONS[0], "");
-    seedRegularFile(node, fileOf(spec).path, isLeaving);
-  },
   accounts: { user: ({ user }) => user },
   sideEffects: { mayInstall: ({ run }) => run !== undefined },
+  diff: { path: (spec) => fileOf(spec).path, content: ({ spec }) => fileOf(spec).content },
+  scripts: {
+    runs: ({ run, user, state }) =>
+      run === undefined || state === "absent" ? [] : [{ step: "apply", text: run, as: user }],
+  },
+  simulation: {
+    seed: (node, spec, isLeaving) => {
+      assumeFile(node, DAEMONS[0], "");
+      seedRegularFile(node, fileOf(spec).path, isLeaving);
+    },
+  },
 };

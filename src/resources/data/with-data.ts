@@ -101,12 +101,15 @@ export function withData<R extends ResourceSpec>(
       // The preparations of a restore already need it.
       return [isRestoring(finding) ? { ...declare, isPreparation: true } : declare, ...own];
     },
-    agingFacts: (resource, facts) => {
-      const set = resource.data && data.setOf(resource);
-      const own = type.agingFacts?.(resource, facts) ?? [];
-      return set && resource.data && !isDeferred(resource, facts)
-        ? [...own, ...backupFacts(set, resource.data.backup, facts)]
-        : own;
+    reporting: {
+      ...type.reporting,
+      agingFacts: (resource, facts) => {
+        const set = resource.data && data.setOf(resource);
+        const own = type.reporting?.agingFacts?.(resource, facts) ?? [];
+        return set && resource.data && !isDeferred(resource, facts)
+          ? [...own, ...backupFacts(set, resource.data.backup, facts)]
+          : own;
+      },
     },
   };
 }

@@ -112,7 +112,6 @@ type Found = NonNullable<PathFact["found"]>;
 const plainDirectory: ResourceType<DirectorySpec> = {
   type: "directory",
   alwaysHashed: ["mode", "owner", "group", "state"],
-  replay: replayPath,
   summary:
     "A directory: its mode, owner and group, or its absence. Optionally a shipped tree, and what else it may contain.",
   query:
@@ -130,9 +129,7 @@ const plainDirectory: ResourceType<DirectorySpec> = {
   ],
   ...pathOwnerHooks,
   agrees: (one, other) => one.recurse === other.recurse && haveSameValuesExcept(one, other, "parents"),
-  expand,
   describe,
-  readsEarlier: ({ purge, preserve }) => purge === true || preserve !== undefined,
   writes: ({ spec }) => [
     pathWrite(spec, {
       kind: "directory",
@@ -166,6 +163,9 @@ const plainDirectory: ResourceType<DirectorySpec> = {
   provides: { kind: "directory", name: ({ path }) => path },
   file: { path: ({ path }) => path, attributes: (spec) => spec, purges: ({ purge }) => purge === true },
   content: { source: ({ source }) => source },
+  simulation: { replay: replayPath },
+  composite: { expand },
+  sequence: { readsEarlier: ({ purge, preserve }) => purge === true || preserve !== undefined },
 };
 
 export const directory = withData(plainDirectory, DIRECTORY_DATA);

@@ -85,7 +85,6 @@ export const download: ResourceType<DownloadSpec> = {
   schema: downloadSchema,
   state: ({ state }) => state,
   shownKeys: ["url", "mode", "owner", "group"],
-  readsEarlier: ({ preserve }) => preserve !== undefined,
 
   problems: ({ spec }) => [
     ...removablePathProblems(spec),
@@ -118,14 +117,17 @@ export const download: ResourceType<DownloadSpec> = {
           .filter((part) => part !== "")
           .join("; ")
       : "",
-  seed: (node, spec, isLeaving) => {
-    if (isLeaving && spec.unpack) node.values.set(query(spec).key, "unknown");
-    else if (isLeaving) putFileWithUnknownContent(node, spec.path);
-  },
   sideEffects: { mayCreateAnything: true, mayInstall: ({ url }) => url !== undefined },
   file: { isFilled: ({ unpack }) => unpack, path: ({ path }) => path, attributes: (spec) => spec },
   content: { isGenerated: ({ url, unpack }) => url !== undefined && !unpack },
   network: { urls: ({ url, proxy }) => [url, proxy] },
+  sequence: { readsEarlier: ({ preserve }) => preserve !== undefined },
+  simulation: {
+    seed: (node, spec, isLeaving) => {
+      if (isLeaving && spec.unpack) node.values.set(query(spec).key, "unknown");
+      else if (isLeaving) putFileWithUnknownContent(node, spec.path);
+    },
+  },
 };
 
 function describeSource({ url, sha256: checksum, strip_components: stripped, exclude }: DownloadSpec): string {

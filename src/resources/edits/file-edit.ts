@@ -183,14 +183,12 @@ type Hooks =
   | "observe"
   | "compare"
   | "actions"
-  | "runs"
-  | "secretText"
-  | "shownPath"
-  | "shownContent"
+  | "scripts"
+  | "diff"
   | "writes"
   | "edits"
   | "file"
-  | "readsEarlier";
+  | "sequence";
 
 /** Builds the hooks of a resource type that edits lines in a file, given the function that computes the edit. */
 export function fileEditor<R extends EditSpec>(
@@ -215,14 +213,6 @@ export function fileEditor<R extends EditSpec>(
     edits: {
       lines: (resource) => ({ wanted: insertedLines(edit(resource, [])), displaces: displaces(resource.spec) }),
     },
-    secretText: (resource) => secretText(resource, edit(resource, [])),
-    readsEarlier: () => true,
-    runs: validationRuns,
-    shownPath: ({ path }) => path,
-    shownContent: (resource, facts) => {
-      const found = editOf(resource, facts);
-      return spliced(resource.spec.path, "reason" in found ? [] : found, facts);
-    },
     queries: ({ path }) => ({ ...pathQueries(path), texts: [path], probes: sshdQueries(path) }),
     observe: ({ spec }, facts) => observePath(spec.path, facts),
     compare(resource, facts, context) {
@@ -242,6 +232,16 @@ export function fileEditor<R extends EditSpec>(
     actions: (resource, finding, facts) =>
       singleAction(finding.verb, editOperations(resource, editOf(resource, facts), finding, facts)),
     file: { path: ({ path }) => path },
+    diff: {
+      secretText: (resource) => secretText(resource, edit(resource, [])),
+      path: ({ path }) => path,
+      content: (resource, facts) => {
+        const found = editOf(resource, facts);
+        return spliced(resource.spec.path, "reason" in found ? [] : found, facts);
+      },
+    },
+    sequence: { readsEarlier: () => true },
+    scripts: { runs: validationRuns },
   };
 }
 

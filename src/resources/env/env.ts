@@ -47,7 +47,6 @@ const schema = z
 export const env: ResourceType<EnvSpec> = {
   type: "env",
   alwaysHashed: ["vars", "mode", "owner", "group", "state"],
-  replay: replayPath,
   summary: "An environment file for systemd, Compose or a container, with secrets by reference.",
   query: "lstat of all paths and their parent directories; the content of small regular files",
   docs: ENV_DOCS,
@@ -56,13 +55,6 @@ export const env: ResourceType<EnvSpec> = {
   shownKeys: ["mode", "owner", "group"],
   problems: ({ spec }) => envProblems(spec),
   ...pathOwnerHooks,
-  shownPath: (spec) => spec.path,
-  maskedContent: maskedEnv,
-  confirmRotation,
-  secretRefs: (spec) =>
-    Object.values(spec.vars).flatMap((value) => (typeof value === "string" ? [] : value.secret_ref)),
-  bind,
-  secretText,
   writes: ({ spec }) => [pathWrite(spec, { kind: "content", content: textContent(declaredText(spec)) })],
   queries: (spec) => ({
     ...NO_QUERIES,
@@ -95,6 +87,14 @@ export const env: ResourceType<EnvSpec> = {
   provides: { kind: "file", name: ({ path }) => path },
   file: { path: ({ path }) => path, attributes: (spec) => spec },
   content: { isGenerated: () => true },
+  simulation: { replay: replayPath },
+  diff: { path: (spec) => spec.path, maskedContent: maskedEnv, secretText },
+  binding: {
+    confirmRotation,
+    secretRefs: (spec) =>
+      Object.values(spec.vars).flatMap((value) => (typeof value === "string" ? [] : value.secret_ref)),
+    bind,
+  },
 };
 
 /**

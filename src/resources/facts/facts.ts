@@ -17,7 +17,6 @@ const BINDING: ReadonlySet<string> = new Set(["os_family", "distribution", "rele
 
 export const factsType: ResourceType<FactsSpec> = {
   type: "facts",
-  guards: true,
   summary: "The facts that a role was rendered with.",
   query: "/etc/os-release, uname, addresses, processors and memory",
   docs: {
@@ -64,6 +63,7 @@ export const factsType: ResourceType<FactsSpec> = {
     };
   },
   actions: () => [],
+  sequence: { guards: true },
 };
 
 function contradicted({ stated }: FactsSpec, facts: NodeFacts): Facts {

@@ -94,8 +94,6 @@ type Found = NonNullable<PathFact["found"]>;
 export const file: ResourceType<FileSpec> = {
   type: "file",
   alwaysHashed: ["mode", "owner", "group", "state", "template", "create_only"],
-  keeps: ["content", "mode", "owner", "group"],
-  replay: replayPath,
   summary: "A regular file: its content, mode, owner and group, or its absence.",
   query: "lstat of all paths and their parent directories; sha256sum of regular files",
   docs: FILE_DOCS,
@@ -103,18 +101,11 @@ export const file: ResourceType<FileSpec> = {
   state: ({ state }) => state,
   shownKeys: ["mode", "owner", "group"],
   problems: (resource): readonly ResourceProblem[] => fileProblems(resource),
-  shownPath: (spec) => spec.path,
   describe: (spec, { reasons }) =>
     reasons.includes(WRONG_KIND) ? "removes the directory with all that it contains" : describePreserved(spec),
-  readsEarlier: ({ preserve }) => preserve !== undefined,
-  runs: validationRuns,
   ...pathOwnerHooks,
   removal: (spec) => (isAttributesOnly(spec) ? "stays" : pathOwnerHooks.removal(spec)),
   stands: (resource, facts) => isAttributesOnly(resource.spec) || pathOwnerHooks.stands(resource, facts),
-  seed: (node, spec) => {
-    if (isAttributesOnly(spec)) assumeFile(node, spec.path, "");
-  },
-  bind,
   writes: ({ spec, content }) => [
     pathWrite(spec, content === null ? { kind: "attributes" } : { kind: "content", content }),
   ],
@@ -126,7 +117,6 @@ export const file: ResourceType<FileSpec> = {
     ],
     probes: [...sshdQueries(spec.path), ...logrotateQueries(spec.path)],
   }),
-  remarks: ({ spec }, facts) => [describeDuplicateLog(spec.path, facts) ?? []].flat(),
   observe: ({ spec }, facts) => observe(spec, facts),
   compare: (resource, facts, context) =>
     rejectUnsafePath(
@@ -148,6 +138,18 @@ export const file: ResourceType<FileSpec> = {
   provides: { kind: "file", name: ({ path }) => path },
   file: { path: ({ path }) => path, attributes: (spec) => spec, isCreatedOnly: ({ create_only }) => create_only },
   content: { inline: ({ content }) => content, source: ({ source }) => source, isTemplate: ({ template }) => template },
+  keep: { properties: ["content", "mode", "owner", "group"] },
+  simulation: {
+    replay: replayPath,
+    seed: (node, spec) => {
+      if (isAttributesOnly(spec)) assumeFile(node, spec.path, "");
+    },
+  },
+  diff: { path: (spec) => spec.path },
+  sequence: { readsEarlier: ({ preserve }) => preserve !== undefined },
+  scripts: { runs: validationRuns },
+  binding: { bind },
+  reporting: { remarks: ({ spec }, facts) => [describeDuplicateLog(spec.path, facts) ?? []].flat() },
 };
 
 /**

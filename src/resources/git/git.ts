@@ -239,14 +239,16 @@ export const git: ResourceType<GitSpec> = {
     verb === "write"
       ? `${spec.repo} at ${spec.commit}${describeDeclaredAttributes(spec)}`
       : "with its local commits and stashes",
-  seed: (node, { path }, isLeaving) => {
-    if (!isLeaving) return;
-    putDirectories(node, path);
-    node.values.set(`git ${path}`, "unknown");
-  },
   sideEffects: { mayCreateAnything: true },
   file: { isFilled: () => true, path: ({ path }) => path, attributes: (spec) => spec },
   network: { urls: ({ repo, proxy }) => [repo, proxy] },
+  simulation: {
+    seed: (node, { path }, isLeaving) => {
+      if (!isLeaving) return;
+      putDirectories(node, path);
+      node.values.set(`git ${path}`, "unknown");
+    },
+  },
 };
 
 function compare(spec: GitSpec, facts: NodeFacts, context: CompareContext): ResourceFinding | null {

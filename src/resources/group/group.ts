@@ -105,7 +105,6 @@ export const group: ResourceType<GroupSpec> = {
   problems: () => [],
   writes: () => [],
   assets: ({ name }) => [`group:${name}`],
-  mayLockOut: ({ state }) => state === "absent",
   // A gid must be the same in both, because files that the first role creates would keep the old one.
   agrees: (one, other) => one.gid === other.gid && haveSameValuesExcept(one, other, "system"),
   stands: ({ spec }, facts) => Boolean(find(spec.name, facts)) || idInDirectory("group", spec.name, facts) !== null,
@@ -132,8 +131,11 @@ export const group: ResourceType<GroupSpec> = {
   actions: ({ spec: { name, gid, system } }, { verb }) =>
     singleAction(verb, [verb === "remove" ? removeGroup({ name }) : setGroup({ name, gid, system })]),
   describe: ({ gid }) => (gid === undefined ? "" : `gid ${gid}`),
-  seed: (node, { name }, isLeaving) => {
-    if (isLeaving) node.groups.add(name);
-  },
   provides: { kind: "group", name: ({ name }) => name },
+  disruption: { mayLockOut: ({ state }) => state === "absent" },
+  simulation: {
+    seed: (node, { name }, isLeaving) => {
+      if (isLeaving) node.groups.add(name);
+    },
+  },
 };

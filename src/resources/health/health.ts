@@ -18,7 +18,6 @@ export const health: ResourceType<HealthSpec> = {
   // This type is generated from a role's `health` list, and cannot be declared under `resources`.
   schema: z.custom<HealthSpec>(() => false),
   problems: () => [],
-  runs: (spec) => [{ step: "health", text: describeCheck(spec), as: "root" }],
   writes: () => [],
   assets: () => [],
   stands: () => true,
@@ -40,6 +39,7 @@ export const health: ResourceType<HealthSpec> = {
     return warning ?? { verb: "noop", severity: "drift", reasons: ["unhealthy"], params: { exit_status: result.exit } };
   },
   actions: () => [],
+  scripts: { runs: (spec) => [{ step: "health", text: describeCheck(spec), as: "root" }] },
 };
 
 /** A reviewer needs the URL of `http_ok`, and not the script that requests it. */

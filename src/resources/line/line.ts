@@ -90,9 +90,11 @@ export const line: ResourceType<LineSpec> = {
     return { path, line: text, ...(match === undefined ? {} : { match }), ...exact, state: "absent" };
   },
   ...fileEditor(edit, displaces),
-  seed: (node, { path, match, line: text }, isLeaving) =>
-    assumeFile(node, path, isLeaving ? `${match === undefined ? text : placeholderLine(match)}\n` : ""),
   content: { inline: ({ line }) => line },
+  simulation: {
+    seed: (node, { path, match, line: text }, isLeaving) =>
+      assumeFile(node, path, isLeaving ? `${match === undefined ? text : placeholderLine(match)}\n` : ""),
+  },
 };
 
 /** Returns a placeholder for the lines that match a pattern, because a plan does not know the file's content. */

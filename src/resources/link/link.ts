@@ -81,14 +81,16 @@ export const link: ResourceType<LinkSpec> = {
   actions: ({ spec: { path, target = "" } }, { verb }) =>
     singleAction(verb, [verb === "remove" ? { do: "remove-file", path } : setLink({ path, target })]),
   describe: ({ target }, { verb }) => (verb === "write" ? `→ ${target}` : ""),
-  seed: (node, { path }, isLeaving) => {
-    if (!isLeaving) return;
-    putDirectories(node, directoryOf(path));
-    putLink(node, path, "/unknown");
-  },
-  replay: replayPath,
   file: { path: ({ path }) => path, linkTarget: ({ target }) => target },
   content: { isGenerated: ({ target }) => target !== undefined },
+  simulation: {
+    seed: (node, { path }, isLeaving) => {
+      if (!isLeaving) return;
+      putDirectories(node, directoryOf(path));
+      putLink(node, path, "/unknown");
+    },
+    replay: replayPath,
+  },
 };
 
 function compare(

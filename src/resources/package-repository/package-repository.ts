@@ -220,14 +220,16 @@ export const packageRepository: ResourceType<RepositorySpec> = {
   },
   describe: ({ url = "", suites = [], components = [], trusted }) =>
     [url, ...suites, ...components, ...(trusted ? ["(signatures are not checked)"] : [])].join(" "),
-  seed: (node, spec, isLeaving) => {
-    node.has = new Set([...node.has, "rpm"]);
-    for (const path of Object.values(pathsOf(spec)))
-      seedRegularFile(node, path, isLeaving && path === definitionPath(spec));
-  },
   content: { source: ({ source }) => source, isGenerated: ({ url }) => url !== undefined },
   network: { urls: ({ url }) => [url] },
   sideEffects: { mayInstall: ({ url }) => url !== undefined },
+  simulation: {
+    seed: (node, spec, isLeaving) => {
+      node.has = new Set([...node.has, "rpm"]);
+      for (const path of Object.values(pathsOf(spec)))
+        seedRegularFile(node, path, isLeaving && path === definitionPath(spec));
+    },
+  },
 };
 
 function compare(

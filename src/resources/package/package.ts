@@ -73,12 +73,6 @@ const schema = z
 export const packageType: ResourceType<PackageSpec> = {
   type: "package",
   alwaysHashed: ["version", "state"],
-  keeps: ["version"],
-  whyIrreversible: ({ name, version }, earlier) =>
-    DATABASE_PACKAGE.test(name) && ![undefined, "present", version].includes(earlier?.version)
-      ? "is a database, whose newer version may have converted its data"
-      : null,
-  replay: replayPackage,
   summary: "An apt or dnf package: installed in any version or an exact one, or absent.",
   query: "dpkg-query or rpm -q of all names; of all packages when a name may be virtual",
   docs: PACKAGE_DOCS,
@@ -99,11 +93,6 @@ export const packageType: ResourceType<PackageSpec> = {
   },
   removal: ({ name, state, hold }) =>
     state === "absent" ? null : { name, state: "absent", ...(hold ? { hold: "false" } : {}) },
-  expand: ({ name, names, version, state, hold, purge, recommends }) => {
-    const options = { hold: hold?.toString(), purge: purge?.toString(), recommends: recommends?.toString() };
-    if (names === undefined || name !== "") return null;
-    return [...new Set(names)].map((name) => ({ type: "package", name: name, version, state, ...options }));
-  },
   describe: ({ hold, purge, state }) =>
     purge ? "purge" : hold === undefined || state === "absent" ? "" : `hold: ${hold}`,
   queries: (spec) => ({
@@ -115,9 +104,24 @@ export const packageType: ResourceType<PackageSpec> = {
   compare: (resource, facts, context) => refuseDnf5(compare(resource, facts, context), facts),
   actions: (resource, finding, facts) =>
     singleAction(finding.verb, withHoldAndPurge(resource.spec, operations(resource, finding, facts), facts)),
-  interrupts: ({ verb }) => (verb === "upgrade" || verb === "remove" ? "stop" : null),
   provides: { kind: "package", name: ({ name }) => name },
   sideEffects: { mayCreateAnything: true },
+  keep: { properties: ["version"] },
+  rollback: {
+    whyIrreversible: ({ name, version }, earlier) =>
+      DATABASE_PACKAGE.test(name) && ![undefined, "present", version].includes(earlier?.version)
+        ? "is a database, whose newer version may have converted its data"
+        : null,
+  },
+  simulation: { replay: replayPackage },
+  composite: {
+    expand: ({ name, names, version, state, hold, purge, recommends }) => {
+      const options = { hold: hold?.toString(), purge: purge?.toString(), recommends: recommends?.toString() };
+      if (names === undefined || name !== "") return null;
+      return [...new Set(names)].map((name) => ({ type: "package", name: name, version, state, ...options }));
+    },
+  },
+  disruption: { interrupts: ({ verb }) => (verb === "upgrade" || verb === "remove" ? "stop" : null) },
 };
 
 const PURGES_CERTIFICATES: ResourceProblem = {

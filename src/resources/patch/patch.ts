@@ -32,7 +32,6 @@ const REMARK =
  */
 export const patch: ResourceType<PatchSpec> = {
   type: "patch",
-  appliesOnce: true,
   summary: "Installs the package updates that are available now, once.",
   query: "the receipt that the node wrote when no update was left",
   docs: {
@@ -136,11 +135,13 @@ export const patch: ResourceType<PatchSpec> = {
     evidence: ({ spec }, facts) =>
       [...describeOldCode(spec, facts), ...receiptLines(spec, facts)].join("; ").slice(0, EVIDENCE_LENGTH),
   },
-  remarks: ({ spec }, facts) => [
-    ...describeInstalled(receiptLines(spec, facts)),
-    ...receiptLines(spec, facts).filter((line) => REMARK.test(line)),
-    ...describeOldCode(spec, facts),
-  ],
+  reporting: {
+    remarks: ({ spec }, facts) => [
+      ...describeInstalled(receiptLines(spec, facts)),
+      ...receiptLines(spec, facts).filter((line) => REMARK.test(line)),
+      ...describeOldCode(spec, facts),
+    ],
+  },
 };
 
 /** A receipt starts with the number of changed packages, and ends with the first of them. */

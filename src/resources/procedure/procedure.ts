@@ -12,7 +12,6 @@ import { type BuiltinCheckResult, redirectWarning, verificationOf } from "./veri
 
 export const procedure: ResourceType<ProcedureSpec> = {
   type: "procedure",
-  appliesOnce: true,
   summary: "What a parcel does on one node: verify, apply where that fails, verify again.",
   query: "what verify reads, or its exit status",
   docs: PROCEDURE_DOCS,
@@ -20,7 +19,6 @@ export const procedure: ResourceType<ProcedureSpec> = {
   schema: z.custom<ProcedureSpec>(() => false),
   shownKeys: ["shell"],
   problems: () => [],
-  runs,
   assets: () => [],
   // rollcall never removes what a parcel created. Only the parcel's own rollback does that.
   stands: () => true,
@@ -43,6 +41,7 @@ export const procedure: ResourceType<ProcedureSpec> = {
     },
   ],
   parcel: { runsOnMacos: true, reportsOutput: true, evidence: ({ spec }, facts) => evidence(spec, facts) },
+  scripts: { runs },
 };
 
 function runs({ apply, verify, rollback, run_as }: ProcedureSpec): readonly ReviewableScript[] {

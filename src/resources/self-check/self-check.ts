@@ -118,9 +118,6 @@ export const selfCheck: ResourceType<SelfCheckSpec> = {
   schema,
   state: ({ state }) => state,
   shownKeys: ["schedule"],
-  expand,
-  isSelfCheck: true,
-  agingFacts,
   problems: () => [],
   assets: () => ["self_check:node"],
   stands: (_resource, facts) => installedMetricsFile(facts) !== null,
@@ -143,7 +140,11 @@ export const selfCheck: ResourceType<SelfCheckSpec> = {
     return driftFinding("install", [found === null ? "missing" : "content"]);
   },
   actions: ({ spec }, { verb }) => singleAction(verb, [setSelfCheck({ metricsFile: declaredMetricsFile(spec) })]),
-  seed: (node, _spec, isLeaving) => {
-    if (isLeaving) setSimulatedValue(node, SIMULATED, "");
+  composite: { expand },
+  reporting: { agingFacts },
+  simulation: {
+    seed: (node, _spec, isLeaving) => {
+      if (isLeaving) setSimulatedValue(node, SIMULATED, "");
+    },
   },
 };

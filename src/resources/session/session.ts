@@ -53,9 +53,7 @@ export const session: ResourceType<SessionSpec> = {
   docs: SESSION_DOCS,
   schema,
   state: ({ state }) => state,
-  guards: true,
   problems: () => [],
-  runs: ({ command, user }) => (command === "" ? [] : [{ step: "apply", text: command, as: user }]),
   needs: ({ state, user }) => (state === "started" ? { accounts: [user] } : {}),
   writes: () => [],
   assets: ({ name }) => [`session:${name}`],
@@ -72,7 +70,6 @@ export const session: ResourceType<SessionSpec> = {
   compare: ({ spec }, facts, context) =>
     spec.name === RESERVED_TMUX_SESSION ? compareTmuxServer(spec, facts) : compareSession(spec, facts, context),
   actions: (resource, finding) => singleAction(finding.verb, operations(resource, finding)),
-  interrupts: serviceInterruptionOf,
   triggers: {
     causedBy: ({ spec, role }, other) =>
       spec.state === "started" &&
@@ -83,6 +80,9 @@ export const session: ResourceType<SessionSpec> = {
         : null,
   },
   accounts: { user: ({ user }) => user },
+  sequence: { guards: true },
+  scripts: { runs: ({ command, user }) => (command === "" ? [] : [{ step: "apply", text: command, as: user }]) },
+  disruption: { interrupts: serviceInterruptionOf },
 };
 
 function serviceOf(name: string): string {

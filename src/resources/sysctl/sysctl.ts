@@ -123,7 +123,6 @@ export const sysctl: ResourceType<SysctlSpec> = {
       .map(({ path }) => `path:${path}`)
       .sort()
       .reverse(),
-  mayLockOut: ({ name }) => name.startsWith("net."),
   stands: ({ spec }, facts) => isStored(spec, facts),
   removal: ({ name, state }) => (state === "absent" ? null : { name, state: "absent" }),
   writes: ({ spec }) => parameterFiles(spec).map(generatedFileWrite),
@@ -148,7 +147,8 @@ export const sysctl: ResourceType<SysctlSpec> = {
     ]);
   },
   describe: ({ value }, { verb }) => (verb === "write" ? `= ${value}` : ""),
-  seed: (node, spec, isLeaving) => seedRegularFile(node, parameterFiles(spec)[0].path, isLeaving),
+  disruption: { mayLockOut: ({ name }) => name.startsWith("net.") },
+  simulation: { seed: (node, spec, isLeaving) => seedRegularFile(node, parameterFiles(spec)[0].path, isLeaving) },
 };
 
 function compare(

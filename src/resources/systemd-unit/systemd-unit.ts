@@ -93,10 +93,8 @@ export const systemdUnit: ResourceType<UnitSpec> = {
       ...installLinkQueries(spec),
     ],
   }),
-  remarks: ({ spec }, facts) => describeActiveTriggers(spec, facts),
   observe: ({ spec }, facts) => observe(spec, facts),
   compare,
-  runs: validationRuns,
   actions: (resource, finding, facts) => [
     ...validation(resource, finding, facts),
     ...singleAction(finding.verb, operations(resource, finding, facts)),
@@ -107,15 +105,17 @@ export const systemdUnit: ResourceType<UnitSpec> = {
       : partsToStart(finding)
           .map((part) => `starts ${part}`)
           .join(", "),
-  service: unitService,
+  service: { of: unitService },
   agrees: (one, other) => haveSameValuesExcept(one, other, "restart_on", "reload_on", "validate", "must_succeed"),
-  interrupts: (change) => (change.verb === "stop" ? "stop" : serviceInterruptionOf(change)),
   triggers: {
     causedBy: (resource, other, facts, siblings) =>
       triggerOf(resource.spec, resource.role, other, unitFact(resource.spec, facts), siblings),
     keys: ["restart_on", "reload_on"],
   },
   accounts: { user: ({ user }) => user },
+  reporting: { remarks: ({ spec }, facts) => describeActiveTriggers(spec, facts) },
+  scripts: { runs: validationRuns },
+  disruption: { interrupts: (change) => (change.verb === "stop" ? "stop" : serviceInterruptionOf(change)) },
 };
 
 function compare(

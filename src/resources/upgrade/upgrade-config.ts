@@ -8,14 +8,11 @@ import type { UpgradeConfigSpec } from "./upgrade-spec.ts";
 
 export const upgradeConfig: ResourceType<UpgradeConfigSpec> = {
   type: "upgrade_config",
-  appliesOnce: true,
-  replay: replayPath,
   summary: "A config file that an upgrade changes.",
   query: "its checksum",
   docs: UPGRADE_CONFIG_DOCS,
   schema: z.custom<UpgradeConfigSpec>(() => false),
   problems: () => [],
-  shownPath: ({ path }) => path,
   assets: ({ path }) => [`path:${path}`],
   stands: () => true,
   removal: () => null,
@@ -39,4 +36,6 @@ export const upgradeConfig: ResourceType<UpgradeConfigSpec> = {
     forVisit: (spec, { undoes }) => ({ ...spec, direction: undoes ? "back" : "forward" }),
   },
   file: { path: ({ path }) => path },
+  simulation: { replay: replayPath },
+  diff: { path: ({ path }) => path },
 };

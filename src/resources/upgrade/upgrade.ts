@@ -1,10 +1,10 @@
 import * as z from "zod";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { replayService } from "../../simulation/from-report.ts";
+import type { NodeResources } from "../capabilities/service.ts";
 import type { Action, ResourceFinding } from "../contract.ts";
 import type { PathWrite } from "../path-write.ts";
 import type { ResourceType } from "../resource-type.ts";
-import type { NodeResources } from "../service-contract.ts";
 import {
   dependentValidations,
   serverValidationsOf,
@@ -28,8 +28,6 @@ import { HEALTH_UNKNOWN, ROLLBACK_HEALTH_WAIT_MS, UPGRADE_ACTION_NAMES, type Upg
  */
 export const upgrade: ResourceType<UpgradeSpec> = {
   type: "upgrade",
-  appliesOnce: true,
-  replay: replayService,
   summary: "A new version of a running service, or new configs for the version that runs.",
   query: "checksums of program and configs, the state of the service, and the version of the running process",
   docs: UPGRADE_DOCS,
@@ -80,7 +78,6 @@ export const upgrade: ResourceType<UpgradeSpec> = {
     );
   },
   describe: ({ version }, { verb }) => (verb === "install" ? `${version}, before the first start` : ""),
-  interrupts: ({ verb }) => (verb === "upgrade" ? "restart" : null),
   parcel: {
     profile: ({ profile }) => profile,
     presupposes: (spec) =>
@@ -104,6 +101,8 @@ export const upgrade: ResourceType<UpgradeSpec> = {
       return [version === null ? `${spec.program} is the declared one` : `runs ${version}`, ...notes].join("; ");
     },
   },
+  simulation: { replay: replayService },
+  disruption: { interrupts: ({ verb }) => (verb === "upgrade" ? "restart" : null) },
 };
 
 function statusOf(spec: UpgradeSpec, facts: NodeFacts): ServiceStatus {

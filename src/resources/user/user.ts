@@ -146,8 +146,6 @@ export const user: ResourceType<UserSpec> = {
       );
     },
   },
-  mayLockOut: () => true,
-  readsEarlier: ({ authorized_keys }) => authorized_keys !== undefined,
   agrees: (one, other) => haveSameValuesExcept(one, other, "groups", "append", "system"),
   stands: ({ spec }, facts) => (accountOf(spec.name, facts) ?? idInDirectory("passwd", spec.name, facts)) !== null,
   removal: ({ name, state }) => (state === "absent" ? null : name === "root" ? "stays" : { name, state: "absent" }),
@@ -159,6 +157,8 @@ export const user: ResourceType<UserSpec> = {
   actions: (resource, finding, facts) => singleAction(finding.verb, operations(resource, finding, facts)),
   provides: { kind: "account", name: ({ name }) => name },
   accounts: { group: ({ group }) => group },
+  disruption: { mayLockOut: () => true },
+  sequence: { readsEarlier: ({ authorized_keys }) => authorized_keys !== undefined },
 };
 
 function queries(spec: UserSpec): NodeQueries {

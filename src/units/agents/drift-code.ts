@@ -20,13 +20,13 @@ export type AgentDriftCode = (typeof AGENT_DRIFT_CODES)[number];
  * code.
  */
 export function driftCode(type: ResourceTypeName): (finding: ResourceFinding) => AgentDriftCode {
-  const { guards, service } = resourceType(type);
+  const { sequence, service } = resourceType(type);
   return ({ verb, reasons }) => {
     const named = AGENT_DRIFT_CODES.find((code) => reasons.includes(code));
     if (named !== undefined) return named;
     if (reasons.includes("overridden")) return "ownership-mismatch";
     // Among an agent's resource types only `session` defines `guards`, so this item is about the session.
-    if (guards) return "missing-session";
+    if (sequence?.guards) return "missing-session";
     return service === undefined ? "projection-drift" : verb === "start" ? "missing-session" : "boot-drift";
   };
 }

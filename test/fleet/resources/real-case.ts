@@ -69,7 +69,9 @@ export function roleOf(one: RealCase): Role {
     onRelease: "keep",
     reboot: "never",
     rollout: {},
-    resources: resources.map((resource) => resourceType(resource.spec.type).bind?.(resource, binding) ?? resource),
+    resources: resources.map(
+      (resource) => resourceType(resource.spec.type).binding?.bind(resource, binding) ?? resource,
+    ),
     digest: "",
   };
 }

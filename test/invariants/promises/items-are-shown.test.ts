@@ -34,7 +34,7 @@ describe("what the plan shows a reviewer", () => {
   });
 
   it("a parcel lists its apply, verify and rollback commands", () => {
-    const runs = resourceType("procedure").runs as unknown as (
+    const runs = resourceType("procedure").scripts.runs as unknown as (
       record: object,
     ) => readonly { step: string; as: string }[];
     const record = { apply: "a", verify: { command_output: { run: "b", equals: "" } }, rollback: "c", run_as: "app" };

@@ -92,7 +92,8 @@ export function bound(one: ResourceCase, resource: DeclaredResource): DeclaredRe
     hash: (value: string) => `hash of ${value.length}`,
   };
   return (
-    resourceType(resource.spec.type).bind?.(resource, { secrets, scope: nodeTemplateScope(CASE_NODE) }) ?? resource
+    resourceType(resource.spec.type).binding?.bind(resource, { secrets, scope: nodeTemplateScope(CASE_NODE) }) ??
+    resource
   );
 }
 

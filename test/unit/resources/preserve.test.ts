@@ -62,6 +62,6 @@ it.each([{ type: "file" }, { type: "directory", recurse: "true" }, { ...DOWNLOAD
 
 it("the files and directories of a source preserve what their directory preserves", () => {
   const { spec } = declare({ type: "directory", path: "/srv/d", source: "d", preserve: ["mode", "owner"] });
-  const parts = resourceType("directory").expand(spec, () => ["sub/a"]);
+  const parts = resourceType("directory").composite.expand(spec, () => ["sub/a"]);
   expect(parts.map(({ preserve }) => preserve)).toEqual(Array(3).fill(["owner", "mode"]));
 });

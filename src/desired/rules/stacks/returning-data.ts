@@ -1,8 +1,8 @@
 import { isWithin } from "../../../kit/paths.ts";
+import { backupSettingsOf } from "../../../resources/backup/backup-spec.ts";
 import { modelOf } from "../../../resources/compose/compose-spec.ts";
 import { presentStack } from "../../../resources/compose/find-stack.ts";
 import { storageOf } from "../../../resources/data/data-set.ts";
-import { resourceType } from "../../../resources/index.ts";
 import type { NodeDeclarations, StackProblem } from "./placed-service.ts";
 
 /** Checks what `rollback_data` needs of the rest of the node. */
@@ -13,7 +13,7 @@ export function findUnreturnableData({ resources, services }: NodeDeclarations):
   });
 
   const hasRepository = resources.some(({ declared: { spec } }) => {
-    const settings = resourceType(spec.type).backsUp?.(spec);
+    const settings = backupSettingsOf(spec);
     return settings && !("external" in settings);
   });
 

@@ -42,15 +42,15 @@ export function healthCheckItems(
 
 function whenItRuns({ spec }: DeclaredResource): string {
   if (isHealthCheck(spec)) return "runs after every change of the node, and in audits";
-  const isAudited = Object.keys(resourceType(spec.type).auditChecks?.(spec) ?? {}).length > 0;
+  const isAudited = Object.keys(resourceType(spec.type).scripts?.auditChecks?.(spec) ?? {}).length > 0;
   return isAudited ? "runs in every check of the node" : "runs whenever this resource changes";
 }
 
 function checksOf({ spec }: DeclaredResource): readonly ReviewableScript[] {
-  return (resourceType(spec.type).runs?.(spec) ?? []).filter(
+  return (resourceType(spec.type).scripts?.runs(spec) ?? []).filter(
     ({ step }) =>
       step === "health" ||
-      Object.keys(resourceType(spec.type).auditChecks?.(spec) ?? {}).length > 0 ||
+      Object.keys(resourceType(spec.type).scripts?.auditChecks?.(spec) ?? {}).length > 0 ||
       step === "validate",
   );
 }

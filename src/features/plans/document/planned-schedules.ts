@@ -48,7 +48,7 @@ export function plannedSchedules({ state, baseState, now }: ScheduleSource): Pla
         ...(change.kind === "patch" && change.restart === "if-needed" && { restarts: true }),
         ...(change.kind === "patch" && change.autoremove !== "never" && { autoremove: change.autoremove }),
         runs: specs
-          .flatMap((spec) => resourceType(spec.type).runs?.(spec) ?? [])
+          .flatMap((spec) => resourceType(spec.type).scripts?.runs(spec) ?? [])
           .map(({ step, text, as }) => ({ step, text, as })),
         payload: parcel.files.map(({ name }) => name),
       },

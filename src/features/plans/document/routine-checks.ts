@@ -16,7 +16,9 @@ export function routineChecks(
   { state, baseState }: { readonly state: DesiredState; readonly baseState: DesiredState | null },
 ): { readonly commands: string[]; readonly health: boolean } {
   const before = baseState === null ? [] : (declarationOf(unit, baseState)?.resources ?? []);
-  const declared = before.flatMap(({ spec }) => resourceType(spec.type).runs?.(spec) ?? []).filter(isGuardCommand);
+  const declared = before
+    .flatMap(({ spec }) => resourceType(spec.type).scripts?.runs(spec) ?? [])
+    .filter(isGuardCommand);
   const drains = [...(baseState?.roles.values() ?? [])].flatMap(({ name, drain }) =>
     drain === undefined || drain.on.join() !== state.roles.get(name)?.drain?.on.join() ? [] : [drain.out, drain.in],
   );

@@ -86,7 +86,7 @@ export function seedSimulation(
   const wanted = after.flatMap((role) => role.resources);
   for (const resource of [...known, ...wanted]) {
     const isLeaving = isToGo(resource) && !assetsOf(resource).some((asset) => managed.has(asset));
-    resourceType(resource.spec.type).seed?.(node, resource.spec, isLeaving);
+    resourceType(resource.spec.type).simulation?.seed?.(node, resource.spec, isLeaving);
   }
 
   // Files that a role ships itself must not be assumed to exist already.

@@ -6,9 +6,10 @@ import { MAX_TEXT_BYTES, type NodeQueries } from "../../../model/node/node-query
 import { contentText } from "../../../model/text-content.ts";
 import { lazyResourceNeeds } from "../../../plan/drift/resource-needs.ts";
 import { assetsOf } from "../../../resources/assets.ts";
+import { declaredContainers } from "../../../resources/compose/container-settings.ts";
 import type { DeclaredResource, ResourceSpec } from "../../../resources/contract.ts";
 import { BACKUP_ASSET } from "../../../resources/data/data-set.ts";
-import { declaredContainers, mountedPaths, serviceNames } from "../../../resources/declared-services.ts";
+import { mountedPaths, serviceNames } from "../../../resources/declared-services.ts";
 import { resourceProvides, resourceType } from "../../../resources/index.ts";
 import { canonicalPath } from "../../../resources/paths/canonical-path.ts";
 import { declaredPath } from "../../../resources/paths/declared-path.ts";
@@ -70,7 +71,10 @@ function declarationFootprint(resource: DeclaredResource): Footprint {
     ];
 
     // A plan shows a script once, and a simulated check passes for every resource that has it.
-    const texts = [...(type.runs?.(spec) ?? []).map(({ text }) => text), ...queries.checks.map(({ step }) => step.run)];
+    const texts = [
+      ...(type.scripts?.runs(spec) ?? []).map(({ text }) => text),
+      ...queries.checks.map(({ step }) => step.run),
+    ];
     const scripts = texts.map((text) => `script:${text}`);
     // Many roles install the same package, which relates them only if one of them changes it.
     const isPackage = resourceProvides(spec, "package");

@@ -29,7 +29,7 @@ import { asRunning } from "../../../resources/compose/release/stopped-stack.ts";
 import type { DeclaredResource } from "../../../resources/contract.ts";
 import { isTemplate } from "../../../resources/declared-content.ts";
 import { isHealthCheck } from "../../../resources/health-check.ts";
-import { resourceType } from "../../../resources/index.ts";
+import { appliesOnce, resourceType } from "../../../resources/index.ts";
 import { asReportedFields } from "../../../simulation/from-report.ts";
 import type { Assignment } from "../../../units/contract.ts";
 import { assignmentsOf } from "../../../units/index.ts";
@@ -106,7 +106,7 @@ export async function simulateNode(
 
   const recorded = simulated.grounds.flatMap(({ drift, waiting = [] }) => [...waiting, ...drift]);
   for (const { resource, declared, observed, action_to_apply } of recorded)
-    resourceType(resource.type).replay?.(
+    resourceType(resource.type).simulation?.replay?.(
       machine.node,
       asReportedFields(declared),
       observed === null ? null : asReportedFields(observed),
@@ -305,7 +305,7 @@ function isFirstApply(
   baseline: RoleBaseline | undefined,
   { written }: Known,
 ): boolean {
-  if (baseline?.wasApplied !== false || resourceType(resource.spec.type).appliesOnce) return false;
+  if (baseline?.wasApplied !== false || appliesOnce(resource.spec)) return false;
   if (identitiesOf(resource).some((identity) => written.has(identity))) return true;
   return finding.verb === "run" || itemKind(finding, resource.spec.type, false) === "create";
 }

@@ -1,6 +1,6 @@
 import type { DesiredState } from "../../../desired/desired-state.ts";
+import { declaredContainers } from "../../../resources/compose/container-settings.ts";
 import type { DeclaredResource } from "../../../resources/contract.ts";
-import { declaredContainers } from "../../../resources/declared-services.ts";
 import { resourceType } from "../../../resources/index.ts";
 import { type Endpoint, endpointsOfUrl, type NetworkRules } from "./machine.ts";
 import { isLocalHost } from "./machine-layout.ts";

@@ -3,10 +3,11 @@ import { abbreviateList } from "../../../kit/text.ts";
 import type { RehearsalSettings } from "../../../model/rehearsal/settings.ts";
 import { withoutRevision } from "../../../model/secret/managed-secret.ts";
 import { unitId } from "../../../model/unit.ts";
+import { declaredContainers } from "../../../resources/compose/container-settings.ts";
+import { isStackType } from "../../../resources/compose/find-stack.ts";
 import type { DeclaredResource } from "../../../resources/contract.ts";
-import { declaredContainers, declaredService } from "../../../resources/declared-services.ts";
+import { declaredService } from "../../../resources/declared-services.ts";
 import { isHealthCheck } from "../../../resources/health-check.ts";
-import { resourceType } from "../../../resources/index.ts";
 import { type FleetChange, resourcesOf } from "./node-versions.ts";
 import { mapRoles } from "./rehearsed-state.ts";
 
@@ -107,7 +108,7 @@ function keyOf({ role, spec }: DeclaredResource): string {
 }
 
 function isStack({ spec }: DeclaredResource): boolean {
-  return resourceType(spec.type).containers !== undefined;
+  return isStackType(spec.type);
 }
 
 function isEngine({ spec }: DeclaredResource): boolean {

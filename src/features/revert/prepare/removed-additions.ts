@@ -9,7 +9,7 @@ import type { ObservedState } from "../../../observed/observed-state.ts";
 import { isRemovedByRollback } from "../../../plan/rollback/additions.ts";
 import type { FileWrite } from "../../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
-import { asStack } from "../../../resources/compose/find-stack.ts";
+import { asStack, isStack } from "../../../resources/compose/find-stack.ts";
 import type { DeclaredResource } from "../../../resources/contract.ts";
 import { resourceType } from "../../../resources/index.ts";
 import { assignmentIn, nodeIn } from "../../../units/assignment-in.ts";
@@ -174,7 +174,7 @@ function removalEntry({ resource, node }: Addition, { current, reverted }: State
   const remaining = resourcesOn(reverted, node);
   const triggers = all.flatMap((entry) => {
     const type = resourceType(entry.spec.type);
-    if (type.triggers === undefined || type.containers) return [];
+    if (type.triggers === undefined || isStack(entry)) return [];
 
     const ofSameRole = all.filter(({ role }) => role === entry.role);
     const trigger = type.triggers.causedBy(entry, resource, NO_FACTS, ofSameRole);

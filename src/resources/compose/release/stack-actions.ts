@@ -122,6 +122,7 @@ export function stackActions(resource: Stack, finding: ResourceFinding, facts: N
   return [...preparations, ...restoring, { ...start, waitMs }];
 }
 
+/** Returns whether a change starts a stack that the node does not have, so that its failure takes nothing down. */
 export function isFirstStart({ name }: ComposeSpec, finding: ResourceFinding, facts: NodeFacts): boolean {
   return facts.stacks?.engine === "running" && !existsOnNode(stackOnNode(name, facts)) && !paramsOf(finding).closed;
 }

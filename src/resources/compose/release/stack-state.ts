@@ -5,8 +5,8 @@ import {
   START_GRACE_SECONDS,
   type StackRecord,
 } from "../../../model/node/stack-facts.ts";
+import type { ServiceState } from "../../capabilities/service.ts";
 import type { ObservedResourceState } from "../../contract.ts";
-import type { ServiceState } from "../../service-contract.ts";
 import { type ComposeSpec, modelOf } from "../compose-spec.ts";
 
 /** What a node has of one stack. */

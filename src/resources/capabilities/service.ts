@@ -1,7 +1,12 @@
-import type { NodeFacts } from "../model/node/node-facts.ts";
-import type { NodeOperation } from "../model/node/node-operation.ts";
-import type { UnitName } from "../model/node/node-query.ts";
-import type { PublishedPort } from "../model/node/stack-facts.ts";
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { NodeOperation } from "../../model/node/node-operation.ts";
+import type { UnitName } from "../../model/node/node-query.ts";
+import type { PublishedPort } from "../../model/node/stack-facts.ts";
+
+/** For a resource that manages a service. Plans, visits and restarts ask it through `declared-services.ts`. */
+export interface ServiceCapability<Spec> {
+  of(spec: Spec): Service;
+}
 
 /**
  * Something that runs on a node: a systemd unit or a Compose stack. The engine starts, restarts, watches and rolls back

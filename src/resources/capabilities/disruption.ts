@@ -1,0 +1,12 @@
+import type { Interruption, ResourceFinding } from "../contract.ts";
+
+/**
+ * For a resource whose change can take something down. Plans ask it for the blast radius, and `may-lock-out.ts` asks it
+ * because a visit must confirm such a change over a new connection.
+ */
+export interface DisruptionCapability<Spec> {
+  /** Returns how a change interrupts a service, or null if it does not. */
+  interrupts?(change: Pick<ResourceFinding, "verb" | "reasons" | "params">): Interruption | null;
+  /** Returns whether a change could break SSH access. */
+  mayLockOut?(spec: Spec): boolean;
+}
