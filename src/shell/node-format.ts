@@ -1,5 +1,6 @@
 import type { OwnedChange } from "../model/node/owned-resource.ts";
-import { formatNeededBy, NEWEST_FORMAT } from "../model/observed/stored-format.ts";
+import { NEWEST_FORMAT } from "../model/observed/newest-format.ts";
+import { formatNeededBy } from "../model/observed/stored-format.ts";
 
 /**
  * Shell that prints the format version of the node's state directory from `$rc_state/format`. If that file is missing,

@@ -6,12 +6,10 @@ import { FORMAT_4 } from "./format-4.ts";
 import { FORMAT_5 } from "./format-5.ts";
 import { FORMAT_6 } from "./format-6.ts";
 import { FORMAT_7 } from "./format-7.ts";
+import { NEWEST_FORMAT } from "./newest-format.ts";
 
 /** The frozen descriptions of the released formats, starting with format 1. */
 export const RELEASED_FORMATS = [FORMAT_1, FORMAT_2, FORMAT_3, FORMAT_4, FORMAT_5, FORMAT_6, FORMAT_7] as const;
-
-/** The newest stored format that this build reads and writes, in git and on nodes. */
-export const NEWEST_FORMAT = 7;
 
 /** The `v` field of a stored document. */
 export const formatVersion = z.int().min(1).max(NEWEST_FORMAT);

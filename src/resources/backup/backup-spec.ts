@@ -77,11 +77,11 @@ export const backupSchema = z
 
 export type BackupSpec = z.output<typeof backupSchema>;
 
-export function intervalOf({ schedule = DEFAULTS.schedule }: BackupSpec): number {
+function intervalOf({ schedule = DEFAULTS.schedule }: BackupSpec): number {
   return schedule === "hourly" ? DAY_MS / 24 : DAY_MS;
 }
 
-export function describeDestination({ repository, retention = DEFAULTS.retentionMs }: BackupSpec): string {
+function describeDestination({ repository, retention = DEFAULTS.retentionMs }: BackupSpec): string {
   return `${repository} for ${plural(Math.floor(retention / DAY_MS), "day")}`;
 }
 

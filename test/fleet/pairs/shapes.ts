@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { parse } from "yaml";
 import { RESOURCE_CATALOGUE } from "../../../src/resources/index.ts";
 
@@ -39,10 +39,13 @@ export interface Shape {
   readonly reset?: string;
 }
 
-/** Loads the shapes of every type, and fails for a type without a case file. */
+/** Loads the shapes of every type. A type needs a case file if a role can point it at a path, an account or a service. */
 export function loadShapes(): readonly Shape[] {
-  return RESOURCE_CATALOGUE.flatMap(({ type }) => {
-    const text = readFileSync(`test/fixtures/cases/pairs/${type}.yaml`, "utf8");
+  return RESOURCE_CATALOGUE.flatMap(({ type, file, accounts, provides, service }) => {
+    const path = `test/fixtures/cases/pairs/${type}.yaml`;
+    if (!(file || accounts || provides || service || existsSync(path))) return [];
+
+    const text = readFileSync(path, "utf8");
     return (parse(text, { schema: "failsafe" }) as Shape[]).map((shape) => ({ ...shape, type }));
   });
 }

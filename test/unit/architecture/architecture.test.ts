@@ -90,6 +90,13 @@ describe("the lint rule against guessing at a resource's keys", () => {
   );
 });
 
+it("keeps the common part of a resource type to twenty members", () => {
+  const path = "src/resources/resource-type.ts";
+  const { statements } = ts.createSourceFile(path, readFileSync(path, "utf8"), ts.ScriptTarget.Latest);
+  const { members } = statements.find(({ name }) => name?.text === "ResourceType");
+  expect(members.length, "move a member into a capability").toBeLessThanOrEqual(20);
+});
+
 describe("the lint rule against sentences as data", () => {
   it("finds no violation", () => expect(messageMatches(repository)).toEqual([]));
 

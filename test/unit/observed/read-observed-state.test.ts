@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { NEWEST_FORMAT } from "../../../src/model/observed/newest-format.ts";
 import {
   HEARTBEATS_FILE,
   liveReportPath,
@@ -113,7 +114,7 @@ describe("readObservedState", () => {
   it("distinguishes a file from a newer rollcall from a corrupt one", () => {
     const path = nodeStatePath("web-01");
     const newer = JSON.stringify({ ...STATE, v: 99, proofs: [] });
-    const message = "it is of version 99, this rollcall reads up to version 7";
+    const message = `it is of version 99, this rollcall reads up to version ${NEWEST_FORMAT}`;
     expect(readObservedState(observedFiles({ [path]: newer }), NONE).damaged).toEqual([{ path, message, newer: true }]);
   });
 

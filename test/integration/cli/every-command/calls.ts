@@ -1,4 +1,6 @@
+import { FORMAT_7 } from "../../../../src/model/observed/format-7.ts";
 import { type CommandGroups, JSON_COMMANDS } from "../../../compatibility/full-fleet/json-commands.ts";
+import { examplesExcept } from "../../../support/resources/documented-examples.ts";
 import { isDeep } from "../../../tiers.ts";
 
 /** The release whose fleet and calls are the starting point. */
@@ -33,5 +35,8 @@ export function callsIn(state: FleetState): CommandGroups {
   return isDeep || state === "upgraded" ? [...BROAD_CALLS, ...NEWER_CALLS, ...JSON_COMMANDS[VERSION]] : BROAD_CALLS;
 }
 
-/** Add a new resource type here. Every node gets these in a role, except in the fleet that was only upgraded. */
-export const NEWER_RESOURCES: readonly object[] = [{ type: "backup", external: "another tool" }];
+/** The types that the released fleet lacks. Every node gets these in a role, except in the fleet that was only upgraded. */
+export const NEWER_RESOURCES: readonly object[] = [
+  { type: "backup", external: "another tool" },
+  ...examplesExcept(FORMAT_7.owned.shape.type.options),
+];

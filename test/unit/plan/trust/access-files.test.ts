@@ -4,8 +4,9 @@ import { textContent } from "../../../../src/model/text-content.ts";
 import { findAccessFiles } from "../../../../src/plan/trust/access-files.ts";
 import { trustChanges } from "../../../../src/plan/trust/trust-changes.ts";
 import { findUnreviewedTrust } from "../../../../src/plan/trust/unreviewed-trust.ts";
-import { RESOURCE_CATALOGUE, resourceType, TYPE_NAMES } from "../../../../src/resources/index.ts";
+import { resourceType, TYPE_NAMES } from "../../../../src/resources/index.ts";
 import { node } from "../../../support/desired/text-files.ts";
+import { examplesExcept } from "../../../support/resources/documented-examples.ts";
 import { accessChanges, added, changed, file, revision, role } from "./access-changes.ts";
 
 const RULE = "eve ALL=(ALL) NOPASSWD: ALL";
@@ -69,12 +70,20 @@ describe("every resource type", () => {
   ];
 
   it("has a case here, unless it cannot write a path of the author's choice", () => {
-    expect([...Object.keys({ ...declarable, ...generated }), ...others, "ansible_role"].sort()).toEqual(
-      [...TYPE_NAMES].sort(),
-    );
-    const withPath = RESOURCE_CATALOGUE.filter(({ docs }) => /^ {2}path:/m.test(docs.example ?? ""));
+    const tested = [...Object.keys({ ...declarable, ...generated }), "ansible_role"];
+    const withPath = TYPE_NAMES.filter((type) => resourceType(type).file !== undefined);
     expect(withPath.length).toBeGreaterThan(5);
-    expect(withPath.filter(({ type }) => others.includes(type))).toEqual([]);
+    expect(tested).toEqual(expect.arrayContaining(withPath));
+
+    // A type that is not listed must write no path that its example names, and a generated type has no example.
+    const listed = [...tested, ...others];
+    const examples = examplesExcept(listed);
+    expect(new Set([...listed, ...examples.map(({ type }) => type)])).toEqual(new Set(TYPE_NAMES));
+    for (const example of examples) {
+      const { schema, writes } = resourceType(example.type);
+      const paths = writes({ role: "web", spec: schema.parse(example), content: null }).map(({ path }) => path);
+      expect(paths.filter((path) => Object.values(example).includes(path))).toEqual([]);
+    }
   });
 
   it.each(Object.entries(declarable))("is a trust change when a %s writes a sudoers file", (type, [keys, text]) => {

@@ -8,6 +8,7 @@ import { predictNode } from "../../../../../src/features/plans/predict/predict-n
 import { RESOURCE_CATALOGUE } from "../../../../../src/resources/index.ts";
 import { FLEET_WITH_SECRETS, textFiles } from "../../../../support/desired/text-files.ts";
 import { provedRecord } from "../../../../support/features/plans/proved-record.ts";
+import { examplesExcept } from "../../../../support/resources/documented-examples.ts";
 
 const file = (path: string, content = "version _N_\n", more = {}) => ({ type: "file", path, content, ...more });
 const started = (name: string) => ({ type: "systemd_unit", name, state: "started" });
@@ -16,7 +17,7 @@ const unitFile = (name: string, more = "") =>
 const KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIHk0bXBsZWtleW9ubHlmb3JkZW1vbnN0cmF0aW9uMTIz";
 
 /** Each theme has resources that may interact. A part stays within one role, and `_N_` is its version. */
-const THEMES = [
+const WRITTEN_THEMES = [
   [
     [unitFile("web-app.service", "EnvironmentFile=-/etc/env.d/*.env\n"), started("web-app.service")],
     [{ type: "env", path: "/etc/env.d/a.env", vars: { A: "_N_" } }],
@@ -79,6 +80,15 @@ const THEMES = [
     [file("/etc/one", "_N_", { id: "config" })],
     [file("/etc/two", "_N_", { id: "config" })],
   ],
+];
+
+/** The example of any other type meets a file. */
+const THEMES = [
+  ...WRITTEN_THEMES,
+  ...examplesExcept(WRITTEN_THEMES.flat(2).map(({ type }) => type)).map((example) => [
+    [example],
+    [file("/etc/other", "_N_")],
+  ]),
 ];
 
 const ROLES = ["a", "b", "c", "d"];
