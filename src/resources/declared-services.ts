@@ -1,5 +1,5 @@
 import { unitKey } from "../model/node/node-query.ts";
-import type { Service } from "./capabilities/service.ts";
+import type { Service } from "./capabilities/managed-service.ts";
 import { declaredContainers } from "./compose/container-settings.ts";
 import type { DeclaredResource, ResourceSpec } from "./contract.ts";
 import { resourceType } from "./index.ts";

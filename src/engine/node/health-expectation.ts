@@ -2,7 +2,7 @@ import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { type RollbackNoteKind, rollbackNote } from "../../model/node/rollback-notes.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import { hasLeftUnverified } from "../../plan/record/release-on.ts";
-import type { ServiceState } from "../../resources/capabilities/service.ts";
+import type { ServiceState } from "../../resources/capabilities/managed-service.ts";
 import { declaredServices } from "../../resources/declared-services.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import type { ApplicableUnit } from "../../units/contract.ts";

@@ -6,7 +6,7 @@ import { putFile } from "../../simulation/files/file-operations.ts";
 import { disownStack } from "../../simulation/stacks/disown-stack.ts";
 import { simulateStackRemoval } from "../../simulation/stacks/stack-operations.ts";
 import { undoWaitingEdits } from "../../simulation/stacks/stop-stack.ts";
-import type { Service } from "../capabilities/service.ts";
+import type { Service } from "../capabilities/managed-service.ts";
 import type { DeclaredResource, ResourceProblem } from "../contract.ts";
 import { mayAwaitData } from "../data/awaited-data.ts";
 import type { DeclaredStorage } from "../data/data-set.ts";

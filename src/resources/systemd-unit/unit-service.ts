@@ -2,7 +2,7 @@ import { unitValidationFile } from "../../model/node/applied-validations.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { type UnitName, unitKey } from "../../model/node/node-query.ts";
 import { isConfigurationOf } from "../../model/node/resource-name.ts";
-import type { Service, ServiceState } from "../capabilities/service.ts";
+import type { Service, ServiceState } from "../capabilities/managed-service.ts";
 import { hasCrashed, isCrashLooping, isUnitActive } from "../unit-state.ts";
 import type { TriggeredUnit } from "./unit-triggers.ts";
 import { dependentValidations, validationsOfDependents, validationsOfServer } from "./unit-validations.ts";

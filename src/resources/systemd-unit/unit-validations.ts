@@ -3,7 +3,7 @@ import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation, UnitValidation } from "../../model/node/node-operation.ts";
 import { type UnitName, unitKey } from "../../model/node/node-query.ts";
 import { hasKeptValidation } from "../../shell/services/kept-validations.ts";
-import type { NodeResources } from "../capabilities/service.ts";
+import type { NodeResources } from "../capabilities/managed-service.ts";
 import type { DeclaredResource, ResourceFinding } from "../contract.ts";
 import { isFreeOfSecrets } from "../validate-key.ts";
 import { asSystemdUnit } from "./unit-spec.ts";

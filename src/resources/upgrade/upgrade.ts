@@ -1,7 +1,7 @@
 import * as z from "zod";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { replayService } from "../../simulation/from-report.ts";
-import type { NodeResources } from "../capabilities/service.ts";
+import type { NodeResources } from "../capabilities/managed-service.ts";
 import type { Action, ResourceFinding } from "../contract.ts";
 import type { PathWrite } from "../path-write.ts";
 import type { ResourceType } from "../resource-type.ts";

@@ -4,7 +4,7 @@ import { isWithin } from "../../../kit/paths.ts";
 import { guessServer, type RunningServer, repositoryName, serverNamed } from "../../../model/node/servers.ts";
 import type { CallerReload, Switch } from "../../../model/node/stack-change.ts";
 import type { ContainerFact } from "../../../model/node/stack-facts.ts";
-import type { NodeResources } from "../../capabilities/service.ts";
+import type { NodeResources } from "../../capabilities/managed-service.ts";
 import { lastBaseImage } from "../build/dockerfile-images.ts";
 import { type ComposeSpec, modelOf } from "../compose-spec.ts";
 import { dependenciesOf, type ServiceClaims, type ServiceModel } from "../project/stack-model.ts";

@@ -2,7 +2,7 @@ import { containerValidationFile } from "../../../model/node/applied-validations
 import { commandText, type PlannedContainer } from "../../../model/node/planned-container.ts";
 import type { ServiceReload } from "../../../model/node/stack-change.ts";
 import { quoteWords } from "../../../shell/text.ts";
-import type { Service } from "../../capabilities/service.ts";
+import type { Service } from "../../capabilities/managed-service.ts";
 import type { ResourceProblem } from "../../contract.ts";
 import { resourceError } from "../../paths/path-problems.ts";
 import type { ComposeSpec } from "../compose-spec.ts";

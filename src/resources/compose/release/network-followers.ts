@@ -1,5 +1,5 @@
 import type { PlannedContainer } from "../../../model/node/planned-container.ts";
-import type { NodeResources } from "../../capabilities/service.ts";
+import type { NodeResources } from "../../capabilities/managed-service.ts";
 import { type ComposeSpec, modelOf } from "../compose-spec.ts";
 
 const STARTS_AGAIN: ReadonlySet<PlannedContainer["action"]> = new Set(["recreate", "restart", "start"]);

@@ -5,7 +5,7 @@ import {
   START_GRACE_SECONDS,
   type StackRecord,
 } from "../../../model/node/stack-facts.ts";
-import type { ServiceState } from "../../capabilities/service.ts";
+import type { ServiceState } from "../../capabilities/managed-service.ts";
 import type { ObservedResourceState } from "../../contract.ts";
 import { type ComposeSpec, modelOf } from "../compose-spec.ts";
 
