@@ -24,7 +24,12 @@ export interface WrittenResource {
   readonly [key: string]: unknown;
 }
 
-/** A resource declaration together with its role and its file content. */
+/**
+ * A resource with its role and its file content, as the fleet's files declare it. `assembleRole` produces it, after any
+ * templates were rendered for the node. It later becomes a {@link PlacedResource}, and then a {@link BoundResource}.
+ *
+ * A phase only adds optional fields, so its type limits what a function can read. Take the earliest one that suffices.
+ */
 export interface DeclaredResource<R extends ResourceSpec = ResourceSpec> {
   readonly role: string;
   readonly spec: R;
@@ -42,16 +47,19 @@ export interface DeclaredResource<R extends ResourceSpec = ResourceSpec> {
   readonly isImplied?: true;
   /** For a part of a composite resource, the keys of the manifest from which its own keys come. */
   readonly writtenKeys?: Readonly<Record<string, string>>;
-  /** The secret values of the current run, set by `BindingCapability.bind`. */
-  readonly secrets?: SecretValues;
   /** The references of the secrets that templates inserted into the declaration or content as placeholders. */
   readonly marked?: readonly string[];
-  /** A copy of the bound resource with `<secret NAME>` in place of each secret value, for display and storage. */
-  readonly shown?: DeclaredResource;
-  /** True if a deferred template filter failed on the value of one of the resource's secrets. */
-  readonly hasUnfitSecret?: true;
   /** True if the resource was rendered for a single node, so it may contain that node's name or address. */
   readonly isOwn?: true;
+  /** Returns the drift code for a finding, if this kind of unit has its own codes. */
+  readonly codeOf?: (finding: ResourceFinding) => string;
+}
+
+/**
+ * A resource with what follows from its node's other resources and history. `loadDeployedFleet` marks the resources of
+ * earlier versions, and `withDataContext` adds what concerns data.
+ */
+export interface PlacedResource<R extends ResourceSpec = ResourceSpec> extends DeclaredResource<R> {
   /** True if the resource belongs to an earlier version and must not be restored, because main has revoked it. */
   readonly isWithheld?: true;
   /** Set while `rollback` returns to this version of the resource, and says whether the release has changed it. */
@@ -68,10 +76,16 @@ export interface DeclaredResource<R extends ResourceSpec = ResourceSpec> {
   readonly data?: DataContext;
   /** Set if the ledger says that its data existed before this machine was given it. */
   readonly expectedData?: ExpectedData;
-  /** How long a health check is retried after a change, in milliseconds. */
-  readonly retryMs?: number;
-  /** Returns the drift code for a finding, if this kind of unit has its own codes. */
-  readonly codeOf?: (finding: ResourceFinding) => string;
+}
+
+/** A resource with the secret values of one run, ready to be compared with a node. `bindResource` produces it. */
+export interface BoundResource<R extends ResourceSpec = ResourceSpec> extends PlacedResource<R> {
+  /** The secret values of the current run, if the resource needs any. */
+  readonly secrets?: SecretValues;
+  /** A copy of the bound resource with `<secret NAME>` in place of each secret value, for display and storage. */
+  readonly shown?: PlacedResource;
+  /** True if a deferred template filter failed on the value of one of the resource's secrets. */
+  readonly hasUnfitSecret?: true;
 }
 
 /** Access to the secret values that are available in one run. */
@@ -138,7 +152,7 @@ export interface CompareContext {
 export interface ResourceDependency {
   readonly kind: "path" | "account" | "group";
   readonly name: string;
-  readonly by: DeclaredResource;
+  readonly by: BoundResource;
 }
 
 /** How a change interrupts a running service: briefly for a restart or reload, or indefinitely for a stop. */

@@ -3,8 +3,10 @@ import { textContent } from "../model/text-content.ts";
 import { insertSecrets } from "../templates/jinja/functions/index.ts";
 import { displaySecretMarks } from "../templates/jinja/secret-marks.ts";
 import type {
+  BoundResource,
   DeclaredResource,
   ObservedResourceState,
+  PlacedResource,
   ResourceBinding,
   ResourceFinding,
   SecretValues,
@@ -23,12 +25,12 @@ export function heldSecretRefsOf(resource: DeclaredResource): readonly string[] 
 }
 
 /** Fills in a resource's secrets and other run-time values before it is compared. */
-export function bindResource(resource: DeclaredResource, binding: ResourceBinding): DeclaredResource {
+export function bindResource(resource: PlacedResource, binding: ResourceBinding): BoundResource {
   const filled = resource.marked === undefined ? resource : withSecretValues(resource, binding.secrets);
   return resourceType(resource.spec.type).binding?.bind(filled, binding) ?? filled;
 }
 
-function withSecretValues(resource: DeclaredResource, secrets: SecretValues): DeclaredResource {
+function withSecretValues(resource: PlacedResource, secrets: SecretValues): BoundResource {
   const shown = mapResourceStrings(resource, displaySecretMarks);
   const isKnown = (reference: string): boolean =>
     ![null, secretPlaceholder(reference)].includes(secrets.valueOf(reference));
@@ -75,11 +77,7 @@ function mapStrings(value: unknown, key: string, convert: (text: string, key: st
  * Returns a finding if a resource cannot be compared because one of its secrets is missing or unusable, and otherwise
  * null.
  */
-export function missingSecretFinding({
-  marked = [],
-  secrets,
-  hasUnfitSecret,
-}: DeclaredResource): ResourceFinding | null {
+export function missingSecretFinding({ marked = [], secrets, hasUnfitSecret }: BoundResource): ResourceFinding | null {
   if (hasUnfitSecret) return unsatisfiableFinding("secret-unfit");
   const absent = marked.filter((reference) => secrets?.valueOf(reference) === null);
   return absent.length === 0

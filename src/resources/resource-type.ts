@@ -30,9 +30,11 @@ import type { TriggersCapability } from "./capabilities/triggers.ts";
 import type { UnverifiedCapability } from "./capabilities/unverified.ts";
 import type {
   Action,
+  BoundResource,
   CompareContext,
   DeclaredResource,
   ObservedResourceState,
+  PlacedResource,
   ResourceFinding,
   ResourceProblem,
   ResourceSpec,
@@ -79,16 +81,16 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> extends Cap
   writes(resource: DeclaredResource<R>): readonly PathWrite[];
 
   /** `bound` is given when the queries will be sent to a node. */
-  queries(spec: R, secrets?: SecretValues, bound?: DeclaredResource<R>): NodeQueries;
+  queries(spec: R, secrets?: SecretValues, bound?: BoundResource<R>): NodeQueries;
   /** Extracts the resource's observed state from the node's facts, or returns null if it does not exist there. */
-  observe(resource: DeclaredResource<R>, facts: NodeFacts): ObservedResourceState | null;
+  observe(resource: BoundResource<R>, facts: NodeFacts): ObservedResourceState | null;
   /** Compares the resource with the node's facts. Returns null if the node matches the declaration. */
-  compare(resource: DeclaredResource<R>, facts: NodeFacts, context: CompareContext): ResourceFinding | null;
+  compare(resource: BoundResource<R>, facts: NodeFacts, context: CompareContext): ResourceFinding | null;
   /**
    * Returns the ordered actions that resolve a finding. It is never called for `noop`, and a failed action skips the
    * rest.
    */
-  actions(resource: DeclaredResource<R>, finding: ResourceFinding, facts: NodeFacts): readonly Action[];
+  actions(resource: BoundResource<R>, finding: ResourceFinding, facts: NodeFacts): readonly Action[];
 
   /** Returns the detail that a plan shows beside the action, such as a link's target, or an empty string. */
   describe?(spec: R, finding: ResourceFinding): string;
@@ -99,7 +101,7 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> extends Cap
    * Returns whether the resource already exists on the node in any form. rollcall does not own such a resource, and
    * never removes it on release.
    */
-  stands(resource: DeclaredResource<R>, facts: NodeFacts): boolean;
+  stands(resource: BoundResource<R>, facts: NodeFacts): boolean;
   /**
    * Returns the manifest keys that remove the resource once it is no longer declared. Returns `"stays"` if it cannot be
    * removed, and null if it was declared absent. Nodes store these keys, and a `path` among them is read as its file.
@@ -114,7 +116,7 @@ interface Capabilities<R extends ResourceSpec> {
   readonly binding?: BindingCapability<R>;
   readonly composite?: CompositeCapability<R>;
   readonly content?: ContentCapability<R>;
-  readonly data?: DataCapability<DeclaredResource<R>>;
+  readonly data?: DataCapability<PlacedResource<R>>;
   readonly diff?: DiffCapability<R>;
   readonly disruption?: DisruptionCapability<R>;
   readonly edits?: EditCapability<DeclaredResource<R>>;

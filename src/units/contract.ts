@@ -8,7 +8,7 @@ import type { ActionName } from "../model/operator-action.ts";
 import type { UnitId, UnitKindName } from "../model/unit.ts";
 import type { FileWrite } from "../ports/desired-editor.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
-import type { DeclaredResource } from "../resources/contract.ts";
+import type { BoundResource, DeclaredResource, PlacedResource } from "../resources/contract.ts";
 import type { WavePolicy } from "../strategies/contract.ts";
 import type { TemplateScope } from "../templates/render-template.ts";
 
@@ -87,6 +87,7 @@ export interface Declaration extends ApplicableUnit {
 export interface Assignment extends ApplicableUnit {
   readonly unit: UnitId;
   readonly unitDigest: string;
+  readonly resources: readonly PlacedResource[];
   /** The digest of everything that the unit requires of this node. */
   readonly digest: string;
   /** How long a started service must run before it is checked. */
@@ -105,6 +106,11 @@ export interface Assignment extends ApplicableUnit {
   readonly isRefused: boolean;
   /** The variables of an earlier commit for simple templates. By default they are the node's current ones. */
   readonly scope?: TemplateScope;
+}
+
+/** An assignment whose resources have the secret values of one run. */
+export interface BoundAssignment extends Assignment {
+  readonly resources: readonly BoundResource[];
 }
 
 /** Anything that is rolled out. `unit-predicates.ts` names what several kinds share. */

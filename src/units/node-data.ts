@@ -2,7 +2,7 @@ import type { DesiredState, Node } from "../desired/desired-state.ts";
 import { cached } from "../kit/cached.ts";
 import type { NodeFacts } from "../model/node/node-facts.ts";
 import { backupSettingsOf } from "../resources/backup/backup-spec.ts";
-import type { DeclaredResource } from "../resources/contract.ts";
+import type { DeclaredResource, PlacedResource } from "../resources/contract.ts";
 import { type BackupSettings, type DataContext, type DataSet, hasRepository } from "../resources/data/data-set.ts";
 import { sparedPathsIn } from "../resources/data/declared-files.ts";
 import { FirstStart } from "../resources/data/first-start.ts";
@@ -14,7 +14,7 @@ import type { Assignment } from "./contract.ts";
 /** One stack's or directory's data, with the role that declares it. */
 export interface RoleData {
   readonly role: Assignment;
-  readonly resource: DeclaredResource;
+  readonly resource: PlacedResource;
   readonly set: DataSet;
 }
 

@@ -94,23 +94,21 @@ function assignment(role: Role, node: Node, { rollout }: Fleet): Assignment {
   return made;
 }
 
-function newAssignment(role: Role, digest: string, healthWaitMs: number, retryMs: number): Assignment {
+function newAssignment(role: Role, digest: string, healthWaitMs: number, healthTimeoutMs: number): Assignment {
   return {
     name: role.name,
     // A role whose resources are unknown is only observed, so nothing of it is changed or removed.
     mode: isRendered(role) ? role.mode : "observe",
     requires: role.requires,
     onRelease: role.onRelease,
-    resources: [...factsGuard(role), ...withoutIdleChecks(role.resources ?? [])].map((resource) =>
-      isHealthCheck(resource.spec) ? { ...resource, retryMs } : resource,
-    ),
+    resources: [...factsGuard(role), ...withoutIdleChecks(role.resources ?? [])],
     unit: unitId("role", role.name),
     unitDigest: role.digest,
     digest,
     registeredAt: null,
     isRefused: false,
     healthWaitMs,
-    healthTimeoutMs: retryMs,
+    healthTimeoutMs,
   };
 }
 

@@ -15,7 +15,7 @@ import {
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { pairResources } from "../../plan/rollback/changed-resources.ts";
 import { withOnlyUpgrade } from "../../plan/upgrades/recorded-paths.ts";
-import type { DeclaredResource } from "../../resources/contract.ts";
+import type { DeclaredResource, PlacedResource } from "../../resources/contract.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
 import type { Assignment, Unit } from "../../units/contract.ts";
 import { assignmentsOf, type PinnedState, unitsOf } from "../../units/index.ts";
@@ -173,7 +173,7 @@ function returningFrom(later: Assignment | undefined, read: ReadVersion): ReadVe
   );
 
   const resources = assignment.resources.map(
-    (resource): DeclaredResource => ({
+    (resource): PlacedResource => ({
       ...resource,
       returning: changed.has(resource.spec.id) ? "changed" : "unchanged",
     }),

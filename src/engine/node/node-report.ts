@@ -22,7 +22,7 @@ import { resourceType } from "../../resources/index.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
 import { readReportedVersion } from "../../resources/upgrade/running-version.ts";
 import { extractVersion } from "../../resources/upgrade/version-text.ts";
-import type { Assignment } from "../../units/contract.ts";
+import type { BoundAssignment } from "../../units/contract.ts";
 import { redactItemSecrets, redactSecretsDeep } from "./masked.ts";
 import { type ObservedNode, reportedEntries } from "./observe-node.ts";
 import { uncheckedRoles } from "./slow-checks.ts";
@@ -92,7 +92,7 @@ export function buildNodeReport(observed: ObservedNode, secrets: Pick<Secrets, "
   return { report, isCompared, proxies: proxiesOf(facts), stacks };
 }
 
-function lacksSecret({ resources }: Assignment): boolean {
+function lacksSecret({ resources }: BoundAssignment): boolean {
   return resources.some((resource) =>
     secretRefsOf(resource).some((reference) => resource.secrets?.valueOf(reference) === null),
   );

@@ -13,7 +13,7 @@ import { isServiceType } from "../../resources/declared-services.ts";
 import { resourceType } from "../../resources/index.ts";
 import { bindResource, secretRefsOf } from "../../resources/marked-secrets.ts";
 import { nodeTemplateScope } from "../../templates/node-scope.ts";
-import type { ApplicableUnit, Assignment } from "../../units/contract.ts";
+import type { ApplicableUnit, Assignment, BoundAssignment } from "../../units/contract.ts";
 import { assignmentsOf, declarationsOf } from "../../units/index.ts";
 import { withDataContext } from "../../units/node-data.ts";
 import { versionChecks } from "../../units/services.ts";
@@ -25,10 +25,10 @@ export interface NodeWork {
   /** The identity of the fleet that acts on the node. */
   readonly fleet: DesiredState["fleet"]["identity"];
   /** The roles selected for this run, in apply order. */
-  readonly roles: readonly Assignment[];
+  readonly roles: readonly BoundAssignment[];
   /** Other enforced roles whose services may need a restart when the selected roles change. */
-  readonly dependentRoles: readonly Assignment[];
-  /** All roles assigned to the node, selected or not. */
+  readonly dependentRoles: readonly BoundAssignment[];
+  /** All roles assigned to the node, selected or not. Their secrets are not filled in. */
   readonly everyRole: readonly Assignment[];
   /**
    * All manifests in the repository, used to decide what happens to released resources. `only` names the selected
@@ -116,7 +116,7 @@ export function appliedRoles({ everyRole, markers }: NodeWork): ReadonlySet<stri
 export function affectedRoles({
   roles,
   dependentRoles,
-}: Pick<NodeWork, "roles" | "dependentRoles">): readonly Assignment[] {
+}: Pick<NodeWork, "roles" | "dependentRoles">): readonly BoundAssignment[] {
   return dependentRoles.length === 0 ? roles : [...roles, ...dependentRoles];
 }
 
@@ -230,7 +230,7 @@ function hasServices({ resources }: Assignment): boolean {
   return resources.some(({ spec }) => isServiceType(spec.type));
 }
 
-function bind(role: Assignment, binding: ResourceBinding): Assignment {
+function bind(role: Assignment, binding: ResourceBinding): BoundAssignment {
   const resources = role.resources.map((resource) => bindResource(resource, binding));
   return { ...role, resources };
 }

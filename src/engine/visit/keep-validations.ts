@@ -13,7 +13,7 @@ import {
   type ValidationEdit,
   validationChecksum,
 } from "../../shell/services/kept-validations.ts";
-import type { Assignment } from "../../units/contract.ts";
+import type { BoundAssignment } from "../../units/contract.ts";
 import { appliedRoles } from "../node/node-work.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
@@ -74,7 +74,7 @@ function dueEdits({ work, facts }: ObservedNode): readonly ValidationEdit[] {
   ];
 }
 
-function validationsOf({ name, resources }: Assignment): readonly (readonly [file: string, command: string])[] {
+function validationsOf({ name, resources }: BoundAssignment): readonly (readonly [file: string, command: string])[] {
   return resources
     .flatMap((resource) => declaredService((resource.shown ?? resource).spec)?.validations(name) ?? [])
     .filter(([, command]) => isFreeOfSecrets(command));

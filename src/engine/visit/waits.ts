@@ -8,6 +8,7 @@ import { modelOf } from "../../resources/compose/compose-spec.ts";
 import { asStack } from "../../resources/compose/find-stack.ts";
 import { stackOnNode } from "../../resources/compose/release/stack-state.ts";
 import { isTakeover } from "../../resources/compose/release/takeover.ts";
+import { isHealthCheck } from "../../resources/health-check.ts";
 import { reloadsOf } from "../../shell/operations/index.ts";
 import { healthCheckIds } from "../node/health-expectation.ts";
 import type { NodeWork } from "../node/node-work.ts";
@@ -123,6 +124,8 @@ export function waitForHealth(work: NodeWork, ids: readonly string[]): Wait {
 }
 
 function healthTimeout({ everyRole }: NodeWork, ids: readonly string[]): number {
-  const checks = everyRole.flatMap(({ resources }) => resources).filter(({ spec }) => ids.includes(spec.id));
-  return Math.max(0, ...checks.map(({ retryMs = 0 }) => retryMs));
+  const checked = everyRole.filter(({ resources }) =>
+    resources.some(({ spec }) => isHealthCheck(spec) && ids.includes(spec.id)),
+  );
+  return Math.max(0, ...checked.map(({ healthTimeoutMs = 0 }) => healthTimeoutMs));
 }

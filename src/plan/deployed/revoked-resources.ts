@@ -4,7 +4,7 @@ import { stableJson } from "../../kit/stable-json.ts";
 import { MAX_TEXT_BYTES } from "../../model/node/node-query.ts";
 import { managedSecret, revisionOf, secretFile } from "../../model/secret/managed-secret.ts";
 import { assetsOf } from "../../resources/assets.ts";
-import type { DeclaredResource } from "../../resources/contract.ts";
+import type { DeclaredResource, PlacedResource } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
 import { declaredPath, isCreatedOnly } from "../../resources/paths/declared-path.ts";
@@ -36,7 +36,7 @@ export function withoutRevokedAccess(
   resource: DeclaredResource,
   current: CurrentDeclarations,
   isInstall: boolean,
-): DeclaredResource {
+): PlacedResource {
   const assets = assetsOf(resource);
   const successors = keysOf(resource).flatMap((key) => current.resources.get(key) ?? []);
   if (successors.some((other) => isSameDeclaration(other, resource))) return resource;
@@ -68,7 +68,7 @@ export function withoutRevokedAccess(
  * a package starts its service, on defaults that may have no password. A missing file that grants access harms nothing.
  */
 export function filesThatServicesLack(
-  resources: readonly DeclaredResource[],
+  resources: readonly PlacedResource[],
   takenAssets: CurrentDeclarations["takenAssets"],
   drains: boolean,
 ): readonly string[] {

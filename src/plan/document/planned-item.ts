@@ -6,7 +6,7 @@ import { containerCommands } from "../../model/node/planned-container.ts";
 import { resourceName } from "../../model/node/resource-name.ts";
 import { SIMULATED_VERSION } from "../../model/node/simulated-machine.ts";
 import { asCommand } from "../../resources/command/command-spec.ts";
-import type { DeclaredResource, ResourceFinding } from "../../resources/contract.ts";
+import type { BoundResource, DeclaredResource, ResourceFinding } from "../../resources/contract.ts";
 import { isAwaiting } from "../../resources/data/awaited-data.ts";
 import { TRIGGERED_REASONS } from "../../resources/due-restart.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
@@ -103,7 +103,7 @@ export function idField({ spec }: DeclaredResource): Pick<PlannedItem, "id"> {
   return isChosen && asCommand(spec) !== undefined ? { id: spec.id } : {};
 }
 
-function shownName(resource: DeclaredResource): string {
+function shownName(resource: BoundResource): string {
   const { spec } = resource.shown ?? resource;
   return resourceName(spec, spec);
 }

@@ -1,7 +1,7 @@
 import type { FileContent } from "../../model/file-content.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { secretPlaceholder } from "../../model/secret/secret-placeholder.ts";
-import type { DeclaredResource } from "../../resources/contract.ts";
+import type { BoundResource, DeclaredResource } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { declaredAttributes } from "../../resources/paths/declared-path.ts";
 import { partAttributesOf } from "../../resources/paths/part-attributes.ts";
@@ -75,7 +75,7 @@ function editedPart(role: string, resource: DeclaredResource, path: string): Com
 }
 
 /** Returns true if a file's declaration has secrets, or if rollcall once wrote an environment file at its path. */
-export function mayHoldSecrets(resource: DeclaredResource, path: string, facts: NodeFacts): boolean {
+export function mayHoldSecrets(resource: BoundResource, path: string, facts: NodeFacts): boolean {
   return canHoldSecrets(resource.shown ?? resource) || canHoldSecrets(resource) || pathsWithSecrets(facts).has(path);
 }
 

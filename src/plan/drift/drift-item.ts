@@ -1,13 +1,13 @@
 import type { DriftItem } from "../../model/node/drift-item.ts";
 import { asCommand } from "../../resources/command/command-spec.ts";
-import type { DeclaredResource, ObservedResourceState, ResourceFinding } from "../../resources/contract.ts";
+import type { BoundResource, ObservedResourceState, ResourceFinding } from "../../resources/contract.ts";
 import { omitSecretRevealingFields } from "../../resources/marked-secrets.ts";
 
 /** Builds the drift item for a report. `at` (RFC 3339) becomes `discovered_at`. */
 export function driftItem(of: {
   readonly host: string;
   readonly role: string;
-  readonly resource: DeclaredResource;
+  readonly resource: BoundResource;
   readonly finding: ResourceFinding;
   readonly observed: ObservedResourceState | null;
   readonly at: string;

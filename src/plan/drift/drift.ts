@@ -4,7 +4,7 @@ import type { DriftItem } from "../../model/node/drift-item.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { OwnedResource } from "../../model/node/owned-resource.ts";
 import { findWaitingParts } from "../../resources/compose/release/stopped-stack.ts";
-import type { CompareContext, DeclaredResource, ResourceFinding } from "../../resources/contract.ts";
+import type { BoundResource, CompareContext, DeclaredResource, ResourceFinding } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { missingSecretFinding } from "../../resources/marked-secrets.ts";
 import { canonicalPath } from "../../resources/paths/canonical-path.ts";
@@ -21,7 +21,7 @@ import { withheldFromRepair } from "./withheld.ts";
 /** One resource that differs from its declaration, with the finding to act on and the item to report. */
 export interface DriftEntry {
   readonly role: ApplicableUnit;
-  readonly resource: DeclaredResource;
+  readonly resource: BoundResource;
   readonly finding: ResourceFinding;
   readonly item: DriftItem;
   /**

@@ -1,5 +1,6 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type {
+  BoundResource,
   CompareContext,
   DeclaredResource,
   ResourceDependency,
@@ -59,7 +60,7 @@ function ownNeeds(by: DeclaredResource, facts: NodeFacts): readonly ResourceDepe
 /** Replaces a removal with an error if another resource declares or needs what would be removed. A role that is already applied only gets a warning. */
 export function refuseRemovalIfInUse(
   finding: ResourceFinding | null,
-  resource: DeclaredResource,
+  resource: BoundResource,
   facts: NodeFacts,
   context: Pick<CompareContext, "needs" | "isApplied">,
 ): ResourceFinding | null {

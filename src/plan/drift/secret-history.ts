@@ -9,7 +9,7 @@ import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import { STALE_SECRET, withoutRevision } from "../../model/secret/managed-secret.ts";
 import { secretPlaceholder } from "../../model/secret/secret-placeholder.ts";
 import { textContent } from "../../model/text-content.ts";
-import type { DeclaredResource, ResourceFinding } from "../../resources/contract.ts";
+import type { BoundResource, DeclaredResource, ResourceFinding } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { heldSecretRefsOf } from "../../resources/marked-secrets.ts";
 
@@ -62,10 +62,7 @@ function shortHash(text: string, resource: DeclaredResource, facts: NodeFacts): 
   return historyHash(historySalt(historySubjectOf(resource), facts), text);
 }
 
-function currentValues(
-  resource: DeclaredResource,
-  facts: NodeFacts,
-): { reference: string; key: string; hash: string }[] {
+function currentValues(resource: BoundResource, facts: NodeFacts): { reference: string; key: string; hash: string }[] {
   return heldSecretRefsOf(resource).flatMap((reference) => {
     const value = resource.secrets?.valueOf(reference) ?? null;
     if (value === null || value === secretPlaceholder(reference)) return [];
@@ -80,7 +77,7 @@ function currentValues(
 /** Adds the rotated secrets to a finding, or turns it into an error if a secret would revert to an earlier value. */
 export function withSecretHistory(
   finding: ResourceFinding | null,
-  resource: DeclaredResource,
+  resource: BoundResource,
   facts: NodeFacts,
 ): ResourceFinding | null {
   if (finding === null || finding.verb === "noop" || resource.secrets === undefined) return finding;

@@ -3,7 +3,13 @@ import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { managedSecret } from "../../model/secret/managed-secret.ts";
 import { isStack } from "../../resources/compose/find-stack.ts";
 import { compareStackInPlace } from "../../resources/compose/release/compare-stack.ts";
-import type { CompareContext, DeclaredResource, ResourceFinding } from "../../resources/contract.ts";
+import type {
+  BoundResource,
+  CompareContext,
+  DeclaredResource,
+  PlacedResource,
+  ResourceFinding,
+} from "../../resources/contract.ts";
 import { isRestoreDue } from "../../resources/data/awaited-data.ts";
 import { resourceType } from "../../resources/index.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
@@ -19,7 +25,7 @@ export const WITHHELD = "waits-for-change";
  */
 export function withheldFromRepair(
   finding: ResourceFinding | null,
-  resource: DeclaredResource,
+  resource: PlacedResource,
   role: ApplicableUnit,
   facts: NodeFacts,
   context: CompareContext,
@@ -38,13 +44,13 @@ export function withheldFromRepair(
   return isRestored ? finding : withholdAccess(finding, resource, role, facts, context);
 }
 
-function absentSecrets(resource: DeclaredResource): readonly string[] {
+function absentSecrets(resource: BoundResource): readonly string[] {
   return secretRefsOf(resource).filter((reference) => resource.secrets?.valueOf(reference) === null);
 }
 
 function withholdAccess(
   finding: ResourceFinding,
-  resource: DeclaredResource,
+  resource: PlacedResource,
   { returnsFrom = [] }: ApplicableUnit,
   facts: NodeFacts,
   context: CompareContext,

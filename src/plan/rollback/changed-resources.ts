@@ -1,12 +1,12 @@
 import { stableJson } from "../../kit/stable-json.ts";
-import type { DeclaredResource } from "../../resources/contract.ts";
+import type { DeclaredResource, PlacedResource } from "../../resources/contract.ts";
 import type { Assignment } from "../../units/contract.ts";
 import { textWithoutSecretRevisions } from "../../units/node-digest.ts";
 
 /** One resource in the version that a rollback restores, and in the one that it leaves. Either may lack it. */
 export interface ResourcePair {
   readonly id: string;
-  readonly earlier: DeclaredResource | undefined;
+  readonly earlier: PlacedResource | undefined;
   readonly later: DeclaredResource | undefined;
   readonly isChanged: boolean;
 }

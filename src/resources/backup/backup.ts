@@ -4,7 +4,13 @@ import { NO_QUERIES } from "../../model/node/node-query.ts";
 import { activateBackup, removeBackup } from "../../shell/backup/backup-operations.ts";
 import { DATA_STATUSES } from "../../shell/backup/backup-queries.ts";
 import { simulateActivation } from "../../simulation/backups.ts";
-import type { CompareContext, DeclaredResource, ResourceFinding, ResourceProblem } from "../contract.ts";
+import type {
+  CompareContext,
+  DeclaredResource,
+  PlacedResource,
+  ResourceFinding,
+  ResourceProblem,
+} from "../contract.ts";
 import { backupFacts } from "../data/backup-facts.ts";
 import { BACKUP_ASSET } from "../data/data-set.ts";
 import { BACKUP_ENV_FILE, dataStatuses, INSTALLED_BACKUP, installedBackup } from "../data/node-records.ts";
@@ -20,7 +26,7 @@ import { type BackupSpec, backupSchema, DAY_MS, settingsOf } from "./backup-spec
 import { addressProblems, diskQueries, systemDiskFinding, temporaryPathProblems } from "./repository-address.ts";
 import { strayVolumesFinding, VOLUME_MOUNTS } from "./stray-volumes.ts";
 
-type Backup = DeclaredResource<BackupSpec>;
+type Backup = PlacedResource<BackupSpec>;
 
 const RETENTION_HINT = "m means minutes. Write days, weeks or years, such as 180d for six months.";
 

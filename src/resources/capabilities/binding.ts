@@ -1,4 +1,4 @@
-import type { DeclaredResource, ResourceBinding, ResourceFinding, ResourceSpec } from "../contract.ts";
+import type { BoundResource, ResourceBinding, ResourceFinding, ResourceSpec } from "../contract.ts";
 
 /**
  * For a resource that needs values which only a run has, such as secrets. `marked-secrets.ts` asks it to fill them in,
@@ -6,7 +6,7 @@ import type { DeclaredResource, ResourceBinding, ResourceFinding, ResourceSpec }
  */
 export interface BindingCapability<Spec extends ResourceSpec> {
   /** Fills in those values before the resource is compared. */
-  bind(resource: DeclaredResource<Spec>, binding: ResourceBinding): DeclaredResource<Spec>;
+  bind(resource: BoundResource<Spec>, binding: ResourceBinding): BoundResource<Spec>;
   /** Returns the secret references in the declaration. A plan never shows what a node has in the file of such a type. */
   secretRefs?(spec: Spec): readonly string[];
   /** Returns those of them whose values stay on the node, if some are only used in passing. */

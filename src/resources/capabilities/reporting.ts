@@ -1,11 +1,11 @@
 import type { StatedFact } from "../../model/aging/aging-facts.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
-import type { DeclaredResource, ResourceSpec } from "../contract.ts";
+import type { BoundResource, ResourceSpec } from "../contract.ts";
 
 /** For a resource that has something to report although it matches its node. The engine asks it when it records a visit. */
 export interface ReportingCapability<Spec extends ResourceSpec> {
   /** Returns what the result of a successful apply must tell the operator. */
-  remarks?(resource: DeclaredResource<Spec>, facts: NodeFacts): readonly string[];
+  remarks?(resource: BoundResource<Spec>, facts: NodeFacts): readonly string[];
   /** Returns what the node must renew by itself, and by when. The board, the audit, its issue and the metrics show it. */
-  agingFacts?(resource: DeclaredResource<Spec>, facts: NodeFacts): readonly StatedFact[];
+  agingFacts?(resource: BoundResource<Spec>, facts: NodeFacts): readonly StatedFact[];
 }

@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { secretRef, secretRefText } from "../../model/secret/secret-ref.ts";
 import { environmentName } from "../common-keys.ts";
-import type { DeclaredResource } from "../contract.ts";
+import type { BoundResource } from "../contract.ts";
 import type { CommandExecutionOptions } from "./command-script.ts";
 
 export const commandEnvSchema = z.record(
@@ -16,6 +16,6 @@ export function secretRefs({ env = {} }: CommandExecutionOptions): readonly stri
   return Object.values(env).flatMap((value) => (typeof value === "string" ? [] : value.secret_ref));
 }
 
-export function missingSecrets({ spec, secrets }: DeclaredResource<CommandExecutionOptions>): readonly string[] {
+export function missingSecrets({ spec, secrets }: BoundResource<CommandExecutionOptions>): readonly string[] {
   return secretRefs(spec).filter((reference) => (secrets?.valueOf(reference) ?? null) === null);
 }

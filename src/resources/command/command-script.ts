@@ -8,7 +8,7 @@ import { quote } from "../../shell/text.ts";
 import { discardUnfinishedResult, noteUnfinishedResult } from "../../shell/unfinished-result.ts";
 import { simulateCommand } from "../../simulation/commands.ts";
 import type { MemoryNode } from "../../simulation/memory-node.ts";
-import type { DeclaredResource, ResourceSpec } from "../contract.ts";
+import type { BoundResource, ResourceSpec } from "../contract.ts";
 
 /** The user, working directory and environment for a command's `run`, `unless` and `undo`. */
 export interface CommandExecutionOptions extends ResourceSpec {
@@ -34,7 +34,7 @@ export function buildCommandScript(
   return [...(cwd === undefined ? [] : [`cd ${quote(cwd)} || exit`]), ...exports.sort(), text].join("\n");
 }
 
-export function commandStep(text: string, { spec, secrets }: DeclaredResource<CommandExecutionOptions>): StepText {
+export function commandStep(text: string, { spec, secrets }: BoundResource<CommandExecutionOptions>): StepText {
   const run = buildCommandScript(text, spec, (reference) => secrets?.valueOf(reference) ?? null);
   return { run, shell: "sh", runAs: spec.user ?? null, parcel: "none", node: "", payload: null };
 }

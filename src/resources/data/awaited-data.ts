@@ -2,7 +2,7 @@ import { type DataStatus, IS_CLOSED } from "../../model/data/data-status.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { unitOfOwner } from "../../model/unit.ts";
 import type { DataCapability } from "../capabilities/data.ts";
-import type { DeclaredResource, ResourceFinding } from "../contract.ts";
+import type { DeclaredResource, PlacedResource, ResourceFinding } from "../contract.ts";
 import { type DataSet, hasRepository } from "./data-set.ts";
 import { FirstStart } from "./first-start.ts";
 import { dataStatusOf, requestedSnapshot } from "./node-records.ts";
@@ -14,7 +14,7 @@ export const DATA_MISSING = "data-missing";
  * can bring the data, and `from` names the node from which it moves. With `has_files`, doing without it keeps what is there.
  */
 export function awaitingFinding(
-  { data, expectedData }: DeclaredResource,
+  { data, expectedData }: PlacedResource,
   name: string,
   cause: string,
   hasFiles = false,
@@ -37,7 +37,7 @@ function unfinishedFinding(resource: DeclaredResource, name: string, cause: stri
 }
 
 /** The node's own backups are as old as its copy, so only a move can bring the present data. */
-function outdatedFinding(resource: DeclaredResource, name: string): ResourceFinding {
+function outdatedFinding(resource: PlacedResource, name: string): ResourceFinding {
   const finding = awaitingFinding(resource, name, "its data has moved to another node, so this copy is outdated", true);
   const other = resource.expectedData?.other;
   const move = other?.hasLeft ? { from: other.node } : { restorable: false };
@@ -49,7 +49,7 @@ function outdatedFinding(resource: DeclaredResource, name: string): ResourceFind
  * Only the command finishes a move, because the other node may have returned to service since. The same holds for
  * the data of a failed release, which belongs to the release before it.
  */
-export function isRestoreDue({ data }: DeclaredResource, name: string, facts: NodeFacts): boolean {
+export function isRestoreDue({ data }: PlacedResource, name: string, facts: NodeFacts): boolean {
   const status = dataStatusOf(name, facts);
   if (data === undefined || requestedSnapshot(status) === undefined) return false;
   const isOwn = data.names.some((node) => status.request?.includes(`repository ${node}`));
@@ -107,6 +107,6 @@ export function findAwaitedData<Resource extends DeclaredResource>(
 }
 
 /** Returns whether a resource can wait for data, because its node or the one that had the data has a `backup`. */
-export function mayAwaitData({ data, expectedData }: DeclaredResource): boolean {
+export function mayAwaitData({ data, expectedData }: PlacedResource): boolean {
   return data !== undefined || expectedData !== undefined;
 }

@@ -2,7 +2,7 @@ import { abbreviateList } from "../../kit/text.ts";
 import { wasSavedEmpty } from "../../model/data/data-status.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { DataCapability } from "../capabilities/data.ts";
-import type { DeclaredResource } from "../contract.ts";
+import type { PlacedResource } from "../contract.ts";
 import {
   type DataSet,
   type DeclaredStorage,
@@ -29,7 +29,7 @@ export function startsUnasked(name: string, { repository }: NodeFacts): boolean 
 }
 
 /** The data of one resource, and what its node has. */
-export class FirstStart<Resource extends DeclaredResource> {
+export class FirstStart<Resource extends PlacedResource> {
   readonly #resource: Resource;
   readonly #set: DataSet;
   readonly #capability: DataCapability<Resource>;

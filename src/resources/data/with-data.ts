@@ -5,7 +5,7 @@ import type { NodeOperation } from "../../model/node/node-operation.ts";
 import { declareData } from "../../shell/backup/backup-operations.ts";
 import { DATA_STATUSES } from "../../shell/backup/backup-queries.ts";
 import type { DataCapability } from "../capabilities/data.ts";
-import type { Action, CompareContext, DeclaredResource, ResourceFinding, ResourceSpec } from "../contract.ts";
+import type { Action, CompareContext, PlacedResource, ResourceFinding, ResourceSpec } from "../contract.ts";
 import { driftFinding } from "../drift-finding.ts";
 import type { ResourceType } from "../resource-type.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
@@ -21,10 +21,10 @@ const DATA_LIST = "data-list";
 /** Adds what all types that hold data share: the node's copy of the declaration, waiting for data, and the state of backups. */
 export function withData<R extends ResourceSpec>(
   type: ResourceType<R>,
-  data: DataCapability<DeclaredResource<R>>,
+  data: DataCapability<PlacedResource<R>>,
 ): ResourceType<R> {
   /** Returns the text that the node should have instead of its own, or null. Without a backup, no node has an unwanted one. */
-  const dueDeclaration = (resource: DeclaredResource<R>, facts: NodeFacts): string | null => {
+  const dueDeclaration = (resource: PlacedResource<R>, facts: NodeFacts): string | null => {
     const text = data.setOf(resource)?.declaration ?? "";
     if (resource.isDataUndeclared || (text === "" && resource.data === undefined)) return null;
 
@@ -33,25 +33,25 @@ export function withData<R extends ResourceSpec>(
     return found === wanted ? null : text;
   };
 
-  const dueEmptiness = (resource: DeclaredResource<R>, facts: NodeFacts): readonly NodeOperation[] => {
+  const dueEmptiness = (resource: PlacedResource<R>, facts: NodeFacts): readonly NodeOperation[] => {
     const set = hasRepository(resource.data?.backup) ? data.setOf(resource) : null;
     return set === null ? [] : updateEmptiness([set], facts);
   };
 
   /** A machine that has never run a stopped stack has none of its data, and needs none until it starts. */
-  const isDeferred = (resource: DeclaredResource<R>, facts: NodeFacts): boolean =>
+  const isDeferred = (resource: PlacedResource<R>, facts: NodeFacts): boolean =>
     !data.isDeployed(resource, facts) && data.setOf(resource)?.isStopped === true;
 
   const refuseEmptyStart = (
     finding: ResourceFinding | null,
-    resource: DeclaredResource<R>,
+    resource: PlacedResource<R>,
     facts: NodeFacts,
     { siblings, everyResource = siblings }: CompareContext,
   ): ResourceFinding | null => {
     const set = finding?.severity === "error" || resource.isDataUndeclared ? null : data.setOf(resource);
     if (set === null || !new FirstStart(resource, set, data, facts).isUndecided) return finding;
 
-    const alike = everyResource.filter((other): other is DeclaredResource<R> => other.spec.type === resource.spec.type);
+    const alike = everyResource.filter((other): other is PlacedResource<R> => other.spec.type === resource.spec.type);
     const isDeclared = (name: string): boolean =>
       alike.some((other) => data.nameOf(other) === name && data.setOf(other) !== null);
     const left = data.describeLeftData(resource, facts, isDeclared);

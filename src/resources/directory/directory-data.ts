@@ -7,7 +7,14 @@ import { holdWriters, restoreDirectoryData, TRANSFER_MS } from "../../shell/back
 import { DIRECTORY_FILLING, OTHER_DIRECTORIES } from "../../shell/backup/backup-queries.ts";
 import type { DataCapability } from "../capabilities/data.ts";
 import { DATABASE_DIRECTORY } from "../compose/data/data-services.ts";
-import type { Action, CompareContext, DeclaredResource, ResourceFinding, ResourceProblem } from "../contract.ts";
+import type {
+  Action,
+  CompareContext,
+  DeclaredResource,
+  PlacedResource,
+  ResourceFinding,
+  ResourceProblem,
+} from "../contract.ts";
 import { awaitingFinding, isRestoreDue } from "../data/awaited-data.ts";
 import { FILLINGS, type Filling } from "../data/data-set.ts";
 import { declaredFilesIn } from "../data/declared-files.ts";
@@ -40,9 +47,9 @@ interface DataDirectory extends PathDeclaration {
   readonly source?: string | undefined;
 }
 
-type Declared = DeclaredResource<DataDirectory>;
+type Placed = PlacedResource<DataDirectory>;
 
-function nameOf({ spec }: Declared): string {
+function nameOf({ spec }: Placed): string {
   return `directory:${spec.path}`;
 }
 
@@ -51,7 +58,7 @@ function fillingOf(path: string, facts: NodeFacts): Filling | null {
   return FILLINGS.find((filling) => filling === answer) ?? null;
 }
 
-export const DIRECTORY_DATA: DataCapability<Declared> = {
+export const DIRECTORY_DATA: DataCapability<Placed> = {
   nameOf,
   setOf: (resource) => {
     const { path, data, state } = resource.spec;
@@ -119,7 +126,7 @@ function listLeftDirectories(
 
 /** A directory that is renamed together with its writer looks like that of an unrelated service, so it is not refused. */
 function describePossibleRename(
-  { spec }: Declared,
+  { spec }: Placed,
   facts: NodeFacts,
   isDeclared: (name: string) => boolean,
 ): string | null {
@@ -130,7 +137,7 @@ function describePossibleRename(
   return `${spec.path} starts empty, and the data in ${abbreviateList([...new Set(left)])} is no longer declared; if this is a rename, stop the service and copy the data`;
 }
 
-function describeLeftData({ spec }: Declared, facts: NodeFacts, isDeclared: (name: string) => boolean): string | null {
+function describeLeftData({ spec }: Placed, facts: NodeFacts, isDeclared: (name: string) => boolean): string | null {
   const { path, data } = spec;
   if (data === undefined) return null;
 
@@ -153,7 +160,7 @@ export function fillingQueries({ path, data }: DataDirectory): readonly ProbeQue
 /** Adds a requested restore to a directory's finding. One that has lost its files is not created again, because it would be empty. */
 export function withDataDrift(
   finding: ResourceFinding | null,
-  resource: Declared,
+  resource: Placed,
   facts: NodeFacts,
   { everyResource = [] }: CompareContext,
 ): ResourceFinding | null {
@@ -182,7 +189,7 @@ export function withDataDrift(
 
 /** A package may fill the directory and start its service before the restore, so an empty one holds that back first. */
 export function restoreActions(
-  resource: Declared,
+  resource: Placed,
   finding: ResourceFinding,
   own: readonly Action[],
   facts: NodeFacts,
@@ -206,7 +213,7 @@ export function restoreActions(
 }
 
 /** No service may run on one restored directory and the later data of another. On a new machine, the others are held anyway. */
-function restoredTogether(resource: Declared, facts: NodeFacts): readonly string[] {
+function restoredTogether(resource: Placed, facts: NodeFacts): readonly string[] {
   const name = nameOf(resource);
   const names = (resource.beside?.directories ?? []).filter(
     (directory) =>
@@ -245,13 +252,13 @@ export function dataProblems(spec: DataDirectory, siblings: readonly DeclaredRes
 }
 
 /** Notes what the role declares beside a data directory. */
-function withDeclaredFiles<Same extends Declared>(resource: Same, siblings: readonly DeclaredResource[]): Same {
+function withDeclaredFiles<Same extends Placed>(resource: Same, siblings: readonly DeclaredResource[]): Same {
   const { spec } = resource;
   if (spec.data === undefined) return resource;
   const files = declaredFilesIn([spec.path], siblings);
   const undeclaredWriters = spec.data.written_by.filter((unit) => !siblings.some((resource) => isUnit(resource, unit)));
   const directories = siblings.flatMap((resource) =>
-    resource.spec.type === "directory" ? nameOf(resource as Declared) : [],
+    resource.spec.type === "directory" ? nameOf(resource as Placed) : [],
   );
   return { ...resource, beside: { files, undeclaredWriters, directories } };
 }

@@ -9,7 +9,14 @@ import { byteContent } from "../../model/text-content.ts";
 import { defineOperation } from "../../shell/operations/contract.ts";
 import { latin1Bytes, latin1ToText, quote, textToLatin1 } from "../../shell/text.ts";
 import { presenceSchema } from "../common-keys.ts";
-import type { CompareContext, DeclaredResource, ResourceFinding, ResourceProblem, ResourceSpec } from "../contract.ts";
+import type {
+  BoundResource,
+  CompareContext,
+  DeclaredResource,
+  ResourceFinding,
+  ResourceProblem,
+  ResourceSpec,
+} from "../contract.ts";
 import { driftFinding } from "../drift-finding.ts";
 import { exclusiveKeyProblems } from "../key-problems.ts";
 import { declaredPath, isDeclaredPresent } from "../paths/declared-path.ts";
@@ -266,7 +273,7 @@ function insertedLines(edit: LineEdit): readonly string[] {
  * because its continuation lines cannot be recognized.
  */
 function secretText(
-  { spec: { path }, content, shown }: DeclaredResource<EditSpec>,
+  { spec: { path }, content, shown }: BoundResource<EditSpec>,
   inEmptyFile: LineEdit,
 ): SecretTextQuery {
   const expected = insertedLines(inEmptyFile);

@@ -2,6 +2,7 @@ import type { NodeFacts, PathFact } from "../../model/node/node-facts.ts";
 import { withoutRevision } from "../../model/secret/managed-secret.ts";
 import { secretPlaceholder } from "../../model/secret/secret-placeholder.ts";
 import type {
+  BoundResource,
   CompareContext,
   DeclaredResource,
   ObservedResourceState,
@@ -32,7 +33,7 @@ interface ComparedEnv extends ResourceSpec, OwnedPath {
  * others are hashed because they may be secrets.
  */
 export function observeEnv(
-  { spec, secrets }: DeclaredResource<ComparedEnv>,
+  { spec, secrets }: BoundResource<ComparedEnv>,
   facts: NodeFacts,
 ): ObservedResourceState | null {
   const fact = facts.paths.get(spec.path);
@@ -135,7 +136,7 @@ export function assignedNames(path: string, facts: NodeFacts): readonly string[]
  * all other differences are still reported as drift.
  */
 function withoutContent(
-  { spec, secrets }: DeclaredResource<ComparedEnv>,
+  { spec, secrets }: BoundResource<ComparedEnv>,
   facts: NodeFacts,
   found: PathFact["found"],
 ): ResourceFinding {

@@ -6,7 +6,7 @@ import { secretRef, secretRefText } from "../../model/secret/secret-ref.ts";
 import { textContent } from "../../model/text-content.ts";
 import { replayPath } from "../../simulation/from-report.ts";
 import { commonKeys } from "../common-keys.ts";
-import type { DeclaredResource, ResourceBinding } from "../contract.ts";
+import type { BoundResource, DeclaredResource, ResourceBinding } from "../contract.ts";
 import { pathWrite } from "../path-write.ts";
 import { fileOperations } from "../paths/file-operations.ts";
 import { withPartAttributes } from "../paths/part-attributes.ts";
@@ -101,7 +101,7 @@ export const env: ResourceType<EnvSpec> = {
  * Returns the query that reads the file without its secrets. Common quoting styles count as equal, so an existing file
  * can be adopted.
  */
-function secretText({ spec, secrets, marked, content }: DeclaredResource<EnvSpec>): SecretTextQuery | null {
+function secretText({ spec, secrets, marked, content }: BoundResource<EnvSpec>): SecretTextQuery | null {
   const { path, vars } = spec;
   if (marked === undefined && Object.values(vars).every((value) => typeof value === "string")) return null;
 
@@ -121,7 +121,7 @@ function secretText({ spec, secrets, marked, content }: DeclaredResource<EnvSpec
  * Renders the file's content with the secret values. If any secret is missing, the content stays null and nothing is
  * written.
  */
-function bind(resource: DeclaredResource<EnvSpec>, { secrets }: ResourceBinding): DeclaredResource<EnvSpec> {
+function bind(resource: DeclaredResource<EnvSpec>, { secrets }: ResourceBinding): BoundResource<EnvSpec> {
   const vars = new Map<string, string>();
   for (const [name, value] of Object.entries(resource.spec.vars)) {
     const known = typeof value === "string" ? value : secrets.valueOf(value.secret_ref);

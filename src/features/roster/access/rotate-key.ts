@@ -57,14 +57,14 @@ function declaredKeys(works: readonly NodeWork[], { removed }: KeyRotation): Ref
   const scanned = new Set<DeclaredResource>();
   for (const { everyRole, target } of works)
     for (const resource of everyRole.flatMap(({ resources }) => resources)) {
-      const { role, spec, shown } = resource;
+      const { role, spec } = resource;
       const account = asUser(spec);
       if (account?.authorized_keys !== undefined && account.name === target.user)
         return { code: "keys-declared", message: `role ${role} declares the authorized_keys of ${target.user}`, hint };
       if (!scanned.has(resource) && containsKey(resource, removed))
         return {
           code: "keys-declared",
-          message: `role ${role} declares the old key in ${(shown ?? resource).spec.id}`,
+          message: `role ${role} declares the old key in ${spec.id}`,
           hint,
         };
 

@@ -3,7 +3,7 @@ import { abbreviateList } from "../../../kit/text.ts";
 import type { NodeFacts } from "../../../model/node/node-facts.ts";
 import type { PlannedContainer } from "../../../model/node/planned-container.ts";
 import type { CarriedStorage } from "../../../model/node/stack-change.ts";
-import type { CompareContext, DeclaredResource } from "../../contract.ts";
+import type { CompareContext, PlacedResource } from "../../contract.ts";
 import { storageOf } from "../../data/data-set.ts";
 import { editedPathsIn } from "../../data/declared-files.ts";
 import { dataStatusOf } from "../../data/node-records.ts";
@@ -12,7 +12,7 @@ import { type StackOnNode, stackOnNode } from "../release/stack-state.ts";
 import { dataMounts, isAnonymousVolume } from "./moved-data.ts";
 import { whyNoRecordedImageFits } from "./replaced-images.ts";
 
-type Stack = DeclaredResource<ComposeSpec>;
+type Stack = PlacedResource<ComposeSpec>;
 
 const CLOSED_RELEASE = "closed-release";
 

@@ -1,6 +1,6 @@
 import type { PlannedContainer } from "../../../model/node/planned-container.ts";
 import type { ClosedRelease, ServiceChange, StackChange } from "../../../model/node/stack-change.ts";
-import type { DeclaredResource } from "../../contract.ts";
+import type { PlacedResource } from "../../contract.ts";
 import { storageOf } from "../../data/data-set.ts";
 import { type ComposeSpec, modelOf } from "../compose-spec.ts";
 import type { StackOnNode } from "../release/stack-state.ts";
@@ -8,7 +8,7 @@ import { findCarried } from "./closed-release.ts";
 
 /** Databases need no other service, so they start first. A crash of what follows them then needs no grace. */
 export function closedRelease(
-  resource: DeclaredResource<ComposeSpec>,
+  resource: PlacedResource<ComposeSpec>,
   change: StackChange,
   planned: readonly PlannedContainer[],
   stack: StackOnNode,

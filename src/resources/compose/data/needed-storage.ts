@@ -3,7 +3,7 @@ import { isWithin } from "../../../kit/paths.ts";
 import type { NodeFacts } from "../../../model/node/node-facts.ts";
 import type { PlannedContainer } from "../../../model/node/planned-container.ts";
 import type { MountFact, StorageFact } from "../../../model/node/stack-facts.ts";
-import type { DeclaredResource } from "../../contract.ts";
+import type { PlacedResource } from "../../contract.ts";
 import { dataStatusOf } from "../../data/node-records.ts";
 import { type ComposeSpec, modelOf, stackServiceName } from "../compose-spec.ts";
 import type { ServiceModel } from "../project/stack-model.ts";
@@ -37,7 +37,7 @@ const NO_IDENTITY = "none";
 
 /** Returns the storage without which the planned services must not start. A simulated node has none. */
 export function neededStorage(
-  resource: DeclaredResource<ComposeSpec>,
+  resource: PlacedResource<ComposeSpec>,
   planned: readonly PlannedContainer[],
   facts: NodeFacts,
 ): readonly NeededStorage[] {

@@ -6,7 +6,7 @@ import type { ContainerFact } from "../../../model/node/stack-facts.ts";
 import { MOUNT_FILLING } from "../../../shell/backup/backup-queries.ts";
 import { encodeBase64Lines, quoteWords } from "../../../shell/text.ts";
 import type { DataCapability } from "../../capabilities/data.ts";
-import type { DeclaredResource, ReviewableScript } from "../../contract.ts";
+import type { PlacedResource, ReviewableScript } from "../../contract.ts";
 import { FILLINGS, lastingStorageOf } from "../../data/data-set.ts";
 import { declaredFilesIn } from "../../data/declared-files.ts";
 import { dataStatuses, dataStatusOf, hasRecordOf } from "../../data/node-records.ts";
@@ -16,7 +16,7 @@ import { listUnrecordedChanges, listUnrecordedImages } from "./irreversible-rele
 import { describeLeftData, leftDataQueries } from "./left-data.ts";
 import { isAnonymousVolume, isSystemPath } from "./moved-data.ts";
 
-type Stack = DeclaredResource<ComposeSpec>;
+type Stack = PlacedResource<ComposeSpec>;
 
 export const STACK_DATA: DataCapability<Stack> = {
   nameOf: ({ spec }) => stackServiceName(spec.name),

@@ -2,7 +2,13 @@ import { EARLY_EXITS } from "../../../model/node/crash-watch.ts";
 import type { NodeFacts } from "../../../model/node/node-facts.ts";
 import type { PlannedContainer } from "../../../model/node/planned-container.ts";
 import { type ContainerFact, STACK_RECORD_VERSION } from "../../../model/node/stack-facts.ts";
-import type { CompareContext, DeclaredResource, ResourceFinding } from "../../contract.ts";
+import type {
+  BoundResource,
+  CompareContext,
+  DeclaredResource,
+  PlacedResource,
+  ResourceFinding,
+} from "../../contract.ts";
 import { isRestoreDue } from "../../data/awaited-data.ts";
 import { driftFinding } from "../../drift-finding.ts";
 import { maySiblingInstall } from "../../earlier-installs.ts";
@@ -155,7 +161,7 @@ function surroundingsOf(facts: NodeFacts, context: CompareContext): Surroundings
 }
 
 function changeFinding(
-  resource: DeclaredResource<ComposeSpec>,
+  resource: BoundResource<ComposeSpec>,
   stack: StackOnNode,
   facts: NodeFacts,
   context: CompareContext,
@@ -215,7 +221,7 @@ interface DataDecision {
 
 /** A restore and a closed release replace all containers. Any other change keeps to those that differ. */
 function decideAboutData(
-  resource: DeclaredResource<ComposeSpec>,
+  resource: PlacedResource<ComposeSpec>,
   planned: readonly PlannedContainer[],
   facts: NodeFacts,
   context: CompareContext,

@@ -3,7 +3,7 @@ import type { NodeFacts } from "../../../model/node/node-facts.ts";
 import type { PlannedContainer } from "../../../model/node/planned-container.ts";
 import type { ContainerFact, DeployedService } from "../../../model/node/stack-facts.ts";
 import { secretPlaceholder } from "../../../model/secret/secret-placeholder.ts";
-import type { DeclaredResource } from "../../contract.ts";
+import type { BoundResource, PlacedResource } from "../../contract.ts";
 import { type ComposeSpec, modelOf } from "../compose-spec.ts";
 import { keepsReplacedImage } from "../data/replaced-images.ts";
 import type { ServiceDigest, ServiceModel } from "../project/stack-model.ts";
@@ -28,7 +28,7 @@ const NO_SECRETS = "-";
  * its hash so that it is never compared with one of values.
  */
 export function secretsHash(
-  { secrets, spec }: DeclaredResource<ComposeSpec>,
+  { secrets, spec }: BoundResource<ComposeSpec>,
   service: ServiceDigest,
   facts: NodeFacts,
 ): string {
@@ -46,7 +46,7 @@ export function secretsHash(
  * reload, and `reread` those that the node's Compose now reads differently. `changing` has the assets that change.
  */
 export function planContainers(
-  resource: DeclaredResource<ComposeSpec>,
+  resource: PlacedResource<ComposeSpec>,
   stack: StackOnNode,
   facts: NodeFacts,
   due: ReadonlyMap<string, DueRestart>,

@@ -25,7 +25,7 @@ import {
   validateStack,
 } from "../../../shell/compose/stack-operations.ts";
 import { encodeBase64Lines } from "../../../shell/text.ts";
-import type { Action, DeclaredResource, ResourceFinding } from "../../contract.ts";
+import type { Action, BoundResource, ResourceFinding } from "../../contract.ts";
 import { startsUnasked } from "../../data/first-start.ts";
 import { isRestoring } from "../../data/with-data.ts";
 import { type ComposeSpec, modelOf, placeOf, stackServiceName } from "../compose-spec.ts";
@@ -49,7 +49,7 @@ import { existsOnNode, isStopped, type StackOnNode, stackOnNode, stackState } fr
 import { planStop } from "./stopped-stack.ts";
 import { foundImage, foundPlace, isTakeover } from "./takeover.ts";
 
-type Stack = DeclaredResource<ComposeSpec>;
+type Stack = BoundResource<ComposeSpec>;
 
 /** A planned change of a service that the stack declares. */
 interface Planned {
