@@ -159,7 +159,7 @@ it("parcels run in the order of their merges, and in the order of registration w
   await register("early", "alpha");
   await register("late", "zulu", "mike");
   for (const branch of ["late", "early"]) fleet.git("merge", "--quiet", "--no-ff", "-m", "merge", branch);
-  const parcels = unitsOf(await stateOf(fleet), EMPTY_OBSERVED_STATE).filter(({ kind }) => kind === "parcel");
+  const parcels = unitsOf(await stateOf(fleet), EMPTY_OBSERVED_STATE).filter(({ kind }) => kind === "command");
   expect(parcels.map(({ id }) => id)).toEqual(["parcel:zulu", "parcel:mike", "parcel:alpha"]);
 });
 

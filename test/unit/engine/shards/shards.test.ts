@@ -323,7 +323,7 @@ it("the desired state round-trips through packing for shards, for roles, parcels
     one.nodes.map((node) => assignmentsOf(node, one)),
   ];
   expect(new Set(unitsOf(state, EMPTY_OBSERVED_STATE).map(({ kind }) => kind))).toEqual(
-    new Set(["role", "parcel", "agent"]),
+    new Set(["role", "command", "patch", "upgrade", "agent"]),
   );
   expect(sha256Hex(packAsJson(told(there)))).toBe(sha256Hex(packAsJson(told(state))));
 });
