@@ -17,9 +17,10 @@ export function gitEnvironment(environment: NodeJS.ProcessEnv): NodeJS.ProcessEn
 
 /**
  * Matches the variables that configure git's connection to a remote. `RUNNER_TEMP` is included because
- * actions/checkout's `core.sshCommand` uses it to find the deploy key.
+ * actions/checkout's `core.sshCommand` uses it to find the deploy key. The `GIT_ASKPASS` of VS Code's terminal needs that
+ * editor's own variables.
  */
-const TRANSPORT_VARIABLES = /^(GIT_(SSH|ASKPASS|SSL|HTTP|PROXY)|RUNNER_TEMP$)/;
+const TRANSPORT_VARIABLES = /^(GIT_(SSH|ASKPASS|SSL|HTTP|PROXY)|VSCODE_GIT_|RUNNER_TEMP$)/;
 
 /** Returns the environment for git processes. It disables prompts and forces English, because the output is parsed. */
 export function gitProcessEnvironment(): NodeJS.ProcessEnv {

@@ -128,7 +128,7 @@ const KINDS: readonly { readonly code: string; readonly says: RegExp; readonly h
   {
     code: "remote-unauthorized",
     says: /authentication failed|returned error: 40[13]|permission .*denied|access denied|write access/i,
-    hint: "these git credentials cannot write; in GitHub Actions the job needs `permissions: contents: write`",
+    hint: "these git credentials cannot write; store a login, such as with `gh auth setup-git`, or in GitHub Actions give the job `permissions: contents: write`",
   },
   {
     code: "remote-missing",

@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import { symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
@@ -264,6 +265,16 @@ describe("gitRepository.status", () => {
     for (const [name, value] of Object.entries(given)) vi.stubEnv(name, value);
     onTestFinished(() => void vi.unstubAllEnvs());
     expect(await gitRepository(fleet.root).main()).toEqual({ branch: "origin/main", commit });
+  });
+
+  it("the askpass script of VS Code gets its variables through both filters, and no other variable does", () => {
+    const script = `import { isolateEnvironment } from "./src/adapters/system/environment.ts";
+import { gitProcessEnvironment } from "./src/adapters/git/git-environment.ts";
+isolateEnvironment();
+console.log(Object.keys(gitProcessEnvironment()).filter((name) => name.startsWith("VSCODE")).join());`;
+    const words = ["--import", "./test/support/loader/register.mjs", "--input-type=module", "-e", script];
+    const env = { ...process.env, VSCODE_GIT_IPC_HANDLE: "/run/socket", VSCODE_TOKEN: "secret" };
+    expect(execFileSync(process.execPath, words, { env, encoding: "utf8" }).trim()).toMatch(/^(VSCODE_GIT_\w+,?)+$/);
   });
 
   it("ignores GIT_DIR and GIT_INDEX_FILE inherited from a git hook", async () => {
