@@ -90,17 +90,23 @@ export function handshake(
 type SshError = Error & { level?: string; code?: string | number };
 
 /**
- * Secure SSH algorithms, cheapest first. OpenSSH's preferred key exchange costs 70 ms of CPU, and ssh2 lacks it anyway.
+ * Secure SSH algorithms, cheapest first, except for the post-quantum key exchange. ssh2 has that from Node.js 24.7 on. It
+ * refuses an unsupported name, but skips a pattern that matches nothing.
  */
 const ALGORITHMS: Algorithms = {
-  kex: [
-    "curve25519-sha256",
-    "curve25519-sha256@libssh.org",
-    "ecdh-sha2-nistp256",
-    "ecdh-sha2-nistp384",
-    "diffie-hellman-group16-sha512",
-    "diffie-hellman-group14-sha256",
-  ],
+  kex: {
+    remove: /./,
+    append: [
+      /^mlkem768x25519-sha256$/,
+      "curve25519-sha256",
+      "curve25519-sha256@libssh.org",
+      "ecdh-sha2-nistp256",
+      "ecdh-sha2-nistp384",
+      "diffie-hellman-group16-sha512",
+      "diffie-hellman-group14-sha256",
+    ],
+    // ssh2 documents patterns here, but its types lack them.
+  } as unknown as NonNullable<Algorithms["kex"]>,
   cipher: [
     "aes128-gcm@openssh.com",
     "aes256-gcm@openssh.com",
