@@ -49,7 +49,7 @@ export const commonKeys = {
   confirm,
   only: onlySelectorsSchema,
   restarts: unitNames.describe(
-    "Services to restart when it changes: units, `compose:STACK` or `compose:STACK/SERVICE`. Each must be declared started, below or in another role of the node.",
+    "Services to restart when it changes: units, `compose:STACK` or `compose:STACK/SERVICE`. Each must be declared started or stopped, below or in another role of the node. A stopped one stays stopped.",
   ),
   reloads: unitNames.describe(
     "Units to reload when it changes, under the same rule. A stack's service is restarted, unless it is under `reload_with`.",

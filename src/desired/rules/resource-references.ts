@@ -1,7 +1,6 @@
 import { cached } from "../../kit/cached.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { abbreviateList } from "../../kit/text.ts";
-import { isStoppedStack } from "../../resources/compose/find-stack.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { declaredService, serviceNames } from "../../resources/declared-services.ts";
 import { resourceProvides, resourceType } from "../../resources/index.ts";
@@ -29,7 +28,7 @@ export const checkRestartTargets: ValidationRule = (draft) => {
         (declared.spec[key] ?? []).flatMap((name, place) => {
           const having = new Set(
             everyResource(draft)
-              .filter((other) => startsService(other, name))
+              .filter((other) => declaresStateOf(other, name))
               .flatMap(nodesOf),
           );
           const lacking = nodesOf(declared).filter((node) => !having.has(node));
@@ -40,7 +39,7 @@ export const checkRestartTargets: ValidationRule = (draft) => {
             message: `no role of ${abbreviateList(lacking)} declares ${name} as started`,
             hint: name.startsWith("compose:")
               ? "Name a stack of the node, or one of its services that is no job."
-              : `Add { type: systemd_unit, name: ${name}, state: started } below, or to another role of the node.`,
+              : `Add { type: systemd_unit, name: ${name}, state: started } below, or to another role of the node. If a role has that unit without a state, give it one.`,
           });
         }),
       ),
@@ -213,10 +212,9 @@ function shareNode(one: DeclaredResource, other: DeclaredResource, nodesOf: Retu
   return nodesOf(other).some((node) => nodes.has(node));
 }
 
-function startsService({ spec }: DeclaredResource, name: string): boolean {
-  // A stopped stack reads its files when it starts again.
-  const mayRestart = declaredService(spec)?.isStarted === true || isStoppedStack({ spec });
-  return mayRestart && serviceNames(spec).includes(name);
+function declaresStateOf({ spec }: DeclaredResource, name: string): boolean {
+  const service = declaredService(spec);
+  return service !== null && (service.isStarted || service.isStopped) && serviceNames(spec).includes(name);
 }
 
 function ownsContent(resource: DeclaredResource): boolean {

@@ -264,7 +264,7 @@ function triggeredCommand(
 
 /**
  * Adds `restarts` or `reloads` to the triggers. A unit restarts at its own position, so it moves to the handler's.
- * Returns false, and changes nothing, if the unit cannot move there.
+ * Returns false, and changes nothing, if the unit cannot move there, or is declared stopped.
  */
 function addRestart(
   items: ImportedRoleEntry[],
@@ -279,6 +279,9 @@ function addRestart(
   const isFixed = (unit: Resource): boolean =>
     triggers.includes(unit) || unit.fields.for_each !== undefined || isUsedLater(unit, items) || isTrigger(unit, items);
   if (units.some(isFixed)) return false;
+
+  // Ansible's restart also starts a stopped unit, which `restarts` does not.
+  if (units.some((unit) => unit.fields.state === "stopped")) return false;
 
   const own = ansibleList(fields.when).map(String);
   notifyService(fields.name ?? "", fields, triggers);
