@@ -1,4 +1,5 @@
 import { plural } from "../../kit/text.ts";
+import { EARLY_EXITS, LEAST_RUN_SECONDS, MOST_CRASHES } from "./crash-watch.ts";
 import { buildHashOf } from "./image-build.ts";
 import type { StackFacts } from "./stack-facts.ts";
 
@@ -22,6 +23,8 @@ export interface ContainerState {
   readonly cause: string | null;
   /** The milliseconds since it started or ended, by the node's clock. */
   readonly ageMs: number | null;
+  /** How long its last run took, or null while it runs. */
+  readonly lastRunMs: number | null;
 }
 
 export const OUT_OF_MEMORY = "out of memory";
@@ -46,13 +49,19 @@ export function describeContainerFault(container: ContainerState): string | null
   if (cause !== null && cause !== OUT_OF_MEMORY) return `could not start${because}`;
   if (status === "exited") return `exited with status ${exitCode}${because}`;
   if (status === "created") return "has not started";
-  if (status === "restarting") return exitCode === 0 ? null : `keeps crashing with status ${exitCode}${because}`;
+  if (status === "restarting" && exitCode !== 0) return `keeps crashing with status ${exitCode}${because}`;
+  if (status === "restarting") return endsAtOnce(container) ? EARLY_EXITS : null;
   if (status !== "running") return `is ${status}${because}`;
   if (health === "unhealthy") return "fails its health check";
 
   // Docker itself counts a start as successful after ten seconds.
   const isBetweenCrashes = restarts >= 3 && ageMs !== null && ageMs < 10_000;
   return isBetweenCrashes ? `keeps restarting, ${plural(restarts, "time")} so far` : null;
+}
+
+/** A worker may end with status 0 on purpose, but not before it has done anything. */
+function endsAtOnce({ restarts, lastRunMs }: ContainerState): boolean {
+  return restarts >= MOST_CRASHES && lastRunMs !== null && lastRunMs < LEAST_RUN_SECONDS * 1000;
 }
 
 /** Returns what tells the versions of an image apart: its tag, or the start of its hash. */

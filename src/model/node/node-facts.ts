@@ -192,6 +192,11 @@ export interface UnitFact {
   readonly parts?: readonly string[];
   /** The services that this timer, socket or path unit starts. Their facts are reported too. */
   readonly triggers?: readonly string[];
+  /**
+   * Set for a timer that no longer starts its service: it has no next time although it is meant to repeat, or the service
+   * has been running for two of its times.
+   */
+  readonly stall?: "unscheduled" | "blocked";
 }
 
 /** Starts the line of a failed unit's log that says how it ended, such as `systemd: exit-code, exited 3/NOTIMPLEMENTED`. */

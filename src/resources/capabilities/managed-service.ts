@@ -1,4 +1,4 @@
-import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { NodeFacts, UnitFact } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
 import type { UnitName } from "../../model/node/node-query.ts";
 import type { PublishedPort } from "../../model/node/stack-facts.ts";
@@ -19,6 +19,8 @@ export interface Service {
   readonly parts?: readonly string[];
   /** Whether the declaration keeps it running. */
   readonly isStarted: boolean;
+  /** Whether the declaration keeps it stopped. It then reads its files when it starts again. */
+  readonly isStopped: boolean;
   /** False for something like a mount or a timer, which a restart of its role leaves alone. */
   readonly runsCode: boolean;
   /** Returns its state, or null if the node did not report it. */
@@ -65,6 +67,8 @@ export interface SystemdSettings {
   readonly enabled: boolean | undefined;
   /** The command that must pass before a restart, or null if there is none. */
   readonly validate: string | null;
+  /** Whether a fault of the service that it starts fails audits. */
+  readonly mustSucceed: boolean;
   /** Returns those changed files that configure the unit but do not trigger its restart or reload. */
   unread(changed: Iterable<string>): readonly string[];
 }
@@ -93,6 +97,8 @@ export interface ServiceState {
   readonly failingParts?: readonly string[];
   /** The parts that have lost the network that they share. */
   readonly cutOffParts?: readonly string[];
+  /** What is wrong with the service that a timer, socket or path unit starts. */
+  readonly jobFault?: JobFault | null;
   /** The last lines that it and its parts logged, if they failed. Secrets in them are not masked yet. */
   readonly log: readonly string[];
   /** What to declare so that it starts at boot, or null if it does. */
@@ -103,4 +109,10 @@ export interface ServiceState {
 export interface ServicePart {
   readonly name: string;
   readonly log: readonly string[];
+}
+
+export interface JobFault {
+  readonly code: "service-failed" | "timer-elapsed" | "job-blocked";
+  readonly job: UnitFact;
+  readonly detail: string;
 }

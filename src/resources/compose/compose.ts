@@ -147,6 +147,7 @@ function stackService(spec: ComposeSpec): Service {
     name: { name: stackServiceName(spec.name), user: null },
     parts: services.map(({ name }) => `${stackServiceName(spec.name)}/${name}`),
     isStarted: spec.state === "present",
+    isStopped: spec.state === "stopped",
     runsCode: true,
     state: (facts) => stackState(spec, facts),
     restart: (resources, parts, facts) => {

@@ -1,10 +1,13 @@
-import { mergeQueries } from "../../model/node/node-query.ts";
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import { mergeQueries, NO_QUERIES } from "../../model/node/node-query.ts";
+import { type ProbeQuery, probeAnswerLines } from "../../model/node/probe.ts";
 import { defineOperation } from "../../shell/operations/contract.ts";
 import { quote } from "../../shell/text.ts";
-import { assumeFile } from "../../simulation/assumptions.ts";
+import { assumeFile, defineProbe } from "../../simulation/assumptions.ts";
 import type { TemplatingCapability } from "../capabilities/templating.ts";
-import type { ResourceProblem } from "../contract.ts";
+import type { ResourceFinding, ResourceProblem } from "../contract.ts";
 import { inlineSecretProblems, requiredWhenPresent } from "../key-problems.ts";
+import { warningFinding } from "../not-in-force.ts";
 import { generatedFileWrite } from "../path-write.ts";
 import { pathExistsOnNode } from "../paths/path-comparison.ts";
 import { resourceError } from "../paths/path-problems.ts";
@@ -107,10 +110,28 @@ const requireUser = defineOperation<{ readonly user: string }>("require-user", {
   flush: "itself",
 });
 
+/** The answer is empty unless systemd knows a daemon's unit, and none is running. */
+const STOPPED_DAEMON: ProbeQuery = {
+  key: "-",
+  probe: defineProbe({
+    name: "stopped-cron",
+    script: `systemctl show -p LoadState,ActiveState cron.service crond.service cron.target 2>/dev/null |
+awk '/^LoadState=loaded/ { is_known = 1 } /^ActiveState=(activ|reload)/ { is_running = 1 } END { exit !is_known || is_running }' &&
+rc_answer - stopped || true`,
+    simulate: () => [],
+  }),
+};
+
+function warnOfStoppedDaemon({ name, state }: CronSpec, facts: NodeFacts): ResourceFinding | null {
+  if (state === "absent" || probeAnswerLines(STOPPED_DAEMON, facts).length === 0) return null;
+  const cure = "declare cron.service or crond.service as started and enabled";
+  return warningFinding("cron-stopped", `the job ${name} does not run, because cron is stopped; ${cure}`);
+}
+
 export const cron: ResourceType<CronSpec> = {
   type: "cron",
   summary: "A cron job, in its own file in /etc/cron.d.",
-  query: "lstat and sha256sum of the files; lstat of the cron daemon",
+  query: "lstat and sha256sum of the files; lstat and state of the cron daemon",
   docs: {
     requiredUnlessAbsent: ["schedule", "run"],
     example:
@@ -129,6 +150,7 @@ export const cron: ResourceType<CronSpec> = {
         severity: "error",
         means: "no cron daemon is installed; declare the package cron or cronie above",
       },
+      { codes: ["cron-stopped"], severity: "warn", means: "the cron daemon is not running, so the job does not run" },
       ...REGULAR_FILE_REASONS,
     ],
   },
@@ -143,12 +165,17 @@ export const cron: ResourceType<CronSpec> = {
   removal: ({ name, state }) => (state === "absent" ? null : { name, state: "absent" }),
   writes: ({ spec }) => [generatedFileWrite(fileOf(spec))],
   queries: (spec) =>
-    mergeQueries([pathQueries(fileOf(spec).path, { hash: true }), ...DAEMONS.map((path) => pathQueries(path))]),
+    mergeQueries([
+      pathQueries(fileOf(spec).path, { hash: true }),
+      ...DAEMONS.map((path) => pathQueries(path)),
+      { ...NO_QUERIES, probes: [STOPPED_DAEMON] },
+    ]),
   observe: ({ spec }, facts) => observePath(fileOf(spec).path, facts),
   compare: ({ spec }, facts, context) => {
     const canRun =
       spec.state === "absent" || context.earlierDrift || DAEMONS.some((path) => pathExistsOnNode(path, facts));
-    return canRun ? compareRegularFile(fileOf(spec), facts, context) : unsatisfiableFinding("no-cron");
+    if (!canRun) return unsatisfiableFinding("no-cron");
+    return compareRegularFile(fileOf(spec), facts, context) ?? warnOfStoppedDaemon(spec, facts);
   },
   actions: ({ spec }, { verb }) =>
     singleAction(verb, [

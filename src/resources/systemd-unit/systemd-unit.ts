@@ -64,7 +64,9 @@ const schema = z
       ),
     must_succeed: boolean
       .optional()
-      .describe("For a timer, socket or path unit: `audit` exits 1 while the last run of its service has failed."),
+      .describe(
+        "For a timer, socket or path unit: `audit` exits 1 while the last run of its service has failed, or the timer no longer starts it.",
+      ),
     user: account.optional().describe("User whose systemd manager runs the unit. Default: the system manager."),
   })
   .transform((written): UnitSpec => ({ ...written, id: written.id ?? `systemd_unit:${written.name}` }));

@@ -23,6 +23,7 @@ import {
 } from "../unit-state.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import { hasStaleInstallLinks } from "./install-links.ts";
+import { findJobFault } from "./job-fault.ts";
 import {
   changingPaths,
   isOwnUnitFile,
@@ -63,7 +64,7 @@ export function compareUnit(
 
   return (
     withFailedParts(difference(spec, fact, { due, stale }, facts, context), failedParts(spec, fact, facts)) ??
-    failedTrigger(spec, fact, facts) ??
+    warnOfJob(spec, fact, facts) ??
     overridden(spec, fact, context)
   );
 }
@@ -85,14 +86,12 @@ function withFailedParts(finding: ResourceFinding | null, units: readonly string
   return { verb: "start", severity: "drift", reasons, params: { ...finding?.params, units } };
 }
 
-/** Warns if the service that a timer, socket or path unit starts has failed, since that unit stays active regardless. */
-function failedTrigger(spec: ComparedUnit, fact: UnitFact, facts: NodeFacts): ResourceFinding | null {
-  const failed = (spec.state === "started" ? (fact.triggers ?? []) : [])
-    .map((name) => facts.units.get(unitKey({ name, user: spec.user ?? null })))
-    .find((service) => service?.activeState === "failed");
-  if (failed === undefined) return null;
-  const detail = `the last run of ${failed.id} failed (${failed.result}); see journalctl -u ${failed.id}`;
-  const warning = warningFinding("service-failed", detail);
+function warnOfJob(spec: ComparedUnit, fact: UnitFact, facts: NodeFacts): ResourceFinding | null {
+  const fault =
+    spec.state === "started" ? findJobFault({ name: spec.name, user: spec.user ?? null }, fact, facts) : null;
+  if (fault === null) return null;
+
+  const warning = warningFinding(fault.code, fault.detail);
   // As drift, it would roll back the change that fixes the job, because the service stays failed until it runs again.
   return spec.must_succeed ? { ...warning, params: { ...warning.params, fails_audit: true } } : warning;
 }

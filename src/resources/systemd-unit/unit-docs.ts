@@ -102,6 +102,12 @@ const OBSTACLES: readonly ReasonDoc[] = [
     severity: "warn",
     means: "the service that this timer, socket or path starts has failed; with must_succeed, audits fail",
   },
+  {
+    codes: ["timer-elapsed", "job-blocked"],
+    severity: "warn",
+    means:
+      "this timer has no next time, or its service has been running for two of its times; with must_succeed, audits fail",
+  },
   { codes: ["unit-file-missing"], severity: "error", means: "its unit_file does not exist" },
   {
     codes: ["unit-masked"],

@@ -4,12 +4,14 @@ import { type UnitName, unitKey } from "../../model/node/node-query.ts";
 import { isConfigurationOf } from "../../model/node/resource-name.ts";
 import type { Service, ServiceState } from "../capabilities/managed-service.ts";
 import { hasCrashed, isCrashLooping, isUnitActive } from "../unit-state.ts";
+import { findJobFault } from "./job-fault.ts";
 import type { TriggeredUnit } from "./unit-triggers.ts";
 import { dependentValidations, validationsOfDependents, validationsOfServer } from "./unit-validations.ts";
 
 interface DeclaredUnit extends TriggeredUnit {
   readonly enabled?: boolean | undefined;
   readonly validate?: string | undefined;
+  readonly must_succeed?: boolean | undefined;
 }
 
 export function unitService(spec: DeclaredUnit): Service {
@@ -18,6 +20,7 @@ export function unitService(spec: DeclaredUnit): Service {
   return {
     name: unit,
     isStarted: state === "started",
+    isStopped: state === "stopped",
     runsCode: /\.(service|target)$/.test(name),
     state: (facts) => stateOf(unit, facts),
     restart: (resources, _parts, facts) => ({
@@ -37,6 +40,7 @@ export function unitService(spec: DeclaredUnit): Service {
     unit: {
       enabled,
       validate: validate ?? null,
+      mustSucceed: spec.must_succeed === true,
       unread: (changed) =>
         state === "started" && name.endsWith(".service")
           ? [...changed].filter(
@@ -47,7 +51,8 @@ export function unitService(spec: DeclaredUnit): Service {
   };
 }
 
-function stateOf(unit: UnitName, { units }: NodeFacts): ServiceState | null {
+function stateOf(unit: UnitName, facts: NodeFacts): ServiceState | null {
+  const { units } = facts;
   const own = units.get(unitKey(unit));
   if (own === undefined) return null;
 
@@ -62,6 +67,7 @@ function stateOf(unit: UnitName, { units }: NodeFacts): ServiceState | null {
     isJob: own.type === "oneshot" && !own.remainAfterExit,
     instance: own.invocation,
     crashed: crashed === undefined ? null : { name: crashed.id, log: crashed.said },
+    jobFault: findJobFault(unit, own, facts),
     log: all.flatMap(({ said }) => said),
     bootAdvice: own.unitFileState === "disabled" ? "declare it with enabled: true" : null,
   };

@@ -47,6 +47,7 @@ function parseContainer(line: string, nowMs: number): ContainerState {
 
   const isRunning = text("status") === "running";
   const sinceMs = Date.parse(text(isRunning ? "started" : "finished"));
+  const lastRunMs = Date.parse(text("finished")) - Date.parse(text("started"));
   const error = typeof fields.error === "string" ? extractEngineCause(fields.error) : "";
   const cause = error || (fields.oom === true ? OUT_OF_MEMORY : null);
 
@@ -62,6 +63,7 @@ function parseContainer(line: string, nowMs: number): ContainerState {
     exitCode: count("exit"),
     cause: isRunning ? null : cause,
     ageMs: sinceMs >= 0 && Number.isFinite(nowMs) ? Math.max(0, nowMs - sinceMs) : null,
+    lastRunMs: !isRunning && lastRunMs >= 0 ? lastRunMs : null,
   };
 }
 

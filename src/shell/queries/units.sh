@@ -1,6 +1,6 @@
 # INDEX UNIT...: prints the properties of the units, as reported by the manager in $rc_manager.
 rc_units() {
-  local index="$1" number=0 unit_lines='' as_shown='' to_ask='' numbers='' shown line
+  local index="$1" number=0 unit_lines='' as_shown='' to_ask='' numbers='' shown line properties
   shift
   rc_uptime='' rc_scripts='' rc_script_states=''
   shown=$($rc_manager show --no-pager -p "$rc_properties" -- "$@" 2>/dev/null)
@@ -16,10 +16,13 @@ rc_units() {
       continue
     fi
     rc_read_unit $unit_lines
-    unit_lines='' number=$((number + 1))
+    properties=$unit_lines unit_lines='' number=$((number + 1))
     rc_note_if_failed "$rc_invocation"
     case "${rc_restarts:-0} $rc_active" in
       *auto-restart* | [1-9]*) echo "exit $number $(unset IFS; rc_judge_unit_exit "$rc_manager" "$rc_id")" ;;
+    esac
+    case "$rc_id $rc_active" in
+      *'.timer active/running') echo "missed $number $(rc_count_missed_times $properties)" ;;
     esac
     if rc_select_server "$rc_pid"; then
       rc_print_server "$number" "$rc_pid"
@@ -41,6 +44,18 @@ rc_units() {
   [ -n "$rc_scripts$numbers" ] || return 0
   printf 'enabled%s\n%s' "$rc_scripts$numbers" "$rc_script_states"
   [ -z "$to_ask" ] || eval "$rc_manager is-enabled -- $to_ask" 2>/dev/null
+}
+
+# PROPERTY=VALUE...: prints how many of a timer's calendar times have passed since it started its service, up to two of each.
+rc_count_missed_times() {
+  local line since='' calendar
+  for line; do
+    case $line in LastTriggerUSec=*) since=${line#*=} ;; esac
+  done
+  for line; do
+    case $line in 'TimersCalendar={ OnCalendar='*) calendar=${line#*OnCalendar=} ;; *) continue ;; esac
+    timeout 10 systemd-analyze calendar --iterations=2 "--base-time=$since" -- "${calendar% ; *}" 2>/dev/null
+  done | grep -c 'From now: .* ago'
 }
 
 # systemd calls the unit of an init script "generated". It starts at boot if a multi-user runlevel links to the script.

@@ -19,6 +19,7 @@ import unitQuery from "./units.sh";
  *     manager <index> <uptime in seconds>
  *     <Property>=<value> (for each unit in turn; properties may repeat)
  *     exit <number> <verdict> (for each unit that systemd restarts)
+ *     missed <number> <count> (for each timer whose service is running)
  *     server <number> <name> <has workers> <is a proxy> (for each unit that runs one)
  *     needs <number> <unit>… (for each such unit, those with which systemd stops it)
  *     shown <number>… (units whose links match the cached state)
@@ -87,6 +88,10 @@ const PROPERTIES = [
   "UpheldBy",
   "TriggeredBy",
   "Triggers",
+  "TimersCalendar",
+  "TimersMonotonic",
+  "LastTriggerUSec",
+  "LastTriggerUSecMonotonic",
   ...DEPENDENT_PROPERTIES,
 ];
 
@@ -102,6 +107,7 @@ interface Answer {
   readonly exits: ReadonlyMap<string, ExitVerdict>;
   readonly servers: ReadonlyMap<string, RunningServer>;
   readonly needs: ReadonlyMap<string, readonly string[]>;
+  readonly missed: ReadonlyMap<string, readonly string[]>;
 }
 
 function readAnswers(section: string): Map<string, Answer> {
@@ -117,7 +123,8 @@ function readAnswers(section: string): Map<string, Answer> {
       blocks: readBlocks(lines.slice(0, list)),
       exits: parseExitVerdicts(lines),
       servers: parseServers(lines),
-      needs: readNeeds(lines),
+      needs: readWordsByUnit("needs", lines),
+      missed: readWordsByUnit("missed", lines),
       enabled: new Map([
         ...numbersIn(lines[list]).map((number) => [number, null] as const),
         ...readEnabled(lines.slice(list + 1)),
@@ -145,9 +152,9 @@ function readBlocks(lines: readonly string[]): ReadonlyMap<string, readonly stri
     .filter((values) => values.has("Id"));
 }
 
-function readNeeds(lines: readonly string[]): ReadonlyMap<string, readonly string[]> {
-  const listed = lines.filter((line) => line.startsWith("needs ")).map((line) => line.split(" "));
-  return new Map(listed.map(([, number = "", ...units]) => [number, units]));
+function readWordsByUnit(kind: string, lines: readonly string[]): ReadonlyMap<string, readonly string[]> {
+  const listed = lines.filter((line) => line.startsWith(`${kind} `)).map((line) => line.split(" "));
+  return new Map(listed.map(([, number = "", ...words]) => [number, words]));
 }
 
 /** Parses the `is-enabled` results. A unit without a result gets null, so its state from `systemctl show` applies. */
@@ -189,8 +196,10 @@ function factOf(name: string, answer: Answer | undefined, number: number): UnitF
 
   const lastExit = answer.exits.get(String(number + 1));
   const stopsWith = answer.needs.get(String(number + 1));
+  const stall = findStall(block, Number(answer.missed.get(String(number + 1))?.[0]), answer.uptimeMs);
   return {
     reachable: true,
+    ...(stall && { stall }),
     ...(lastExit && { lastExit }),
     ...(value("MainPID") === "" ? {} : { server: answer.servers.get(String(number + 1)) ?? null }),
     ...(stopsWith && { stopsWith }),
@@ -222,6 +231,24 @@ function factOf(name: string, answer: Answer | undefined, number: number): UnitF
   };
 }
 
+/** A job that merely outlasts one of its times is no fault. */
+const MAX_MISSED_TIMES = 1;
+
+/** A timer that only follows the boot or its own start is meant to elapse. */
+function findStall(block: Answer["blocks"][number], missedTimes: number, uptimeMs: number | null): UnitFact["stall"] {
+  const [state] = block.get("SubState") ?? [];
+  const monotonic = block.get("TimersMonotonic") ?? [];
+  const repeats = block.has("TimersCalendar") || monotonic.some((timer) => timer.includes("OnUnit"));
+  if (state === "elapsed" && repeats) return "unscheduled";
+  if (state !== "running" || !repeats) return undefined;
+
+  const startedMs = spanOf(block.get("LastTriggerUSecMonotonic")?.[0] ?? "");
+  const runningMs = startedMs === null || uptimeMs === null ? 0 : uptimeMs - startedMs;
+  const intervals = monotonic.flatMap((timer) => spanOf(/OnUnitActiveUSec=([^;]*)/.exec(timer)?.[1] ?? "") ?? []);
+  const missed = [missedTimes, ...intervals.map((intervalMs) => Math.floor(runningMs / intervalMs))];
+  return missed.some((count) => count > MAX_MISSED_TIMES) ? "blocked" : undefined;
+}
+
 const UNITS: Readonly<Record<string, number>> = {
   us: 0.001,
   ms: 1,
@@ -232,6 +259,8 @@ const UNITS: Readonly<Record<string, number>> = {
   day: 86_400_000,
   w: 604_800_000,
   week: 604_800_000,
+  month: 2_629_800_000,
+  y: 31_557_600_000,
 };
 
 /** Converts a systemd time span such as `1min 30s` to milliseconds. Returns null for `infinity`. */

@@ -6,7 +6,7 @@ import type { NodeFinding } from "../../../plan/status/excluded-findings.ts";
 import { findExclusion } from "../../../plan/status/excluded-findings.ts";
 import { driftIgnoreMatcher } from "../../../plan/status/ignored-drift.ts";
 
-/** A service with `must_succeed` whose last run has failed. It fails the audit, but is no drift and holds no change. */
+/** A service with `must_succeed` whose last run has failed, or that no longer runs. It fails the audit, but is no drift and holds no change. */
 export interface FailedJob {
   readonly node: string;
   readonly unit: string;

@@ -40,7 +40,9 @@ export function listDeclaredRows(
 ): readonly ServiceRow[] {
   return roles.flatMap((role) =>
     declaredServices(role).flatMap((service) => {
-      const rows = service.stack ? withBackup(stackRows(service, states), service, facts) : unitRows(service, facts);
+      const rows = service.stack
+        ? withBackup(stackRows(service, states), service, facts)
+        : [...unitRows(service, facts), ...jobRows(service, facts)];
       const exemption = findExemption(role, service);
       return rows
         .filter(({ state }) => service.isStarted || state !== "missing")
@@ -117,3 +119,20 @@ function unitRows(service: DeclaredService, facts: NodeFacts): readonly OwnRow[]
   const isStopped = state.isInactive && !state.isJob && !fact.skipped;
   return [{ ...row, fault: isStopped ? "is stopped" : null }];
 }
+
+/** A timer stays active whatever its job does, so a job with a fault gets a row of its own. */
+function jobRows(service: DeclaredService, facts: NodeFacts): readonly OwnRow[] {
+  const fault = service.isStarted ? service.state(facts)?.jobFault : null;
+  if (!fault) return [];
+
+  const row = { name: fault.job.id, state: fault.job.activeState, ageMs: null };
+  return [
+    service.unit?.mustSucceed ? { ...row, fault: JOB_FAULTS[fault.code] } : { ...row, fault: null, exemption: "a job" },
+  ];
+}
+
+const JOB_FAULTS = {
+  "service-failed": "has failed",
+  "timer-elapsed": "has no next time",
+  "job-blocked": "has not ended, and has missed its times",
+} as const;

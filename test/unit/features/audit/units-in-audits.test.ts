@@ -90,10 +90,37 @@ describe("a timer whose service has failed", () => {
     expect((await desk.audit()).exit).toBe(0);
   });
 
+  it.each([
+    [true, 1, /✗ +backup.service +has failed/],
+    [false, 0, /backup.service +failed +a job/],
+  ])("is shown by ps, and with must_succeed: %s it exits %i", async (mustSucceed, exit, row) => {
+    const { desk, node } = await appliedDesk(1, role(mustSucceed, "/bin/false"));
+    expect((await desk.ps()).text).not.toContain("backup.service");
+    runBackup(node);
+    expect(await desk.ps()).toMatchObject({ exit, text: expect.stringMatching(row) });
+  });
+
   it("does not fail the audit while drift.ignore names the timer", async () => {
     const ignore = 'ignore: [{ host: n1, resource: "systemd_unit:backup.timer", reason: repairs, until: 2026-12-24 }]';
     const { desk, node } = await appliedDesk(1, role(true, "/bin/false"), ignore);
     runBackup(node);
     expect((await desk.audit()).exit).toBe(0);
   });
+});
+
+it("a service that files name can be declared stopped, stays so while they change, and starts again", async () => {
+  const role = (state: string, content: string) => [
+    { type: "file", path: "/etc/systemd/system/site.service", content: "[Service]\nExecStart=/bin/sleep infinity\n" },
+    { type: "file", path: "/etc/site.conf", content, restarts: ["site.service"] },
+    { type: "systemd_unit", name: "site.service", state },
+  ];
+  const { desk, node } = await appliedDesk(1, role("started", "one"));
+
+  for (const [index, state] of ["stopped", "stopped", "started"].entries()) {
+    desk.merge(fleetFiles(index + 2, role(state, `text ${index}`)));
+    expect((await desk.reconcile()).exit).toBe(0);
+    expect((await desk.ps()).text).toMatch(state === "started" ? /site.service +active/ : /site.service +inactive/);
+    expect(node.files.get("/etc/site.conf").content.bytes()).toEqual(new TextEncoder().encode(`text ${index}`));
+    expect((await desk.audit()).exit).toBe(0);
+  }
 });

@@ -8,11 +8,22 @@ const read = (line: string) =>
     probes: new Map([[probeKey(CONTAINER_STATES), [`container ${line}`, "engine running", "now 9"]]]),
   });
 
+const endedAfter = (seconds: string, restarts: number) => ({
+  status: "restarting",
+  exit: 0,
+  restarts,
+  started: "1970-01-01T00:00:00.0Z",
+  finished: `1970-01-01T00:00:${seconds}Z`,
+});
+
 it.each([
   [{ status: "exited", exit: 137, oom: true }, "exited with status 137: out of memory"],
   [{ status: "running", oom: true }, null],
   [{ status: "running", health: "unhealthy" }, "fails its health check"],
   [{ status: "restarting", exit: 0 }, null],
+  [endedAfter("00.1", 400), "keeps exiting with status 0 within 2 seconds"],
+  [endedAfter("30.0", 400), null],
+  [endedAfter("00.1", 1), null],
   [{ status: "paused" }, "is paused"],
   [
     { error: "driver failed: Bind for 0.0.0.0:80 failed: port is already allocated" },
