@@ -4,10 +4,10 @@ import type { RecordCopy } from "../../model/node/release-record.ts";
 import type { RolloutTarget } from "../../model/observed/rollout-event.ts";
 import { parseUnit } from "../../model/unit.ts";
 import { describeUnmergedCode } from "../../plan/data/unrecorded-code.ts";
-import { isReturnAccepted } from "../../plan/record/accepted-return.ts";
 import { moveTo } from "../../plan/record/fleet-moves.ts";
 import { describeObjections, judgeMove, type Move } from "../../plan/record/judge-move.ts";
 import { beginRecord } from "../../plan/record/next-record.ts";
+import { IRREVERSIBLE_GATE, isGateOverridden } from "../../plan/record/overridden-gate.ts";
 import { releaseOn } from "../../plan/record/release-on.ts";
 import { codeOfRole } from "../../plan/record/role-code.ts";
 import type { RecordedFleet } from "../../plan/record/writers.ts";
@@ -42,7 +42,8 @@ export class WaveMoves {
 
     const judgment = judgeMove(moveTo(role, node, purpose, state), this.#fleet, this.#factsOf(node));
     if (judgment.verdict === "allowed" || judgment.verdict === "warned") return null;
-    if (purpose === "rollout" && isReturnAccepted(node, this.#unit, recorder.observedState)) return null;
+    if (purpose === "rollout" && isGateOverridden(IRREVERSIBLE_GATE, node, this.#unit, recorder.observedState))
+      return null;
 
     const wayOut = purpose === "rollout" ? "" : "; merge a corrected release";
     const message = `nothing was changed, because this release may be older than the data: ${describeObjections(judgment)}${wayOut}`;

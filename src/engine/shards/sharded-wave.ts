@@ -3,7 +3,7 @@ import { groupBy } from "../../kit/group-by.ts";
 import { collectFileContents } from "../../model/file-content.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { ReadyUnitPlan } from "../../plan/fleet/attempts.ts";
-import { isReturnAccepted } from "../../plan/record/accepted-return.ts";
+import { IRREVERSIBLE_GATE, isGateOverridden } from "../../plan/record/overridden-gate.ts";
 import { withRecordsFromLogs } from "../../plan/record/release-on.ts";
 import { stageResults } from "../../plan/stages/tested-patches.ts";
 import { Availability } from "../../plan/waves/availability.ts";
@@ -57,7 +57,8 @@ export function shouldShardWave(
   // Only the job that holds the lock can ask which nodes a held change has reached.
   if (next.finishes !== undefined && next.finishes.onlyIfBegun.length > 0) return false;
   // Only that job reads the log, which has an operator's overrides.
-  if (next.waves[0]?.some((node) => isReturnAccepted(node, unit, recorder.observedState))) return false;
+  if (next.waves[0]?.some((node) => isGateOverridden(IRREVERSIBLE_GATE, node, unit, recorder.observedState)))
+    return false;
 
   // Drains are run and recorded by the job that holds the lock.
   const availability = new Availability(state, recorder.observedState, run.clock.now());

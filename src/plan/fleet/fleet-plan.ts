@@ -140,6 +140,8 @@ export interface UnitPlan {
   readonly repairsOnRequest: readonly DeployedVersion[];
   /** The nodes on which only resources under `drift.ignore` lack a secret's new value. */
   readonly ignoredRotations?: readonly string[];
+  /** Set if a new value of a secret waits on some node for another role that needs it. */
+  readonly holdsRotation?: true;
   /** The due nodes of each stage that gets the unit for the first time, if `first_install: together` applies. */
   readonly firstInstalls?: readonly (readonly string[])[];
   /** The nodes whose machine has been replaced since the unit was verified there. */

@@ -22,7 +22,7 @@ import { Availability } from "../waves/availability.ts";
 import { Holds } from "../waves/holds.ts";
 import type { Trigger } from "../waves/purpose.ts";
 import { type Purpose, visitKey } from "../waves/purpose.ts";
-import type { HeldRotations } from "./companions.ts";
+import type { Blocker } from "./blocker.ts";
 import type { PlanOptions } from "./fleet-plan.ts";
 import { currentRollouts, nodesBrokenBy } from "./outdated-rollouts.ts";
 
@@ -39,7 +39,8 @@ export interface PlanContext
   /** The rollout of each unit's declared version. */
   readonly current: ReadonlyMap<string, Rollout>;
   readonly holds: Holds;
-  readonly heldRotations: HeldRotations["blockers"];
+  /** The roles for which a new value of a secret waits, by unit and then by node. */
+  readonly heldRotations: ReadonlyMap<string, ReadonlyMap<string, readonly Blocker[]>>;
   readonly staging: StageContext;
   readonly availability: Availability;
   /** The nodes that are out of service, keyed by the unit of their role. */

@@ -6,8 +6,8 @@ import { inReverseOrder } from "../rollback/rollback-status.ts";
 import { withNextRound } from "../rounds/next-round.ts";
 import { visitKey } from "../waves/purpose.ts";
 import { BlockedUnits, delayRemovals } from "./blocked-units.ts";
-import { findHeldRotations } from "./companions.ts";
 import type { FleetPlan, PlanOptions, UnitPlan } from "./fleet-plan.ts";
+import { findHeldRotations } from "./held-rotations.ts";
 import { undeclaredRollouts } from "./outdated-rollouts.ts";
 import type { PlanContext } from "./plan-context.ts";
 import { planContext } from "./plan-context.ts";
@@ -37,6 +37,7 @@ export function planFleet(
     // A stopped role may follow the one that now waits for it, and must still say what stopped it.
     .map((plan, index) => (firstPass[index]?.next.kind === "stopped" ? firstPass[index] : plan))
     .map((plan) => ({ ...plan, unread: [...plan.unread, ...(unread.get(plan.unit.id) ?? [])] }))
+    .map((plan) => (blockers.has(plan.unit.id) ? { ...plan, holdsRotation: true as const } : plan))
     .map((plan) => narrowToSelectedNodes(withNextRound(plan, context)));
   const plans = inReverseOrder(completed, context);
 

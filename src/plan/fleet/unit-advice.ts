@@ -66,7 +66,7 @@ function stageAdvice(unit: string, { name, state, version, awaitsApproval, newSe
     : { steps: [{ ...promote, needsReason: true }], needsPerson: null };
 }
 
-function waitingAdvice({ cells }: UnitPlan, on: readonly Blocker[]): UnitAdvice {
+function waitingAdvice({ unit, cells }: UnitPlan, on: readonly Blocker[]): UnitAdvice {
   const secrets = blockerNames(on, "secret");
   if (secrets.length > 0) {
     const forRun = withLead("give the secret to the workflow's environment, then ", [RECONCILE]);
@@ -75,8 +75,12 @@ function waitingAdvice({ cells }: UnitPlan, on: readonly Blocker[]): UnitAdvice 
 
   const [first] = on;
   if (first === undefined) return { steps: [RECONCILE], needsPerson: null };
-  if (namesUnit(first) || first.kind === "rotation")
-    return { steps: [{ do: "show-status", unit: first.name }], needsPerson: null };
+  const showOther = { do: "show-status", unit: first.name } as const;
+  if (namesUnit(first)) return { steps: [showOther], needsPerson: null };
+  if (first.kind === "rotation") {
+    const effect = `ends the old value now, as after a leak, and locks ${first.name} out`;
+    return { steps: [showOther, { do: "start", unit: unit.id, needsReason: true, effect }], needsPerson: null };
+  }
 
   const needsPerson = `waiting ${blockerTexts(on).join(" ")}`;
   if (first.kind === "ignored-drift")

@@ -6,7 +6,7 @@ import { nextLines } from "../../../output/text/next-steps.ts";
 import { nameChanges, type RoleRollback } from "../../../plan/rollback/role-rollback.ts";
 import type { ObservedStore } from "../../../ports/observed-store.ts";
 
-interface StartRequest {
+export interface StartRequest {
   readonly reason: string | null;
   readonly by: string;
   readonly runId: string;

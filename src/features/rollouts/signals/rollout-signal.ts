@@ -3,7 +3,7 @@ import type { NewRolloutEvent, Signal } from "../../../model/observed/rollout-ev
 import { parseUnit, rolloutId } from "../../../model/unit.ts";
 import { appendEvents } from "../../../observed/append-events.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../../../output/result.ts";
-import { IRREVERSIBLE_GATE } from "../../../plan/record/accepted-return.ts";
+import { IRREVERSIBLE_GATE } from "../../../plan/record/overridden-gate.ts";
 import { redirectToRevert } from "../../../plan/record/return-advice.ts";
 import { blocksCorrection } from "../../../plan/rollback/rollback-status.ts";
 import { checkSignal } from "../../../plan/rollout/fold-rollout.ts";
@@ -31,6 +31,7 @@ import {
 } from "../status/rollout-view.ts";
 import { endRollback } from "./end-rollback.ts";
 import { promoteStage } from "./promote.ts";
+import { releaseRotation } from "./release-rotation.ts";
 import { asksForNewRound, requestRound } from "./request-round.ts";
 
 /** An operator's command to one rollout, such as `pause` or `retry`. */
@@ -81,6 +82,8 @@ export async function runRolloutSignal(
     return refused(notBelowData(named.unit), EXIT.refused);
   if (say === "start" && plan?.heldBy !== undefined)
     return endRollback(view.store, plan.heldBy, request, ports.clock.now());
+  if (say === "start" && plan?.holdsRotation && !request.allowIrreversible)
+    return releaseRotation(view.store, plan.unit, request, ports.clock.now());
   if (say === "start" && plan !== undefined && asksForNewRound(plan))
     return requestRound(view.store, plan, request, ports.clock.now());
 

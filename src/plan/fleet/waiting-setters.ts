@@ -1,0 +1,146 @@
+import { groupBy } from "../../kit/group-by.ts";
+import { abbreviateList } from "../../kit/text.ts";
+import { managedSecret, withoutRevision } from "../../model/secret/managed-secret.ts";
+import { secretRefsOf } from "../../resources/marked-secrets.ts";
+import { maySetSecret } from "../../resources/sets-secret.ts";
+import { assignmentIn } from "../../units/assignment-in.ts";
+import type { Unit } from "../../units/contract.ts";
+import { type Blocker, blocker, blockerTexts } from "./blocker.ts";
+import { changedNodes, predecessorsOf, rotatedOn } from "./companions.ts";
+import type { UnitPlan } from "./fleet-plan.ts";
+import type { PlanContext } from "./plan-context.ts";
+
+// A database that gets a new password locks out its clients until they have it too. So it waits while a client is known
+// not to follow. Only the role that sets the password waits, because holding a client would prolong an outage.
+
+/** A node on which a role would get a secret's new value too early. */
+export interface RotationWait {
+  readonly unit: Unit;
+  readonly node: string;
+  readonly blocker: Blocker;
+}
+
+export interface RotationWaits {
+  readonly waits: readonly RotationWait[];
+  /** The nodes of which only a check tells whether a role has to wait. */
+  readonly unread: readonly Omit<RotationWait, "blocker">[];
+}
+
+/** A role on a node where its rendering uses the secret. */
+interface Holder {
+  readonly plan: UnitPlan;
+  readonly node: string;
+  readonly isApplied: boolean;
+}
+
+/** Finds the roles that must wait before they set a new value of a secret in a stage. */
+export function findWaitingSetters(roles: readonly UnitPlan[], context: PlanContext): RotationWaits {
+  const uses = roles
+    .filter(({ unit }) => unit.enforced)
+    .flatMap((plan) => plan.unit.secrets.map((secret) => ({ plan, secret })));
+
+  const found = [...groupBy(uses, ({ secret }) => secret)].flatMap(([secret, sharing]) => {
+    const plans = sharing.map(({ plan }) => plan);
+    const due = new Map(plans.map((plan) => [plan, new Set(changedNodes(plan, context))]));
+    if (plans.length < 2 || [...due.values()].every(({ size }) => size === 0)) return [];
+
+    const byStage = groupBy(listHolders(secret, plans, context), ({ node }) => context.staging.stageOf.get(node));
+    return [...byStage.values()].flatMap((holders) => {
+      // A visit that a run left unfinished has to be judged, whatever else waits.
+      const changing = holders.filter(({ plan, node }) => due.get(plan)?.has(node) && !plan.open.has(node));
+      const setters = changing.filter((holder) => setsSecret(holder, secret, plans, context));
+      return [...groupBy(setters, ({ plan }) => plan.unit)].map(([unit, own]) =>
+        judgeSetter(unit, own, { secret, holders }, context),
+      );
+    });
+  });
+  return { waits: found.flatMap(({ waits }) => waits), unread: found.flatMap(({ unread }) => unread) };
+}
+
+/** Decides whether a role waits on its `own` nodes, given all holders of the secret in their stage. */
+function judgeSetter(
+  unit: Unit,
+  own: readonly Holder[],
+  { secret, holders }: { readonly secret: string; readonly holders: readonly Holder[] },
+  context: PlanContext,
+): RotationWaits {
+  const clients = holders.filter(({ plan }) => plan.unit !== unit);
+  const stuck = [...groupBy(clients, ({ plan }) => plan)].flatMap(([plan, nodes]) => {
+    const why = describeObstacle(plan, nodes, context);
+    return why === null ? [] : { plan, nodes, why };
+  });
+  if (stuck.length === 0) return { waits: [], unread: [] };
+
+  const unread = holders.map(({ node }) => ({ unit, node }));
+  const client = stuck.find(({ nodes }) => nodes.some((holder) => needsValue(holder, secret, context)));
+  const hasBegun = holders.some((holder) => hasValue(holder, secret, context));
+  if (client === undefined || hasBegun) return { waits: [], unread };
+
+  const name = client.plan.unit.id;
+  const text = `${name}, which needs the new value of ${withoutRevision(secret)} but ${client.why}; the old value still works`;
+  const waits = own
+    .filter((holder) => lacksValue(holder, secret, context))
+    .map(({ node }) => ({ unit, node, blocker: blocker("rotation", name, text) }));
+  return { waits, unread };
+}
+
+/** Nodes that are marked as down do not count, and neither do those that have never had the role. */
+function listHolders(secret: string, plans: readonly UnitPlan[], context: PlanContext): readonly Holder[] {
+  const { state, facts, observedState } = context;
+  return plans.flatMap((plan) =>
+    plan.cells
+      .filter(({ node, state: standing }) => {
+        const marker = observedState.states.get(node)?.markers.find(({ unit }) => unit === plan.unit.id);
+        const isManaged = standing === "applied" || standing === "pending";
+        if (!isManaged || !marker?.proved || facts.get(node)?.down === true) return false;
+
+        const resources = assignmentIn(state, plan.unit.id, node)?.resources ?? [];
+        return resources.some((resource) => secretRefsOf(resource).includes(secret));
+      })
+      .map(({ node, state: standing }) => ({ plan, node, isApplied: standing === "applied" })),
+  );
+}
+
+function setsSecret(
+  { plan, node }: Holder,
+  secret: string,
+  sharing: readonly UnitPlan[],
+  context: PlanContext,
+): boolean {
+  if (sharing.some(({ unit }) => predecessorsOf(unit).includes(plan.unit.id))) return true;
+  const resources = assignmentIn(context.state, plan.unit.id, node)?.resources ?? [];
+  return resources.some((resource) => maySetSecret(resource, secret));
+}
+
+/** Says why no run will change a role on these nodes of one stage, or returns null. Waiting for another role does not count. */
+function describeObstacle(
+  { next, stages }: UnitPlan,
+  holders: readonly Holder[],
+  { facts }: PlanContext,
+): string | null {
+  const nodes = holders.map(({ node }) => node);
+  if (next.kind === "stopped") return next.state === "failed" ? "has failed" : "is held";
+  if (nodes.every((node) => facts.get(node)?.unreachable === true)) return `cannot reach ${abbreviateList(nodes)}`;
+
+  const stage = stages.find((stage) => stage.nodes.some((node) => nodes.includes(node)));
+  if (stage?.state === "approval" || stage?.state === "soaking") return `has not been released to ${stage.name}`;
+
+  const isWaiting = next.kind === "waiting" && next.nodes.some((node) => nodes.includes(node));
+  const unavailable = isWaiting ? next.on.filter(({ kind }) => kind === "node") : [];
+  return unavailable.length === 0 ? null : `waits for ${blockerTexts(unavailable).join(", ")}`;
+}
+
+function lacksValue({ plan, node }: Holder, secret: string, context: PlanContext): boolean {
+  return rotatedOn(node, plan.unit, context).map(withoutRevision).includes(withoutRevision(secret));
+}
+
+/** The digest shows the revision of an encrypted secret. For any other, an unreachable node may lack the value unnoticed. */
+function hasValue(holder: Holder, secret: string, context: PlanContext): boolean {
+  const { isApplied } = holder;
+  const isKnown = managedSecret(secret) !== null || context.facts.get(holder.node)?.unreachable !== true;
+  return isApplied && isKnown && !lacksValue(holder, secret, context);
+}
+
+function needsValue(holder: Holder, secret: string, context: PlanContext): boolean {
+  return context.facts.get(holder.node)?.unreachable === true || lacksValue(holder, secret, context);
+}
