@@ -61,6 +61,8 @@ export interface HoldCheck {
   readonly isCorrected: boolean;
   /** The ids of the resources that may still have a part of what was rolled back. */
   readonly remains: readonly string[];
+  /** Those of them that have changed again since, perhaps by a fix, which a revert would undo too. */
+  readonly editedSince?: readonly string[];
   /** Set if the rolled-back commits cannot be rendered, so that every resource that they changed remains. */
   readonly isUncompared?: boolean;
   /** The other roles that have taken over its resources, and are held with it. */
@@ -288,7 +290,16 @@ interface RoleSettings {
   readonly reboot: "never" | "if-needed";
   /** The role's overrides of the fleet's rollout settings. */
   readonly rollout: RoleRollout;
-  readonly drain?: { readonly on: readonly string[]; readonly out: string; readonly in: string } | undefined;
+  readonly drain?: Drain | undefined;
   /** The SHA-256 of the manifest and the role's files, which identifies the rollout. */
   readonly digest: string;
+}
+
+export interface Drain {
+  /** Selectors of the nodes that run the commands. If it is empty, the drained node does. */
+  readonly on: readonly string[];
+  /** Selectors of the nodes that are drained. By default, all are. */
+  readonly only?: readonly string[] | undefined;
+  readonly out: string;
+  readonly in: string;
 }

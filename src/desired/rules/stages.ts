@@ -22,6 +22,11 @@ export const checkStageMembers: ValidationRule = ({ fleet, nodes, names }) => {
 
 export const checkDrainSelectors: ValidationRule = (draft) =>
   draft.roles.flatMap((role) => {
+    const drained = (role.value.drain?.only ?? []).map((selector) => resolveNodeSelector(selector, draft).problem);
+    const [unknown] = drained.filter((problem) => problem !== null);
+    // A mistyped selector would silently end all drains.
+    if (unknown) return diagnosticAtEntry(role, ["drain", "only"], { code: "unknown-target", ...unknown });
+
     const resolved = (role.value.drain?.on ?? []).map((selector) => resolveNodeSelector(selector, draft));
     const problem = resolved.find((entry) => entry.problem !== null)?.problem;
     if (problem) return diagnosticAtEntry(role, ["drain", "on"], { code: "unknown-target", ...problem });

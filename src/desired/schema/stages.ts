@@ -39,6 +39,11 @@ export const drainSchema = z
       .array(text)
       .default([])
       .describe("Selectors, which must all fit, of the nodes that run the commands. Default: the drained node."),
+    only: z
+      .array(text)
+      .min(1, "must name a node or a selector")
+      .optional()
+      .describe("Drains only the nodes that fit one of these selectors, such as label:env=production. Default: all."),
     out: command.describe("Takes `$NODE` out of service, and returns once its requests have finished."),
     in: command.describe("Puts `$NODE` back. Both commands must be safe to repeat."),
   })

@@ -39,6 +39,8 @@ export const TRUST_CODES = [
   "container",
   /** A variable changes that a role marks with `access: true`, such as the open ports of a firewall. */
   "variable",
+  /** A load balancer runs new drain commands for an earlier stage, before its own stage is approved. */
+  "drain",
   /** The branch that stores observed state changes. */
   "observed-branch",
   /** A secret is written to a new location. */

@@ -11,6 +11,7 @@ import { TRUST_CODES, type TrustChange } from "../../model/document/trust-change
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { accessFileChanges } from "./access-file-changes.ts";
 import { containerFacts, unrevokedContainerFacts } from "./container-facts.ts";
+import { drainFacts } from "./drain-facts.ts";
 import { hostKeyFacts, type NodesByHost, nodesByHost } from "./host-keys.ts";
 import { signerFacts } from "./signers.ts";
 import {
@@ -60,8 +61,9 @@ export function trustChanges(base: TrustSource | null, head: TrustSource): Trust
     const from = trustedValue(was);
     const to = trustedValue(is);
     if (at === undefined || from === to) return [];
-    // Do not report trust that ends because its node was removed or its secret is no longer used.
-    if (to === null && (at.code === "secret" || (at.node !== null && !staying.has(at.node)))) return [];
+    // Do not report trust that ends because its node was removed, or its secret or drain is no longer used.
+    const endsHarmlessly = at.code === "secret" || at.code === "drain" || (at.node !== null && !staying.has(at.node));
+    if (to === null && endsHarmlessly) return [];
     return [{ code: at.code, node: at.node, subject: at.subject, from, to }];
   });
 
@@ -116,6 +118,7 @@ function factsOf({ state, files }: TrustSource, hosts: NodesByHost, same: Same) 
     ...backupFacts(state),
     ...containerFacts(state),
     ...variableFacts(state),
+    ...drainFacts(state),
     ...secretFacts(state),
   ];
 }

@@ -8,6 +8,7 @@ import { isHealthCheck } from "../../resources/health-check.ts";
 import type { Unit } from "../../units/contract.ts";
 import { isMarkedDown } from "../status/down-verdict.ts";
 import { isAlreadyRunning } from "./already-running.ts";
+import { drainsNode, preferStage } from "./drain-hosts.ts";
 import { readDrainRecords, type StoredDrainRecord } from "./drain-record.ts";
 import { hasLiveRestore, interruptedStacks, mayRestartEngine } from "./engine-restarts.ts";
 import { mayInterrupt } from "./may-interrupt.ts";
@@ -63,7 +64,7 @@ export class Availability {
   }
 
   drained(unit: Unit, node: string): readonly Role[] {
-    return this.disturbed(unit, node).filter(({ drain }) => drain !== undefined);
+    return this.disturbed(unit, node).filter((role) => this.#drains(role, node));
   }
 
   /** Returns all nodes that share a `max_unavailable` budget with the given nodes. */
@@ -78,17 +79,18 @@ export class Availability {
 
   /** Returns the nodes that run a role's drain commands for this node, preferring those in the same stage. */
   hosts(role: Role, node: string): readonly string[] {
+    if (role.drain?.only !== undefined && !this.#drains(role, node)) return [];
     if ((role.drain?.on ?? []).length === 0) return [node];
     return cached(this.#hosts, `${role.name} ${role.digest} ${this.#stageOf(node)}`, () => {
       // Main may have renamed what the selectors of an earlier version refer to.
       const candidates = [role, this.#state.roles.get(role.name)].map((role) => role?.drain?.on ?? []);
       const on = candidates.find((selectors) => this.#select(selectors).length > 0) ?? [];
-      const fitting = this.#select(on);
-      const near = fitting.filter((host) => this.#stageOf(host.name) === this.#stageOf(node));
       // A balancer that is not installed yet sends no requests.
       const isWorking = (host: Node): boolean =>
         !this.#isIdle(host) && on.every((selector) => !this.#awaitsInstall(selector, host));
-      return (near.length > 0 ? near : fitting).filter(isWorking).map((host) => host.name);
+      return preferStage(this.#select(on), this.#stageOf(node), this.#state)
+        .filter(isWorking)
+        .map((host) => host.name);
     });
   }
 
@@ -144,6 +146,11 @@ export class Availability {
       .filter((node) => node.isOut && (node.role === role || node.servedRole === role))
       .filter((drainedNode) => this.#stageOf(drainedNode.node) <= this.#stageOf(node))
       .map((drainedNode) => drainedNode.node);
+  }
+
+  #drains({ drain }: Role, name: string): boolean {
+    const node = this.#nodes.get(name);
+    return node !== undefined && drainsNode(drain, node, this.#state);
   }
 
   #versionInForce({ id, digest }: Unit, name: string, node: Node): Role | undefined {

@@ -26,6 +26,8 @@ export interface MergeStatusRow extends MergeRow {
     readonly applied: number;
     readonly targets: number;
     readonly failed?: number;
+    /** Whether one of its nodes may have run drain commands for another stage. */
+    readonly hasDrained?: boolean;
   }[];
   /** Whether runs hold the unit until someone accepts a combined plan. */
   readonly isUnreviewed?: boolean;
@@ -248,7 +250,8 @@ function describeFailures(failed: MergeRow["failed"], rows: readonly MergeStatus
   const [first = "", ...others] = new Set(failed.map(({ node }) => node));
   const last = rows.flatMap(({ stages }) => (stages.length > 1 ? stages.slice(-1) : []));
   const isUntouched =
-    last.some(({ targets }) => targets > 0) && last.every((stage) => stage.applied === 0 && stage.failed === 0);
+    last.some(({ targets }) => targets > 0) &&
+    last.every((stage) => stage.applied === 0 && stage.failed === 0 && !stage.hasDrained);
   const limits = [
     ...(failed.every(({ outcome }) => outcome === "rolled-back") ? ["rolled back"] : []),
     ...(isUntouched ? [`${markdownText(last[0]?.name ?? "")} untouched`] : []),

@@ -11,6 +11,7 @@ import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
 import { unitAdvice } from "../../../plan/fleet/unit-advice.ts";
 import { currentPlan, isSettledStatus, unitStatus } from "../../../plan/fleet/unit-status.ts";
 import { nameChanges, rolledBackChanges } from "../../../plan/rollback/role-rollback.ts";
+import { listCrossingDrains } from "../../../plan/waves/drain-hosts.ts";
 import { isRecurring } from "../../../units/unit-predicates.ts";
 import type { Ports } from "../../../workspace/ports.ts";
 import { PLAN_COMMENT_MARKER } from "../../plans/comment/plan-mark.ts";
@@ -438,17 +439,28 @@ function withoutRunLink(body: string): string {
   return body.replace(/^<sub>Updated by .*$/m, "");
 }
 
-function statusRow(plan: UnitPlan, { fleet, nodes, roles }: DesiredState): MergeStatusRow {
+function statusRow(plan: UnitPlan, state: DesiredState): MergeStatusRow {
+  const { fleet, nodes, roles } = state;
   const indexes = new Map(
     fleet.stages.length === 0 ? [] : nodes.map((node) => [node.name, stageOf(node, fleet.stages, roles)]),
   );
+
+  const wasVisited = (node: string): boolean =>
+    plan.rollout?.succeeded.has(node) || plan.rollout?.failures.has(node) || plan.open.has(node);
+  const drains = listCrossingDrains(state).filter((drain) => drain.nodes.some(wasVisited));
 
   const names = fleet.stages.length === 0 ? ["nodes"] : fleet.stages.map(({ name }) => name);
   const stages = names.map((name, index) => {
     const cells = plan.cells.filter(({ node, state }) => state !== "not-for-me" && (indexes.get(node) ?? 0) === index);
     const applied = cells.filter(({ state }) => state === "applied").length;
     const failed = cells.filter(({ node }) => plan.rollout?.failures.has(node) || plan.open.has(node)).length;
-    return { name, applied, targets: cells.length, failed };
+    return {
+      name,
+      applied,
+      targets: cells.length,
+      failed,
+      hasDrained: drains.some(({ hostStage }) => hostStage === index),
+    };
   });
   const isUnreviewed = plan.next.kind === "stopped" && plan.next.hold === "unreviewed-plan";
   return { ...mergeSummaryRow(plan), stages, isUnreviewed };

@@ -1,9 +1,11 @@
+import type { DesiredState } from "../../../desired/desired-state.ts";
 import { sha256Hex } from "../../../kit/digest.ts";
 import { groupBy } from "../../../kit/group-by.ts";
 import { stableJson } from "../../../kit/stable-json.ts";
 import { abbreviateList } from "../../../kit/text.ts";
 import type { PlannedGroup, PlannedItem } from "../../../model/document/plan-document.ts";
 import type { Availability } from "../../../plan/waves/availability.ts";
+import { listCrossingDrains } from "../../../plan/waves/drain-hosts.ts";
 import type { Unit } from "../../../units/contract.ts";
 
 /** Adds the commands that take a group's nodes out of service and put them back. */
@@ -45,4 +47,21 @@ export function withDrainItems(group: PlannedGroup, unit: Unit, availability: Av
   return items.length === 0
     ? group
     : { ...group, same: sha256Hex(group.same + stableJson(items)), items: [...group.items, ...items] };
+}
+
+/** Names each load balancer on which the change runs commands for the nodes of another stage. */
+export function crossingDrainNotes(groups: readonly PlannedGroup[], state: DesiredState): readonly string[] {
+  const drains = groups.flatMap(({ nodes, items }) =>
+    items.filter(({ reasons }) => reasons.includes("drained")).map(({ role }) => ({ role, nodes })),
+  );
+  if (drains.length === 0) return [];
+
+  return listCrossingDrains(state).flatMap(({ role, host, hostStage, nodes }) => {
+    const own = drains.filter((drain) => drain.role === role.name).flatMap((drain) => drain.nodes);
+    const drained = nodes.filter((node) => own.includes(node));
+    if (drained.length === 0) return [];
+
+    const stage = state.fleet.stages[hostStage]?.name;
+    return `the drain of ${abbreviateList(drained)} runs on ${host}, which is in the stage ${stage}; if that balancer does not serve them, set drain.only in the role ${role.name}`;
+  });
 }

@@ -32,7 +32,7 @@ import { isParcel, isProvable, roundOf, storedKindOf } from "../../../units/unit
 import { adoptionNotes } from "./adoption-notes.ts";
 import { companionNotes } from "./companion-notes.ts";
 import { describeFailurePolicy, rollsBackAutomatically } from "./describe-failure-policy.ts";
-import { withDrainItems } from "./drain-items.ts";
+import { crossingDrainNotes, withDrainItems } from "./drain-items.ts";
 import { expectedDuration } from "./expected-duration.ts";
 import { missingRestartWarnings } from "./missing-restart-warnings.ts";
 import { engineRestartNotes } from "./neighbor-notes.ts";
@@ -160,6 +160,7 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
       ...predicted.flatMap(({ refusal }) => refusal ?? []),
       ...unknownStateNotes(plan, rechecked),
       ...changedRulesNotes(plan, context),
+      ...crossingDrainNotes(groups, context.state),
       ...unit.notes,
       ...missingRestartWarnings(unit.id, context.state, groups),
       ...engineRestartNotes(plan, context),

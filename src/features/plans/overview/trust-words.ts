@@ -29,6 +29,7 @@ const LABELS: Readonly<Record<TrustCode, string>> = {
   "system-trust": "System trust",
   container: "Container",
   variable: "Access",
+  drain: "Runs as root before approval",
   secret: "Secret",
   claim: "Claimed as applied",
   decline: "Declined",

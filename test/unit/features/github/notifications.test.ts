@@ -43,6 +43,14 @@ it("a failed canary says in its headline how far the failure reached", async () 
   expect(team.notices(number).at(-1)).toMatch(/failed on `web-0\d`(?!.*untouched)/);
 });
 
+it("production is not called untouched if it has run the drain of the failed canary", async () => {
+  const team = await shop();
+  const [[path, text]] = Object.entries(CHANGE);
+  const drain = `drain: { on: [${PRODUCTION[0]}], out: "true", in: "true" }`;
+  const number = await team.land({ [path]: `${text}\n${drain}\n` }, { faults: [failsOn(STAGING)] });
+  expect(team.notices(number)[0]).toMatch(/failed on `stg-01`(?!.*untouched)/);
+});
+
 it("a canceled run says where it stopped, and the pause that it offers keeps the next run from continuing", async () => {
   const team = await shop();
   const number = await team.land(CHANGE);
