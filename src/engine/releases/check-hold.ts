@@ -61,7 +61,16 @@ export async function checkHold(history: readonly LoggedRollback[], fleet: Fleet
   const isReconciled = state.fleet.generation <= (observedState.reconciled?.generation ?? 0);
   const wasKeptByOlderVersion = request.span === undefined && isReconciled;
   const isCorrected = compared !== null && remains.length === 0 && heirs.length === 0 && !wasKeptByOlderVersion;
-  return { number: request.number, isCorrected, remains, heirs, isUncompared: compared === null };
+  const editedSince = remains.filter((id) => compared?.some((one) => isEditedSince(id, one)));
+  return { number: request.number, isCorrected, remains, editedSince, heirs, isUncompared: compared === null };
+}
+
+/** Returns whether main declares a resource as none of the compared versions does. */
+function isEditedSince(id: string, { main, versions }: Compared): boolean {
+  const now = main.resources.get(id);
+  const isLikeMain = ({ resources }: Rendering): boolean =>
+    resources.get(id)?.text === now?.text && resources.get(id)?.binary === now?.binary;
+  return ![versions.earlier, ...versions.releases].some(isLikeMain);
 }
 
 function nodesWith(unit: string, state: DesiredState): readonly Node[] {

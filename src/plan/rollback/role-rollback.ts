@@ -1,5 +1,6 @@
 import type { DesiredState, HoldCheck, Node } from "../../desired/desired-state.ts";
 import { abbreviateList } from "../../kit/text.ts";
+import type { NextStep } from "../../model/next-step.ts";
 import type { RoleChange, RollbackPin } from "../../model/observed/rollback-events.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { adviseRevertOfHeld } from "../record/return-advice.ts";
@@ -7,7 +8,9 @@ import type { Hold } from "../waves/hold.ts";
 import { type LoggedRollback, rollbacksByUnit } from "./rollback-log.ts";
 
 /** The last rollback of a role, as it stands under one desired state. */
-export interface RoleRollback extends LoggedRollback, Pick<HoldCheck, "remains" | "heirs" | "isUncompared"> {
+export interface RoleRollback
+  extends LoggedRollback,
+    Pick<HoldCheck, "remains" | "editedSince" | "heirs" | "isUncompared"> {
   /** Whether main may still have what was rolled back, so that its version may reach no node. */
   readonly isHolding: boolean;
   /** The pins, by the names that their nodes have now. `rollout start` removes them, and a merge does not. */
@@ -30,8 +33,9 @@ function evaluate(logged: LoggedRollback, state: DesiredState): Omit<RoleRollbac
   // A request that arrives during a run has not been compared with main, and holds.
   const lastCheck = state.holdChecks?.get(unit);
   const check = lastCheck?.number === request.number ? lastCheck : undefined;
-  const { remains = [], heirs = [], isUncompared = false } = check ?? {};
-  return { ...logged, pins, remains, heirs, isUncompared, isHolding: endedBy === null && check?.isCorrected !== true };
+  const { remains = [], editedSince = [], heirs = [], isUncompared = false } = check ?? {};
+  const isHolding = endedBy === null && check?.isCorrected !== true;
+  return { ...logged, pins, remains, editedSince, heirs, isUncompared, isHolding };
 }
 
 export function pinsByCurrentName(
@@ -78,18 +82,22 @@ export function describeHold({ span, request }: LoggedRollback): string {
 export const UNCOMPARED = "main cannot be compared with the rolled-back commits, as after a force-push";
 
 export function rollbackHold(rollback: RoleRollback): Hold {
-  const { unit, span, remains, isUncompared } = rollback;
+  const { unit, span, remains, editedSince = [], isUncompared } = rollback;
   const name = nameChanges(span.changes);
   const difference = isUncompared ? UNCOMPARED : `main differs from the earlier release in ${abbreviateList(remains)}`;
   const cause = remains.length === 0 ? "" : `; ${difference}`;
+
+  // A step that may discard a fix comes after the one that keeps it.
+  const start: NextStep = { do: "start", unit, effect: `only if main is correct: releases what is left of ${name}` };
+  const advice =
+    editedSince.length === 0
+      ? [adviseRevertOfHeld(unit, name), start]
+      : [start, adviseRevertOfHeld(unit, `${name}, and may undo later changes of ${abbreviateList(editedSince)}`)];
 
   return {
     kind: "rolled-back",
     state: "rolled_back",
     detail: describeHold(rollback) + cause,
-    advice: [
-      adviseRevertOfHeld(unit, name),
-      { do: "start", unit, effect: `only if main is correct: releases what is left of ${name}` },
-    ],
+    advice,
   };
 }

@@ -142,13 +142,16 @@ function describeLeftData({ spec }: Placed, facts: NodeFacts, isDeclared: (name:
   if (data === undefined) return null;
 
   const left = listLeftDirectories(path, facts, isDeclared).filter(({ writer }) => data.written_by.includes(writer));
-  const first = left.find(({ former }) => !data.start_empty?.includes(former));
-  if (first === undefined) return null;
+  const unwaived = left.filter(({ former }) => !data.start_empty?.includes(former));
+  const candidates = [...new Map(unwaived.map((one) => [one.former, one])).values()];
+  if (candidates.length === 0) return null;
 
   const waivers = [...new Set(left.map(({ former }) => former))].join(", ");
   return [
-    `${first.writer} kept its data in ${first.former}, and would start without it`,
-    `to keep that data, write path: ${first.former}, or copy the data`,
+    ...candidates.flatMap(({ writer, former }) => [
+      `${writer} kept its data in ${former}, and would start without it`,
+      `to keep that data, write path: ${former}, or copy the data`,
+    ]),
     `to start without it, add start_empty: [${waivers}] under data`,
   ].join("; ");
 }

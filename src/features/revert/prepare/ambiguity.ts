@@ -1,4 +1,4 @@
-import type { DesiredState } from "../../../desired/desired-state.ts";
+import type { DesiredState, Node } from "../../../desired/desired-state.ts";
 import { readDraft } from "../../../desired/draft.ts";
 import { nodeFile } from "../../../desired/layout.ts";
 import { loadDesired } from "../../../desired/load-desired.ts";
@@ -101,6 +101,33 @@ export async function findFailureOutsideRoleFiles(
     if (digest !== digestIn(after)) commits.push(commit);
     if (resultOf(digest) === "verified")
       return { why: `${unit} worked on ${failed.node} until a secret or another value outside it changed`, commits };
+  }
+  return null;
+}
+
+/** Detects a secret that nodes have got since the role's own files last changed, and that a revert of those would keep. */
+export async function findLaterRotation(
+  { unit, name, earlier, observedState }: RevertedUnit,
+  ports: GitPorts,
+): Promise<RevertAmbiguity | null> {
+  const attempts = attemptsOf(observedState.rollouts, unit);
+  const hasRotated = (had: DesiredState, has: DesiredState, node: Node): boolean => {
+    const digest = assignmentIn(has, unit, node.name)?.digest;
+    const hasArrived = attempts.some((attempt) => attempt.node === node.name && attempt.digest === digest);
+    const isRevised = digest !== assignmentIn(had, unit, node.name)?.digest;
+    return hasArrived && isRevised && renderAlike([had, has], unit, [node]);
+  };
+
+  const commits: string[] = [];
+  for await (const { commit, before, after } of changesOf({ units: [unit] }, ports)) {
+    if (earlier.content(name, before) !== earlier.content(name, after)) {
+      const why = `after its last release, ${unit} got a new value of a secret, which would stay`;
+      return commits.length === 0 ? null : { why, commits: [...commits, commit] };
+    }
+
+    const had = loadDesired(before).state;
+    const has = loadDesired(after).state;
+    if (had && has?.nodes.some((node) => hasRotated(had, has, node))) commits.push(commit);
   }
   return null;
 }

@@ -14,6 +14,7 @@ import {
   findDoubtfulReplacement,
   findDoubtfulVersion,
   findFailureOutsideRoleFiles,
+  findLaterRotation,
 } from "./ambiguity.ts";
 import { followLayout, withLaterMoves } from "./follow-layout.ts";
 import type { GitPorts } from "./git-ports.ts";
@@ -112,7 +113,8 @@ async function sourceOf(
   const { unit, name, earlier, observedState } = reverted;
   const elsewhere =
     (await findFailureOutsideRoleFiles(reverted, now, ports)) ??
-    (await findChangeOutsideRoleFiles(reverted, now, ports));
+    (await findChangeOutsideRoleFiles(reverted, now, ports)) ??
+    (await findLaterRotation(reverted, ports));
   if (elsewhere !== null) return refuseAmbiguity(elsewhere);
 
   const release = await ports.findLastGoodRelease(observedState);

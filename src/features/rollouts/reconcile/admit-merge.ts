@@ -54,10 +54,10 @@ export async function admitMerge(
   if (stateMissing !== null) return stateMissing;
 
   const recorded = observedState.reconciled;
-  const { earlierRoles } = state;
+  const { earlierRoles, holdChecks } = state;
   const approval = await observer?.judge({
     ...merged,
-    state: { ...merged.state, ...(earlierRoles && { earlierRoles }) },
+    state: { ...merged.state, ...(earlierRoles && { earlierRoles }), ...(holdChecks && { holdChecks }) },
     observedState,
     recorded,
     lineage,

@@ -76,13 +76,17 @@ export function describeLeftData(
     .filter(({ name }) => !isDeclared(stackServiceName(name)))
     .flatMap((stack) => listMissedMounts(spec, stack, facts).map((mount) => ({ stack, ...mount })));
   const waivers = missed.map(({ stack, service }) => `${service}@${sha256Hex(stack.name).slice(0, 8)}`);
-  const first = missed[waivers.findIndex((waiver) => !spec.start_empty?.includes(waiver))];
-  if (first === undefined) return null;
+  const unwaived = missed.filter((_, index) => !spec.start_empty?.includes(waivers[index] ?? ""));
+  if (unwaived.length === 0) return null;
 
-  const { stack, service, source, target } = first;
+  // Only the user knows which of several former stacks this one continues.
+  const candidates = [...groupBy(unwaived, ({ stack }) => stack.name).values()].flatMap((own) => own.slice(0, 1));
   return [
-    `${service} would start with an empty ${target}, which the stack ${stack.name} kept in ${describeSource(source)}`,
-    `${describeKeeping(stack.name, stack.directory)}, or copy the data`,
+    ...(candidates.length > 1 ? [`${candidates.length} former stacks fit, so choose one`] : []),
+    ...candidates.flatMap(({ stack, service, source, target }) => [
+      `${service} would start with an empty ${target}, which the stack ${stack.name} kept in ${describeSource(source)}`,
+      `${describeKeeping(stack.name, stack.directory)}, or copy the data`,
+    ]),
     `to start without it, give it start_empty: [${[...new Set(waivers)].join(", ")}]`,
   ].join("; ");
 }

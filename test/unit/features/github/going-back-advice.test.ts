@@ -80,6 +80,42 @@ it.each([
   expect(team.read(STAGING, "/etc/cart")).toBe(`${tags.at(-1)} correct-horse 3`);
 });
 
+describe("the revert of a role whose last release came before", () => {
+  async function revertAfter(edits) {
+    const team = await newTeam();
+    await release(team, all(login("one"), encrypted(team, "correct-horse")));
+    await release(team, login("two"));
+    await release(team, edits(team));
+    return { team, ...(await team.command(incident(team), "/rollcall revert role:cart")) };
+  }
+
+  it("a rotation offers that commit first, and keeps the good release", async () => {
+    const { team, reply, exitCode } = await revertAfter((own) => encrypted(own, "mistyped"));
+    expect(exitCode, reply).toBe(1);
+    await landBranch(team, (await command(team, incident(team), offers(reply)[0])).branch);
+    expect(cartOn(team)).toBe("two correct-horse 3");
+  });
+
+  it.each([
+    ["a new peer", () => node("web-09"), "one correct-horse 4"],
+    ["a change of another role", () => role("api", { limit: "2" }), "one correct-horse 3"],
+  ])("%s undoes that release", async (_, edits, expected) => {
+    const { team, branch } = await revertAfter(edits);
+    await landBranch(team, branch);
+    expect(cartOn(team)).toBe(expected);
+  });
+});
+
+it("after a hotfix that leaves the hold, the step that keeps it comes first", async () => {
+  const team = await newTeam();
+  const bad = await release(team, cart("0"));
+  await command(team, bad, ROLLBACK);
+  const hotfix = await team.land(cart("0", "db2"));
+  expect(team.status(hotfix)).toMatch(
+    /rollcall start role:cart.*rollcall revert role:cart` \(undoes #\d+, and may undo later changes of file:\/etc\/cart\)/s,
+  );
+});
+
 it.each([
   ["during its hold", false],
   ["after its revert", true],

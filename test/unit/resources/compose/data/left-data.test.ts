@@ -25,6 +25,17 @@ it.each([
   expect([text.includes("start_empty"), fleet.tagOn("n1")], text).toEqual(isRefused ? [true, undefined] : [false, "1"]);
 });
 
+it("a new stack that fits two former ones is offered the data of each", async () => {
+  const lines = ["cache", "wiki"].flatMap((name) =>
+    [`path /srv/${name}`, "service db postgres:16", `mount db ${PG} ${name}_pg`].map((line) => `${name} ${line}`),
+  );
+  const probe = vi.spyOn(LEFT_DATA, "simulate").mockImplementation((_node, key) => (key === "-" ? lines : []));
+  const fleet = new MigratingFleet();
+  fleet.merge();
+  const { text } = await fleet.desk.reconcile().finally(() => probe.mockRestore());
+  expect(text.replace(/\s+/g, " ")).toMatch(/name: cache and path: \/srv\/cache.*name: wiki and path: \/srv\/wiki/);
+});
+
 it.each(["keep", "remove"])(
   "a stack that is renamed with its role does not start, with on_release: %s",
   async (on_release) => {
