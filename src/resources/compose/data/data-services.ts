@@ -61,13 +61,16 @@ export function describeDowngradeRisk(
 /** The images that take their password from a variable only while their data directory is empty. */
 const SETS_PASSWORD_ONCE = /postgres|postgis|pgvect|pgauto|timescale|mysql|mariadb|percona|mssql|mongo|rabbitmq/;
 
-/** Warns that a database ignores its rotated password, unless a job of the change tells it. */
+/** Warns that a database ignores its rotated password, unless a job of the change gets that secret and can tell it. */
 export function describeIgnoredPassword(
   spec: ComposeSpec,
   planned: readonly PlannedContainer[],
   { record }: StackOnNode,
 ): string | undefined {
-  if (planned.some(({ action }) => action === "run")) return undefined;
+  const { services } = modelOf(spec);
+  const secretsOf = ({ secrets }: ServiceModel): readonly string[] => secrets.map(({ secret_ref }) => secret_ref);
+  const runs = ({ name }: ServiceModel): boolean => planned.some((one) => one.service === name && one.action === "run");
+  const givenToJobs = new Set(services.filter(runs).flatMap(secretsOf));
 
   const isRotated = ({ name, releaseDigest }: ServiceModel): boolean => {
     const reason = planned.find(({ service }) => service === name)?.reason;
@@ -76,10 +79,9 @@ export function describeIgnoredPassword(
       (reason === "definition" && record?.services.get(name)?.releaseDigest === releaseDigest)
     );
   };
-  const database = modelOf(spec).services.find(
-    (service) =>
-      service.isDatabase && service.storage.length > 0 && SETS_PASSWORD_ONCE.test(service.image) && isRotated(service),
-  );
+  const database = services
+    .filter((service) => service.isDatabase && service.storage.length > 0 && SETS_PASSWORD_ONCE.test(service.image))
+    .find((service) => isRotated(service) && !secretsOf(service).some((secret) => givenToJobs.has(secret)));
 
   return (
     database &&

@@ -181,7 +181,8 @@ function changeFinding(
   const decided = decideAboutData(resource, planned, facts, context);
   if ("verb" in decided) return decided;
 
-  const { containers, params } = decided;
+  const { containers } = decided;
+  const params = withPasswordWarning(decided.params, describeIgnoredPassword(spec, planned, stack));
   const isPending = facts.pending.has(stackServiceName(spec.name));
   if (containers.length === 0 && !isPending && !isUnverified) return unchangedFinding(spec, stack, facts, context);
 
@@ -216,7 +217,7 @@ function asStoppedWithEngine(planned: PlannedContainer, { stacks }: NodeFacts): 
 /** The containers that a change affects, and the parameters that say what it does to their data. */
 interface DataDecision {
   readonly containers: readonly PlannedContainer[];
-  readonly params: object;
+  readonly params: { readonly data_warning?: string | undefined; readonly [key: string]: unknown };
 }
 
 /** A restore and a closed release replace all containers. Any other change keeps to those that differ. */
@@ -255,10 +256,7 @@ function decideAboutData(
     return { containers, params: { data_warning: text, warns_in_result: true, backs_up: true } };
   }
 
-  const warning =
-    describeDowngradeRisk(spec, planned, stack) ??
-    describeIgnoredPassword(spec, planned, stack) ??
-    describeUnsavedRestart(spec, planned);
+  const warning = describeDowngradeRisk(spec, planned, stack) ?? describeUnsavedRestart(spec, planned);
   return { containers, params: { data_warning: warning } };
 }
 
@@ -276,13 +274,17 @@ function decideClosedRelease(
   const refusal = refuseDataLoss(resource, closing, facts, context);
   if (refusal !== null) return refusal;
 
-  const stack = stackOnNode(spec.name, facts);
-  const password = describeIgnoredPassword(spec, planned, stack);
-  const warnings = [describeClosing(spec, findCarried(resource, planned, stack)), password ?? []].flat();
+  const warning = describeClosing(spec, findCarried(resource, planned, stackOnNode(spec.name, facts)));
 
   const around = surroundingsOf(facts, context);
   const containers = closing.map((container) => withReloads(spec, container, around));
-  return { containers, params: { closed: true, data_warning: warnings.join("; ") } };
+  return { containers, params: { closed: true, data_warning: warning } };
+}
+
+/** A login that breaks may pass every check, so this warning comes first, and the result repeats it. */
+function withPasswordWarning(params: DataDecision["params"], warning: string | undefined): DataDecision["params"] {
+  if (warning === undefined) return params;
+  return { ...params, data_warning: [warning, params.data_warning ?? []].flat().join("; "), warns_in_result: true };
 }
 
 /** This reason keeps an automatic repair from rebuilding an image only because rollcall was upgraded. */
