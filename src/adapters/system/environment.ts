@@ -6,7 +6,7 @@ const FOR_CHILDREN =
 
 /** Matches the additional variables that this process and its libraries read later. */
 const FOR_ITSELF =
-  /^(CI|COLUMNS|LINES|COLORTERM|FORCE_COLOR|NO_COLOR|ROLLCALL_DEBUG|(NODE|GIT|RUNNER)_\w+|GITHUB_(?!TOKEN$)\w+)$/;
+  /^(CI|COLUMNS|LINES|COLORTERM|FORCE_COLOR|NO_COLOR|ROLLCALL_DEBUG|(NODE|GIT|VSCODE_GIT|RUNNER)_\w+|GITHUB_(?!TOKEN$)\w+)$/;
 
 let given: NodeJS.ProcessEnv | null = null;
 

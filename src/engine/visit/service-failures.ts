@@ -21,6 +21,9 @@ const ERROR_LINE =
   /\b(emerg|alert|crit(ical)?|fatal|panic|\w*error|\w*exception|invalid|unknown|unrecognized|denied|cannot|could not|unable|bad)\b/i;
 /** Structured logs have fields such as `error="<nil>"` in lines that report nothing wrong. */
 const ROUTINE_LINE = /\blevel"?[=:]"?(info|debug)\b/i;
+/** The lines with which systemd gives up on a unit. They follow the cause, and its result says the same. */
+const CLOSING_LINE =
+  /^(\S+: (Failed with result '|\w+ process exited, code=|Start request repeated too quickly)|Failed to start \S+\.[a-z]+( - .*)?\.$)/;
 
 /**
  * Returns the lines of a program's output that most likely name the cause, or the last lines if none looks like an
@@ -36,7 +39,7 @@ export function errorSummary(output: readonly string[], redact: Redact): string 
   ].filter((line) => line !== "" && line !== PYTHON_HEADING);
 
   const result = all.filter((line) => line.startsWith(UNIT_RESULT_PREFIX)).slice(-1);
-  const lines = all.filter((line) => !result.includes(line));
+  const lines = all.filter((line) => !result.includes(line) && !(result.length > 0 && CLOSING_LINE.test(line)));
   const cause = lines.findIndex((line) => CAUSE_LINE.test(line));
   const error = lines.findIndex(isError);
   const lastStart = Math.max(0, lines.length - LINES);

@@ -17,6 +17,9 @@ export interface SshRequest extends Omit<SessionRequest, "input"> {
   readonly node: string;
 }
 
+const NOT_FOUND = 127;
+const SHELL_LINE_NOTE = "note: no shell reads the command on the node; for a line of shell, write -- sh -c 'LINE'\n";
+
 /** Runs `ssh`, which passes the streams and the exit code of a shell or command on unchanged. */
 export async function runSsh(ports: SessionPorts, request: SshRequest): Promise<CommandResult> {
   return onStandardError(await openSession(ports, request));
@@ -56,6 +59,8 @@ async function openSession(
           signal,
           ...(input === "framed" && { input: readInputFrames(io) }),
         });
+  const isShellLine = request.command.length === 1 && /\s/.test(request.command[0] ?? "");
+  if (ended === NOT_FOUND && isShellLine) return { exitCode: ended, document: null, text: () => SHELL_LINE_NOTE };
   if (typeof ended === "number" || signal.aborted)
     return { exitCode: typeof ended === "number" ? ended : NO_CONNECTION, document: null, text: () => "" };
 

@@ -216,6 +216,19 @@ describe("Docker's address pools", () => {
     expect(problems({ ...many(25), last })).toEqual(isWarned ? [warning] : []);
   });
 
+  it.each([
+    ["nothing", {}, "Declare"],
+    ["a role", { above: settings({}) }, "to the /etc/docker/daemon.json of the role last"],
+    [
+      "the library's role",
+      { above: settings({}), role: { vars: { docker_settings: "" } } },
+      "variable docker_settings",
+    ],
+  ])("the hint fits a node on which %s declares Docker's settings", (_what, more, hint) => {
+    const { diagnostics } = loadDesired(fleet({ ...many(25), last: app({}, more) }));
+    expect(diagnostics.find(({ code }) => code === "address-pools").hint).toContain(hint);
+  });
+
   it("larger pools in a Jinja role also count for the stacks of other roles", () => {
     expect(problems({ ...many(30), engine: app({}, { above: pools, role: { syntax: "jinja" } }) })).toEqual([]);
   });

@@ -9,6 +9,9 @@ const AVAILABLE = 30;
 const WARNED_FROM = 26;
 
 const SETTING = "default-address-pools";
+const DAEMON_FILE = "/etc/docker/daemon.json";
+/** The library's role renders that file from this variable. */
+const LIBRARY_VARIABLE = "docker_settings";
 
 /** Finds a node whose stacks need nearly all subnets of Docker's default pools. */
 export function findFullAddressPools({ resources, services }: NodeDeclarations): readonly StackProblem[] {
@@ -28,14 +31,27 @@ export function findFullAddressPools({ resources, services }: NodeDeclarations):
       at: last.at,
       code: "address-pools",
       message: `the stacks need ${pooled.size} networks, and Docker's default address pools have room for at most ${AVAILABLE}`,
-      hint: `Declare "${SETTING}": [{ "base": "10.200.0.0/16", "size": 24 }] in /etc/docker/daemon.json, with a range that your networks do not use, and restart Docker.`,
+      hint: `${describeWhereToSet(resources.find(isDaemonFile))} Choose a range that your networks do not use.`,
     },
   ];
 }
 
-function setsPools({ declared }: PlacedResource): boolean {
-  const { content } = declared;
-  return (
-    declaredPath(declared) === "/etc/docker/daemon.json" && content !== null && contentText(content).includes(SETTING)
-  );
+function isDaemonFile({ declared }: PlacedResource): boolean {
+  return declaredPath(declared) === DAEMON_FILE;
+}
+
+function setsPools(resource: PlacedResource): boolean {
+  const { content } = resource.declared;
+  return isDaemonFile(resource) && content !== null && contentText(content).includes(SETTING);
+}
+
+/** A second declaration of the file would conflict with the first. */
+function describeWhereToSet(file: PlacedResource | undefined): string {
+  const setting = `"${SETTING}": [{ "base": "10.200.0.0/16", "size": 24 }]`;
+  if (file === undefined) return `Declare ${setting} in ${DAEMON_FILE}, and restart Docker.`;
+
+  const { stem, value } = file.role;
+  return Object.hasOwn(value.vars, LIBRARY_VARIABLE)
+    ? `Add ${setting} to the variable ${LIBRARY_VARIABLE} of the role ${stem}.`
+    : `Add ${setting} to the ${DAEMON_FILE} of the role ${stem}, and restart Docker.`;
 }

@@ -25,6 +25,8 @@ export interface ExtractOrder {
 export interface ExtractedData {
   readonly name: string;
   readonly snapshot: Snapshot;
+  /** The path that was asked for, as the node has it. It is empty for all of the data, and relative within a volume. */
+  readonly path: string;
 }
 
 /** Has a node extract snapshots of a role beside the live data. A refusal is thrown. */
@@ -49,13 +51,14 @@ export async function extractSnapshots(
     throw refusal("unknown-snapshot", `${node.name} has no snapshot ${asked} of ${unit}`, [listing]);
   }
 
-  const parts = chosen.map(({ set, snapshot }) => ({
+  const data = chosen.map(({ set, snapshot }) => ({
     name: set.name,
-    snapshot: snapshot.id,
+    snapshot,
     path: path === null ? "" : pathOnNode(path, set),
   }));
+  const parts = data.map((part) => ({ ...part, snapshot: part.snapshot.id }));
   if (!dryRun) await repository.send([copySnapshots({ directory: into, parts })]);
-  return chosen.map(({ set, snapshot }) => ({ name: set.name, snapshot }));
+  return data;
 }
 
 /** The node does not know how a Compose file writes its storage. */

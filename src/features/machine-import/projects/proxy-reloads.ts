@@ -53,6 +53,7 @@ export function proposeReload(
 
   const [first, second] = process.launcher.map(baseName);
   if (first === process.program) return { validate, run };
+  if (first === "env") return "env gives it variables that a reload would lack; move them under environment";
 
   // The official images of nginx and HAProxy have this script. Caddy's reload would lack the variables that one exports.
   const isUsualScript = first === "docker-entrypoint.sh" && (second === process.program || second?.startsWith("-"));

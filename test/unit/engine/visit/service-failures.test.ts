@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
 import { errorSummary } from "../../../../src/engine/visit/service-failures.ts";
+import { LINE_SEPARATOR } from "../../../../src/model/node/quoted-output.ts";
 
 it.each(['level=info msg="stopping" error="<nil>"', '{"level":"info","error":null}'])(
   "the cause of a failure is not hidden by %s",
@@ -10,3 +11,20 @@ it.each(['level=info msg="stopping" error="<nil>"', '{"level":"info","error":nul
     );
   },
 );
+
+it.each(["Failed to start api.service.", "Failed to start api.service - The API."])(
+  "systemd's closing lines, such as %s, leave room for its reason",
+  (last) => {
+    const reasons = [
+      "api.service: Failed to load environment files: No such file or directory",
+      "api.service: Failed to spawn 'start' task: No such file or directory",
+    ];
+    const output = [...reasons, "api.service: Failed with result 'resources'.", last, "systemd: resources"];
+    expect(errorSummary(output, (text) => text)).toBe([...reasons, "systemd: resources"].join(LINE_SEPARATOR));
+  },
+);
+
+it("a program's own line about a failed start is still quoted", () => {
+  const output = ["Failed to start server: no certificate.", "systemd: exit-code"];
+  expect(errorSummary(output, (text) => text)).toBe(output.join(LINE_SEPARATOR));
+});

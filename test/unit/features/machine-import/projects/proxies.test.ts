@@ -69,6 +69,7 @@ it.each([
   ["caddy docker-proxy", {}, "it does not use caddy run"],
   [CADDY, { target: "/etc/caddy/other" }, "its configuration is not among the stack's files"],
   [CADDY, { script: "/docker-entrypoint.sh" }, "a script starts it"],
+  [CADDY, { script: "/usr/bin/env" }, "env gives it variables"],
   [NGINX, { script: "/bin/sh" }, "a script starts it"],
   [
     NGINX,
