@@ -5,6 +5,7 @@ import { secretRefsOf } from "../../resources/marked-secrets.ts";
 import { maySetSecret } from "../../resources/sets-secret.ts";
 import { assignmentIn } from "../../units/assignment-in.ts";
 import type { Unit } from "../../units/contract.ts";
+import { recoveryBlocker } from "../waves/within-budget.ts";
 import { type Blocker, blocker, blockerTexts } from "./blocker.ts";
 import { changedNodes, predecessorsOf, rotatedOn } from "./companions.ts";
 import type { UnitPlan } from "./fleet-plan.ts";
@@ -41,17 +42,22 @@ export function findWaitingSetters(roles: readonly UnitPlan[], context: PlanCont
 
   const found = [...groupBy(uses, ({ secret }) => secret)].flatMap(([secret, sharing]) => {
     const plans = sharing.map(({ plan }) => plan);
-    const due = new Map(plans.map((plan) => [plan, new Set(changedNodes(plan, context))]));
-    if (plans.length < 2 || [...due.values()].every(({ size }) => size === 0)) return [];
+    if (plans.length < 2 || !plans.some(({ cells }) => cells.some(({ state }) => state === "pending"))) return [];
 
+    const due = new Map(plans.map((plan) => [plan, new Set(changedNodes(plan, context))]));
     const byStage = groupBy(listHolders(secret, plans, context), ({ node }) => context.staging.stageOf.get(node));
     return [...byStage.values()].flatMap((holders) => {
-      // A visit that a run left unfinished has to be judged, whatever else waits.
-      const changing = holders.filter(({ plan, node }) => due.get(plan)?.has(node) && !plan.open.has(node));
-      const setters = changing.filter((holder) => setsSecret(holder, secret, plans, context));
-      return [...groupBy(setters, ({ plan }) => plan.unit)].map(([unit, own]) =>
-        judgeSetter(unit, own, { secret, holders }, context),
-      );
+      const setters = holders.filter((holder) => setsSecret(holder, secret, plans, context));
+      return [...groupBy(setters, ({ plan }) => plan)].map(([{ unit, open }, own]) => {
+        // A visit that a run left unfinished has to be judged, whatever else waits.
+        const changing = own.filter(({ plan, node }) => due.get(plan)?.has(node) && !open.has(node));
+        // A run reads nodes only at its start, when it knows neither which of them answer nor an outside secret's value.
+        const mayRotate = changing.length > 0 || managedSecret(secret) === null;
+        return {
+          waits: changing.length === 0 ? [] : judgeSetter(unit, changing, { secret, holders }, context),
+          unread: mayRotate ? holders.map(({ node }) => ({ unit, node })) : [],
+        };
+      });
     });
   });
   return { waits: found.flatMap(({ waits }) => waits), unread: found.flatMap(({ unread }) => unread) };
@@ -63,25 +69,22 @@ function judgeSetter(
   own: readonly Holder[],
   { secret, holders }: { readonly secret: string; readonly holders: readonly Holder[] },
   context: PlanContext,
-): RotationWaits {
+): readonly RotationWait[] {
   const clients = holders.filter(({ plan }) => plan.unit !== unit);
   const stuck = [...groupBy(clients, ({ plan }) => plan)].flatMap(([plan, nodes]) => {
     const why = describeObstacle(plan, nodes, context);
     return why === null ? [] : { plan, nodes, why };
   });
-  if (stuck.length === 0) return { waits: [], unread: [] };
 
-  const unread = holders.map(({ node }) => ({ unit, node }));
   const client = stuck.find(({ nodes }) => nodes.some((holder) => needsValue(holder, secret, context)));
   const hasBegun = holders.some((holder) => hasValue(holder, secret, context));
-  if (client === undefined || hasBegun) return { waits: [], unread };
+  if (client === undefined || hasBegun) return [];
 
   const name = client.plan.unit.id;
   const text = `${name}, which needs the new value of ${withoutRevision(secret)} but ${client.why}; the old value still works`;
-  const waits = own
+  return own
     .filter((holder) => lacksValue(holder, secret, context))
     .map(({ node }) => ({ unit, node, blocker: blocker("rotation", name, text) }));
-  return { waits, unread };
 }
 
 /** Nodes that are marked as down do not count, and neither do those that have never had the role. */
@@ -114,10 +117,11 @@ function setsSecret(
 
 /** Says why no run will change a role on these nodes of one stage, or returns null. Waiting for another role does not count. */
 function describeObstacle(
-  { next, stages }: UnitPlan,
+  { unit, next, stages }: UnitPlan,
   holders: readonly Holder[],
-  { facts }: PlanContext,
+  context: PlanContext,
 ): string | null {
+  const { facts } = context;
   const nodes = holders.map(({ node }) => node);
   if (next.kind === "stopped") return next.state === "failed" ? "has failed" : "is held";
   if (nodes.every((node) => facts.get(node)?.unreachable === true)) return `cannot reach ${abbreviateList(nodes)}`;
@@ -126,8 +130,28 @@ function describeObstacle(
   if (stage?.state === "approval" || stage?.state === "soaking") return `has not been released to ${stage.name}`;
 
   const isWaiting = next.kind === "waiting" && next.nodes.some((node) => nodes.includes(node));
-  const unavailable = isWaiting ? next.on.filter(({ kind }) => kind === "node") : [];
+  const known = isWaiting ? next.on.filter(({ kind }) => kind === "node") : [];
+  const unavailable = known.length > 0 ? known : findExhaustedBudgets(unit, nodes, context);
   return unavailable.length === 0 ? null : `waits for ${blockerTexts(unavailable).join(", ")}`;
+}
+
+/**
+ * Finds the unreachable nodes that use up a `max_unavailable`. The client's plan may not show them, because it expects
+ * them to answer at their turn, or starts with a new node or another stage.
+ */
+function findExhaustedBudgets(
+  unit: Unit,
+  nodes: readonly string[],
+  { availability, facts }: PlanContext,
+): readonly Blocker[] {
+  const roles = new Set(nodes.flatMap((node) => availability.disturbed(unit, node)));
+  return [...roles].flatMap(({ name, rollout: { maxUnavailable = Infinity } }) => {
+    const pool = availability.pool(name, nodes[0] ?? "");
+    const lost = pool.filter((node) => facts.get(node)?.unreachable === true);
+    // A node that is out of service anyway is changed whatever the budget.
+    const serving = new Set(pool.filter((node) => !availability.isFailing(name, node)));
+    return lost.length >= maxUnavailable && nodes.some((node) => serving.has(node)) ? recoveryBlocker(lost, name) : [];
+  });
 }
 
 function lacksValue({ plan, node }: Holder, secret: string, context: PlanContext): boolean {

@@ -133,7 +133,7 @@ class Budget {
           );
 
         if (role.rollout.maxUnavailable !== undefined && unavailable.size >= role.rollout.maxUnavailable)
-          return nodesBlocker([...unavailable], `recover (max_unavailable of ${id})`);
+          return recoveryBlocker([...unavailable], role.name);
         return drained.size === 0 ? [] : nodesBlocker([...drained], `be back in service (drain of ${id})`);
       }),
     );
@@ -197,6 +197,10 @@ class Budget {
   #poolOf({ name }: Role): Pool {
     return this.#pools.get(name) ?? { size: 0, unavailable: new Set(), drained: new Set() };
   }
+}
+
+export function recoveryBlocker(nodes: readonly string[], role: string): Blocker {
+  return nodesBlocker(nodes, `recover (max_unavailable of ${unitOfOwner(role)})`);
 }
 
 function nodesBlocker(nodes: readonly string[], goal: string): Blocker {
