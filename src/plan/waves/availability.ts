@@ -31,6 +31,7 @@ export class Availability {
   readonly #now: Date;
   readonly #nodes: ReadonlyMap<string, Node>;
   readonly #interrupts = new Map<string, boolean>();
+  readonly #outdated = new Map<string, boolean>();
   readonly #hosts = new Map<string, readonly string[]>();
   readonly #stages = new Map<string, number>();
   #drainedNodes: readonly DrainedNode[] | undefined;
@@ -148,9 +149,16 @@ export class Availability {
       .map((drainedNode) => drainedNode.node);
   }
 
-  #drains({ drain }: Role, name: string): boolean {
+  #drains(role: Role, name: string): boolean {
     const node = this.#nodes.get(name);
-    return node !== undefined && drainsNode(drain, node, this.#state);
+    if (node === undefined) return false;
+    if (drainsNode(role.drain, node, this.#state)) return true;
+
+    // Main may have renamed what the selectors of an earlier version refer to.
+    const isOutdated = cached(this.#outdated, `${role.name} ${role.digest}`, () =>
+      (role.drain?.only ?? []).some((selector) => this.#select([selector]).length === 0),
+    );
+    return isOutdated && drainsNode(this.#state.roles.get(role.name)?.drain, node, this.#state);
   }
 
   #versionInForce({ id, digest }: Unit, name: string, node: Node): Role | undefined {

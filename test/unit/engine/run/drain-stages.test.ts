@@ -62,3 +62,17 @@ it("a mistyped selector under only is refused", async () => {
   const { exit, text } = await planMerge(staged.role(resources("2"), { drain: { ...DRAIN, only: ["p9"] } }));
   expect([exit !== 0, text]).toEqual([true, expect.stringContaining("unknown-target")]);
 });
+
+it("a node is still drained while the renaming of its label under only waits for approval", async () => {
+  const { staged, commands } = await start(DRAIN);
+  const labeled = (env) => ({
+    ...staged.nodeFiles({ roles: ["web"], labels: { env } }, ["p1"]),
+    ...staged.role(resources("1"), { drain: { ...DRAIN, only: [`label:env=${env}`] } }),
+  });
+  await staged.release(labeled("production"));
+  await staged.stage(labeled("prod"));
+  commands.length = 0;
+
+  expect(await staged.desk.restart("role:web", [], { reason: "a leak" })).toMatchObject({ exit: 0 });
+  expect(commands).toEqual(["p1 out", "p1 in"]);
+});
