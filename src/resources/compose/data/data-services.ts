@@ -1,5 +1,7 @@
 import type { PlannedContainer } from "../../../model/node/planned-container.ts";
-import type { ResourceProblem } from "../../contract.ts";
+import { secretRefs } from "../../command/command-env.ts";
+import { asCommand } from "../../command/command-spec.ts";
+import type { DeclaredResource, ResourceProblem } from "../../contract.ts";
 import { type ComposeSpec, modelOf } from "../compose-spec.ts";
 import { asText, composeMap } from "../project/compose-value.ts";
 import type { Project } from "../project/service-inputs.ts";
@@ -61,16 +63,18 @@ export function describeDowngradeRisk(
 /** The images that take their password from a variable only while their data directory is empty. */
 const SETS_PASSWORD_ONCE = /postgres|postgis|pgvect|pgauto|timescale|mysql|mariadb|percona|mssql|mongo|rabbitmq/;
 
-/** Warns that a database ignores its rotated password, unless a job of the change gets that secret and can tell it. */
+/** Warns that a database ignores its rotated password, unless a job of the change or a command gets that secret and can tell it. */
 export function describeIgnoredPassword(
   spec: ComposeSpec,
   planned: readonly PlannedContainer[],
   { record }: StackOnNode,
+  siblings: readonly DeclaredResource[],
 ): string | undefined {
   const { services } = modelOf(spec);
   const secretsOf = ({ secrets }: ServiceModel): readonly string[] => secrets.map(({ secret_ref }) => secret_ref);
   const runs = ({ name }: ServiceModel): boolean => planned.some((one) => one.service === name && one.action === "run");
-  const givenToJobs = new Set(services.filter(runs).flatMap(secretsOf));
+  const commands = siblings.flatMap((sibling) => asCommand(sibling.spec) ?? []);
+  const passedOn = new Set([...services.filter(runs).flatMap(secretsOf), ...commands.flatMap(secretRefs)]);
 
   const isRotated = ({ name, releaseDigest }: ServiceModel): boolean => {
     const reason = planned.find(({ service }) => service === name)?.reason;
@@ -81,7 +85,7 @@ export function describeIgnoredPassword(
   };
   const database = services
     .filter((service) => service.isDatabase && service.storage.length > 0 && SETS_PASSWORD_ONCE.test(service.image))
-    .find((service) => isRotated(service) && !secretsOf(service).some((secret) => givenToJobs.has(secret)));
+    .find((service) => isRotated(service) && !secretsOf(service).some((secret) => passedOn.has(secret)));
 
   return (
     database &&

@@ -182,7 +182,7 @@ function changeFinding(
   if ("verb" in decided) return decided;
 
   const { containers } = decided;
-  const params = withPasswordWarning(decided.params, describeIgnoredPassword(spec, planned, stack));
+  const params = withPasswordWarning(decided.params, describeIgnoredPassword(spec, planned, stack, context.siblings));
   const isPending = facts.pending.has(stackServiceName(spec.name));
   if (containers.length === 0 && !isPending && !isUnverified) return unchangedFinding(spec, stack, facts, context);
 

@@ -18,3 +18,27 @@ it.each([
   const { exit, text } = await fleet.desk.reconcile();
   expect([exit, text.replace(/\s+/g, " ").includes("db keeps its old password")], text).toEqual([0, warns]);
 });
+
+it.each([
+  ["TOKEN", false],
+  ["KEY", true],
+])("a command below the stack that gets %s decides whether the result warns", async (name, warns) => {
+  const fleet = new MigratingFleet();
+  fleet.merge({ stack: {}, services: { db: GETS_SECRET } });
+  const command = {
+    type: "command",
+    run: "alter-user",
+    creates: "/etc/set",
+    env: { PW: { secret_ref: `env:${name}` } },
+  };
+  const role = fleet.desk.files["host-roles/shop.yaml"].replace(
+    /^(resources: .*)\]$/m,
+    `$1,${JSON.stringify(command)}]`,
+  );
+  fleet.desk.merge({ "host-roles/shop.yaml": role });
+  expect(await fleet.desk.reconcile()).toMatchObject({ exit: 0 });
+
+  fleet.desk.secrets = { ...fleet.desk.secrets, "env:TOKEN": "second-token" };
+  const { exit, text } = await fleet.desk.reconcile();
+  expect([exit, text.replace(/\s+/g, " ").includes("db keeps its old password")], text).toEqual([0, warns]);
+});
