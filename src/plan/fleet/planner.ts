@@ -35,7 +35,9 @@ export function planFleet(
 
   const completed = secondPass
     // A stopped role may follow the one that now waits for it, and must still say what stopped it.
-    .map((plan, index) => (firstPass[index]?.next.kind === "stopped" ? firstPass[index] : plan))
+    .map((plan, index) =>
+      firstPass[index] !== undefined && hasOwnObstacle(firstPass[index]) ? firstPass[index] : plan,
+    )
     .map((plan) => ({ ...plan, unread: [...plan.unread, ...(unread.get(plan.unit.id) ?? [])] }))
     .map((plan) => (blockers.has(plan.unit.id) ? { ...plan, holdsRotation: true as const } : plan))
     .map((plan) => narrowToSelectedNodes(withNextRound(plan, context)));
@@ -47,6 +49,10 @@ export function planFleet(
     ownerless: wanted === undefined ? undeclaredRollouts(units, context.holds.rollouts) : [],
     units: wanted === undefined ? plans : plans.flatMap((plan) => selectedPart(plan, wanted)),
   };
+}
+
+function hasOwnObstacle({ next }: UnitPlan): boolean {
+  return next.kind === "stopped" || (next.kind === "waiting" && next.on.some(({ kind }) => kind === "node"));
 }
 
 /** Plans the units in run order. Each tells the later ones where it is missing. */

@@ -89,6 +89,13 @@ describe.each(["env", "age"])("with an %s secret", (kind) => {
       expect(team.values()).toEqual(["new", "new", "old"]);
     });
 
+    it("and leaves its client to name the lost node and the way out", async () => {
+      const team = await start();
+      team.cutOff("w2");
+      await team.rotate("new");
+      expect((await team.desk.status("role:app")).text).toContain("waits for w2 to recover");
+    });
+
     it("while max_unavailable blocks its client, although that can change an earlier stage", async () => {
       const fleet = { stages: [{ name: "staging", match: ["class:s"] }, { name: "production" }] };
       const team = await start({ fleet, rolesOf: { sdb: ["db"], sw: ["app"], ...ROLES_OF } });
