@@ -1,6 +1,7 @@
 import { groupBy } from "../../kit/group-by.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { managedSecret, withoutRevision } from "../../model/secret/managed-secret.ts";
+import { rotatedSecrets } from "../../observed/recorded-items.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
 import { maySetSecret } from "../../resources/sets-secret.ts";
 import { assignmentIn } from "../../units/assignment-in.ts";
@@ -9,7 +10,7 @@ import { recoveryBlocker } from "../waves/within-budget.ts";
 import { type Blocker, blocker, blockerTexts } from "./blocker.ts";
 import { changedNodes, predecessorsOf, rotatedOn } from "./companions.ts";
 import type { UnitPlan } from "./fleet-plan.ts";
-import type { PlanContext } from "./plan-context.ts";
+import { markerOf, type PlanContext } from "./plan-context.ts";
 
 // A database that gets a new password locks out its clients until they have it too. So it waits while a client is known
 // not to follow. Only the role that sets the password waits, because holding a client would prolong an outage.
@@ -31,7 +32,8 @@ export interface RotationWaits {
 interface Holder {
   readonly plan: UnitPlan;
   readonly node: string;
-  readonly isApplied: boolean;
+  /** When the node was last verified with the declared digest, whatever has drifted since. Null if it has another one. */
+  readonly verifiedAt: number | null;
 }
 
 /** Finds the roles that must wait before they set a new value of a secret in a stage. */
@@ -77,7 +79,8 @@ function judgeSetter(
   });
 
   const client = stuck.find(({ nodes }) => nodes.some((holder) => needsValue(holder, secret, context)));
-  const hasBegun = holders.some((holder) => hasValue(holder, secret, context));
+  const since = findFirstSighting(own, secret, context);
+  const hasBegun = holders.some((holder) => hasValue(holder, { secret, since }, context));
   if (client === undefined || hasBegun) return [];
 
   const name = client.plan.unit.id;
@@ -89,19 +92,25 @@ function judgeSetter(
 
 /** Nodes that are marked as down do not count, and neither do those that have never had the role. */
 function listHolders(secret: string, plans: readonly UnitPlan[], context: PlanContext): readonly Holder[] {
-  const { state, facts, observedState } = context;
+  const { state, facts } = context;
   return plans.flatMap((plan) =>
     plan.cells
       .filter(({ node, state: standing }) => {
-        const marker = observedState.states.get(node)?.markers.find(({ unit }) => unit === plan.unit.id);
+        const marker = markerOf(plan.unit.id, node, context);
         const isManaged = standing === "applied" || standing === "pending";
         if (!isManaged || !marker?.proved || facts.get(node)?.down === true) return false;
 
         const resources = assignmentIn(state, plan.unit.id, node)?.resources ?? [];
         return resources.some((resource) => secretRefsOf(resource).includes(secret));
       })
-      .map(({ node, state: standing }) => ({ plan, node, isApplied: standing === "applied" })),
+      .map(({ node }) => ({ plan, node, verifiedAt: verificationTime(plan.unit, node, context) })),
   );
+}
+
+function verificationTime({ id }: Unit, node: string, context: PlanContext): number | null {
+  const marker = markerOf(id, node, context);
+  const isCurrent = marker?.result === "converged" && marker.digest === assignmentIn(context.state, id, node)?.digest;
+  return isCurrent ? Date.parse(marker.at) : null;
 }
 
 function setsSecret(
@@ -158,11 +167,29 @@ function lacksValue({ plan, node }: Holder, secret: string, context: PlanContext
   return rotatedOn(node, plan.unit, context).map(withoutRevision).includes(withoutRevision(secret));
 }
 
-/** The digest shows the revision of an encrypted secret. For any other, an unreachable node may lack the value unnoticed. */
-function hasValue(holder: Holder, secret: string, context: PlanContext): boolean {
-  const { isApplied } = holder;
-  const isKnown = managedSecret(secret) !== null || context.facts.get(holder.node)?.unreachable !== true;
-  return isApplied && isKnown && !lacksValue(holder, secret, context);
+/** Returns when a check first found that one of these nodes lacks the new value, or infinity if none does. */
+function findFirstSighting(holders: readonly Holder[], secret: string, { observedState }: PlanContext): number {
+  return holders
+    .flatMap(({ node }) => observedState.reports.get(node)?.items ?? [])
+    .filter((item) => rotatedSecrets([item]).includes(secret))
+    .reduce((first, { discovered_at }) => Math.min(first, Date.parse(discovered_at ?? "") || Infinity), Infinity);
+}
+
+/**
+ * The digest shows the revision of an encrypted secret. For any other, an unreachable node may lack the value unnoticed,
+ * unless it has been changed `since` the value appeared.
+ */
+function hasValue(
+  holder: Holder,
+  { secret, since }: { readonly secret: string; readonly since: number },
+  context: PlanContext,
+): boolean {
+  const { node, verifiedAt } = holder;
+  if (verifiedAt === null) return false;
+
+  const isKnown =
+    managedSecret(secret) !== null || context.facts.get(node)?.unreachable !== true || verifiedAt >= since;
+  return isKnown && !lacksValue(holder, secret, context);
 }
 
 function needsValue(holder: Holder, secret: string, context: PlanContext): boolean {

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { debianNode } from "../../../../src/adapters/memory/debian-node.ts";
 import { contentText } from "../../../../src/model/text-content.ts";
+import { putFile } from "../../../../src/simulation/files/file-operations.ts";
 import { encrypted } from "../../../invariants/bad-days/site.ts";
 import { failsOn } from "../../../support/github/team/shop.ts";
 import { FleetDesk } from "../../../support/workspace/fleet-desk.ts";
@@ -218,6 +219,24 @@ describe.each(["env", "age"])("with an %s secret", (kind) => {
       await team.desk.signal("resume", "role:db");
       await team.desk.reconcile();
       expect(team.values()).toEqual(["new", "new", "old"]);
+    });
+
+    it.each([
+      ["has drifted", (team) => putFile(team.desk.nodes.get("db"), "/etc/other", "by hand")],
+      ["no longer answers", (team) => team.cutOff("db")],
+    ])("for a client with a command, once the database has the new value and %s", async (_, happen) => {
+      const db = { resources: [holding(), command, { type: "file", path: "/etc/other", content: "declared" }] };
+      const rolesOf = { db: ["db"], w1: ["app"], k1: ["worker"] };
+      const team = await start({ db, app: {}, others: { worker: SETTING }, rolesOf });
+      for (const unit of ["role:app", "role:worker"]) await team.desk.signal("pause", unit);
+      await team.rotate("new");
+      await team.desk.signal("start", "role:db", { reason: "leaked" });
+      await team.desk.reconcile();
+
+      happen(team);
+      await team.desk.signal("resume", "role:worker");
+      await team.desk.reconcile();
+      expect(team.values()).toEqual(["new", "old", "new"]);
     });
   });
 });
