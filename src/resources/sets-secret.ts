@@ -1,4 +1,5 @@
 import { withoutRevision } from "../model/secret/managed-secret.ts";
+import { asCommand } from "./command/command-spec.ts";
 import { modelOf } from "./compose/compose-spec.ts";
 import { presentStack } from "./compose/find-stack.ts";
 import type { DeclaredResource } from "./contract.ts";
@@ -17,4 +18,10 @@ export function maySetSecret(resource: DeclaredResource, reference: string): boo
   const { spec } = resource;
   const scripts = resourceType(spec.type).scripts?.runs(spec) ?? [];
   return scripts.some(({ step }) => step === "apply") && secretRefsOf(resource).some(isIt);
+}
+
+/** Returns whether a new value of a secret changes a resource. Only its `unless` makes a command run again for one. */
+export function followsRotation(resource: DeclaredResource, reference: string): boolean {
+  const command = asCommand(resource.spec);
+  return (command === undefined || command.unless !== undefined) && secretRefsOf(resource).includes(reference);
 }

@@ -2,8 +2,7 @@ import { groupBy } from "../../kit/group-by.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { managedSecret, withoutRevision } from "../../model/secret/managed-secret.ts";
 import { rotatedSecrets } from "../../observed/recorded-items.ts";
-import { secretRefsOf } from "../../resources/marked-secrets.ts";
-import { maySetSecret } from "../../resources/sets-secret.ts";
+import { followsRotation, maySetSecret } from "../../resources/sets-secret.ts";
 import { assignmentIn } from "../../units/assignment-in.ts";
 import type { Unit } from "../../units/contract.ts";
 import { recoveryBlocker } from "../waves/within-budget.ts";
@@ -101,7 +100,7 @@ function listHolders(secret: string, plans: readonly UnitPlan[], context: PlanCo
         if (!isManaged || !marker?.proved || facts.get(node)?.down === true) return false;
 
         const resources = assignmentIn(state, plan.unit.id, node)?.resources ?? [];
-        return resources.some((resource) => secretRefsOf(resource).includes(secret));
+        return resources.some((resource) => followsRotation(resource, secret));
       })
       .map(({ node }) => ({ plan, node, verifiedAt: verificationTime(plan.unit, node, context) })),
   );

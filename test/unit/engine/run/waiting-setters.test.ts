@@ -135,6 +135,14 @@ describe.each(["env", "age"])("with an %s secret", (kind) => {
       expect(team.values()).toEqual(["new", "new", "new"]);
     });
 
+    it("although a role that used the password only once has nothing to change", async () => {
+      const seed = { resources: [{ type: "command", run: "seed", creates: "/etc/seeded", env: { PW } }] };
+      const team = await start({ app: AFTER, others: { seed }, rolesOf: { ...ROLES_OF, db: ["db", "seed"] } });
+      await team.desk.signal("pause", "role:app");
+      await team.rotate("new");
+      expect(team.values()).toEqual(["old", "old", "old"]);
+    });
+
     it("while a rollback holds its client", async () => {
       const team = await start({ app: AFTER });
       await team.releaseClient();
