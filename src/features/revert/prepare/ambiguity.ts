@@ -111,14 +111,17 @@ export async function findLaterRotation(
   ports: GitPorts,
 ): Promise<RevertAmbiguity | null> {
   const attempts = attemptsOf(observedState.rollouts, unit);
+  const digestOn = (state: DesiredState, node: Node): string | undefined =>
+    assignmentIn(state, unit, node.name)?.digest;
   const hasRotated = (had: DesiredState, has: DesiredState, node: Node): boolean => {
-    const digest = assignmentIn(has, unit, node.name)?.digest;
+    const digest = digestOn(has, node);
     const hasArrived = attempts.some((attempt) => attempt.node === node.name && attempt.digest === digest);
-    const isRevised = digest !== assignmentIn(had, unit, node.name)?.digest;
+    const isRevised = digest !== digestOn(had, node);
     return hasArrived && isRevised && renderAlike([had, has], unit, [node]);
   };
 
-  const commits: string[] = [];
+  let commits: readonly string[] = [];
+  let present: DesiredState | undefined;
   for await (const { commit, before, after } of changesOf({ units: [unit] }, ports)) {
     if (earlier.content(name, before) !== earlier.content(name, after)) {
       const why = `after its last release, ${unit} got a new value of a secret, which would stay`;
@@ -127,7 +130,15 @@ export async function findLaterRotation(
 
     const had = loadDesired(before).state;
     const has = loadDesired(after).state;
-    if (had && has?.nodes.some((node) => hasRotated(had, has, node))) commits.push(commit);
+    if (had === null || has === null) continue;
+
+    const rotated = has.nodes.filter((node) => hasRotated(had, has, node));
+    if (rotated.length === 0) continue;
+
+    // A rotation and its revert cancel out.
+    present ??= has;
+    const isUndone = rotated.every((node) => digestOn(had, node) === digestOn(present ?? has, node));
+    commits = isUndone ? [] : [...commits, commit];
   }
   return null;
 }

@@ -94,6 +94,9 @@ describe("the revert of a role whose last release came before", () => {
     expect(exitCode, reply).toBe(1);
     await landBranch(team, (await command(team, incident(team), offers(reply)[0])).branch);
     expect(cartOn(team)).toBe("two correct-horse 3");
+
+    await landBranch(team, (await command(team, incident(team), "/rollcall revert role:cart")).branch);
+    expect(cartOn(team)).toBe("one correct-horse 3");
   });
 
   it.each([
