@@ -2,13 +2,18 @@ import type { Probe } from "../model/node/probe.ts";
 import { textContent } from "../model/text-content.ts";
 import type { MemoryNode } from "./memory-node.ts";
 
-export interface SimulatedProbe extends Probe {
+interface SimulatedProbe extends Probe {
   /** Returns the probe's output lines for a key on a simulated node. */
   readonly simulate: (node: MemoryNode, key: string) => readonly string[];
 }
 
 export function defineProbe(probe: SimulatedProbe): Probe {
   return probe;
+}
+
+/** Any other probe gets an empty answer from every simulated node. */
+export function isSimulated(probe: Probe): probe is SimulatedProbe {
+  return "simulate" in probe;
 }
 
 /** Simulates an operation whose only effect is one value that a probe reads back. An undefined value is deleted. */

@@ -17,7 +17,7 @@ import type { ProbeAnswers, ProbeQuery } from "../../model/node/probe.ts";
 import { probeKey } from "../../model/node/probe.ts";
 import type { StepText } from "../../model/node/step.ts";
 import { accountFile } from "../../simulation/accounts.ts";
-import type { SimulatedProbe } from "../../simulation/assumptions.ts";
+import { isSimulated } from "../../simulation/assumptions.ts";
 import { passedCheckKey } from "../../simulation/commands.ts";
 import type { LoadedUnit, MemoryNode, UnitRuntime } from "../../simulation/memory-node.ts";
 import { packageFact } from "../../simulation/packages/packages.ts";
@@ -83,10 +83,7 @@ function isOthers({ owner, authority }: MemoryNode): boolean {
 
 function probeAnswers(node: MemoryNode, queries: readonly ProbeQuery[]): ProbeAnswers {
   return new Map(
-    queries.map((query) => [
-      probeKey(query),
-      (query.probe as Partial<SimulatedProbe>).simulate?.(node, query.key) ?? [],
-    ]),
+    queries.map((query) => [probeKey(query), isSimulated(query.probe) ? query.probe.simulate(node, query.key) : []]),
   );
 }
 

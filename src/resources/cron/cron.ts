@@ -3,7 +3,7 @@ import { mergeQueries, NO_QUERIES } from "../../model/node/node-query.ts";
 import { type ProbeQuery, probeAnswerLines } from "../../model/node/probe.ts";
 import { defineOperation } from "../../shell/operations/contract.ts";
 import { quote } from "../../shell/text.ts";
-import { assumeFile, defineProbe } from "../../simulation/assumptions.ts";
+import { assumeFile } from "../../simulation/assumptions.ts";
 import type { TemplatingCapability } from "../capabilities/templating.ts";
 import type { ResourceFinding, ResourceProblem } from "../contract.ts";
 import { inlineSecretProblems, requiredWhenPresent } from "../key-problems.ts";
@@ -113,13 +113,12 @@ const requireUser = defineOperation<{ readonly user: string }>("require-user", {
 /** The answer is empty unless systemd knows a daemon's unit, and none is running. */
 const STOPPED_DAEMON: ProbeQuery = {
   key: "-",
-  probe: defineProbe({
+  probe: {
     name: "stopped-cron",
     script: `systemctl show -p LoadState,ActiveState cron.service crond.service cron.target 2>/dev/null |
 awk '/^LoadState=loaded/ { is_known = 1 } /^ActiveState=(activ|reload)/ { is_running = 1 } END { exit !is_known || is_running }' &&
 rc_answer - stopped || true`,
-    simulate: () => [],
-  }),
+  },
 };
 
 function warnOfStoppedDaemon({ name, state }: CronSpec, facts: NodeFacts): ResourceFinding | null {

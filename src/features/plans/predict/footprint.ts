@@ -14,6 +14,7 @@ import { resourceProvides, resourceType } from "../../../resources/index.ts";
 import { canonicalPath } from "../../../resources/paths/canonical-path.ts";
 import { declaredPath } from "../../../resources/paths/declared-path.ts";
 import { directoriesAbove } from "../../../resources/paths/unsafe-path.ts";
+import { isSimulated } from "../../../simulation/assumptions.ts";
 
 /**
  * The parts of a simulated machine that a resource involves. Two resources can affect each other only if one of them
@@ -98,7 +99,7 @@ function declarationFootprint(resource: DeclaredResource): Footprint {
         ...usedBackups(resource),
       ],
       // The probe of a package reads only that package.
-      isUnbounded: (!isPackage && (queries.probes?.length ?? 0) > 0) || queries.terminals,
+      isUnbounded: (!isPackage && (queries.probes ?? []).some(({ probe }) => isSimulated(probe))) || queries.terminals,
     };
   });
 }
