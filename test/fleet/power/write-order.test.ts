@@ -139,10 +139,7 @@ describe.each(sampled(FILE_SYSTEMS, (disk) => disk === "ext4"))("on %s", (disk) 
 
   it("a removed tree that a rollback brought back to another disk survives a cut", async () => {
     await prepare(host.node, "mkdir -p /data/tree/below; echo kept >/data/tree/below/file");
-    await host.fails(
-      [{ type: "directory", path: "/data/tree", state: "absent", recurse: true }, FAILING],
-      "rolled back",
-    );
+    await host.fails([{ type: "directory", path: "/data/tree", state: "absent", purge: true }, FAILING], "rolled back");
     await powerCycle(host.node);
     expect(await host.sh("cat /data/tree/below/file")).toBe("kept");
   });
