@@ -627,7 +627,7 @@
   replace: else extract "$wanted"; fi
 - name: core-listed-snapshot-counts-as-readable
   test: test/integration/shell/backup-files.test.ts
-  title: deleted only once their snapshot has been read back
+  title: their snapshot is damaged
   file: src/shell/backup/retire.sh
   find: read_back "
   replace: true "

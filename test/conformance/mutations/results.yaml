@@ -105,7 +105,7 @@ faults/core-last-node-ends-hold:
   detail: the hold stays if the role leaves its last node, and comes back
   outcome: caught
 faults/core-listed-snapshot-counts-as-readable:
-  detail: replaced files are deleted only once their snapshot has been read back
+  detail: replaced files stay if their snapshot is damaged
   outcome: caught
 faults/core-lost-observed-state-starts-empty:
   detail: "with a mount with a file from git, before any audit one restore is enough without observed state (a run comes first: true)"

@@ -60,6 +60,7 @@ it("the advice after an interrupted rollback of two stacks restores each once", 
   await interrupt(fleet, async () => ({ text } = await rollBack(fleet, { to: "v1" })));
 
   const restores = advisedCommands(text).filter((command) => command.startsWith("rollcall restore"));
+  expect(restores, text).toHaveLength(1);
   for (const command of restores) expect(await typeCommand(fleet.desk, command), command).toMatchObject({ exit: 0 });
   expect(restoredStacks(fleet, "n1"), text).toEqual(["shop", "wiki"]);
 });
