@@ -95,7 +95,7 @@ class SimulatedWatch {
   }
 
   stayUp(ms: number): void {
-    let isStarting = this.#crashed !== null;
+    let isStarting = this.#crashed !== null || this.#isRestartDue();
     let endMs = this.#startStaying(ms);
     while (this.culprit === null && this.#node.nowMs < endMs) {
       const leftMs = endMs - this.#node.nowMs;
@@ -127,10 +127,14 @@ class SimulatedWatch {
     const running = this.#list.filter(({ state }) => state === "up");
     const started = running.filter((process) => this.#isNewStart(process));
     this.running = new Set(running.map(({ invocation }) => invocation));
+    this.hasStarted ||= started.length > 0 || this.#isRestartDue();
+    this.#recovered = started.filter((running) => running.restarts > 0 && this.#watched(running)?.isOwn);
+  }
+
+  #isRestartDue(): boolean {
     const mayStart = (running: Process): boolean =>
       running.state === "restarting" && this.#watched(running)?.isOwn === true;
-    this.hasStarted ||= started.length > 0 || (this.#watch.isPatient && this.#list.some(mayStart));
-    this.#recovered = started.filter((running) => running.restarts > 0 && this.#watched(running)?.isOwn);
+    return this.#watch.isPatient && this.#list.some(mayStart);
   }
 
   #lookAfter(ms: number, previous: readonly Process[] = this.#list): void {

@@ -26,11 +26,12 @@ rc_read_centiseconds() {
 
 # Lists the running invocations in rc_ran, and sets rc_started if one is new, or if an own service may still start.
 # rc_recovered gets the own services among the new ones that have crashed.
+# rc_is_restart_due is set if an own service may still start.
 rc_note_running() {
   local service state invocation restarts
-  rc_ran=' ' rc_recovered=''
+  rc_ran=' ' rc_recovered='' rc_is_restart_due=''
   while read -r _ service state invocation restarts _; do
-    case "$state $rc_is_patient $rc_watched" in 'restarting 1'*[[:space:]]"$service own "*) rc_started=yes ;; esac
+    case "$state $rc_is_patient $rc_watched" in 'restarting 1'*[[:space:]]"$service own "*) rc_started=yes rc_is_restart_due=yes ;; esac
     case $state in up | warming) rc_ran="$rc_ran$invocation " ;; *) continue ;; esac
     [ "$service" != - ] || continue
     case " $rc_ran_before " in *" $invocation "*) continue ;; esac
@@ -108,6 +109,8 @@ rc_stay_up() {
   rc_is_staying=yes
   rc_start_staying "$length"
   end=$rc_centiseconds
+  # The process that has to last may start before the first look.
+  is_starting=${is_starting:-$rc_is_restart_due}
   while rc_read_centiseconds && [ "$rc_centiseconds" -lt "$end" ]; do
     left=$((end - rc_centiseconds))
     if [ -z "$rc_watched" ] || { [ "$left" -le 100 ] && [ "$patience$is_starting" = 0 ]; }; then

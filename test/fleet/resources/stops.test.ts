@@ -88,3 +88,17 @@ until [ "$(systemctl show -P NRestarts reader)" -gt 1 ]; do sleep 0.1; done`);
   await host.applies(writing("/etc/reader"));
   await host.sh("systemctl is-active reader");
 });
+
+it("a change passes if the service that it cures starts again just after the wait has begun", async () => {
+  await install("paused", "[ -e /etc/paused ] && sleep infinity", "Restart=always\nRestartSec=900ms");
+  await host.sh(`systemctl start paused
+until [ "$(systemctl show -P NRestarts paused)" -gt 1 ]; do sleep 0.1; done`);
+
+  // The cure follows a crash at once, so the wait begins during the pause, and its first look comes after it.
+  const run = `last_exit() { systemctl show -P ExecMainExitTimestampMonotonic paused; }
+earlier=$(last_exit); until now=$(last_exit); [ "$now" != "$earlier" ] && [ "$now" != 0 ]; do sleep 0.01; done
+touch /etc/paused`;
+  const cure = { type: "command", id: "cure", run, creates: "/etc/paused" };
+  await host.applies([started("paused"), cure], { rollout: { health_wait: "2s" } });
+  await host.sh("systemctl is-active paused");
+});
