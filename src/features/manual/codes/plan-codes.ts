@@ -41,6 +41,7 @@ export const PLAN_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "package-source":
     "A package source, its key, or a setting of apt or dnf changes, which can run commands as root. Compare a key's fingerprint with the one that the vendor publishes.",
   backup: "The data of nodes goes to another repository, or is kept there for another time.",
+  drain: "A load balancer runs new drain commands as root for an earlier stage, before its own stage is approved.",
   container: "A container gets or loses a privilege on its node, such as a mount of a socket or a published port.",
   "system-trust":
     "An account file, a certificate authority, the dynamic linker or a directory that contains such files changes.",
