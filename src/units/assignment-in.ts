@@ -1,7 +1,7 @@
 import type { DesiredState } from "../desired/desired-state.ts";
 import { cached } from "../kit/cached.ts";
 import type { Assignment } from "./contract.ts";
-import { assignmentsOf } from "./index.ts";
+import { comparedAssignmentsOf } from "./index.ts";
 
 const nodesByName = new WeakMap<DesiredState, ReadonlyMap<string, DesiredState["nodes"][number]>>();
 
@@ -16,5 +16,7 @@ export function hasNode(state: DesiredState | null, name: string): boolean {
 /** Returns what a desired state requires of a node for one unit, or undefined if it requires nothing. */
 export function assignmentIn(state: DesiredState, unit: string, name: string): Assignment | undefined {
   const node = nodeIn(state, name);
-  return node === undefined ? undefined : assignmentsOf(node, state).find((assignment) => assignment.unit === unit);
+  return node === undefined
+    ? undefined
+    : comparedAssignmentsOf(node, state).find((assignment) => assignment.unit === unit);
 }

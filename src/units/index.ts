@@ -1,7 +1,9 @@
 import type { DesiredState, Node } from "../desired/desired-state.ts";
+import { cached } from "../kit/cached.ts";
 import { ownerOf } from "../model/unit.ts";
 import type { Assignment, Declaration, Unit } from "./contract.ts";
 import { withDeployedUpgrades } from "./deployed-upgrade.ts";
+import { enforcedOf } from "./enforced.ts";
 import { UNIT_KIND_CATALOGUE } from "./kinds.ts";
 import { type NodeMarkersAndReports, withReleaseTargets } from "./leaving.ts";
 
@@ -20,8 +22,13 @@ export interface PinnedState extends DesiredState {
   readonly pinned?: ReadonlyMap<string, readonly Assignment[]>;
 }
 
-/** Returns all units assigned to one node, in apply order. */
+/** Returns what is enforced on one node, in apply order. Only these units create, remove or close anything there. */
 export function assignmentsOf(node: Node, state: PinnedState): readonly Assignment[] {
+  return enforcedOf(comparedAssignmentsOf(node, state));
+}
+
+/** Returns everything that a node is compared with, in apply order. That includes the roles that only observe. */
+export function comparedAssignmentsOf(node: Node, state: PinnedState): readonly Assignment[] {
   const own = state.pinned?.get(node.name) ?? UNIT_KIND_CATALOGUE.flatMap((kind) => kind.assignments(node, state));
   return withDeployedUpgrades(own, node, state);
 }
@@ -41,19 +48,28 @@ export function isWithinRecheckPeriod(
   return registeredAt === null || now.getTime() - Date.parse(provedAt ?? registeredAt) <= READ_FOR_MS;
 }
 
-const declarationCache = new WeakMap<DesiredState, ReadonlyMap<string, Declaration>>();
+type Declarations = ReadonlyMap<string, Declaration>;
 
-/** Returns the declarations of all units, keyed by {@link Declaration} name. */
-export function declarationsOf(state: DesiredState): ReadonlyMap<string, Declaration> {
-  const known = declarationCache.get(state);
-  if (known !== undefined) return known;
-  const all = UNIT_KIND_CATALOGUE.flatMap((kind) => kind.declarations(state));
-  const byName = new Map(all.map((declaration) => [declaration.name, declaration]));
-  declarationCache.set(state, byName);
-  return byName;
+const enforcedDeclarations = new WeakMap<DesiredState, Declarations>();
+const comparedDeclarations = new WeakMap<DesiredState, Declarations>();
+
+/** Returns the declarations of the enforced units, by name. */
+export function declarationsOf(state: DesiredState): Declarations {
+  return cached(enforcedDeclarations, state, () => byName(enforcedOf([...comparedDeclarationsOf(state).values()])));
+}
+
+/** Returns the declarations of all units, by name. They include the roles that only observe. */
+export function comparedDeclarationsOf(state: DesiredState): Declarations {
+  return cached(comparedDeclarations, state, () =>
+    byName(UNIT_KIND_CATALOGUE.flatMap((kind) => kind.declarations(state))),
+  );
+}
+
+function byName(declarations: readonly Declaration[]): Declarations {
+  return new Map(declarations.map((declaration) => [declaration.name, declaration]));
 }
 
 /** Returns a unit's declaration, or undefined if no unit has this id. */
 export function declarationOf(unit: string, state: DesiredState): Declaration | undefined {
-  return declarationsOf(state).get(ownerOf(unit));
+  return comparedDeclarationsOf(state).get(ownerOf(unit));
 }

@@ -5,7 +5,7 @@ import type { UncheckedScope } from "../model/node/drift-report.ts";
 import type { Refusal } from "../output/result.ts";
 import type { SecretValues } from "../resources/contract.ts";
 import type { Assignment } from "../units/contract.ts";
-import { assignmentsOf, declarationsOf, isWithinRecheckPeriod } from "../units/index.ts";
+import { comparedAssignmentsOf, comparedDeclarationsOf, isWithinRecheckPeriod } from "../units/index.ts";
 import { type ResolvedSelector, resolveSelectors, type Selection } from "./selectors.ts";
 
 export interface SelectedNodes {
@@ -66,6 +66,6 @@ function rolesWithout(
   only: ReadonlySet<string> | null,
 ): readonly string[] {
   if (only === null) return [];
-  const names = new Set(chosen.flatMap((node) => assignmentsOf(node, state).map(({ name }) => name)));
-  return [...declarationsOf(state).keys()].filter((name) => names.has(name) && !only.has(name));
+  const names = new Set(chosen.flatMap((node) => comparedAssignmentsOf(node, state).map(({ name }) => name)));
+  return [...comparedDeclarationsOf(state).keys()].filter((name) => names.has(name) && !only.has(name));
 }

@@ -4,7 +4,7 @@ import { abbreviateList } from "../kit/text.ts";
 import { recommendCommand } from "../model/next-step.ts";
 import { ownerOf, parseUnit, unitOfOwner } from "../model/unit.ts";
 import { didYouMeanHint, type Refusal } from "../output/result.ts";
-import { assignmentsOf, declarationsOf } from "../units/index.ts";
+import { comparedAssignmentsOf, comparedDeclarationsOf } from "../units/index.ts";
 import { PARCEL_KIND } from "../units/parcel.ts";
 import { replacedParcelsOf } from "../units/unit-predicates.ts";
 
@@ -111,7 +111,7 @@ function byLabel(state: DesiredState, label: string): ResolvedSelector | Refusal
 }
 
 function byUnit(state: DesiredState, unit: string): ResolvedSelector | Refusal {
-  const units = [...declarationsOf(state).keys()].map(unitOfOwner);
+  const units = [...comparedDeclarationsOf(state).keys()].map(unitOfOwner);
   if (units.some((other) => other === unit)) return byRole(state, ownerOf(unit), `--unit ${unit}`);
   return {
     code: "unknown-unit",
@@ -121,12 +121,12 @@ function byUnit(state: DesiredState, unit: string): ResolvedSelector | Refusal {
 }
 
 function byRole(state: DesiredState, name: string, asked: string): ResolvedSelector | Refusal {
-  if (!declarationsOf(state).has(name)) {
-    const hint = nearOr(name, [...declarationsOf(state).keys()], "roles here", "none yet");
+  if (!comparedDeclarationsOf(state).has(name)) {
+    const hint = nearOr(name, [...comparedDeclarationsOf(state).keys()], "roles here", "none yet");
     return { code: "unknown-role", message: `there is no role ${name}`, hint };
   }
 
-  const nodes = namesWhere(state, (node) => assignmentsOf(node, state).some((role) => role.name === name));
+  const nodes = namesWhere(state, (node) => comparedAssignmentsOf(node, state).some((role) => role.name === name));
   if (nodes.size > 0) return { asked, kind: "role", nodes, role: name };
 
   // Nodes still have an earlier upgrade or parcel while the one that replaces it waits.

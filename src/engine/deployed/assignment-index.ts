@@ -2,7 +2,7 @@ import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { stableJson } from "../../kit/stable-json.ts";
 import { nodeTemplateScope } from "../../templates/node-scope.ts";
 import type { Assignment } from "../../units/contract.ts";
-import { assignmentsOf } from "../../units/index.ts";
+import { comparedAssignmentsOf } from "../../units/index.ts";
 
 /** Finds one unit's assignments in an earlier desired state, by the names that the nodes have on main. */
 export class AssignmentIndex {
@@ -20,7 +20,7 @@ export class AssignmentIndex {
 
   of(name: string): Assignment | undefined {
     const node = this.#node(name);
-    const assignment = node && assignmentsOf(node, this.#state).find(({ unit }) => unit === this.#unit);
+    const assignment = node && comparedAssignmentsOf(node, this.#state).find(({ unit }) => unit === this.#unit);
     return node && assignment && { ...assignment, scope: nodeTemplateScope(node), isPinned: true };
   }
 

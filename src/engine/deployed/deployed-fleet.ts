@@ -18,7 +18,7 @@ import { withOnlyUpgrade } from "../../plan/upgrades/recorded-paths.ts";
 import type { DeclaredResource, PlacedResource } from "../../resources/contract.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
 import type { Assignment, Unit } from "../../units/contract.ts";
-import { assignmentsOf, type PinnedState, unitsOf } from "../../units/index.ts";
+import { comparedAssignmentsOf, type PinnedState, unitsOf } from "../../units/index.ts";
 import { followedBackupsOf, isParcel } from "../../units/unit-predicates.ts";
 import { unitTarget } from "../../units/unit-target.ts";
 import { AssignmentIndex } from "./assignment-index.ts";
@@ -222,7 +222,7 @@ function pinVersions(
   main: DesiredState,
   keepsAdopted: boolean,
 ): { readonly assignments: readonly Assignment[]; readonly loaded: readonly LoadedVersion[] } {
-  const current = assignmentsOf(node, main);
+  const current = comparedAssignmentsOf(node, main);
   const resources = indexResources(current.flatMap((assignment) => assignment.resources));
   const others = current.filter(({ unit }) => !loaded.some(({ waiting }) => waiting === unit));
   const enforced = others

@@ -14,7 +14,7 @@ import { resourceType } from "../../resources/index.ts";
 import { bindResource, secretRefsOf } from "../../resources/marked-secrets.ts";
 import { nodeTemplateScope } from "../../templates/node-scope.ts";
 import type { ApplicableUnit, Assignment, BoundAssignment } from "../../units/contract.ts";
-import { assignmentsOf, declarationsOf } from "../../units/index.ts";
+import { comparedAssignmentsOf, comparedDeclarationsOf } from "../../units/index.ts";
 import { withDataContext } from "../../units/node-data.ts";
 import { versionChecks } from "../../units/services.ts";
 
@@ -131,7 +131,7 @@ export function nodeWork(
   secrets: SecretValues,
   isAsked: (assignment: Assignment) => boolean = () => true,
 ): NodeWork {
-  const assigned = assignmentsOf(node, state).filter(
+  const assigned = comparedAssignmentsOf(node, state).filter(
     (assignment) => !assignment.isRefused && isAsked(assignment) && runsOn(assignment, node),
   );
   const everyRole = withDataContext(assigned, node, state);
@@ -155,7 +155,7 @@ export function nodeWork(
     dependentRoles: [],
     everyRole,
     only: null,
-    manifests: declarationsOf(state),
+    manifests: comparedDeclarationsOf(state),
     lacksSecret: roles.some(({ resources }) =>
       resources.flatMap(secretRefsOf).some((reference) => secrets.valueOf(reference) === null),
     ),

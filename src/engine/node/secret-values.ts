@@ -3,7 +3,7 @@ import { managedSecret, SECRETS_DIRECTORY, secretFile } from "../../model/secret
 import type { SecretResolution, Secrets } from "../../ports/secrets.ts";
 import type { SecretValues } from "../../resources/contract.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
-import { declarationsOf } from "../../units/index.ts";
+import { comparedDeclarationsOf } from "../../units/index.ts";
 
 export type SecretProblem = Extract<SecretResolution, { kind: "problem" }>;
 
@@ -66,7 +66,7 @@ function namesIn({ nodes, roles, parcels, profiles }: DesiredState): readonly st
 
 /** Returns the references of all secrets that the fleet's units use. */
 export function fleetSecretReferences(state: DesiredState): ReadonlySet<string> {
-  const resources = [...declarationsOf(state).values()].flatMap((unit) => unit.resources);
+  const resources = [...comparedDeclarationsOf(state).values()].flatMap((unit) => unit.resources);
   return new Set(resources.flatMap(secretRefsOf));
 }
 

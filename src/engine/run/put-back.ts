@@ -7,7 +7,7 @@ import type { DrainedNode } from "../../plan/waves/availability.ts";
 import { Availability } from "../../plan/waves/availability.ts";
 import { drainEntries, hasFailedReboot, roleOfDrainEntry } from "../../plan/waves/drain-record.ts";
 import type { RoleVersions } from "../../plan/waves/role-versions.ts";
-import { assignmentsOf } from "../../units/index.ts";
+import { comparedAssignmentsOf } from "../../units/index.ts";
 import { isStoppedRole } from "../../units/role.ts";
 import { loadDeployedFleet } from "../deployed/deployed-fleet.ts";
 import { visitsForDeployedFleet } from "../deployed/deployed-visits.ts";
@@ -170,7 +170,7 @@ async function judgeRole(
 ): Promise<"healthy" | "unhealthy" | "stopped"> {
   const { state, recorder, visits, run } = context;
   const marker = recorder.markerOn(node.name, unitOfOwner(role));
-  const declared = assignmentsOf(node, state).find(({ name }) => name === role);
+  const declared = comparedAssignmentsOf(node, state).find(({ name }) => name === role);
   const isWaiting = marker?.proved && marker.proved.digest !== declared?.digest;
 
   const deployed = isWaiting ? await visitsOfDeployedVersion(node.name, marker, context) : null;

@@ -7,7 +7,7 @@ import { isRoundOver } from "../../plan/rounds/next-round.ts";
 import { hasRules } from "../../plan/waves/role-versions.ts";
 import { resourceType } from "../../resources/index.ts";
 import { upgradesByProfile } from "../../units/earlier-upgrades.ts";
-import { assignmentsOf } from "../../units/index.ts";
+import { comparedAssignmentsOf } from "../../units/index.ts";
 import { dataOf } from "../../units/node-data.ts";
 import { isRecurring } from "../../units/unit-predicates.ts";
 import { endExpiredActions } from "./end-actions.ts";
@@ -55,7 +55,7 @@ function findImageVolumes({ state, visits }: ReconcileRequest): ReadonlyMap<stri
   const answers = new Map<string, (boolean | null)[]>();
   for (const node of state.nodes) {
     const read = visits.checks.observation(node.name);
-    for (const { resource, set } of dataOf(assignmentsOf(node, state))) {
+    for (const { resource, set } of dataOf(comparedAssignmentsOf(node, state))) {
       const { data } = resourceType(resource.spec.type);
       const answer = read?.kind === "observed" ? data?.hasImageVolumes?.(resource, read.observed.facts) : null;
 

@@ -15,7 +15,7 @@ import { STORED_BASELINES } from "../../shell/baseline/baseline.ts";
 import { RELEASE_RECORDS } from "../../shell/release-record.ts";
 import { KEPT_VALIDATIONS } from "../../shell/services/kept-validations.ts";
 import type { Assignment, Unit } from "../../units/contract.ts";
-import { assignmentsOf, isWithinRecheckPeriod } from "../../units/index.ts";
+import { comparedAssignmentsOf, isWithinRecheckPeriod } from "../../units/index.ts";
 import { isParcel } from "../../units/unit-predicates.ts";
 import { type IsolatedVisit, Isolation } from "../isolation/isolation.ts";
 import { needsRepositoryAnswer, withKnownAnswer } from "../node/ask-repository.ts";
@@ -271,7 +271,7 @@ export class CheckCache {
       return proved?.digest !== assignment.digest || isWithinRecheckPeriod(assignment, proved.at, this.now);
     };
 
-    const assignments = this.#assignments.get(name) ?? assignmentsOf(node, this.#state);
+    const assignments = this.#assignments.get(name) ?? comparedAssignmentsOf(node, this.#state);
     this.#assignments.set(name, assignments);
 
     const asked = assignments.map(isAsked).join();

@@ -5,7 +5,7 @@ import type { StackReading } from "../../model/observed/stack-reading.ts";
 import { storageOf } from "../../resources/data/data-set.ts";
 import { declaredServices } from "../../resources/declared-services.ts";
 import type { Assignment } from "../../units/contract.ts";
-import { assignmentsOf } from "../../units/index.ts";
+import { assignmentsOf, comparedAssignmentsOf } from "../../units/index.ts";
 import { backupOf, dataOf } from "../../units/node-data.ts";
 
 /** Adds to each unit the images of its stacks, and its data on nodes that declare no `backup`. */
@@ -14,11 +14,11 @@ export function withStacks(board: Board, state: DesiredState, readings: Readonly
   const unsaved = new Map<string, NonNullable<BoardUnit["without_backup"]>>();
 
   for (const node of state.nodes.filter(({ inactive }) => inactive === undefined)) {
-    const roles = assignmentsOf(node, state);
+    const roles = comparedAssignmentsOf(node, state);
     for (const role of roles)
       for (const stack of listStacks(role, node.name, readings.get(node.name))) addToGroup(stacks, role.unit, stack);
 
-    if (backupOf(roles) !== null) continue;
+    if (backupOf(assignmentsOf(node, state)) !== null) continue;
     for (const { role, set } of dataOf(roles))
       if (storageOf(set, "covered", "uncovered").length > 0)
         addToGroup(unsaved, role.unit, { node: node.name, name: set.name });

@@ -9,7 +9,7 @@ import type { DeclaredResource } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { nodeTemplateScope } from "../../templates/node-scope.ts";
 import type { Assignment } from "../../units/contract.ts";
-import { assignmentsOf, unitsOf } from "../../units/index.ts";
+import { comparedAssignmentsOf, unitsOf } from "../../units/index.ts";
 
 /** The first release's digests for a unit, and the commit that they were recorded with. */
 export interface RecordedDigests {
@@ -45,7 +45,9 @@ export class DigestMap {
     // Audits and unmerged applies recorded no commit, and old digests ignored `on_release`, so the current roles take
     // precedence.
     for (const node of current.nodes)
-      for (const assignment of assignmentsOf(node, current).filter(({ unit }) => parseUnit(unit)?.kind === "role"))
+      for (const assignment of comparedAssignmentsOf(node, current).filter(
+        ({ unit }) => parseUnit(unit)?.kind === "role",
+      ))
         map.#nodes.set(`${assignment.unit} ${legacyNodeDigest(assignment, node)}`, assignment.digest);
     return map;
   }

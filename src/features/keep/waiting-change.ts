@@ -5,7 +5,7 @@ import type { ObservedState } from "../../observed/observed-state.ts";
 import { type RecordedItem, unitOfItem } from "../../observed/recorded-items.ts";
 import { declarationKey, findResource } from "../../plan/keep/kept-writes.ts";
 import type { Repository } from "../../ports/repository.ts";
-import { assignmentsOf } from "../../units/index.ts";
+import { comparedAssignmentsOf } from "../../units/index.ts";
 
 /** Returns why an item of a node has a change that has not reached all its nodes, or null if it has none. */
 type WaitingChangeFinder = (node: string, item: Item) => Promise<string | null>;
@@ -30,7 +30,7 @@ export function waitingChangeFinder(
     const nodes: Node[] = [];
     for (const node of state.nodes) {
       const proof = markerOf(node.name, item)?.proved;
-      const digest = assignmentsOf(node, state).find(({ unit }) => unit === unitOfItem(item))?.digest;
+      const digest = comparedAssignmentsOf(node, state).find(({ unit }) => unit === unitOfItem(item))?.digest;
       const declared = findResource(state, node.name, item);
       if (!proof || declared === undefined || proof.digest === digest) continue;
       const { commit } = proof;

@@ -5,7 +5,7 @@ import { type ComposeSpec, modelOf } from "../../resources/compose/compose-spec.
 import { findStack, presentStack } from "../../resources/compose/find-stack.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
-import { declarationsOf } from "../../units/index.ts";
+import { comparedDeclarationsOf } from "../../units/index.ts";
 import type { Candidate, ImportContext } from "./import-context.ts";
 import { checkDraft, type ImportDraft, type LoadedDraft, loadDraft, withRole } from "./import-draft.ts";
 import { compareProject } from "./projects/compare-project.ts";
@@ -45,7 +45,7 @@ interface EqualRole {
 }
 
 function rolesWithStack(name: string, { state }: LoadedDraft): readonly string[] {
-  return [...declarationsOf(state).values()].flatMap((unit) =>
+  return [...comparedDeclarationsOf(state).values()].flatMap((unit) =>
     state.roles.has(unit.name) && findStack(unit.resources, name) !== undefined ? unit.name : [],
   );
 }

@@ -20,7 +20,7 @@ import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { SecretCipher } from "../../ports/secret-cipher.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
 import { quote } from "../../shell/text.ts";
-import { declarationsOf } from "../../units/index.ts";
+import { comparedDeclarationsOf } from "../../units/index.ts";
 import { editCommandResult, runEdit } from "../../workspace/edit-result.ts";
 import { loadState } from "../../workspace/load-state.ts";
 import type { Ports } from "../../workspace/ports.ts";
@@ -134,7 +134,7 @@ export async function runSecretList({ repository }: Pick<Ports, "repository">): 
 export function secretUses(
   state: DesiredState,
 ): readonly { readonly unit: string; readonly references: readonly string[] }[] {
-  return [...declarationsOf(state).values()].map(({ name, resources }) => ({
+  return [...comparedDeclarationsOf(state).values()].map(({ name, resources }) => ({
     unit: unitOfOwner(name),
     references: resources.flatMap(secretRefsOf).map(withoutRevision),
   }));

@@ -182,6 +182,7 @@ export function describeContainers(change: Change): string {
     untouched.length > 0 ? `${untouched.join(", ")} untouched` : null,
     networkNote(change),
     change.verb === "install" ? ADOPTION_NOTE : null,
+    change.verb === "remove" && plannedContainers(change).length === 0 ? "its containers removed" : null,
     change.verb === "remove" ? "its volumes stay" : null,
     dataWarning(change),
   ];

@@ -11,7 +11,7 @@ import {
   lastingStorageOf,
   storageOf,
 } from "../../resources/data/data-set.ts";
-import { assignmentsOf } from "../../units/index.ts";
+import { comparedAssignmentsOf } from "../../units/index.ts";
 import { backupOf, dataOf, type RoleData } from "../../units/node-data.ts";
 
 type Known = Pick<ObservedState, "states" | "reports" | "dataLedger">;
@@ -38,7 +38,7 @@ export function listDataHolders(
   known: Known,
   imageVolumes: ReadonlyMap<string, boolean> = new Map(),
 ): readonly DataHolder[] {
-  const roles = new Map(state.nodes.map((node) => [node, assignmentsOf(node, state)]));
+  const roles = new Map(state.nodes.map((node) => [node, comparedAssignmentsOf(node, state)]));
   if (known.dataLedger === undefined && ![...roles.values()].some(backupOf)) return [];
 
   const nodes = new Map(state.nodes.flatMap((node) => [...node.aliases, node.name].map((name) => [name, node])));
@@ -191,7 +191,7 @@ export function listUnlistedMoves(state: DesiredState, known: Known): readonly U
   const verified = new Set(listVerified(known).map(keyOf));
   const isAmong = (keys: ReadonlySet<string>, { name, aliases }: Node, { set }: RoleData): boolean =>
     [name, ...aliases].some((node) => keys.has(keyOf({ data: set.name, node })));
-  const declaredOn = (node: Node): readonly RoleData[] => dataOf(assignmentsOf(node, state));
+  const declaredOn = (node: Node): readonly RoleData[] => dataOf(comparedAssignmentsOf(node, state));
 
   const coming = new Map<string, RoleData>();
   for (const node of state.nodes)

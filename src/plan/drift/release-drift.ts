@@ -179,8 +179,11 @@ function keptAssets(released: readonly OwnedEntry[], scope: Scope, facts: NodeFa
 /** A stack that is stopped, or that stays without a role, needs its files to start again. */
 function remainingStackDirectories(released: readonly OwnedEntry[], scope: Scope, facts: NodeFacts): readonly string[] {
   const removed = released.filter(({ owned }) => fate(owned, scope) === "remove").flatMap(({ gone }) => gone ?? []);
-  const managed = scope.everyResource.filter((resource) => !isStoppedStack(resource));
-  const names = declaredStackNames([{ resources: [...removed, ...managed] }]);
+  const managed = scope.roles.map(({ mode, resources }) => ({
+    mode,
+    resources: resources.filter((resource) => !isStoppedStack(resource)),
+  }));
+  const names = declaredStackNames([{ mode: "enforce", resources: removed }, ...managed]);
   return parseRecordedStacks(STACK_DIRECTORIES, facts)
     .filter(({ name }) => !names.includes(name))
     .map(({ directory }) => directory);

@@ -17,7 +17,7 @@ import type { DeclaredResource } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { partAttributesOf } from "../../resources/paths/part-attributes.ts";
 import type { Assignment } from "../../units/contract.ts";
-import { assignmentsOf } from "../../units/index.ts";
+import { comparedAssignmentsOf } from "../../units/index.ts";
 import { editTemplate } from "./edit-template.ts";
 import { adoptsManualChange, type ManualChange, renderedFor } from "./manual-change.ts";
 
@@ -216,7 +216,7 @@ export function resourcesOn(state: DesiredState, name: string): readonly Declare
 function assignmentsOn(state: DesiredState, name: string): readonly Assignment[] {
   const nodes = cached(nodeIndexes, state, () => new Map(state.nodes.map((node) => [node.name, node])));
   const node = nodes.get(name);
-  return node === undefined ? [] : assignmentsOf(node, state);
+  return node === undefined ? [] : comparedAssignmentsOf(node, state);
 }
 
 const nodeIndexes = new WeakMap<DesiredState, ReadonlyMap<string, Node>>();

@@ -22,10 +22,7 @@ export function listPendingMoves({ state, observedState }: RecordedFleet): reado
       markers.filter(({ result }) => result === "converged").map(({ unit, digest }) => [unit, digest]),
     );
     return assignmentsOf(node, state)
-      .filter(
-        ({ unit, digest, mode }) =>
-          applied.get(unit) !== digest && mode === "enforce" && parseUnit(unit)?.kind === "role",
-      )
+      .filter(({ unit, digest }) => applied.get(unit) !== digest && parseUnit(unit)?.kind === "role")
       .map((role) => moveTo(role, node.name, "rollout", state));
   });
 }

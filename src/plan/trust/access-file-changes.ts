@@ -81,7 +81,7 @@ interface Side {
 
 function sideOf(node: Node | undefined, state: DesiredState | null): Side {
   const isActive = node !== undefined && state !== null && node.inactive !== "retired";
-  const units = isActive ? assignmentsOf(node, state).filter(({ mode }) => mode === "enforce") : [];
+  const units = isActive ? assignmentsOf(node, state) : [];
   return { node, units, key: units.map(({ unit, digest }) => `${unit}=${digest}`).join(" ") };
 }
 

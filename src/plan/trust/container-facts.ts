@@ -1,11 +1,12 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
+import { roleNamesOf } from "../../desired/roles/roles-of.ts";
 import { resourceName } from "../../model/node/resource-name.ts";
 import type { ContainerSettings } from "../../resources/compose/container-settings.ts";
 import { declaredContainers } from "../../resources/compose/container-settings.ts";
 import { presentStack } from "../../resources/compose/find-stack.ts";
 import { declaredStackNames } from "../../resources/compose/undeclared-stack.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
-import { declarationsOf } from "../../units/index.ts";
+import { assignmentsOf, declarationsOf } from "../../units/index.ts";
 import type { TrustFact } from "./trust-facts.ts";
 import { containsTrustPaths, conventionalHomeOwner, isCronPath, realPathOf, trustCodeOf } from "./trust-paths.ts";
 
@@ -43,8 +44,23 @@ export function containerFacts(
 
 /** A stack that is merely no longer declared may keep running, so it does not lose its access. */
 export function unrevokedContainerFacts(base: DesiredState, head: DesiredState): readonly TrustFact[] {
-  const declared = new Set<string | undefined>(declaredStackNames([...declarationsOf(head).values()]));
-  return containerFacts(base, (resource) => !declared.has(presentStack(resource)?.name));
+  return containerFacts(base, (resource) => {
+    const stack = presentStack(resource);
+    return stack !== undefined && isLeftRunning(stack.name, resource.role, base, head);
+  });
+}
+
+/** Only an enforced role of the same node changes or removes a stack that its former role no longer enforces. */
+function isLeftRunning(stack: string, role: string, base: DesiredState, head: DesiredState): boolean {
+  const own = declarationsOf(head).get(role);
+  if (own !== undefined && declaredStackNames([own]).includes(stack)) return false;
+
+  const formerNodes = new Set(
+    base.nodes.filter((node) => roleNamesOf(node, base.roles).includes(role)).map(({ name }) => name),
+  );
+  const remaining = head.nodes.filter(({ name, aliases }) => [name, ...aliases].some((one) => formerNodes.has(one)));
+  if (remaining.length === 0) return !declaredStackNames([...declarationsOf(head).values()]).includes(stack);
+  return remaining.some((node) => !declaredStackNames(assignmentsOf(node, head)).includes(stack));
 }
 
 type Mount = ContainerSettings["mounts"][number];

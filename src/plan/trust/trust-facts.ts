@@ -6,7 +6,7 @@ import { RECIPIENTS_FILE, recipientsIn } from "../../model/secret/managed-secret
 import { backupSettingsOf } from "../../resources/backup/backup-spec.ts";
 import { resourceType } from "../../resources/index.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
-import { declarationsOf } from "../../units/index.ts";
+import { comparedDeclarationsOf, declarationsOf } from "../../units/index.ts";
 
 /** One thing that the fleet trusts. Facts with the same code, node and subject form one set of values. */
 export interface TrustFact {
@@ -208,8 +208,9 @@ export function secretFacts(state: DesiredState): readonly TrustFact[] {
   ];
 }
 
+/** A role that only observes still sends its secrets to the node, for its checks. */
 function secretUses(state: DesiredState): readonly TrustFact[] {
-  return [...declarationsOf(state).values()].flatMap(({ name, resources }) =>
+  return [...comparedDeclarationsOf(state).values()].flatMap(({ name, resources }) =>
     resources.flatMap((resource) =>
       secretRefsOf(resource).map((reference) => ({
         code: "secret" as const,

@@ -3,7 +3,7 @@ import { describeContainers, plannedContainers } from "../../model/node/planned-
 import { shippedListDigest, stackRecordHeader, stackRecordPath } from "../../model/node/stack-facts.ts";
 import { checkSwitches, restartStack } from "../../shell/compose/stack-operations.ts";
 import { putFile } from "../../simulation/files/file-operations.ts";
-import { disownStack } from "../../simulation/stacks/disown-stack.ts";
+import { disownStack, replayRemainingStack } from "../../simulation/stacks/disown-stack.ts";
 import { simulateStackRemoval } from "../../simulation/stacks/stack-operations.ts";
 import { undoWaitingEdits } from "../../simulation/stacks/stop-stack.ts";
 import type { Service } from "../capabilities/managed-service.ts";
@@ -84,10 +84,11 @@ const stack: ResourceType<ComposeSpec> = {
       if (isLeaving) putFile(node, stackRecordPath(name), stackRecordHeader({ role: "-", directory, files: [] }));
     },
     // The plan repeats any other drift as the audit found it.
-    replay: (node, { name }, observed, params) => {
+    replay: (node, { name, state, directory }, observed, params) => {
       if (typeof name !== "string") return;
       const adopted = plannedContainers({ params }).filter(({ reason }) => reason === "adopted");
       if (observed === null) simulateStackRemoval(node, { name });
+      else if (state === "absent") replayRemainingStack(node, name, String(directory), observed);
       else if (adopted.length > 0) disownStack(node, name, observed, adopted);
       else undoWaitingEdits(node, name, plannedContainers({ params: { containers: params.waiting } }));
     },

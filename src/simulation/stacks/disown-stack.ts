@@ -1,7 +1,7 @@
 import { buildHashOf } from "../../model/node/image-build.ts";
 import type { PlannedContainer } from "../../model/node/planned-container.ts";
-import { parseStackRecord, shippedListPath, stackRecordPath } from "../../model/node/stack-facts.ts";
-import { removeFile } from "../files/file-operations.ts";
+import { parseStackRecord, shippedListPath, stackRecordHeader, stackRecordPath } from "../../model/node/stack-facts.ts";
+import { putFile, removeFile } from "../files/file-operations.ts";
 import { asReportedFields, type ReportedFields } from "../from-report.ts";
 import type { MemoryNode } from "../memory-node.ts";
 import { type StackContainer, simulatedImageId } from "./memory-engine.ts";
@@ -28,6 +28,17 @@ export function disownStack(
   replayContainers(node, name, record.directory, asReportedFields(observed.containers));
   removeFile(node, shippedListPath(name));
   removeFile(node, stackRecordPath(name));
+}
+
+/** Brings back a stack that is declared absent, and that an audit has still found. */
+export function replayRemainingStack(
+  node: MemoryNode,
+  name: string,
+  directory: string,
+  observed: ReportedFields,
+): void {
+  putFile(node, stackRecordPath(name), stackRecordHeader({ role: "-", directory, files: [] }));
+  replayContainers(node, name, directory, asReportedFields(observed.containers));
 }
 
 /** Gives the stack the services that were observed, whether it declares them or not. */

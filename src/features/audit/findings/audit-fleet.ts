@@ -240,7 +240,7 @@ export async function audit(all: readonly NodeWork[], run: RunContext, asked: Au
       ),
     ),
     leftoverFiles: await findLeftoverFiles(checked, leftovers),
-    undeclaredStacks: checked.flatMap(findUndeclaredStacks),
+    undeclaredStacks: checked.flatMap((node) => findUndeclaredStacks(node, state)),
     fullDisks: checked.flatMap(findFullDisks),
     damaged: observedState.damaged,
     hadObservedState: observedState.commit !== null,

@@ -1,7 +1,7 @@
 import { nodeTarget } from "../../../engine/node/node-work.ts";
 import { ExpectedError } from "../../../kit/expected-error.ts";
 import { type CommandResult, EXIT, refused } from "../../../output/result.ts";
-import { assignmentsOf } from "../../../units/index.ts";
+import { comparedAssignmentsOf } from "../../../units/index.ts";
 import { dataOf } from "../../../units/node-data.ts";
 import { withLeadingNode } from "../../../workspace/leading-node.ts";
 import { loadMainRun, type MainRunPorts } from "../../rollouts/main-run.ts";
@@ -27,7 +27,7 @@ export async function runListSnapshots(
   const listed: ListedData[] = [];
   for (const node of subject.nodes) {
     const repository = new NodeRepository(nodeTarget(state, node), main.run);
-    const roles = assignmentsOf(node, state).filter((role) => unit === null || role.unit === unit);
+    const roles = comparedAssignmentsOf(node, state).filter((role) => unit === null || role.unit === unit);
     for (const { set } of dataOf(roles)) {
       const place = { node: node.name, name: set.name };
       try {

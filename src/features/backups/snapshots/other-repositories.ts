@@ -3,7 +3,7 @@ import type { ObservedNode } from "../../../engine/node/observe-node.ts";
 import type { FleetHistory } from "../../../engine/releases/fleet-history.ts";
 import type { Advice } from "../../../model/next-step.ts";
 import { attemptsOf } from "../../../plan/releases/attempts.ts";
-import { assignmentsOf } from "../../../units/index.ts";
+import { comparedAssignmentsOf } from "../../../units/index.ts";
 import { backupOf, repositoryAddressOf } from "../../../units/node-data.ts";
 
 /** How many of the backup's applied commits are read. */
@@ -23,7 +23,7 @@ export async function findOtherRepositories(
   const names = [node.name, ...node.aliases];
   const addressIn = (fleet: DesiredState | null): string | null => {
     const own = fleet?.nodes.find(({ name }) => names.includes(name));
-    return fleet && own ? repositoryAddressOf(assignmentsOf(own, fleet)) : null;
+    return fleet && own ? repositoryAddressOf(comparedAssignmentsOf(own, fleet)) : null;
   };
 
   const unit = everyRole.find((role) => backupOf([role]) !== null)?.unit ?? "";

@@ -3,7 +3,7 @@ import { loadDesired } from "../../../desired/load-desired.ts";
 import type { PlanDocument } from "../../../model/document/plan-document.ts";
 import type { Escalation } from "../../../plan/document/escalation.ts";
 import type { Repository } from "../../../ports/repository.ts";
-import { assignmentsOf } from "../../../units/index.ts";
+import { comparedAssignmentsOf } from "../../../units/index.ts";
 import type { UnreadMerge } from "./unread-merges.ts";
 
 /** A commit whose results someone has reviewed. */
@@ -61,6 +61,8 @@ export async function findUnreviewedCombinations(
 function resultsOf(state: DesiredState, names: ReadonlySet<string>): Map<string, string> {
   const nodes = state.nodes.filter(({ name }) => names.has(name));
   return new Map(
-    nodes.flatMap((node) => assignmentsOf(node, state).map(({ unit, digest }) => [`${unit} ${node.name}`, digest])),
+    nodes.flatMap((node) =>
+      comparedAssignmentsOf(node, state).map(({ unit, digest }) => [`${unit} ${node.name}`, digest]),
+    ),
   );
 }

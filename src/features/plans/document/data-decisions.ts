@@ -12,7 +12,8 @@ import {
   storageOf,
 } from "../../../resources/data/data-set.ts";
 import type { Assignment } from "../../../units/contract.ts";
-import { assignmentsOf } from "../../../units/index.ts";
+import { enforcedOf } from "../../../units/enforced.ts";
+import { assignmentsOf, comparedAssignmentsOf } from "../../../units/index.ts";
 import { backupOf, dataOf, repositoryAddressOf } from "../../../units/node-data.ts";
 
 export interface DataChange {
@@ -45,10 +46,10 @@ function decisionsOn(node: Node, before: Node | undefined, change: DataChange): 
   const roles = assignmentsOf(node, change.state);
   if (dataOf(roles).length === 0) return [];
 
-  const formerRoles = before && change.baseState ? assignmentsOf(before, change.baseState) : [];
+  const formerRoles = before && change.baseState ? comparedAssignmentsOf(before, change.baseState) : [];
   const backup = backupOf(roles);
   const isSaved = hasRepository(backup);
-  const wasSaved = hasRepository(backupOf(formerRoles));
+  const wasSaved = hasRepository(backupOf(enforcedOf(formerRoles)));
   const names = new Set(dataOf(roles).map(({ set }) => set.name));
   const dropped = dataOf(formerRoles)
     .map(({ set }) => set)
@@ -64,7 +65,7 @@ function decisionsOn(node: Node, before: Node | undefined, change: DataChange): 
     ];
     return statements.map(([code, text]) => ({ code, unit: role.unit, subject: set.name, nodes: [node.name], text }));
   });
-  return [...ofData, ...announceFirstBackup(node, roles, formerRoles)];
+  return [...ofData, ...announceFirstBackup(node, roles, enforcedOf(formerRoles))];
 }
 
 function announceFirstBackup(

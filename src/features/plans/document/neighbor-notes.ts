@@ -8,7 +8,7 @@ import { reviewedNodes } from "../../../plan/fleet/attempts.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
 import { hasLiveRestore, interruptedStacks, mayRestartEngine } from "../../../plan/waves/engine-restarts.ts";
 import { isServiceType } from "../../../resources/declared-services.ts";
-import { assignmentsOf } from "../../../units/index.ts";
+import { comparedAssignmentsOf } from "../../../units/index.ts";
 import { isParcel } from "../../../units/unit-predicates.ts";
 
 // These notes say what the change of a role means for the other roles of its nodes.
@@ -29,7 +29,7 @@ export function engineRestartNotes(plan: UnitPlan, { state, observedState }: Fle
     if (!names.has(node.name)) continue;
     const isLiveRestored = hasLiveRestore(node, state, observedState);
     const markers = observedState.states.get(node.name)?.markers ?? [];
-    const running = assignmentsOf(node, state).filter(({ unit }) =>
+    const running = comparedAssignmentsOf(node, state).filter(({ unit }) =>
       markers.some((marker) => marker.unit === unit && marker.proved),
     );
     for (const stack of running.flatMap((role) => interruptedStacks(role, isLiveRestored)))

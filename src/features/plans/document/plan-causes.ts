@@ -11,7 +11,7 @@ import type { DeclaredResource } from "../../../resources/contract.ts";
 import { resourceType } from "../../../resources/index.ts";
 import { secretRefsOf } from "../../../resources/marked-secrets.ts";
 import { isList, isMap, type TemplateValue, type TemplateValueMap } from "../../../templates/jinja/value.ts";
-import { declarationOf, declarationsOf } from "../../../units/index.ts";
+import { comparedDeclarationsOf, declarationOf } from "../../../units/index.ts";
 
 /** Lists the variables, secrets and versions that differ between two revisions. Each is named once. */
 export function planCauses(base: TrustSource, head: TrustSource): readonly PlanCause[] {
@@ -137,7 +137,7 @@ function newUpgrades(base: DesiredState, head: DesiredState): readonly PlanCause
 }
 
 function resourcesOf(state: DesiredState): readonly DeclaredResource[] {
-  return [...declarationsOf(state).values()].flatMap(({ resources }) => resources);
+  return [...comparedDeclarationsOf(state).values()].flatMap(({ resources }) => resources);
 }
 
 function resourcesByName(state: DesiredState): ReadonlyMap<string, readonly DeclaredResource[]> {

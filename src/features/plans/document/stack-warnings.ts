@@ -3,15 +3,12 @@ import { addToGroup } from "../../../kit/group-by.ts";
 import { abbreviateList } from "../../../kit/text.ts";
 import type { PlanFinding, PlannedItem } from "../../../model/document/plan-document.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
+import { adviseOnUndeclaredStack } from "../../../plan/status/undeclared-stacks.ts";
 import { modelOf } from "../../../resources/compose/compose-spec.ts";
 import { isStackType, isStoppedStack, presentStack } from "../../../resources/compose/find-stack.ts";
-import {
-  adviseOnUndeclaredStack,
-  declaredStackNames,
-  describeUndeclaredStack,
-} from "../../../resources/compose/undeclared-stack.ts";
+import { declaredStackNames, describeUndeclaredStack } from "../../../resources/compose/undeclared-stack.ts";
 import { isHealthCheck } from "../../../resources/health-check.ts";
-import { assignmentsOf } from "../../../units/index.ts";
+import { assignmentsOf, comparedAssignmentsOf } from "../../../units/index.ts";
 
 interface Source {
   readonly state: DesiredState;
@@ -41,7 +38,7 @@ export function stackWarnings(source: Source): readonly PlanFinding[] {
 
       const visit = { unit, node, items };
       for (const warning of [...findAbandonedStacks(visit, source), ...findRemainingChecks(visit, source)])
-        addToGroup(found, warning.message, { ...warning, node: name });
+        addToGroup(found, `${warning.message}\n${warning.hint}`, { ...warning, node: name });
     }
 
   return [...found.values()].flatMap((alike) =>
@@ -60,7 +57,7 @@ function findAbandonedStacks({ unit, node, items }: Visit, source: Source): read
   const running = verified.flatMap(({ type, removal }) => (isStackType(type) ? (removal?.name ?? []) : []));
   if (running.length === 0) return [];
 
-  const declared = declaredStackNames(assignmentsOf(node, state));
+  const declared = declaredStackNames(comparedAssignmentsOf(node, state));
   const isRemoved = (name: string): boolean =>
     items.some(({ resource, verb }) => resource === `compose:${name}` && verb === "remove");
   return running
@@ -68,7 +65,9 @@ function findAbandonedStacks({ unit, node, items }: Visit, source: Source): read
     .map((name) => {
       const stack = [...(baseState === null ? [] : [baseState]), ...earlierStates]
         .flatMap((earlier) =>
-          earlier.nodes.filter((other) => other.name === node.name).flatMap((same) => assignmentsOf(same, earlier)),
+          earlier.nodes
+            .filter((other) => other.name === node.name)
+            .flatMap((same) => comparedAssignmentsOf(same, earlier)),
         )
         .flatMap(({ resources }) => resources.map(presentStack))
         .find((candidate) => candidate?.name === name);
@@ -76,7 +75,7 @@ function findAbandonedStacks({ unit, node, items }: Visit, source: Source): read
       return {
         code: "stack-stays",
         message: `compose:${name} ${describeUndeclaredStack(ports.map(({ published }) => published))}`,
-        hint: `To end it, ${adviseOnUndeclaredStack(name, stack?.directory ?? `/srv/${name}`)}.`,
+        hint: `To end it, ${adviseOnUndeclaredStack(name, stack?.directory ?? `/srv/${name}`, node, state)}.`,
       };
     });
 }

@@ -9,7 +9,7 @@ import { hasWriterInBetween, isBackAtVerified } from "../../../plan/record/relea
 import { WAITING_REASONS } from "../../../resources/compose/release/stopped-stack.ts";
 import { TRIGGERED_REASONS } from "../../../resources/due-restart.ts";
 import type { Assignment } from "../../../units/contract.ts";
-import { assignmentsOf } from "../../../units/index.ts";
+import { comparedAssignmentsOf } from "../../../units/index.ts";
 
 /** A version of the desired state that may have been applied, with its nodes indexed by name. */
 export interface DeclaredState {
@@ -55,7 +55,7 @@ export function roleBaselines(
   const baselines = new Map<string, RoleBaseline>();
   for (const [source, { state, nodes }] of sources.entries()) {
     const declared = nodes.get(node);
-    for (const assignment of declared === undefined ? [] : assignmentsOf(declared, state)) {
+    for (const assignment of declared === undefined ? [] : comparedAssignmentsOf(declared, state)) {
       const { name, unit, unitDigest, digest } = assignment;
       const marker = markers.get(unit);
       const read = report?.digests[unit] === digest;
@@ -89,7 +89,7 @@ export function baselineAssignments(
     const source = sources[index];
     const declared = source?.nodes.get(node);
     if (source === undefined || declared === undefined) return [];
-    return assignmentsOf(declared, source.state).find(({ name }) => name === role) ?? [];
+    return comparedAssignmentsOf(declared, source.state).find(({ name }) => name === role) ?? [];
   });
 }
 

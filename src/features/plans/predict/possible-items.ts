@@ -6,7 +6,7 @@ import { ownerOf } from "../../../model/unit.ts";
 import { EMPTY_OBSERVED_STATE } from "../../../observed/observed-state.ts";
 import { unitOfItem } from "../../../observed/recorded-items.ts";
 import { classifyOwnedResources } from "../../../plan/drift/released.ts";
-import { assignmentsOf } from "../../../units/index.ts";
+import { comparedAssignmentsOf } from "../../../units/index.ts";
 import type { PlanItems } from "./plan-items.ts";
 import { predictNodes } from "./predict.ts";
 import type { ExpectedVisit, PredictionInput } from "./prediction.ts";
@@ -68,7 +68,7 @@ function recordedRemovals(
     .map((resource): OwnedResource => ({ ...resource, role: ownerOf(unit), on_release: "remove" }));
 
   // Another role may declare the resource now, as after a rename.
-  const { declared } = classifyOwnedResources(owned, node === undefined ? [] : assignmentsOf(node, head.state));
+  const { declared } = classifyOwnedResources(owned, node === undefined ? [] : comparedAssignmentsOf(node, head.state));
   const kept = new Set(declared.map(({ entry }) => entry.owned));
   const items = owned
     .filter((resource) => !kept.has(resource))

@@ -32,7 +32,7 @@ import { isHealthCheck } from "../../../resources/health-check.ts";
 import { appliesOnce, resourceType } from "../../../resources/index.ts";
 import { asReportedFields } from "../../../simulation/from-report.ts";
 import type { Assignment } from "../../../units/contract.ts";
-import { assignmentsOf } from "../../../units/index.ts";
+import { comparedAssignmentsOf } from "../../../units/index.ts";
 import { isContinuousUnit } from "../../../units/kinds.ts";
 import { healthCheckItems } from "../document/check-items.ts";
 import { itemFromReport, recordedReasons, wasNeverDeployed, whyNotManual } from "../document/item-from-report.ts";
@@ -92,7 +92,7 @@ export async function simulateNode(
   const before = baselineAssignments(simulated.node, simulated.grounds, input.sources);
   const owned = simulated.left.flatMap(resourcesLeftBehind);
   const gone = classifyOwnedResources(owned, []).released.flatMap((entry) => entry.gone ?? []);
-  const after = [...assignmentsOf(node, input.head.state).filter(isSimulated(simulated)), { resources: gone }];
+  const after = [...comparedAssignmentsOf(node, input.head.state).filter(isSimulated(simulated)), { resources: gone }];
   const machine = input.simulator.assume(simulatedPrerequisites({ name: node.name, machineId }, before, after));
   seedSimulation(machine.node, before, after);
 

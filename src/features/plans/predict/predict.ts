@@ -1,6 +1,6 @@
 import { cached } from "../../../kit/cached.ts";
 import { ownerOf } from "../../../model/unit.ts";
-import { assignmentsOf } from "../../../units/index.ts";
+import { comparedAssignmentsOf } from "../../../units/index.ts";
 import { baselineAssignments, type RoleBaseline, roleBaselines, validMarkers } from "./known-state.ts";
 import { isSimulated, type NodeSimulationInput, predictNode, resourcesLeftBehind } from "./predict-node.ts";
 import type { ExpectedVisit, NodePrediction, PredictionInput } from "./prediction.ts";
@@ -75,7 +75,7 @@ function withRelatedRoles(whole: NodeSimulationInput, { head, sources }: Predict
 
   const roles = relatedRoles({
     before: baselineAssignments(node, grounds, sources),
-    after: assignmentsOf(declared, head.state),
+    after: comparedAssignmentsOf(declared, head.state),
     visited: new Set(visits.map(({ unit }) => ownerOf(unit))),
     drifted: new Set(grounds.flatMap(({ role, drift }) => (drift.length > 0 ? role : []))),
   });
@@ -88,7 +88,8 @@ function withRelatedRoles(whole: NodeSimulationInput, { head, sources }: Predict
 function simulationKey(simulated: NodeSimulationInput, { head, sources }: PredictionInput): string {
   const { node, visits, grounds, left, adopted } = simulated;
   const declared = head.nodes.get(node);
-  const roles = declared === undefined ? [] : assignmentsOf(declared, head.state).filter(isSimulated(simulated));
+  const roles =
+    declared === undefined ? [] : comparedAssignmentsOf(declared, head.state).filter(isSimulated(simulated));
   const wanted = roles.map(({ unitDigest, digest, anonymousDigest }) => [unitDigest, anonymousDigest ?? digest]);
 
   // Nodes that differ by name and address alone share one simulation, unless the change is to their name or address.

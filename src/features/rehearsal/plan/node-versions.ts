@@ -53,7 +53,7 @@ function versionOf(node: Node, state: DesiredState): NodeVersion {
   return {
     node,
     state,
-    units: assignmentsOf(node, state).filter((assignment) => assignment.mode === "enforce" && !isDeclined(assignment)),
+    units: assignmentsOf(node, state).filter((assignment) => !isDeclined(assignment)),
   };
 }
 

@@ -113,9 +113,8 @@ function verifiedRoles(
   const verified = markers.filter(({ result, proved }) => result !== "released" && proved !== null);
 
   return assignmentsOf(node, state).filter(
-    ({ unit, mode, digest }) =>
+    ({ unit, digest }) =>
       parseUnit(unit)?.kind === "role" &&
-      mode === "enforce" &&
       verified.some((marker) => marker.unit === unit && (marker.proved?.digest === digest || !needsFinishedChanges)),
   );
 }

@@ -14,7 +14,7 @@ import type { DeclaredResource } from "../../../resources/contract.ts";
 import { resourceType } from "../../../resources/index.ts";
 import { assignmentIn, nodeIn } from "../../../units/assignment-in.ts";
 import type { Assignment } from "../../../units/contract.ts";
-import { assignmentsOf } from "../../../units/index.ts";
+import { comparedAssignmentsOf } from "../../../units/index.ts";
 import { createRemovalRole, prependRemovals, type RemovalEntry } from "../edit/revert-removals.ts";
 import { findUndeclaredResources, nameOnNode, staysOnNode, type UndeclaredResource } from "./undeclared-resources.ts";
 
@@ -83,7 +83,7 @@ export function withRemovedAdditions(
 
 function assignmentsOn(state: DesiredState, name: string): readonly Assignment[] {
   const node = nodeIn(state, name);
-  return node === undefined ? [] : assignmentsOf(node, state);
+  return node === undefined ? [] : comparedAssignmentsOf(node, state);
 }
 
 function resourcesOn(state: DesiredState, name: string): readonly DeclaredResource[] {

@@ -3,7 +3,7 @@ import type { OnRelease, ResourceOnNode } from "../../../model/node/owned-resour
 import { ownerOf, parseUnit } from "../../../model/unit.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
 import { classifyOwnedResources, type OwnedEntry } from "../../../plan/drift/released.ts";
-import { assignmentsOf } from "../../../units/index.ts";
+import { comparedAssignmentsOf } from "../../../units/index.ts";
 
 /** A resource that was last verified on a node, and that a desired state no longer declares there. */
 export interface UndeclaredResource extends OwnedEntry {
@@ -30,7 +30,7 @@ export function findUndeclaredResources(
         .filter(({ removal, on_release }) => removal !== null || on_release !== null)
         .map((resource) => ({ ...resource, role: ownerOf(unit), on_release: resource.on_release ?? "keep" }));
 
-      const { released } = classifyOwnedResources(owned, assignmentsOf(node, state));
+      const { released } = classifyOwnedResources(owned, comparedAssignmentsOf(node, state));
       return released.map((entry) => ({ ...entry, node: node.name, unit, fate: fates.get(entry.owned.id) ?? null }));
     }),
   );

@@ -8,7 +8,7 @@ import { dataStatusOf } from "../../../../resources/data/node-records.ts";
 import { serviceNames } from "../../../../resources/declared-services.ts";
 import { TRANSFER_MS } from "../../../../shell/backup/backup-operations.ts";
 import { DATA_STATUSES } from "../../../../shell/backup/backup-queries.ts";
-import { assignmentsOf } from "../../../../units/index.ts";
+import { comparedAssignmentsOf } from "../../../../units/index.ts";
 import { dataOf, type RoleData } from "../../../../units/node-data.ts";
 import { NodeRepository } from "../../node-repository.ts";
 import { type MoveOrder, refusal } from "../restore-order.ts";
@@ -103,7 +103,7 @@ export async function openDataSource(
     return new Map([...services].map(([service, { image }]) => [service, image]));
   };
 
-  const roles = assignmentsOf(source, state);
+  const roles = comparedAssignmentsOf(source, state);
   const needed = new Set([
     ...roles.flatMap(({ resources }) => resources.flatMap(({ spec }) => serviceNames(spec))),
     ...dataOf(roles).flatMap(({ set }) => set.writers),

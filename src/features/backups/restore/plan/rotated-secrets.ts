@@ -8,7 +8,7 @@ import { secretRefsOf } from "../../../../resources/marked-secrets.ts";
 import { declaredPath } from "../../../../resources/paths/declared-path.ts";
 import { assignmentIn } from "../../../../units/assignment-in.ts";
 import type { Assignment } from "../../../../units/contract.ts";
-import { assignmentsOf } from "../../../../units/index.ts";
+import { comparedAssignmentsOf } from "../../../../units/index.ts";
 import { dataOf } from "../../../../units/node-data.ts";
 import type { PlannedRestore } from "../planned-restore.ts";
 import type { RestoreFleet } from "../restore-run.ts";
@@ -61,7 +61,7 @@ async function listEarlierSecrets(
   const node = then?.nodes.find(({ name }) => names.includes(name));
   if (then === null || node === undefined) return null;
 
-  const holder = dataOf(assignmentsOf(node, then)).find(({ set }) => set.name === data.set.name);
+  const holder = dataOf(comparedAssignmentsOf(node, then)).find(({ set }) => set.name === data.set.name);
   return holder?.role.resources.flatMap(secretRefsOf) ?? null;
 }
 

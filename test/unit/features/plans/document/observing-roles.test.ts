@@ -1,0 +1,121 @@
+import { expect, it } from "vitest";
+import { FleetDesk } from "../../../../support/workspace/fleet-desk.ts";
+
+const STACK = { type: "compose", name: "whoami", source: "stack" };
+const ending = (state = "absent") => ({
+  ...STACK,
+  path: "/srv/whoami",
+  state,
+  ...(state === "absent" && { source: undefined }),
+});
+const COMPOSE = 'services: { whoami: { image: "whoami:1", restart: always, ports: ["8081:80"] } }';
+const ADMIN = { type: "user", name: "ann", groups: ["sudo"] };
+
+const role = (name, resources, more = {}) => ({
+  [`host-roles/${name}.yaml`]: JSON.stringify({ role: name, version: 1, resources, ...more }),
+});
+const node = (name, roles) => ({
+  [`roster/nodes/${name}.yaml`]: JSON.stringify({ name, class: "a", address: `${name}.example.org`, roles }),
+});
+const flat = ({ text }) => text.replace(/\s+/g, " ");
+
+const BESIDE = {
+  "roster/fleet.yaml": "version: 2\n",
+  ...role("base", []),
+  ...role("own", []),
+  ...role("other", []),
+  ...role("seen", [], { mode: "observe" }),
+  ...node("n1", ["base", "other"]),
+};
+
+/** Deploys the stack on n2, and then merges a fleet without its role. */
+async function deleteRole(files: object = {}): Promise<FleetDesk> {
+  const fleet = (generation) => ({ ...BESIDE, "roster/fleet.yaml": `version: 2\ngeneration: ${generation}\n` });
+  const desk = new FleetDesk(["n1", "n2"], {
+    ...fleet(1),
+    ...role("whoami", [STACK]),
+    "host-roles/whoami/files/stack/compose.yaml": COMPOSE,
+    ...node("n2", ["base", "seen", "own", "whoami"]),
+  });
+  for (const machine of desk.nodes.values()) machine.engine.state = "running";
+  const first = await desk.reconcile();
+  expect(first.exit, first.text).toBe(0);
+
+  desk.merge({});
+  desk.files = { ...fleet(2), ...node("n2", ["base", "seen", "own"]), ...files };
+  return desk;
+}
+
+const runs = (desk: FleetDesk) => JSON.stringify([...desk.nodes.get("n2").engine.containers]).includes("whoami");
+
+it.each([
+  ["a role that only observes", role("seen", [ending()], { mode: "observe", version: 2 })],
+  ["a role of another node", role("other", [ending()], { version: 2 })],
+])("a stack that is absent in %s keeps its port and its warning", async (_, files) => {
+  const desk = await deleteRole(files);
+  const plan = await desk.plan();
+  expect(plan.document.trust).toEqual([]);
+  expect(flat(plan)).toContain("on n2, compose:whoami keeps running and publishing port 8081");
+  expect(flat(plan)).toContain("to the resources of role own");
+
+  await desk.reconcile();
+  expect(runs(desk)).toBe(true);
+  expect(flat(await desk.audit())).toMatch(/keeps running and publishing port 8081.* to the resources of role own/);
+});
+
+it("the warning says that an entry in a role that only observes does nothing", async () => {
+  const files = role("seen", [ending("stopped")], { mode: "observe", version: 2 });
+  const desk = await deleteRole({ ...files, "host-roles/seen/files/stack/compose.yaml": COMPOSE });
+  expect(flat(await desk.plan())).toContain("its entry in role seen does nothing");
+});
+
+it("the advice names no role whose other nodes need the stack", async () => {
+  const desk = await deleteRole({
+    ...role("whoami", [STACK]),
+    "host-roles/whoami/files/stack/compose.yaml": COMPOSE,
+    ...node("n1", ["base", "whoami"]),
+    ...node("n2", ["base", "seen"]),
+  });
+  expect(flat(await desk.plan())).toContain("to a new role of n2");
+});
+
+it.each([true, false])("the plan lists the removal by an enforced role (in the same merge: %s)", async (isOneMerge) => {
+  const removing = role("own", [ending()], { version: 2 });
+  const desk = await deleteRole(isOneMerge ? removing : {});
+  if (!isOneMerge) {
+    await desk.reconcile();
+    desk.merge({ ...removing, "roster/fleet.yaml": "version: 2\ngeneration: 3\n" });
+  }
+
+  const plan = await desk.plan();
+  expect(flat(plan)).toMatch(/Removes: compose:whoami \((whoami|its containers) removed/);
+  expect(flat(plan)).not.toContain("keeps running");
+  await desk.reconcile();
+  expect(runs(desk)).toBe(false);
+});
+
+it("a grant of a role that only observes becomes a trust change when the role is enforced", async () => {
+  const desk = await deleteRole(role("seen", [ADMIN], { mode: "observe", version: 2 }));
+  expect((await desk.plan()).document.trust).toEqual([]);
+
+  await desk.reconcile();
+  desk.merge({ ...role("seen", [ADMIN], { version: 3 }), "roster/fleet.yaml": "version: 2\ngeneration: 3\n" });
+  expect((await desk.plan()).document.trust).toMatchObject([{ code: "account", from: null }]);
+});
+
+it.each([
+  [
+    "moves to an enforced role",
+    { ...role("own", [ending()], { version: 2 }), ...role("seen", [], { mode: "observe", version: 3 }) },
+  ],
+  ["becomes enforced", role("seen", [ending()], { version: 3 })],
+])("the plan lists the removal when an entry that was only observed %s", async (_, files) => {
+  const desk = await deleteRole(role("seen", [ending()], { mode: "observe", version: 2 }));
+  await desk.reconcile();
+  await desk.audit();
+  desk.merge({ ...files, "roster/fleet.yaml": "version: 2\ngeneration: 3\n" });
+
+  expect(flat(await desk.plan())).toContain("Removes: compose:whoami (whoami removed");
+  await desk.reconcile();
+  expect(runs(desk)).toBe(false);
+});
