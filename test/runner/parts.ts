@@ -28,6 +28,7 @@ export const CORE = [
   "integration/shell/retention",
   // Checks that an edit of any script or message can fail.
   "unit/output/week/",
+  "invariants/team/",
   "integration/shell/names",
 ];
 

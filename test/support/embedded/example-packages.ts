@@ -98,11 +98,11 @@ function program(path: string): PackageFile {
   return { path, mode: "0755", conffile: false, content: textContent("(simulated)\n") };
 }
 
-function conffile(path: string, text: string): PackageFile {
+export function conffile(path: string, text: string): PackageFile {
   return { path, mode: "0644", conffile: true, content: textContent(text) };
 }
 
-function unit(name: string, service: string): PackageFile {
+export function unit(name: string, service: string): PackageFile {
   const text = `[Unit]\nDescription=${name}\n\n[Service]\n${service}\n[Install]\nWantedBy=multi-user.target\n`;
   return { path: `/lib/systemd/system/${name}`, mode: "0644", conffile: false, content: textContent(text) };
 }
