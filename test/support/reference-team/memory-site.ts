@@ -29,7 +29,7 @@ export class MemorySite implements Site {
   readonly network = "192.0.2.0/24";
   readonly team = new Team({ "roster/fleet.yaml": FIXTURE["roster/fleet.yaml"] });
   readonly #machines = new MemoryMachines();
-  #lost: string[] = [];
+  readonly #lost: string[] = [];
   #secrets = 0;
 
   constructor() {
