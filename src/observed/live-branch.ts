@@ -45,7 +45,7 @@ export class LiveBranchUpdates {
     addToGroup(this.#reports, node, newReport);
   }
 
-  containers(node: string, { proxies, stacks }: NewReport): void {
+  containers(node: string, { proxies, stacks }: Pick<NewReport, "proxies" | "stacks">): void {
     if (proxies !== undefined) this.#proxies.set(node, proxies);
     if (stacks !== undefined) this.#stacks.set(node, stacks);
   }

@@ -9,6 +9,7 @@ import type {
   ReconciledRevision,
 } from "../model/observed/node-record.ts";
 import type { RolloutEvent } from "../model/observed/rollout-event.ts";
+import type { StackReading } from "../model/observed/stack-reading.ts";
 
 /** The parsed and validated content of the observed branches. */
 export interface ObservedState {
@@ -35,6 +36,8 @@ export interface ObservedState {
   readonly heartbeats: ReadonlyMap<string, Heartbeat>;
   /** Absent if no node has reported its containers. */
   readonly proxies?: ReadonlyMap<string, NodeProxies>;
+  /** Returns the containers that each node had when it was last read. Few commands need them, so they are parsed on demand. */
+  readonly stackReadings?: () => ReadonlyMap<string, StackReading>;
   /** The event logs, keyed by rollout id such as `role:edge@0123456789ab`, each ordered by `seq`. */
   readonly rollouts: ReadonlyMap<string, readonly RolloutEvent[]>;
   /** Every freeze and unfreeze, oldest first. Absent if there are none. */

@@ -1,3 +1,4 @@
+import { once } from "../kit/cached.ts";
 import { compareText } from "../kit/compare-text.ts";
 import { parseJson } from "../kit/parse-json.ts";
 import { type DataLedgerEntry, dataLedgerSchema } from "../model/observed/data-ledger.ts";
@@ -26,6 +27,7 @@ import {
   PROXIES_FILE,
   REPAIRS_FILE,
   RULES_BASELINE_FILE,
+  STACKS_FILE,
   UPGRADE_BASELINE_FILE,
 } from "../model/observed/observed-layout.ts";
 import { parseRepairLevel } from "../model/observed/repair-level.ts";
@@ -41,6 +43,7 @@ import { parseRecordCopies, withRecordCopies } from "./record-copies.ts";
 import { readProxies } from "./reported-proxies.ts";
 import { describeSchemaError, type Schema } from "./schema-fault.ts";
 import { readStateWithSharedResources, type SharedResources } from "./shared-resources.ts";
+import { readStackReadings } from "./stack-readings.ts";
 
 type Damage = ObservedState["damaged"][number];
 
@@ -91,6 +94,7 @@ export function readObservedState(
     reports,
     heartbeats,
     ...(live.paths.includes(PROXIES_FILE) && { proxies: readProxies(live) }),
+    ...(live.paths.includes(STACKS_FILE) && { stackReadings: once(() => readStackReadings(live)) }),
     rollouts,
     ...(freezeLog.freezes.length > 0 && { freezes: freezeLog.freezes }),
     damaged: damaged.sort((a, b) => compareText(a.path, b.path) || compareText(a.message, b.message)),

@@ -17,9 +17,14 @@ export function warningFinding(reason: string, detail: string): ResourceFinding 
   return { verb: "noop", severity: "warn", reasons: [reason, detail], params: { warning: detail } };
 }
 
-/** A resource has only one finding, so several warnings share it, under the code of the first. */
-export function joinWarnings(warnings: readonly (ResourceFinding | null)[]): ResourceFinding | null {
-  const reasons = warnings.filter((warning) => warning !== null).map((warning) => warning.reasons);
-  const code = reasons[0]?.[0];
-  return code === undefined ? null : warningFinding(code, reasons.map(([, detail]) => detail).join("; "));
+/** A resource has only one finding, so several warnings share it. A difference takes its place until it is repaired. */
+export function joinWarnings(findings: readonly (ResourceFinding | null)[]): ResourceFinding | null {
+  const found = findings.filter((finding) => finding !== null);
+  const difference = found.find(({ severity }) => severity !== "warn");
+  if (difference !== undefined || found.length < 2) return difference ?? found[0] ?? null;
+
+  const [code = "", ...otherCodes] = new Set(found.flatMap(({ reasons }) => reasons.slice(0, 1)));
+  const warning = found.flatMap(({ params }) => (typeof params.warning === "string" ? params.warning : [])).join("; ");
+  const params = Object.assign({}, ...found.map((finding) => finding.params), { warning });
+  return { verb: "noop", severity: "warn", reasons: [code, warning, ...otherCodes], params };
 }

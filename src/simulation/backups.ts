@@ -127,6 +127,8 @@ export function simulateCommand(node: MemoryNode, { command, names }: BackupComm
     if (command === "drill") forget(node, name, "damaged", "drill-failure");
     if (command === "hand-over") putFile(node, dataFilePath(name, "handed-over"), `${sha256Hex(name)}\n`);
     if (command === "hand-over") forget(node, name, "finished");
+    if (command === "hand-over")
+      node.engine.containers = node.engine.containers.filter(({ stack }) => `compose:${stack}` !== name);
     if (command !== "accept") continue;
     forget(node, name, "request", "finished", "saved", "handed-over");
     putFile(node, dataFilePath(name, "accepted"), `${line}\n`);

@@ -228,6 +228,11 @@ export class RunRecorder {
       this.#noteUnreliableMarkers(node, { unit, address });
   }
 
+  /** Records the containers of a node of which nothing else was read. */
+  containers(node: string, stacks: NewReport["stacks"]): void {
+    this.#live.containers(node, { stacks });
+  }
+
   /** A report lists every due parcel, so storing it after each of them would take quadratic time. */
   #postpone(report: NodeReport, isCompared: NewReport["isCompared"]): void {
     const earlier = this.#postponed.get(report.node)?.isCompared;

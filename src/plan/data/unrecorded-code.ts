@@ -1,6 +1,7 @@
 import { abbreviateList } from "../../kit/text.ts";
 import type { ReleaseRecord } from "../../model/node/release-record.ts";
 import type { CompareContext, DeclaredResource, ResourceFinding } from "../../resources/contract.ts";
+import { withDataWarnings } from "../../resources/data/data-warnings.ts";
 import { resourceType } from "../../resources/index.ts";
 import type { Assignment } from "../../units/contract.ts";
 import { dataOf } from "../../units/node-data.ts";
@@ -54,8 +55,10 @@ export function withReplacedProgram(
   });
   if (warnings.length === 0) return finding;
 
-  const data_warning = `${warnings.join("; ")}; to keep it, declare it`;
-  return { ...finding, params: { ...finding.params, data_warning, warns_in_result: true, replaces_program: true } };
+  const params = withDataWarnings(finding.params, [`${warnings.join("; ")}; to keep it, declare it`], {
+    isRepeated: true,
+  });
+  return { ...finding, params: { ...params, replaces_program: true } };
 }
 
 /** Warns that a merged release replaces such code of an unmerged change, and so may be older than the data. */

@@ -5,7 +5,7 @@ import { mergeQueries, NO_QUERIES } from "../../model/node/node-query.ts";
 import { asStack } from "../compose/find-stack.ts";
 import type { Action, CompareContext, DeclaredResource, ResourceFinding } from "../contract.ts";
 import { driftFinding } from "../drift-finding.ts";
-import { warningFinding } from "../not-in-force.ts";
+import { joinWarnings, warningFinding } from "../not-in-force.ts";
 import { generatedFileWrite } from "../path-write.ts";
 import { pathExistsOnNode } from "../paths/path-comparison.ts";
 import { compareRegularFile, pathQueries, putRegularFile } from "../paths/regular-file.ts";
@@ -116,7 +116,7 @@ function compare(
     "renewal-off": isRenewalOff(state) || !hasRunningTimer(state),
   };
   const reasons = Object.entries(differences).flatMap(([reason, differs]) => (differs ? reason : []));
-  if (reasons.length === 0) return failedRenewalWarning(state) ?? (isUnvalidated ? UNVALIDATED_HOOK : null);
+  if (reasons.length === 0) return joinWarnings([failedRenewalWarning(state), isUnvalidated ? UNVALIDATED_HOOK : null]);
 
   const notified = reasons.some((reason) => DEPLOY_REASONS.has(reason)) && services.length > 0;
   return driftFinding("write", reasons, {

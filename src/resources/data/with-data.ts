@@ -12,6 +12,7 @@ import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import { findAwaitedData, mayAwaitData } from "./awaited-data.ts";
 import { backupFacts } from "./backup-facts.ts";
 import { hasRepository } from "./data-set.ts";
+import { withDataWarnings } from "./data-warnings.ts";
 import { FirstStart } from "./first-start.ts";
 import { dataStatusOf, INSTALLED_BACKUP } from "./node-records.ts";
 import { updateEmptiness } from "./update-emptiness.ts";
@@ -59,7 +60,7 @@ export function withData<R extends ResourceSpec>(
 
     const warning = data.describePossibleRename?.(resource, facts, isDeclared) ?? null;
     if (finding === null || warning === null) return finding;
-    return { ...finding, params: { ...finding.params, data_warning: warning, warns_in_result: true } };
+    return { ...finding, params: withDataWarnings(finding.params, [warning], { isRepeated: true }) };
   };
 
   return {

@@ -16,7 +16,7 @@ import type {
   ResourceFinding,
   ResourceProblem,
 } from "../contract.ts";
-import { warningFinding } from "../not-in-force.ts";
+import { joinWarnings, warningFinding } from "../not-in-force.ts";
 import { pathWrite } from "../path-write.ts";
 import { fileOperations } from "../paths/file-operations.ts";
 import { deferCorrectedMode, withPartAttributes } from "../paths/part-attributes.ts";
@@ -212,8 +212,10 @@ function compare(
   return (
     refuseExposedSecret(resource, { ...fact.found, mode: spec.mode, owner: spec.owner, group: spec.group }) ??
     refuseNewSecretInPart(resource, spec, comparePresent(spec, content, fact.found)) ??
-    sshdSettingFinding(resource, facts, context, ({ section }) => section === null) ??
-    duplicateLogFinding(spec.path, facts)
+    joinWarnings([
+      sshdSettingFinding(resource, facts, context, ({ section }) => section === null),
+      duplicateLogFinding(spec.path, facts),
+    ])
   );
 }
 

@@ -8,7 +8,7 @@ import { defineProbe } from "../../simulation/assumptions.ts";
 import type { CompareContext, DeclaredResource, ResourceFinding } from "../contract.ts";
 import { driftFinding } from "../drift-finding.ts";
 import { requiredWhenPresent } from "../key-problems.ts";
-import { warningFinding } from "../not-in-force.ts";
+import { joinWarnings, warningFinding } from "../not-in-force.ts";
 import { generatedFileWrite } from "../path-write.ts";
 import { pathExistsOnNode } from "../paths/path-comparison.ts";
 import {
@@ -166,10 +166,8 @@ function compare(
   const isLive = live === WRITE_ONLY || (live !== undefined && isSameValue(spec.name, spec.value ?? "", live));
   if (stored !== null || !isLive) return stored ?? driftFinding("write", ["live-value"]);
 
-  return (
-    (found.path === parameterFiles(spec)[0].path ? null : bootOrderFinding(spec, context)) ??
-    conflictWarning(spec, facts)
-  );
+  const bootOrder = found.path === parameterFiles(spec)[0].path ? null : bootOrderFinding(spec, context);
+  return joinWarnings([bootOrder, conflictWarning(spec, facts)]);
 }
 
 /** Reports a parameter whose file, written by an earlier release, is loaded too late. */

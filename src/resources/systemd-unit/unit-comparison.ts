@@ -3,7 +3,7 @@ import type { NodeFacts, UnitFact } from "../../model/node/node-facts.ts";
 import { unitKey } from "../../model/node/node-query.ts";
 import { quadletAt } from "../../model/node/quadlet.ts";
 import type { CompareContext, DeclaredResource, ResourceFinding, ResourceSpec } from "../contract.ts";
-import { warningFinding } from "../not-in-force.ts";
+import { joinWarnings, warningFinding } from "../not-in-force.ts";
 import { findUndeclaredDropIns } from "../overriding-files.ts";
 import {
   cannotBeEnabled,
@@ -64,8 +64,7 @@ export function compareUnit(
 
   return (
     withFailedParts(difference(spec, fact, { due, stale }, facts, context), failedParts(spec, fact, facts)) ??
-    warnOfJob(spec, fact, facts) ??
-    overridden(spec, fact, context)
+    joinWarnings([warnOfJob(spec, fact, facts), overridden(spec, fact, context)])
   );
 }
 

@@ -60,8 +60,14 @@ function findAbandonedStacks({ unit, node, items }: Visit, source: Source): read
   const declared = declaredStackNames(comparedAssignmentsOf(node, state));
   const isRemoved = (name: string): boolean =>
     items.some(({ resource, verb }) => resource === `compose:${name}` && verb === "remove");
+  // A completed move has removed the containers, although the node keeps the role until the next run.
+  const isGone = (name: string): boolean => {
+    const reading = observedState.stackReadings?.().get(node.name);
+    const isLater = reading !== undefined && Date.parse(reading.read_at) >= Date.parse(marker?.proved?.at ?? "");
+    return isLater && !reading.services.some(({ stack }) => stack === name);
+  };
   return running
-    .filter((name) => !declared.includes(name) && !isRemoved(name))
+    .filter((name) => !declared.includes(name) && !isRemoved(name) && !isGone(name))
     .map((name) => {
       const stack = [...(baseState === null ? [] : [baseState]), ...earlierStates]
         .flatMap((earlier) =>

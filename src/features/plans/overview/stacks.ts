@@ -63,7 +63,7 @@ export function changesImage(item: Effect["item"]): boolean {
 
 export function stackNotice(line: StackLine): Notice {
   const { stack, changes, untouched, nodes, isInstall, dataWarning, networkNote } = line;
-  const remarks = [networkNote, isInstall ? ADOPTION_NOTE : dataWarning].filter((remark) => remark !== null);
+  const remarks = [networkNote, isInstall ? ADOPTION_NOTE : null, dataWarning].filter((remark) => remark !== null);
   const note = remarks.length === 0 ? [] : phrase`; ${remarks.join("; ")}`;
   return { label: "Containers", text: phrase`${stack} on ${nodeNames(nodes)}: ${changes}${untouched}${note}` };
 }

@@ -42,15 +42,14 @@ export function describeDowngradeRisk(
   const unknown = services.filter(
     (service) => !service.isJob && getsImage(service.name) && dataPolicyOf(spec, service).whileOpen === "undeclared",
   );
-  if (unknown.length > 0) {
-    const known = services.filter(stays);
-    const names = (those: readonly ServiceModel[]): string => those.map(({ name }) => name).join(", ");
-    return `a rollback would downgrade ${names(unknown)}, which may have migrated its data by then. In the role, give the stack holds_data: [${names([...known, ...unknown])}] to prevent that, or holds_data: [${names(known)}] if it never migrates, or rollback_data: true to roll its data back too`;
-  }
-
-  const dumped = storage.find(({ dump }) => dump && getsImage(dump.service));
-  if (dumped)
-    return `${dumped.key} stays in use, and a new major version may need a new volume in its place; ${SUGGESTION}`;
+  const known = services.filter(stays);
+  const names = (those: readonly ServiceModel[]): string => those.map(({ name }) => name).join(", ");
+  const downgrade = `a rollback would downgrade ${names(unknown)}, which may have migrated its data by then. In the role, give the stack holds_data: [${names([...known, ...unknown])}] to prevent that, or holds_data: [${names(known)}] if it never migrates, or rollback_data: true to roll its data back too`;
+  const volumes = storage
+    .filter(({ dump }) => dump && getsImage(dump.service))
+    .map(({ key }) => `${key} stays in use, and a new major version may need a new volume in its place`);
+  if (unknown.length > 0) return [...volumes, downgrade].join("; ");
+  if (volumes.length > 0) return [...volumes, SUGGESTION].join("; ");
 
   const mayConvert = (service: ServiceModel): boolean => {
     const { name, isJob } = service;
@@ -83,14 +82,13 @@ export function describeIgnoredPassword(
       (reason === "definition" && record?.services.get(name)?.releaseDigest === releaseDigest)
     );
   };
-  const database = services
+  const warnings = services
     .filter((service) => service.isDatabase && service.storage.length > 0 && SETS_PASSWORD_ONCE.test(service.image))
-    .find((service) => isRotated(service) && !secretsOf(service).some((secret) => passedOn.has(secret)));
+    .filter((service) => isRotated(service) && !secretsOf(service).some((secret) => passedOn.has(secret)))
+    .map(({ name }) => `${name} keeps its old password, because its image reads one only into an empty volume`);
 
-  return (
-    database &&
-    `${database.name} keeps its old password, because its image reads one only into an empty volume: change it in the database too, or add a job that does (rollcall manual guides/compose)`
-  );
+  if (warnings.length === 0) return undefined;
+  return `${warnings.join("; ")}: change it in the database too, or add a job that does (rollcall manual guides/compose)`;
 }
 
 /** `holds_data` replaces the recognized databases, so that it is easy to lose one by accident. */

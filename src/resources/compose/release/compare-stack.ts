@@ -10,9 +10,10 @@ import type {
   ResourceFinding,
 } from "../../contract.ts";
 import { isRestoreDue } from "../../data/awaited-data.ts";
+import { withDataWarnings } from "../../data/data-warnings.ts";
 import { driftFinding } from "../../drift-finding.ts";
 import { maySiblingInstall } from "../../earlier-installs.ts";
-import { notInForceFinding, warningFinding } from "../../not-in-force.ts";
+import { joinWarnings, notInForceFinding, warningFinding } from "../../not-in-force.ts";
 import { isDeclaredPresent } from "../../paths/declared-path.ts";
 import { unsatisfiableFinding } from "../../unsatisfiable.ts";
 import { type ComposeSpec, modelOf, stackServiceName } from "../compose-spec.ts";
@@ -182,7 +183,8 @@ function changeFinding(
   if ("verb" in decided) return decided;
 
   const { containers } = decided;
-  const params = withPasswordWarning(decided.params, describeIgnoredPassword(spec, planned, stack, context.siblings));
+  const ignoredPassword = describeIgnoredPassword(spec, planned, stack, context.siblings);
+  const params = withDataWarnings(decided.params, [ignoredPassword], { isRepeated: true });
   const isPending = facts.pending.has(stackServiceName(spec.name));
   if (containers.length === 0 && !isPending && !isUnverified) return unchangedFinding(spec, stack, facts, context);
 
@@ -217,7 +219,7 @@ function asStoppedWithEngine(planned: PlannedContainer, { stacks }: NodeFacts): 
 /** The containers that a change affects, and the parameters that say what it does to their data. */
 interface DataDecision {
   readonly containers: readonly PlannedContainer[];
-  readonly params: { readonly data_warning?: string | undefined; readonly [key: string]: unknown };
+  readonly params: Readonly<Record<string, unknown>>;
 }
 
 /** A restore and a closed release replace all containers. Any other change keeps to those that differ. */
@@ -242,22 +244,22 @@ function decideAboutData(
 
   const switched = withStartFirst(spec, stack, planned, around);
   const containers = switched.map((container) => asStoppedWithEngine(container, facts));
-  const [downgraded] = listDowngrades(spec, stack, planned);
-  if (downgraded !== undefined) {
-    const text = `${downgraded.service} loses an image that was started by hand, and that may have converted the data; to keep it, declare it`;
-    return { containers, params: { data_warning: text, warns_in_result: true } };
-  }
-  if (returning) return { containers, params: {} };
+  const downgrades = listDowngrades(spec, stack, planned).map(
+    ({ service }) =>
+      `${service} loses an image that was started by hand, and that may have converted the data; to keep it, declare it`,
+  );
+  const params = withDataWarnings({}, downgrades, { isRepeated: true });
+  if (returning) return { containers, params };
 
   const returnsWithData = modelOf(spec).services.some((one) => dataPolicyOf(spec, one).kind === "returns-with-data");
-  const whyOpen = returnsWithData ? whyNoRecordedImageFits(spec, planned, stack) : null;
+  const whyOpen = returnsWithData && downgrades.length === 0 ? whyNoRecordedImageFits(spec, planned, stack) : null;
   if (whyOpen !== null) {
     const text = `${stackServiceName(spec.name)} gets a backup first, but no closed start and no rollback, because it ${whyOpen}`;
-    return { containers, params: { data_warning: text, warns_in_result: true, backs_up: true } };
+    return { containers, params: withDataWarnings({ backs_up: true }, [text], { isRepeated: true }) };
   }
 
-  const warning = describeDowngradeRisk(spec, planned, stack) ?? describeUnsavedRestart(spec, planned);
-  return { containers, params: { data_warning: warning } };
+  const risks = [describeDowngradeRisk(spec, planned, stack), describeUnsavedRestart(spec, planned)];
+  return { containers, params: withDataWarnings(params, risks) };
 }
 
 function decideClosedRelease(
@@ -278,13 +280,7 @@ function decideClosedRelease(
 
   const around = surroundingsOf(facts, context);
   const containers = closing.map((container) => withReloads(spec, container, around));
-  return { containers, params: { closed: true, data_warning: warning } };
-}
-
-/** A login that breaks may pass every check, so this warning comes first, and the result repeats it. */
-function withPasswordWarning(params: DataDecision["params"], warning: string | undefined): DataDecision["params"] {
-  if (warning === undefined) return params;
-  return { ...params, data_warning: [warning, params.data_warning ?? []].flat().join("; "), warns_in_result: true };
+  return { containers, params: withDataWarnings({ closed: true }, [warning]) };
 }
 
 /** This reason keeps an automatic repair from rebuilding an image only because rollcall was upgraded. */
@@ -358,7 +354,8 @@ function unchangedFinding(
   facts: NodeFacts,
   context: CompareContext,
 ): ResourceFinding | null {
-  if (!isListDue(spec, facts, context)) return troubleFinding(spec, stack) ?? proxyFinding(spec, facts, context);
+  if (!isListDue(spec, facts, context))
+    return joinWarnings([...troubleFindings(spec, stack), proxyFinding(spec, facts, context)]);
   return driftFinding("start", ["file-list"], { service: spec.name, containers: [], untouched: untouchedBy([], spec) });
 }
 
@@ -443,7 +440,7 @@ function removalFinding(stack: StackOnNode): ResourceFinding | null {
 }
 
 /** Reports containers that are as declared and still have a problem, which no step can repair. */
-function troubleFinding(spec: ComposeSpec, stack: StackOnNode): ResourceFinding | null {
+function troubleFindings(spec: ComposeSpec, stack: StackOnNode): readonly ResourceFinding[] {
   const { record, containers: all } = stack;
   const jobs = modelOf(spec)
     .services.filter(({ isJob }) => isJob)
@@ -451,20 +448,27 @@ function troubleFinding(spec: ComposeSpec, stack: StackOnNode): ResourceFinding 
   const containers = all.filter(({ service }) => !jobs.includes(service));
 
   const looping = containers.find((container) => isContainerCrashLooping(container, stack));
-  if (looping !== undefined) return driftFinding("noop", ["crash-loop", describeLoop(looping)]);
+  if (looping !== undefined) return [driftFinding("noop", ["crash-loop", describeLoop(looping)])];
 
-  const moved = containers.find(({ service, imageId }) => imageId !== record?.services.get(service)?.imageId);
-  if (moved !== undefined) return warningFinding("image-replaced", describeReplacedImage(spec, moved.service));
+  const moved = containers.filter(({ service, imageId }) => imageId !== record?.services.get(service)?.imageId);
+  const crashed = containers.filter((container) => hasRestartedAfterCrash(container, stack));
+  const distinct = (details: readonly string[]): readonly string[] => [...new Set(details)];
+  return [
+    ...distinct(moved.map(({ service }) => describeReplacedImage(spec, service))).map((detail) =>
+      warningFinding("image-replaced", detail),
+    ),
+    ...distinct(crashed.map((container) => describeCrash(spec, container))).map((detail) =>
+      warningFinding("has-crashed", detail),
+    ),
+  ];
+}
 
-  const crashed = containers.find((container) => hasRestartedAfterCrash(container, stack));
-  if (crashed === undefined) return null;
-
-  const { service, lastExit } = crashed;
+function describeCrash({ name }: ComposeSpec, { service, lastExit }: ContainerFact): string {
   const what =
     lastExit === "forgotten"
       ? "has exited with a status that Docker no longer knows, and was restarted"
       : "has crashed and was restarted";
-  return warningFinding("has-crashed", `${service} ${what}; see docker compose -p ${spec.name} logs ${service}`);
+  return `${service} ${what}; see docker compose -p ${name} logs ${service}`;
 }
 
 function describeLoop({ service, lastExit }: ContainerFact): string {

@@ -329,3 +329,19 @@ it("rollback --with-data offers no other release if its snapshot turns out to ha
   const { document } = await fleet.desk.rollBack(unit, { withData: true, allowsIrreversible: true });
   expect(document.error).toMatchObject({ code: "other-images", hint: expect.not.stringContaining("--to") });
 });
+
+it("after a move, neither the plan nor the audit says that the old stack keeps running", async () => {
+  const { desk } = await moving({ storage: "a named volume" });
+  expect(await desk.restore("n2", MOVE)).toMatchObject({ exit: 0 });
+  const plan = flat(await desk.plan());
+  expect(plan).toContain("Stops managing role shop on 1 node");
+  expect(plan).not.toContain("keeps running");
+  await desk.reconcile();
+  expect(flat(await desk.audit())).not.toContain("keeps running");
+});
+
+it("a stack whose successor has started empty still keeps running", async () => {
+  const { desk } = await moving({ storage: "a named volume" });
+  expect(await desk.restore("n2", { unit, isEmpty: true })).toMatchObject({ exit: 0 });
+  expect(flat(await desk.plan())).toContain("on n1, compose:shop keeps running");
+});

@@ -27,5 +27,9 @@ async function moveData(restore: Restore, plan: MovePlan): Promise<RestoreResult
   await logRequest(restore);
   const due = await handOver(restore, plan, plan.source);
   await requestData(restore, due);
-  return finishRestore(restore, due);
+  const result = await finishRestore(restore, due);
+
+  // Plans would otherwise say that the stack keeps running there.
+  if (plan.source.isAnswering) await plan.source.recordContainers();
+  return result;
 }

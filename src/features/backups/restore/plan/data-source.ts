@@ -3,6 +3,7 @@ import { observeAfterWork } from "../../../../engine/node/await-data-work.ts";
 import { nodeTarget } from "../../../../engine/node/node-work.ts";
 import type { RunContext } from "../../../../engine/node/run-context.ts";
 import { NO_QUERIES } from "../../../../model/node/node-query.ts";
+import { stackReadingOf } from "../../../../observed/stack-readings.ts";
 import { listDataHolders, sharesStage } from "../../../../plan/data/data-ledger.ts";
 import { dataStatusOf } from "../../../../resources/data/node-records.ts";
 import { serviceNames } from "../../../../resources/declared-services.ts";
@@ -29,6 +30,8 @@ export interface AnsweringSource {
   readonly hasHandedOver: boolean;
   /** Returns the images that a stack runs there. */
   imagesOf(data: string): ReadonlyMap<string, string>;
+  /** Reads and records the containers that it has now, if it answers. */
+  recordContainers(): Promise<void>;
 }
 
 interface UnavailableSource {
@@ -112,6 +115,15 @@ export async function openDataSource(
     set.writers.filter((name) => name.endsWith(".service") && needed.has(name)),
   );
 
+  const recordContainers = async (): Promise<void> => {
+    const later = stacks.length === 0 ? null : await run.transport.observe(target, { ...NO_QUERIES, stacks });
+    if (later === null || later.kind === "failure") return;
+    recorder.containers(
+      source.name,
+      stackReadingOf(later.facts, run.clock.now(), (text) => run.secrets.redact(text)),
+    );
+  };
+
   const hasHandedOver = selected.every(({ set }) => dataStatusOf(set.name, facts)["handed-over"] !== undefined);
   return {
     from,
@@ -121,5 +133,6 @@ export async function openDataSource(
     repository: new NodeRepository(target, run),
     sharedUnits,
     imagesOf,
+    recordContainers,
   };
 }
