@@ -9,6 +9,8 @@ export interface Secrets {
   resolve(reference: string, reach: AllowedSecretSources, committed?: Uint8Array): Promise<SecretResolution>;
   /** Finds the earlier values of `age:` secrets in git, and redacts them from now on. */
   recallEarlier?(): Promise<readonly string[]>;
+  /** Returns the values of these earlier revisions of `age:` secrets, without those that git lacks or no key opens. */
+  recallRevisions?(revisions: ReadonlySet<string>): Promise<ReadonlyMap<string, string>>;
   /** Returns true if the operator has allowed this secret to return to an earlier value. */
   mayRestore?(reference: string): boolean;
   /** Adds a transformed form of a secret, such as a template filter's output, to the redacted values. */

@@ -3,7 +3,7 @@ import { keyedHash } from "../../kit/masking/keyed-hash.ts";
 import { redactor } from "../../kit/masking/redact.ts";
 import { secretRef } from "../../model/secret/secret-ref.ts";
 import type { Secrets } from "../../ports/secrets.ts";
-import { earlierAgeValues } from "./age-history.ts";
+import { earlierAgeValues, readAgeRevisions } from "./age-history.ts";
 import { newHashKey, openSecrets, type SecretOptions } from "./index.ts";
 
 /**
@@ -34,6 +34,7 @@ export function createRunSecrets(options: SecretOptions, commits: () => readonly
       for (const form of values.flatMap(withDecodedForm)) forms.add(form);
       return values;
     },
+    recallRevisions: (revisions) => readAgeRevisions(options, commits(), revisions),
     mayRestore: (reference) => restorable.includes(reference),
     maskAlso(form) {
       if (!forms.has(form)) options.onSecret?.(form);

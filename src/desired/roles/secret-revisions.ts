@@ -6,13 +6,19 @@ import { secretMark } from "../../templates/jinja/secret-marks.ts";
 
 /** Adds the revision to each reference to a managed secret. Other resources are returned as they are. */
 export function withSecretRevisions(resource: DeclaredResource, files: DesiredFiles): DeclaredResource {
-  if (!secretRefsOf(resource).some(managedSecret)) return resource;
-
-  const pinned = (reference: string): string => {
+  return mapSecretReferences(resource, (reference) => {
     const name = managedSecret(reference)?.name;
     const content = name === undefined ? undefined : files.read(secretFile(name));
     return content === undefined ? reference : `age:${name}@${revisionOf(content.sha256)}`;
-  };
+  });
+}
+
+/** Replaces the references of a resource that has a managed secret. */
+export function mapSecretReferences(
+  resource: DeclaredResource,
+  pinned: (reference: string) => string,
+): DeclaredResource {
+  if (!secretRefsOf(resource).some(managedSecret)) return resource;
 
   const { marked } = resource;
   const converted = mapResourceStrings(resource, (text, key) =>

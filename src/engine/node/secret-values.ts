@@ -1,5 +1,6 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { managedSecret, SECRETS_DIRECTORY, secretFile } from "../../model/secret/managed-secret.ts";
+import { REKEYED_FILE, readRekeyedSecrets } from "../../model/secret/rekeyed-secrets.ts";
 import type { SecretResolution, Secrets } from "../../ports/secrets.ts";
 import type { SecretValues } from "../../resources/contract.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
@@ -23,6 +24,9 @@ export async function secretValues(state: DesiredState, secrets: Secrets): Promi
     if (resolution.kind === "value") values.set(reference, resolution.value);
   }
 
+  const problem = await checkRekeyedValues(state, values, secrets);
+  if (problem !== null) return problem;
+
   const earlier = [...(await unusedValues(state, secrets)), ...((await secrets.recallEarlier?.()) ?? [])];
   const known = [...new Set([...values.values(), ...earlier])];
   return {
@@ -31,6 +35,32 @@ export async function secretValues(state: DesiredState, secrets: Secrets): Promi
     hash: (value) => secrets.hash(value),
     mayRestore: (reference) => secrets.mayRestore?.(reference) === true,
     maskAlso: (form) => secrets.maskAlso?.(form),
+  };
+}
+
+/** Plans have promised that these secrets restart nothing, although they cannot read them. */
+async function checkRekeyedValues(
+  { secretFiles }: DesiredState,
+  values: ReadonlyMap<string, string>,
+  secrets: Secrets,
+): Promise<SecretProblem | null> {
+  const used = [...readRekeyedSecrets(secretFiles).values()].flatMap((secret) => {
+    const value = values.get(`age:${secret.name}@${secret.revision}`);
+    return value === undefined ? [] : { ...secret, value };
+  });
+  if (used.length === 0) return null;
+
+  const before = await secrets.recallRevisions?.(new Set(used.flatMap(({ earlier }) => earlier)));
+  const names = used
+    .filter(({ earlier, value }) => earlier.some((revision) => (before?.get(revision) ?? value) !== value))
+    .map(({ name }) => `age:${name}`);
+  if (names.length === 0) return null;
+
+  return {
+    kind: "problem",
+    code: "rekey-differs",
+    message: `${names.join(", ")} has another value, although ${REKEYED_FILE} says that it was only encrypted again`,
+    hint: "if the new value is meant, delete its line there, so that the plan shows a rotation; otherwise revert the commit that changed it",
   };
 }
 

@@ -49,6 +49,7 @@ import { expectedVisitsByNode, findOlderAppliedCommits, planItems } from "./pred
 import { withWorstCaseItems } from "./predict/possible-items.ts";
 import { predictRepairs } from "./predict/predict-repairs.ts";
 import type { PredictionInput } from "./predict/prediction.ts";
+import { rekeyWarnings, withRekeyedSecrets } from "./predict/rekeyed-state.ts";
 import { earlierDeclaredState } from "./predict/renamed-nodes.ts";
 import { withRollbacks } from "./with-rollbacks.ts";
 
@@ -177,7 +178,12 @@ async function planChange(
   );
 
   const keyless = missingHostKeyWarnings(base.side, { state, files: headFiles });
-  const source = { blocks, warnings: [...warnings, ...damaged, ...keyless], head, scheduleMs: request.scheduleMs };
+  const source = {
+    blocks,
+    warnings: [...warnings, ...damaged, ...keyless, ...rekeyWarnings(base.side?.state, state)],
+    head,
+    scheduleMs: request.scheduleMs,
+  };
   const trust = trustChanges(base.side, { state, files: headFiles });
   const found = { trust, warnings: judged.diagnostics };
   if (shortcut !== null && !(base.side && isUnaffectedBySkipping(shortcut.stored, found, [base.side.state, state])))
@@ -257,11 +263,14 @@ async function planned(
   const known = withoutMachineData(withCurrentNodeNames(observedState, state.nodes), replaced);
 
   const head = indexDesiredState(withWholePaths(state));
-  const sources = [...(base.side === null ? [] : [earlierDeclaredState(base.side.state, former)]), head];
+  const sources = [
+    ...(base.side === null ? [] : [earlierDeclaredState(withRekeyedSecrets(base.side.state, state), former)]),
+    head,
+  ];
   for (const commit of findOlderAppliedCommits(visits, sources, known).slice(0, MAX_COMMITS)) {
     const files = await repository.at(commit);
     const older = files === undefined ? null : loadDesired(files).state;
-    if (older !== null) sources.push(earlierDeclaredState(older, former));
+    if (older !== null) sources.push(earlierDeclaredState(withRekeyedSecrets(older, state), former));
   }
 
   const run = open?.(state.fleet.rollout.parallel) ?? null;

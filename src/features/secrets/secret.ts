@@ -1,5 +1,6 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import type { EditGuard } from "../../desired/edit/guarded-edit.ts";
+import { sha256Hex } from "../../kit/digest.ts";
 import { RefusedError } from "../../kit/expected-error.ts";
 import { formatCommand } from "../../model/next-step.ts";
 import {
@@ -12,6 +13,7 @@ import {
   secretFile,
   withoutRevision,
 } from "../../model/secret/managed-secret.ts";
+import { formatRekeyedSecrets, REKEYED_FILE, readRekeyedSecrets } from "../../model/secret/rekeyed-secrets.ts";
 import { unitOfOwner } from "../../model/unit.ts";
 import type { CommandResult } from "../../output/result.ts";
 import { EXIT } from "../../output/result.ts";
@@ -82,6 +84,9 @@ export async function runSecretSet(
     : result;
 }
 
+/** Every run decrypts the revisions that are listed, and only a node that is far behind has an older one. */
+const MAX_EARLIER_REVISIONS = 5;
+
 /**
  * Runs `secret rekey`, which re-encrypts every secret for the current recipients. Nothing is written unless all can be
  * decrypted.
@@ -92,13 +97,19 @@ export async function runSecretRekey(
 ): Promise<CommandResult> {
   const files = await repository.workingTree();
   const recipients = recipientsOf(files);
-  const writes = await Promise.all(
-    secretNames(files).map(async (name) => ({
-      path: secretFile(name),
-      text: await cipher.encrypt(await cipher.decrypt(name), recipients),
-    })),
+  const known = readRekeyedSecrets({ get: (path) => files.read(path) });
+  const secrets = await Promise.all(
+    secretNames(files).map(async (name) => {
+      const text = await cipher.encrypt(await cipher.decrypt(name), recipients);
+      const replaced = revisionOf(files.read(secretFile(name))?.sha256 ?? "");
+      const earlier = [replaced, ...(known.get(name)?.earlier ?? [])].slice(0, MAX_EARLIER_REVISIONS);
+      return { name, text, revision: revisionOf(sha256Hex(text)), earlier };
+    }),
   );
-  return runEdit(editor, guard, () => ({ writes }));
+
+  const writes = secrets.map(({ name, text }) => ({ path: secretFile(name), text }));
+  const record = secrets.length === 0 ? [] : [{ path: REKEYED_FILE, text: formatRekeyedSecrets(secrets) }];
+  return runEdit(editor, guard, () => ({ writes: [...writes, ...record] }));
 }
 
 /** Runs `secret list`, which shows each secret's revision and the units that use it. It needs no key. */

@@ -3,6 +3,7 @@ import type { Advice } from "../../model/next-step.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { itemName } from "../../model/node/resource-name.ts";
 import { managedSecret, secretFile, withoutRevision } from "../../model/secret/managed-secret.ts";
+import { readRekeyedSecrets, rekeyedReference } from "../../model/secret/rekeyed-secrets.ts";
 import { exceptionStep, type Freeze, isExceptedFromFreeze } from "../../observed/freeze.ts";
 import type { RecordedItem } from "../../observed/recorded-items.ts";
 import { resourceType } from "../../resources/index.ts";
@@ -75,11 +76,12 @@ export function findReplacedSecrets(
   plans: readonly UnitPlan[],
   main: DesiredState,
 ): readonly RevokedAccess[] {
+  const rekeyed = readRekeyedSecrets(main.secretFiles);
   return deployed.flatMap(({ node, assignment: { unit, resources } }) => {
     if (plans.find((plan) => plan.unit.id === unit)?.heldBy === undefined) return [];
     const replaced = resources
       .flatMap(heldSecretRefsOf)
-      .filter((reference) => managedSecret(reference) && !hasSecret(main, reference));
+      .filter((reference) => managedSecret(reference) && !hasSecret(main, rekeyedReference(reference, rekeyed)));
     const rotated = replaced.filter((reference) =>
       main.secretFiles.has(secretFile(managedSecret(reference)?.name ?? "")),
     );

@@ -8,6 +8,7 @@ import { isIdentified, lookUpHostIdentity, parseKnownHosts } from "../../kit/ssh
 import { abbreviateList } from "../../kit/text.ts";
 import type { PlanFinding } from "../../model/document/plan-document.ts";
 import { TRUST_CODES, type TrustChange } from "../../model/document/trust-change.ts";
+import { readRekeyedSecrets, rekeyedReference } from "../../model/secret/rekeyed-secrets.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { accessFileChanges } from "./access-file-changes.ts";
 import { containerFacts, unrevokedContainerFacts } from "./container-facts.ts";
@@ -46,7 +47,11 @@ export function trustChanges(base: TrustSource | null, head: TrustSource): Trust
   const renamed = new Map(
     [...formerNames(head.state.nodes, (name) => known.has(name))].map(([now, then]) => [then, now]),
   );
-  const before = trustedIn(base === null ? fleetFacts(NO_FLEET) : factsOf(base, hosts, same), renamed);
+  const rekeyed = readRekeyedSecrets(head.state.secretFiles);
+  const earlier = (base === null ? fleetFacts(NO_FLEET) : factsOf(base, hosts, same)).map((fact) =>
+    fact.code === "secret" ? { ...fact, subject: rekeyedReference(fact.subject, rekeyed) } : fact,
+  );
+  const before = trustedIn(earlier, renamed);
 
   const kept =
     base === null

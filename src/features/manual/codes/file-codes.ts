@@ -31,6 +31,8 @@ export const FILE_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "jinja-not-enabled": "A role contains Jinja, which is shipped as text. Add syntax: jinja to have it rendered.",
   "missing-fact":
     "A template reads a fact that the roster lacks, so the role waits there: rollcall node facts --write.",
+  "rekey-differs":
+    "A secret that roster/secrets/rekeyed lists as unchanged has another value. The run changes no node.",
   "secret-not-set": "A role refers to age:NAME, and roster/secrets/ has no such secret: rollcall secret set NAME.",
   "secret-misuse":
     "A template uses a secret in a condition, path, command or filter. Its value is inserted only after rendering.",

@@ -8,6 +8,7 @@ export const PLAN_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   claim: "An operator claims that a unit was applied by hand. It is not verified.",
   "damaged-record": "A file of the observed state cannot be read. The hint says how to repair it.",
   "stack-stays": "A stack that no role declares any more keeps running. Declare it as stopped or absent to end it.",
+  rekeyed: "Secrets were only encrypted again. Nothing restarts, unless a value differs.",
   "stack-unused": "The repository has a new Compose file that no role uses. Give it a role to deploy it.",
   "checks-remain": "A role that stops a stack and runs other services keeps all of its health checks.",
   "restart-unfinished": "A restart or reboot is running or has stopped. Only the same command continues it.",

@@ -5,6 +5,7 @@ import { groupBy } from "../../../kit/group-by.ts";
 import type { PlanCause } from "../../../model/document/plan-document.ts";
 import { resourceName } from "../../../model/node/resource-name.ts";
 import { managedSecret, withoutRevision } from "../../../model/secret/managed-secret.ts";
+import { readRekeyedSecrets } from "../../../model/secret/rekeyed-secrets.ts";
 import { unitId } from "../../../model/unit.ts";
 import type { TrustSource } from "../../../plan/trust/trust-changes.ts";
 import type { DeclaredResource } from "../../../resources/contract.ts";
@@ -91,9 +92,11 @@ function textOf(value: TemplateValue | undefined): string | null {
 
 function rotatedSecrets(base: DesiredState, head: DesiredState): readonly PlanCause[] {
   const before = new Map(secretUses(base).map(({ name, place, revision }) => [`${name} ${place}`, revision]));
+  const rekeyed = readRekeyedSecrets(head.secretFiles);
   return secretUses(head).flatMap(({ name, revision, place }) => {
     const from = before.get(`${name} ${place}`) ?? revision;
-    return from === revision ? [] : [{ kind: "secret" as const, name, places: [place], from, to: revision }];
+    const isSame = from === revision || rekeyed.get(managedSecret(name)?.name ?? "")?.earlier.includes(from);
+    return isSame ? [] : [{ kind: "secret" as const, name, places: [place], from, to: revision }];
   });
 }
 

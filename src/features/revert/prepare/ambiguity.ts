@@ -4,12 +4,14 @@ import { nodeFile } from "../../../desired/layout.ts";
 import { loadDesired } from "../../../desired/load-desired.ts";
 import { loadWithPeers } from "../../../desired/with-peers.ts";
 import { MergeHistory, type Search, WITHOUT_GITHUB } from "../../../engine/releases/merge-history.ts";
+import { readRekeyedSecrets, rekeyedReference } from "../../../model/secret/rekeyed-secrets.ts";
 import { ownerOf, rolloutId, unitId } from "../../../model/unit.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
 import { attemptsOf } from "../../../plan/releases/attempts.ts";
 import { renderAlike, renderingOf } from "../../../plan/releases/rendering.ts";
 import { foldRollout } from "../../../plan/rollout/fold-rollout.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
+import { secretRefsOf } from "../../../resources/marked-secrets.ts";
 import { assignmentIn } from "../../../units/assignment-in.ts";
 import type { UnitReverter } from "../../../units/contract.ts";
 import type { GitPorts } from "./git-ports.ts";
@@ -116,7 +118,7 @@ export async function findLaterRotation(
   const hasRotated = (had: DesiredState, has: DesiredState, node: Node): boolean => {
     const digest = digestOn(has, node);
     const hasArrived = attempts.some((attempt) => attempt.node === node.name && attempt.digest === digest);
-    const isRevised = digest !== digestOn(had, node);
+    const isRevised = digest !== digestOn(had, node) && !isOnlyRekeyed(had, has, unit, node);
     return hasArrived && isRevised && renderAlike([had, has], unit, [node]);
   };
 
@@ -230,4 +232,14 @@ function unclearSwap(lost: readonly string[], gained: readonly string[]): string
 function earlierRemoval(lost: readonly string[], gained: readonly string[]): string | null {
   if (lost.length === 0 || gained.length > 0) return null;
   return `after an earlier commit removed ${lost.join(", ")}, and would be left with neither`;
+}
+
+function isOnlyRekeyed(had: DesiredState, has: DesiredState, unit: string, node: Node): boolean {
+  const rekeyed = readRekeyedSecrets(has.secretFiles);
+  const referencesIn = (state: DesiredState): string =>
+    (assignmentIn(state, unit, node.name)?.resources ?? [])
+      .flatMap(secretRefsOf)
+      .map((reference) => rekeyedReference(reference, rekeyed))
+      .join();
+  return rekeyed.size > 0 && referencesIn(had) === referencesIn(has);
 }

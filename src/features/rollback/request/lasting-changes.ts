@@ -5,6 +5,7 @@ import { declareAlike, type Release } from "../../../engine/releases/list-releas
 import { groupBy } from "../../../kit/group-by.ts";
 import { stableJson } from "../../../kit/stable-json.ts";
 import { withoutRevision } from "../../../model/secret/managed-secret.ts";
+import { readRekeyedSecrets, rekeyedReference } from "../../../model/secret/rekeyed-secrets.ts";
 import { type Attempt, attemptsOf } from "../../../plan/releases/attempts.ts";
 import { secretRefsOf } from "../../../resources/marked-secrets.ts";
 import { assignmentIn, nodeIn } from "../../../units/assignment-in.ts";
@@ -78,17 +79,19 @@ async function changesOwnValues(
 export async function describeNewSecrets(
   unit: string,
   returned: readonly { readonly node: string; readonly commit: string; readonly assignment: Assignment }[],
-  { commits }: FleetHistory,
+  { state: main, commits }: FleetHistory,
 ): Promise<readonly string[]> {
+  const rekeyed = readRekeyedSecrets(main.secretFiles);
+  const present = (reference: string): string => rekeyedReference(reference, rekeyed);
   const names = new Set<string>();
   for (const { node, commit, assignment } of returned) {
-    const references = new Set(assignment.resources.flatMap(secretRefsOf));
+    const references = new Set(assignment.resources.flatMap(secretRefsOf).map(present));
     if (references.size === 0) continue;
 
     const state = await commits.load(commit, unit);
     const earlier = (state && assignmentIn(state, unit, node)?.resources.flatMap(secretRefsOf)) ?? [];
     const used = new Set([...references].map(withoutRevision));
-    for (const reference of earlier)
+    for (const reference of earlier.map(present))
       if (!references.has(reference) && used.has(withoutRevision(reference))) names.add(withoutRevision(reference));
   }
   return [...names].map((name) => `the secret ${name} keeps its newer value; if that is wrong, revert it`);

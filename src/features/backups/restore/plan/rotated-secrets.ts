@@ -1,5 +1,6 @@
 import { abbreviateList } from "../../../../kit/text.ts";
 import { managedSecret, secretFile, withoutRevision } from "../../../../model/secret/managed-secret.ts";
+import { readRekeyedSecrets, rekeyedReference } from "../../../../model/secret/rekeyed-secrets.ts";
 import { attemptsOf } from "../../../../plan/releases/attempts.ts";
 import type { History } from "../../../../ports/history.ts";
 import { BACKUP_ENV_FILE } from "../../../../resources/data/node-records.ts";
@@ -62,7 +63,8 @@ async function listEarlierSecrets(
   if (then === null || node === undefined) return null;
 
   const holder = dataOf(comparedAssignmentsOf(node, then)).find(({ set }) => set.name === data.set.name);
-  return holder?.role.resources.flatMap(secretRefsOf) ?? null;
+  const rekeyed = readRekeyedSecrets(state.secretFiles);
+  return holder?.role.resources.flatMap(secretRefsOf).map((reference) => rekeyedReference(reference, rekeyed)) ?? null;
 }
 
 /** Only a machine with the earlier password can add a new one. Names the commit of its last rotation, if git has one. */
