@@ -97,8 +97,9 @@ export function completeStack(
   const files = new Map([...shipped, ...outerFiles]);
   const { model, paths } = readStack(spec, files, variables);
   const own = fileProblems(spec, [...shipped.keys()].map(nameOf), variables);
+  const read = model.problems.filter(({ key }) => !(defaults?.namesProfiles && key.startsWith("profiles.")));
   // Without its defaults, every variable of the stack would be reported as well.
-  const problems = defaults?.problems.length ? defaults.problems : [...own, ...model.problems];
+  const problems = defaults?.problems.length ? defaults.problems : [...own, ...read];
 
   // Only a stack that needs PWD gets it, because `${PWD:-.}` and `env_file: .env` would otherwise change running services.
   const needsPwd = problems.some(({ code, about }) => code === "compose-variable" && about === "PWD");

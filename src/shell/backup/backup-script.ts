@@ -1,3 +1,4 @@
+import runHooksScript from "../compose/run-hooks.sh";
 import followUnitsScript from "../services/follow-units.sh";
 import addressScript from "./address.sh";
 import copyOutScript from "./copy-out.sh";
@@ -38,6 +39,7 @@ import writersScript from "./writers.sh";
 export const BACKUP_SCRIPT = [
   frameScript,
   followUnitsScript,
+  runHooksScript,
   watchResticScript,
   runResticScript,
   addressScript,

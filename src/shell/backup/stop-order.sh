@@ -21,7 +21,7 @@ stop_in_order() {
       } while (group != "")
     }' | while read -r group; do
     # shellcheck disable=SC2086 # One word for each container.
-    docker stop $group >/dev/null 2>&1 </dev/null
+    stop_containers $group 2>/dev/null </dev/null
   done
 }
 

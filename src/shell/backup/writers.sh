@@ -22,7 +22,7 @@ stop_listed_writers() {
   # shellcheck disable=SC2086 # One word for each container.
   [ "$(echo "$containers" | wc -w)" -lt 2 ] || stop_in_order $containers
   # shellcheck disable=SC2086 # One word for each container.
-  [ -z "$containers$others" ] || docker stop $containers $others >/dev/null || fail "its containers do not stop" || return
+  [ -z "$containers$others" ] || stop_containers $containers $others || fail "its containers do not stop" || return
 
   hold_services || return
   for unit in $(values_of unit "$own/stopped" | cut -d ' ' -f 1) $(values_of writer "$own/declared"); do
@@ -116,9 +116,21 @@ resume_other_containers() {
 start_containers() {
   local id refused=''
   [ $# != 0 ] || return 0
-  for id; do docker start "$id" >/dev/null 2>&1 || refused="$refused $id"; done
-  for id in $refused; do docker start "$id" >/dev/null; done
+  for id; do start_container "$id" 2>/dev/null || refused="$refused $id"; done
+  for id in $refused; do start_container "$id"; done
   restart_followers "$@"
+}
+
+start_container() {
+  local id="$1"
+  rc_run_hooks "$state" start "$id"
+  docker start "$id" >/dev/null
+}
+
+# CONTAINER...
+stop_containers() {
+  rc_run_hooks "$state" stop "$@"
+  docker stop "$@" >/dev/null
 }
 
 # CONTAINER...: each start creates a new network, and the containers that have joined the earlier one stay there.
@@ -132,7 +144,7 @@ $(timeout 60 docker container inspect -f '{{.ID}} {{.State.Pid}}' "${mode#*:}" 2
 END
     case " $* " in *" $owner "*) ;; *) continue ;; esac
     [ "$owner_pid" != 0 ] && [ "$(readlink "/proc/$pid/ns/net")" != "$(readlink "/proc/$owner_pid/ns/net")" ] || continue
-    docker restart "$id" >/dev/null </dev/null && restart_followers "$id" </dev/null
+    { stop_containers "$id" && start_container "$id" && restart_followers "$id"; } </dev/null
   done
   return 0
 }

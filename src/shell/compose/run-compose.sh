@@ -117,6 +117,10 @@ rc_st_point_tag() {
 rc_st_create() {
   local selection=--no-deps
   if rc_st_hashes_dependencies && rc_st_spares_dependencies "$@"; then selection=''; fi
+  # Compose skips `pre_stop` for a container that it replaces.
+  if [ "$1" = --force-recreate ] && [ -e "$rc_st_record.hooks" ]; then
+    rc_st_run_earlier_hooks $(rc_st_containers "$@" | rc_st_containers_awk '{ print id }')
+  fi
   rc_st_compose up --no-start $selection --no-build --pull never "$@" || rc_st_refused
 }
 
@@ -171,16 +175,22 @@ rc_st_up() {
   return "$status"
 }
 
-# SERVICE...: Compose starts them in the order of `depends_on`. If a container is why it gives up, that one is quoted.
-rc_st_start() {
-  local failed began
+# SERVICE...: none of them is a job.
+rc_st_start() { rc_st_start_with_jobs '' '' "$@"; }
+
+# JOBS AWAITED SERVICE...: Compose starts them in the order of `depends_on`. If a container is why it gives up, that one
+# is quoted. JOBS are those that end, and AWAITED the jobs on which another of them depends.
+rc_st_start_with_jobs() {
+  local jobs="$1" awaited="$2" failed began
+  shift 2
   began=$(date +%s)
   rc_st_up "$@" && return 0
-  rc_st_recreate_stranded "$@" && rc_st_up "$@" && return 0
+  rc_st_recreate_stranded $(rc_st_omit_begun_jobs "$jobs" "$@") && rc_st_up_again "$jobs" "$awaited" "$@" && return 0
   # Compose gives up on a dependency as soon as that is unhealthy.
   while rc_st_await_recovery "$began"; do
-    rc_st_up "$@" && return 0
+    rc_st_up_again "$jobs" "$awaited" "$@" && return 0
   done
+  [ -n "$rc_st_said" ] || [ -z "$rc_code" ] || return 1
   # A container that the engine refuses to start still has the status of its last run.
   case $rc_st_said in *'Error response from daemon'*) rc_st_is_about_owner "$rc_st_said" || rc_st_refused || return ;; esac
   failed=$(rc_st_containers "$@" | rc_st_containers_awk '
@@ -190,6 +200,31 @@ rc_st_start() {
     }')
   [ -n "$failed" ] || failed=$(rc_st_crashed_owner "$rc_st_said")
   if [ -n "$failed" ]; then rc_st_explain $failed; else rc_st_refused; fi
+}
+
+# JOBS SERVICE...: prints the services, except for the jobs that have been started. Each job has a new container.
+rc_st_omit_begun_jobs() {
+  local jobs="$1" service
+  shift
+  for service; do
+    case " $jobs " in
+      *" $service "*) rc_st_containers "$service" | rc_st_containers_awk 'status == "created" { print service; exit }' ;;
+      *) echo "$service" ;;
+    esac
+  done
+}
+
+# JOBS AWAITED SERVICE...: Compose would run a finished job again. It does not wait for one that it is not given, so
+# this does.
+rc_st_up_again() {
+  local jobs="$1" awaited="$2" job
+  shift 2
+  rc_st_said=''
+  for job in $awaited; do
+    [ -n "$(rc_st_omit_begun_jobs "$job" "$job")" ] || rc_st_settle 0 "$job" "$job" || return
+  done
+  set -- $(rc_st_omit_begun_jobs "$jobs" "$@")
+  [ $# = 0 ] || rc_st_up "$@"
 }
 
 # Succeeds once the container that Compose has called unhealthy is healthy, if that happens while the role is patient.
@@ -364,12 +399,23 @@ rc_st_name_unstarted() {
   [ -z "$names" ] || printf '. If it needs a service that has not been started (%s), move it from jobs to oneshots: [%s]' "$names" "$job"
 }
 
+# ID...: runs the `pre_stop` that these containers had before the change replaced the stack's files.
+rc_st_run_earlier_hooks() {
+  [ ! -e "$rc_st_record.hooks" ] || rc_run_hooks_of "$rc_st_name" "$(cat -- "$rc_st_record.hooks")" stop "$@"
+}
+
+# ID...
+rc_st_stop() {
+  rc_run_hooks "$rc_state" stop "$@"
+  rc_timed docker stop "$@" >/dev/null || rc_fail container-failed
+}
+
 # ID...: frees their names. Unlike a removal, that keeps their anonymous volumes for the next containers.
 # They stop first, because Docker cannot rename a container that is about to restart.
 rc_st_set_aside() {
   local id
   [ $# != 0 ] || return 0
-  rc_timed docker stop "$@" >/dev/null || rc_fail container-failed || return
+  rc_st_stop "$@" || return
   for id; do
     rc_st_said=$(rc_ct rename "$id" "$rc_st_name-aside-$(printf %.12s "$id")" 2>&1) && continue
     rc_st_is_aside "$id" || rc_st_refused || return
@@ -384,7 +430,7 @@ rc_st_is_aside() {
 # ID...: without -v, even their anonymous volumes stay.
 rc_st_remove_containers() {
   [ $# != 0 ] || return 0
-  rc_timed docker stop "$@" >/dev/null || rc_fail container-failed || return
+  rc_st_stop "$@" || return
   rc_ct rm "$@" >/dev/null || rc_fail container-failed
 }
 

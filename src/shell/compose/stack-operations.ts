@@ -39,7 +39,7 @@ import {
 /** It never fails, because the files on the node may be broken, and the change may be what repairs them. */
 export const noteHashes = defineOperation<StackHashes>("note-stack-hashes", {
   shell: ({ stack, sources }) =>
-    `rc_st_select ${quote(stack)} && rc_st_renew_hashes ${quoteWords(...sources)} || rc_st_forget_failure`,
+    `rc_st_select ${quote(stack)} && rc_st_keep_hooks && rc_st_renew_hashes ${quoteWords(...sources)} || rc_st_forget_failure`,
   functions: [...COMPOSE, noteHashesScript],
   simulate: () => null,
   inverse: () => [],

@@ -12,12 +12,14 @@ import healthLimitScript from "./release/health-limit.sh";
 import lostNetworksScript from "./release/lost-networks.sh";
 import rejoinNetworksScript from "./release/rejoin-networks.sh";
 import runComposeScript from "./run-compose.sh";
+import runHooksScript from "./run-hooks.sh";
 import { STACK_INSPECTION } from "./stack-query.ts";
 
 export const COMPOSE = [
   STACK_INSPECTION,
   `rc_st_engine_restarted=${quote(ENGINE_RESTARTED)}`,
   runComposeScript,
+  runHooksScript,
   healthLimitScript,
   lostNetworksScript,
 ];

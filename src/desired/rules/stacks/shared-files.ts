@@ -1,6 +1,7 @@
 import { isWithin } from "../../../kit/paths.ts";
 import { abbreviateList } from "../../../kit/text.ts";
 import { parseDockerIgnore } from "../../../resources/compose/build/docker-ignore.ts";
+import { describeMissingSources } from "../../../resources/compose/build/missing-sources.ts";
 import { modelOf } from "../../../resources/compose/compose-spec.ts";
 import { isQuotedForSystemd } from "../../../resources/compose/outer-files.ts";
 import { declaredPath } from "../../../resources/paths/declared-path.ts";
@@ -56,7 +57,8 @@ export function findIncompleteContexts({ services, files }: NodeDeclarations): r
     );
     if (missed[0] === undefined) return [];
 
-    const message = `the build of ${label} lacks ${abbreviateList(missed.map(nameOf))}, which git tracks in its context`;
+    const names = missed.map(nameOf);
+    const message = `the build of ${label} lacks ${abbreviateList(names)}, which git tracks in its context${describeMissingSources(build, names)}`;
     const hint = `List each in a declared .dockerignore, or declare it or its directory above the stack: ${findTrackedPath(at, missed[0], files)?.entry}`;
     return [{ at, code: "mount-unshipped", message, hint }];
   });

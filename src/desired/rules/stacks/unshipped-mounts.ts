@@ -9,6 +9,7 @@ import {
 } from "../../../model/desired-paths.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import { parseDockerIgnore } from "../../../resources/compose/build/docker-ignore.ts";
+import { describeMissingSources } from "../../../resources/compose/build/missing-sources.ts";
 import { type ComposeSpec, modelOf } from "../../../resources/compose/compose-spec.ts";
 import { presentStack } from "../../../resources/compose/find-stack.ts";
 import { REFUSED_IF_NEW } from "../../../resources/compose/project/compose-value.ts";
@@ -39,7 +40,8 @@ export const checkUnshippedMounts: ValidationRule = ({ roles, files }) =>
         );
         if (names.length === 0) return [];
 
-        const message = `${who} reads ${abbreviateList(names)}, which git tracks and ship leaves out`;
+        const effect = readersOf === buildReaders ? describeBuilds(stacks, names) : "";
+        const message = `${who} reads ${abbreviateList(names)}, which git tracks and ship leaves out${effect}`;
         const problem = { code: "mount-unshipped", severity: "warning", message, hint } as const;
         return [
           { ...diagnosticAtEntry(role, ["resources", reference.index, "ship"], problem), occurrences: names.length },
@@ -75,6 +77,23 @@ function buildReaders(stack: ComposeSpec): readonly Reader[] {
     const isIgnored = parseDockerIgnore(context.ignoreList);
     return (path) => isWithin(path, context.path) && !isIgnored(path.slice(context.path.length + 1));
   });
+}
+
+/** Says what the first affected build does without these files, which are named within the stack's directory. */
+function describeBuilds(stacks: readonly ComposeSpec[], names: readonly string[]): string {
+  const effects = stacks.flatMap((stack) =>
+    modelOf(stack).services.map(({ build }) => {
+      if (build === null) return "";
+
+      const { path: context } = build.context;
+      const paths = names.map((name) => `${stack.directory}/${name}`).filter((path) => isWithin(path, context));
+      return describeMissingSources(
+        build,
+        paths.map((path) => path.slice(context.length + 1)),
+      );
+    }),
+  );
+  return effects.find((effect) => effect !== "") ?? "";
 }
 
 function listUnshippedFiles(

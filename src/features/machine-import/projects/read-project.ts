@@ -50,7 +50,7 @@ export function readProject(
 
   const lookUp = (key: string): string | undefined =>
     key === "COMPOSE_PROJECT_NAME" ? name : (ambientVariable(key, directory) ?? variables.get(key));
-  const value = new ProjectLoader(files, lookUp).load(running.files);
+  const value = new ProjectLoader(files, lookUp, (path) => files.readVariableFile(path, true)).load(running.files);
   const profiles = findProfiles(running, value, variables);
 
   const named = Object.entries(composeMap(value.services)).map(([key, service]) => [key, composeMap(service)] as const);

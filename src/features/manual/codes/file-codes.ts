@@ -119,6 +119,8 @@ export const FILE_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "unknown-role": "There is no role of this name under host-roles/.",
   "unknown-unit": "There is no such unit. They are written role:NAME or parcel:ID; rollcall board lists them.",
   "unquoted-mode": 'Quote file modes, as in mode: "0644".',
+  "may-end":
+    "A service of a stack seems meant to end, which fails the change. List it under oneshots, or write restart: unless-stopped.",
   "not-enabled":
     "A unit is started but not enabled, and nothing else starts it at boot. Write enabled: true, or restart: unless-stopped in a Compose file.",
   "lost-at-boot":

@@ -29,7 +29,7 @@ const ALLOWED_KEYS = ["context", "dockerfile", "dockerfile_inline", "args", "tar
 const UNREADABLE_DOCKERFILE = /^\s*$|\0|^[^\n]*\r[^\n]+$/;
 
 /** A context travels to each node in one script. */
-const MAX_FILES = 1000;
+export const MAX_CONTEXT_FILES = 1000;
 const MAX_MEBIBYTES = 16;
 
 interface Refusal {
@@ -161,9 +161,12 @@ function readBuild(service: string, definition: ComposeMap, project: Project, sp
   const ignoreList = readIgnoreList(context, dockerfilePath, project);
   const { paths, emptyDirectories } = selectContext(context, project, parseDockerIgnore(ignoreList));
   const shipped = filesAt(paths);
-  if (paths.length > MAX_FILES || shipped.reduce((sum, file) => sum + file.content.size, 0) > MAX_MEBIBYTES * 2 ** 20)
+  if (
+    paths.length > MAX_CONTEXT_FILES ||
+    shipped.reduce((sum, file) => sum + file.content.size, 0) > MAX_MEBIBYTES * 2 ** 20
+  )
     return {
-      why: `its context has more than ${MAX_FILES} files or ${MAX_MEBIBYTES} MiB`,
+      why: `its context has more than ${MAX_CONTEXT_FILES} files or ${MAX_MEBIBYTES} MiB`,
       hint: "List what it does not need in .dockerignore, or build it in CI.",
     };
 

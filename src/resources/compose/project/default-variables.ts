@@ -13,6 +13,8 @@ export interface DefaultVariables {
   /** The values that `env` does not set, with a mark for each secret that they use. It is empty if there are problems. */
   readonly values: Readonly<Record<string, string>>;
   readonly problems: readonly ResourceProblem[];
+  /** Set if the file names the profiles, which the stack must then repeat, even one that no service has. */
+  readonly namesProfiles?: boolean;
 }
 
 /** Reads the `.env` of a stack's source as Compose would, if `stated` were the environment of its shell. */
@@ -57,7 +59,12 @@ export function readDefaultVariables(
   if (problems.length > 0) return refuse(problems);
 
   const defaults = assignments.filter(({ name }) => !stated.has(name));
-  return { values: Object.fromEntries(defaults.map((value) => [value.name, value.text])), problems };
+  const values = Object.fromEntries(defaults.map((value) => [value.name, value.text]));
+  return {
+    values,
+    problems,
+    namesProfiles: assignments.some(({ name, text }) => name === "COMPOSE_PROFILES" && text !== ""),
+  };
 }
 
 const ENCRYPTED: FileProblem = {

@@ -6,26 +6,32 @@ import type { VariableLookup } from "./interpolate.ts";
 import { assignments } from "./normalize-service.ts";
 import type { StackFile } from "./stack-files.ts";
 
-/** Reads the `.env` beside an included file, without the variables that the including project sets. */
+/** Reads the variable files of an included project, without the variables that the including project sets. Later files win. */
 export function readIncludedVariables(
-  { file, content }: StackFile,
+  files: readonly StackFile[],
   including: VariableLookup,
   problems: ResourceProblem[],
 ): ReadonlyMap<string, string> {
-  const text = contentText(content);
-  const dotenv = parseDotenv(text);
-  if (typeof dotenv !== "number")
-    return new Map([...evaluateDotenv(text, dotenv, including)].filter(([name]) => including(name) === undefined));
+  const readable = files.flatMap(({ file, content }) => {
+    const text = contentText(content);
+    const line = parseDotenv(text);
+    if (typeof line !== "number") return text;
 
-  problems.push({
-    code: "compose-invalid",
-    severity: "error",
-    key: "",
-    message: "this line cannot be read as a variable",
-    hint: "Write NAME=value, and close every quote. A secret can be one value, but not the whole file.",
-    place: { file, line: dotenv, column: 1 },
+    problems.push({
+      code: "compose-invalid",
+      severity: "error",
+      key: "",
+      message: "this line cannot be read as a variable",
+      hint: "Write NAME=value, and close every quote. A secret can be one value, but not the whole file.",
+      place: { file, line, column: 1 },
+    });
+    return [];
   });
-  return new Map();
+
+  const text = readable.join("\n");
+  const dotenv = parseDotenv(text);
+  if (typeof dotenv === "number") return new Map();
+  return new Map([...evaluateDotenv(text, dotenv, including)].filter(([name]) => including(name) === undefined));
 }
 
 /** Fills in the bare names under `environment` of an included project, so that its services change with those values. */

@@ -67,17 +67,22 @@ export class ProjectLoader {
   readonly dotenvs = new Set<string>();
   /** The files from which included projects have taken variables. */
   readonly variableFiles = new Set<string>();
+  /** Those of them that an include names under `env_file`. */
+  readonly namedVariableFiles = new Set<string>();
   readsAbsolutePaths = false;
   readonly #files: StackFiles;
   readonly #lookUp: VariableLookup;
+  readonly #announce: (path: string) => void;
   readonly #documents = new Map<string, readonly ComposeDocument[]>();
   readonly #readings = new Map<string, readonly ComposeDocument[]>();
   #directory = "";
   #includesLeft = MAX_INCLUDES;
   #ambiguities: readonly Ambiguity[] = [];
 
-  constructor(files: StackFiles, lookUp: VariableLookup) {
+  /** `announce` is told of each `env_file` of an include before it is read, because it may hold secrets. */
+  constructor(files: StackFiles, lookUp: VariableLookup, announce: (path: string) => void = () => {}) {
     this.#files = files;
+    this.#announce = announce;
     this.#lookUp = (name) => {
       this.variables.add(name);
       return lookUp(name);
@@ -191,18 +196,21 @@ export class ProjectLoader {
       if (this.#includesLeft < 0) return [];
 
       const here = (problem: FileProblem): void => report(["include", index], problem);
-      const { path, ...settings } = isComposeMap(entry) ? entry : { path: entry };
+      const { path, env_file, ...settings }: ComposeMap = isComposeMap(entry) ? entry : { path: entry };
       const paths = composeList(path).flatMap((entry) => this.#resolve(asText(entry), directory, here) ?? []);
       if (Object.keys(settings).length > 0)
         here({
           code: "compose-unsupported",
           message: `an include cannot have ${Object.keys(settings).join(" or ")}`,
-          hint: "Give only its path. Its variables can be in a .env beside the included file.",
+          hint: "Give only its path and env_file.",
         });
 
       const again = paths.find((path) => including.includes(path));
       if (again === undefined && this.#includesLeft-- > 0) {
-        const defaults = this.#readDefaults(paths[0], inherited);
+        const named = composeList(env_file).map(asText);
+        const files =
+          named.length === 0 ? this.#findDotenv(paths[0]) : this.#resolveVariableFiles(named, directory, here);
+        const defaults = this.#readDefaults(files, inherited);
         return [withPassedVariables(this.#import(this.#merge(paths, including, defaults)), defaults)];
       }
 
@@ -217,17 +225,38 @@ export class ProjectLoader {
     });
   }
 
-  /** Adds the values of the `.env` beside an included file, unless the including project has them. */
-  #readDefaults(included: string | undefined, inherited: Defaults): Defaults {
-    if (included === undefined || directoryOf(included) === this.#directory) return inherited;
+  /** Returns the `.env` beside an included file, which Compose reads unless the include has an `env_file`. */
+  #findDotenv(included: string | undefined): readonly string[] {
+    if (included === undefined || directoryOf(included) === this.#directory) return [];
 
     const path = `${directoryOf(included)}/.env`;
     this.dotenvs.add(path);
-    const file = this.#files.has(path) ? this.#files.get(path) : undefined;
-    if (file === undefined) return inherited;
+    return this.#files.has(path) ? [path] : [];
+  }
 
-    this.variableFiles.add(path);
-    const own = readIncludedVariables(file, (name) => this.#lookUp(name) ?? inherited.get(name), this.problems);
+  /** Every included project has the variables of the stack's own `.env` anyway. */
+  #resolveVariableFiles(
+    named: readonly string[],
+    directory: string,
+    report: (problem: FileProblem) => void,
+  ): readonly string[] {
+    return named.flatMap((written) => {
+      const path = resolvePath(written, directory);
+      if (path === "/dev/null" || path === `${this.#directory}/.env`) return [];
+
+      this.#announce(path);
+      this.namedVariableFiles.add(path);
+      return this.#resolve(written, directory, report) ?? [];
+    });
+  }
+
+  /** Adds the values of an included project's files, unless the including project has them. */
+  #readDefaults(paths: readonly string[], inherited: Defaults): Defaults {
+    const files = paths.flatMap((path) => this.#files.get(path) ?? []);
+    if (files.length === 0) return inherited;
+
+    for (const path of paths) this.variableFiles.add(path);
+    const own = readIncludedVariables(files, (name) => this.#lookUp(name) ?? inherited.get(name), this.problems);
     return new Map([...inherited, ...own]);
   }
 

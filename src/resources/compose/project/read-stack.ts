@@ -29,7 +29,7 @@ import {
   variablesNamedBy,
 } from "./service-inputs.ts";
 import { isAwaitedAsJob, modelOfService, replicasOf } from "./service-model.ts";
-import { serviceProblems } from "./service-problems.ts";
+import { endingServiceProblems, serviceProblems } from "./service-problems.ts";
 import { claimsOf } from "./stack-claims.ts";
 import { isInSource, type StackFiles } from "./stack-files.ts";
 import { EMPTY_STACK, type ServiceModel, type StackModel } from "./stack-model.ts";
@@ -84,7 +84,8 @@ function readProject(spec: ComposeSpec, files: StackFiles, variables: ReadonlyMa
     variableFilesOf(composeMap(service)),
   );
   const read = [...entries.map(({ path }) => path), ...loader.variableFiles];
-  const variableFiles = [...new Set(entries.filter(({ key }) => key === "env_file").map(({ path }) => path))];
+  const ofServices = entries.filter(({ key }) => key === "env_file").map(({ path }) => path);
+  const variableFiles = [...new Set([...ofServices, ...loader.namedVariableFiles])];
   const paths = [...new Set([...loader.paths, ...read])].filter((path) => files.has(path));
 
   const ownName = normalizeProjectName(asText(project.value.name));
@@ -221,6 +222,7 @@ function modelOfProject(spec: ComposeSpec, project: Project, first: Project, loa
     ? own
     : [
         ...own,
+        ...endingServiceProblems(spec, services, value, loader),
         ...selectionProblems(spec, value, services),
         ...ensuredNetworkProblems(spec, externalNetworksOf(active, project)),
         ...unlistedDatabaseProblems(services),

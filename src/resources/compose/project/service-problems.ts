@@ -1,4 +1,6 @@
 import { hasSecretTraces } from "../../../templates/jinja/secret-marks.ts";
+import type { ResourceProblem } from "../../contract.ts";
+import type { ComposeSpec } from "../compose-spec.ts";
 import {
   asText,
   type ComposeMap,
@@ -9,7 +11,7 @@ import {
 } from "./compose-value.ts";
 import { TRUST_KEYS } from "./container-privileges.ts";
 import { isImageReference } from "./image-reference.ts";
-import { outsideSource } from "./load-project.ts";
+import { outsideSource, type ProjectLoader } from "./load-project.ts";
 import { neededVariableFiles, type Project, usedObjects } from "./service-inputs.ts";
 import type { ServiceModel } from "./stack-model.ts";
 
@@ -65,18 +67,60 @@ function imageProblems({ name, image }: ServiceModel, { pull_policy, build }: Co
   return [[key, isPlausible ? { ...problem, ...REFUSED_IF_NEW } : problem]];
 }
 
-function restartProblems({ name, isJob }: ServiceModel, { restart, deploy }: ComposeMap): readonly ServiceProblem[] {
+function restartPolicyOf({ restart, deploy }: ComposeMap): "always" | "on-failure" | "no" | "unstated" {
   const { condition } = composeMap(composeMap(deploy).restart_policy);
-  const restarts = /^(always|unless-stopped)$/.test(asText(restart)) || condition === "any";
-  if (isJob === !restarts) return [];
+  if (/^(always|unless-stopped)$/.test(asText(restart)) || condition === "any") return "always";
+  if (asText(restart).startsWith("on-failure") || condition === "on-failure") return "on-failure";
+  return restart === undefined && condition === undefined ? "unstated" : "no";
+}
+
+function restartProblems(model: ServiceModel, service: ComposeMap): readonly ServiceProblem[] {
+  const { name, isJob } = model;
+  const policy = restartPolicyOf(service);
+  if (isJob === (policy !== "always") || seemsToEnd(model, service)) return [];
   if (isJob) return [invalid("restart", `the job ${name} would be started again whenever it ends`, "Remove restart.")];
 
-  const isOnFailure = asText(restart).startsWith("on-failure") || condition === "on-failure";
-  const message = isOnFailure
-    ? `${name} is restarted only after a failure, so it may stay down after a reboot`
-    : `${name} has no restart policy, so it stays down after a reboot`;
-  const hint = `If it is meant to end, give the stack oneshots: [${name}]. Otherwise write restart: unless-stopped.`;
+  const message =
+    policy === "on-failure"
+      ? `${name} is restarted only after a failure, so it may stay down after a reboot`
+      : `${name} has no restart policy, so it stays down after a reboot`;
+  const ifEnding = ` If it is meant to end, the change fails until you give the stack oneshots: [${name}].`;
+  const hint = `Write restart: unless-stopped.${seemsToServe(model) ? "" : ifEnding}`;
   return [[[], { code: "not-enabled", severity: "warning", message, hint }]];
+}
+
+const TASK_NAME =
+  /(^|[-_.])(init\w*|setup|bootstrap|migrat\w+|seed\w*|install\w*|create\w*|configurator|permissions)($|[-_.])/i;
+
+function seemsToServe({ ports, hasHealthCheck }: ServiceModel): boolean {
+  return ports.length > 0 || hasHealthCheck;
+}
+
+/** A task often uses a database's image for its client, and then has no storage. */
+function seemsToEnd(model: ServiceModel, service: ComposeMap): boolean {
+  const policy = restartPolicyOf(service);
+  if (model.isJob || policy === "always" || seemsToServe(model)) return false;
+  return TASK_NAME.test(model.name) || (policy !== "unstated" && !(model.isDatabase && model.storage.length > 0));
+}
+
+/** Names all services that seem to end in one warning, with the whole list to paste. */
+export function endingServiceProblems(
+  { oneshots = [] }: ComposeSpec,
+  services: readonly ServiceModel[],
+  project: ComposeMap,
+  loader: ProjectLoader,
+): readonly ResourceProblem[] {
+  const definitionOf = (name: string): ComposeMap => composeMap(composeMap(project.services)[name]);
+  const names = services.filter((model) => seemsToEnd(model, definitionOf(model.name))).map(({ name }) => name);
+  if (names[0] === undefined) return [];
+
+  const problem: FileProblem = {
+    code: "may-end",
+    severity: "warning",
+    message: `${names.join(", ")} ${names.length === 1 ? "seems" : "seem"} meant to end, and the change fails if a service exits`,
+    hint: `Give the stack oneshots: [${[...oneshots, ...names].join(", ")}]. A service that keeps running needs restart: unless-stopped instead.`,
+  };
+  return [loader.place(["services", names[0]], problem)];
 }
 
 function referenceProblems(model: ServiceModel, service: ComposeMap, project: Project): readonly ServiceProblem[] {

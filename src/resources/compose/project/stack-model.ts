@@ -24,7 +24,7 @@ export interface StackModel {
   readonly readVariables: readonly string[];
   /** The listed path of the `.env` in its source, which gives defaults and is not shipped itself. */
   readonly defaultsFile?: string;
-  /** The paths under `env_file` of any service. */
+  /** The paths under `env_file` of any service or include. */
   readonly variableFiles: readonly string[];
   /** The services of the active profiles, in the order in which they are written. */
   readonly services: readonly ServiceModel[];

@@ -160,7 +160,8 @@ function planPreparations(
   };
 
   // This needs the old files and no engine, so it is a preparation in any case.
-  const notesHashes = onNode.record !== null && (readsFiles || closed);
+  const removes = containers.some(({ reason }) => reason === "service-removed");
+  const notesHashes = onNode.record !== null && (readsFiles || closed || removes);
   if (notesHashes) add("read", noteHashes({ stack: spec.name, sources: modelOf(spec).sources }), true);
 
   if (readsFiles) add("validate", validation(resource, created), !awaits_engine && !modelOf(spec).readsAbsolutePaths);

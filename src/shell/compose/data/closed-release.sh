@@ -52,12 +52,14 @@ rc_st_end_rollbacks() {
 
 # SERVICE...: Compose leaves a service stopped if its database cannot start, as on a full disk. Docker keeps trying both.
 rc_st_resume_stopped() {
-  local service image_id
+  local service image_id id
   [ -n "$rc_st_lost" ] || return 0
   for service; do
     image_id=$(rc_st_service_awk "$service" '{ print image_id }')
-    rc_st_containers "$service" | rc_st_containers_awk 'image == wanted { print id }' wanted="$image_id" |
-      xargs -r timeout 60 docker start >/dev/null 2>&1
+    for id in $(rc_st_containers "$service" | rc_st_containers_awk 'image == wanted { print id }' wanted="$image_id"); do
+      rc_run_hooks "$rc_state" start "$id"
+      rc_ct start "$id" >/dev/null 2>&1
+    done
   done
   return 0
 }

@@ -16,6 +16,7 @@ import {
   sparing,
 } from "../release/change-stack.ts";
 import { rollbackOfChange } from "../release/restore-stack.ts";
+import { renderStart } from "../release/start-services.ts";
 import { graceOf, inTurn, open } from "../stack-script.ts";
 import closedReleaseScript from "./closed-release.sh";
 
@@ -106,5 +107,5 @@ function startClosed(services: readonly ServiceChange[]): readonly string[] {
     .filter(({ isJob }) => isJob)
     .map(({ name }) => name)
     .join(" ");
-  return [`rc_st_start ${namesOf(services)}`, `rc_st_settle ${graceOf(services)} ${quote(jobs)} ${namesOf(services)}`];
+  return [renderStart(services), `rc_st_settle ${graceOf(services)} ${quote(jobs)} ${namesOf(services)}`];
 }

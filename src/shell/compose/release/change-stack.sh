@@ -15,6 +15,7 @@ $(grep -E "^($kept) " "$rc_st_record" 2>/dev/null)"
 }
 
 rc_st_commit() {
+  rm -f -- "$rc_st_record.hooks"
   [ "$rc_st_record" != "${rc_st_record%.adopting}" ] || return 0
   mv -f -- "$rc_st_record" "${rc_st_record%.adopting}" || rc_fail write-failed
 }
@@ -130,4 +131,18 @@ rc_st_await_first_start() {
       END { exit !busy }' || return 0
     sleep 1
   done
+}
+
+# ID...: stops containers that were created from the earlier files, after the hooks that those had.
+rc_st_stop_outdated() {
+  rc_st_run_earlier_hooks "$@"
+  rc_timed docker stop "$@" >/dev/null
+}
+
+# Succeeds if every container of the job has exited with status 0.
+rc_st_has_finished() {
+  local job="$1"
+  rc_st_containers "$job" | rc_st_containers_awk '
+    { if (status == "exited" && exit_status == 0) finished++ }
+    END { exit NR == 0 || finished != NR }'
 }

@@ -97,7 +97,7 @@ function changeContainers(change: StackChange): readonly string[] {
   const leaving = quoteWords(...removals.flatMap(({ containers }) => containers));
   return [
     ...steps.slice(0, groupsBeforeRemovals),
-    ...(leaving === "" ? [] : [`rc_timed docker stop ${leaving} >/dev/null`]),
+    ...(leaving === "" ? [] : [`rc_st_stop_outdated ${leaving}`]),
     ...steps.slice(groupsBeforeRemovals),
     ...abandoned.map((name) => `rc_sw_abandon ${quote(name)}`),
     ...(leaving === "" ? [] : [`rc_st_remove_containers ${leaving}`]),
@@ -233,7 +233,20 @@ function pinImage({ name, keepsImage }: ServiceChange): readonly string[] {
 
 /** Compose is always given the services by name and `--no-deps`, because it would otherwise start finished jobs again. */
 function changeGroup(services: readonly ServiceChange[], change: StackChange): readonly string[] {
-  return [...createGroup(services, change), ...startGroup(services, change), ...finishGroup(services, change)];
+  const start = keepingFinishedJobs(services, change, startGroup(services, change));
+  return [...createGroup(services, change), ...start, ...finishGroup(services, change)];
+}
+
+/** Records the jobs that have succeeded even if another service fails, so that a retry does not run them again. */
+function keepingFinishedJobs(
+  services: readonly ServiceChange[],
+  { sources }: StackChange,
+  commands: readonly string[],
+): readonly string[] {
+  const notes = services
+    .filter(({ isRun }) => isRun)
+    .map((job) => `( rc_st_has_finished ${quote(job.name)} && ${inTurn(noteCreated([job], sources))} );`);
+  return notes.length === 0 ? commands : [`{ ${inTurn(commands)} || { ${notes.join(" ")} false; }; }`];
 }
 
 /** Starts the temporary containers, and creates the new ones. */

@@ -47,3 +47,12 @@ rc_st_note_hashes() {
   )
   [ "$lines" = "$(cat "$rc_st_record")" ] || rc_st_store '' "$lines"
 }
+
+# Keeps the hooks of the present files, because the new ones do not have those of a removed service. After an interrupted
+# change, the present files are the new ones already.
+rc_st_keep_hooks() {
+  local hooks
+  [ ! -e "$rc_st_record.hooks" ] || [ "$rc_st_hashed_sum" = "$(rc_st_sum_sources)" ] || return 0
+  hooks=$(rc_print_hooks "$rc_st_record")
+  if [ -z "$hooks" ]; then rm -f -- "$rc_st_record.hooks"; else rc_st_store .hooks "$hooks"; fi
+}

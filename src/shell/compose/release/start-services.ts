@@ -7,6 +7,8 @@ export const MOVE_FUNCTIONS: readonly string[] = [movingServicesScript];
 
 interface StartedService {
   readonly name: string;
+  readonly isJob?: boolean;
+  readonly dependencies?: readonly string[];
   readonly reloads?: readonly CallerReload[] | undefined;
 }
 
@@ -24,10 +26,19 @@ export function startServices(services: readonly StartedService[], isTakeover: b
 
   return [
     ...moving.map(beginMove),
-    `{ rc_st_start ${quoteWords(...services.map(({ name }) => name))}; }`,
+    `{ ${renderStart(services)}; }`,
     ...(isTakeover ? moving.flatMap(reloadIfMoving) : reloadCallers(moving)),
     ...moving.map(({ name }) => `rc_st_end_move ${quote(name)}`),
   ];
+}
+
+export function renderStart(services: readonly StartedService[]): string {
+  const names = services.map(({ name }) => name);
+  const jobs = services.filter(({ isJob }) => isJob).map(({ name }) => name);
+  if (jobs.length === 0) return `rc_st_start ${quoteWords(...names)}`;
+
+  const awaited = jobs.filter((job) => services.some(({ dependencies }) => dependencies?.includes(job)));
+  return `rc_st_start_with_jobs ${quoteWords(jobs.join(" "), awaited.join(" "), ...names)}`;
 }
 
 /** Renders the validations that must pass before services are stopped for a restart. `others` are started with them. */

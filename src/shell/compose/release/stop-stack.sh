@@ -1,5 +1,5 @@
 # shellcheck disable=SC2046,SC2086 # The fields of records and of containers contain no spaces.
-# These functions need neither the stack's files nor Compose. Its `.stopped` file has a line `ID POLICY` for each container.
+# These functions need the stack's files and Compose only for hooks. Its `.stopped` file has a line `ID POLICY` for each container.
 
 rc_st_open_containers() {
   rc_st_name=$1
@@ -29,7 +29,7 @@ rc_st_stop_all_but() {
   local containers ids
   containers=$(rc_st_inspect "$rc_st_name") || rc_st_fail_engine || return
   ids=$(printf '%s\n' "$containers" | rc_st_containers_awk 'NF && !index(spared, " " service " ") { print id }' spared=" $* ")
-  [ -z "$ids" ] || rc_timed docker stop $ids >/dev/null || rc_fail container-failed
+  [ -z "$ids" ] || rc_st_stop $ids
 }
 
 # A prune may have removed some of the containers.
@@ -47,6 +47,9 @@ rc_st_restore_restarts() {
 
 # ID...: starts them one after the other.
 rc_st_start_again() {
-  [ $# != 0 ] || return 0
-  rc_timed docker start "$@" >/dev/null || rc_fail container-failed
+  local id
+  for id; do
+    rc_run_hooks "$rc_state" start "$id"
+    rc_timed docker start "$id" >/dev/null || rc_fail container-failed || return
+  done
 }

@@ -9,7 +9,7 @@ import { containerFacts } from "../../../../src/plan/trust/container-facts.ts";
 import type { ComposeSpec } from "../../../../src/resources/compose/compose-spec.ts";
 import { grantLines } from "../../../../src/shell/compose/stack-script.ts";
 import { isDeep } from "../../../tiers.ts";
-import { stackFiles } from "../../../unit/resources/compose/stack-fleet.ts";
+import { servicesOf, stackFiles } from "../../../unit/resources/compose/stack-fleet.ts";
 import { installCondaPackages } from "../../conda-packages.ts";
 import { emptyStack, filesOf, generateEdits, type Stack, VARIABLES } from "./generated-stacks.ts";
 
@@ -198,4 +198,23 @@ it("the plan shows every privilege and every change that Compose reads in genera
   const changes = seeds.reduce((sum, seed) => sum + compareEdits(generateEdits(seed, EDITS)), 0);
   // Most edits are overridden or refused, but a search in which none counts would prove nothing.
   expect(changes).toBeGreaterThan(SEEDS);
+});
+
+it.each(["a.env", "[a.env, b.env]", "[]", ".env"])("an include with env_file: %s gets Compose's values", (envFile) => {
+  const files = {
+    "compose.yaml": `include: [{ path: db/compose.yaml, env_file: ${envFile} }]\n`,
+    "db/compose.yaml": 'services: { app: { image: "app:$ONE-$TWO-$THREE", restart: always } }'.replace(
+      /\$(\w+)/g,
+      "$${$1:-x}",
+    ),
+    "db/.env": "ONE=beside\nTWO=beside\n",
+    "a.env": "ONE=a\nTWO=a\nTHREE=a",
+    "b.env": "TWO=$TWO$THREE\n",
+  };
+  const cwd = mkdtempSync(join(directory, "include-"));
+  mkdirSync(`${cwd}/db`);
+  for (const [name, text] of Object.entries({ ...files, ".env": "THREE=own\n" })) writeFileSync(join(cwd, name), text);
+
+  const { stdout } = spawnSync(compose, ["config", "--images"], { cwd, env: { HOME: "/root" }, encoding: "utf8" });
+  expect(servicesOf({ files, stack: { env: { THREE: "own" } } }).app.image).toBe(stdout.trim());
 });

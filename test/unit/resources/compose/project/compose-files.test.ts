@@ -135,7 +135,11 @@ it.each<[string, Partial<StackText>, readonly string[]]>([
     [],
   ],
   ["build beside an image", { files: app({ build: "." }) }, ["not under the stack's build, so app:1 is pulled"]],
-  ["restart: on-failure", { files: app({ restart: "on-failure:3" }) }, ["app is restarted only after a failure"]],
+  [
+    "restart: on-failure",
+    { files: app({ restart: "on-failure:3", ports: ["80"] }) },
+    ["app is restarted only after a failure"],
+  ],
   [
     "a plain secret in an env_file",
     { files: { ...app({ env_file: "app.env" }), "app.env": "A=1\nDB_PASSWORD=correct-horse\nAPI_TOKEN=${T:-}\n" } },

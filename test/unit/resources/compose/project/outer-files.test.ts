@@ -143,6 +143,81 @@ describe("the .env beside an included file", () => {
   });
 });
 
+describe("the env_file of an include", () => {
+  const including = (envFile: string, entries = [stack()]) =>
+    load(entries, {
+      "wiki/compose.yaml": `include: [{ path: db/compose.yaml, env_file: ${envFile} }]\n${app().replace("app:", "own:")}`,
+      "wiki/db/compose.yaml": app(),
+      "wiki/db/.env": "TAG=beside\n",
+      "wiki/a.env": "TAG=a",
+      "wiki/b.env": "TAG=${TAG}b\n",
+      "common.env": "TAG=common\n",
+    });
+
+  it.each([
+    ["a.env", [stack()], "app:a app:1"],
+    ["[a.env, b.env]", [stack()], "app:ab app:1"],
+    ["[]", [stack()], "app:beside app:1"],
+    ["/dev/null", [stack()], "app:1 app:1"],
+    [".env", [stack()], "app:1 app:1"],
+    ["a.env", [stack("env: { TAG: '3' }")], "app:3 app:3"],
+    ["../common.env", [COMMON, stack()], "app:common app:1"],
+  ])("%s with %j gives the images %s", (envFile, entries, images) => {
+    const { diagnostics, model } = including(envFile, entries);
+    expect(diagnostics).toEqual([]);
+    expect(model.services.map(({ image }) => image).join(" ")).toBe(images);
+  });
+
+  it("is refused with the entry that ships it if the role lacks it", () => {
+    expect(including("../common.env").diagnostics).toMatchObject([
+      { code: "compose-outside", hint: expect.stringContaining('source: "/stacks/common.env"') },
+    ]);
+  });
+});
+
+it("one warning names all services that seem meant to end, and none that serves", () => {
+  const services = {
+    web: { image: "a", ports: ["80:80"] },
+    worker: { image: "a" },
+    db: { image: "postgres:17", restart: "on-failure", volumes: ["./db:/var/lib/postgresql/data"] },
+    "db-init": { image: "postgres:17" },
+    buckets: { image: "a", restart: "on-failure" },
+    seed: { image: "a" },
+  };
+  const { diagnostics } = load([stack("oneshots: [seed]")], { "wiki/compose.yaml": JSON.stringify({ services }) });
+  expect(diagnostics.filter(({ code }) => code === "may-end")).toMatchObject([
+    {
+      message: "db-init, buckets seem meant to end, and the change fails if a service exits",
+      hint: expect.stringContaining("oneshots: [seed, db-init, buckets]"),
+    },
+  ]);
+  expect(diagnostics.find(({ message }) => message.startsWith("web ")).hint).not.toContain("oneshots");
+});
+
+it("the profiles that .env demands cause no warning, even if no service has one of them", () => {
+  const files = { "wiki/compose.yaml": app(), "wiki/.env": "COMPOSE_PROFILES=gone\n" };
+  const [advice] = /profiles: .*/.exec(load([stack()], files).diagnostics[0].hint);
+  expect(load([stack(advice)], files).diagnostics).toEqual([]);
+  expect(load([stack(`${advice}, dotenv: false`)], files).diagnostics).toMatchObject([{ severity: "warning" }]);
+});
+
+it.each([
+  ["FROM a\nCOPY --chown=a src/ /app", "The build will fail, because its Dockerfile copies src"],
+  [
+    'FROM a AS one\nCOPY ["./src/a.js", "/"]\nFROM b\nCOPY --from=one / /',
+    "will fail, because its Dockerfile copies src/a.js",
+  ],
+  ["FROM a\nCOPY . /app", "the build may fail"],
+  ["FROM a AS unused\nCOPY src /app\nFROM b", /in its context( \(.*\))?$/],
+])("a context that lacks a tracked file says what happens to the build of %j", (dockerfile, effect) => {
+  const { diagnostics } = load([stack("build: [app]")], {
+    "wiki/compose.yaml": "services: { app: { build: { context: .., dockerfile: wiki/Dockerfile }, restart: always } }",
+    "wiki/Dockerfile": dockerfile,
+    "src/a.js": "",
+  });
+  expect(diagnostics).toMatchObject([{ message: expect.stringMatching(effect) }]);
+});
+
 it("dotenv: false leaves the tracked .env out, and is in no digest", () => {
   const files = { "wiki/compose.yaml": app(), "wiki/.env": "TAG=dev\n" };
   const { diagnostics, digest, model } = load([stack("dotenv: false")], files);
