@@ -36,7 +36,7 @@ it("a oneshot runs once while a database is slow to become healthy", async () =>
 
 it("a oneshot that has finished beside a failed service is not repeated with the correction", async () => {
   node.writeRole("shop", [stack("shop", { oneshots: ["seed"] })]);
-  await node.merge(1, shop("2", { restart: "no", entrypoint: ["sh", "-c", "sleep 1; exit 1"] }));
+  await node.merge(1, shop("2", { healthcheck: { test: "false", interval: "3s", retries: 1 } }));
   await node.merge(0, shop("2", { labels: { corrected: "yes" } }));
   expect(await takeEvents()).toBe("seed");
 });
