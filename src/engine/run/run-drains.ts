@@ -29,6 +29,9 @@ export class RunDrains implements DrainOwner {
   /** The nodes that stay out of service for a later visit of this run. */
   readonly #leftDrained = new Set<string>();
 
+  /** The nodes whose `in` has run since this run changed their load balancer. */
+  readonly #triedAfterChange = new Set<string>();
+
   constructor(run: DrainingRun) {
     this.#run = run;
     this.versionsAtStart = versionsOfDrainedNodes(this.#availability());
@@ -58,9 +61,15 @@ export class RunDrains implements DrainOwner {
     });
   }
 
-  /** Puts back the nodes that stayed out for a visit which never came. Returns whether one came back. */
+  /**
+   * Puts back the nodes that stayed out for a visit which never came, and those whose load balancer has been changed, which
+   * may be what `in` needed. Returns whether one came back.
+   */
   putBackRemaining(): Promise<boolean> {
-    return this.#putBack((node) => this.#leftDrained.has(node));
+    return this.#putBack(
+      (node, drains) =>
+        this.#leftDrained.has(node) || (!this.#triedAfterChange.has(node) && this.#hasChangedHost(drains)),
+    );
   }
 
   async #putBack(isDue: (node: string, drains: readonly DrainedNode[]) => boolean): Promise<boolean> {
@@ -69,14 +78,31 @@ export class RunDrains implements DrainOwner {
     for (const [node, drains] of groupBy(this.#availability().drainedNodes, (node) => node.node)) {
       if (!isDue(node, drains) || !(await stopCheck.mayContinue())) continue;
       this.#leftDrained.delete(node);
+      if (this.#hasChangedHost(drains)) this.#triedAfterChange.add(node);
       await checkNode(node);
-      attempts.push(...(await putBackNode(node, this.context())));
+
+      const results = await putBackNode(node, this.context());
+      // A failure is not final while the run is still going to change the load balancer.
+      const isPremature = ({ failure, isLast, drained }: PutBack): boolean =>
+        failure !== null && !isLast && this.#isVisiting(drained.hosts);
+      if (results.some(isPremature)) this.#leftDrained.add(node);
+      attempts.push(...results.filter((result) => !isPremature(result)));
     }
 
     const blame = (units: readonly string[]): string | undefined =>
       plans.current().units.find(({ unit }) => units.includes(unit.id))?.unit.id;
     for (const attempt of attempts) onNode(putBackVisit(attempt, blame));
     return attempts.some(({ failure }) => failure === null);
+  }
+
+  #hasChangedHost(drains: readonly DrainedNode[]): boolean {
+    const { states } = this.#run.request().recorder.observedState;
+    const markers = drains.flatMap(({ hosts }) => hosts).flatMap((host) => states.get(host)?.markers ?? []);
+    return markers.some(({ run_id, result }) => run_id === this.#run.run.runId && result === "converged");
+  }
+
+  #isVisiting(hosts: readonly string[]): boolean {
+    return this.#run.plans.current().units.some((plan) => listVisitedNodes(plan).some((name) => hosts.includes(name)));
   }
 
   #isComing(node: string, drains: readonly DrainedNode[]): boolean {
@@ -86,18 +112,18 @@ export class RunDrains implements DrainOwner {
     ]);
 
     // A change of the load balancer may be what `in` needs.
-    const hosts = drains.flatMap((node) => (node.hasFailed ? node.hosts : []));
-    return this.#run.plans.current().units.some((plan) => {
-      const visited = [
-        ...attemptedWaves(plan).flat(),
-        ...plan.repairs.filter(isReturning).map((version) => version.node),
-      ];
-      return visited.some((name) => hosts.includes(name) || (name === node && units.includes(plan.unit.id)));
-    });
+    if (this.#isVisiting(drains.flatMap((node) => (node.hasFailed ? node.hosts : [])))) return true;
+    return this.#run.plans
+      .current()
+      .units.some((plan) => units.includes(plan.unit.id) && listVisitedNodes(plan).includes(node));
   }
 
   #availability(): Availability {
     const { state, recorder } = this.#run.request();
     return new Availability(state, recorder.observedState, this.#run.run.clock.now());
   }
+}
+
+function listVisitedNodes(plan: UnitPlan): readonly string[] {
+  return [...attemptedWaves(plan).flat(), ...plan.repairs.filter(isReturning).map(({ node }) => node)];
 }

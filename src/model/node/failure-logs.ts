@@ -1,4 +1,5 @@
 import { formatCommand } from "../next-step.ts";
+import type { FailureCause } from "./failure-cause.ts";
 import type { OutcomeCode } from "./node-outcome.ts";
 import type { UnitName } from "./node-query.ts";
 
@@ -36,8 +37,9 @@ export function failedLogsCommand(unit: string, node: string): string {
 /** Returns the command that shows the logs of the first of these failures that has any, or null. */
 export function offerFailedLogs(
   unit: string,
-  failures: readonly { readonly node: string; readonly outcome: string }[],
+  failures: readonly { readonly node: string; readonly outcome: string; readonly cause?: FailureCause | undefined }[],
 ): string | null {
-  const first = failures.find(({ outcome }) => LOGGED_FAILURES.has(outcome));
+  // A drain command saves nothing, and its message already quotes its output.
+  const first = failures.find(({ outcome, cause }) => LOGGED_FAILURES.has(outcome) && cause?.kind !== "drain");
   return first === undefined ? null : failedLogsCommand(unit, first.node);
 }

@@ -1,6 +1,6 @@
 import { cached } from "../../kit/cached.ts";
 import type { Unit } from "../../units/contract.ts";
-import { isGateOverridden, ROTATION_GATE } from "../record/overridden-gate.ts";
+import { isRotationReleased } from "../record/overridden-gate.ts";
 import type { StageContext } from "../stages/stage-gate.ts";
 import { attemptedWaves } from "./attempts.ts";
 import { type Blocker, blocker } from "./blocker.ts";
@@ -19,11 +19,10 @@ export interface HeldRotations {
 /** Finds where a role must not get a secret's new value yet, unless an operator has released it with `rollout start`. */
 export function findHeldRotations(plans: readonly UnitPlan[], context: PlanContext): HeldRotations {
   const roles = plans.filter(({ unit }) => unit.kind === "role" && unit.secrets.length > 0);
-  const found = [findWaitingNeighbors(roles, context), findWaitingSetters(roles, context)];
+  const found = [findWaitingNeighbors(roles, context), findWaitingSetters(plans, context)];
 
   const blockers = new Map<string, Map<string, Blocker[]>>();
   for (const { unit, node, blocker } of found.flatMap(({ waits }) => waits)) {
-    if (isGateOverridden(ROTATION_GATE, node, unit, context.observedState)) continue;
     const byNode = cached(blockers, unit.id, () => new Map<string, Blocker[]>());
     const known = cached(byNode, node, () => []);
     if (!known.some(({ name }) => name === blocker.name)) known.push(blocker);
@@ -40,7 +39,7 @@ export function findHeldRotations(plans: readonly UnitPlan[], context: PlanConte
  */
 function findWaitingNeighbors(roles: readonly UnitPlan[], context: PlanContext): RotationWaits {
   const waits: RotationWait[] = [];
-  const unread: Omit<RotationWait, "blocker">[] = [];
+  const unread: Pick<RotationWait, "unit" | "node">[] = [];
   const pairs = roles.flatMap((plan) => {
     const isInHeldStage = matchHeldStages(plan.unit, roles, context.staging);
     return roles.map((other) => ({ plan, other, isInHeldStage }));
@@ -62,7 +61,7 @@ function findWaitingNeighbors(roles: readonly UnitPlan[], context: PlanContext):
     for (const node of nodes) {
       const others = rotatedOn(node, held, context);
       const secret = rotatedOn(node, unit, context).find((reference) => others.includes(reference));
-      if (secret === undefined) continue;
+      if (secret === undefined || isRotationReleased({ unit, node, secret }, context)) continue;
       const why = `the change of ${held.id}, which needs the same new value of ${secret}`;
       waits.push({ unit, node, blocker: blocker("rotation", held.id, why) });
     }

@@ -7,7 +7,7 @@ import { withNextRound } from "../rounds/next-round.ts";
 import { visitKey } from "../waves/purpose.ts";
 import { BlockedUnits, delayRemovals } from "./blocked-units.ts";
 import type { FleetPlan, PlanOptions, UnitPlan } from "./fleet-plan.ts";
-import { findHeldRotations } from "./held-rotations.ts";
+import { findHeldRotations, type HeldRotations } from "./held-rotations.ts";
 import { undeclaredRollouts } from "./outdated-rollouts.ts";
 import type { PlanContext } from "./plan-context.ts";
 import { planContext } from "./plan-context.ts";
@@ -39,7 +39,7 @@ export function planFleet(
       firstPass[index] !== undefined && hasOwnObstacle(firstPass[index]) ? firstPass[index] : plan,
     )
     .map((plan) => ({ ...plan, unread: [...plan.unread, ...(unread.get(plan.unit.id) ?? [])] }))
-    .map((plan) => (blockers.has(plan.unit.id) ? { ...plan, holdsRotation: true as const } : plan))
+    .map((plan) => (holdsRotation(plan, blockers) ? { ...plan, holdsRotation: true as const } : plan))
     .map((plan) => narrowToSelectedNodes(withNextRound(plan, context)));
   const plans = inReverseOrder(completed, context);
 
@@ -49,6 +49,10 @@ export function planFleet(
     ownerless: wanted === undefined ? undeclaredRollouts(units, context.holds.rollouts) : [],
     units: wanted === undefined ? plans : plans.flatMap((plan) => selectedPart(plan, wanted)),
   };
+}
+
+function holdsRotation({ unit }: UnitPlan, blockers: HeldRotations["blockers"]): boolean {
+  return [...(blockers.get(unit.id)?.values() ?? [])].flat().some(({ kind }) => kind === "rotation");
 }
 
 function hasOwnObstacle({ next }: UnitPlan): boolean {

@@ -18,6 +18,7 @@ import { attemptsOf } from "../releases/attempts.ts";
 import { conflictingUnits } from "../rollout/conflicts.ts";
 import { acceptAlreadyTrueStep } from "../rollout/fold-rollout-signal.ts";
 import type { Rollout } from "../rollout/rollout.ts";
+import { correctDrainStep } from "../status/drain-cause.ts";
 import type { DueTarget } from "./due-targets.ts";
 import { markerOf } from "./plan-context.ts";
 
@@ -82,10 +83,11 @@ function usualRemedies(
   if (rollout?.rolledBack) return [retry, { do: "force", unit: id, needsReason: true }];
   // A retry checks the health again while the service keeps running.
   if (rollout?.reason?.code === "health-unknown") return [retry];
-  const isUntried = ({ candidate: { node } }: DueTarget): boolean =>
-    rollout?.failures.get(node)?.cause.kind === "drain";
-  // Reverting a change cannot help if its drain failed before anything was changed.
-  if (failed.length > 0 && failed.every(isUntried)) return [retry];
+  const causes = failed.map(({ candidate: { node } }) => rollout?.failures.get(node)?.cause);
+  const [cause] = causes;
+  // Reverting a change cannot help if its drain failed before anything was changed, and a retry alone fails again.
+  if (cause?.kind === "drain" && causes.every((other) => other?.kind === "drain"))
+    return withLead(`${correctDrainStep(cause)}, then `, [retry]);
   if (isParcel(unit)) return oneTimeRemedies(unit, failed, rollout, surroundings);
 
   const hasWorked = observedState.rollouts.get(rolloutId(id, digest))?.some(({ event }) => event === "completed");

@@ -122,9 +122,11 @@ export class Quarter {
     return reply;
   }
 
-  async #expect({ says = {}, ...state }): Promise<void> {
+  async #expect({ says = {}, omits = {}, ...state }): Promise<void> {
     for (const [name, phrases] of Object.entries(says))
       for (const phrase of phrases) expect(this.#statusOf(name)).toContain(phrase);
+    for (const [name, phrases] of Object.entries(omits))
+      for (const phrase of phrases) expect(this.#statusOf(name)).not.toContain(phrase);
 
     this.#marks = await expectState(this.#site, state, this.#marks);
   }

@@ -73,7 +73,9 @@ export async function recordSignals(
   const unseen = opensGate(command) ? await refuseUnseenChange(ports, event, main, units) : null;
   if (unseen !== null) return refusedOutcome(unseen);
 
-  const signal: SendSignal = (target, unit) => runRolloutSignal(target, { ...asked, unit, by: event.author, runId });
+  const endsHold = includesRolledBackUnit(units, plans);
+  const signal: SendSignal = (target, unit) =>
+    runRolloutSignal(target, { ...asked, unit, endsHold, by: event.author, runId });
   const refusals = await findRefusals(withoutWrites(ports, files), units, signal);
   const accepted = units.filter((unit) => !refusals.has(unit));
   const isStrict = named.length > 0 || accepted.length === 0;
@@ -116,6 +118,11 @@ export async function recordSignals(
     after: [...notes, ...(started === null ? [] : [describeStart(ports, started)])],
     isRoutine: carried.length + notes.length === 0 && !isHeld && isStarted && results.every(isRecorded),
   };
+}
+
+function includesRolledBackUnit(units: readonly string[], plans: RolloutView["plans"]): boolean {
+  const ids = units.map((unit) => unit.replace(/@.*/, ""));
+  return plans?.some(({ unit, heldBy }) => heldBy !== undefined && ids.includes(unit.id)) === true;
 }
 
 /** `start` releases main, which lacks the correction that an unmerged pull request may have. */

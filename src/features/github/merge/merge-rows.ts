@@ -48,12 +48,17 @@ export function mergeSummaryRow(plan: UnitPlan): MergeRow {
 }
 
 function wavesOf(rollout: Rollout): Pick<MergeRow, "wave" | "waves" | "failed"> {
-  const { nodes, wave, waves } = rollout;
+  const { nodes, wave, waves, failures } = rollout;
   const failed = [...nodes.values()].filter(({ state }) => state === "failed");
   return {
     wave: Math.max(1, wave),
     waves: waves.length,
-    failed: failed.map(({ node, outcome, message }) => ({ node, outcome: outcome ?? "failed", message })),
+    failed: failed.map(({ node, outcome, message }) => ({
+      node,
+      outcome: outcome ?? "failed",
+      message,
+      cause: failures.get(node)?.cause,
+    })),
   };
 }
 

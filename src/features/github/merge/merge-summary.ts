@@ -1,6 +1,7 @@
 import { abbreviateList } from "../../../kit/text.ts";
 import type { UnitStatusCode } from "../../../model/document/unit-status-code.ts";
 import type { Advice, Hint } from "../../../model/next-step.ts";
+import type { FailureCause } from "../../../model/node/failure-cause.ts";
 import { offerFailedLogs } from "../../../model/node/failure-logs.ts";
 import { markdownAdvice } from "../../../output/markdown/comment-advice.ts";
 import { markdownCode, markdownText } from "../../../output/markdown/markdown-text.ts";
@@ -21,7 +22,12 @@ export interface MergeRow {
   readonly waves: number;
   readonly applied: number;
   readonly targets: number;
-  readonly failed: readonly { readonly node: string; readonly outcome: string; readonly message: string }[];
+  readonly failed: readonly {
+    readonly node: string;
+    readonly outcome: string;
+    readonly message: string;
+    readonly cause?: FailureCause | undefined;
+  }[];
   readonly detail: string;
   readonly advice: Advice;
   /** The nodes whose failures `detail` quotes. */

@@ -28,6 +28,7 @@ import { replacedMachines } from "../../../plan/trust/host-keys.ts";
 import { unmanagedLogins } from "../../../plan/trust/unmanaged-logins.ts";
 import { Availability } from "../../../plan/waves/availability.ts";
 import { declarationOf } from "../../../units/index.ts";
+import { crossNodeFindings } from "./cross-node-findings.ts";
 import { dataDecisions } from "./data-decisions.ts";
 import { nodeDurations } from "./expected-duration.ts";
 import { failedBackupDecisions } from "./failed-backups.ts";
@@ -72,6 +73,7 @@ export function assemblePlan(source: PlanSource): PlanDocument {
   const { causes = [] } = source;
 
   const unseen = units.length === 0 ? unseenSecrets(plan) : [];
+  const crossNode = crossNodeFindings(source);
   const freeze = activeFreeze(observedState, source.now);
   return {
     plan_version: 1,
@@ -88,11 +90,13 @@ export function assemblePlan(source: PlanSource): PlanDocument {
       ...actionWarnings(source),
       ...exclusiveRoleWarnings(shown, source),
       ...stackWarnings(source),
+      ...crossNode.warnings,
     ],
     trust: [...source.trust],
     decisions: planDecisions(units, leavingNodes(source), [
       ...dataDecisions(units, { ...source, replaced: replacedMachines(source.trust) }),
       ...failedBackupDecisions(units, source),
+      ...crossNode.decisions,
     ]),
     ...(causes.length > 0 && units.length > 0 && { causes: [...causes] }),
     ...(unseen.length > 0 && { unseen_secrets: unseen }),

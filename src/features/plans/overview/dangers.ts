@@ -104,6 +104,7 @@ const LABELS: Readonly<Record<DecisionCode, string>> = {
   removes: "Removes",
   "other-storage": "Other storage",
   "data-missing": "Data missing",
+  "locks-out": "Locks out",
   "not-backed-up": "Not backed up",
   "backed-up": "Backed up",
   "first-backup": "New repository",

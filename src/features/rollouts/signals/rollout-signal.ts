@@ -3,6 +3,7 @@ import type { NewRolloutEvent, Signal } from "../../../model/observed/rollout-ev
 import { parseUnit, rolloutId } from "../../../model/unit.ts";
 import { appendEvents } from "../../../observed/append-events.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../../../output/result.ts";
+import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
 import { IRREVERSIBLE_GATE } from "../../../plan/record/overridden-gate.ts";
 import { redirectToRevert } from "../../../plan/record/return-advice.ts";
 import { blocksCorrection } from "../../../plan/rollback/rollback-status.ts";
@@ -31,7 +32,7 @@ import {
 } from "../status/rollout-view.ts";
 import { endRollback } from "./end-rollback.ts";
 import { promoteStage } from "./promote.ts";
-import { releaseRotation } from "./release-rotation.ts";
+import { maySetNewValue, releaseRotation } from "./release-rotation.ts";
 import { asksForNewRound, requestRound } from "./request-round.ts";
 
 /** An operator's command to one rollout, such as `pause` or `retry`. */
@@ -45,6 +46,8 @@ export interface OperatorSignal {
   readonly acceptAlreadyTrue: boolean;
   /** For `start`, lets main's release run on data that other code has written. */
   readonly allowIrreversible?: true | undefined;
+  /** Set if the same request ends the hold of a rollback. One reason must not also release a rotation. */
+  readonly endsHold?: boolean;
   /** The name of the operator. */
   readonly by: string;
   readonly runId: string;
@@ -80,34 +83,58 @@ export async function runRolloutSignal(
   const plan = view.plans?.find(({ unit }) => unit.id === named.unit);
   if (request.allowIrreversible && !isStoppedBelowData(plan?.rollout))
     return refused(notBelowData(named.unit), EXIT.refused);
-  if (say === "start" && plan?.heldBy !== undefined)
-    return endRollback(view.store, plan.heldBy, request, ports.clock.now());
-  if (say === "start" && plan?.holdsRotation && !request.allowIrreversible)
-    return releaseRotation(view.store, plan.unit, request, ports.clock.now());
-  if (say === "start" && plan !== undefined && asksForNewRound(plan))
-    return requestRound(view.store, plan, request, ports.clock.now());
+  if (say === "start" && plan !== undefined) return startUnit(ports, operatorSignal, { named, plan, view });
 
-  let verdict: Verdict = { kind: "refused", refusal: noRolloutRefusal(named.unit) };
-  let loggedSignal = operatorSignal;
-  const record = await view.store.record(
-    (files) => {
-      const targetRollout = targetRolloutOf(operatorSignal, named, readUnitRollouts(files, named.unit), view.wanted);
-      loggedSignal = asLogged(operatorSignal, targetRollout, view);
-      const oneWay = refuseIrreversible(operatorSignal, named, view);
-      verdict = oneWay
-        ? { kind: "refused", refusal: oneWay }
-        : verdictOn(loggedSignal, targetRollout, view, named.unit);
-      if (verdict.kind === "start-early") return signalWrites(files, verdict, loggedSignal, ports.clock.now());
-      return verdict.kind === "say" ? signalWrites(files, verdict.rollout, loggedSignal, ports.clock.now()) : new Map();
-    },
-    { message: `chore(rollout): ${operatorSignal.say} ${named.unit}`, lock: null },
-  );
+  const { logged, verdict, record } = await logSignal(ports, operatorSignal, named, view);
+  return answerOf(logged, verdict, record, view);
+}
+
+/** Runs `start`, which does only the first of these things that applies to the unit. */
+async function startUnit(
+  ports: RolloutPorts,
+  request: OperatorSignal,
+  { named, plan, view }: { readonly named: NamedUnit; readonly plan: UnitPlan; readonly view: RolloutView },
+): Promise<CommandResult> {
+  const now = ports.clock.now();
+  const mayRelease = !request.allowIrreversible && !request.endsHold;
+  if (plan.heldBy !== undefined) return endRollback(view.store, plan.heldBy, request, now);
+  if (mayRelease && plan.holdsRotation) return releaseRotation(view.store, plan.unit, request, now);
+  if (asksForNewRound(plan)) return requestRound(view.store, plan, request, now);
+
+  const { logged, verdict, record } = await logSignal(ports, request, named, view);
 
   // With nothing else to start, `start` gives up a rollback whose hold has already ended.
-  const startsNothing = say === "start" && verdict.kind === "refused";
-  if (startsNothing && plan?.rollback !== undefined && blocksCorrection(plan))
-    return endRollback(view.store, plan.rollback, request, ports.clock.now());
-  return answerOf(loggedSignal, verdict, record, view);
+  if (verdict.kind === "refused" && plan.rollback !== undefined && blocksCorrection(plan))
+    return endRollback(view.store, plan.rollback, request, now);
+
+  // A leaked secret must not need a run that finds the wait, and then a second `start`.
+  const isIdle = verdict.kind !== "say" && named.digest === null && plan.held === null;
+  if (mayRelease && isIdle && request.reason !== null && (await maySetNewValue(plan, view, ports)))
+    return releaseRotation(view.store, plan.unit, request, now);
+  return answerOf(logged, verdict, record, view);
+}
+
+/** Judges a signal by the newest log, and appends it if it is allowed and needed. */
+async function logSignal(
+  ports: RolloutPorts,
+  signal: OperatorSignal,
+  named: NamedUnit,
+  view: RolloutView,
+): Promise<{ readonly logged: OperatorSignal; readonly verdict: Verdict; readonly record: WriteResult }> {
+  let verdict: Verdict = { kind: "refused", refusal: noRolloutRefusal(named.unit) };
+  let logged = signal;
+  const record = await view.store.record(
+    (files) => {
+      const targetRollout = targetRolloutOf(signal, named, readUnitRollouts(files, named.unit), view.wanted);
+      logged = asLogged(signal, targetRollout, view);
+      const oneWay = refuseIrreversible(signal, named, view);
+      verdict = oneWay ? { kind: "refused", refusal: oneWay } : verdictOn(logged, targetRollout, view, named.unit);
+      if (verdict.kind === "start-early") return signalWrites(files, verdict, logged, ports.clock.now());
+      return verdict.kind === "say" ? signalWrites(files, verdict.rollout, logged, ports.clock.now()) : new Map();
+    },
+    { message: `chore(rollout): ${signal.say} ${named.unit}`, lock: null },
+  );
+  return { logged, verdict, record };
 }
 
 /** The flag accepts what a run has reported, and nothing in advance. */

@@ -91,8 +91,10 @@ describe("a balancer that follows the role it drains", () => {
   it("gets the correction that drain.out needs, and nobody is told to revert the untried change", async () => {
     const site = await Site.start();
     await site.change({ lb: "no out" });
-    expect(flat((await site.change({ web: "2" })).text)).not.toContain("revert");
-    expect((await site.desk.board()).next).toEqual(["rollcall rollout retry role:web"]);
+    expect(flat((await site.change({ web: "2" })).text)).not.toMatch(/revert|--failed/);
+    const board = flat((await site.desk.board()).text);
+    expect(board).toContain("next: correct drain.out of role:web or the load balancer, then rollcall rollout retry role:web");
+    expect(board).not.toContain("revert");
     await site.change({ lb: "corrected" });
     await site.desk.signal("retry", "role:web");
     expect(await site.desk.reconcile()).toMatchObject({ exit: 0 });

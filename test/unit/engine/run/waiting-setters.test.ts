@@ -8,6 +8,7 @@ import { FleetDesk } from "../../../support/workspace/fleet-desk.ts";
 
 const AFTER = { rollout: { after: ["role:db"] } };
 const LIMITED = { rollout: { max_unavailable: 1, after: ["role:db"] } };
+const STAGES = [{ name: "staging", match: ["class:s"] }, { name: "production" }];
 const ROLES_OF = { db: ["db"], w1: ["app"], w2: ["app"] };
 
 describe.each(["env", "age"])("with an %s secret", (kind) => {
@@ -46,10 +47,20 @@ describe.each(["env", "age"])("with an %s secret", (kind) => {
 
     const team = {
       desk,
-      rotate(value) {
+      store(value) {
         if (kind === "age") merge(encrypted(desk, `${value}-value`, "PW"));
         else desk.secrets["env:PW"] = `${value}-value`;
+      },
+      rotate(value) {
+        team.store(value);
         return desk.reconcile();
+      },
+      edit: (name, keys) => merge(role(name, keys)),
+      status: async (name) => (await desk.status(`role:${name}`)).text.replace(/\s+/g, " "),
+      async findings() {
+        const { warnings, decisions } = (await desk.plan()).document;
+        const own = [...warnings, ...decisions].filter(({ code }) => /^rotation-|locks-out/.test(code));
+        return own.map(({ code, message, text }) => `${code}: ${message ?? text}`);
       },
       values: () =>
         [...desk.nodes.values()].map(
@@ -98,8 +109,7 @@ describe.each(["env", "age"])("with an %s secret", (kind) => {
     });
 
     it("while max_unavailable blocks its client, although that can change an earlier stage", async () => {
-      const fleet = { stages: [{ name: "staging", match: ["class:s"] }, { name: "production" }] };
-      const team = await start({ fleet, rolesOf: { sdb: ["db"], sw: ["app"], ...ROLES_OF } });
+      const team = await start({ fleet: { stages: STAGES }, rolesOf: { sdb: ["db"], sw: ["app"], ...ROLES_OF } });
       team.cutOff("w2");
       await team.rotate("new");
       expect(team.values()).toEqual(["new", "new", "old", "old", "old"]);
@@ -176,6 +186,63 @@ describe.each(["env", "age"])("with an %s secret", (kind) => {
       expect(team.values()).toEqual(["new", "new", "new"]);
     });
 
+    it("while its client lacks another secret", async () => {
+      const team = await start({ app: { ...AFTER, resources: [holding({ PW, B: { secret_ref: "env:B" } })] } });
+      delete team.desk.secrets["env:B"];
+      await team.rotate("new");
+      expect(team.values()).toEqual(["old", "old", "old"]);
+      expect(await team.status("db")).toContain("lacks the secret env:B");
+
+      team.desk.secrets["env:B"] = "other-value";
+      await team.desk.reconcile();
+      expect(team.values()).toEqual(["new", "new", "new"]);
+    });
+
+    it("while its client waits for a third role that is paused", async () => {
+      const app = { rollout: { after: ["role:db", "role:queue"] } };
+      const queue = (content) => ({ resources: [{ type: "file", path: "/etc/login", content }] });
+      const team = await start({ app, others: { queue: queue("one-value") }, rolesOf: { ...ROLES_OF, q: ["queue"] } });
+      await team.desk.signal("pause", "role:queue");
+      team.edit("queue", queue("two-value"));
+      team.edit("app", { ...app, resources: [holding({ PW, TAG: "2" })] });
+      await team.rotate("new");
+      expect(team.values()).toEqual(["old", "old", "old", "one"]);
+      expect(await team.status("db")).toContain("waits for role:queue, which is held");
+
+      await team.desk.signal("resume", "role:queue");
+      await team.desk.reconcile();
+      expect(team.values()).toEqual(["new", "new", "new", "two"]);
+    });
+
+    it("while its client cannot pass staging, whose node is unreachable", async () => {
+      const rolesOf = { sw: ["app"], ...ROLES_OF };
+      const team = await start({ app: AFTER, fleet: { stages: STAGES }, rolesOf });
+      team.cutOff("sw");
+      team.edit("app", { ...AFTER, resources: [holding({ PW, TAG: "2" })] });
+      await team.rotate("new");
+      expect(team.values()).toEqual(["old", "old", "old", "old"]);
+
+      team.cutOff();
+      await team.desk.reconcile();
+      expect(team.values()).toEqual(["new", "new", "new", "new"]);
+    });
+
+    it.each([
+      ["does not follow it", {}],
+      ["follows it", AFTER],
+    ])("and so does a second client that %s", async (_, worker) => {
+      const team = await start({ others: { worker }, rolesOf: { ...ROLES_OF, k1: ["worker"] } });
+      team.cutOff("w2");
+      await team.rotate("new");
+      await team.desk.reconcile();
+      expect(team.values()).toEqual(["old", "old", "old", "old"]);
+      expect(await team.status("worker")).toContain("role:db on db must come first");
+
+      await team.desk.signal("start", "role:db", { reason: "leaked" });
+      await team.desk.reconcile();
+      expect(team.values()).toEqual(["new", "old", "old", "new"]);
+    });
+
     it("until start gives a reason, which releases that one value", async () => {
       const team = await start();
       team.cutOff("w2");
@@ -193,7 +260,108 @@ describe.each(["env", "age"])("with an %s secret", (kind) => {
     });
   });
 
+  describe("start with a reason", () => {
+    it("releases a leaked password that no run has seen, and no later one", async () => {
+      const team = await start();
+      team.cutOff("w2");
+      team.store("new");
+      const started = await team.desk.signal("start", "role:db", { reason: "leaked" });
+      expect(started, started.text).toMatchObject({ exit: 0, document: { recorded: true } });
+      await team.desk.reconcile();
+      expect(team.values()).toEqual(["new", "old", "old"]);
+
+      team.cutOff();
+      await team.desk.reconcile();
+      team.cutOff("w2");
+      await team.rotate("third");
+      expect(team.values()).toEqual(["new", "new", "new"]);
+    });
+
+    it("does not release a rotation that comes days later", async () => {
+      const team = await start();
+      await team.desk.signal("start", "role:db", { reason: "a false alarm" });
+      team.desk.nowMs += 2 * 24 * 3_600_000;
+      team.cutOff("w2");
+      await team.rotate("new");
+      expect(team.values()).toEqual(["old", "old", "old"]);
+    });
+
+    it("records nothing for a role that sets no password", async () => {
+      const team = await start();
+      team.store("new");
+      expect((await team.desk.signal("start", "role:app", { reason: "why not" })).document.recorded).not.toBe(true);
+    });
+
+    it("only ends the hold if the role is also rolled back", async () => {
+      const team = await start();
+      team.edit("db", { resources: [holding({ PW, TAG: "2" })] });
+      await team.desk.reconcile();
+      expect(await team.desk.rollBack("role:db")).toMatchObject({ exit: 0 });
+      team.cutOff("w2");
+      team.store("new");
+      expect((await team.desk.signal("start", "role:db", { reason: "corrected" })).text).toContain("has ended");
+      await team.desk.reconcile();
+      expect(team.values()).toEqual(["old", "old", "old"]);
+    });
+  });
+
+  // A plan has no key, so it knows only the rotations that the repository has.
+  if (kind === "age")
+    describe("the plan of a rotation", () => {
+      const GAP = /^rotation-gap: role:app on w1, w2 has the old value of age:PW from when role:db .* about \d+ s$/;
+
+      it("states how long the clients have the wrong password", async () => {
+        const team = await start();
+        team.store("new");
+        expect(await team.findings()).toEqual([expect.stringMatching(GAP)]);
+      });
+
+      it("predicts no wait for clients that only await the same approval", async () => {
+        const team = await start({ fleet: { stages: [{ name: "production", approval: "manual" }] } });
+        for (const unit of ["role:db", "role:app"]) await team.desk.signal("promote", unit);
+        await team.desk.reconcile();
+        team.store("new");
+        expect(await team.findings()).toEqual([expect.stringMatching(GAP)]);
+      });
+
+      it("predicts the wait for a client that cannot follow", async () => {
+        const team = await start();
+        team.cutOff("w2");
+        await team.desk.audit();
+        team.store("new");
+        expect(await team.findings()).toContain(
+          "rotation-waits: role:db waits until role:app can follow, which waits for w2 to recover (max_unavailable of role:app); the old value of age:PW still works",
+        );
+      });
+
+      it.each([
+        ["an earlier", { sdb: ["db"], w1: ["app"] }, "role:db sets the new value of age:PW in staging, and role:app"],
+        ["a later", { db: ["db"], sw: ["app"] }, "role:db sets the new value of age:PW in production, and role:app"],
+      ])("needs a decision if the database is in %s stage than its clients", async (_, rolesOf, text) => {
+        const team = await start({ fleet: { stages: STAGES }, rolesOf });
+        team.store("new");
+        expect(await team.findings()).toEqual([expect.stringContaining(`locks-out: ${text}`)]);
+      });
+
+      it.each([
+        ["roles only share a token", { app: {} }],
+        ["both roles are on one node", { rolesOf: { db: ["db", "app"] } }],
+        ["the clients use another login", { app: { ...AFTER, resources: [holding({ PW: { secret_ref: "env:B" } })] } }],
+      ])("says nothing if %s", async (_, fleet) => {
+        const team = await start(fleet);
+        team.store("new");
+        expect(await team.findings()).toEqual([]);
+      });
+    });
+
   describe("a rotation is not delayed", () => {
+    it("for a client that follows it through a third role", async () => {
+      const app = { rollout: { after: ["role:db", "role:worker"] } };
+      const team = await start({ app, others: { worker: AFTER }, rolesOf: { ...ROLES_OF, k1: ["worker"] } });
+      expect(await team.rotate("new")).toMatchObject({ exit: 0 });
+      expect(team.values()).toEqual(["new", "new", "new", "new"]);
+    });
+
     it("for a paused role that only shares a token", async () => {
       const team = await start({ app: {} });
       await team.desk.signal("pause", "role:app");

@@ -1,0 +1,104 @@
+import type { DesiredState } from "../../desired/desired-state.ts";
+import { groupBy } from "../../kit/group-by.ts";
+import { withoutRevision } from "../../model/secret/managed-secret.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
+import { secretRefsOf } from "../../resources/marked-secrets.ts";
+import { assignmentIn } from "../../units/assignment-in.ts";
+import type { Unit } from "../../units/contract.ts";
+import { isRotationReleased } from "../record/overridden-gate.ts";
+import { describeClientObstacle } from "./client-obstacle.ts";
+import { changedNodes, predecessorsOf } from "./companions.ts";
+import type { FleetPlan, UnitPlan } from "./fleet-plan.ts";
+import { type PlanContext, planContext } from "./plan-context.ts";
+import { type Holder, lacksValue, listHolders, listSharedSecrets, type SharedSecret } from "./shared-secrets.ts";
+
+/** What a new value of a secret means for one role that presents it, in one stage. */
+export interface RotationForecast {
+  /** The reference, without its revision. */
+  readonly secret: string;
+  readonly setter: Unit;
+  readonly client: Unit;
+  /** The client's nodes, except those on which the setter changes too. */
+  readonly nodes: readonly string[];
+  /** The client's stage, or null in a fleet without stages. */
+  readonly stage: string | null;
+  /** The setter's stage, if the client's has no node of it. Neither waits for the other then. */
+  readonly otherStage: string | null;
+  /** Why the client cannot follow, so that the setter will wait. */
+  readonly obstacle: string | null;
+}
+
+export interface ForecastInput {
+  readonly plan: FleetPlan;
+  readonly state: DesiredState;
+  readonly baseState: DesiredState | null;
+  readonly observedState: ObservedState;
+  readonly now: Date;
+}
+
+/** Forecasts the rotations that a change brings, and those that its run begins. It needs no check of the nodes. */
+export function forecastRotations(input: ForecastInput): readonly RotationForecast[] {
+  const { plan, state, observedState, now } = input;
+  const due = listSharedSecrets(plan.units).filter(({ plans }) => plans.filter(hasPendingNode).length > 1);
+  if (due.length === 0) return [];
+
+  const context = planContext(state, observedState, now, { heal: false, missingSecrets: new Set() });
+  return due.flatMap((shared) => forecastSecret(shared, input, context));
+}
+
+function hasPendingNode({ cells }: UnitPlan): boolean {
+  return cells.some(({ state }) => state === "pending");
+}
+
+function forecastSecret(shared: SharedSecret, input: ForecastInput, context: PlanContext): readonly RotationForecast[] {
+  const { secret } = shared;
+  const holders = listHolders(shared, context);
+  const isNew = (holder: Holder): boolean => hadOtherRevision(holder, secret, input.baseState);
+  const lacking = holders.filter((holder) => isNew(holder) || lacksValue(holder, secret, context));
+
+  // A client can pass the secret to a command too. Of two such roles, the one that goes first sets it.
+  const candidates = groupBy(
+    lacking.filter(({ isSetter }) => isSetter),
+    ({ plan }) => plan,
+  );
+  const isFirst = ({ unit }: UnitPlan): boolean =>
+    !holders.some(({ plan, isSetter }) => isSetter && predecessorsOf(unit).includes(plan.unit.id));
+  const setters = [...candidates].filter(
+    ([plan, own]) => isFirst(plan) && (own.some(isNew) || changedNodes(plan, context).length > 0),
+  );
+
+  const stageOf = ({ node }: Holder): string | null =>
+    context.state.fleet.stages[context.staging.stageOf.get(node) ?? -1]?.name ?? null;
+  return setters.flatMap(([{ unit: setter }, own]) => {
+    const ownNodes = new Set(own.map(({ node }) => node));
+    const ownStages = holders.filter(({ plan }) => plan.unit === setter).map(stageOf);
+    const clients = lacking.filter(({ plan, node }) => plan.unit !== setter && !ownNodes.has(node));
+
+    return [...groupBy(clients, stageOf)].flatMap(([stage, inStage]) =>
+      [...groupBy(inStage, ({ plan }) => plan)].map(([plan, members]) => {
+        const nodes = members.map(({ node }) => node);
+        const isApart = !ownStages.includes(stage);
+        const mayWait = own.some(
+          (holder) => stageOf(holder) === stage && !isRotationReleased({ ...holder, unit: setter, secret }, context),
+        );
+        const query = { setter, plans: input.plan.units, assumesRelease: true, context };
+        return {
+          secret: withoutRevision(secret),
+          setter,
+          client: plan.unit,
+          nodes,
+          stage,
+          otherStage: isApart ? (ownStages[0] ?? null) : null,
+          obstacle: mayWait ? describeClientObstacle(plan, nodes, query) : null,
+        };
+      }),
+    );
+  });
+}
+
+function hadOtherRevision({ plan, node }: Holder, secret: string, base: DesiredState | null): boolean {
+  const resources = base === null ? [] : (assignmentIn(base, plan.unit.id, node)?.resources ?? []);
+  return resources
+    .flatMap(secretRefsOf)
+    .some((other) => other !== secret && withoutRevision(other) === withoutRevision(secret));
+}

@@ -1,0 +1,65 @@
+import { groupBy } from "../../kit/group-by.ts";
+import { withoutRevision } from "../../model/secret/managed-secret.ts";
+import { followsRotation, maySetSecret } from "../../resources/sets-secret.ts";
+import { assignmentIn } from "../../units/assignment-in.ts";
+import type { Unit } from "../../units/contract.ts";
+import { predecessorsOf, rotatedOn } from "./companions.ts";
+import type { UnitPlan } from "./fleet-plan.ts";
+import { markerOf, type PlanContext } from "./plan-context.ts";
+
+/** A secret that several enforced roles use. */
+export interface SharedSecret {
+  readonly secret: string;
+  readonly plans: readonly UnitPlan[];
+}
+
+/** A role on a node where its rendering uses the secret. */
+export interface Holder {
+  readonly plan: UnitPlan;
+  readonly node: string;
+  /** Whether the role may set the secret, as a database does, instead of only presenting it. */
+  readonly isSetter: boolean;
+  /** When the node was last verified with the declared digest, whatever has drifted since. Null if it has another one. */
+  readonly verifiedAt: number | null;
+}
+
+export function listSharedSecrets(plans: readonly UnitPlan[]): readonly SharedSecret[] {
+  const uses = plans
+    .filter(({ unit }) => unit.kind === "role" && unit.enforced)
+    .flatMap((plan) => plan.unit.secrets.map((secret) => ({ plan, secret })));
+
+  return [...groupBy(uses, ({ secret }) => secret)]
+    .map(([secret, sharing]) => ({ secret, plans: sharing.map(({ plan }) => plan) }))
+    .filter((shared) => shared.plans.length > 1);
+}
+
+/** Nodes that are marked as down do not count, and neither do those that have never had the role. */
+export function listHolders({ secret, plans }: SharedSecret, context: PlanContext): readonly Holder[] {
+  const { state, facts } = context;
+  return plans.flatMap((plan) => {
+    const { unit, cells } = plan;
+    const isFollowed = plans.some((other) => predecessorsOf(other.unit).includes(unit.id));
+
+    return cells.flatMap(({ node, state: standing }) => {
+      const isManaged = standing === "applied" || standing === "pending";
+      if (!isManaged || !markerOf(unit.id, node, context)?.proved || facts.get(node)?.down === true) return [];
+
+      const resources = assignmentIn(state, unit.id, node)?.resources ?? [];
+      if (!resources.some((resource) => followsRotation(resource, secret))) return [];
+
+      const isSetter = isFollowed || resources.some((resource) => maySetSecret(resource, secret));
+      return { plan, node, isSetter, verifiedAt: verificationTime(unit, node, context) };
+    });
+  });
+}
+
+function verificationTime({ id }: Unit, node: string, context: PlanContext): number | null {
+  const marker = markerOf(id, node, context);
+  const isCurrent = marker?.result === "converged" && marker.digest === assignmentIn(context.state, id, node)?.digest;
+  return isCurrent ? Date.parse(marker.at) : null;
+}
+
+/** Returns whether the node's last check has found an earlier value of the secret. */
+export function lacksValue({ plan, node }: Holder, secret: string, context: PlanContext): boolean {
+  return rotatedOn(node, plan.unit, context).map(withoutRevision).includes(withoutRevision(secret));
+}
