@@ -11,7 +11,10 @@ const role = (name: string, tag: number, rollout = {}, page = "first") => ({
   [`host-roles/${name}.yaml`]: JSON.stringify({
     role: name,
     rollout,
-    resources: [{ type: "env", path: `/etc/${name}`, vars: { PW: { secret_ref: "age:password" }, TAG: `${tag}` } }, { type: "file", path: `/etc/${name}-page`, content: page }],
+    resources: [
+      { type: "env", path: `/etc/${name}`, vars: { PW: { secret_ref: "age:password" }, TAG: `${tag}` } },
+      { type: "file", path: `/etc/${name}-page`, content: page },
+    ],
   }),
 });
 
