@@ -10,11 +10,22 @@ export function readMarks(site: Site) {
 
 /** Checks the keys of an `expect` step on the machines. Returns the marks for the next such step. */
 export async function expectState(site: Site, expected, earlier) {
-  const { serves = {}, contains = {}, accounts = {}, balances, restarted, rebooted = [], ...unknown } = expected;
+  const {
+    serves = {},
+    answers = {},
+    contains = {},
+    accounts = {},
+    balances,
+    restarted,
+    rebooted = [],
+    ...unknown
+  } = expected;
   expect(unknown).toEqual({});
 
   for (const [name, page] of Object.entries(serves))
     expect(await site.machine(name).request(), `the page of ${name}`).toBe(page);
+  for (const [name, isWorking] of Object.entries(answers))
+    expect((await site.machine(name).request()) !== null, `whether the shop works on ${name}`).toBe(isWorking);
   for (const [name, files] of Object.entries(contains))
     for (const [path, text] of Object.entries(files))
       expect(await site.machine(name).read(path), `${path} on ${name}`).toContain(text);

@@ -11,11 +11,13 @@ export interface Chapter {
   readonly chapter: string;
   /** Whether the chapter's changes interrupt the site. In any other, every request must succeed. */
   readonly losesRequests?: boolean;
+  /** Whether real nodes play it outside the deep tier too. */
+  readonly isSampled?: boolean;
   readonly steps: readonly Record<string, never>[];
 }
 
-export function readChapters(file = "quarter.yaml"): readonly Chapter[] {
-  return parse(readFileSync(join(FIXTURE, file), "utf8"));
+export function readChapters(): readonly Chapter[] {
+  return parse(readFileSync(join(FIXTURE, "quarter.yaml"), "utf8"));
 }
 
 /** Reads all files below a directory, by their relative paths. */
@@ -116,9 +118,9 @@ export class Quarter {
     this.#keep(name, "merged", this.#statusOf(name));
   }
 
-  async #comment({ comment, on, refused = false }): Promise<string> {
+  async #comment({ comment, on }): Promise<string> {
     const { isAccepted, reply } = await this.#site.comment(this.#numberOf(on), comment);
-    expect(isAccepted, `${comment}\n${reply}`).toBe(!refused);
+    expect(isAccepted, `${comment}\n${reply}`).toBe(true);
     return reply;
   }
 
@@ -133,7 +135,9 @@ export class Quarter {
 
   #keep(name: string, moment: string, text: string): void {
     const position = [...this.pulls.keys()].indexOf(name) + 1;
-    this.#texts.set(`${String(position).padStart(2, "0")}-${name}.${moment}.md`, `${text.trimEnd()}\n`);
+    // Nobody sees the marks, and their digests change with every new field of the plan.
+    const visible = text.replace(/^<!--.*-->$\n?/gm, "").trim();
+    this.#texts.set(`${String(position).padStart(2, "0")}-${name}.${moment}.md`, `${visible}\n`);
   }
 
   #numberOf(name: string): number {
