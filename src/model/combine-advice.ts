@@ -14,12 +14,12 @@ export const MAX_NAMED_NODES = 8;
 
 /** Joins alternatives, and keeps the first of equal steps. */
 export function joinAdvice(...parts: readonly Advice[]): Advice {
-  return [...new Map(parts.flat().map((step) => [formatStep(step), step])).values()];
+  return adviceOf([...new Map(parts.flat().map((step) => [formatStep(step), step])).values()]);
 }
 
 /** Returns the first advice that has a step. */
 export function firstAdvice(...parts: readonly Advice[]): Advice {
-  return parts.find((advice) => advice.length > 0) ?? [];
+  return adviceOf(parts.find((advice) => advice.length > 0) ?? []);
 }
 
 export function isSameAdvice(one: Advice, other: Advice): boolean {
@@ -42,7 +42,7 @@ export function withLead(lead: string, hint: Hint): Advice {
 }
 
 export function afterRepairOf(node: string, advice: Advice): Advice {
-  return advice.map((step, index) => (index === 0 ? { ...step, repair: node } : step));
+  return adviceOf(advice).map((step, index) => (index === 0 ? { ...step, repair: node } : step));
 }
 
 /** Puts words after the last step. */

@@ -17,8 +17,8 @@ export type RolloutAction =
 /** The flags with which `reconcile` passes a refusal. Each needs a reason. */
 export type ReconcileOverride = "take-over-lock" | "main-rewritten" | "state-lost";
 
-export interface RolloutCommand {
-  readonly do: RolloutAction;
+export interface RolloutCommand<Name extends RolloutAction = Exclude<RolloutAction, "rollback">> {
+  readonly do: Name;
   readonly unit: string;
   readonly nodes?: readonly string[];
   readonly acceptsAlreadyTrue?: true;
@@ -57,14 +57,30 @@ export type NodeEditCommand = { readonly node: string; readonly generation?: num
   | { readonly do: "set-machine-id"; readonly machineId: string }
 );
 
-type Action =
-  | RolloutCommand
+/** The commands whose purpose is to take something back. */
+type UndoingAction =
+  | RolloutCommand<"rollback">
   | RollBackRoleCommand
+  | { readonly do: "revert-commit" }
+  | { readonly do: "revert" | "withdraw"; readonly unit: string };
+
+const UNDOING: ReadonlySet<string> = new Set<UndoingAction["do"]>([
+  "rollback",
+  "roll-back-role",
+  "revert-commit",
+  "revert",
+  "withdraw",
+]);
+
+type Action = UndoingAction | OtherAction;
+
+type OtherAction =
+  | RolloutCommand
   | VisitCommand
   | NodeEditCommand
   | { readonly do: "reconcile"; readonly override?: ReconcileOverride }
-  | { readonly do: "unfreeze" | "show-board" | "revert-commit" | "create-parcel" | "accept" }
-  | { readonly do: "revert" | "withdraw" | "show-status" | "list-nodes"; readonly unit: string }
+  | { readonly do: "unfreeze" | "show-board" | "create-parcel" | "accept" }
+  | { readonly do: "show-status" | "list-nodes"; readonly unit: string }
   | FreezeCommand
   | { readonly do: "show-node"; readonly node: string }
   | { readonly do: "show-history"; readonly unit?: string }
@@ -75,15 +91,27 @@ type Action =
   /** An instruction in words. */
   | { readonly do: "follow"; readonly text: string };
 
-/** Something that a person can do next, with the words that come before and after its command. */
-export type NextStep = Action & {
+interface StepWords {
   /** The node that must be repaired by hand first. */
   readonly repair?: string;
   readonly before?: string;
   readonly after?: string;
-  /** Ends the step with what it does to merged changes, such as `undoes #5`. It has no text from users. */
+  /** Ends the step with what it does, such as `undoes #5`. It has no text from users. */
   readonly effect?: string;
-};
+}
+
+/** Marks a step that loses something on this occasion, such as an `apply` over a manual edit, and says what. */
+export interface Discarding {
+  readonly discards: true;
+  readonly effect: string;
+}
+
+/**
+ * Something that a person can do next, with the words that come before and after its command. A step that undoes or
+ * discards something must say what, and {@link adviceOf} puts it after those that do not.
+ */
+export type NextStep = StepWords &
+  ((UndoingAction & { readonly effect: string }) | (OtherAction & (Discarding | { readonly discards?: never })));
 
 /** Alternative next steps, best first. It is empty if no step is needed or would help. */
 export type Advice = readonly NextStep[];
@@ -119,9 +147,26 @@ function quoteArgument(word: string): string {
   return quote(word.replaceAll("\0", "\\0"));
 }
 
+/** Returns the steps in the order in which every output has them: those that lose nothing come first. */
 export function adviceOf(hint: Hint): Advice {
-  if (typeof hint !== "string") return hint;
-  return hint === "" ? [] : [{ do: "follow", text: hint }];
+  if (typeof hint === "string") return hint === "" ? [] : [{ do: "follow", text: hint }];
+  return hint.length < 2 ? hint : hint.toSorted((a, b) => Number(losesSomething(a)) - Number(losesSomething(b)));
+}
+
+function losesSomething(step: NextStep): boolean {
+  return UNDOING.has(step.do) || ("discards" in step && step.discards === true);
+}
+
+export function discarding(effect: string): Discarding {
+  return { discards: true, effect };
+}
+
+export function withdrawStep(unit: string): NextStep {
+  return { do: "withdraw", unit, effect: "gives up the parcel; what it has done stays" };
+}
+
+export function rollBackUpgradeStep(unit: string): NextStep {
+  return { do: "rollback", unit, effect: "undoes the upgrade" };
 }
 
 /** Formats advice for a terminal. The `hint` fields of JSON documents have the same text. */
@@ -199,7 +244,7 @@ export function freezeWords({ until, except }: FreezeCommand): readonly string[]
 }
 
 /** Returns the action and its arguments, which are the same on the command line and in a comment. */
-export function rolloutWords(action: RolloutCommand): readonly string[] {
+export function rolloutWords(action: RolloutCommand<RolloutAction>): readonly string[] {
   return [
     action.do,
     action.unit,

@@ -3,6 +3,7 @@ import { upgradeTemplateScope } from "../desired/parcels/config-scope.ts";
 import type { Parcel, Upgrade } from "../desired/parcels/parcel.ts";
 import type { Profile } from "../desired/schema/profile.ts";
 import type { FileContent } from "../model/file-content.ts";
+import { withdrawStep } from "../model/next-step.ts";
 import { textContent } from "../model/text-content.ts";
 import { unitId } from "../model/unit.ts";
 import type { DeclaredResource } from "../resources/contract.ts";
@@ -285,7 +286,7 @@ function unusableConfig(
     if (lacking !== undefined)
       return {
         detail: `${from}, whose template uses a variable that ${lacking.name} lacks; define it, or withdraw ${id}`,
-        advice: [{ do: "withdraw", unit: unitId("parcel", id) }],
+        advice: [withdrawStep(unitId("parcel", id))],
       };
   }
   return null;

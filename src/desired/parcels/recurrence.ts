@@ -1,5 +1,5 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
-import { type Advice, formatAdvice } from "../../model/next-step.ts";
+import { type Advice, formatAdvice, withdrawStep } from "../../model/next-step.ts";
 import { unitId } from "../../model/unit.ts";
 import type { GateFinding } from "../../registration/contract.ts";
 import { RECURRING_GATES } from "../../registration/index.ts";
@@ -52,6 +52,6 @@ function evaluate(
 function replacementAdvice({ id }: Parcel): Advice {
   return [
     { do: "follow", text: `replace it with a parcel that has \`supersedes: [${id}]\`` },
-    { do: "withdraw", unit: unitId("parcel", id) },
+    withdrawStep(unitId("parcel", id)),
   ];
 }

@@ -2,7 +2,7 @@ import { fileDiagnostic } from "../../desired/problem-at.ts";
 import { type ObservedNode, observeNode } from "../../engine/node/observe-node.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { withLead } from "../../model/combine-advice.ts";
-import { type Advice, formatCommand, recommendCommand } from "../../model/next-step.ts";
+import { type Advice, discarding, formatCommand, recommendCommand } from "../../model/next-step.ts";
 import type { DriftItem } from "../../model/node/drift-item.ts";
 import { itemName } from "../../model/node/resource-name.ts";
 import { parseUnit } from "../../model/unit.ts";
@@ -245,7 +245,7 @@ function refuseKeep(item: DriftItem, { code, why }: KeepRefusal): CommandResult 
     code === "keep-waiting"
       ? withLead("finish or revert that change first: ", [{ do: "show-status", unit: unitOfItem(item) }])
       : withLead(`change ${unitOfItem(item)} in git yourself, or undo the edit: `, [
-          { do: "apply", nodes: [item.host] },
+          { do: "apply", nodes: [item.host], ...discarding("overwrites it") },
         ]);
   return refused({ code, message: `${itemName(item)} on ${item.host} cannot be kept: ${why}`, hint }, EXIT.refused);
 }

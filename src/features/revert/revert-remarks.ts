@@ -7,6 +7,7 @@ import { checkHold } from "../../engine/releases/check-hold.ts";
 import { withCodeHistories } from "../../engine/releases/code-history.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import type { Advice } from "../../model/next-step.ts";
+import { discarding } from "../../model/next-step.ts";
 import type { RoleChange } from "../../model/observed/rollback-events.ts";
 import { unitOfOwner } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
@@ -150,6 +151,14 @@ function describeHold(
     hasWrites || isUncompared ? [] : changes.toReversed().map(({ commit }) => redirectToRevert(commit.slice(0, 12)));
   return {
     text: phrase`${code(unit)} stays held by the rollback of ${nameRoleChanges(changes)}${cause}.`,
-    advice: [...reverts, { do: "start", unit, before: reverts.length === 0 ? before : before.toLowerCase() }],
+    advice: [
+      ...reverts,
+      {
+        do: "start",
+        unit,
+        before: reverts.length === 0 ? before : before.toLowerCase(),
+        ...discarding("ends the rollback"),
+      },
+    ],
   };
 }

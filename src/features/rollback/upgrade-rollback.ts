@@ -1,3 +1,4 @@
+import { rollBackUpgradeStep } from "../../model/next-step.ts";
 import { type CommandResult, EXIT, refused } from "../../output/result.ts";
 import { type OperatorSignal, runRolloutSignal } from "../rollouts/signals/rollout-signal.ts";
 import type { RolloutPorts } from "../rollouts/status/rollout-view.ts";
@@ -17,5 +18,5 @@ export async function runUpgradeRollback(
   if (unit !== undefined && others.length === 0 && !hasRoleFlags)
     return runRolloutSignal(ports, { ...request, unit, say: "rollback", nodes: [], acceptAlreadyTrue: false });
   const message = "the rollback of an upgrade takes no other unit, and no option but --reason";
-  return refused({ code: "usage", message, hint: [{ do: "rollback", unit: "parcel:ID" }] }, EXIT.usage);
+  return refused({ code: "usage", message, hint: [rollBackUpgradeStep("parcel:ID")] }, EXIT.usage);
 }

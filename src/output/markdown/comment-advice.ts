@@ -28,10 +28,10 @@ export const COMMENT_PAINT: Paint = {
   step: (step) => partsOf(step).map(plainText).join("") + effectOf(step),
 };
 
-/** Formats advice as Markdown, with each comment as code. */
-export function markdownAdvice(hint: Hint): string {
+/** Formats advice as Markdown, with each comment as code. `place` is Markdown that follows each command. */
+export function markdownAdvice(hint: Hint, place = ""): string {
   return adviceOf(hint)
-    .map((step) => partsOf(step).map(markdown).join("") + effectOf(step))
+    .map((step) => partsOf(step).map(markdown).join("") + place + effectOf(step))
     .join(", or ");
 }
 

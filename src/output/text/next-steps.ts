@@ -1,5 +1,5 @@
 import { isLeftToNextRun } from "../../model/combine-advice.ts";
-import { type Advice, adviceOf, formatStep, type Hint, type NextStep } from "../../model/next-step.ts";
+import { type Advice, adviceOf, formatStep, type Hint, leadOf, type NextStep } from "../../model/next-step.ts";
 import { parseUnit } from "../../model/unit.ts";
 import type { Paint } from "./colour.ts";
 import { escapeUnprintable } from "./printable.ts";
@@ -36,11 +36,8 @@ const MERGE_FIX: NextStep = { do: "follow", text: "fix it, and get that commit o
 
 /** Wherever the revert of a failed role would help, so does any other commit that corrects it. */
 export function withCorrectionFirst(advice: Advice, correction: NextStep = MERGE_FIX): Advice {
-  const [first, ...others] = advice;
-  if (first?.do !== "revert" || parseUnit(first.unit)?.kind !== "role") return advice;
-  return [
-    correction,
-    { effect: "undoes the change in git", ...first },
-    ...others.map((step) => (step.do === "retry" ? { effect: "lets the next run try again", ...step } : step)),
-  ];
+  const revertsRole = advice.some((step) => step.do === "revert" && parseUnit(step.unit)?.kind === "role");
+  const [first] = adviceOf(advice);
+  const hasKnownCure = first !== undefined && leadOf(first) !== "";
+  return revertsRole && !hasKnownCure ? [correction, ...advice] : advice;
 }

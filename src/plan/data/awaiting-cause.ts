@@ -1,5 +1,6 @@
 import type { Node } from "../../desired/desired-state.ts";
 import type { Advice } from "../../model/next-step.ts";
+import { discarding } from "../../model/next-step.ts";
 import type { NodeReport } from "../../model/observed/node-record.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { type RecordedItem, unitOfItem } from "../../observed/recorded-items.ts";
@@ -81,7 +82,7 @@ function awaitingAdvice(
 
   const empty = hasFiles
     ? restoreStep([unit, node, "--as-is"], "keeps the data that is there")
-    : restoreStep([unit, node, "--empty"], "starts without the data");
+    : restoreStep([unit, node, "--empty"], discarding("starts without the data"));
 
   if (isUnknown) return [{ do: "reconcile", before: "get the backup to work, then " }, empty];
   if (lacksBackup && from !== null)

@@ -10,6 +10,7 @@ import type { BoardCell } from "../status/cell.ts";
 import { describeIgnoredResources } from "../status/ignored-drift.ts";
 import { withNotes } from "../status/pending-details.ts";
 import { mayHeal } from "../status/proof-status.ts";
+import { repairStep } from "../status/repair-step.ts";
 import { isUnfixableByApply, summarizeDriftItems } from "../status/summarize-drift-items.ts";
 import type { Holds } from "../waves/holds.ts";
 import type { Purpose, Trigger } from "../waves/purpose.ts";
@@ -149,7 +150,7 @@ export function repairAdvice({
   const more = others.length === 0 ? "" : `; also ${abbreviateList(others.map(({ node }) => node))}`;
   const manual = repairsOnRequest.find((version) => differing.includes(version) && !isReturning(version));
   const apply: Advice = manual
-    ? [{ do: "apply", ...(isParcel(unit) && { unit: manual.unit }), nodes: [manual.node] }]
+    ? [repairStep({ do: "apply", ...(isParcel(unit) && { unit: manual.unit }), nodes: [manual.node] }, manual.drift)]
     : [];
 
   return {

@@ -1,5 +1,4 @@
-import { isSameAdvice } from "../../model/combine-advice.ts";
-import type { NextStep, RolloutCommand } from "../../model/next-step.ts";
+import { formatAction, type NextStep } from "../../model/next-step.ts";
 import { checkSignal } from "../rollout/fold-rollout-signal.ts";
 import type { RequestedSignal, Rollout } from "../rollout/rollout.ts";
 import { isSettledStatus, type UnitStatus } from "./unit-status.ts";
@@ -29,17 +28,26 @@ export function allowedSignals(
     { step: { do: "resume", unit }, effect: "continues" },
     { step: { do: "skip", unit, nodes: failed.slice(0, 5), needsReason: true }, effect: "continues without them" },
     { step: { do: "force", unit, needsReason: true }, effect: "continues without their verification" },
-    ...(mayRollBack ? [{ step: { do: "rollback", unit }, effect: "restores the previous version" } as const] : []),
+    ...(mayRollBack
+      ? [
+          {
+            step: { do: "rollback", unit, effect: "undoes the upgrade" },
+            effect: "restores the previous version",
+          } as const,
+        ]
+      : []),
     { step: { do: "pause", unit }, effect: "starts no further wave" },
     { step: { do: "cancel", unit }, effect: "stops it; applied changes stay" },
   ];
 
   return known.filter(({ step }) => {
     const signal = { signal: step.do, nodes: step.do === "skip" ? failed : [], acceptAlreadyTrue: false };
-    return !status.advice.some((named) => isSameAdvice([named], [step])) && checkSignal(rollout, signal).allowed;
+    return (
+      !status.advice.some((named) => formatAction(named) === formatAction(step)) && checkSignal(rollout, signal).allowed
+    );
   });
 }
 
 interface Candidate extends AllowedSignal {
-  readonly step: RolloutCommand & { readonly do: RequestedSignal["signal"] };
+  readonly step: NextStep & { readonly do: RequestedSignal["signal"] };
 }

@@ -1,5 +1,5 @@
 import { groupBy } from "../../kit/group-by.ts";
-import type { Advice } from "../../model/next-step.ts";
+import { type Advice, discarding, type NextStep } from "../../model/next-step.ts";
 import { activeFreeze, exceptionStep } from "../../observed/freeze.ts";
 import type { Unit } from "../../units/contract.ts";
 import { adviseRollbackToMain } from "../record/return-advice.ts";
@@ -11,7 +11,14 @@ export function withFreezeAdvice(hold: Hold | null, unit: Unit, context: PlanCon
   if (hold?.kind !== "freeze" || unit.kind !== "role") return hold;
   const freeze = activeFreeze(context.observedState, context.now);
   if (freeze === null) return hold;
-  return { ...hold, advice: [...rollbackSteps(unit, context), ...hold.advice, exceptionStep(freeze, [unit.id])] };
+
+  const rollbacks = rollbackSteps(unit, context);
+  const exception = exceptionStep(freeze, [unit.id]);
+  if (rollbacks.length === 0) return { ...hold, advice: [...hold.advice, exception] };
+
+  // During an incident, nobody should lift the whole freeze before trying the steps for this role.
+  const unfreeze: NextStep = { do: "unfreeze", ...discarding("ends the freeze for all units") };
+  return { ...hold, advice: [exception, ...rollbacks, unfreeze] };
 }
 
 /** No freeze holds a rollback, which does the work of a revert in each stage that the revert has not reached. */

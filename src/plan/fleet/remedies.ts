@@ -2,6 +2,7 @@ import type { DesiredState } from "../../desired/desired-state.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { withLead } from "../../model/combine-advice.ts";
 import type { Advice, NextStep } from "../../model/next-step.ts";
+import { rollBackUpgradeStep, withdrawStep } from "../../model/next-step.ts";
 import { rolloutId } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { ParcelUnit, Unit } from "../../units/contract.ts";
@@ -48,10 +49,10 @@ export function suggestRemedies(
   if (failures.length === 0 && failed.some(({ isOpen }) => isOpen))
     return [...withLead("once it answers: ", [READ_RESULT]), ...withLead("if it stays cut off: ", steps)];
 
-  const retry = steps.find((step) => step.do === "retry");
-  if (retry === undefined || failures.length === 0) return steps;
+  const others = steps.filter((step) => step.do !== "retry");
+  if (others.length === steps.length || failures.length === 0) return steps;
 
-  const others = steps.filter((step) => step !== retry);
+  const retry: NextStep = { do: "retry", unit: unit.id };
   if (failures.every(({ cause }) => cause.nodeError)) {
     const reasons = new Set(failures.flatMap(({ cause }) => cause.nodeError ?? []));
     const nodes = abbreviateList(failures.map(({ node }) => node));
@@ -66,10 +67,7 @@ export function suggestRemedies(
   return [{ ...retry, before }, ...others];
 }
 
-/**
- * Fixing or reverting the change normally comes first. A retry helps if the node was at fault, which is likelier if it
- * had this version before.
- */
+/** A retry helps if the node was at fault, which is likelier if it had this version before. */
 function usualRemedies(
   unit: Unit,
   failed: readonly DueTarget[],
@@ -99,7 +97,13 @@ function usualRemedies(
   if (hasWorked || isRepair(failed)) return [retry];
 
   const isForwardOnly = failed.some(({ candidate }) => rollout?.failures.get(candidate.node)?.cause.isForwardOnly);
-  return [isForwardOnly ? CORRECT_RELEASE : adviseRevertOfFailure(id, surroundings), retry];
+  const correction = isForwardOnly ? CORRECT_RELEASE : adviseRevertOfFailure(id, surroundings);
+  return correction.do === "revert" ? [retryUnchanged(id), correction] : [correction, retry];
+}
+
+/** It comes before the step that undoes the change, although the change is the likelier cause. */
+function retryUnchanged(unit: string): NextStep {
+  return { do: "retry", unit, effect: "if the change is not at fault" };
 }
 
 function oneTimeRemedies(
@@ -117,7 +121,7 @@ function oneTimeRemedies(
   // A retry would cause the same conflict on the next node, so one of the parcels must be withdrawn.
   const others = undone.flatMap((other) => units.get(other) ?? []).filter(isParcel);
   const parcels = [id, ...others.map((other) => other.id)];
-  return parcels.map((parcel) => ({ do: "withdraw", unit: parcel }));
+  return parcels.map((parcel) => withdrawStep(parcel));
 }
 
 function isRepair(failed: readonly DueTarget[]): boolean {
@@ -155,9 +159,9 @@ function parcelRemedies(unit: ParcelUnit, isSomewhere: boolean, retry: NextStep)
   // Withdrawing a recurring parcel would end its schedule, although only one round has failed.
   if (isRecurring(unit)) return [retry, { do: "cancel", unit: id, needsReason: true }];
   // A patch has no content that could be wrong, and withdrawing it would leave the other nodes without their updates.
-  if (kind === "patch") return [retry, { do: "withdraw", unit: id }];
+  if (kind === "patch") return [retry, withdrawStep(id)];
   // Withdrawing a step that works on other nodes would strand those that still need it.
   if (isUpgradeStep(unit) && isSomewhere) return [retry];
   // Withdrawing an upgrade would leave it installed, so suggest a rollback instead.
-  return [{ do: kind === "upgrade" && isSomewhere ? "rollback" : "withdraw", unit: id }, retry];
+  return [retryUnchanged(id), kind === "upgrade" && isSomewhere ? rollBackUpgradeStep(id) : withdrawStep(id)];
 }

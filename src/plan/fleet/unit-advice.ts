@@ -1,5 +1,5 @@
 import { afterRepairOf, firstAdvice, joinAdvice, withLead } from "../../model/combine-advice.ts";
-import { type Advice, RECONCILE, type RolloutCommand } from "../../model/next-step.ts";
+import { type Advice, discarding, RECONCILE, type RolloutCommand } from "../../model/next-step.ts";
 import type { BoardCell } from "../status/cell.ts";
 import { adviseSettingSecrets } from "../status/missing-secrets.ts";
 import type { HoldCode } from "../waves/hold-table.ts";
@@ -79,12 +79,15 @@ function waitingAdvice({ unit, cells }: UnitPlan, on: readonly Blocker[]): UnitA
   if (namesUnit(first)) return { steps: [showOther], needsPerson: null };
   if (first.kind === "rotation") {
     const effect = `ends the old value now, as after a leak, and locks ${first.name} out`;
-    return { steps: [showOther, { do: "start", unit: unit.id, needsReason: true, effect }], needsPerson: null };
+    return {
+      steps: [showOther, { do: "start", unit: unit.id, needsReason: true, ...discarding(effect) }],
+      needsPerson: null,
+    };
   }
 
   const needsPerson = `waiting ${blockerTexts(on).join(" ")}`;
   if (first.kind === "ignored-drift")
-    return { steps: [{ do: "apply", nodes: [first.name], effect: "resets the ignored resource" }], needsPerson };
+    return { steps: [{ do: "apply", nodes: [first.name], ...discarding("resets the ignored resource") }], needsPerson };
   return { steps: [...afterRepairOf(first.name, [RECONCILE]), ...markDown(cells)], needsPerson };
 }
 

@@ -2,7 +2,7 @@ import type { DesiredState } from "../../desired/desired-state.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { adviceForNodes, adviceKey, afterRepairOf, firstAdvice, joinAdvice } from "../../model/combine-advice.ts";
 import type { UnitStatusCode } from "../../model/document/unit-status-code.ts";
-import { type Advice, RECONCILE, type RolloutCommand } from "../../model/next-step.ts";
+import { type Advice, discarding, RECONCILE, type RolloutCommand } from "../../model/next-step.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit } from "../../units/contract.ts";
 import { roundOf } from "../../units/unit-predicates.ts";
@@ -191,7 +191,8 @@ export function stageStatus(unit: string, { name, state, detail, blockers = [] }
 function unblock({ node, problem, advice }: StageBlocker): Advice {
   if (advice !== undefined) return advice;
   if (problem === "down") return [{ do: "mark-up", node }];
-  if (problem === "changed on the node") return [{ do: "apply", nodes: [node] }];
+  if (problem === "changed on the node")
+    return [{ do: "apply", nodes: [node], ...discarding("undoes what was changed there") }];
   return problem === "only claimed" ? [] : afterRepairOf(node, [RECONCILE]);
 }
 

@@ -3,6 +3,7 @@ import { groupBy } from "../../kit/group-by.ts";
 import {
   type Advice,
   DISCARDS_WRITES,
+  type Discarding,
   formatCommand,
   type NextStep,
   type RollBackRoleCommand,
@@ -44,14 +45,15 @@ export function adviseRemovalOfTrial(move: Move, fleet: RecordedFleet): NextStep
 export function adviseRevertOfFailure(unit: string, fleet: RecordedFleet): NextStep {
   if (hasOnlyFailedBefore(unit, fleet)) return { do: "follow", text: "merge a corrected release" };
 
+  const revert: NextStep = { do: "revert", unit, effect: "undoes the change in git" };
   const reverted = fleet.state.codeHistories?.get(unit)?.reverted;
   // Without a verified release to return to, a role with data would get a version that the judge has not seen.
   if (reverted === null && wasVerified(unit, fleet)) return CORRECT_RELEASE;
-  if (!reverted) return hasUnverifiedWriter(unit, fleet) ? CORRECT_RELEASE : { do: "revert", unit };
+  if (!reverted) return hasUnverifiedWriter(unit, fleet) ? CORRECT_RELEASE : revert;
 
   const { generation, byNode } = reverted;
   const moves = Array.from(byNode, ([node, code]): Move => ({ node, unit, code, generation, purpose: "return" }));
-  return areAllowed(moves, fleet) ? { do: "revert", unit } : CORRECT_RELEASE;
+  return areAllowed(moves, fleet) ? revert : CORRECT_RELEASE;
 }
 
 /** Advises the rollback that does the work of a merged revert on these nodes, unless it would be refused for their data. */
@@ -66,12 +68,15 @@ export function adviseRollbackToMain(
     // The rollback takes that release from an earlier commit than any writer's.
     return role === undefined ? [] : { ...moveTo(role, node, "return", fleet.state), generation: 0 };
   });
-  return areAllowed(moves, fleet) ? [{ do: "roll-back-role", unit, ...(stage !== undefined && { stage }) }] : [];
+  const effect = "undoes the reverted release on the nodes";
+  return areAllowed(moves, fleet)
+    ? [{ do: "roll-back-role", unit, effect, ...(stage !== undefined && { stage }) }]
+    : [];
 }
 
 /** Advises a rollback, or a correction if a dry run has shown that it would be refused for a step without rollback. */
 export function adviseTriedRollback(command: Omit<RollBackRoleCommand, "do">, isIrreversible: boolean): Advice {
-  return [isIrreversible ? CORRECT_RELEASE : { do: "roll-back-role", ...command }];
+  return [isIrreversible ? CORRECT_RELEASE : { do: "roll-back-role", ...command, effect: "undoes that release" }];
 }
 
 export type RevertTrial = "allowed" | "below-data" | "impossible";
@@ -117,8 +122,8 @@ export function adviseAfterOpening(unit: string, name: string, { state, observed
   };
   return [
     { do: "follow", text: "merge a corrected release, which keeps the data" },
-    ...(hasRelease && hasSnapshot ? [rollback] : []),
     { do: "retry", unit },
+    ...(hasRelease && hasSnapshot ? [rollback] : []),
   ];
 }
 
@@ -132,29 +137,40 @@ export function adviseBelowData(unit: string): Advice {
 
 /** Continues a rollback that the judge has accepted. */
 export function adviseRestOfRollback(unit: string, without: readonly string[]): NextStep {
-  return { do: "roll-back-role", unit, without };
+  return { do: "roll-back-role", unit, without, effect: "undoes the release on the remaining nodes" };
 }
 
 /** Offers the other reading of an accepted rollback. It is a dry run, because the real one discards writes. */
 export function adviseRollbackWithData(unit: string): NextStep {
   const before = "its data stays as it is; to restore it too: ";
-  return { do: "roll-back-role", unit, withData: true, dryRun: true, before };
+  return {
+    do: "roll-back-role",
+    unit,
+    withData: true,
+    dryRun: true,
+    before,
+    effect: "shows which writes that would discard",
+  };
 }
 
 /** Corrects a request to go back. The command itself asks the judge before it changes anything. */
-export function redirectToRollback(unit: string): RollBackRoleCommand {
-  return { do: "roll-back-role", unit };
+export function redirectToRollback(unit: string): RollBackRoleCommand & { readonly effect: string } {
+  return { do: "roll-back-role", unit, effect: "undoes its last release on the nodes" };
 }
 
 /** Corrects a request to go back. The revert of a unit or a commit only writes files, and prints the judge's warning. */
 export function redirectToRevert(what: string): NextStep {
-  return { do: "revert", unit: what };
+  return {
+    do: "revert",
+    unit: what,
+    effect: `undoes ${what.includes(":") ? "its last change" : "that commit"} in git`,
+  };
 }
 
 /** Builds an advised `restore`. Only that command can ask the judge, because it has to read the snapshot first. */
-export function restoreStep([first = "", ...words]: readonly string[], effect?: string): NextStep {
+export function restoreStep([first = "", ...words]: readonly string[], effect?: string | Discarding): NextStep {
   const command = formatCommand("restore", first, ...words, ...(words.includes("--dry-run") ? [] : ["--reason", "…"]));
-  return { do: "run", command, ...(effect !== undefined && { effect }) };
+  return { do: "run", command, ...(typeof effect === "string" ? { effect } : effect) };
 }
 
 /** Without a release that its last stage has verified, a role returns to its previous version, unless that failed too. */

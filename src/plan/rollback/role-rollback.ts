@@ -1,6 +1,7 @@
 import type { DesiredState, HoldCheck, Node } from "../../desired/desired-state.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import type { NextStep } from "../../model/next-step.ts";
+import { discarding } from "../../model/next-step.ts";
 import type { RoleChange, RollbackPin } from "../../model/observed/rollback-events.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { adviseRevertOfHeld } from "../record/return-advice.ts";
@@ -87,12 +88,19 @@ export function rollbackHold(rollback: RoleRollback): Hold {
   const difference = isUncompared ? UNCOMPARED : `main differs from the earlier release in ${abbreviateList(remains)}`;
   const cause = remains.length === 0 ? "" : `; ${difference}`;
 
-  // A step that may discard a fix comes after the one that keeps it.
-  const start: NextStep = { do: "start", unit, effect: `only if main is correct: releases what is left of ${name}` };
+  // Each step gives up something: the rollback, or main's change. Nobody can tell whether a later edit cures the fault.
+  const edited = abbreviateList(editedSince);
+  const start = (effect: string): NextStep => ({ do: "start", unit, ...discarding(effect) });
   const advice =
     editedSince.length === 0
-      ? [adviseRevertOfHeld(unit, name), start]
-      : [start, adviseRevertOfHeld(unit, `${name}, and may undo later changes of ${abbreviateList(editedSince)}`)];
+      ? [adviseRevertOfHeld(unit, name), start(`only if main is correct: releases what is left of ${name}`)]
+      : [
+          start(`only if the later change of ${edited} cures the fault: releases it, and what is left of ${name}`),
+          {
+            ...adviseRevertOfHeld(unit, `${name}, and may undo later changes of ${edited}`),
+            before: "if the fault remains, ",
+          },
+        ];
 
   return {
     kind: "rolled-back",

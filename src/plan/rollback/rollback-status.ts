@@ -1,6 +1,7 @@
 import { abbreviateList } from "../../kit/text.ts";
 import type { PlannedUnit } from "../../model/document/plan-document.ts";
 import type { Advice } from "../../model/next-step.ts";
+import { discarding } from "../../model/next-step.ts";
 import { isReturning } from "../deployed/deployed-version.ts";
 import type { UnitPlan } from "../fleet/fleet-plan.ts";
 import type { PlanContext } from "../fleet/plan-context.ts";
@@ -70,7 +71,7 @@ export function continueRollbackAdvice(
   const again = adviseRestOfRollback(unit.id, without);
   const mayGiveUp = isHolding && waiting.some(({ condition }) => condition === "failed");
   if (!mayGiveUp) return [again];
-  return [again, { do: "start", unit: unit.id, effect: "gives up the rollback, and releases main as it is" }];
+  return [again, { do: "start", unit: unit.id, ...discarding("gives up the rollback, and releases main as it is") }];
 }
 
 /** Returns whether a node is stuck in its return, although main has a correction for it. */

@@ -1,5 +1,6 @@
 import { sha256Hex } from "../../kit/digest.ts";
 import type { Advice } from "../../model/next-step.ts";
+import { discarding, withdrawStep } from "../../model/next-step.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { DEFAULT_BATCH_POLICY } from "../../strategies/batches.ts";
 import type { Unit } from "../../units/contract.ts";
@@ -32,8 +33,5 @@ export function rolledBackUnit(unit: Unit, rollout: Rollout | null, { states }: 
 
 /** Returns the two ways to resolve a rolled-back unit that main still declares: withdraw it, or start it again. */
 export function recoveryAdvice(unit: string): Advice {
-  return [
-    { do: "withdraw", unit },
-    { do: "start", unit },
-  ];
+  return [withdrawStep(unit), { do: "start", unit, ...discarding("ends the rollback, and upgrades again") }];
 }

@@ -1,5 +1,5 @@
 import { startsWithCommand } from "../../model/combine-advice.ts";
-import { type Advice, formatAdvice, formatStep } from "../../model/next-step.ts";
+import { type Advice, formatAdvice, formatStep, withdrawStep } from "../../model/next-step.ts";
 import { withoutRevision } from "../../model/secret/managed-secret.ts";
 import { describeSecretChange } from "../../observed/recorded-items.ts";
 import type { Unit } from "../../units/contract.ts";
@@ -16,6 +16,7 @@ import { describeOutcome, joinNotes, withNotes } from "./pending-details.ts";
 import type { PendingCause, PendingTargetContext } from "./pending-target-context.ts";
 import { mayHeal, type UnitDrift } from "./proof-status.ts";
 import { unreachabilityOf } from "./reachability.ts";
+import { repairStep } from "./repair-step.ts";
 import { rolloutCause } from "./rollout-cause.ts";
 import { earliestDiscovery, isUnfixableByApply, summarizeDriftItems } from "./summarize-drift-items.ts";
 
@@ -153,7 +154,7 @@ function failed({ unit, target, node, rollout, damage, proof }: PendingTargetCon
 
 /** Returns the command that helps after a one-time change has undone a resource of another unit on these nodes. */
 function conflictRemedy({ id, kind }: Unit, nodes: readonly string[]): Advice {
-  return [kind === "patch" ? { do: "apply", nodes } : { do: "withdraw", unit: id }];
+  return [kind === "patch" ? { do: "apply", nodes } : withdrawStep(id)];
 }
 
 function markedDown({ node, down, generation }: PendingTargetContext): PendingCause | null {
@@ -245,7 +246,7 @@ function unproved(pendingTarget: PendingTargetContext): PendingCause | null {
     }
     case "overtaken": {
       const detail = `${proof.by.unit} was applied there after it`;
-      return { reason: "not-qualified", since: proof.by.at, detail, advice: [{ do: "withdraw", unit: unit.id }] };
+      return { reason: "not-qualified", since: proof.by.at, detail, advice: [withdrawStep(unit.id)] };
     }
     case "unfinished":
       return of("unfinished", proof.marker.at, UNFINISHED[proof.marker.result === "begun" ? "begun" : "differs"]);
@@ -277,12 +278,14 @@ function lost(
   const what = summarizeDriftItems(items);
   if (contested && isParcel(unit)) {
     const cause = of("proof-lost", since, joinNotes("a later change undid it", what));
-    return { ...cause, advice: [{ do: "withdraw", unit: unit.id }] };
+    return { ...cause, advice: [withdrawStep(unit.id)] };
   }
 
   const isSkipped = rollout?.skipped.has(node.name) === true;
   const isFixable = !items.every(isUnfixableByApply);
-  const apply: Advice = isParcel(unit) ? applyByName(unit, node) : [{ do: "apply", nodes: [node.name] }];
+  const apply: Advice = [
+    repairStep({ do: "apply", ...(isParcel(unit) && { unit: unit.id }), nodes: [node.name] }, items),
+  ];
   const own: Advice = isFixable ? apply : [{ do: "check", nodes: [node.name] }];
 
   // Do not suggest an apply while the unit is paused or canceled, because it would do nothing.

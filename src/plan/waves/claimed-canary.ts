@@ -1,5 +1,6 @@
 import { abbreviateList } from "../../kit/text.ts";
 import type { Advice, NextStep } from "../../model/next-step.ts";
+import { withdrawStep } from "../../model/next-step.ts";
 import type { NodeTraits } from "../../strategies/contract.ts";
 import { strategy } from "../../strategies/index.ts";
 import type { Unit } from "../../units/contract.ts";
@@ -70,6 +71,6 @@ export function claimedCanary(input: CanaryInput): NextUnitAction | null {
     : "the parcel cannot be verified";
   const detail = `the canary ${abbreviateList(claimed)} is only claimed, because ${why}; check it by hand before the next wave`;
   const approve: NextStep = { do: "approve-canary", unit: unit.id };
-  const advice: Advice = isProvable(unit) ? [approve] : [approve, { do: "withdraw", unit: unit.id }];
+  const advice: Advice = isProvable(unit) ? [approve] : [approve, withdrawStep(unit.id)];
   return { kind: "stopped", state: "paused", detail, advice };
 }

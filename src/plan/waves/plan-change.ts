@@ -1,5 +1,6 @@
 import { abbreviateList } from "../../kit/text.ts";
 import type { Advice, NextStep } from "../../model/next-step.ts";
+import { rollBackUpgradeStep } from "../../model/next-step.ts";
 import type { OutcomeCode } from "../../model/node/node-outcome.ts";
 import { strategy } from "../../strategies/index.ts";
 import type { Unit } from "../../units/contract.ts";
@@ -174,7 +175,7 @@ function needsApproval({ candidate }: DueTarget, { unit, rollout, upgraded = [] 
 function unapproved({ unit, upgraded = [] }: ChangeInput): NextUnitAction {
   const detail = `the canary ${upgraded.join(", ")} has it; the others wait for an approval`;
   const approve: NextStep = { do: "approve-canary", unit: unit.id };
-  const advice: Advice = isUpgradeStep(unit) ? [approve] : [approve, { do: "rollback", unit: unit.id }];
+  const advice: Advice = isUpgradeStep(unit) ? [approve] : [approve, rollBackUpgradeStep(unit.id)];
   return { kind: "stopped", state: "paused", detail, advice };
 }
 

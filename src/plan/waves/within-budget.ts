@@ -1,6 +1,7 @@
 import type { Role } from "../../desired/desired-state.ts";
 import { cached } from "../../kit/cached.ts";
 import { abbreviateList } from "../../kit/text.ts";
+import { withdrawStep } from "../../model/next-step.ts";
 import { ownerOf, unitOfOwner } from "../../model/unit.ts";
 import type { Unit } from "../../units/contract.ts";
 import { isParcel } from "../../units/unit-predicates.ts";
@@ -162,7 +163,7 @@ class Budget {
       kind: "stopped",
       state: "paused",
       detail,
-      advice: isParcel(this.#unit) ? [{ do: "withdraw", unit: this.#unit.id }] : [],
+      advice: isParcel(this.#unit) ? [withdrawStep(this.#unit.id)] : [],
     };
   }
 

@@ -11,6 +11,7 @@ const PARAMS = {
   reload: "true if a service under `reload_with` is reloaded",
   data_warning:
     "what a release that may convert data does about it, or that a database would ignore its rotated password",
+  replaces_image: "true if a service without data loses an image that was started by hand",
   closed: "true if the stack stops, its data is saved, and it starts closed",
   because: "the resources whose change restarts a service",
   awaits_engine: "true if an earlier resource may change the engine, so that images are pulled only after the drain",

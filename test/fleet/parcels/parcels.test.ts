@@ -190,7 +190,9 @@ describe("two parcels that write different content to one file", () => {
     const run = await fleet.repository.rollcall("reconcile");
     expect([run.code, run.stdout]).toEqual([1, expect.stringContaining("conflicts-with parcel:one")]);
     expect([...(await fleet.everywhere("cat /etc/fought"))].sort()).toEqual(["one\n", "one\n", "two\n"]);
-    expect(run.stdout).toContain('next: rollcall parcel withdraw two --reason "…", or rollcall parcel withdraw one');
+    expect(run.stdout).toContain(
+      'next: rollcall parcel withdraw two --reason "…" (gives up the parcel; what it has done stays), or rollcall parcel withdraw one',
+    );
     expect(run.stdout).not.toMatch(/rollout retry|rollcall apply/);
     await fleet.repository.rollcall("parcel", "withdraw", "one", "--reason", "the other one is meant");
     fleet.repository.commit();

@@ -17,17 +17,39 @@ const OMITTED = /^rollcall (check|audit|parcel withdraw|rollout (promote .* --re
  * Returns the commands that the board suggests, in order. Read-only commands are omitted because they make no progress,
  * and so are the override of a stage and giving up a parcel or its round, because the laws assume that gate and that work.
  */
-export function adviceOf({ units }: BoardDocument): string[] {
-  const hints = units.flatMap(({ next, pending }) => [next.hint, ...pending.map(({ hint }) => hint)]);
-  const commands = hints.flatMap((hint) => hint.split(", or ")).filter((hint) => hint.startsWith("rollcall "));
+export function adviceOf(board: BoardDocument): string[] {
+  const commands = hintsOf(board)
+    .flatMap((hint) => hint.split(", or "))
+    .map((hint) => hint.replace(/^if the fault remains, /, ""))
+    .filter((hint) => hint.startsWith("rollcall "));
   return [...new Set(commands)].filter((command) => !OMITTED.test(command));
 }
 
-/** Every suggested command must change the status when it is run. Returns a line for each one that does not. */
+function hintsOf({ units }: BoardDocument): string[] {
+  return units.flatMap(({ next, pending }) => [next.hint, ...pending.map(({ hint }) => hint)]);
+}
+
+const UNDOING_COMMAND =
+  /rollcall (revert|rollback|rollout rollback|parcel withdraw|restore .*--(empty|allow-missing)) /;
+const SAYS_WHAT = /\(.*\b(undo|gives up|discard|remove|revert|overwrite|reset|without|back|ends |what is left)/;
+
+/** A step that undoes or discards something must say what, and must come after every step that does not. */
+export function riskyAdvice(hint: string): string[] {
+  const steps = hint.split(/, or (?![^(]*\))/);
+  const silent = steps.filter((step) => UNDOING_COMMAND.test(step) && !SAYS_WHAT.test(step));
+  const firstLoss = steps.findIndex((step) => SAYS_WHAT.test(step));
+  const late = firstLoss < 0 ? [] : steps.slice(firstLoss).filter((step) => !SAYS_WHAT.test(step));
+  return [
+    ...silent.map((step) => `${step} does not say what it undoes`),
+    ...late.map((step) => `${step} comes after ${steps[firstLoss]}`),
+  ];
+}
+
+/** Every suggested command must keep those rules, and change the status when it is run. Returns a line for each one that does not. */
 export async function idleAdvice(world: World, runs: Runs, key: string): Promise<string[]> {
   const board = await printedBoard(world);
   const before = statusOf(board);
-  const idle: string[] = [];
+  const idle: string[] = hintsOf(board).flatMap(riskyAdvice);
   for (const command of [...adviceOf(board), ...aboutReturned(world)]) {
     const after = command === "rollcall reconcile" ? await runs.after(world, key) : world.clone();
     if (command !== "rollcall reconcile") await follow(after, command);

@@ -7,17 +7,17 @@
 - name: a failed canary
   fleet: n1 n2 n3 | a
   steps:
-    - { do: [bad a], answers: { exits: 1 1 0 1 1, agentExits: 1 1 1 1 1, says: failed, next: "merge a corrected release (the earlier one may need its data restored), or rollcall rollout retry a", agentNext: "rollcall revert a, or rollcall rollout retry a" } }
+    - { do: [bad a], answers: { exits: 1 1 0 1 1, agentExits: 1 1 1 1 1, says: failed, next: "merge a corrected release (the earlier one may need its data restored), or rollcall rollout retry a", agentNext: "rollcall rollout retry a (if the change is not at fault), or rollcall revert a (undoes the change in git)" } }
 - name: a canary that the change cut off
   fleet: n1 n2 n3 | a
   steps:
     - do: [cutting a, reconcile]
-      answers: { exits: 1 1 4 4 1, says: result unknown, next: "once it answers: rollcall reconcile (reads the result from the node), or if it stays cut off: rollcall revert a, or rollcall rollout retry a" }
+      answers: { exits: 1 1 4 4 1, says: result unknown, next: "once it answers: rollcall reconcile (reads the result from the node), or if it stays cut off: rollcall rollout retry a (if the change is not at fault), or rollcall revert a (undoes the change in git)" }
 - name: too many failures
   fleet: n1 n2 n3 | a | safe
   steps:
     - do: [fill the disk of n2 n3, edit a]
-      answers: { exits: 1 1 0 1 1, says: failed, next: "rollcall revert a, or rollcall rollout retry a" }
+      answers: { exits: 1 1 0 1 1, says: failed, next: "rollcall rollout retry a (if the change is not at fault), or rollcall revert a (undoes the change in git)" }
 - name: paused, with a failed canary or before the first run
   fleet: n1 n2 n3 | a
   steps:
@@ -40,4 +40,4 @@
 - name: drift
   fleet: n1 n2 n3 | a
   steps:
-    - { do: [tamper a on n2, audit], answers: { exits: 0 1 1 1 0, says: changed on the node, next: rollcall apply n2 } }
+    - { do: [tamper a on n2, audit], answers: { exits: 0 1 1 1 0, says: changed on the node, next: rollcall apply n2 (overwrites the edit), agentNext: rollcall apply n2 } }

@@ -15,14 +15,14 @@
 - name: a canary that fails keeps the change from the others, and the fix begins there
   fleet: n1 n2 d1 | a
   steps:
-    - { do: [bad a, reconcile], exit: 1, has: { a: new old old }, next: "merge a corrected release (the earlier one may need its data restored), or rollcall rollout retry a", agentNext: "rollcall revert a, or rollcall rollout retry a" }
+    - { do: [bad a, reconcile], exit: 1, has: { a: new old old }, next: "merge a corrected release (the earlier one may need its data restored), or rollcall rollout retry a", agentNext: "rollcall rollout retry a (if the change is not at fault), or rollcall revert a (undoes the change in git)" }
     - { do: reconcile, exit: 1, asked: "" }
     - { do: [edit a, reconcile], exit: 0, waves: n1 | d1 | n2, has: { a: new new new } }
 - name: a new unit that fails can be taken back, too
   fleet: n1 n2 d1 | a
   new: true
   steps:
-    - { do: [bad a, reconcile], exit: 1, next: "rollcall revert a, or rollcall rollout retry a" }
+    - { do: [bad a, reconcile], exit: 1, next: "rollcall rollout retry a (if the change is not at fault), or rollcall revert a (undoes the change in git)" }
 # rollout-model/5.verify-fails
 - name: a service that dies after its start passes no canary
   fleet: n1 n2 d1 | a
@@ -95,7 +95,7 @@
 - name: what changed on a node is mended by a run only where the fleet says heal
   fleet: n1 n2 | a
   steps:
-    - { do: [tamper a on n2, audit, reconcile], asked: "", has: { a: new hand }, next: rollcall apply n2 }
+    - { do: [tamper a on n2, audit, reconcile], asked: "", has: { a: new hand }, next: rollcall apply n2 (overwrites the edit), agentNext: rollcall apply n2 }
 # host-state/5.schedule-heals
 - name: where it says heal
   fleet: n1 n2 | a | heal

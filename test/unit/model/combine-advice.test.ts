@@ -1,6 +1,8 @@
 import { expect, it } from "vitest";
 import { adviceForNodes } from "../../../src/model/combine-advice.ts";
 import { formatAdvice } from "../../../src/model/next-step.ts";
+import { markdownAdvice } from "../../../src/output/markdown/comment-advice.ts";
+import { riskyAdvice } from "../../invariants/laws/advice.ts";
 
 const MANY = ["a", "b", "c", "d", "e", "f", "g", "h", "i"];
 
@@ -13,4 +15,19 @@ it.each([
   [{ do: "retry", unit: "role:x", nodes: ["a"] }, MANY, "rollcall rollout retry role:x"],
 ])("the step %j for the nodes %j is %s", (step, nodes, text) => {
   expect(formatAdvice(adviceForNodes([step], nodes, "role:x"))).toBe(text);
+});
+
+it("a step that undoes or discards something follows those that do not, in every form", () => {
+  const advice = [
+    { do: "revert", unit: "role:web", effect: "undoes #5" },
+    { do: "apply", nodes: ["n1"], discards: true, effect: "overwrites the edit" },
+    { do: "retry", unit: "role:web" },
+  ];
+  expect(formatAdvice(advice)).toBe(
+    "rollcall rollout retry role:web, or rollcall revert role:web (undoes #5), or rollcall apply n1 (overwrites the edit)",
+  );
+  expect(markdownAdvice(advice)).toMatch(/retry.*revert.*apply/);
+  expect(riskyAdvice(formatAdvice(advice))).toEqual([]);
+  expect(riskyAdvice("rollcall revert role:web (undoes #5), or rollcall reconcile")).toHaveLength(1);
+  expect(riskyAdvice("rollcall revert role:web")).toHaveLength(1);
 });

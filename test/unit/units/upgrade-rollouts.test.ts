@@ -177,7 +177,9 @@ describe("the upgrade strategy", () => {
     for (const node of desk.nodes.values()) node.journal = [];
     const { next } = await desk.reconcile();
     // The hint suggests a rollback, because a withdrawal would leave the new version on the nodes.
-    expect(next.join()).toBe(`rollcall rollback ${UNIT}, or rollcall rollout retry ${UNIT}`);
+    expect(next.join()).toBe(
+      `rollcall rollout retry ${UNIT} (if the change is not at fault), or rollcall rollback ${UNIT} (undoes the upgrade)`,
+    );
     expect((await desk.get(UNIT)).document.waves).toEqual([["n1", "n2", "n3", "n4"]]);
     expect(versions(desk)).toBe("v1.4.2 v1.4.2 v1.5.0 v1.5.0");
     const watched = desk.nodes.get("n4")?.journal?.find(({ operation }) => operation.do === "watch-service");

@@ -104,7 +104,7 @@ describe("a service upgrade", () => {
       expect(versions(desk)).toBe("v1.4.2 v1.4.2 v1.4.2 v1.4.2");
       expect(configs(desk)).toBe("peers = 50 peers = 50 peers = 50 peers = 50");
       expect(run.next.join()).toBe(
-        'rollcall parcel withdraw v1.5.0 --reason "…", or rollcall rollout start parcel:v1.5.0',
+        'rollcall parcel withdraw v1.5.0 --reason "…" (gives up the parcel; what it has done stays), or rollcall rollout start parcel:v1.5.0 (ends the rollback, and upgrades again)',
       );
       desk.merge({ "roster/fleet.yaml": fleetFile(3) });
       const again = await desk.reconcile();

@@ -18,6 +18,7 @@ import { repairAdvice } from "../../../plan/deployed/repairs.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
 import { adviseTriedRollback } from "../../../plan/record/return-advice.ts";
 import type { NodeFinding } from "../../../plan/status/excluded-findings.ts";
+import { isManualEdit } from "../../../plan/status/repair-step.ts";
 import { earliestDiscovery } from "../../../plan/status/summarize-drift-items.ts";
 import { TRIGGERED_REASONS } from "../../../resources/due-restart.ts";
 import type { AuditCause } from "./audit-view.ts";
@@ -65,7 +66,7 @@ export function driftCauses(findings: readonly NodeFinding[], adviceOn: NodeAdvi
         const advice = needsLog ? [recommendCommand("logs", unit, node)] : steps;
         const effect = describeEffect(
           advice,
-          isEdit(finding),
+          isManualEdit(item),
           followers.filter((other) => follows(other, finding)),
         );
         return {
@@ -115,10 +116,6 @@ function isRepair([step]: Advice): boolean {
   return step?.do === "apply" || step?.do === "reconcile";
 }
 
-function isEdit({ item }: NodeFinding): boolean {
-  return reasonList(item).some((reason) => reason === "content" || reason === "vars");
-}
-
 function describeEffect(advice: Advice, isEdited: boolean, followers: readonly NodeFinding[]): Phrase {
   const overwrites = isEdited && isRepair(advice);
   const restarted = followers.filter(({ item }) => reasonList(item).includes("restart-due"));
@@ -151,7 +148,7 @@ export function unhealthyCauses(
       nodes,
       // On its pull request, a rollback knows its stages, covers all roles of the release, and prepares the revert.
       advice: adviseTriedRollback({ unit: pullRequest === null ? unit : "", ...(stage && { stage }) }, isIrreversible),
-      ...(!isIrreversible && { purpose: "to return to the release before it", pullRequest }),
+      ...(!isIrreversible && { pullRequest }),
     };
   });
 

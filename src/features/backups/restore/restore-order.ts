@@ -1,6 +1,6 @@
 import type { Node } from "../../../desired/desired-state.ts";
 import { ExpectedError } from "../../../kit/expected-error.ts";
-import { formatAdvice, type Hint, type NextStep } from "../../../model/next-step.ts";
+import { type Discarding, formatAdvice, type Hint, type NextStep } from "../../../model/next-step.ts";
 import { restoreStep } from "../../../plan/record/return-advice.ts";
 
 /** The command line of `restore`. Advice spells another command by changing some of these. */
@@ -72,7 +72,7 @@ export function orderWords({
   ];
 }
 
-export function stepOf(order: RestoreFlags, effect?: string): NextStep {
+export function stepOf(order: RestoreFlags, effect?: string | Discarding): NextStep {
   return restoreStep(orderWords(order), effect);
 }
 

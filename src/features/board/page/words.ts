@@ -1,4 +1,4 @@
-import { type Advice, formatStep, leadOf } from "../../../model/next-step.ts";
+import { type Advice, adviceOf, formatStep, leadOf } from "../../../model/next-step.ts";
 import { type Html, html } from "./html.ts";
 
 const MONTHS = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
@@ -21,7 +21,7 @@ export function textWithTimes(text: string): Html {
 
 /** Renders advice with one paragraph for each alternative. A step that is only a command can be copied. */
 export function renderCommands(advice: Advice): Html {
-  return html`${advice.map((step, index) => {
+  return html`${adviceOf(advice).map((step, index) => {
     const isCommand = step.do !== "follow" && leadOf(step) === "" && step.after === undefined;
     const text = formatStep(step);
     return html`<p>${index === 0 ? "" : "or "}${isCommand ? html`<code class=cmd>${text}</code>` : text}</p>`;

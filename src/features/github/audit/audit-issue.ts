@@ -1,7 +1,7 @@
 import { formatTimestamp } from "../../../kit/format-timestamp.ts";
 import { groupBy } from "../../../kit/group-by.ts";
 import { plural } from "../../../kit/text.ts";
-import type { NextStep } from "../../../model/next-step.ts";
+import { adviceOf } from "../../../model/next-step.ts";
 import { itemName } from "../../../model/node/resource-name.ts";
 import { markdownAdvice } from "../../../output/markdown/comment-advice.ts";
 import { markdownCode } from "../../../output/markdown/markdown-text.ts";
@@ -200,16 +200,11 @@ function causeLine(cause: AuditCause, kind: AuditSection["kind"], at: Date, deta
   const isOld = typeof since === "string" && at.getTime() - Date.parse(since) > DAY_MS / 2;
   const line = `- ${phraseMarkdown(words, detail)}${isOld ? ` (first seen ${formatTimestamp(since)})` : ""}`;
   if (advice.length === 0) return line;
-  const step = markdownAdvice(kind === "problem" ? advice : advice.slice(0, 1).map(withoutRevertEffect));
-  const next = [...(step.startsWith("`/") ? ["comment"] : []), step, pullRequest ? `on #${pullRequest}` : "", purpose];
-  return `${line}${kind === "problem" ? "\n  **next:**" : " · next:"} ${next.filter(Boolean).join(" ")}`;
-}
 
-/** The line of a held change already names what its revert undoes. */
-function withoutRevertEffect(step: NextStep): NextStep {
-  if (step.do !== "revert") return step;
-  const { effect: _effect, ...bare } = step;
-  return bare;
+  const steps = kind === "problem" ? advice : adviceOf(advice).slice(0, 1);
+  const step = markdownAdvice(steps, pullRequest ? ` on #${pullRequest}` : "");
+  const next = [...(step.startsWith("`/") ? ["comment"] : []), step, steps.at(-1)?.effect === undefined ? purpose : ""];
+  return `${line}${kind === "problem" ? "\n  **next:**" : " · next:"} ${next.filter(Boolean).join(" ")}`;
 }
 
 function keepLines({ keepOffers }: AuditIssueContext, detail: Detail): readonly string[] {

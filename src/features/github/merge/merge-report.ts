@@ -339,7 +339,11 @@ function refusalOf(check: EscalationCheck, objection: string | null): Refusal {
     message: `this run would make changes that nobody reviewed: ${first?.text ?? kind}${more}${origin}${remark === undefined ? "" : `; ${remark}`}`,
     hint: [
       { do: "accept", before: "review the combined plan and comment " },
-      { do: "revert-commit", before: "start this workflow again with a reason in accept_escalation. Or revert it: " },
+      {
+        do: "revert-commit",
+        before: "start this workflow again with a reason in accept_escalation. Or revert it: ",
+        effect: "undoes that merge",
+      },
     ],
   };
 }

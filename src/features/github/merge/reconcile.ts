@@ -172,7 +172,10 @@ function refusalIn({ exitCode, document, advice }: CommandResult): Refusal | nul
   return {
     code: "invalid",
     message: "the main branch is not valid",
-    hint: [...adviceOf("the log of this run lists the errors; fix them in a pull request"), { do: "revert-commit" }],
+    hint: [
+      ...adviceOf("the log of this run lists the errors; fix them in a pull request"),
+      { do: "revert-commit", effect: "undoes that merge" },
+    ],
   };
 }
 

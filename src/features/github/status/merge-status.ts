@@ -316,7 +316,8 @@ function nextLines({ rows, replaced, promotion, blockedBy }: MergeStatusView): r
     const commands = steps.flatMap((step) => {
       if (step.do === "promote" && promotion !== undefined)
         return promotionCommands(promotion, step.needsReason === true);
-      const needsNoUnit = step.do === "promote" || (step.do === "revert" && !step.effect && replaced.length === 0);
+      const revertsFailure = step.do === "revert" && standing === "failed" && replaced.length === 0;
+      const needsNoUnit = step.do === "promote" || revertsFailure;
       return markdownAdvice([needsNoUnit ? { ...step, unit: "" } : step]);
     });
     const advice = commands.join(", or ");

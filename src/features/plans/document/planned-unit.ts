@@ -7,7 +7,7 @@ import { groupBy } from "../../../kit/group-by.ts";
 import { stableJson } from "../../../kit/stable-json.ts";
 import { abbreviateList } from "../../../kit/text.ts";
 import type { PlanCounts, PlannedGroup, PlannedItem, PlannedUnit } from "../../../model/document/plan-document.ts";
-import { formatAdvice, formatStep } from "../../../model/next-step.ts";
+import { formatAction, formatAdvice } from "../../../model/next-step.ts";
 import { ownerOf } from "../../../model/unit.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
 import { describeProgramDowngrades, describeUnmergedCode } from "../../../plan/data/unrecorded-code.ts";
@@ -248,7 +248,7 @@ function doubtOf(unit: Unit): string | null {
 /** Describes how to roll a unit back: a parcel's own rollback step, or reverting a role to its previous version. */
 function rollbackOf(unit: Unit, reverted: string): Pick<PlannedUnit["rollback"], "how" | "tier"> {
   const { rollback } = unit;
-  if (!isParcel(unit)) return { how: rollback ?? formatStep(redirectToRevert(reverted)), tier: "declared" };
+  if (!isParcel(unit)) return { how: rollback ?? formatAction(redirectToRevert(reverted)), tier: "declared" };
   return rollback === null ? { how: "it names no rollback", tier: "none" } : { how: rollback.trim(), tier: "declared" };
 }
 

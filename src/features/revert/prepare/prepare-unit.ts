@@ -150,7 +150,7 @@ async function sourceBefore(
     return {
       code: "revert-ambiguous",
       message: `this pull request changed ${unit} through other files, so reverting its own files would not undo it`,
-      hint: [{ do: "revert-commit" }],
+      hint: [{ do: "revert-commit", effect: "undoes all of its changes" }],
     };
 
   const why = `${unit} returns to its state at commit ${merge.before.slice(0, 12)}`;

@@ -1,6 +1,7 @@
 import { findClosestName } from "../../../desired/schema/nearest.ts";
 import { withLead } from "../../../model/combine-advice.ts";
 import type { Hint } from "../../../model/next-step.ts";
+import { withdrawStep } from "../../../model/next-step.ts";
 import { unitId } from "../../../model/unit.ts";
 import { redirectToRevert } from "../../../plan/record/return-advice.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
@@ -70,7 +71,7 @@ export const NO_HISTORY: RevertRefusal = {
 /** Refuses to revert a parcel. It has already run, so it can only be withdrawn from the remaining nodes. */
 export function refuseParcel(parcel: string): RevertRefusal {
   const message = "a parcel happens once, so there is no earlier state to return to";
-  return { code: "not-a-state", message, hint: [{ do: "withdraw", unit: unitId("parcel", parcel) }] };
+  return { code: "not-a-state", message, hint: [withdrawStep(unitId("parcel", parcel))] };
 }
 
 export function refuseAmbiguity({ why, commits }: RevertAmbiguity): RevertRefusal {

@@ -2,6 +2,7 @@ import { TODAY } from "../../../engine/deployed/earlier-commits.ts";
 import { type Release, runningRelease, type StageReleases } from "../../../engine/releases/list-releases.ts";
 import { changesOf, describeRelease, type MergedFleet } from "../../../engine/releases/release-changes.ts";
 import type { Advice } from "../../../model/next-step.ts";
+import { discarding } from "../../../model/next-step.ts";
 import { ownerOf } from "../../../model/unit.ts";
 import { MAX_RELEASES } from "../../../plan/releases/attempts.ts";
 import { nameChanges } from "../../../plan/rollback/role-rollback.ts";
@@ -80,7 +81,7 @@ async function adviseForward({ unit, fleet }: RoleReleases, stage: StageReleases
   const lead = changes.length === 0 ? "" : `once main has lost ${nameChanges(changes)}: `;
   return [
     ...(await offerReverts(changes, fleet)),
-    { do: "start", unit, before: lead, effect: "releases main as it is" },
+    { do: "start", unit, before: lead, ...discarding("ends the rollback, and releases main as it is") },
   ];
 }
 

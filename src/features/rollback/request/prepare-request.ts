@@ -155,7 +155,11 @@ async function prepareRole(
   const damage = damagedLogs(fleet.observedState, fleet.state.fleet.observedBranch).get(unit.id);
   if (damage !== undefined) return { code: "record-damaged", message: damage.detail, hint: damage.advice };
   if (!unit.enforced)
-    return { code: NOTHING_TO_ROLL_BACK, message: `${unit.id} is only observed`, hint: [{ do: "revert-commit" }] };
+    return {
+      code: NOTHING_TO_ROLL_BACK,
+      message: `${unit.id} is only observed`,
+      hint: [{ do: "revert-commit", effect: "undoes that change in git" }],
+    };
 
   const scope = inStage(role, asked.stage);
   const targets = await (commit === null

@@ -307,7 +307,11 @@ function refuseUnsafe(
     code: "irreversible-release",
     message: `the release of ${unit} has a step without rollback: ${irreversible.join("; ")}`,
     hint: [
-      { ...override, before: "if the earlier version can work with the result: " },
+      {
+        ...override,
+        before: "if the earlier version can work with the result: ",
+        effect: override.withData ? DISCARDS_WRITES : "undoes the release, but not that step",
+      },
       ...(!asked.withData && canReturnData(reviewed) ? [withData] : []),
     ],
   };

@@ -1,4 +1,4 @@
-import { type Advice, formatAdvice, type Hint } from "../../../model/next-step.ts";
+import { type Advice, formatAdvice, type Hint, rollBackUpgradeStep, withdrawStep } from "../../../model/next-step.ts";
 import type { NewRolloutEvent, Signal } from "../../../model/observed/rollout-event.ts";
 import { parseUnit, rolloutId } from "../../../model/unit.ts";
 import { appendEvents } from "../../../observed/append-events.ts";
@@ -185,7 +185,7 @@ const ONE_WAY: Refusal = {
 const notNewest = (unit: string): Refusal => ({
   code: "not-asked",
   message: `${unit} is not the newest upgrade of its profile, and only that one can be rolled back`,
-  hint: [{ do: "withdraw", unit, before: "to keep it from further nodes: " }],
+  hint: [{ ...withdrawStep(unit), before: "to keep it from further nodes: " }],
 });
 
 const notAsked = (unit: string): Refusal => ({
@@ -236,7 +236,7 @@ function verdictOn(
 
   if (rollout === null && declared !== undefined && isRecurring(declared) && signal.say !== "start") {
     const message = `${unit} has not run a round yet, so there is nothing to ${signal.say}`;
-    return { kind: "refused", refusal: { code: "no-rollout", message, hint: [{ do: "withdraw", unit }] } };
+    return { kind: "refused", refusal: { code: "no-rollout", message, hint: [withdrawStep(unit)] } };
   }
   if (signal.say === "start") return verdictOnStart(rollout, wanted, unit);
 
@@ -402,7 +402,7 @@ function usageOf({ say, nodes, reason, acceptAlreadyTrue, allowIrreversible }: O
     return {
       code: "usage",
       message: `${say} applies to the whole rollout; only skip and retry take nodes`,
-      hint: [{ do: say, unit: "UNIT" }],
+      hint: [say === "rollback" ? rollBackUpgradeStep("UNIT") : { do: say, unit: "UNIT" }],
     };
 
   if (reason !== null) return checkReason(reason);

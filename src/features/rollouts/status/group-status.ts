@@ -56,7 +56,11 @@ function continueAdvice(group: string, state: GroupStatus["state"]): Advice {
 
 function failureAdvice(group: string, unit: string, nodes: readonly string[]): Advice {
   const skip: Advice = nodes.length === 0 ? [] : [{ do: "skip", unit, nodes, needsReason: true }];
-  return [{ do: "retry", unit }, ...skip, { do: "rollback", unit: group, needsReason: true }];
+  return [
+    { do: "retry", unit },
+    ...skip,
+    { do: "rollback", unit: group, needsReason: true, effect: "undoes all upgrades of the group" },
+  ];
 }
 
 /** Returns whether an operator has skipped the nodes that a component still lacks. */

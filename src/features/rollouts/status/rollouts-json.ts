@@ -1,4 +1,4 @@
-import { formatAdvice, formatStep } from "../../../model/next-step.ts";
+import { formatAction, formatAdvice, leadOf } from "../../../model/next-step.ts";
 import { type JsonObject, pickJsonFields } from "../../../output/json/fields.ts";
 import { unitStatusJson } from "../../../output/json/runs.ts";
 import type { AllowedSignal } from "../../../plan/fleet/allowed-signals.ts";
@@ -6,7 +6,7 @@ import type { GroupStatus } from "./group-status.ts";
 import type { RolloutLine } from "./render-rollout-list.ts";
 
 export function signalJson(signal: AllowedSignal): JsonObject {
-  return { command: formatStep(signal.step), effect: signal.effect };
+  return { command: leadOf(signal.step) + formatAction(signal.step), effect: signal.effect };
 }
 
 export function rolloutSummaryJson(line: RolloutLine): JsonObject {

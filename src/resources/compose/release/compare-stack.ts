@@ -248,18 +248,36 @@ function decideAboutData(
     ({ service }) =>
       `${service} loses an image that was started by hand, and that may have converted the data; to keep it, declare it`,
   );
-  const params = withDataWarnings({}, downgrades, { isRepeated: true });
+  const updates = describeLostUpdates(spec, stack, planned);
+  const replaces = updates.length === 0 ? {} : { replaces_image: true };
+  const params = withDataWarnings(replaces, [...downgrades, ...updates], { isRepeated: true });
   if (returning) return { containers, params };
 
   const returnsWithData = modelOf(spec).services.some((one) => dataPolicyOf(spec, one).kind === "returns-with-data");
   const whyOpen = returnsWithData && downgrades.length === 0 ? whyNoRecordedImageFits(spec, planned, stack) : null;
   if (whyOpen !== null) {
     const text = `${stackServiceName(spec.name)} gets a backup first, but no closed start and no rollback, because it ${whyOpen}`;
-    return { containers, params: withDataWarnings({ backs_up: true }, [text], { isRepeated: true }) };
+    return { containers, params: withDataWarnings({ ...params, backs_up: true }, [text], { isRepeated: true }) };
   }
 
   const risks = [describeDowngradeRisk(spec, planned, stack), describeUnsavedRestart(spec, planned)];
   return { containers, params: withDataWarnings(params, risks) };
+}
+
+/** A service without data is repaired with its recorded image, even if someone has pulled a newer one on purpose. */
+function describeLostUpdates(
+  spec: ComposeSpec,
+  { containers, record }: StackOnNode,
+  planned: readonly PlannedContainer[],
+): readonly string[] {
+  const hasOtherImage = (service: string): boolean =>
+    containers.some((own) => own.service === service && own.imageId !== record?.services.get(service)?.imageId);
+  return planned
+    .filter(({ service, reason }) => reason === "replaced" && hasOtherImage(service))
+    .map(
+      ({ service }) =>
+        `${service} goes back to the image that was deployed; to keep the one that it runs, declare that by its tag or digest, which docker compose -p ${spec.name} images and docker images --digests show`,
+    );
 }
 
 function decideClosedRelease(

@@ -23,7 +23,12 @@ describe("the board's HTML page", () => {
     const causes = withHints(todoItemsOf(view));
     expect(causes.map(({ subject, what, units, hint }) => [subject, what, units, hint])).toEqual([
       ["web-02", "changed on the node", ["role:host"], "rollcall apply web-02"],
-      ["role:edge", "failed on web-01", [], "rollcall revert role:edge, or rollcall rollout retry role:edge"],
+      [
+        "role:edge",
+        "failed on web-01",
+        [],
+        "rollcall rollout retry role:edge (if the change is not at fault), or rollcall revert role:edge (undoes the change in git)",
+      ],
       ["db-02", "does not answer", [], `rollcall node down db-02 --reason "…"`],
     ]);
     const board = renderBoard(view.board, 1, PLAIN);

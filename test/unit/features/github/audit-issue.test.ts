@@ -18,7 +18,7 @@ const causesIn = (body: string): readonly string[] =>
 it("an edit stands once and in words, its restart is no cause of its own, and its step closes the issue", async () => {
   const { team, issue } = await auditedFleet(1);
   expect(causesIn(issue.body)).toEqual([
-    "- `/etc/web/log.conf` was edited on `web-01`; a repair overwrites the edit and restarts `web.service`\n  **next:** comment `/rollcall apply web-01` to repair that",
+    "- `/etc/web/log.conf` was edited on `web-01`; a repair overwrites the edit and restarts `web.service`\n  **next:** comment `/rollcall apply web-01` (overwrites the edit)",
   ]);
   team.world.now += 24 * HOUR;
   expect((await team.audit()).body).toContain("(first seen 2026-11-30 11:00 UTC)");
@@ -34,7 +34,7 @@ it("100 nodes take five items, of which a waiting and a held change are one line
     expect.stringContaining("`/etc/web/log.conf` was edited on `web-002`"),
     expect.stringContaining("`/etc/motd` has mode 0666 instead of 0644 on 40 nodes (`web-021 … web-060`)"),
     "- `role:mail` for 96 nodes: production waits for approval · next: comment `/rollcall promote role:mail`",
-    "- `role:web`: held by the rollback of #\u200b4 (prices are wrong) · next: comment `/rollcall revert role:web`",
+    "- `role:web`: held by the rollback of #\u200b4 (prices are wrong) · next: comment `/rollcall revert role:web` (undoes #4)",
   ]);
   expect(issue.title).toBe("Audit: 3 nodes not responding, 41 nodes differ from the repository");
   expect(issue.body.match(/(?<=^#### |<summary>)[^<\n]+/gm)).toEqual([
@@ -51,7 +51,9 @@ it("100 nodes take five items, of which a waiting and a held change are one line
   const text = (await runAudit(team.job("schedule", {}, team.git.main, { faults }), WHOLE_FLEET)).text(PLAIN);
   expect(text).toContain("  /etc/motd has mode 0666 instead of 0644 on 40 nodes (web-021 … web-060)\n    next: ");
   expect(text.trimEnd().split("\n").at(-1)).toBe("next: rollcall audit web-097 web-098 web-099");
-  expect(text).toContain("a repair overwrites the edit and restarts web.service\n    next: rollcall apply web-002\n");
+  expect(text).toContain(
+    "a repair overwrites the edit and restarts web.service\n    next: rollcall apply web-002 (overwrites the edit)\n",
+  );
   expect(text).toContain("held (97)\n  role:web: held by the rollback of #4 (prices are wrong)\n");
 
   for (const comment of nextCommands(issue.body).slice(1, 3)) await team.command(issue.number, comment);

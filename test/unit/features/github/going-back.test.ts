@@ -135,7 +135,7 @@ describe("while a role is held", () => {
     team.merge(revert);
     await team.reconcile();
     expect(team.status(revert)).toContain(
-      `\`/rollcall start role:cart\` (only if main is correct: releases what is left of #${harmless})`,
+      `\`/rollcall start role:cart\` (only if the later change of file:/etc/cart cures the fault: releases it, and what is left of #${harmless})`,
     );
     await command(team, revert, "/rollcall start role:cart");
     await command(team, revert, "/rollcall promote");

@@ -274,6 +274,6 @@ it("a failed merge that a later one has partly replaced advises a revert that wo
   const faults = [failsOn(STAGING)];
   const number = await team.land(NEW_DATABASE, { faults });
   await team.land(role("cart", { db: "db3" }), { faults });
-  const [revert = ""] = nextCommands(team.status(number));
+  const [, revert = ""] = nextCommands(team.status(number));
   expect([revert, (await team.comment(number, revert)).exitCode]).toEqual(["/rollcall revert role:api", 0]);
 });

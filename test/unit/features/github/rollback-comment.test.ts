@@ -64,7 +64,7 @@ describe("one comment restores production, and releases nothing else", () => {
     const { team, bad } = await badRelease();
     const options = { faults: [{ node: "web-01", fault: "unreachable" }] };
     const { reply } = await rollBack(team, bad, ROLLBACK, options, 1);
-    await rollBack(team, bad, /next: (\/rollcall rollback .*)/.exec(reply)[1], options, 4);
+    await rollBack(team, bad, /next: (\/rollcall rollback .*") \(undoes/.exec(reply)[1], options, 4);
     expect(limits(team)).toEqual(["121", "111"]);
     await team.reconcile({ isScheduled: true });
     expect(limits(team)).toEqual(["111", "111"]);

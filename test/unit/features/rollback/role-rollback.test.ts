@@ -236,7 +236,9 @@ describe("a rollback", () => {
     const rules = { rollout: { max_unavailable: "1" } };
     const fleet = await released([site("good", ...service()), site("bad", ...service())], rules);
     fleet.desk.faults = offline("p1");
-    expect((await rollBack(fleet, {}, 1)).next).toEqual([`rollcall rollback ${WEB} --without p1 --reason "…"`]);
+    expect((await rollBack(fleet, {}, 1)).next).toEqual([
+      `rollcall rollback ${WEB} --without p1 --reason "…" (undoes the release on the remaining nodes)`,
+    ]);
     expect(sites(fleet)).toBe("good bad bad");
     await rollBack(fleet, { without: ["p1"] }, 4);
     expect(sites(fleet)).toBe("good bad good");
@@ -303,7 +305,9 @@ describe("a rollback", () => {
       { node: "p1", fault: "effect-fails", step: 0, operation: 0, code: "disk-full", detail: "", done: false },
     ];
     expect((await rollBack(fleet, {}, 1)).next).toEqual([
-      expect.stringContaining(`rollcall rollback ${WEB} --reason "…", or rollcall rollout start ${WEB} (gives up`),
+      expect.stringContaining(
+        `rollcall rollback ${WEB} --reason "…" (undoes the release on the remaining nodes), or rollcall rollout start ${WEB} (gives up`,
+      ),
     ]);
     fleet.desk.faults = [];
     await fleet.desk.reconcile();
@@ -346,16 +350,16 @@ describe("a rollback", () => {
   it.each([
     ["before the revert has reached a stage", false, "rollcall rollback role:web"],
     ["after the revert has reached staging", true, "rollcall rollback role:web --stage production"],
-  ])("is the board's first advice in a freeze that began %s", async (_, isStaged, command) => {
+  ])("is advised before the end of a freeze that began %s", async (_, isStaged, command) => {
     const fleet = await released();
     if (isStaged) await fleet.stage(fleet.role(site("good")));
     await fleet.desk.freeze("holidays");
     if (isStaged) await fleet.desk.signal("promote", WEB);
     else await fleet.stage(fleet.role(site("good")));
-    const [first, ...others] = (await fleet.desk.board()).document.units[0].next.hint.split(", or ");
-    expect([first, others]).toEqual([
-      `${command} --reason "…"`,
-      ["rollcall unfreeze", 'rollcall freeze --reason "…" --except role:web'],
+    expect((await fleet.desk.board()).document.units[0].next.hint.split(", or ")).toEqual([
+      'rollcall freeze --reason "…" --except role:web',
+      `${command} --reason "…" (undoes the reverted release on the nodes)`,
+      "rollcall unfreeze (ends the freeze for all units)",
     ]);
     await rollBack(fleet, isStaged ? PRODUCTION : {});
     expect(sites(fleet)).toBe("good good good");

@@ -32,7 +32,7 @@ describe("the read-only rollout commands", () => {
         "  wave 3  0/2 applied  c pending, d pending",
         "  canary: ",
         "",
-        "next: rollcall revert role:edge, or rollcall rollout retry role:edge",
+        "next: rollcall rollout retry role:edge (if the change is not at fault), or rollcall revert role:edge (undoes the change in git)",
         "also: rollcall rollout pause role:edge   starts no further wave",
         "      rollcall rollout cancel role:edge  stops it; applied changes stay",
         "",

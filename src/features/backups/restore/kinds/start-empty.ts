@@ -1,3 +1,4 @@
+import { discarding } from "../../../../model/next-step.ts";
 import { OUTCOMES } from "../../../../model/node/node-outcome.ts";
 import { describeObjections } from "../../../../plan/record/judge-move.ts";
 import { dataStatusOf } from "../../../../resources/data/node-records.ts";
@@ -60,8 +61,15 @@ async function refuseHalfRollbacks({ order, fleet }: Restore, { selected, observ
     const judgment = await judgePresentData(declaredRole(role, observed), observed, history);
     if (judgment.verdict === "allowed") continue;
 
-    const finish = stepOf({ ...order, isEmpty: false }, "finishes the rollback with its data");
-    const giveUp = { do: "start", unit: role.unit, effect: "gives up the rollback; then repeat your command" } as const;
+    const finish = stepOf(
+      { ...order, isEmpty: false },
+      discarding("finishes the rollback with its data, which discards what was written since the release"),
+    );
+    const giveUp = {
+      do: "start",
+      unit: role.unit,
+      ...discarding("gives up the rollback; then repeat your command"),
+    } as const;
     const advice = (await mayStartMain(role.unit, observed, history)) ? [finish, giveUp] : [finish];
     const message = `${role.unit} is returning to an earlier release, but ${describeObjections(judgment)}`;
     throw refusal("other-images", message, advice);

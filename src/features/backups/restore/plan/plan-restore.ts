@@ -5,7 +5,7 @@ import { abbreviateList } from "../../../../kit/text.ts";
 import { IS_CLOSED, IS_ROLLBACK } from "../../../../model/data/data-status.ts";
 import { parseRestoreRecord, unreportedRestore } from "../../../../model/data/restore-record.ts";
 import { type Snapshot, type SnapshotList, shortSnapshotId } from "../../../../model/data/snapshot.ts";
-import { type Advice, recommendCommand } from "../../../../model/next-step.ts";
+import { type Advice, type Discarding, discarding, recommendCommand } from "../../../../model/next-step.ts";
 import { describeObjections } from "../../../../plan/record/judge-move.ts";
 import { selectTelling, storageOf, unsavedStorageOf } from "../../../../resources/data/data-set.ts";
 import { dataStatusOf, requestedSnapshot } from "../../../../resources/data/node-records.ts";
@@ -158,7 +158,7 @@ function listUnsavedStorage(data: RoleData, { facts }: ObservedNode): readonly s
 function refuseUnsaved(order: RestoreOrder, unsaved: readonly string[]): Error {
   return refusal("no-backup", describeUnsaved(unsaved), [
     FILL_STORAGE,
-    stepOf({ ...order, allowsMissing: true }, "restores the rest, and starts without those files"),
+    stepOf({ ...order, allowsMissing: true }, discarding("restores the rest, and starts without those files")),
   ]);
 }
 
@@ -242,7 +242,7 @@ function refuseLackingStorage(order: RestoreOrder, { set }: RoleData, saved: rea
   if (lacking.length === 0 || order.allowsMissing) return;
 
   const keys = abbreviateList(lacking.map(({ key }) => key));
-  const rest = stepOf({ ...order, allowsMissing: true }, `restores the rest, and starts without ${keys}`);
+  const rest = stepOf({ ...order, allowsMissing: true }, discarding(`restores the rest, and starts without ${keys}`));
   throw refusal("no-backup", `the snapshot of ${set.name} lacks ${keys}`, [rest]);
 }
 
@@ -349,7 +349,10 @@ function refuseOutdated(order: RestoreOrder, { resource, set }: RoleData): Error
   const message = `${order.node.name} has handed ${set.name} over, so its own backups lack what was written since`;
   return refusal("later-snapshot", message, [
     ...(other?.hasLeft ? [stepOf({ ...order, from: other.node }, "moves it back")] : []),
-    stepOf({ ...order, snapshot: LATEST }, "restores the state of the hand-over"),
+    stepOf(
+      { ...order, snapshot: LATEST },
+      discarding("restores the state of the hand-over, without what was written since"),
+    ),
   ]);
 }
 
@@ -377,8 +380,11 @@ function refuseUnnamed(
     const message = `${order.node.name} has data in ${name}, so the snapshot that replaces it must be named`;
     if (!source?.isAnswering) throw refusal("data-exists", message, offer(OFFERED));
 
-    const last = (effect: string): Advice[number] => stepOf({ ...order, snapshot: LATEST }, effect);
-    const again = [stepAfterFailure(order, true), last(`discards what was written since ${order.from} stopped`)];
+    const last = (effect: string | Discarding): Advice[number] => stepOf({ ...order, snapshot: LATEST }, effect);
+    const again = [
+      stepAfterFailure(order, true),
+      last(discarding(`discards what was written since ${order.from} stopped`)),
+    ];
     throw refusal(
       "data-exists",
       message,
@@ -412,8 +418,8 @@ function refuseMissing(
   const names = abbreviateList(missing.map(({ data }) => data.set.name));
   const way =
     missing.length < count
-      ? stepOf({ ...order, allowsMissing: true }, `restores the rest, and starts ${names} without data`)
-      : stepOf({ ...order, from: null, snapshot: null, isEmpty: true }, "starts without the data");
+      ? stepOf({ ...order, allowsMissing: true }, discarding(`restores the rest, and starts ${names} without data`))
+      : stepOf({ ...order, from: null, snapshot: null, isEmpty: true }, discarding("starts without the data"));
 
   const text = "check the repository's address, or name the node that had it with --from";
   const message = `the repository of ${missing[0]?.list.repository} has no backup of ${names} at ${asked}`;

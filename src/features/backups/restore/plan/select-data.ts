@@ -1,4 +1,5 @@
 import type { ObservedNode } from "../../../../engine/node/observe-node.ts";
+import { discarding } from "../../../../model/next-step.ts";
 import { lastingStorageOf, storageOf } from "../../../../resources/data/data-set.ts";
 import { dataStatusOf } from "../../../../resources/data/node-records.ts";
 import { backupOf, dataOf, firstStartOf, listUnstartedData, type RoleData } from "../../../../units/node-data.ts";
@@ -22,7 +23,7 @@ export function selectNodeData({ order, run }: Restore, observed: ObservedNode):
   if (backup === null || !("external" in backup) || isEmpty) return node;
 
   const fill = { do: "reconcile", before: `restore it with ${backup.external}, then ` } as const;
-  const empty = stepOf({ ...order, snapshot: null, from: null, isEmpty: true }, "starts without the data");
+  const empty = stepOf({ ...order, snapshot: null, from: null, isEmpty: true }, discarding("starts without the data"));
   throw refusal("no-backup", `${backup.external} backs ${name} up, and rollcall cannot read that`, [fill, empty]);
 }
 

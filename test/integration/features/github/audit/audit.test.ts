@@ -77,7 +77,7 @@ describe("the GitHub issue of ci audit", () => {
     world.byHand("n1", "by hand");
     const drift = await world.audit();
     expect(drift).toMatchObject({ exit: 1, document: { issue_told: true, not_told: [] } });
-    expect(drift.text.trimEnd().split("\n").at(-1)).toBe("next: rollcall apply n1");
+    expect(drift.text.trimEnd().split("\n").at(-1)).toBe("next: rollcall apply n1 (overwrites the edit)");
     expect(world.issues()).toMatchObject([
       { title: "Audit: 1 node differs from the repository", state: "open", author: BOT },
     ]);

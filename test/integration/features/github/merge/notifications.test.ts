@@ -81,10 +81,12 @@ describe("ci reconcile", () => {
     const { result, text, run } = await world.reconcile({ faults: [broken] });
     expect(result.exitCode).toBe(1);
     expect(text.trimEnd().split("\n").at(-1)).toBe(
-      "next: rollcall revert role:web, or rollcall rollout retry role:web",
+      "next: rollcall rollout retry role:web (if the change is not at fault), or rollcall revert role:web (undoes the change in git)",
     );
     const [issue] = world.openIssues();
-    expect(issue?.body).toMatch(/^\*\*next:\*\* `\/rollcall revert role:web`, or `\/rollcall retry role:web`$/m);
+    expect(issue?.body).toMatch(
+      /^\*\*next:\*\* `\/rollcall retry role:web` \(.*\), or `\/rollcall revert role:web` \(undoes .*\)$/m,
+    );
     expect(issue?.body).toContain("no room");
     expect(run.summaries.at(-1)).toMatch(/`role:web` failed on:[\s\S]*`web-01` \*\*rolled-back\*\*/);
     world.commit({ "roster/fleet.yaml": fleet(2), "host-roles/web.yaml": role(2, [site("two\n")]) }, "mended");

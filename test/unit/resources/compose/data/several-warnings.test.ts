@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
 import { joinWarnings, warningFinding } from "../../../../../src/resources/not-in-force.ts";
+import { startStackDesk } from "../../../../support/workspace/stack-desk.ts";
 import { installed } from "../memory-shop.ts";
 import { service } from "../stack-fleet.ts";
 
@@ -36,4 +37,15 @@ it("warnings of one resource keep their codes, texts and parameters", () => {
     reasons: ["job-failed", "the job failed; more", "overridden", "other"],
     params: { warning: "the job failed; more", fails_audit: true, paths: ["/a.conf"] },
   });
+});
+
+it("the audit says that a repair puts the earlier image back, and how to keep the new one", async () => {
+  const desk = await startStackDesk({ stackKeys: "holds_data: [db]" });
+  const { engine } = desk.nodes.get("n1");
+  const pulled = `sha256:${"f".repeat(64)}`;
+  engine.containers = engine.containers.map((one) => (one.service === "app" ? { ...one, imageId: pulled } : one));
+
+  const text = (await desk.audit()).text.replace(/\s+/g, " ");
+  expect(text).toMatch(/to keep the one that it runs, declare .* rollcall apply n1 \(puts the earlier image back\)/);
+  expect((await desk.apply()).text.replace(/\s+/g, " ")).toContain("app goes back to the image that was deployed");
 });

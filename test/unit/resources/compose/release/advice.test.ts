@@ -9,7 +9,7 @@ it.each<[string, (shop: Shop) => unknown, Settings, string]>([
     "an application that crashes",
     (shop) => shop.crashes("app:2"),
     { env: { TAG: "2" } },
-    "rollcall revert role:shop, or rollcall rollout retry role:shop",
+    "rollcall rollout retry role:shop (if the change is not at fault), or rollcall revert role:shop (undoes the change in git)",
   ],
   [
     "a database that may have converted its data",
@@ -21,7 +21,7 @@ it.each<[string, (shop: Shop) => unknown, Settings, string]>([
     "a full disk",
     (shop) => Object.assign(shop.world.node("n1"), { freeBytes: 0 }),
     { env: { TAG: "2" } },
-    "free disk space on n1, then rollcall rollout retry role:shop, or rollcall revert role:shop",
+    "free disk space on n1, then rollcall rollout retry role:shop, or rollcall revert role:shop (undoes the change in git)",
   ],
 ])("the advice after %s fits that cause", async (_what, prepare, change, expected) => {
   const shop = await installed();
