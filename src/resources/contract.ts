@@ -1,7 +1,7 @@
 import type { RefusalIfNew } from "../kit/diagnostic.ts";
 import type { FileContent } from "../model/file-content.ts";
 import type { DriftAction, ResourceTypeName, Severity } from "../model/node/drift-item.ts";
-import type { NodeOperation } from "../model/node/node-operation.ts";
+import type { NodeOperation, Step } from "../model/node/node-operation.ts";
 import type { EarlierSecrets } from "../model/secret/earlier-secrets.ts";
 import type { TemplateScope } from "../templates/render-template.ts";
 import type { DataContext, ExpectedData } from "./data/data-set.ts";
@@ -82,6 +82,7 @@ export interface PlacedResource<R extends ResourceSpec = ResourceSpec> extends D
 export interface BoundResource<R extends ResourceSpec = ResourceSpec> extends PlacedResource<R> {
   /** The secret values of the current run, if the resource needs any. */
   readonly secrets?: SecretValues;
+  readonly usersOfSecret?: ResourceBinding["usersOfSecret"];
   /** A copy of the bound resource with `<secret NAME>` in place of each secret value, for display and storage. */
   readonly shown?: PlacedResource;
   /** True if a deferred template filter failed on the value of one of the resource's secrets. */
@@ -107,6 +108,18 @@ export interface ResourceBinding {
   readonly secrets: SecretValues;
   /** The variables that templates can read. */
   readonly scope: TemplateScope;
+  /** Lists what uses a secret anywhere in the fleet, except for databases. */
+  readonly usersOfSecret?: ((reference: string) => readonly SecretUser[]) | undefined;
+}
+
+/** A service of a stack, or another resource of a role, that gets a secret. */
+export interface SecretUser {
+  readonly role: string;
+  /** `STACK/SERVICE`, or the id of the role's unit. */
+  readonly name: string;
+  /** Whether it runs for a new value, and so may set that in a database. */
+  readonly sets: boolean;
+  readonly isJob: boolean;
 }
 
 /** The state of a resource as read from a node, in the form that reports show. */
@@ -206,6 +219,9 @@ export interface Action {
   readonly undo: readonly NodeOperation[] | null;
   /** Set if it needs no earlier step and interrupts nothing, so that it also runs before the node is drained or changed. */
   readonly isPreparation?: true;
+  /** What the result of the visit says, unless the node finds the action not needed. */
+  readonly warning?: string;
+  readonly refusal?: Step["refusal"];
   /** Whether the result of this preparation still holds after the role's files have been written. */
   readonly outlastsFiles?: true;
 }

@@ -16,6 +16,7 @@ import { nodeTemplateScope } from "../../templates/node-scope.ts";
 import type { ApplicableUnit, Assignment, BoundAssignment } from "../../units/contract.ts";
 import { comparedAssignmentsOf, comparedDeclarationsOf } from "../../units/index.ts";
 import { withDataContext } from "../../units/node-data.ts";
+import { listSecretUsers } from "../../units/secret-users.ts";
 import { versionChecks } from "../../units/services.ts";
 
 /** A node and its desired configuration, with everything a run needs to check or change it. */
@@ -135,7 +136,10 @@ export function nodeWork(
     (assignment) => !assignment.isRefused && isAsked(assignment) && runsOn(assignment, node),
   );
   const everyRole = withDataContext(assigned, node, state);
-  const roles = everyRole.map((role) => bind(role, { secrets, scope: role.scope ?? nodeTemplateScope(node) }));
+  const usersOfSecret: ResourceBinding["usersOfSecret"] = (reference) => listSecretUsers(reference, state);
+  const roles = everyRole.map((role) =>
+    bind(role, { secrets, usersOfSecret, scope: role.scope ?? nodeTemplateScope(node) }),
+  );
 
   // Query the resources of all roles, because a single round trip then serves every rollout at no extra cost.
   const slowChecks = new Map<string, string>();

@@ -9,7 +9,7 @@ import type { HealthExpectation } from "../node/node-work.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 import type { ConvergeResult } from "./converge-node.ts";
-import { outcomeWithoutSteps } from "./determine-node-outcome.ts";
+import { outcomeWithoutSteps, stepWarnings } from "./determine-node-outcome.ts";
 
 /** What a visit asks of the role that is applied as its companion. */
 export interface CompanionRequest {
@@ -112,7 +112,8 @@ export function withCompanionResult(
   const note = result === "applied" ? `applied together with ${unit}` : didNotHelp(unit);
   // A change that has left out its wait has no failure of its own to report.
   const cause = judged.message === "" && result !== "applied" ? message : judged.message;
-  const outcome: NodeOutcome = { ...judged, message: [cause, note].filter(Boolean).join("; ") };
+  const warnings = result === "applied" && ended.done !== undefined ? stepWarnings(ended.done) : [];
+  const outcome: NodeOutcome = { ...judged, message: [cause, ...warnings, note].filter(Boolean).join("; ") };
   if (result === "undone") return { ...ended, after, outcome, companion: { unit, isUndone: true } };
 
   // The companion's change is on the node, so rolling this one back alone would separate them again.

@@ -112,6 +112,7 @@ export function determineNodeOutcome(given: AppliedStepResults): NodeOutcome {
         describeSecretChange,
       ),
       ...before.entries.flatMap(({ finding }) => nodeDataWarning(finding) ?? []),
+      ...stepWarnings(done),
       describeClaim(after),
       ran.length === 0 ? "" : describeEmptyStarts(after.work, (earlier ?? before).facts),
       describeUnwatchedScript((earlier ?? before).facts, after),
@@ -184,6 +185,15 @@ export function describeNodeWarnings(observed: ObservedNode): string {
   ]
     .filter((words) => words !== "")
     .join("; ");
+}
+
+export function stepWarnings({
+  steps,
+  results,
+  earlier,
+}: Pick<AppliedStepResults, "steps" | "results" | "earlier">): readonly string[] {
+  const needed = results.filter(({ wasNotNeeded }) => !wasNotNeeded).flatMap(({ index }) => steps[index] ?? []);
+  return [...(earlier?.steps ?? []), ...needed].flatMap(({ warning }) => warning ?? []);
 }
 
 function settingsWarnings({ after, answers = after.facts.probes, redact }: AppliedStepResults): readonly string[] {
@@ -291,7 +301,8 @@ function failedStep(done: AppliedStepResults, failed: StepResult): { message: st
   );
   const logged = failed.code === "unit-failed" && entry !== undefined ? serviceLogSummary(entry, done) : "";
 
-  const printed = describeOutput(failed, done.redact);
+  const refusal = step?.refusal?.code === failed.code ? step.refusal.message : null;
+  const printed = refusal === null ? describeOutput(failed, done.redact) : { detail: refusal, output: "" };
   const { detail, output, namesSubject }: StepOutput = logged === "" ? printed : { detail: logged, output: logged };
   const rest = skipped === 0 ? "" : `; ${skipped} later ${skipped === 1 ? "step" : "steps"} not run`;
   const code = failed.state === "cut-off" ? "interrupted" : (failed.code ?? "failed");

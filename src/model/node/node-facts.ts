@@ -316,6 +316,7 @@ export const OPERATION_FAILURES = [
   "package-owned",
   "package-unknown",
   "parent-missing",
+  "password-ignored",
   "rate-limited",
   "read-only",
   "reboot-inhibited",

@@ -4,7 +4,7 @@ import type { UpgradeOperation } from "../upgrade-operation.ts";
 import type { Baseline } from "./baseline.ts";
 import type { CrashWatch } from "./crash-watch.ts";
 import type { FailureLogs } from "./failure-logs.ts";
-import type { NodeAuthority, NodeFence, RunRecord } from "./node-facts.ts";
+import type { NodeAuthority, NodeFence, OperationFailure, RunRecord } from "./node-facts.ts";
 import type { NodeQueries, UnitName } from "./node-query.ts";
 import type { OwnedChange } from "./owned-resource.ts";
 import type { RecordChange } from "./release-record.ts";
@@ -202,6 +202,10 @@ export interface Step {
   readonly independent?: true;
   /** Set if the step interrupts nothing, and is also run on its own before the node is drained or changed. */
   readonly isPreparation?: true;
+  /** What the result of the visit says, unless the node finds the step not needed. */
+  readonly warning?: string;
+  /** What the result says if the step fails with this code. A node's own output is withheld during a rotation. */
+  readonly refusal?: { readonly code: OperationFailure; readonly message: string } | undefined;
   /** Identifies the work of a preparation that a visit need not repeat. */
   readonly preparationKey?: string;
   /** Whether the step could lock the controller out, so that a new connection must confirm it. */

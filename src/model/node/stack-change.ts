@@ -35,6 +35,23 @@ export interface StackHashes {
   readonly sources: readonly string[];
 }
 
+export interface DatabaseLogin {
+  readonly client: "postgres" | "mysql";
+  readonly user: string;
+}
+
+/** The input of the operation that asks a running database whether it accepts the password that it is about to get. */
+export interface PasswordCheck {
+  readonly stack: string;
+  readonly service: string;
+  /** The container's variable with the present password. */
+  readonly variable: string;
+  readonly login: DatabaseLogin | null;
+  readonly password: string;
+  /** Whether a rejected password fails the operation. */
+  readonly isRequired: boolean;
+}
+
 /** A TCP port of 127.0.0.1 that a temporary container serves while the service's own one is replaced. */
 export type SwitchedPort = Pick<PublishedPort, "published" | "target">;
 

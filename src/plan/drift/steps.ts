@@ -150,6 +150,8 @@ function stepsOf(
     ...timeLimitsOf(action),
     ...(action.undo === null ? {} : { undo: action.undo }),
     ...(action.isPreparation ? { isPreparation: true } : {}),
+    ...(action.warning === undefined ? {} : { warning: action.warning }),
+    ...(action.refusal && { refusal: action.refusal }),
     ...(action.outlastsFiles && {
       preparationKey: stableJson([role.name, resource.spec.id, action.name, finding.params]),
     }),

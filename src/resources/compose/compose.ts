@@ -73,7 +73,7 @@ const stack: ResourceType<ComposeSpec> = {
   sequence: { guards: true, readsEarlier: () => true },
   composite: { expand: expandStack, complete: completeStack },
   binding: {
-    bind: (resource, { secrets }) => ({ ...resource, secrets }),
+    bind: (resource, { secrets, usersOfSecret }) => ({ ...resource, secrets, usersOfSecret }),
     secretRefs: secretRefsOfStack,
     heldSecretRefs: secretRefsOfServices,
   },

@@ -104,6 +104,8 @@ export const FAILURE_EXPLANATIONS: Readonly<Record<OperationFailure, string>> = 
   "package-unknown":
     "No source of the node has this package or version. Check the name, the distribution's version and apt-get update.",
   "parent-missing": "The parent directory does not exist. Declare it above the file.",
+  "password-ignored":
+    "A database would keep its old password, while its clients get the new one. Change it in the database first, or add a job that does.",
   "rate-limited":
     "The authority refuses further orders for now. Retry the rollout after the time that the message names.",
   "read-only": "The file system is mounted read-only. Look at the machine: it may have a disk fault.",

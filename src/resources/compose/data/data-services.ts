@@ -1,7 +1,5 @@
 import type { PlannedContainer } from "../../../model/node/planned-container.ts";
-import { secretRefs } from "../../command/command-env.ts";
-import { asCommand } from "../../command/command-spec.ts";
-import type { DeclaredResource, ResourceProblem } from "../../contract.ts";
+import type { ResourceProblem } from "../../contract.ts";
 import { type ComposeSpec, modelOf } from "../compose-spec.ts";
 import { asText, composeMap } from "../project/compose-value.ts";
 import type { Project } from "../project/service-inputs.ts";
@@ -57,38 +55,6 @@ export function describeDowngradeRisk(
     return !spec.rollback_after_jobs && planned.some((container) => container.service === name && container.from);
   };
   return storage.length > 0 && services.some(mayConvert) ? SUGGESTION : undefined;
-}
-
-/** The images that take their password from a variable only while their data directory is empty. */
-const SETS_PASSWORD_ONCE = /postgres|postgis|pgvect|pgauto|timescale|mysql|mariadb|percona|mssql|mongo|rabbitmq/;
-
-/** Warns that a database ignores its rotated password, unless a job of the change or a command gets that secret and can tell it. */
-export function describeIgnoredPassword(
-  spec: ComposeSpec,
-  planned: readonly PlannedContainer[],
-  { record }: StackOnNode,
-  siblings: readonly DeclaredResource[],
-): string | undefined {
-  const { services } = modelOf(spec);
-  const secretsOf = ({ secrets }: ServiceModel): readonly string[] => secrets.map(({ secret_ref }) => secret_ref);
-  const runs = ({ name }: ServiceModel): boolean => planned.some((one) => one.service === name && one.action === "run");
-  const commands = siblings.flatMap((sibling) => asCommand(sibling.spec) ?? []);
-  const passedOn = new Set([...services.filter(runs).flatMap(secretsOf), ...commands.flatMap(secretRefs)]);
-
-  const isRotated = ({ name, releaseDigest }: ServiceModel): boolean => {
-    const reason = planned.find(({ service }) => service === name)?.reason;
-    return (
-      reason === "secret-rotated" ||
-      (reason === "definition" && record?.services.get(name)?.releaseDigest === releaseDigest)
-    );
-  };
-  const warnings = services
-    .filter((service) => service.isDatabase && service.storage.length > 0 && SETS_PASSWORD_ONCE.test(service.image))
-    .filter((service) => isRotated(service) && !secretsOf(service).some((secret) => passedOn.has(secret)))
-    .map(({ name }) => `${name} keeps its old password, because its image reads one only into an empty volume`);
-
-  if (warnings.length === 0) return undefined;
-  return `${warnings.join("; ")}: change it in the database too, or add a job that does (rollcall manual guides/compose)`;
 }
 
 /** `holds_data` replaces the recognized databases, so that it is easy to lose one by accident. */

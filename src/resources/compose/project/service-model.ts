@@ -9,6 +9,7 @@ import { isStorage } from "../data/mounted-files.ts";
 import { canReload } from "../proxy/reloads.ts";
 import { asText, type ComposeMap, composeList, composeMap, isTrue } from "./compose-value.ts";
 import { grantsOf, privilegesOf, publishedPorts } from "./container-privileges.ts";
+import { readPasswords } from "./database-passwords.ts";
 import { hasHealthCheck, healthVerdictMs } from "./health-verdict.ts";
 import {
   firstInputsOf,
@@ -103,6 +104,7 @@ export function modelOfService(
     healthVerdictMs: healthVerdictMs(service),
     holdsData: spec.holds_data?.includes(name) ?? isDatabase(image, mounts),
     isDatabase: isDatabase(image, mounts),
+    passwords: readPasswords(service, image, project),
     ...digestOf(inputs, project, spec),
     releaseDigest: digestWithoutRevisions(inputs, project, spec),
     base: canReload(spec, name) ? digestOf(withoutMountedFiles(inputs, service), project, spec) : null,

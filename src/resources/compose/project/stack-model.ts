@@ -1,5 +1,5 @@
 import type { ImageBuild } from "../../../model/node/image-build.ts";
-import type { EngineObject } from "../../../model/node/stack-change.ts";
+import type { DatabaseLogin, EngineObject } from "../../../model/node/stack-change.ts";
 import type { PublishedPort } from "../../../model/node/stack-facts.ts";
 import type { ResourceProblem } from "../../contract.ts";
 import type { DeclaredStorage } from "../../data/data-set.ts";
@@ -70,6 +70,8 @@ export interface ServiceModel extends ServiceDigest {
   readonly holdsData: boolean;
   /** Whether its image or its mounts are those of a well-known database. */
   readonly isDatabase: boolean;
+  /** Empty unless its image reads passwords only into empty storage. */
+  readonly passwords: readonly DatabasePassword[];
   /** What version 0.4.0 computed. It is compared with the record of a container that this version has not created. */
   readonly first: ServiceDigest;
   /** Returns what that version computed if the definition had this scale, in each way of writing it. */
@@ -99,6 +101,14 @@ export interface ServiceModel extends ServiceDigest {
   readonly privileges: readonly string[];
   /** Its image, privileges and mounts in the form in which the node compares them with what its Compose reads. */
   readonly grants: readonly string[];
+}
+
+/** A variable of a database that has a secret. Its value and its user have marks in place of secrets. */
+export interface DatabasePassword {
+  readonly variable: string;
+  readonly value: string;
+  /** Null if rollcall cannot try it. */
+  readonly login: DatabaseLogin | null;
 }
 
 /** An image that a stack builds on its nodes. */

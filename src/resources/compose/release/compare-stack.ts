@@ -27,8 +27,9 @@ import {
   withClosing,
 } from "../data/closed-release.ts";
 import { dataPolicyOf } from "../data/data-policy.ts";
-import { describeDowngradeRisk, describeIgnoredPassword } from "../data/data-services.ts";
+import { describeDowngradeRisk } from "../data/data-services.ts";
 import { formerServicesOnNode } from "../data/former-services.ts";
+import { describeIgnoredPasswords } from "../data/ignored-passwords.ts";
 import { describeMovedData } from "../data/moved-data.ts";
 import { describeLostStorage, isStorageLost, type NeededStorage, neededStorage } from "../data/needed-storage.ts";
 import { describeReplacedImage, keepsReplacedImage, whyNoRecordedImageFits } from "../data/replaced-images.ts";
@@ -183,8 +184,8 @@ function changeFinding(
   if ("verb" in decided) return decided;
 
   const { containers } = decided;
-  const ignoredPassword = describeIgnoredPassword(spec, planned, stack, context.siblings);
-  const params = withDataWarnings(decided.params, [ignoredPassword], { isRepeated: true });
+  const { checked, unchecked } = describeIgnoredPasswords(resource, planned, facts);
+  const params = withDataWarnings(withDataWarnings(decided.params, checked), unchecked, { isRepeated: true });
   const isPending = facts.pending.has(stackServiceName(spec.name));
   if (containers.length === 0 && !isPending && !isUnverified) return unchangedFinding(spec, stack, facts, context);
 

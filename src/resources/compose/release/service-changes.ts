@@ -210,7 +210,7 @@ function declaredChange(
 }
 
 /** Only hashes of the same kind can be compared. */
-function isRotated(secrets: string, deployed: string): boolean {
+export function isRotated(secrets: string, deployed: string): boolean {
   return secrets[0] === deployed[0] && secrets !== deployed;
 }
 

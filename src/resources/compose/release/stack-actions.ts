@@ -31,6 +31,7 @@ import { isRestoring } from "../../data/with-data.ts";
 import { type ComposeSpec, modelOf, placeOf, stackServiceName } from "../compose-spec.ts";
 import { closedRelease, openingOf } from "../data/closed-steps.ts";
 import { replacesRenamedImage } from "../data/former-services.ts";
+import { planPasswordChecks } from "../data/ignored-passwords.ts";
 import { whyChangeIsIrreversible } from "../data/irreversible-release.ts";
 import { isUnshippedFile } from "../data/mounted-files.ts";
 import { neededStorage } from "../data/needed-storage.ts";
@@ -148,7 +149,8 @@ function planPreparations(
   const created = planned.filter(({ change }) => isCreating(change));
   const readsFiles = created.length > 0 || finding.reasons.includes("unverified") || awaits_files;
 
-  const actions: Action[] = [];
+  // A restore replaces the data, and its passwords with it.
+  const actions = isRestoring(finding) ? [] : [...planPasswordChecks(resource, containers, facts)];
   const add = (name: string, operation: NodeOperation, isPreparation = !awaits_engine): void => {
     // The check asks the proxies about their files.
     const outlastsFiles = isPreparation && name !== "check";
