@@ -17,6 +17,8 @@ export interface IsolationPolicy {
   readonly guardsParcels: boolean;
   /** Whether it answers for listening addresses, and for what a boot loses. */
   readonly answersForBoot: boolean;
+  /** Whether it may restart the services of its own roles, whose ports it then compares. */
+  readonly restartsServices: boolean;
   /** A patch and a reboot have stricter rules of their own for undeclared services and containers. */
   readonly hasOwnRules: boolean;
   readonly faultsOf: typeof faultsOf;
@@ -30,6 +32,7 @@ export function isolationPolicyOf(unit: Unit): IsolationPolicy {
     appliesRole: kind === "role" || kind === "agent",
     guardsParcels: isParcel(unit),
     answersForBoot: kind === "action" || kind === "patch" || reboot !== "never",
+    restartsServices: kind === "role" || (kind === "action" && unit.action === "restart"),
     hasOwnRules: kind === "patch" || isReboot(unit),
     faultsOf: isParcel(unit) ? faultsAfterParcel : faultsOf,
   };

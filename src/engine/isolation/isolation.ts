@@ -22,6 +22,7 @@ import {
 } from "../../shell/baseline/baseline.ts";
 import type { Assignment, Unit } from "../../units/contract.ts";
 import { isIndependentAgent } from "../../units/unit-predicates.ts";
+import { planListenerRecords } from "../node/closed-ports.ts";
 import type { NodeWork } from "../node/node-work.ts";
 import { type ObservedNode, observeNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
@@ -97,7 +98,8 @@ export class Isolation {
     const unrelated = found.flatMap((entry) => (this.#isVerifiedSince(entry) ? earlierFaultsOf(entry, facts) : []));
     const notes = planBaseline(faults, readStoredBaseline(name, facts), { ...attempt, revokes, unrelated });
     this.revokesAccess = notes.notes.includes(REVOKES_ACCESS);
-    this.baseline = { ...notes, name, listsAddresses: answersForBoot };
+    const listeners = this.#policy.restartsServices ? planListenerRecords(before) : [];
+    this.baseline = { ...notes, name, listsAddresses: answersForBoot, listeners };
     this.#tolerated = faultsNotedAs("tolerated", notes);
 
     const queries = mergeQueries([work.queries, { ...NO_QUERIES, probes: [baselineLossesQuery(name)] }]);

@@ -8,6 +8,7 @@ import type { Marker } from "../../model/observed/marker.ts";
 import type { EarlierSecrets } from "../../model/secret/earlier-secrets.ts";
 import { historyQueries } from "../../plan/drift/secret-history.ts";
 import type { VisitOptions } from "../../resources/capabilities/parcel.ts";
+import { listenerQueries } from "../../resources/closed-ports.ts";
 import type { DeclaredResource, ResourceBinding, SecretValues } from "../../resources/contract.ts";
 import { isServiceType } from "../../resources/declared-services.ts";
 import { resourceType } from "../../resources/index.ts";
@@ -171,6 +172,7 @@ export function nodeWork(
       ...queries,
       secretQueries(roles, false),
       { ...NO_QUERIES, checks: versionChecks(node, state) },
+      { ...NO_QUERIES, probes: roles.flatMap(({ resources }) => resources.flatMap(listenerQueries)) },
     ]),
     slowChecks,
     confidential: isConfidential(roles),

@@ -23,6 +23,7 @@ import { authorityStatus, fleetName } from "../../plan/status/authority.ts";
 import { declaredService } from "../../resources/declared-services.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import { resourceType } from "../../resources/index.ts";
+import { listClosedPorts } from "../node/closed-ports.ts";
 import { affectedRoles } from "../node/node-work.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
 import { showableOutput } from "../node/program-output.ts";
@@ -113,6 +114,7 @@ export function determineNodeOutcome(given: AppliedStepResults): NodeOutcome {
       ),
       ...before.entries.flatMap(({ finding }) => nodeDataWarning(finding) ?? []),
       ...stepWarnings(done),
+      ...listClosedPorts(after),
       describeClaim(after),
       ran.length === 0 ? "" : describeEmptyStarts(after.work, (earlier ?? before).facts),
       describeUnwatchedScript((earlier ?? before).facts, after),

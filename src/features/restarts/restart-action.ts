@@ -1,3 +1,4 @@
+import { listClosedPorts } from "../../engine/node/closed-ports.ts";
 import type { ObservedNode } from "../../engine/node/observe-node.ts";
 import type { RunContext } from "../../engine/node/run-context.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
@@ -93,7 +94,9 @@ async function restartServices(
 
   const { outcome, after } = await finishRestart(isolation, { current, steps: restartSteps(before, dueTargets) }, run);
   if (after === null) return { outcome, after };
-  return { outcome: withDependents(outcome, before.work.roles.flatMap(dueTargets), facts, after.facts), after };
+  const named = withDependents(outcome, before.work.roles.flatMap(dueTargets), facts, after.facts);
+  const closed = outcome.outcome === "converged" ? listClosedPorts({ ...after, work: before.work }) : [];
+  return { outcome: { ...named, message: [named.message, ...closed].filter(Boolean).join("; ") }, after };
 }
 
 /** All validators run first, so that a broken configuration leaves every service running. */

@@ -1,4 +1,5 @@
 import { abbreviateList } from "../../kit/text.ts";
+import type { ListenerRecord } from "./listeners.ts";
 
 /** What a node stores before a visit's first step, so that this run or a later one can tell what the visit broke. */
 export interface Baseline {
@@ -10,6 +11,8 @@ export interface Baseline {
   readonly notes: readonly string[];
   /** Whether the node also lists its listening addresses. */
   readonly listsAddresses: boolean;
+  /** The services whose sockets the node records when it first sees this id. */
+  readonly listeners?: readonly ListenerRecord[];
 }
 
 /** A service or container that ran before a visit, and has not ended by itself. */

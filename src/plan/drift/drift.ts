@@ -3,10 +3,12 @@ import { indexByPath, type PathIndex } from "../../kit/path-index.ts";
 import type { DriftItem } from "../../model/node/drift-item.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { OwnedResource } from "../../model/node/owned-resource.ts";
+import { warnOfSilence } from "../../resources/closed-ports.ts";
 import { findWaitingParts } from "../../resources/compose/release/stopped-stack.ts";
 import type { BoundResource, CompareContext, DeclaredResource, ResourceFinding } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { missingSecretFinding } from "../../resources/marked-secrets.ts";
+import { joinWarnings } from "../../resources/not-in-force.ts";
 import { canonicalPath } from "../../resources/paths/canonical-path.ts";
 import { declaredPath, isDeclaredPresent } from "../../resources/paths/declared-path.ts";
 import { resourcesAt } from "../../resources/paths/resources-by-path.ts";
@@ -140,7 +142,8 @@ function compareResource(
   const missingSecret = missingSecretFinding(resource);
   if (missingSecret) return missingSecret;
 
-  const compared = resourceType(resource.spec.type).compare(resource, facts, context);
+  const own = resourceType(resource.spec.type).compare(resource, facts, context);
+  const compared = joinWarnings([own, warnOfSilence(resource, facts)]);
   const finding = compared && withReplacedProgram(compared, resource, context);
   return withSecretHistory(refuseRemovalIfInUse(finding, resource, facts, context), resource, facts);
 }

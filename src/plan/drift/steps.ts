@@ -150,12 +150,15 @@ function stepsOf(
     ...timeLimitsOf(action),
     ...(action.undo === null ? {} : { undo: action.undo }),
     ...(action.isPreparation ? { isPreparation: true } : {}),
-    ...(action.warning === undefined ? {} : { warning: action.warning }),
-    ...(action.refusal && { refusal: action.refusal }),
+    ...messagesOf(action),
     ...(action.outlastsFiles && {
       preparationKey: stableJson([role.name, resource.spec.id, action.name, finding.params]),
     }),
   }));
+}
+
+function messagesOf({ warning, refusal }: Action): Pick<Step, "warning" | "refusal"> {
+  return { ...(warning !== undefined && { warning }), ...(refusal && { refusal }) };
 }
 
 function timeLimitsOf({ timeoutMs, waitMs = 0 }: Action): Pick<Step, "timeoutMs" | "waitMs"> {

@@ -157,6 +157,11 @@ export const COMPOSE_DOCS: ResourceDocs = {
       means: "the stack is declared stopped, so its edits or its first start wait",
     },
     {
+      codes: ["not-listening"],
+      severity: "warn",
+      means: "a published port has no listener, or a container listens on nothing and did before its last change",
+    },
+    {
       codes: ["has-crashed"],
       severity: "warn",
       means: "a container has run since a crash, or since an exit whose status Docker no longer knows",

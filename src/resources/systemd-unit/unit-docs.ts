@@ -98,6 +98,11 @@ const OBSTACLES: readonly ReasonDoc[] = [
       "drop-ins that no role declares change the unit file that a role declares: declare them as files, or remove them",
   },
   {
+    codes: ["not-listening"],
+    severity: "warn",
+    means: "the service listens on nothing, and did before its last change",
+  },
+  {
     codes: ["service-failed"],
     severity: "warn",
     means: "the service that this timer, socket or path starts has failed; with must_succeed, audits fail",

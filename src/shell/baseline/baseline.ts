@@ -5,6 +5,7 @@ import { defineProbe } from "../../simulation/assumptions.ts";
 import { listStoppedUnits } from "../../simulation/baselines.ts";
 import containerFunctions from "../functions/running-containers.sh";
 import { RUNNING_UNIT_FUNCTIONS } from "../functions/running-units.ts";
+import { renderStoreListeners, STORE_LISTENERS_FUNCTIONS } from "../listeners/listeners.ts";
 import { quoteWords } from "../text.ts";
 import compareScript from "./compare-baseline.sh";
 import storeScript from "./store-baseline.sh";
@@ -12,9 +13,12 @@ import storeScript from "./store-baseline.sh";
 /** Returns shell that stores a baseline. A failure is ignored, because the backup that follows reports a full disk. */
 export function renderStoreBaseline(baseline: Baseline | undefined): string {
   if (baseline === undefined) return "";
-  const { name, id, notes, listsAddresses } = baseline;
+  const { name, id, notes, listsAddresses, listeners = [] } = baseline;
   const call = `rc_store_baseline ${quoteWords(name, id, notes.join(" "))} ${listsAddresses}`;
-  return [containerFunctions, storeScript, call].join("\n");
+  if (listeners.length === 0) return [containerFunctions, storeScript, call].join("\n");
+
+  const record = `[ -z "$rc_is_new_baseline" ] || ${renderStoreListeners(id, listeners)} 3>&- 9>&-`;
+  return [containerFunctions, storeScript, STORE_LISTENERS_FUNCTIONS, call, record].join("\n");
 }
 
 /** Reads all stored baselines as `NAME ID NOTE…`. It uses only shell builtins, so it starts no process. */

@@ -1,10 +1,12 @@
 # Stores a baseline, and sets rc_baseline to the prefix of its files. What runs is listed only before the first request
-# with this id.
+# with this id, for which it sets rc_is_new_baseline.
 rc_store_baseline() {
   local name="$1" id="$2" notes="$3" lists_addresses="$4" stored_id='' link
   rc_baseline=$rc_state/baseline-$name
   [ ! -e "$rc_baseline.notes" ] || read -r stored_id _ <"$rc_baseline.notes"
+  rc_is_new_baseline=''
   if [ "$stored_id" != "$id" ]; then
+    rc_is_new_baseline=yes
     {
       # systemd keeps a link for each active unit, so that listing them starts no process.
       for link in /run/systemd/units/invocation:*.service; do

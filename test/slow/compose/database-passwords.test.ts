@@ -119,7 +119,7 @@ it("MariaDB is asked too", async () => {
   const start = `set -- --no-defaults --datadir=/var/lib/mysql --innodb-log-file-size=4M --innodb-use-native-aio=0
 if [ ! -e /var/lib/mysql/mysql ]; then
   mariadb-install-db "$$@" --basedir=/usr --skip-name-resolve --skip-test-db --force
-  echo "flush privileges; create user shop identified by '$$MARIADB_PASSWORD';" | mariadbd "$$@" --user=root --bootstrap
+  printf '%s\\n' 'flush privileges;' "create user shop identified by '$$MARIADB_PASSWORD';" | mariadbd "$$@" --user=root --bootstrap
 fi
 mkdir -p /run/mysqld; exec mariadbd "$$@" --user=root --skip-name-resolve`;
   await node.sh(

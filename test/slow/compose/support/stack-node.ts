@@ -26,8 +26,8 @@ export class StackNode {
     this.repository = new FleetRepository(fleet, this.secrets);
   }
 
-  static async start(id: string): Promise<StackNode> {
-    const node = new StackNode(await startComposeFleet(id, 1));
+  static async start(id: string, packages: readonly string[] = []): Promise<StackNode> {
+    const node = new StackNode(await startComposeFleet(id, 1, packages));
     await Promise.all([node.fleet.registry.pushApp("1"), logIn(node.fleet.nodes[0])]);
     await node.sh(`docker pull -q ${REGISTRY}/app:1; docker tag ${REGISTRY}/app:1 ${node.database}`);
     return node;

@@ -1,0 +1,23 @@
+/** A service whose sockets the node records before a visit. */
+export interface ListenerRecord {
+  readonly key: string;
+  /** The digest of its role. Another one replaces the record. */
+  readonly digest: string;
+  /** The names of its units, or the ids of its containers. `part` is the service of a stack, and empty for a unit. */
+  readonly groups: readonly { readonly part: string; readonly name: string }[];
+}
+
+export interface Listeners {
+  /** The id of the baseline of the visit that wrote the record. */
+  readonly visit: string;
+  readonly parts: readonly PartListeners[];
+}
+
+/** Each address is written as `80/tcp`, as `127.0.0.1:80/tcp` if it is on loopback, or as the path of a socket. */
+export interface PartListeners {
+  readonly part: string;
+  readonly was: readonly string[];
+  readonly now: readonly string[];
+  /** The TCP ports on which anything listens in a container's network, which it may share with others. */
+  readonly open: readonly string[];
+}

@@ -1,0 +1,146 @@
+// A port that went only causes a warning, because a deliberate move and a slow start look just like a mistake.
+
+import type { ListenerRecord, PartListeners } from "../model/node/listeners.ts";
+import type { NodeFacts } from "../model/node/node-facts.ts";
+import type { ProbeQuery } from "../model/node/probe.ts";
+import { listenersQuery, readListeners } from "../shell/listeners/listeners.ts";
+import type { DeclaredResource, ResourceFinding } from "./contract.ts";
+import { type DeclaredService, declaredService } from "./declared-services.ts";
+import { joinWarnings, warningFinding } from "./not-in-force.ts";
+
+/** The sockets of an engine come and go with its containers. */
+const ENGINE = /^(docker|containerd|podman)\.service$/;
+
+const FIRST_EPHEMERAL_PORT = 32_768;
+const LOOPBACK = "127.0.0.1:";
+
+function listeningServiceOf({ spec }: DeclaredResource): DeclaredService | null {
+  const service = declaredService(spec);
+  return service?.isStarted && service.runsCode && !ENGINE.test(service.key) ? service : null;
+}
+
+export function listenerQueries(resource: DeclaredResource): readonly ProbeQuery[] {
+  const service = listeningServiceOf(resource);
+  return service === null ? [] : [listenersQuery(service.key)];
+}
+
+/** Returns what the node needs to find the processes of a service. A unit stands for its parts too. */
+export function planListenerRecord(
+  resource: DeclaredResource,
+  digest: string,
+  { units, stacks }: NodeFacts,
+): ListenerRecord | null {
+  const service = listeningServiceOf(resource);
+  if (service === null) return null;
+
+  const { key, stack } = service;
+  if (stack !== undefined) {
+    const containers = stacks?.containers.filter((container) => container.stack === stack.name) ?? [];
+    return { key, digest, groups: containers.map(({ service, id }) => ({ part: service, name: id })) };
+  }
+
+  const { id, parts = [] } = units.get(key) ?? {};
+  return { key, digest, groups: [id || service.name.name, ...parts].map((name) => ({ part: "", name })) };
+}
+
+/** Names each address that a resource's service has lost since this visit began. */
+export function describeClosedPorts(resource: DeclaredResource, visit: string, facts: NodeFacts): readonly string[] {
+  const service = listeningServiceOf(resource);
+  const listeners = service && readListeners(service.key, facts);
+  if (service === null || listeners?.visit !== visit) return [];
+
+  return listeners.parts.flatMap((listening) => {
+    const { part, was, now } = withoutPassing(service, listening);
+    const gone = was.filter((address) => !isServed(address, now) && !isRenumbered(address, was, now));
+    if (gone[0] === undefined) return [];
+
+    const added = now.filter((address) => !was.includes(address) && !isEphemeral(address));
+    const instead = added.length === 0 ? "" : `, but on ${added.join(", ")}`;
+    const check = suggestCheck(service, part, gone.find((address) => address.endsWith("/tcp")) ?? gone[0]);
+    return `${nameOf(service, part)} no longer listens on ${gone.join(", ")}${instead} (to make that fail a change, ${check})`;
+  });
+}
+
+/** Warns of a service that has listened before its last change and no longer does, and of a published port without a listener. */
+export function warnOfSilence(resource: DeclaredResource, facts: NodeFacts): ResourceFinding | null {
+  const service = listeningServiceOf(resource);
+  if (service === null) return null;
+
+  const warnings = (readListeners(service.key, facts)?.parts ?? []).map((listening) => {
+    const { part, was, now, open } = withoutPassing(service, listening);
+    const name = nameOf(service, part);
+    if (was.length > 0 && now.length === 0)
+      return warningFinding(
+        "not-listening",
+        `${name} listens on nothing, and had ${was.join(", ")} before its last change`,
+      );
+
+    const unserved = publishedPortsOf(service, part).filter(({ target }) => !open.includes(`${target}/tcp`));
+    const targets = [...new Set(unserved.map(({ target }) => target))];
+    if (targets.length === 0) return null;
+    return warningFinding(
+      "not-listening",
+      `${name} publishes its port ${targets.join(", ")}, on which nothing listens`,
+    );
+  });
+  return joinWarnings(warnings);
+}
+
+function nameOf({ key }: DeclaredService, part: string): string {
+  return part === "" ? key : `${key}/${part}`;
+}
+
+/** The kernel itself may answer on a UDP port, as for WireGuard, and a range is rarely all in use. */
+function publishedPortsOf(
+  { stack }: DeclaredService,
+  part: string,
+): readonly { published: string; target: string; address: string }[] {
+  const { ports = [] } = stack?.services.find(({ name, isJob }) => name === part && !isJob) ?? {};
+  return ports.filter(({ protocol, target }) => protocol === "tcp" && /^\d+$/.test(target));
+}
+
+/** Leaves out the sockets of UDP clients, those with temporary names, and what the sessions of sshd forward. */
+function withoutPassing({ key }: DeclaredService, listening: PartListeners): PartListeners {
+  const isOfSession = (address: string): boolean => /^sshd?\.service$/.test(key) && !/^\d+\/tcp$/.test(address);
+  const isLasting = (address: string): boolean =>
+    !(address.endsWith("/udp") && isEphemeral(address)) &&
+    !/^\/(tmp\/.+\/|proc\/)/.test(address) &&
+    !isOfSession(address);
+  return { ...listening, was: listening.was.filter(isLasting), now: listening.now.filter(isLasting) };
+}
+
+function isServed(address: string, now: readonly string[]): boolean {
+  return now.includes(address) || (address.startsWith(LOOPBACK) && now.includes(address.slice(LOOPBACK.length)));
+}
+
+function portOf(address: string): number {
+  return Number(/(?:^|:)(\d+)\/(?:tcp|udp)$/.exec(address)?.[1]);
+}
+
+function isEphemeral(address: string): boolean {
+  return portOf(address) >= FIRST_EPHEMERAL_PORT;
+}
+
+/** Returns whether a port that the kernel may have chosen, or a socket named after a process, has a successor. */
+function isRenumbered(address: string, was: readonly string[], now: readonly string[]): boolean {
+  if (!address.startsWith("/") && !isEphemeral(address)) return false;
+
+  const shapeOf = (other: string): string => (isEphemeral(other) ? "ephemeral" : other.replace(/\d{2,}/g, "0"));
+  return now.some((other) => !was.includes(other) && shapeOf(other) === shapeOf(address));
+}
+
+/** A published port always has Docker's proxy behind it, so only a request shows whether it is served. */
+function suggestCheck(service: DeclaredService, part: string, address: string): string {
+  const port = portOf(address);
+  const advise = (check: string): string => `give the role health: [${check}]`;
+  if (service.stack === undefined) {
+    if (address.startsWith("/")) return advise(`"ss -Hlx src ${address} | grep -q ."`);
+    return advise(`"ss -Hln${address.endsWith("/udp") ? "u" : "t"} sport = :${port} | grep -q ."`);
+  }
+
+  const published = publishedPortsOf(service, part).find(({ target }) => Number(target) === port);
+  if (published === undefined || !/^\d+$/.test(published.published)) return `give ${part} a healthcheck`;
+
+  const host = /^(|0\.0\.0\.0|.*:.*)$/.test(published.address) ? "localhost" : published.address;
+  return `${advise(`{ http_ok: "http://${host}:${published.published}/" }`)}, or ${part} a healthcheck`;
+}
