@@ -7,7 +7,8 @@ const entrySchema = z.strictObject({
   /**
    * Such as `compose:shop` or `directory:/var/lib/notes`. `backup:node` says that the node had a `backup`, and
    * `volumes:compose:shop` that the images of that stack declare volumes. `stateless:compose:shop` is `new` during
-   * the first rollout of a stack without known storage, and `held` once it has shown none.
+   * the first rollout of a stack without known storage, and `held` once it has shown none. `renamed:compose:kb compose:wiki`
+   * says that the first waits, because it looks like the second.
    */
   data: storedMessage,
   node: name,

@@ -75,6 +75,7 @@ function awaitingAdvice(
     is_unknown: isUnknown,
     is_running: isRunning,
     lacks_backup: lacksBackup,
+    former_names: formerNames,
   }: Record<string, unknown>,
   from: string | null,
 ): Advice {
@@ -84,6 +85,13 @@ function awaitingAdvice(
     ? restoreStep([unit, node, "--as-is"], "keeps the data that is there")
     : restoreStep([unit, node, "--empty"], discarding("starts without the data"));
 
+  if (Array.isArray(formerNames)) {
+    const keys = formerNames.map((name) => `name: ${name}`).join(" or ");
+    return [
+      { do: "follow", text: `to move the data, give the stack ${keys} and its former path again, and merge` },
+      empty,
+    ];
+  }
   if (isUnknown) return [{ do: "reconcile", before: "get the backup to work, then " }, empty];
   if (lacksBackup && from !== null)
     return [{ do: "follow", text: `give ${node} the same backup as ${from}, and merge` }, empty];

@@ -13,8 +13,9 @@ import {
 } from "../../resources/data/data-set.ts";
 import { comparedAssignmentsOf } from "../../units/index.ts";
 import { backupOf, dataOf, type RoleData } from "../../units/node-data.ts";
+import { listFormerData, mayContinue, RENAMED, renameNote } from "./renamed-moves.ts";
 
-type Known = Pick<ObservedState, "states" | "reports" | "dataLedger">;
+type Known = Pick<ObservedState, "states" | "reports" | "dataLedger" | "stackReadings">;
 
 /** Precedes the name of a stack in an entry that says that its images declare volumes. */
 const VOLUMES = "volumes:";
@@ -100,16 +101,18 @@ export function listDataHolders(
     kept.filter(({ state }) => state === "held"),
     ({ data }) => data,
   );
+  const unknown = declared.filter(({ data }) => !stored.has(data) && !holders.has(data));
+  const renames = listRenames({ unknown, declared }, sets, kept, known);
   const coming = declared.flatMap((holder): DataHolder | [] => {
     const { state: before, from } = entries.get(keyOf(holder)) ?? {};
     if (before === "held") return [];
 
     const others = holders.get(holder.data)?.filter((other) => sharesStage(holder, other)) ?? [];
-    const state = isAwaited(before, others) ? "awaited" : "new";
+    const state = isAwaited(before, others) || renames.has(keyOf(holder)) ? "awaited" : "new";
     return { ...holder, state, machine_id: null, ...(from !== undefined && { from }), isDeclared: true };
   });
 
-  // The remaining entries are notes: on backups, on the volumes of images, and on stacks without storage.
+  // The remaining entries are notes: on backups, on the volumes of images, on stacks without storage, and on renames.
   const withBackup = [...roles].filter(([, own]) => backupOf(own) !== null);
   const backups = listBackups(
     withBackup.map(([node]) => placeOf(node.name)),
@@ -134,11 +137,51 @@ export function listDataHolders(
     .map(({ node, set }) => ({ data: set.name, ...placeOf(node.name) }));
   const stateless = listStateless(unlisted, { ...known, dataLedger: earlier }, imageVolumes);
 
-  return [...kept, ...coming, ...backups, ...volumes, ...stateless].sort((a, b) => compareText(keyOf(a), keyOf(b)));
+  const waiting = coming.filter(({ state }) => state === "awaited");
+  const stillNoted = earlier.filter((note) => waiting.some(({ data }) => listFormerData(data, [note]).length > 0));
+  const renamed = new Map([...stillNoted, ...[...renames.values()].flat()].map((note) => [keyOf(note), note]));
+  const notes = [
+    ...backups,
+    ...volumes,
+    ...stateless,
+    ...[...renamed.values()].map((note) => ({ ...note, isDeclared: false })),
+  ];
+
+  return [...kept, ...coming, ...notes].sort((a, b) => compareText(keyOf(a), keyOf(b)));
 }
 
 function isNote(data: string): boolean {
-  return data === BACKUP_ASSET || data.startsWith(VOLUMES) || data.startsWith(STATELESS);
+  return data === BACKUP_ASSET || [VOLUMES, STATELESS, RENAMED].some((prefix) => data.startsWith(prefix));
+}
+
+/**
+ * Returns the notes for each new stack that may continue one which has just left its stage, by the key of its entry. A node
+ * that has had the former stack judges a rename by itself.
+ */
+function listRenames(
+  { unknown, declared }: Readonly<Record<"unknown" | "declared", readonly Omit<Entry, "state" | "machine_id">[]>>,
+  sets: readonly { readonly node: Node; readonly set: DataSet }[],
+  holders: readonly DataHolder[],
+  known: Known,
+): ReadonlyMap<string, readonly Entry[]> {
+  if (unknown.length === 0) return new Map();
+
+  const verified = new Set(listVerified(known).map(keyOf));
+  const isStillVerified = ({ data, node, aliases }: Entry): boolean =>
+    [node, ...aliases].some((name) => verified.has(keyOf({ data, node: name })));
+  const keepsItsName = (former: Entry): boolean =>
+    declared.some((place) => place.data === former.data && sharesStage(place, former));
+  const departed = holders.filter(
+    (holder) => holder.state === "held" && isStillVerified(holder) && !keepsItsName(holder),
+  );
+
+  const notes = unknown.map((place): readonly [string, readonly Entry[]] => {
+    const { set } = sets.find(({ node, set }) => node.name === place.node && set.name === place.data) ?? {};
+    const alike = departed.filter((former) => set && sharesStage(place, former) && mayContinue(set, former, known));
+    const isLocal = alike.some(({ node }) => node === place.node);
+    return [keyOf(place), isLocal ? [] : alike.map((former) => renameNote(place.data, former))];
+  });
+  return new Map(notes.filter(([, own]) => own.length > 0));
 }
 
 function selectStateless(entries: readonly Entry[], state: Entry["state"]): readonly Entry[] {
@@ -300,6 +343,7 @@ function listVerified({ states }: Known): readonly Pick<Entry, "data" | "node" |
 /** Returns the data that each node must not start without, by node and name. It or the other holder must have a `backup`. */
 export function expectedDataOf(holders: readonly DataHolder[]): ReadonlyMap<string, ReadonlyMap<string, ExpectedData>> {
   const byData = groupBy(holders, ({ data }) => data);
+  const renames = holders.filter(({ data }) => data.startsWith(RENAMED));
   const expectation = (holder: DataHolder): readonly [string, ExpectedData] => {
     const others = (byData.get(holder.data) ?? []).filter(
       (other) => other !== holder && other.state === "held" && sharesStage(holder, other),
@@ -308,10 +352,13 @@ export function expectedDataOf(holders: readonly DataHolder[]): ReadonlyMap<stri
     const other = source === undefined ? null : { node: source.node, hasLeft: !source.isDeclared };
 
     const hasImageVolumes = byData.has(VOLUMES + holder.data);
-    return [
-      holder.data,
-      { machineId: holder.machine_id, from: holder.state === "held" ? null : other, other, hasImageVolumes },
-    ];
+    const expected = { machineId: holder.machine_id, other, hasImageVolumes };
+    if (holder.state === "held") return [holder.data, { ...expected, from: null }];
+
+    const noted = renames.filter((note) => sharesStage(holder, note));
+    const formerly = other === null ? listFormerData(holder.data, noted) : [];
+    if (formerly[0] === undefined) return [holder.data, { ...expected, from: other }];
+    return [holder.data, { ...expected, from: { node: formerly[0].node, hasLeft: true }, formerly }];
   };
 
   const byNode = groupBy(

@@ -19,12 +19,14 @@ export function awaitingFinding(
   cause: string,
   hasFiles = false,
 ): ResourceFinding {
-  const from = expectedData?.from;
-  const restorable = hasRepository(data?.backup) && from?.hasLeft !== false;
+  const formerly = expectedData?.formerly;
+  const from = formerly === undefined ? expectedData?.from : null;
+  const restorable = hasRepository(data?.backup) && from?.hasLeft !== false && formerly === undefined;
   const params = {
     awaits_data: name,
     restorable,
     ...(from?.hasLeft && { from: from.node }),
+    ...(formerly && { former_names: [...new Set(formerly.map(({ data }) => data.replace("compose:", "")))] }),
     ...(data === undefined && { lacks_backup: true }),
     ...(hasFiles && { has_files: true }),
   };

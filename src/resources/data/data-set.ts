@@ -69,6 +69,13 @@ export interface ExpectedData {
   readonly other: OtherHolder | null;
   /** Whether it is known to have volumes that only its images declare. */
   readonly hasImageVolumes: boolean;
+  /** Set if `from` had no data of this name, but these look like it. No restore brings data under another name. */
+  readonly formerly?: readonly FormerData[];
+}
+
+export interface FormerData {
+  readonly data: string;
+  readonly node: string;
 }
 
 interface OtherHolder {

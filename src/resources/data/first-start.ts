@@ -6,6 +6,7 @@ import type { PlacedResource } from "../contract.ts";
 import {
   type DataSet,
   type DeclaredStorage,
+  type ExpectedData,
   hasRepository,
   lastingStorageOf,
   selectTelling,
@@ -26,6 +27,17 @@ export interface Objection {
 /** Returns whether data may start although the repository gives no list, provided that its pulled images have no volume. */
 export function startsUnasked(name: string, { repository }: NodeFacts): boolean {
   return repository !== undefined && "problem" in repository && repository.withoutStorage?.has(name) === true;
+}
+
+function describeExpectation({ from, formerly }: ExpectedData, risk: string): string {
+  if (formerly !== undefined) {
+    const names = formerly.map(({ data, node }) => `${data} on ${node}`).join(" or ");
+    return `it looks like ${names} under another name, and ${risk}`;
+  }
+
+  const holder = from === null ? "this node had it" : `${from.node} ${from.hasLeft ? "had" : "has"} it`;
+  const move = from?.hasLeft === false ? `; for a move, take the role off ${from.node}` : "";
+  return `${holder}, and ${risk}${move}`;
 }
 
 /** The data of one resource, and what its node has. */
@@ -84,10 +96,7 @@ export class FirstStart<Resource extends PlacedResource> {
     if (declared.hasFiles && !(isOtherMachine && isRestorable)) return null;
 
     const { risk, hasFiles } = declared.hasFiles && covered.length === 0 ? this.#describeRisk(this.#saved) : declared;
-    const { from } = expected;
-    const holder = from === null ? "this node had it" : `${from.node} ${from.hasLeft ? "had" : "has"} it`;
-    const move = from?.hasLeft === false ? `; for a move, take the role off ${from.node}` : "";
-    return { cause: `${holder}, and ${risk}${move}`, hasFiles };
+    return { cause: describeExpectation(expected, risk), hasFiles };
   }
 
   #askRepository(): Objection | null {

@@ -44,6 +44,7 @@ export class ShopFleet {
   storage: Storage = "a data directory";
   /** Further keys of the stack. */
   stack: object = {};
+  image = "app:1";
   /** Further mounts of its service. */
   mounts: string[] = [];
   /** Why no repository gives a list, if that is so. */
@@ -151,7 +152,7 @@ export class ShopFleet {
       ];
     };
     const { volumes } = STORAGE[this.storage];
-    const app = { image: "app:1", restart: "always", volumes: [...(volumes ?? []), ...this.mounts] };
+    const app = { image: this.image, restart: "always", volumes: [...(volumes ?? []), ...this.mounts] };
     const compose = { services: { app }, volumes: { data: {} } };
     this.desk.merge({});
     this.desk.files = {

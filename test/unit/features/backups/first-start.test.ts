@@ -107,6 +107,59 @@ it("a node without a backup keeps waiting after the old one has left the roster,
   expect(fleet.serves(target)).toBe(true);
 });
 
+describe("a stack that is renamed and moved in one commit", () => {
+  async function renameAndMove(settings: Partial<ShopFleet> = {}) {
+    const { fleet, desk, node } = await start("a named volume");
+    const target = fleet.add("n2", true);
+    node.hasRole = false;
+    Object.assign(fleet, { stack: { name: "store" } }, settings);
+    return { fleet, desk, node, target };
+  }
+
+  it.each(["app", "store"])("waits in the role %s, and moves once it has its name again", async (role) => {
+    const { fleet, desk, target } = await renameAndMove({ role });
+    for (const _ of ["first", "second"]) {
+      const result = await ship(fleet, 1);
+      expect(result).toContain("it looks like compose:shop on n1 under another name, and data would start empty");
+      expect(result).toMatch(/give the stack name: shop .* --empty/);
+      expect(fleet.serves(target)).toBe(false);
+    }
+
+    fleet.stack = {};
+    expect(await ship(fleet, 1)).toContain(`restore role:${role} n2 --from n1`);
+    await exits(0, desk.restore("n2", { unit: `role:${role}`, from: "n1" }));
+    expect(fleet.orders(target)).toBe("orders");
+  });
+
+  it("starts empty on request, and then stays quiet", async () => {
+    const { fleet, desk, target } = await renameAndMove();
+    await ship(fleet, 1);
+    await exits(0, desk.restore("n2", { unit: "role:app", isEmpty: true }));
+    expect(fleet.serves(target)).toBe(true);
+    await ship(fleet, 0);
+  });
+
+  it("is not confused with other software, or with a stack of another stage", async () => {
+    await ship((await renameAndMove({ image: "other:1" })).fleet, 0);
+
+    const { fleet, node } = declare("a named volume");
+    const other = fleet.add("s1", false, "staging");
+    await ship(fleet, 0);
+    node.hasRole = false;
+    other.hasRole = true;
+    fleet.stack = { name: "store" };
+    await ship(fleet, 0);
+  });
+
+  it("is not confused with a stack that left in an earlier commit", async () => {
+    const { fleet, target } = await renameAndMove();
+    target.hasRole = false;
+    await ship(fleet, 0);
+    target.hasRole = true;
+    await ship(fleet, 0);
+  });
+});
+
 it("a move between two nodes without a backup does not wait, although a third has one", async () => {
   const { fleet, node } = declare("a named volume");
   node.lacksBackup = true;
