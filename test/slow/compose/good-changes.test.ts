@@ -10,6 +10,7 @@ import {
   behindProxy,
   container,
   migrating,
+  PASSWORDS,
   PROXIES,
   type ProxyName,
   unit,
@@ -25,7 +26,7 @@ let commits = 0;
 beforeAll(async () => {
   fleet = await startComposeFleet("good-changes", 1, ["nginx", "haproxy", "apache2", "logrotate"]);
   [node] = fleet.nodes;
-  await Promise.all([fleet.registry.pushApp("1"), logIn(node)]);
+  await Promise.all([fleet.registry.pushApp("1"), fleet.registry.pushPostgres("17"), logIn(node)]);
   copyFileSync(new URL("support/image-servers.sh", import.meta.url), `${node.root}/root/image-servers.sh`);
   await sh(
     node,
@@ -37,7 +38,7 @@ systemctl daemon-reload
 systemctl start "user@$(id -u deploy)"
 until [ -S "/run/user/$(id -u deploy)/systemd/private" ]; do sleep 0.1; done`,
   );
-  repository = new FleetRepository(fleet);
+  repository = new FleetRepository(fleet, PASSWORDS);
   repository.writeFleet({ work: "", other: "" });
   // New roles would share one visit, which never ends a wait early.
   commit("other", {});
@@ -49,7 +50,7 @@ afterAll(async () => {
 });
 
 /** Commits a version of a workload as a role. */
-function commit(name: string, { role, services, stack, files }: Partial<Workload>, version = 1): void {
+function commit(name: string, { role, services, stack, files, below }: Partial<Workload>, version = 1): void {
   const generation = ++commits;
   const source = `host-roles/${name}/files/${name}`;
   rmSync(`${repository.directory}/${source}`, { recursive: true, force: true });
@@ -61,8 +62,12 @@ function commit(name: string, { role, services, stack, files }: Partial<Workload
 generation: ${generation}
 defaults: { user: ops, connect_timeout: 60s, step_timeout: 120s }
 rollout: { health_wait: 7s }
+secrets: { env: [${Object.keys(PASSWORDS)}] }
 `,
-    [`host-roles/${name}.yaml`]: JSON.stringify({ ...manifest, resources: [...resources, ...stacks] }),
+    [`host-roles/${name}.yaml`]: JSON.stringify({
+      ...manifest,
+      resources: [...resources, ...stacks, ...(below?.(version) ?? [])],
+    }),
     ...Object.fromEntries(Object.entries(files?.(version) ?? {}).map(([path, text]) => [`${source}/${path}`, text])),
     [`${source}/compose.yaml`]: JSON.stringify({ services: services?.(version) ?? {} }),
   });

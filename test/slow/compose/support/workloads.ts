@@ -7,6 +7,8 @@ export interface Workload {
   readonly role?: (version: number) => object;
   /** More keys of its stack. */
   readonly stack?: object;
+  /** The resources below its stack. */
+  readonly below?: (version: number) => readonly object[];
   /** The other files of its stack at a version. */
   readonly files?: (version: number) => Readonly<Record<string, string>>;
   /** The services of its stack at a version. */
@@ -137,6 +139,132 @@ function proxyWorkloads(name: ProxyName): readonly Workload[] {
   ];
 }
 
+/** A unit that runs this Perl. Version 1 listens on port 9101. */
+function listener(title: string, code: (version: number) => string, proof: Workload["proof"]): Workload {
+  const script = (version: number): string => `exec perl -MIO::Socket -e "${code(version)}; sleep"`;
+  return {
+    title: `a service that ${title}`,
+    role: (version) => ({ resources: unit("worker", script(version), version, "") }),
+    proof: (version) => `systemctl show -P Environment worker | grep -q VERSION=${version}\n${proof(version)}`,
+  };
+}
+
+const listen = (port: number): string =>
+  `@port = IO::Socket::INET->new(Listen => 1, ReuseAddr => 1, LocalPort => ${port})`;
+const listensIf = (isExpected: boolean, port: number): string =>
+  `[ ${isExpected ? "-n" : "-z"} "$(ss -Hlnt sport = :${port})" ]`;
+
+const PORT_WORKLOADS: readonly Workload[] = [
+  listener(
+    "moves its port",
+    (version) => listen(9100 + version),
+    (version) => listensIf(true, 9100 + version),
+  ),
+  listener(
+    "drops its metrics port",
+    (version) => (version === 1 ? listen(9101) : ""),
+    (version) => listensIf(version === 1, 9101),
+  ),
+  // Nothing waits for it, so it is still starting when its release has ended.
+  listener(
+    "starts slowly",
+    (version) => `sleep ${version === 1 ? 0 : 900}; ${listen(9101)}`,
+    (version) => listensIf(version === 1, 9101),
+  ),
+  {
+    title: "nginx that moves its port and its socket",
+    role: (version) => ({
+      resources: [
+        {
+          type: "file",
+          path: "/etc/nginx/conf.d/work.conf",
+          content: `server { listen 910${version}; listen unix:/run/work-${version}.sock; return 200 v${version}; }\n`,
+          reloads: ["nginx.service"],
+        },
+        { type: "systemd_unit", name: "nginx.service", state: "started" },
+      ],
+    }),
+    proof: (version) => `[ "$(curl -fsS http://127.0.0.1:910${version}/)" = v${version} ]`,
+  },
+  {
+    title: "a container that moves its port",
+    services: (version) => ({
+      web: container(`echo $VERSION >/tmp/version; httpd -f -p 800${version} -h /tmp & wait`, version, {
+        ports: [`9100:800${version}`],
+      }),
+    }),
+    proof: (version) => `[ "$(curl -fsS http://127.0.0.1:9100/version)" = ${version} ]`,
+  },
+];
+
+/** Each version of a database's workload has its own password, so a release is a rotation. */
+export const PASSWORDS = { PASSWORD_1: "first-password", PASSWORD_2: "second-password" };
+
+const SET_PASSWORD = `echo "alter user postgres password :'new'" | psql -U postgres -v new="$DB_PASSWORD"`;
+
+function database(
+  name: string,
+  title: string,
+  others: (variable: string) => object,
+  keys: Partial<Workload>,
+): Workload {
+  const { stack, ...rest } = keys;
+  const env = Object.fromEntries(
+    Object.keys(PASSWORDS).map((variable) => [variable, { secret_ref: `env:${variable}` }]),
+  );
+  const db = (version: number): object => ({
+    image: `${REGISTRY}/postgres:17`,
+    restart: "unless-stopped",
+    environment: { POSTGRES_PASSWORD: `$PASSWORD_${version}` },
+    volumes: [`/srv/${name}:/var/lib/postgresql/data`, `/run/${name}:/var/run/postgresql`],
+    healthcheck: { test: "pg_isready -h 127.0.0.1", interval: "1s", start_period: "60s" },
+  });
+  return {
+    title: `a database whose password ${title}`,
+    stack: { env, ...stack },
+    services: (version) => ({ [name]: db(version), ...others(`$PASSWORD_${version}`) }),
+    proof: () => "docker exec work-app-1 wget -qO- 127.0.0.1:8000/cgi-bin/index.cgi | grep -q rows=0",
+    ...rest,
+  };
+}
+
+const clientOf = (host: string, password: string): object => ({
+  app: { image: APP, restart: "unless-stopped", environment: { DB_HOST: host, DB_PASSWORD: password } },
+});
+
+const PASSWORD_WORKLOADS: readonly Workload[] = [
+  database(
+    "with-job",
+    "a job sets",
+    (password) => ({
+      ...clientOf("with-job", password),
+      password: {
+        image: `${REGISTRY}/postgres:17`,
+        environment: { DB_PASSWORD: password },
+        depends_on: { "with-job": { condition: "service_healthy" } },
+        volumes: ["/run/with-job:/var/run/postgresql"],
+        command: ["sh", "-c", SET_PASSWORD.replace("$", "$$$$")],
+      },
+    }),
+    { stack: { jobs: ["password"] } },
+  ),
+  database("with-command", "a command below the stack sets", (password) => clientOf("with-command", password), {
+    below: (version) => [
+      {
+        type: "command",
+        id: "set-password",
+        run_on: ["compose:work"],
+        env: { DB_PASSWORD: { secret_ref: `env:PASSWORD_${version}` }, SCRIPT: SET_PASSWORD },
+        run: 'docker exec -e DB_PASSWORD work-with-command-1 sh -c "$SCRIPT"',
+      },
+    ],
+  }),
+  database("unused", "nothing uses", () => ({}), {
+    proof: (version) =>
+      `docker exec work-unused-1 env | grep -qx POSTGRES_PASSWORD=${PASSWORDS[`PASSWORD_${version}`]}`,
+  }),
+];
+
 const AFTER_WEB = { depends_on: { web: { condition: "service_healthy" } } };
 const HEALTHY = { healthcheck: { test: "true", interval: "1s" } };
 
@@ -153,6 +281,8 @@ export const WORKLOADS: readonly Workload[] = [
   migration("for which another container waits", (version) => ({ queue: container(IDLE, version, AFTER_WEB) })),
   migration("under start_first", () => ({}), { start_first: ["web"] }),
   ...Object.keys(PROXIES).flatMap(proxyWorkloads),
+  ...PORT_WORKLOADS,
+  ...PASSWORD_WORKLOADS,
   {
     title: "an error that a command cures",
     role: (version) => ({
