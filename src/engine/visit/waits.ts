@@ -1,12 +1,14 @@
 import { isWithin } from "../../kit/paths.ts";
 import { watchAfterRollback } from "../../model/node/crash-watch.ts";
+import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { ChangeRequest, HealthWait, NodeOperation } from "../../model/node/node-operation.ts";
 import { RELOAD_TIMEOUT_MS, type Reload } from "../../model/node/reloads.ts";
+import type { ContainerFact } from "../../model/node/stack-facts.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import { runningInvocations } from "../../model/node/watched-processes.ts";
-import { modelOf } from "../../resources/compose/compose-spec.ts";
+import { modelOf, stackServiceName } from "../../resources/compose/compose-spec.ts";
 import { asStack } from "../../resources/compose/find-stack.ts";
-import { stackOnNode } from "../../resources/compose/release/stack-state.ts";
+import { isContainerCrashLooping, stackOnNode } from "../../resources/compose/release/stack-state.ts";
 import { isTakeover } from "../../resources/compose/release/takeover.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import { reloadsOf } from "../../shell/operations/index.ts";
@@ -49,7 +51,8 @@ export function waitAfterPass(
   const reloaded = reloads.flatMap((reload) => (reload === null || reload.isProven ? [] : reload.invocations));
   // The process of a service in a crash loop counts as new, so that the wait shows whether it lasts.
   const looping = steps.length === 0 ? [] : (watch?.looping ?? []).map((key) => facts.units.get(key)?.invocation);
-  const renewed = [...reloaded, ...looping];
+  const containers = steps.length === 0 ? [] : listLoopingContainers(watch?.looping ?? [], facts);
+  const renewed = [...reloaded, ...looping, ...containers.map(({ invocation }) => invocation)];
   return {
     healthWait: {
       ms: Math.max(inheritedWait?.ms ?? 0, ...roles.map(({ healthWaitMs }) => healthWaitMs)),
@@ -57,9 +60,18 @@ export function waitAfterPass(
       ...(steps.length > pass.steps.length || inheritedWait || looping.length > 0 ? { continues: true } : {}),
       ...(checks.onSuccess.length === 0 ? {} : { checks }),
       ...(watch && { watch }),
+      ...(containers.length > 0 && { loopingContainers: containers.map(({ id }) => id) }),
       ...(deferral && { deferral }),
     },
   };
+}
+
+function listLoopingContainers(keys: readonly string[], facts: NodeFacts): readonly ContainerFact[] {
+  return (facts.stacks?.containers ?? []).filter(
+    (container) =>
+      keys.includes(stackServiceName(container.stack)) &&
+      isContainerCrashLooping(container, stackOnNode(container.stack, facts)),
+  );
 }
 
 /** Returns whether the change takes healthy stacks over, and writes nothing that a running container could read again. */

@@ -269,6 +269,8 @@ export interface ChangeRequest {
  * Services that were left alone, or have proved their reload, cause no wait.
  */
 export interface HealthWait {
+  /** The ids of containers in a crash loop that the steps may have cured. They start again first, or must last a minute. */
+  readonly loopingContainers?: readonly string[];
   readonly ms: number;
   /** The invocation ids of running services that need no wait. Any other id counts as a new start. */
   readonly known: readonly string[];

@@ -5,8 +5,9 @@ import { defineOperation } from "../../shell/operations/contract.ts";
 import { quote } from "../../shell/text.ts";
 import { assumeFile } from "../../simulation/assumptions.ts";
 import type { TemplatingCapability } from "../capabilities/templating.ts";
-import type { ResourceFinding, ResourceProblem } from "../contract.ts";
+import type { CompareContext, DeclaredResource, ResourceFinding, ResourceProblem } from "../contract.ts";
 import { inlineSecretProblems, requiredWhenPresent } from "../key-problems.ts";
+import { resourceType } from "../known-types.ts";
 import { warningFinding } from "../not-in-force.ts";
 import { generatedFileWrite } from "../path-write.ts";
 import { pathExistsOnNode } from "../paths/path-comparison.ts";
@@ -127,6 +128,23 @@ function warnOfStoppedDaemon({ name, state }: CronSpec, facts: NodeFacts): Resou
   return warningFinding("cron-stopped", `the job ${name} does not run, because cron is stopped; ${cure}`);
 }
 
+function compareJob(spec: CronSpec, facts: NodeFacts, context: CompareContext): ResourceFinding | null {
+  const finding = compareRegularFile(fileOf(spec), facts, context) ?? warnOfStoppedDaemon(spec, facts);
+  if (spec.state === "absent" || DAEMONS.some((path) => pathExistsOnNode(path, facts))) return finding;
+  if (!mayBringDaemon(context)) return unsatisfiableFinding("no-cron");
+
+  // The node is read again before the job's turn, so that the role stops there if no daemon has come.
+  return finding && { ...finding, params: { ...finding.params, awaits_files: true } };
+}
+
+function mayBringDaemon({ changing, changingIds, siblings }: CompareContext): boolean {
+  const mayCreate = ({ spec }: DeclaredResource): boolean =>
+    changingIds.has(spec.id) && resourceType(spec.type).sideEffects?.mayCreateAnything === true;
+  const isBringing = (asset: string): boolean =>
+    asset.startsWith("package:") || DAEMONS.some((path) => asset === `path:${path}` || asset === `created:${path}`);
+  return siblings.some(mayCreate) || [...changing].some(isBringing);
+}
+
 export const cron: ResourceType<CronSpec> = {
   type: "cron",
   summary: "A cron job, in its own file in /etc/cron.d.",
@@ -170,12 +188,7 @@ export const cron: ResourceType<CronSpec> = {
       { ...NO_QUERIES, probes: [STOPPED_DAEMON] },
     ]),
   observe: ({ spec }, facts) => observePath(fileOf(spec).path, facts),
-  compare: ({ spec }, facts, context) => {
-    const canRun =
-      spec.state === "absent" || context.earlierDrift || DAEMONS.some((path) => pathExistsOnNode(path, facts));
-    if (!canRun) return unsatisfiableFinding("no-cron");
-    return compareRegularFile(fileOf(spec), facts, context) ?? warnOfStoppedDaemon(spec, facts);
-  },
+  compare: ({ spec }, facts, context) => compareJob(spec, facts, context),
   actions: ({ spec }, { verb }) =>
     singleAction(verb, [
       ...(verb === "remove" ? [] : [requireUser({ user: spec.user })]),

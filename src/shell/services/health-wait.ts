@@ -4,7 +4,7 @@ import {
   watchAfterRollback,
   withoutOwnServices,
 } from "../../model/node/crash-watch.ts";
-import type { NodeFacts, UnitFact } from "../../model/node/node-facts.ts";
+import { type NodeFacts, STABLE_AFTER_MS, type UnitFact } from "../../model/node/node-facts.ts";
 import type { ChangeRequest, HealthWait } from "../../model/node/node-operation.ts";
 import { NO_QUERIES } from "../../model/node/node-query.ts";
 import { START_GRACE_SECONDS } from "../../model/node/stack-facts.ts";
@@ -92,6 +92,7 @@ case $rc_results in *'
 end '*' failed '*) rc_has_failed=yes ;; *) rc_has_failed='' ;; esac
 if [ -z "$rc_has_failed" ]; then ${selectWatch(watch)}; else ${selectWatch(watchAfterRollback(watch))}; fi
 ${stacks === undefined ? "" : "rc_st_note_engine"}
+${stacks === undefined ? "" : renderRevival(wait)}
 rc_begin_watch
 if [ -z "$rc_has_failed" ] && ${renderDeferral(request)}; then
 rc_section ${DEFERRED}
@@ -121,6 +122,11 @@ const NO_WATCH: CrashWatch = { services: [], isPatient: true, startMs: 0 };
 /** A shared wait does not start again for a service that is still starting, so that one gets its time beforehand. */
 function calmSeconds({ isShared, startMs }: CrashWatch): number {
   return Math.max(START_GRACE_SECONDS, isShared ? Math.ceil(startMs / 1000) : 0);
+}
+
+function renderRevival({ loopingContainers: ids = [] }: HealthWait): string {
+  if (ids.length === 0) return "";
+  return `[ -n "$rc_has_failed" ] || rc_st_revive ${STABLE_AFTER_MS / 1000} ${quoteWords(...ids)}`;
 }
 
 function renderDeadline(ms = 0): string {

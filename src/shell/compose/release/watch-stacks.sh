@@ -75,3 +75,26 @@ RC_ALL
 rc_st_was_engine_restarted() {
   ! rc_st_has_same_engine && ! systemctl -q is-failed docker.service && [ -z "$(rc_judge_unit_exit systemctl docker.service)" ]
 }
+
+# SECONDS ID...: gives containers in a crash loop a start after the steps, which may have cured them. Docker pauses for up to
+# a minute, and counts restarts until such a start. One that runs is left alone, and is cured once it has lasted SECONDS.
+rc_st_revive() {
+  local stable_seconds="$1" deadline id state
+  shift
+  deadline=$(($(date +%s) + stable_seconds))
+  for id; do
+    while state=$(rc_ct_ask "$id" '{{.State.Status}} {{.State.StartedAt}}' 2>/dev/null); do
+      case $state in
+        restarting*) rc_ct restart "$id" >/dev/null 2>&1 ;;
+        running*) rc_st_is_younger "${state#* }" "$stable_seconds" && [ "$(date +%s)" -le "$deadline" ] && sleep 0.5 && continue ;;
+      esac
+      break
+    done
+  done
+}
+
+rc_st_is_younger() {
+  local started="$1" seconds="$2"
+  started=$(date -d "$started" +%s 2>/dev/null) || return 0
+  [ "$(date +%s)" -le $((started + seconds)) ]
+}

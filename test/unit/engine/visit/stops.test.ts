@@ -43,6 +43,19 @@ const ERRORS = [
 
 describe("a role stops at an error", () => {
   it.each([
+    ["file", ABOVE],
+    ["command", { type: "command", run: "prepare", creates: "/etc/prepared" }],
+  ])("of a cron job without a daemon, although a %s above it changes", async (_type, above) => {
+    const { desk, node, merge, read } = start();
+    removeFile(node, "/usr/sbin/cron");
+    merge([above, { type: "cron", name: "job", schedule: "0 3 * * *", run: "job" }, SEED]);
+
+    const { exit, text } = await desk.reconcile();
+    expect([exit, read("/etc/cron.d/job"), read("/etc/seed")], text).toEqual([1, null, null]);
+    expect(text).toContain("no-cron");
+  });
+
+  it.each([
     ...ERRORS,
     ["parent-missing", file("/etc/shop/shop.conf")],
     ["unit-not-found", { ...MASKED, name: "nosuch.service" }],
