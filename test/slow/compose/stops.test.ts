@@ -18,13 +18,15 @@ it.each([
   "a refused .env stops the change before any container is touched, if the stack that was tried by hand %s",
   async (_how, end) => {
     const files = { "kb/compose.yaml": { services: { app: service({ environment: ["KEY"] }) } } };
-    await node.startByHand("/srv", { ...files, "kb/.env": "KEY=tried\n" }, ["kb"]);
-    await node.sh(`cd /srv/kb; chmod 0664 .env; ${end} 2>&1`);
+    await node.startByHand("/opt/stacks", { ...files, "kb/.env": "KEY=tried\n" }, ["kb"]);
+    await node.sh(`cd /opt/stacks/kb; chmod 0664 .env; ${end} 2>&1`);
     const readState = () =>
-      node.sh("docker ps -aq | xargs -r docker inspect -f '{{.Id}} {{.State.StartedAt}}'; cat /srv/kb/.env");
+      node.sh("docker ps -aq | xargs -r docker inspect -f '{{.Id}} {{.State.StartedAt}}'; cat /opt/stacks/kb/.env");
     const before = await readState();
 
-    node.writeRole("kb", [stack("kb", { env: { KEY: { secret_ref: "env:KEY" } } })], { description: end });
+    node.writeRole("kb", [stack("kb", { path: "/opt/stacks/kb", env: { KEY: { secret_ref: "env:KEY" } } })], {
+      description: end,
+    });
     expect(await node.merge(1, files)).toContain("readable-by-others");
     expect(await readState()).toBe(before);
   },
