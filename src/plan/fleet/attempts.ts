@@ -20,7 +20,7 @@ export function reviewedNodes(plan: UnitPlan): readonly string[] {
   if (plan.heldBy !== undefined) return plan.cells.filter(({ state }) => state === "pending").map(({ node }) => node);
   const later =
     plan.next.kind === "stopped" ? [] : plan.stages.flatMap(({ state, nodes }) => (state === "open" ? [] : nodes));
-  return [...new Set([...attemptedWaves(plan).flat(), ...later])];
+  return [...new Set([...attemptedWaves(plan).flat(), ...later, ...(plan.behindRotation ?? [])])];
 }
 
 /**

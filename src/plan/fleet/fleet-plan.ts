@@ -142,6 +142,8 @@ export interface UnitPlan {
   readonly ignoredRotations?: readonly string[];
   /** Set if a new value of a secret waits on some node for another role that needs it. */
   readonly holdsRotation?: true;
+  /** The nodes that a run would attempt if no rotation had to wait. The wait can end at any run, without a review. */
+  readonly behindRotation?: readonly string[];
   /** The due nodes of each stage that gets the unit for the first time, if `first_install: together` applies. */
   readonly firstInstalls?: readonly (readonly string[])[];
   /** The nodes whose machine has been replaced since the unit was verified there. */

@@ -5,6 +5,7 @@ import { isParcel } from "../../units/unit-predicates.ts";
 import { inReverseOrder } from "../rollback/rollback-status.ts";
 import { withNextRound } from "../rounds/next-round.ts";
 import { visitKey } from "../waves/purpose.ts";
+import { attemptedWaves } from "./attempts.ts";
 import { BlockedUnits, delayRemovals } from "./blocked-units.ts";
 import type { FleetPlan, PlanOptions, UnitPlan } from "./fleet-plan.ts";
 import { findHeldRotations, type HeldRotations } from "./held-rotations.ts";
@@ -34,10 +35,7 @@ export function planFleet(
   const secondPass = blockers.size === 0 ? firstPass : planUnits(units, { ...context, heldRotations: blockers });
 
   const completed = secondPass
-    // A stopped role may follow the one that now waits for it, and must still say what stopped it.
-    .map((plan, index) =>
-      firstPass[index] !== undefined && hasOwnObstacle(firstPass[index]) ? firstPass[index] : plan,
-    )
+    .map((plan, index) => combinePasses(firstPass[index] ?? plan, plan))
     .map((plan) => ({ ...plan, unread: [...plan.unread, ...(unread.get(plan.unit.id) ?? [])] }))
     .map((plan) => (holdsRotation(plan, blockers) ? { ...plan, holdsRotation: true as const } : plan))
     .map((plan) => narrowToSelectedNodes(withNextRound(plan, context)));
@@ -49,6 +47,17 @@ export function planFleet(
     ownerless: wanted === undefined ? undeclaredRollouts(units, context.holds.rollouts) : [],
     units: wanted === undefined ? plans : plans.flatMap((plan) => selectedPart(plan, wanted)),
   };
+}
+
+function combinePasses(first: UnitPlan, second: UnitPlan): UnitPlan {
+  // A stopped role may follow the one that now waits for it, and must still say what stopped it.
+  if (first === second || hasOwnObstacle(first)) return first;
+
+  const attempted = new Set(attemptedWaves(second).flat());
+  const behindRotation = attemptedWaves(first)
+    .flat()
+    .filter((node) => !attempted.has(node));
+  return behindRotation.length === 0 ? second : { ...second, behindRotation };
 }
 
 function holdsRotation({ unit }: UnitPlan, blockers: HeldRotations["blockers"]): boolean {

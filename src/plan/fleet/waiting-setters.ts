@@ -6,7 +6,7 @@ import type { Unit } from "../../units/contract.ts";
 import { isRotationReleased } from "../record/overridden-gate.ts";
 import { type Blocker, blocker } from "./blocker.ts";
 import { describeClientObstacle } from "./client-obstacle.ts";
-import { changedNodes } from "./companions.ts";
+import { changedNodes, predecessorsOf } from "./companions.ts";
 import type { UnitPlan } from "./fleet-plan.ts";
 import type { PlanContext } from "./plan-context.ts";
 import { type Holder, lacksValue, listHolders, listSharedSecrets } from "./shared-secrets.ts";
@@ -48,6 +48,7 @@ export function findWaitingSetters(plans: readonly UnitPlan[], context: PlanCont
     return [...byStage.values()].flatMap((holders) => {
       // A visit that a run left unfinished has to be judged, whatever else waits.
       const changing = holders.filter(({ plan, node }) => due.get(plan)?.has(node) && !plan.open.has(node));
+      const circle = { secret, holders, changing, plans };
       const setters = new Set(holders.filter(({ isSetter }) => isSetter).map(({ plan }) => plan.unit));
 
       return [...setters].map((unit) => {
@@ -55,7 +56,7 @@ export function findWaitingSetters(plans: readonly UnitPlan[], context: PlanCont
         // A run reads nodes only at its start, when it knows neither which of them answer nor an outside secret's value.
         const mayRotate = own.length > 0 || managedSecret(secret) === null;
         return {
-          waits: own.length === 0 ? [] : judgeSetter(unit, own, { secret, holders, changing, plans }, context),
+          waits: own.length === 0 ? findEarlyClients(unit, circle, context) : judgeSetter(unit, own, circle, context),
           unread: mayRotate ? holders.map(({ node }) => ({ unit, node })) : [],
         };
       });
@@ -92,14 +93,40 @@ function judgeSetter(
 
   const name = client.plan.unit.id;
   const text = `${name}, which needs the new value of ${withoutRevision(secret)} but ${client.why}; the old value still works`;
-  const behindSetter = blocker("unit-elsewhere", unit.id, `${unit.id} on ${abbreviateList(waiting)}`);
   const followers = changing
     .filter(({ plan, isSetter }) => !isSetter && plan.unit !== unit && !stuck.some((other) => other.plan === plan))
     .filter((holder) => lacksValue(holder, secret, context));
   return [
     ...waiting.map((node) => ({ unit, node, blocker: blocker("rotation", name, text) })),
-    ...followers.map(({ plan, node }) => ({ unit: plan.unit, node, blocker: behindSetter })),
+    ...waitForSetter(followers, unit, waiting),
   ];
+}
+
+/**
+ * Finds the clients that would get the new value although the run does not change the setter that they name. `after` does
+ * not stop them, because an outside secret's new value is a repair.
+ */
+function findEarlyClients(
+  unit: Unit,
+  { secret, holders, changing }: Circle,
+  context: PlanContext,
+): readonly RotationWait[] {
+  const clients = changing.filter(
+    (holder) => predecessorsOf(holder.plan.unit).includes(unit.id) && lacksValue(holder, secret, context),
+  );
+  if (clients.length === 0) return [];
+
+  const since = findFirstSighting(holders, secret, context);
+  if (holders.some((holder) => hasValue(holder, { secret, since }, context))) return [];
+
+  const behind = holders.filter((holder) => holder.plan.unit === unit && needsValue(holder, secret, context));
+  const nodes = behind.map(({ node }) => node);
+  return nodes.length === 0 ? [] : waitForSetter(clients, unit, nodes);
+}
+
+function waitForSetter(clients: readonly Holder[], { id }: Unit, nodes: readonly string[]): readonly RotationWait[] {
+  const setter = blocker("unit-elsewhere", id, `${id} on ${abbreviateList(nodes)}`);
+  return clients.map(({ plan, node }) => ({ unit: plan.unit, node, blocker: setter }));
 }
 
 /** Returns when a check first found that one of these nodes lacks the new value, or infinity if none does. */

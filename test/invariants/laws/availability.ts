@@ -64,6 +64,7 @@ export function unavailabilityCausedBy(world: World, host: string, { steps }): s
   if (steps.every((step) => step.operations.length > 0 && isHarmless(step))) return [];
   const [, node, direction, version] = DRAIN_COMMAND.exec(steps[0].operations[0]?.run ?? "") ?? [];
   if (node === undefined) return isChangedInService(world, host, steps) ? [`${host} was changed while in service`] : [];
+  if (isLeftInService(world, node)) return [`${node} was drained, although drain.only leaves it out`];
   const isGated = world.declared.options.includes("gated") && !node.startsWith("d");
   if (isGated && version !== undefined && !world.approved.has(version))
     return [`a drain command that nobody approved ran for ${node}`];
@@ -80,11 +81,16 @@ function isChangedInService(world: World, node: string, steps): boolean {
   const hasRole = Object.keys(roles).some((role) => wasApplied(world, node, role));
   if (
     !hasRole ||
+    isLeftInService(world, node) ||
     !steps.some((step) => isInterrupted(step) && (step.role.includes(":") || wasApplied(world, node, step.role)))
   )
     return false;
   const balancer = options.includes("balanced") ? "lb" : node;
   return (balancer === node || isCounted(world, balancer)) && !world.nodes.get(balancer).values.has(drainKey(node));
+}
+
+function isLeftInService({ declared }: World, node: string): boolean {
+  return declared.options.includes("only") && declared.nodes[node].class !== "server";
 }
 
 function wasApplied({ observedState }: World, node: string, role: string): boolean {

@@ -55,6 +55,9 @@ export function operationsOf(fleet: Declared): readonly Operation[] {
     ...(hasDrains(fleet) ? [...drainOperations(roles[0]), ...FREEZE_OPERATIONS] : []),
     ...(fleet.options.includes("gated") ? gatedOperations(fleet) : []),
     ...(fleet.options.includes("regretted") ? rollbackOperations(fleet) : []),
+    ...(fleet.options.includes("obstructed")
+      ? [of("versions", "stopping a", (world) => editRole(world, "a", "stops"))]
+      : []),
     ...(fleet.options.includes("crowded")
       ? [of("spoilers", "spoiling a", (world) => editRole(world, "a", "spoils"))]
       : []),

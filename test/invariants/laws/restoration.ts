@@ -10,7 +10,7 @@ interface Owed {
 }
 
 /** The versions that fail without running a command that has no `undo`. */
-const REVERSIBLE = ["sick", "skips", "dies", "wrecks"];
+const REVERSIBLE = ["sick", "skips", "dies", "wrecks", "stops"];
 
 /**
  * Checks the restoration law: a node on which such a change fails has its files and its place in the load balancer

@@ -165,7 +165,7 @@ export function kindOf({ law, what, told }: Finding): string {
     .join(": ")
     .replace(/\b[nd]\d+\b/g, "NODE")
     .replace(
-      /\b(good|fails|cuts|picky|dies|sick|skips|wrecks|spoils|token|wrong)-\d+|\b[0-9a-f]{12,}|\d{4}-\d\d-\d\d\S*/g,
+      /\b(good|fails|cuts|picky|dies|sick|skips|wrecks|spoils|stops|token|wrong)-\d+|\b[0-9a-f]{12,}|\d{4}-\d\d-\d\d\S*/g,
       "…",
     );
 }

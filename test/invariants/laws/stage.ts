@@ -59,6 +59,18 @@ export const SEARCHES: readonly NamedSearch[] = [
   ),
   search("freezes", "n1 n2 | a | served restarted heal drained", "runs versions freezes restarts hands", 3, 20),
   after("sick a", search("freezes after killed runs", "n1 n2 | a | healthy drained", "runs killed freezes", 3, 20)),
+  search("a balancer that stages share", "n1 d1 lb | a | staged gated balanced", "runs versions promotions", 3, 20),
+  search("a stage that is not drained", "n1 d1 lb | a | staged gated balanced only", "runs versions promotions", 3, 20),
+  search("an error at a resource's turn", "n1 n2 | a | obstructed", "runs versions signals", 3, 20),
+  after("stopping a", search("an error in killed runs", "n1 | a | obstructed", "runs killed", 2, 5)),
+  after(
+    "rotate the secret",
+    search("clients of an env secret", "n1 n2 n3 | a b | secret clients", "runs power signals", 3, 20),
+  ),
+  after(
+    "rotate the secret",
+    search("clients of an age secret", "n1 n2 n3 | a b | secret age clients", "runs power signals", 3, 20),
+  ),
   search("down marks that lapse", "n1 lb | a | balanced", "runs versions balancers days", 3, 20),
   after(
     "edit a, reconcile",

@@ -14,8 +14,9 @@ import { NIGHTLY, recurringFiles } from "./recurring-parcel.ts";
  * `skips` does too, and has a command without `undo` that an earlier step makes unnecessary.
  * `wrecks` fails the check too, which keeps failing after the file is restored.
  * `spoils` overwrites the file of the role b, with a command that has an `undo`.
+ * `stops` writes the file, and then has a resource that cannot be applied, with a command below it.
  */
-export type Operation = "good" | "fails" | "cuts" | "picky" | "dies" | "sick" | "skips" | "wrecks" | "spoils";
+export type Operation = "good" | "fails" | "cuts" | "picky" | "dies" | "sick" | "skips" | "wrecks" | "spoils" | "stops";
 
 export interface RoleRequest {
   readonly version: number;
@@ -70,6 +71,9 @@ const FLEET_OPTIONS = [
   "crowded",
   "regretted",
   "looping",
+  "only",
+  "clients",
+  "obstructed",
 ] as const;
 type FleetOption = (typeof FLEET_OPTIONS)[number];
 
@@ -88,7 +92,7 @@ export interface Declared {
 
 /**
  * Parses `nodes | roles | options`, such as `n1 n2 d1 | a b | remove`. Names that start with d are desktops.
- * Every node has every role, except the load balancer `lb`.
+ * Every node has every role, except the load balancer `lb`. With `clients`, the first node has a, and the others b.
  */
 export function fleetOf(text: string, kind = kindNamed("role")): Declared {
   const [nodes = [], roles = [], options = []] = text
@@ -96,11 +100,12 @@ export function fleetOf(text: string, kind = kindNamed("role")): Declared {
     .map((part) => part.split(" ").filter((word) => word !== ""));
   const unknown = options.find((option) => !isOption(option));
   if (unknown !== undefined) throw new Error(`no option ${unknown}; there are: ${FLEET_OPTIONS.join(", ")}`);
+  const rolesAt = (index: number) => (options.includes("clients") ? [index === 0 ? "a" : "b"] : roles);
   const wish = (name: string, index: number): NodeRequest => ({
     class: name === "lb" ? "balancer" : name.startsWith("d") ? "desktop" : "server",
     address: `192.0.2.${index + 1}`,
     joined: true,
-    roles: name === "lb" ? [] : roles,
+    roles: name === "lb" ? [] : rolesAt(index),
     down: null,
     declines: [],
     claims: {},
@@ -207,6 +212,7 @@ const COMMANDS: Readonly<Record<Operation, string | null>> = {
   skips: null,
   wrecks: null,
   spoils: null,
+  stops: null,
 };
 
 /** Returns the file fragments that the unit kind defines for this version, in order. */

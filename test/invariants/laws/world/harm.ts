@@ -66,7 +66,7 @@ export class Harm {
     for (const [node, role] of sent) {
       const text = roles[role]?.text ?? "good-";
       if (
-        !["fails", "cuts", "dies", "sick", "skips", "wrecks"].includes(effectOf(text)) ||
+        !["fails", "cuts", "dies", "sick", "skips", "wrecks", "stops"].includes(effectOf(text)) ||
         world.text(node, role) !== text
       )
         continue;

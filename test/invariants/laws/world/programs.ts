@@ -12,6 +12,7 @@ export function program(node: MemoryNode, run: string): SimulatedCommandResult |
   if (version?.startsWith(" fails")) return { exitCode: 127, output: "no such command" };
   if (direction === "take out") node.values.set(drainKey(drained), "out");
   if (direction === "put back") node.values.delete(drainKey(drained));
+  if (run === "below") node.values.set(RAN_BELOW_ERROR, "yes");
   if (run === "spoil b") putFile(node, pathOf("b"), SPOILED);
   if (run.startsWith("rm /srv/")) node.files.remove(run.slice("rm ".length));
   const [, role, other = role] = /^pg_isready -d (\w+)(?: -U (\w+))?$/.exec(run) ?? [];
@@ -30,6 +31,8 @@ export const LOOPING_CRASH: SimulatedCrash = {
 };
 
 export const SPOILED = "overwritten";
+
+export const RAN_BELOW_ERROR = "ran below an error";
 
 export const drainKey = (node: string): string => `drained ${node}`;
 

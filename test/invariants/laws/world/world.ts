@@ -28,6 +28,7 @@ import { dishonestRollbacks, healthyRoles, repairWrecks } from "../honest-rollba
 import { spoiledNodes, spoiledRoles } from "../isolation.ts";
 import { forgetRetiredBackends, Restoration } from "../restoration.ts";
 import { survivingReleases } from "../rollbacks.ts";
+import { lockedOutClients, newLockOuts } from "../rotations.ts";
 import { finishedRounds, NO_ROUNDS, roundsAfterCommand, roundsAfterSignal, startsOutsideWindow } from "../rounds.ts";
 import { leaks } from "../secrecy.ts";
 import type { Told } from "../told.ts";
@@ -36,6 +37,7 @@ import { Controller, type Death, deathAtStore, deathOnNode, refusals, textOf, Wa
 import { type Declared, effectOf, filesOf, pathOf, saidIn, secretOf, unitOf } from "./declared.ts";
 import { Harm } from "./harm.ts";
 import { copyOf, machineOf, machinesOf, writeText } from "./machines.ts";
+import { RAN_BELOW_ERROR } from "./programs.ts";
 import { checkoutOf, MERGED } from "./repository.ts";
 import { secretsOfRun } from "./secrets.ts";
 
@@ -171,6 +173,7 @@ export class World {
   async reconcile(death: Death | null = null, more: Partial<ReconcileOptions> = {}): Promise<CommandResult | null> {
     const options = { ...PLAIN_RUN, holder: "ci", actor: "ci", ...more };
     const isPlain = !this.#isDisturbed(death) && options.budgetMs === null;
+    const lockedOut = lockedOutClients(this);
     const result = await this.#run(death, (ports) =>
       runReconcile({ ...ports, interrupted: () => this.isInterrupted }, options),
     );
@@ -178,6 +181,7 @@ export class World {
     if (!isPlain || result?.exitCode === 2) return result;
     this.#note("restoration", this.restoration.settle(this));
     this.#note("containment", survivingReleases(this));
+    this.#note("availability", newLockOuts(this, lockedOut));
     if (this.declared.options.includes("crowded")) this.#note("isolation", spoiledRoles(this));
     return result;
   }
@@ -284,6 +288,8 @@ export class World {
     if (isDisturbed) this.changed = new Set([...this.changed, ...spoiledNodes(this).map((node) => `${node} b`)]);
     if (this.declared.options.includes("balanced")) forgetRetiredBackends(this);
     if (this.told.changes.length > 0) this.#note("conservation", losses(this, before, isDisturbed));
+    if ([...this.nodes.values()].some(({ values }) => values.has(RAN_BELOW_ERROR)))
+      this.#note("containment", ["a command has run below an error"]);
     if (this.declared.options.includes("secret")) this.#note("secrecy", leaks(this));
   }
 

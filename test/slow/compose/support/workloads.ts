@@ -296,6 +296,17 @@ export const WORKLOADS: readonly Workload[] = [
     proof: (version) => `grep -qx cured /srv/cured-${version}`,
   },
   {
+    title: "a worker that a later step cures",
+    role: (version) => ({
+      resources: [
+        ...unit("worker", `test -e /run/queue-${version} && sleep infinity`, version, "Restart=always\nRestartSec=1"),
+        ...unit("queue", `touch /run/queue-${version}; sleep infinity`, version, ""),
+      ],
+    }),
+    proof: (version) => `systemctl show -P Environment worker | grep -q VERSION=${version}
+systemctl -q is-active worker && systemctl -q is-active queue`,
+  },
+  {
     title: "a file that another program beside Apache reloads",
     stack: { reload_with: { web: { run: "cp /conf/page /tmp/page" } } },
     files: (version) => ({ "conf/server": PROXIES.apache.text(80), "conf/page": `${version}\n` }),

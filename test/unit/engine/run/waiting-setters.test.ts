@@ -260,6 +260,20 @@ describe.each(["env", "age"])("with an %s secret", (kind) => {
     });
   });
 
+  it.each([
+    ["is unreachable", (team) => team.cutOff("db"), (team) => team.cutOff()],
+    ["is paused", ({ desk }) => desk.signal("pause", "role:db"), ({ desk }) => desk.signal("resume", "role:db")],
+  ])("clients keep the old password while the database that they follow %s", async (_, stop, repair) => {
+    const team = await start({ app: AFTER });
+    await stop(team);
+    await team.rotate("new");
+    expect(team.values()).toEqual(["old", "old", "old"]);
+
+    await repair(team);
+    expect(await team.desk.reconcile()).toMatchObject({ exit: 0 });
+    expect(team.values()).toEqual(["new", "new", "new"]);
+  });
+
   describe("start with a reason", () => {
     it("releases a leaked password that no run has seen, and no later one", async () => {
       const team = await start();
