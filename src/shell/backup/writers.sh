@@ -144,9 +144,16 @@ $(timeout 60 docker container inspect -f '{{.ID}} {{.State.Pid}}' "${mode#*:}" 2
 END
     case " $* " in *" $owner "*) ;; *) continue ;; esac
     [ "$owner_pid" != 0 ] && [ "$(readlink "/proc/$pid/ns/net")" != "$(readlink "/proc/$owner_pid/ns/net")" ] || continue
-    { stop_containers "$id" && start_container "$id" && restart_followers "$id"; } </dev/null
+    restart_container "$id" "$pid" </dev/null && restart_followers "$id" </dev/null
   done
   return 0
+}
+
+# Docker finishes a restart even if this script is killed, so only a container with hooks is stopped and started.
+restart_container() {
+  local id="$1" pid="$2"
+  rc_run_hooks "$state" stop "$id"
+  if [ -d "/proc/$pid" ]; then docker restart "$id" >/dev/null; else start_container "$id"; fi
 }
 
 # Starts what was stopped, after a failure that has left the data as it was.

@@ -2,7 +2,6 @@
 # `rc_list_listeners`. Within one version of a role, a service that is silent keeps what it had before.
 rc_store_listeners() {
   local id="$1" services="$2" owners="$3" file="$rc_state/listening"
-  [ -e "$file" ] || : >"$file"
   { printf '%s\n' "$services" - "$owners" -; rc_list_listeners "$owners"; } | awk -v id="$id" -v file="$file" '
     $0 == "-" { section++; next }
     section == 0 { key = $1; digest_of[key] = $2; print "visit", key, id, $2 }

@@ -1,4 +1,5 @@
 // A service that stays up and no longer listens is named by the result and the audit, and fails neither.
+import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { parse } from "yaml";
 import { StackNode, service } from "./support/stack-node.ts";
@@ -90,4 +91,17 @@ it("a container that keeps its second server is read from inside, and the audit 
 
   await node.sh("docker exec shop-app-1 sh -c 'kill $(pidof httpd); sleep 0.2; httpd -p 8000'");
   expect(await node.run(0, "audit")).not.toContain("nothing listens");
+});
+
+it.each([
+  ["root", "sh", "read k -,now k - 22/tcp"],
+  ["root", "env PATH=/root/busybox /root/busybox/sh", "read k -,now k - 22/tcp"],
+  ["deploy", "sh", ""],
+])("%s reads the ports of sshd with `%s` as %j", async (user, shell, expected) => {
+  await node.sh(
+    `mkdir -p /root/busybox; docker cp shop-app-1:/bin/busybox /root/busybox/; /root/busybox/busybox --install -s /root/busybox`,
+  );
+  const script = `${readFileSync("src/shell/listeners/list-listeners.sh", "utf8")}\nrc_list_listeners 'k - ssh.service'`;
+  const command = `echo ${btoa(script)} | base64 -d | runuser -u ${user} -- ${shell}`;
+  expect(await node.sh(`${command} | paste -sd ,`)).toBe(expected);
 });
