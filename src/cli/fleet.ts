@@ -205,9 +205,10 @@ async function adviseOnProtectedPush(command: Command): Promise<string> {
 /** Copies an error with secrets redacted from its message. The cause is dropped because it may contain secrets. */
 function withoutCause(error: unknown, secrets: Secrets): Error {
   const message = secrets.redact(error instanceof Error ? error.message : String(error));
-  if (error instanceof RefusedError) return new RefusedError({ ...error.refusal, message });
+  if (error instanceof RefusedError)
+    return new RefusedError({ ...error.refusal, message, hint: secrets.redact(error.refusal.hint) });
   return error instanceof ExpectedError
-    ? new ExpectedError(message, { code: error.code, hint: error.hint })
+    ? new ExpectedError(message, { code: error.code, hint: secrets.redact(error.hint) })
     : new Error(message);
 }
 
@@ -217,7 +218,7 @@ function answerWithoutSecrets(result: CommandResult, secrets: Secrets): CommandR
     exitCode: result.exitCode,
     document: redactSecretsDeep(result.document, secrets.redactAnswer),
     text: (paint) => secrets.redactAnswer(result.text(paint)),
-    advice: result.advice,
+    advice: result.advice && redactSecretsDeep(result.advice, secrets.redactAnswer),
     isPrinted: result.isPrinted,
   };
 }

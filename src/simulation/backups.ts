@@ -123,6 +123,7 @@ export function simulateCommand(node: MemoryNode, { command, names }: BackupComm
   for (const name of names) {
     const line = `${secondsOf(node)} ${sha256Hex(name)}`;
     if (command === "save") putFile(node, dataFilePath(name, "saved"), `${line}\n`);
+    if (command === "save") forget(node, name, "failure");
     if (command === "drill") putFile(node, dataFilePath(name, "drilled"), `${line} drilled\n`);
     if (command === "drill") forget(node, name, "damaged", "drill-failure");
     if (command === "hand-over") putFile(node, dataFilePath(name, "handed-over"), `${sha256Hex(name)}\n`);

@@ -70,12 +70,14 @@ interface ParcelProof {
   readonly provable: boolean;
   /** Whether the parcel's `verify` step is meaningful and worth running. */
   readonly verifies: boolean;
-  /** Why the parcel must be applied manually, or null if runs apply it. */
+  /** What a person has to do on each node, or null if runs apply it. */
   readonly byHand: string | null;
 }
 
 /** The verdicts of steps that are not valid commands or never finish. Such steps are never sent to a node. */
 const NEVER_RUN = new Set<StepVerdict>(["empty", "prose", "syntax-error", "hangs"]);
+
+const MAX_INSTRUCTION_LENGTH = 1000;
 
 const judged = new WeakMap<ParcelSteps, ParcelProof>();
 
@@ -95,6 +97,11 @@ function judge({ shell, apply, verify }: ParcelSteps): ParcelProof {
       ? analyzeShellStep({ text: verification.run, field: "verify", shell })
       : { provable: true };
   const wrong = "verdict" in reads && NEVER_RUN.has(reads.verdict) ? reads : delivers;
-  const byHand = NEVER_RUN.has(wrong.verdict) ? wrong.reason : null;
+  const instruction = apply.trim().replace(/\s+/g, " ").slice(0, MAX_INSTRUCTION_LENGTH);
+  const cause =
+    delivers.verdict === "prose"
+      ? ""
+      : ` (no run does it, because of its ${wrong === delivers ? "apply" : "verify"}: ${wrong.reason})`;
+  const byHand = NEVER_RUN.has(wrong.verdict) ? instruction + cause : null;
   return { provable: delivers.provable && reads.provable, verifies: reads.provable, byHand };
 }

@@ -202,7 +202,7 @@ export interface CommandUnit extends CommonParcelFields {
    * change works.
    */
   readonly mustFailFirst: boolean;
-  /** Why the parcel must be applied manually, or null if runs apply it. */
+  /** What a person has to do on each node, or null if runs apply it. */
   readonly byHand: string | null;
   /** Set if the parcel recurs. The unit then stands for the newest round, whose digest and nodes it has. */
   readonly recurrence?: Recurrence;

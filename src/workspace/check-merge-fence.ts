@@ -16,7 +16,7 @@ import {
   staleMergeRefusal,
 } from "../plan/fleet/merge-fence.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
-import type { Lineage, Repository } from "../ports/repository.ts";
+import type { Lineage, Repository, RepositoryStatus } from "../ports/repository.ts";
 import { isGenerationIncremented } from "./incremented.ts";
 
 /** Looks for generation increments that a squash or rebase dropped. */
@@ -85,6 +85,18 @@ export async function checkGenerationFence(
   const isValid =
     (await isGenerationIncremented(repository, since, commit, generation)) || (await inPullRequests(since));
   return { refusal: isValid ? null : refusal, lineage };
+}
+
+/** An older checkout of main is not about to be merged, and the run that accepts a rewritten main compares no versions. */
+export async function isExemptFromImmutability(
+  repository: Pick<Repository, "lineage">,
+  { head, merged, behind }: RepositoryStatus,
+  { reconciled }: ObservedState,
+): Promise<boolean> {
+  if (merged && behind) return true;
+  if (!merged || head === null || reconciled === null) return false;
+  const { descends, shallow } = await repository.lineage(head, reconciled.commit);
+  return !descends && !shallow;
 }
 
 /** Compares the two ends of a run if either has derived counters. Returns null if both have written ones. */

@@ -180,7 +180,7 @@ function openDirectory(spec: ResourceSpec, file: string): string | null {
   if (path === undefined || !file.startsWith(`${path}/`)) return null;
   if (!isDeclaredPresent({ spec })) return "is to be removed";
 
-  const { owner, mode = "0" } = declaredAttributes(spec);
+  const { owner = "root", mode = "0" } = declaredAttributes(spec);
   if (owner !== "root" && owner !== "0") return `belongs to ${owner}`;
   return (Number.parseInt(mode, 8) & 0o022) === 0 ? null : "is writable by users other than root";
 }

@@ -31,6 +31,7 @@ import type { RunContext } from "../node/run-context.ts";
 import { describeIneffectiveSettings } from "./changed-settings.ts";
 import { describeStoppedChanges, describeStoppedRevocations, nodeErrorOf } from "./describe-stop.ts";
 import { describeEmptyStarts } from "./empty-starts.ts";
+import { describeKeptFiles } from "./kept-files.ts";
 import type { EarlierPasses } from "./passes.ts";
 import {
   describeBrokenDependent,
@@ -115,6 +116,7 @@ export function determineNodeOutcome(given: AppliedStepResults): NodeOutcome {
       ...before.entries.flatMap(({ finding }) => nodeDataWarning(finding) ?? []),
       ...stepWarnings(done),
       ...listClosedPorts(after),
+      describeKeptFiles(before),
       describeClaim(after),
       ran.length === 0 ? "" : describeEmptyStarts(after.work, (earlier ?? before).facts),
       describeUnwatchedScript((earlier ?? before).facts, after),

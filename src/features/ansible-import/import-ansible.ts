@@ -60,7 +60,10 @@ export async function runImportAnsible(editor: DesiredEditor, given: Inventory):
     const nodes = read.nodes.filter(({ name }) => changed.includes(nodeFile(name)));
     const leftOut = ofAll([...read.leftOut, ...existing]);
     const summary = { nodes, leftOut, unread: [...read.unread, ...ignored, ...nearby], emptyGroups: read.emptyGroups };
-    const { ok, generation } = outcome;
+    const hasNoHost = read.nodes.length === 0 && existing.length === 0;
+    const isUnreadable = hasNoHost && read.unread.some(({ reason }) => reason === "syntax");
+    const ok = outcome.ok && !isUnreadable;
+    const { generation } = outcome;
 
     return {
       exitCode: ok ? EXIT.ok : EXIT.failed,

@@ -7,7 +7,7 @@ import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import { unitId } from "../../model/unit.ts";
 import { describeSkippedDrill } from "../../resources/data/backup-facts.ts";
 import { type DataSet, storageOf } from "../../resources/data/data-set.ts";
-import { dataStatusOf, installedBackup } from "../../resources/data/node-records.ts";
+import { dataStatusOf, installedBackup, listCoveredData } from "../../resources/data/node-records.ts";
 import { updateEmptiness } from "../../resources/data/update-emptiness.ts";
 import { runBackupCommand, TRANSFER_MS } from "../../shell/backup/backup-operations.ts";
 import type { Assignment } from "../../units/contract.ts";
@@ -28,7 +28,7 @@ export function backupAction(isDrill: boolean): OperatorAction {
       whyUnfit: (roles) => (dataOf(roles).length > 0 ? null : describeNoData(role, roles)),
       targets: (roles) => ({ services: [], stops: dataOf(roles).map(({ set }) => set.name) }),
       instancesOf: () => ({}),
-      perform: (attempt, run) => runScript(isDrill, attempt, run),
+      perform: (attempt, run) => runScript({ isDrill, isWholeNode: role === null }, attempt, run),
       recheck: ({ work }) => ({ node: work.node.name, outcome: "converged", message: "" }),
     }),
   };
@@ -49,7 +49,7 @@ function selectDrilled(sets: readonly DataSet[], { facts }: ObservedNode): reado
 }
 
 async function runScript(
-  isDrill: boolean,
+  { isDrill, isWholeNode }: { readonly isDrill: boolean; readonly isWholeNode: boolean },
   { isolation, current }: ActionAttempt,
   run: RunContext,
 ): Promise<ActionOnNode> {
@@ -73,8 +73,9 @@ async function runScript(
     ...updateEmptiness(sets, current.facts),
     runBackupCommand({ command: isDrill ? "drill" : "save", names }),
   ]);
+  const repeated = isDrill ? [] : repeatFailures(names, isWholeNode, current);
   const patient = { ...current, work: { ...current.work, target: { ...work.target, visitTimeoutMs: TRANSFER_MS } } };
-  const done = await applySteps(patient, [step], run);
+  const done = await applySteps(patient, [step, ...repeated], run);
   if (done.kind === "failure") return { outcome: outcome("unknown", done.message), after: null };
 
   const after = compareWithFacts(work, done.after.facts, done.after.startedAt, done.after.finishedAt);
@@ -84,7 +85,31 @@ async function runScript(
   const unsaved = names.filter((name) => dataStatusOf(name, after.facts).saved === undefined);
   const gaps = isDrill ? describeSkippedDrills(after) : describeUnsaved(unsaved, after);
   const hasFailed = isDrill ? gaps !== "" : unsaved.length === names.length;
-  return { outcome: outcome(hasFailed ? "failed" : "converged", gaps), after };
+  const failedAgain = done.results
+    .slice(1)
+    .flatMap(({ state, detail }) => (state === "failed" ? `an earlier failure remains: ${detail}` : []));
+  const message = [gaps, ...failedAgain].filter(Boolean).join("; ");
+  return { outcome: outcome(hasFailed ? "failed" : "converged", message), after };
+}
+
+/** One outage fails all work of a scheduled run, and the board stays red until each part of it has succeeded. */
+function repeatFailures(
+  saved: readonly string[],
+  isWholeNode: boolean,
+  { work, facts }: ObservedNode,
+): readonly ReturnType<typeof backupStep>[] {
+  const declared = new Set(dataOf(work.everyRole).map(({ set }) => set.name));
+  const undeclared = isWholeNode ? listCoveredData(facts).filter((name) => !declared.has(name)) : [];
+  const unsaved = undeclared.filter((name) => dataStatusOf(name, facts).failure !== undefined);
+  const undrilled = [...saved, ...undeclared].filter(
+    (name) => dataStatusOf(name, facts)["drill-failure"] !== undefined,
+  );
+
+  const commands = [
+    { command: "save", names: unsaved },
+    { command: "drill", names: undrilled },
+  ] as const;
+  return commands.filter(({ names }) => names.length > 0).map((command) => backupStep([runBackupCommand(command)]));
 }
 
 function describeUnsaved(names: readonly string[], { facts }: ObservedNode): string {

@@ -7,8 +7,8 @@ import { type Advice, recommendCommand } from "../../model/next-step.ts";
 import { agingLines } from "../../output/text/aging-lines.ts";
 import { formatNodeNames } from "../../output/text/node-names.ts";
 
-/** Data that a lost node would take with it. */
-export interface BackupTodo {
+/** Something that needs attention although its unit is applied, such as data without a backup. */
+export interface BoardTodo {
   readonly subject: string;
   readonly what: string;
   readonly why: readonly string[];
@@ -21,7 +21,7 @@ type Data = Pick<BackupFact, "node" | "name">;
 const MAX_LINES = 5;
 
 /** Lists the data without a current backup, with one item for each remedy. */
-export function listBackupTodos({ units }: Board): readonly BackupTodo[] {
+export function listBackupTodos({ units }: Board): readonly BoardTodo[] {
   const undeclared = units.flatMap(({ without_backup = [] }) => without_backup);
   const gaps = groupBy(units.flatMap(withoutLostData), classifyGap);
   const overdue = gaps.get("overdue") ?? [];
@@ -50,7 +50,7 @@ function classifyGap({ state, overdue, uncovered }: BackupFact): "overdue" | "pa
   return state === "not-backed-up" ? "first" : null;
 }
 
-function todoOf(data: readonly Data[], what: string, why: readonly string[], advice: Advice): readonly BackupTodo[] {
+function todoOf(data: readonly Data[], what: string, why: readonly string[], advice: Advice): readonly BoardTodo[] {
   const nodes = [...new Set(data.map(({ node }) => node))];
   return nodes.length === 0 ? [] : [{ subject: formatNodeNames(nodes), what, why, advice }];
 }

@@ -5,12 +5,11 @@ import type { Board } from "../../model/document/board.ts";
 import { EMPTY_OBSERVED_STATE, type ObservedState } from "../../observed/observed-state.ts";
 import { readPendingUpdates } from "../../observed/pending-updates.ts";
 import { readObservedState } from "../../observed/read-observed-state.ts";
-import { readStackReadings } from "../../observed/stack-readings.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../../output/result.ts";
 import type { NodePendingUpdates } from "../../output/text/pending-updates.ts";
 import { boardOf } from "../../plan/fleet/board.ts";
+import { findFailedJobs } from "../../plan/status/failed-jobs.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
-import { NO_FILES } from "../../ports/no-files.ts";
 import type { ObservedStore } from "../../ports/observed-store.ts";
 import type { Repository } from "../../ports/repository.ts";
 import { checkMergeFence } from "../../workspace/check-merge-fence.ts";
@@ -19,6 +18,7 @@ import { loadState } from "../../workspace/load-state.ts";
 import type { Ports } from "../../workspace/ports.ts";
 import { withTrustedParcels } from "../../workspace/trusted-parcels.ts";
 import { withStacks } from "./board-stacks.ts";
+import { withFailedJobs } from "./job-todos.ts";
 
 export type BoardPorts = Pick<Ports, "repository" | "clock" | "signatures"> & {
   readonly store: (branch: string) => Pick<ObservedStore, "read">;
@@ -69,8 +69,11 @@ export async function readBoard(ports: BoardPorts): Promise<RecordedFleet | Comm
     return [...readPendingUpdates(stored.live, active)].map(([node, pending]) => ({ node, ...pending }));
   };
   const shown = ports.isPast ? asPastBoard(board, now) : board;
-  const readFullBoard = (): Board =>
-    ports.isPast ? shown : withStacks(shown, state, readStackReadings(stored?.live ?? NO_FILES));
+  const readFullBoard = (): Board => {
+    if (ports.isPast) return shown;
+    const withJobs = withFailedJobs(shown, findFailedJobs(observedState.reports.values(), state, now));
+    return withStacks(withJobs, state, observedState.stackReadings?.() ?? new Map());
+  };
   return { board: shown, state, observedState, commits, readUpdates, readFullBoard };
 }
 

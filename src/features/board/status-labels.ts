@@ -11,6 +11,7 @@ export const STATUS_LABELS: Readonly<Record<UnitStatusCode, string>> = {
   due: "due",
   "out-of-hours": "outside its time window",
   waiting: "waiting",
+  "by-hand": "needs a person",
   staged: "between stages",
   paused: "paused",
   canceled: "canceled",

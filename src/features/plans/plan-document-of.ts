@@ -26,7 +26,7 @@ import type { History } from "../../ports/history.ts";
 import type { ObservedFiles, ObservedStore } from "../../ports/observed-store.ts";
 import type { SignatureVerifier } from "../../ports/parcel-signatures.ts";
 import type { RepositoryStatus } from "../../ports/repository.ts";
-import { checkImmutableContent } from "../../workspace/check-merge-fence.ts";
+import { checkImmutableContent, isExemptFromImmutability } from "../../workspace/check-merge-fence.ts";
 import { checkBehindMain, findComparisonBase } from "../../workspace/compared-base.ts";
 import { refuseCopiedFleet } from "../../workspace/copied-fleet.ts";
 import { createAncestorReader } from "../../workspace/earlier-commits.ts";
@@ -169,10 +169,8 @@ async function planChange(
     skipped,
   );
 
-  // An older checkout of main is not about to be merged, so the immutability check does not apply.
-  const isOlder = repositoryStatus.merged && repositoryStatus.behind;
   const { blocks, warnings } = findingsOf(
-    isOlder
+    (await isExemptFromImmutability(repository, repositoryStatus, observedState))
       ? diagnostics
       : await checkImmutableContent(repository, { files: headFiles, state }, observedState, diagnostics),
   );

@@ -20,6 +20,8 @@ export const UNIT_STATUS_CODES = [
   "staged",
   /** The unit waits for another unit or for a secret. */
   "waiting",
+  /** The remaining nodes wait for a person to do the steps of a parcel. */
+  "by-hand",
   /** An operator stopped the rollout. */
   "paused",
   "canceled",

@@ -115,7 +115,7 @@ function nodeEdit(edit: NodeEditCommand): Part {
     case "decline":
       return inFile(`add ${edit.unit} to declines`);
     case "claim":
-      return inFile(`add ${edit.unit} to claims`);
+      return comment("claim", edit.node, edit.unit, REASON_FLAG);
     case "set-machine-id":
       return inFile(`set machine_id: ${edit.machineId}`);
   }

@@ -1,4 +1,5 @@
 import type { Node } from "../../desired/desired-state.ts";
+import { withLead } from "../../model/combine-advice.ts";
 import type { Advice } from "../../model/next-step.ts";
 import { discarding } from "../../model/next-step.ts";
 import type { NodeReport } from "../../model/observed/node-record.ts";
@@ -76,13 +77,17 @@ function awaitingAdvice(
     is_running: isRunning,
     lacks_backup: lacksBackup,
     former_names: formerNames,
+    is_outdated: isOutdated,
   }: Record<string, unknown>,
   from: string | null,
 ): Advice {
   if (isRunning) return [READ_RESULT];
 
+  const asIs = isOutdated
+    ? discarding("starts on this copy, without what was written since it moved")
+    : "keeps the data that is there";
   const empty = hasFiles
-    ? restoreStep([unit, node, "--as-is"], "keeps the data that is there")
+    ? restoreStep([unit, node, "--as-is"], asIs)
     : restoreStep([unit, node, "--empty"], discarding("starts without the data"));
 
   if (Array.isArray(formerNames)) {
@@ -95,7 +100,8 @@ function awaitingAdvice(
   if (isUnknown) return [{ do: "reconcile", before: "get the backup to work, then " }, empty];
   if (lacksBackup && from !== null)
     return [{ do: "follow", text: `give ${node} the same backup as ${from}, and merge` }, empty];
-  if (restorable !== true) return [empty];
+  if (restorable !== true)
+    return hasFiles ? [empty] : withLead("no restore can bring it here now; to do without it: ", [empty]);
 
   const restore = from === null ? restoreStep([node]) : restoreStep([unit, node, "--from", from]);
   return isUnfinished ? [restore] : [restore, empty];

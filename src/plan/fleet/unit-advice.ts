@@ -47,7 +47,8 @@ function rolloutAdvice(plan: UnitPlan): UnitAdvice {
   const isStopped =
     (next.kind === "stopped" && !isAnnouncedHold(next.hold) && !rollout?.rolledBack) || standing === "failed";
   const failures = [...(rollout?.failures.values() ?? [])].map(({ node, at }) => `${node} ${at}`);
-  return { steps, needsPerson: isStopped || standing === "unsupported" ? [standing, ...failures].join(" ") : null };
+  const isBeyondRuns = standing === "unsupported" || standing === "by-hand";
+  return { steps, needsPerson: isStopped || isBeyondRuns ? [standing, ...failures].join(" ") : null };
 }
 
 /** An operator has placed such a hold, or a run has posted it with its plan, so it needs no further notification. */

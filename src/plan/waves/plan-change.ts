@@ -202,7 +202,9 @@ function isCutOff({ candidate: { node, unavailable }, isOpen }: DueTarget, visit
  * targets.
  */
 function settled({ unit, cells }: ChangeInput): NextUnitAction {
-  if (unit.targets.length === 0 || cells.some(({ state }) => state === "applied")) return { kind: "nothing" };
+  const isClaimed = cells.some(({ state }) => state === "claimed") && cells.every(({ state }) => state !== "pending");
+  if (unit.targets.length === 0 || isClaimed || cells.some(({ state }) => state === "applied"))
+    return { kind: "nothing" };
 
   const counts = new Map<string, number>();
   for (const cell of cells) {

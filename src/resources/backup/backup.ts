@@ -13,7 +13,7 @@ import type {
 } from "../contract.ts";
 import { backupFacts } from "../data/backup-facts.ts";
 import { BACKUP_ASSET } from "../data/data-set.ts";
-import { BACKUP_ENV_FILE, dataStatuses, INSTALLED_BACKUP, installedBackup } from "../data/node-records.ts";
+import { BACKUP_ENV_FILE, INSTALLED_BACKUP, installedBackup, listCoveredData } from "../data/node-records.ts";
 import { updateEmptiness } from "../data/update-emptiness.ts";
 import { driftFinding } from "../drift-finding.ts";
 import { joinWarnings } from "../not-in-force.ts";
@@ -109,15 +109,8 @@ function compare({ spec, data }: Backup, facts: NodeFacts, { changing }: Compare
 function undeclaredFacts({ spec, data }: Backup, facts: NodeFacts): readonly StatedFact[] {
   if (data === undefined || spec.external !== undefined) return [];
 
-  return [...dataStatuses(facts)]
-    .filter(([name, status]) => {
-      const isCovered = name.startsWith("compose:")
-        ? facts.stacks?.records.has(name.replace("compose:", "")) !== false
-        : status.declared;
-      const isGone = status["handed-over"] || status.empty;
-      return isCovered && !isGone && !data.declared.has(name);
-    })
-    .flatMap(([name]) => backupFacts({ name, storage: [], holders: [] }, data.backup, facts));
+  const names = listCoveredData(facts).filter((name) => !data.declared.has(name));
+  return names.flatMap((name) => backupFacts({ name, storage: [], holders: [] }, data.backup, facts));
 }
 
 function problems({ spec }: Backup, siblings: readonly DeclaredResource[]): readonly ResourceProblem[] {

@@ -52,3 +52,16 @@ export function hasRecordOf(name: string, facts: NodeFacts): boolean {
   const { saved, failure, uncovered } = dataStatusOf(name, facts);
   return (saved ?? failure ?? uncovered) !== undefined;
 }
+
+/** Lists the data that the node's scheduled backups cover, whether or not a role still declares it. */
+export function listCoveredData(facts: NodeFacts): readonly string[] {
+  return [...dataStatuses(facts)]
+    .filter(([name, status]) => {
+      const isCovered = name.startsWith("compose:")
+        ? facts.stacks?.records.has(name.replace("compose:", "")) !== false
+        : status.declared;
+      const isGone = status["handed-over"] || status.empty;
+      return isCovered && !isGone;
+    })
+    .map(([name]) => name);
+}

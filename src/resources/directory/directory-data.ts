@@ -20,6 +20,7 @@ import { FILLINGS, type Filling } from "../data/data-set.ts";
 import { declaredFilesIn } from "../data/declared-files.ts";
 import { dataStatusOf } from "../data/node-records.ts";
 import { asFile } from "../file/file-spec.ts";
+import { asPackage } from "../package/package-spec.ts";
 import { declaredPath } from "../paths/declared-path.ts";
 import type { PathDeclaration } from "../paths/path-owner.ts";
 import { resourceError } from "../paths/path-problems.ts";
@@ -99,7 +100,11 @@ export const DIRECTORY_DATA: DataCapability<Placed> = {
 function isProgram({ spec }: DeclaredResource): boolean {
   const file = asFile(spec);
   if (file !== undefined) return (Number.parseInt(file.mode ?? "0", 8) & 0o111) !== 0;
-  return ["package", "download", "git", "link"].includes(spec.type);
+
+  // Without a pinned version, no change and no rollback gives a package another one.
+  const installed = asPackage(spec);
+  if (installed !== undefined) return installed.version !== "present";
+  return ["download", "git", "link"].includes(spec.type);
 }
 
 function restartsUnit({ spec }: DeclaredResource, unit: string, siblings: readonly DeclaredResource[]): boolean {

@@ -24,8 +24,10 @@ export function parseCheckout(path: string, facts: Pick<NodeFacts, "probes">): C
   const read = (key: string): string | undefined =>
     lines.find((line) => line.startsWith(`${key} `))?.slice(key.length + 1);
 
-  const url = sourceSchema.safeParse(read("url")).data;
+  // `vendor` fetches only over protocols that authenticate the server, and the user knows that address.
+  const isInsecure = /^(git|http):\/\//.test(read("url") ?? "");
+  const url = isInsecure ? "HTTPS_OR_SSH_URL" : sourceSchema.safeParse(read("url")).data;
   const commit = refSchema.safeParse(read("commit")).data;
-  if (url === undefined || commit === undefined || sourceKind(url) === "local") return null;
+  if (url === undefined || commit === undefined || (!isInsecure && sourceKind(url) === "local")) return null;
   return { path, url, commit, branch: refSchema.safeParse(read("branch")).data ?? null };
 }

@@ -7,7 +7,8 @@ import { createFleetContext } from "../../../src/cli/fleet.ts";
 import type { ActionWrapper } from "../../../src/cli/output.ts";
 import { commandLine } from "../../../src/cli/program.ts";
 import { sha256Hex } from "../../../src/kit/digest.ts";
-import type { CommandResult } from "../../../src/output/result.ts";
+import { ExpectedError, RefusedError } from "../../../src/kit/expected-error.ts";
+import { type CommandResult, refused } from "../../../src/output/result.ts";
 import { PLAIN } from "../../../src/output/text/colour.ts";
 import { type GitFleet, gitFleet } from "../../support/desired/git-fleet.ts";
 import { role } from "../../support/desired/text-files.ts";
@@ -214,4 +215,38 @@ it.each<[string, (fleet: GitFleet) => unknown]>([
   expect(typed.slice(-1), typed.join("\n")).toEqual(["rollcall reconcile"]);
   expect(readFileSync(join(fleet.root, "host-roles/edge.yaml"), "utf8")).toContain("version: 2");
   expect(await type(fleet, "rollcall validate")).toMatchObject({ exitCode: 0 });
+});
+
+it("the plan of an amended commit asks only to accept the rewritten main", async () => {
+  const fleet = gitFleet();
+  fleet.commit(FILES);
+  expect(await type(fleet, "rollcall reconcile")).toMatchObject({ exitCode: 0 });
+  fleet.write(edited("Other."));
+  fleet.git("commit", "--quiet", "--all", "--amend", "--no-edit");
+
+  const { text } = await type(fleet, "rollcall plan");
+  expect([text.includes("--main-rewritten"), text.includes("generation bump")], text).toEqual([true, false]);
+  expect(await type(fleet, 'rollcall reconcile --main-rewritten --reason "amended"')).toMatchObject({ exitCode: 0 });
+});
+
+it("hints and advice have no secrets", async () => {
+  const fleet = gitFleet();
+  fleet.commit(FILES);
+  const secret = "correct-horse-battery";
+  const runWith = (end: () => CommandResult) =>
+    createFleetContext(fleet.root).overNodes(async (open) => {
+      open(1).secrets.maskAlso(secret);
+      return end();
+    });
+
+  const result = await runWith(() =>
+    refused({ code: "usage", message: "no", hint: [{ do: "follow", text: `try ${secret}` }] }, 2),
+  );
+  const fail = (error: Error) =>
+    runWith(() => {
+      throw error;
+    }).catch((caught) => caught);
+  const { refusal } = await fail(new RefusedError({ code: "usage", message: "no", hint: `try ${secret}` }));
+  const { hint } = await fail(new ExpectedError("no", { code: "usage", hint: `try ${secret}` }));
+  for (const text of [result.advice[0].text, refusal.hint, hint]) expect(text).toMatch(/^try (?!correct)/);
 });

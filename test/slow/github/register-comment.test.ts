@@ -71,3 +71,34 @@ it.each([
   const { exitCode, reply } = await trial.comment(number, `/rollcall register ${words}`, options);
   expect([exitCode > 0, reply, isUnchanged()]).toEqual([true, expect.stringContaining(expected), true]);
 });
+
+it("a manual parcel needs a person until its claim is merged", async () => {
+  const steps =
+    "apply: Turn on the hardware watchdog in the console.\nverify: Look at the BIOS page.\nrollback: Turn it off again.";
+  const { trial, number } = await proposing({
+    "parcels/bios/parcel.yaml": `id: bios\ntitle: Watchdog\ntargets: [all]\n${steps}\n`,
+  });
+  const registered = await trial.comment(number, "/rollcall register", SIGNING);
+  expect(registered.exitCode, registered.reply).toBe(0);
+  trial.commit(
+    { "roster/nodes/web-01.yaml": "name: web-01\nclass: server\naddress: 192.0.2.1\n" },
+    "Write the node as YAML",
+  );
+  await trial.reconcile();
+  const merged = trial.mergeBranch("topic");
+
+  const { text } = await trial.reconcile();
+  expect(text).toMatch(/needs a person.*Turn on the hardware watchdog.*rollcall node claim web-01 parcel:bios/s);
+  const command = '/rollcall claim web-01 parcel:bios --reason "…"';
+  const readStatus = () => trial.comments(merged).find((body) => body.includes("rollcall:status ")) ?? "";
+  const status = readStatus();
+  expect(status).toMatch(/needs a person.*Turn on the hardware watchdog/s);
+  expect([status.includes(command), status.includes("continues by itself")], status).toEqual([true, false]);
+
+  const { branch, exitCode, reply } = await trial.comment(merged, command.replace("…", "done in the console"));
+  expect(exitCode, reply).toBe(0);
+  trial.mergeBranch(branch);
+  expect((await trial.reconcile()).result.exitCode).toBe(0);
+  expect(readStatus()).toContain("claimed");
+  expect((await trial.reconcile()).text).not.toContain("needs a person");
+});

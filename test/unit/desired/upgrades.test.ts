@@ -103,6 +103,7 @@ it.each([
   [{ mode: "0775" }, "unsafe-path"],
   [{ state: "absent" }, "unsafe-path"],
   [{}, ""],
+  [{ recurse: true, mode: "0755" }, ""],
 ])("an upgrade's config directory is checked for unsafe-path when a role declares it with %j", (more, expected) => {
   const resources = [{ type: "directory", path: "/etc/api", ...more }];
   expect(codes({ config_changes: CONFIG }, { role: { resources }, templates: { "config.toml": "x\n" } })).toBe(

@@ -23,7 +23,7 @@ export function parseAnsibleYaml(written: string): AnsibleYaml | SyntaxProblem {
     const error = document.errors.find(({ message }) => !message.startsWith("Comments must be separated"));
     if (error === undefined) return withAliases(document, (offset) => place(offset).line);
 
-    problem ??= { line: place(error.pos[0]).line };
+    problem ??= { line: place(error.pos[0]).line, ...(error.code === "TAB_AS_INDENT" && { hasTab: true }) };
     const next = error.pos[0] + text.slice(error.pos[0]).search(/\S|$/);
     const { line, column } = place(next);
     if (line <= repaired || round === MAX_REPAIRS || !/^Flow|^Missing closing/.test(error.message)) return problem;

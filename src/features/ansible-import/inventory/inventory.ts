@@ -8,6 +8,8 @@ export type AnsibleValue =
 export const VAULTED_VALUE: TemplateValue = Object.freeze({ secret_ref: "age:vault" });
 
 export interface SyntaxProblem {
+  /** Set if the line is indented with a tab. */
+  readonly hasTab?: true;
   readonly line: number;
 }
 
@@ -45,6 +47,7 @@ export type UnreadReason = "program" | "plugin" | "encrypted" | "syntax" | "igno
 export interface UnreadFile {
   readonly path: string;
   readonly reason: UnreadReason;
+  readonly hasTab?: true;
   readonly line?: number;
 }
 

@@ -63,7 +63,7 @@ export function renderInventory(
       what ?? abbreviateList(hosts),
       `${WHY[reason]} (${plural(hosts.length, "host")})`,
     ]),
-    ...unread.map(({ path, line, reason }) => [line === undefined ? path : `${path}:${line}`, UNREAD[reason]]),
+    ...unread.map((file) => [file.line === undefined ? file.path : `${file.path}:${file.line}`, describeUnread(file)]),
     ...(emptyGroups.length === 0 ? [] : [[abbreviateList(emptyGroups), "groups without hosts"]]),
   ];
 
@@ -94,11 +94,11 @@ const NEXT = [COPY_HOST_KEYS, "rollcall check"];
 export function inventoryNotes({ unread, leftOut }: ImportedInventory): readonly ImportNote[] {
   const hosts = leftOut.filter(({ what, host }) => what === host || what.startsWith("ansible_"));
   return [
-    ...unread.map(({ path, line = 1, reason }) => ({
-      file: path,
-      line,
+    ...unread.map((file) => ({
+      file: file.path,
+      line: file.line ?? 1,
       reason: "this file was not read",
-      instead: UNREAD[reason],
+      instead: describeUnread(file),
     })),
     ...[...groupBy(hosts, ({ reason }) => WHY[reason])].map(([instead, all]) => ({
       file: "inventory",
@@ -107,4 +107,8 @@ export function inventoryNotes({ unread, leftOut }: ImportedInventory): readonly
       instead,
     })),
   ];
+}
+
+function describeUnread({ reason, hasTab }: UnreadFile): string {
+  return hasTab ? "is indented with a tab, which YAML forbids; indent with spaces" : UNREAD[reason];
 }

@@ -33,7 +33,7 @@ import {
   type MarkerInvalidation,
   workingCopy,
 } from "../../../observed/recorded-change.ts";
-import { unitOfItem } from "../../../observed/recorded-items.ts";
+import { recordedItems, unitOfItem } from "../../../observed/recorded-items.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
 import { newerStateRefusal } from "../../../plan/fleet/merge-fence.ts";
 import { currentPlan, type UnitStatus, unitStatus } from "../../../plan/fleet/unit-status.ts";
@@ -42,6 +42,7 @@ import { type AgingStatus, agingStatuses } from "../../../plan/status/aging-stat
 import { type AuditFindings, auditFindings } from "../../../plan/status/audit-findings.ts";
 import type { DrainCause } from "../../../plan/status/drain-cause.ts";
 import { withoutExcludedFindings } from "../../../plan/status/excluded-findings.ts";
+import { type FailedJob, findFailedAgents, findFailedJobs } from "../../../plan/status/failed-jobs.ts";
 import { driftIgnoreMatcher } from "../../../plan/status/ignored-drift.ts";
 import {
   findReplacedSecrets,
@@ -58,7 +59,6 @@ import { observedUpdates, withUpdateQueries } from "./audit-updates.ts";
 import { activeRun, type BusyNode, findBusyNodes } from "./busy-nodes.ts";
 import type { DriftCounts } from "./delay-alerts.ts";
 import { delayAlerts } from "./delay-alerts.ts";
-import { type FailedJob, findFailedAgents, findFailedJobs } from "./failed-jobs.ts";
 import { withCauses } from "./finding-causes.ts";
 import { findFullDisks, withUsageQuery } from "./full-disks.ts";
 import { differingImages } from "./image-versions.ts";
@@ -228,7 +228,11 @@ export async function audit(all: readonly NodeWork[], run: RunContext, asked: Au
         .flatMap((cause) => (only?.has(ownerOf(unit.id)) === false ? [] : { ...cause, unit: unit.id })),
     ),
     failedJobs: [
-      ...findFailedJobs(reports, scope.state, run.clock.now()),
+      ...findFailedJobs(
+        reports.map(({ items }) => ({ items: recordedItems(items) })),
+        scope.state,
+        run.clock.now(),
+      ),
       ...findFailedAgents(units, found.intentional),
     ],
     behind: findNodesBehind(units, newest, state).filter(({ unit }) => only?.has(ownerOf(unit)) !== false),

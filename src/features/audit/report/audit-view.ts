@@ -9,10 +9,10 @@ import type { UnreachableNode } from "../../../plan/fleet/unreachable-nodes.ts";
 import type { AgingStatus } from "../../../plan/status/aging-status.ts";
 import type { AuditFindings } from "../../../plan/status/audit-findings.ts";
 import type { DrainCause } from "../../../plan/status/drain-cause.ts";
+import type { FailedJob } from "../../../plan/status/failed-jobs.ts";
 import type { RevokedAccess } from "../../../plan/status/revoked-access.ts";
 import type { NodeBehind } from "../../../plan/upgrades/nodes-behind.ts";
 import type { BusyNode } from "../findings/busy-nodes.ts";
-import type { FailedJob } from "../findings/failed-jobs.ts";
 import type { NodeWarning } from "../findings/node-warnings.ts";
 
 /** The findings of an audit, prepared for display. */

@@ -133,7 +133,10 @@ async function runOpened(
   return reportRestores(ports, await notifier.withDeliveryResult(resultOf(order, result)), [result]);
 }
 
-function resultOf(order: RestoreOrder, { data, visits, notes, lacksBackup }: RestoreResult): CommandResult {
+function resultOf(
+  order: RestoreOrder,
+  { data, visits, notes, lacksBackup, waiting = [] }: RestoreResult,
+): CommandResult {
   const failures = visits.filter(({ outcome }) => !OUTCOMES[outcome].good);
   const isDone = order.dryRun || (data.every((restored) => restored.isDone) && failures.length === 0);
   const hasArrived = data.every((restored) => restored.hasArrived);
@@ -147,6 +150,9 @@ function resultOf(order: RestoreOrder, { data, visits, notes, lacksBackup }: Res
     return stepOf({ ...plainOrder, unit, snapshot: shortSnapshotId(replaced) }, `brings back what ${name} had`);
   });
 
+  const stillDown = waiting.length === 0 ? [] : [`still down, without its data: ${waiting.join(", ")}`];
+  const rest = waiting.length === 0 ? [] : [stepOf({ ...plainOrder, unit: null, snapshot: null, isEmpty: false })];
+
   const view: RestoreView = {
     node: order.node.name,
     from: order.from,
@@ -154,9 +160,9 @@ function resultOf(order: RestoreOrder, { data, visits, notes, lacksBackup }: Res
     isDryRun: order.dryRun,
     data,
     visits,
-    notes,
+    notes: [...notes, ...stillDown],
     undo,
-    next: isDone ? [] : afterFailure,
+    next: isDone ? rest : afterFailure,
   };
 
   return {

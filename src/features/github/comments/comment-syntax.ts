@@ -175,6 +175,15 @@ export const COMMENT_SYNTAX = {
     read: ({ operands: [node, ...others] }: CommentArguments) =>
       node === undefined || others.length > 0 ? null : ({ kind: "up", node } as const),
   },
+  claim: {
+    usage: 'claim NODE UNIT --reason "…"',
+    does: "prepare a pull request that records that the unit was done by hand on the node",
+    flags: ["reason"],
+    read: ({ operands: [node, unit, ...others], reason }: CommentArguments) =>
+      node === undefined || unit === undefined || others.length > 0 || reason === null
+        ? null
+        : ({ kind: "claim", node, unit, reason } as const),
+  },
   check: onNodes(
     "check",
     "[UNIT] [NODE…]",

@@ -22,7 +22,7 @@ import { registerParcels } from "./register-comment.ts";
 import { repostPlan } from "./repost-plan.ts";
 import { prepareRevert } from "./revert-comment.ts";
 import { requestRollback } from "./rollback-comment.ts";
-import { prepareNodeDown, prepareNodeUp } from "./roster-comment.ts";
+import { prepareClaim, prepareNodeDown, prepareNodeUp } from "./roster-comment.ts";
 import { recordSignals } from "./signal-comment.ts";
 import { answerStatus } from "./status-comment.ts";
 
@@ -61,6 +61,7 @@ const HANDLERS: { readonly [Kind in ValidCommand["kind"]]: Handler<CommandOfKind
   revert: prepareRevert,
   down: prepareNodeDown,
   up: prepareNodeUp,
+  claim: prepareClaim,
 };
 
 /**

@@ -55,6 +55,8 @@ export function hasPlainRollback({ rollback, groups }: PlannedUnit): boolean {
 export function formatGeneration({ base, head, blocks }: Pick<PlanDocument, "base" | "head" | "blocks">): string {
   const to = head.generation === null ? "unreadable" : `${head.generation}${head.provisional ? " (provisional)" : ""}`;
   if (base === null) return blocks.length > 0 ? `generation ${to}` : `generation ${to}, first run`;
+  const isBehind = blocks.length === 0 && head.generation !== null && head.generation < base.generation;
+  if (isBehind) return `generation ${to}, behind the applied generation ${base.generation}`;
   return String(base.generation) === to ? `generation ${to}` : `generation ${base.generation} → ${to}`;
 }
 

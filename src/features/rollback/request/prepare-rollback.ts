@@ -309,7 +309,7 @@ function refuseUnsafe(
     hint: [
       {
         ...override,
-        before: "if the earlier version can work with the result: ",
+        before: "unlike a change that fails, it has been in use; if the earlier version can work with the result: ",
         effect: override.withData ? DISCARDS_WRITES : "undoes the release, but not that step",
       },
       ...(!asked.withData && canReturnData(reviewed) ? [withData] : []),

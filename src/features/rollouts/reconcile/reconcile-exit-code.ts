@@ -4,7 +4,7 @@ import type { ReconciledUnit } from "../../../plan/fleet/unit-after.ts";
 
 type Statuses = ReadonlySet<ReconciledUnit["standing"]>;
 
-const UNFINISHED: Statuses = new Set(["due", "waiting", "paused", "canceled", "rolled-back", "failed"]);
+const UNFINISHED: Statuses = new Set(["due", "waiting", "by-hand", "paused", "canceled", "rolled-back", "failed"]);
 
 /** A unit with one of these statuses fails the run if no node has it, however well other units did. */
 const NOT_REACHED: Statuses = new Set(["silent", "down", "unsupported", "not-qualified"]);

@@ -7,6 +7,7 @@ import { repositoryName } from "../../../model/node/servers.ts";
 import type { MountFact } from "../../../model/node/stack-facts.ts";
 import { LEFT_DATA } from "../../../shell/compose/data/left-data.ts";
 import { lastingStorageOf } from "../../data/data-set.ts";
+import { dataStatusOf } from "../../data/node-records.ts";
 import { type ComposeSpec, modelOf, stackServiceName } from "../compose-spec.ts";
 import type { ServiceModel } from "../project/stack-model.ts";
 import { isDatabase } from "./data-services.ts";
@@ -72,8 +73,10 @@ export function describeLeftData(
   isDeclared: (data: string) => boolean,
 ): string | null {
   const left = parseLeftStacks(probeAnswerLines(LEFT_STACKS, facts));
+  const hasMovedAway = (name: string): boolean =>
+    dataStatusOf(stackServiceName(name), facts)["handed-over"] !== undefined;
   const missed = left
-    .filter(({ name }) => !isDeclared(stackServiceName(name)))
+    .filter(({ name }) => !isDeclared(stackServiceName(name)) && !hasMovedAway(name))
     .flatMap((stack) => listMissedMounts(spec, stack, facts).map((mount) => ({ stack, ...mount })));
   const waivers = missed.map(({ stack, service }) => `${service}@${sha256Hex(stack.name).slice(0, 8)}`);
   const unwaived = missed.filter((_, index) => !spec.start_empty?.includes(waivers[index] ?? ""));

@@ -186,3 +186,8 @@ it("inventory import picks the login user as Ansible does, and never guesses an 
   expect(leftOut.map(({ reason }) => reason)).toEqual(["setting", "address", "jump-chain"]);
   expect(unread).toEqual([{ path: "broken", reason: "syntax", line: 2 }]);
 });
+
+it("inventory import names a tab as the reason why it cannot read a file", () => {
+  const { unread } = imported({ "hosts.yml": "all:\n\thosts:\n\t\ta:\n" });
+  expect(unread).toEqual([{ path: "hosts.yml", reason: "syntax", line: 2, hasTab: true }]);
+});

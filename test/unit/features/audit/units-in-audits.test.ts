@@ -83,6 +83,7 @@ describe("a timer whose service has failed", () => {
       expect.stringContaining("failed jobs (1)"),
       expect.stringContaining("1 with a failed job"),
     ]);
+    expect((await desk.board()).document.units[0].failed_jobs).toEqual([{ node: "n1", detail }]);
     desk.merge(fleetFiles(2, role(true, "/bin/true")));
     expect((await desk.reconcile()).exit).toBe(0);
     expect((await desk.audit()).exit).toBe(1);
@@ -123,4 +124,15 @@ it("a service that files name can be declared stopped, stays so while they chang
     expect(node.files.get("/etc/site.conf").content.bytes()).toEqual(new TextEncoder().encode(`text ${index}`));
     expect((await desk.audit()).exit).toBe(0);
   }
+});
+
+it("the result of a rename names the old file that stays", async () => {
+  const site = (name: string) => [{ type: "file", path: `/etc/${name}.conf`, content: "site" }];
+  const { desk } = await appliedDesk(1, site("old"));
+  desk.merge(fleetFiles(2, site("new")));
+  const { exit, text } = await desk.reconcile();
+  expect([exit, text.replace(/\s+/g, " ")]).toEqual([
+    0,
+    expect.stringContaining("still on the node: file:/etc/old.conf"),
+  ]);
 });

@@ -281,12 +281,17 @@ async function refuseOtherImages(
     { ...order, to: null, keepsImages: true },
     "keeps the present images, which must be able to read that data, and runs their jobs",
   );
+  const rest = order.unit === null ? "; it restores no other role, so repeat your command afterwards" : "";
   const back =
-    release && stepOf({ ...order, unit: data.role.unit, to: release }, "returns to those images, and holds the role");
+    release &&
+    stepOf(
+      { ...order, unit: data.role.unit, to: release },
+      discarding(`undoes the later release, and holds the role${rest}`),
+    );
   throw refusal(
     "other-images",
     `other images wrote the data of ${data.set.name}: ${changes.join(", ")}`,
-    back ? [back, keep] : [keep],
+    back ? [keep, back] : [keep],
   );
 }
 

@@ -4,6 +4,8 @@ import { unreportedRestore } from "../../../../model/data/restore-record.ts";
 import type { Snapshot } from "../../../../model/data/snapshot.ts";
 import { NO_SWAP, parseSwapResult, type SwapResult } from "../../../../model/data/swap-result.ts";
 import { OUTCOMES } from "../../../../model/node/node-outcome.ts";
+import { unitOfOwner } from "../../../../model/unit.ts";
+import { isAwaiting } from "../../../../resources/data/awaited-data.ts";
 import { dataStatusOf } from "../../../../resources/data/node-records.ts";
 import type { PlannedRestore } from "../planned-restore.ts";
 import type { RestoreRun } from "../restore-run.ts";
@@ -34,6 +36,8 @@ export interface RestoreResult {
   readonly visits: ReconcileResult["outcomes"];
   /** What else went wrong, or is not known yet. */
   readonly notes: readonly string[];
+  /** The other roles of the node that still wait for their data. */
+  readonly waiting?: readonly string[];
   /** Set if the role with the backup could not be installed in the version that the node last ran. */
   readonly lacksBackup?: true;
   /** Tells the node that the result was reported. From then on, the same command restores again. */
@@ -69,7 +73,9 @@ export function resultAfterStart(
         ? `${unit} was applied, but ${name} was not restored`
         : `the run did not visit ${unit}; the board says what it waits for`,
     );
-  return { data, visits, notes };
+  const awaiting = after.entries.filter(({ finding }) => isAwaiting(finding.params));
+  const waiting = [...new Set(awaiting.map(({ role }) => unitOfOwner(role.name)))];
+  return { data, visits, notes, waiting: waiting.filter((unit) => !data.some((own) => own.unit === unit)) };
 }
 
 function restoredDataOf(

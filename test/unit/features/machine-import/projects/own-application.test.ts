@@ -42,3 +42,8 @@ it("an application that cannot be copied is imported once it is vendored, unless
   const edited = await importMachine({ files: { ...files, Dockerfile: "FROM app:2\n" }, probes: checkout() }, vendored);
   expect(edited.projects).toMatchObject([{ status: "left", detail: expect.stringContaining("Dockerfile") }]);
 });
+
+it("an origin that vendor cannot fetch gets the commands with a placeholder for its address", async () => {
+  const { plain } = await importMachine({ files: FILES, probes: checkout("git://example.org/shop.git") });
+  expect(plain).toContain(ADD.replace(URL, "HTTPS_OR_SSH_URL"));
+});

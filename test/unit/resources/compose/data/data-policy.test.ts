@@ -217,3 +217,25 @@ it.each([
   expect([namesData(await desk.apply({ dryRun: true })), namesData(await desk.apply())]).toEqual([isLeft, isLeft]);
   expect((await desk.check()).exit).toBe(0);
 });
+
+it.each([
+  ["present", false],
+  ["1.0", true],
+])("a writer that gets a package with the version %s may be downgraded: %s", async (version, warns) => {
+  const fleet = new ShopFleet();
+  fleet.add("n1", false);
+  const forge = (content: string) => [
+    { type: "directory", path: "/var/lib/forge", data: { written_by: ["forge.service"] } },
+    {
+      type: "file",
+      path: "/etc/systemd/system/forge.service",
+      content: `[Service]\nExecStart=/bin/sleep ${content}\n`,
+    },
+    { type: "systemd_unit", name: "forge.service", state: "started" },
+  ];
+  Object.assign(fleet, { others: { forge: forge("1") } }).merge();
+  await fleet.desk.reconcile();
+
+  Object.assign(fleet, { others: { forge: [{ type: "package", name: "curl", version }, ...forge("2")] } }).merge();
+  expect(flat(await fleet.desk.plan()).includes("would downgrade forge.service")).toBe(warns);
+});

@@ -1,6 +1,8 @@
 import { expect, it, vi } from "vitest";
+import { dataFilePath } from "../../../../../src/model/data/data-status.ts";
 import { OTHER_DIRECTORIES } from "../../../../../src/shell/backup/backup-queries.ts";
 import { LEFT_DATA } from "../../../../../src/shell/compose/data/left-data.ts";
+import { putFile } from "../../../../../src/simulation/files/file-operations.ts";
 import { MigratingFleet } from "../../../../invariants/data-days/migrating-fleet.ts";
 import { ShopFleet } from "../../../../invariants/data-days/shop-fleet.ts";
 
@@ -96,4 +98,16 @@ it.each([
 
   const { exit, text } = await fleet.desk.reconcile().finally(() => probe.mockRestore());
   expect([exit, text.includes("/var/lib/notes")], text).toEqual(expected);
+});
+
+it("a former stack whose data has moved to another node is no candidate", async () => {
+  const lines = ["cache", "wiki"].flatMap((name) =>
+    [`path /srv/${name}`, "service db postgres:16", `mount db ${PG} ${name}_pg`].map((line) => `${name} ${line}`),
+  );
+  const probe = vi.spyOn(LEFT_DATA, "simulate").mockImplementation((_node, key) => (key === "-" ? lines : []));
+  const fleet = new MigratingFleet();
+  putFile(fleet.desk.nodes.get("n1"), dataFilePath("compose:cache", "handed-over"), "none\n");
+  fleet.merge();
+  const { text } = await fleet.desk.reconcile().finally(() => probe.mockRestore());
+  expect([text.includes("/srv/wiki"), text.includes("/srv/cache")], text).toEqual([true, false]);
 });

@@ -1,10 +1,10 @@
-import type { DesiredState } from "../../../desired/desired-state.ts";
-import type { DriftReport } from "../../../model/node/drift-report.ts";
-import { recordedItems, unitOfItem } from "../../../observed/recorded-items.ts";
-import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
-import type { NodeFinding } from "../../../plan/status/excluded-findings.ts";
-import { findExclusion } from "../../../plan/status/excluded-findings.ts";
-import { driftIgnoreMatcher } from "../../../plan/status/ignored-drift.ts";
+import type { DesiredState } from "../../desired/desired-state.ts";
+import { type RecordedItem, unitOfItem } from "../../observed/recorded-items.ts";
+import { nodeIn } from "../../units/assignment-in.ts";
+import type { UnitPlan } from "../fleet/fleet-plan.ts";
+import type { NodeFinding } from "./excluded-findings.ts";
+import { findExclusion } from "./excluded-findings.ts";
+import { driftIgnoreMatcher } from "./ignored-drift.ts";
 
 /** A service with `must_succeed` whose last run has failed, or that no longer runs. It fails the audit, but is no drift and holds no change. */
 export interface FailedJob {
@@ -14,18 +14,21 @@ export interface FailedJob {
 }
 
 /** Returns the failed jobs, except those that the repository excludes as it would exclude drift. */
-export function findFailedJobs(reports: readonly DriftReport[], state: DesiredState, now: Date): readonly FailedJob[] {
+export function findFailedJobs(
+  reports: Iterable<{ readonly items: readonly RecordedItem[] }>,
+  state: DesiredState,
+  now: Date,
+): readonly FailedJob[] {
   const rules = { state, ignores: driftIgnoreMatcher(state.fleet.drift.ignore, now) };
-  return reports.flatMap(({ host, items }) =>
-    recordedItems(items.filter(({ action_to_apply }) => action_to_apply.params?.fails_audit === true)).flatMap(
-      (item) => {
-        const unit = unitOfItem(item);
-        const node = state.nodes.find(({ name }) => name === host);
-        if (node === undefined || findExclusion({ node: host, unit, item }, node, rules) !== null) return [];
-        return { node: host, unit, detail: String(item.action_to_apply.params?.warning) };
-      },
-    ),
+  const failing = [...reports].flatMap(({ items }) =>
+    items.filter(({ action_to_apply }) => action_to_apply.params?.fails_audit === true),
   );
+  return failing.flatMap((item) => {
+    const unit = unitOfItem(item);
+    const node = nodeIn(state, item.host);
+    if (node === undefined || findExclusion({ node: node.name, unit, item }, node, rules) !== null) return [];
+    return { node: node.name, unit, detail: String(item.action_to_apply.params?.warning) };
+  });
 }
 
 /** Returns the agents whose change has failed on a node, unless their earlier version still runs there. */
