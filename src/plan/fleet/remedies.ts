@@ -3,7 +3,7 @@ import { abbreviateList } from "../../kit/text.ts";
 import { withLead } from "../../model/combine-advice.ts";
 import type { Advice, NextStep } from "../../model/next-step.ts";
 import { rollBackUpgradeStep, withdrawStep } from "../../model/next-step.ts";
-import { rolloutId } from "../../model/unit.ts";
+import { rolloutId, unitOfOwner } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { ParcelUnit, Unit } from "../../units/contract.ts";
 import { isParcel, isRecurring, isUpgradeStep } from "../../units/unit-predicates.ts";
@@ -19,7 +19,6 @@ import { attemptsOf } from "../releases/attempts.ts";
 import { conflictingUnits } from "../rollout/conflicts.ts";
 import { acceptAlreadyTrueStep } from "../rollout/fold-rollout-signal.ts";
 import type { Rollout } from "../rollout/rollout.ts";
-import { correctDrainStep } from "../status/drain-cause.ts";
 import type { DueTarget } from "./due-targets.ts";
 import { markerOf } from "./plan-context.ts";
 
@@ -85,7 +84,9 @@ function usualRemedies(
   const [cause] = causes;
   // Reverting a change cannot help if its drain failed before anything was changed, and a retry alone fails again.
   if (cause?.kind === "drain" && causes.every((other) => other?.kind === "drain"))
-    return withLead(`${correctDrainStep(cause)}, then `, [retry]);
+    return [
+      { ...retry, after: ` (once drain.${cause.direction} of ${unitOfOwner(cause.role)} works on ${cause.host})` },
+    ];
   if (isParcel(unit)) return oneTimeRemedies(unit, failed, rollout, surroundings);
 
   const hasWorked = observedState.rollouts.get(rolloutId(id, digest))?.some(({ event }) => event === "completed");

@@ -111,6 +111,10 @@ function findEarlyClients(
   { secret, holders, changing }: Circle,
   context: PlanContext,
 ): readonly RotationWait[] {
+  const own = holders.filter(({ plan }) => plan.unit === unit);
+  // The run finishes a visit that an earlier one has left open, and may need the client as its companion.
+  if (own.some(({ plan, node }) => plan.open.has(node))) return [];
+
   const clients = changing.filter(
     (holder) => predecessorsOf(holder.plan.unit).includes(unit.id) && lacksValue(holder, secret, context),
   );
@@ -119,8 +123,7 @@ function findEarlyClients(
   const since = findFirstSighting(holders, secret, context);
   if (holders.some((holder) => hasValue(holder, { secret, since }, context))) return [];
 
-  const behind = holders.filter((holder) => holder.plan.unit === unit && needsValue(holder, secret, context));
-  const nodes = behind.map(({ node }) => node);
+  const nodes = own.filter((holder) => needsValue(holder, secret, context)).map(({ node }) => node);
   return nodes.length === 0 ? [] : waitForSetter(clients, unit, nodes);
 }
 

@@ -11,7 +11,7 @@ export const IRREVERSIBLE_GATE = "irreversible";
 export const ROTATION_GATE = "rotation";
 
 /** Nothing in the repository identifies the value of an outside secret, so a release could meet a later rotation. */
-export const OUTSIDE_RELEASE_HOURS = 24;
+const OUTSIDE_RELEASE_HOURS = 24;
 
 type GatedUnit = Pick<Unit, "id" | "digest">;
 

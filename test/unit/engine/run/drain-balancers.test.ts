@@ -93,9 +93,7 @@ describe("a balancer that follows the role it drains", () => {
     await site.change({ lb: "no out" });
     expect(flat((await site.change({ web: "2" })).text)).not.toMatch(/revert|--failed/);
     const board = flat((await site.desk.board()).text);
-    expect(board).toContain(
-      "next: correct drain.out of role:web or the load balancer, then rollcall rollout retry role:web",
-    );
+    expect(board).toContain("next: rollcall rollout retry role:web (once drain.out of role:web works on lb");
     expect(board).not.toContain("revert");
     await site.change({ lb: "corrected" });
     await site.desk.signal("retry", "role:web");
