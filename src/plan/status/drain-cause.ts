@@ -10,6 +10,8 @@ import { asReportedFields } from "../../simulation/from-report.ts";
 import type { DrainedNode } from "../waves/availability.ts";
 import { hasFailedReboot } from "../waves/drain-record.ts";
 import { auditAdvice } from "./authority.ts";
+import { repairStep } from "./repair-step.ts";
+
 /** Says why a node is out of service, and what puts it back. */
 export interface DrainCause {
   readonly node: string;
@@ -55,12 +57,12 @@ export function drainCause(
   }
 
   const idle = idleHosts.length === 0 ? "" : ` and ${idleHosts.join(", ")} is no longer marked down`;
-  const hasLost =
-    hasFailedReboot(observedState, node) && reports.get(node)?.items.some((item) => item.role === servedRole);
+  const differences = reports.get(node)?.items.filter((item) => item.role === servedRole) ?? [];
+  const hasLost = hasFailedReboot(observedState, node) && differences.length > 0;
 
   const own = states.get(node)?.markers.find((marker) => marker.unit === unitOfOwner(servedRole));
   const isReplaced = own !== undefined && own.machine_id !== states.get(node)?.machine_id;
-  const command: Advice = [hasLost ? { do: "apply", nodes: [node] } : RECONCILE];
+  const command: Advice = [hasLost ? repairStep({ do: "apply", nodes: [node] }, differences) : RECONCILE];
   const resume = hasLost || isReplaced ? (unblock ?? command) : command;
   const run = needsRepair ? afterRepairOf(node, resume) : resume;
   const advice = silent !== undefined ? auditAdvice(silent) : isOut || idle === "" ? run : [];

@@ -139,7 +139,7 @@ it("a node that lost a file in a reboot stays out until the advised apply", asyn
   site.desk.nowMs += 11 * 60_000;
   putFile(site.desk.nodes.get("w1"), "/etc/web", "lost");
   expect([(await reboot()).exit, (await site.desk.reconcile()).exit, ...site.out]).toEqual([1, 1, "w1"]);
-  expect((await site.desk.board()).next).toContain("rollcall apply w1");
+  expect((await site.desk.board()).next).toEqual(["rollcall apply w1 (overwrites the edit)"]);
   expect([(await site.desk.apply()).exit, site.out.size]).toEqual([0, 0]);
 });
 
