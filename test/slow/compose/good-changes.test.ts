@@ -92,6 +92,7 @@ describe.each(WORKLOADS.map((one) => [one.title, one] as const))("%s", (_title, 
     ["installed", 1],
     ["released", 2],
   ])("is %s", async (_what, version) => {
+    if (workload.before !== undefined) await sh(node, workload.before);
     commit("work", workload, version);
     await run(0, "reconcile");
     await sh(node, workload.proof(version));

@@ -3,6 +3,8 @@ import { REGISTRY } from "./registry.ts";
 /** An ordinary piece of software that a cautious rule might take for broken. */
 export interface Workload {
   readonly title: string;
+  /** Shell that brings the node into the state that each version meets. */
+  readonly before?: string;
   /** The keys of its role at a version, without the stack. */
   readonly role?: (version: number) => object;
   /** More keys of its stack. */
@@ -297,14 +299,20 @@ export const WORKLOADS: readonly Workload[] = [
   },
   {
     title: "a worker that a later step cures",
+    before: `cd /etc/systemd/system
+printf '[Service]\\nExecStart=/bin/sh -c "test -e /run/queue && sleep infinity"\\nRestart=always\\nRestartSec=3\\n' >starving.service
+printf '[Service]\\nExecStart=/bin/sleep infinity\\nRuntimeDirectory=queue\\n' >queue.service
+systemctl daemon-reload
+systemctl stop queue starving
+systemctl start starving
+${until(`[ "$(systemctl show -P NRestarts starving)" -gt 1 ]`)}`,
     role: (version) => ({
       resources: [
-        ...unit("worker", `test -e /run/queue-${version} && sleep infinity`, version, "Restart=always\nRestartSec=1"),
-        ...unit("queue", `touch /run/queue-${version}; sleep infinity`, version, ""),
+        { type: "file", path: "/etc/queue-version", content: String(version) },
+        ...["starving", "queue"].map((name) => ({ type: "systemd_unit", name: `${name}.service`, state: "started" })),
       ],
     }),
-    proof: (version) => `systemctl show -P Environment worker | grep -q VERSION=${version}
-systemctl -q is-active worker && systemctl -q is-active queue`,
+    proof: (version) => `grep -qx ${version} /etc/queue-version && systemctl -q is-active starving`,
   },
   {
     title: "a file that another program beside Apache reloads",
