@@ -88,6 +88,15 @@ describe("a balancer that follows the role it drains", () => {
     ]);
   });
 
+  it("gets that correction after drain.in has failed in the same run, which then repeats it", async () => {
+    const site = await Site.start();
+    await site.change({ lb: "no in" });
+    const run = await site.change({ web: "2", lb: "corrected" });
+    expect([site.out.size, ...WEB.map((name) => site.text(name, "/etc/web"))], run.text).toEqual([0, "2", "2", "2"]);
+    expect(run.exit, run.text).toBe(0);
+    expect(await site.desk.board()).toMatchObject({ exit: 0 });
+  });
+
   it("gets the correction that drain.out needs, and nobody is told to revert the untried change", async () => {
     const site = await Site.start();
     await site.change({ lb: "no out" });
