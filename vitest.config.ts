@@ -18,7 +18,7 @@ process.env.TMPDIR &&= realpathSync(tmpdir());
 const SHARED_WORKERS = 6;
 
 const CPU = "test/support/cpu.ts";
-const SEED = [CPU, "test/support/property-seed.ts"];
+const SEED = [CPU, "test/support/property-seed.ts", "test/support/embedded-library.ts"];
 const QUOTE = "test/fleet/quote-last-command.ts";
 const LINUX_ONLY = "test/support/linux-only.ts";
 

@@ -14,6 +14,11 @@ vars:
   postgresql_service: "postgresql@{{ postgresql_version }}-{{ postgresql_cluster }}.service"
   postgresql_port: "{{ postgresql_settings.port | default(5432) }}"
   postgresql_all_settings: "{{ {'listen_addresses': '*' if postgresql_access else 'localhost'} | combine(postgresql_settings) }}"
+  # Any other setting may admit clients or run a program, as `listen_addresses` and `archive_command` do.
+  postgresql_trusted_settings: >-
+    {{ postgresql_settings | dict2items
+    | rejectattr('key', 'match', '(max_|min_wal_|autovacuum|checkpoint_|effective_|log_min_|.*_(mem|buffers|cost|timeout)$)')
+    | items2dict }}
 vars_schema:
   postgresql_users:
     description: The users that can log in
@@ -58,11 +63,14 @@ vars_schema:
   postgresql_settings:
     description: Settings that override those of postgresql.conf. The server is reloaded, and restarted only for a setting that needs it
     examples: [{ work_mem: 8MB }]
-    access: true
     type: object
     propertyNames: { pattern: "^[A-Za-z_][A-Za-z0-9_.]*$" }
     properties: { listen_addresses: { type: string } }
     additionalProperties: { type: [string, number, boolean] }
+  postgresql_trusted_settings:
+    description: Those of `postgresql_settings` that do more than tune the server. Plans list their changes under Trust. Do not set it
+    access: true
+    type: object
   postgresql_version:
     description: The major version. The default is the distribution's. The role never upgrades a cluster
     type: [integer, string]
@@ -127,6 +135,7 @@ resources:
     id: restart-if-settings-need-it
     env: { UNIT: "{{ postgresql_service }}", PGCLUSTER: "{{ postgresql_version }}/{{ postgresql_cluster }}" }
     run_on: ["file:{{ postgresql_directory }}/conf.d/rollcall.conf"]
+    may_restart: ["{{ postgresql_service }}"]
     run: &restart-if-needed |
       # Restarts PostgreSQL if a setting needs that.
       systemctl -q is-active "$UNIT" || exit 0

@@ -9,6 +9,7 @@ import type {
   ReconciledRevision,
 } from "../model/observed/node-record.ts";
 import type { RolloutEvent } from "../model/observed/rollout-event.ts";
+import type { RunCommits } from "../model/observed/run-commits.ts";
 import type { StackReading } from "../model/observed/stack-reading.ts";
 
 /** The parsed and validated content of the observed branches. */
@@ -28,6 +29,8 @@ export interface ObservedState {
    * reconciled a new commit of a fleet with upgrades.
    */
   readonly upgradeBaseline?: number;
+  /** Absent until `apply` or `restore` has run from a commit that was not reconciled yet. */
+  readonly runCommits?: RunCommits;
   /** Which nodes have held which data. Absent until the fleet has a backup. */
   readonly dataLedger?: readonly DataLedgerEntry[];
   readonly states: ReadonlyMap<string, NodeState>;

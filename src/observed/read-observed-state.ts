@@ -27,10 +27,12 @@ import {
   PROXIES_FILE,
   REPAIRS_FILE,
   RULES_BASELINE_FILE,
+  RUN_COMMITS_FILE,
   STACKS_FILE,
   UPGRADE_BASELINE_FILE,
 } from "../model/observed/observed-layout.ts";
 import { parseRepairLevel } from "../model/observed/repair-level.ts";
+import { runCommitsSchema } from "../model/observed/run-commits.ts";
 import { newerFormatReason } from "../model/observed/stored-format.ts";
 import { commitId } from "../model/recorded-scalar.ts";
 import { name as nodeName } from "../model/scalar.ts";
@@ -89,6 +91,9 @@ export function readObservedState(
       rulesBaseline: commitId.safeParse(observed.read(RULES_BASELINE_FILE)?.trim()).data ?? "",
     }),
     ...(/^\d{1,15}$/.test(upgradeBaseline) && { upgradeBaseline: Number(upgradeBaseline) }),
+    ...(observed.paths.includes(RUN_COMMITS_FILE) && {
+      runCommits: runCommitsSchema.safeParse(parseJson(observed.read(RUN_COMMITS_FILE))).data ?? {},
+    }),
     ...(dataLedger && { dataLedger }),
     states,
     reports,

@@ -16,10 +16,12 @@ import {
   nodeStatePath,
   REPAIRS_FILE,
   RULES_BASELINE_FILE,
+  RUN_COMMITS_FILE,
   UPGRADE_BASELINE_FILE,
 } from "../model/observed/observed-layout.ts";
 import { formatRepairLevel } from "../model/observed/repair-level.ts";
 import type { RolloutEvent } from "../model/observed/rollout-event.ts";
+import type { RunCommits } from "../model/observed/run-commits.ts";
 import { isActionUnit } from "../model/operator-action.ts";
 import type { ObservedFiles } from "../ports/observed-store.ts";
 import { mergedReport, type NewReport } from "./merge-report.ts";
@@ -37,6 +39,7 @@ export type RecordedChange =
   | { readonly kind: "repair-level"; readonly level: number }
   | { readonly kind: "rules-baseline"; readonly commit: string }
   | { readonly kind: "upgrade-baseline"; readonly generation: number }
+  | { readonly kind: "run-commits"; readonly commits: RunCommits }
   | { readonly kind: "data-ledger"; readonly entries: readonly DataLedgerEntry[] }
   | { readonly kind: "reconciled"; readonly reconciled: ReconciledRevision };
 
@@ -48,6 +51,7 @@ export interface MutableObservedParts {
   repairLevel?: number;
   rulesBaseline?: string;
   upgradeBaseline?: number;
+  runCommits?: RunCommits;
   dataLedger?: readonly DataLedgerEntry[];
   /** An optional index of the nodes that have a marker for each address. */
   readonly visitedAt?: Map<string, Set<string>>;
@@ -109,6 +113,9 @@ export function applyChange(observedState: MutableObservedParts, change: Recorde
     case "upgrade-baseline":
       observedState.upgradeBaseline = change.generation;
       return;
+    case "run-commits":
+      observedState.runCommits = change.commits;
+      return;
     case "data-ledger":
       observedState.dataLedger = change.entries;
       return;
@@ -158,6 +165,7 @@ export function changedFiles({
   repairLevel,
   rulesBaseline,
   upgradeBaseline,
+  runCommits,
   dataLedger,
 }: MutableObservedParts): Map<string, string> {
   return new Map([
@@ -167,6 +175,7 @@ export function changedFiles({
     ...(repairLevel === undefined ? [] : [[REPAIRS_FILE, formatRepairLevel(repairLevel)] as const]),
     ...(rulesBaseline === undefined ? [] : [[RULES_BASELINE_FILE, `${rulesBaseline}\n`] as const]),
     ...(upgradeBaseline === undefined ? [] : [[UPGRADE_BASELINE_FILE, `${upgradeBaseline}\n`] as const]),
+    ...(runCommits === undefined ? [] : [[RUN_COMMITS_FILE, `${JSON.stringify(runCommits, null, 2)}\n`] as const]),
     ...(dataLedger === undefined ? [] : [[DATA_LEDGER_FILE, dataLedgerText(dataLedger)] as const]),
   ]);
 }

@@ -32,7 +32,7 @@ const confirm = boolean
     "true: it may lock out SSH, so the node rolls back unless a new connection confirms it. Implied for sshd, network, firewall, sudo, PAM and keys.",
   );
 
-const unitNames = z
+export const unitNames = z
   .array(
     z
       .string()

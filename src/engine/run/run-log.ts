@@ -91,7 +91,10 @@ export function logRunEnd(
   }
 
   logDataHolders(request);
-  if (!marksReconciled) return;
+  if (!marksReconciled) {
+    if (request.commit !== null) recorder.noteRunCommit(request.commit);
+    return;
+  }
 
   for (const plan of units) logMergedTrials(plan, request);
 

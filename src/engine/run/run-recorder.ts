@@ -45,6 +45,9 @@ import { withRedactedText } from "../node/masked.ts";
 import { withMarkerIds, withRecordedDrift } from "../node/node-report.ts";
 import type { NodeCheckResult } from "../visit/node-check.ts";
 
+/** A run's commit matters only until the next `reconcile`. */
+const MAX_RUN_COMMITS = 50;
+
 /** The identity and settings of the run that a recorder writes for. */
 export interface RecorderContext {
   readonly runId: string;
@@ -294,6 +297,22 @@ export class RunRecorder {
   /** Records the last commit whose `drain` and `max_unavailable` took effect without a rollout. */
   setRulesBaseline(commit: string): void {
     this.#change({ kind: "rules-baseline", commit });
+  }
+
+  /**
+   * Records the commit from which this run has verified something, unless it is the reconciled one. A plan compares host keys
+   * with that, and must know that this run has met later ones.
+   */
+  noteRunCommit(commit: string): void {
+    const { runId } = this.#context;
+    const { reconciled, states, runCommits } = this.observedState;
+    if (reconciled === null || commit === reconciled.commit || runCommits?.[runId] === commit) return;
+
+    const isVerified = ({ result, run_id }: Marker): boolean => result === "converged" && run_id === runId;
+    if (![...states.values()].some(({ markers }) => markers.some(isVerified))) return;
+
+    const runs = Object.entries({ ...runCommits, [runId]: commit });
+    this.#change({ kind: "run-commits", commits: Object.fromEntries(runs.slice(-MAX_RUN_COMMITS)) });
   }
 
   /** Records the last generation whose upgrades were rolled out without paths. */

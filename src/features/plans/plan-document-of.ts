@@ -1,6 +1,7 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { readDraft, type SkippedRoles } from "../../desired/draft.ts";
 import { formerNames } from "../../desired/former-names.ts";
+import { generationOf } from "../../desired/generation-fence.ts";
 import { loadDesired, validateDraft } from "../../desired/load-desired.ts";
 import { refuseNewWarnings } from "../../desired/refuse-new-warnings.ts";
 import type { EarlierCommits } from "../../engine/deployed/earlier-commits.ts";
@@ -17,7 +18,6 @@ import type { FleetPlan, UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { planFleet } from "../../plan/fleet/planner.ts";
 import { withDueRounds } from "../../plan/rounds/due-rounds.ts";
 import { withRecordedRounds } from "../../plan/rounds/recorded-rounds.ts";
-import { replacedMachines } from "../../plan/trust/host-keys.ts";
 import { missingHostKeyWarnings, type TrustSource, trustChanges } from "../../plan/trust/trust-changes.ts";
 import { judgeUnattended } from "../../plan/unattended/unattended-verdict.ts";
 import { withUpgradePaths, withWholePaths } from "../../plan/upgrades/recorded-paths.ts";
@@ -34,8 +34,11 @@ import type { Ports, RunFactory } from "../../workspace/ports.ts";
 import { validateAgainstBase } from "../../workspace/validate-against-base.ts";
 import { assemblePlan, blockedPlan } from "./document/assemble-plan.ts";
 import { withReturnsBelowData } from "./document/below-data.ts";
+import { withLibraryRoles } from "./document/library-roles.ts";
 import { planCauses } from "./document/plan-causes.ts";
 import { isUnaffectedBySkipping } from "./document/skipped-roles.ts";
+import { predictChange } from "./parts/predict-change.ts";
+import { PASSING_HOLDS } from "./parts/tip-timings.ts";
 import {
   type FetchedObservedState,
   filesOnNodes,
@@ -46,11 +49,12 @@ import {
 } from "./planned-change.ts";
 import { indexDesiredState, withoutMachineData } from "./predict/known-state.ts";
 import { expectedVisitsByNode, findOlderAppliedCommits, planItems } from "./predict/plan-items.ts";
-import { withWorstCaseItems } from "./predict/possible-items.ts";
+import { isInDoubt, withWorstCaseItems } from "./predict/possible-items.ts";
 import { predictRepairs } from "./predict/predict-repairs.ts";
 import type { PredictionInput } from "./predict/prediction.ts";
 import { rekeyWarnings, withRekeyedSecrets } from "./predict/rekeyed-state.ts";
 import { earlierDeclaredState } from "./predict/renamed-nodes.ts";
+import { findUnseenMachines } from "./unseen-machines.ts";
 import { withRollbacks } from "./with-rollbacks.ts";
 
 /** The ports needed to compute a plan. `open` connects to nodes for `--live`, and is null otherwise. */
@@ -153,14 +157,6 @@ async function planChange(
   if (copied !== null) return { refusal: copied, exitCode: EXIT.refused };
 
   const { observed, live, observedState } = await change.readStored(state.fleet.observedBranch);
-  const damaged = observedState.damaged.map(({ path, message }) => ({
-    code: "damaged-record",
-    message: `${path}: ${message}`,
-    hint: damageHint(path, state.fleet.observedBranch),
-    file: null,
-    line: null,
-  }));
-
   const base = await baseOf(
     ports,
     request.base,
@@ -178,7 +174,12 @@ async function planChange(
   const keyless = missingHostKeyWarnings(base.side, { state, files: headFiles });
   const source = {
     blocks,
-    warnings: [...warnings, ...damaged, ...keyless, ...rekeyWarnings(base.side?.state, state)],
+    warnings: [
+      ...warnings,
+      ...damageWarnings(observedState, state),
+      ...keyless,
+      ...rekeyWarnings(base.side?.state, state),
+    ],
     head,
     scheduleMs: request.scheduleMs,
   };
@@ -189,12 +190,19 @@ async function planChange(
 
   const main = { commit: repositoryStatus.head, files: headFiles };
   const commits = createAncestorReader(repository, main, null, ports.clock.now());
-  const causes = base.side === null ? [] : planCauses(base.side, { state, files: headFiles });
-  const answer = await planned(ports, { state, observedState, commits, base, source: { ...source, trust, causes } });
+  const tip = tipOf(base, baseFiles);
+  const causes = planCauses(tip, { state, files: headFiles });
+  const replaced = await findUnseenMachines(repository, { trust, state, files: headFiles, observedState });
+  const inputs = { state, observedState, commits, base, replaced, tip: tip?.state ?? null };
+  const answer = await planned(ports, { ...inputs, source: { ...source, trust, causes } });
   if ("refusal" in answer) return answer;
 
   const fleet = { state, observedState, commits };
-  const document = await withRollbacks(answer.document, base.side?.state, fleet);
+  const document = await withRollbacks(
+    withLibraryRoles(answer.document, tip, { state, files: headFiles }),
+    base.side?.state,
+    fleet,
+  );
   const unattended = base.side && judgeUnattended(base.side, { state, files: headFiles }, document, observedState);
   return {
     document: { ...document, ...(unattended && { unattended }) },
@@ -226,7 +234,17 @@ async function baseOf(
   return { told: generation === null ? null : { commit, generation, source: "asked" }, side };
 }
 
+/** Returns what the change is merged into. That is the base, unless main has commits that no run has reconciled yet. */
+function tipOf({ side, told }: Base, main: DesiredFiles | undefined): TrustSource | null {
+  const isAhead = told !== null && main !== undefined && (generationOf(main)?.generation ?? 0) > told.generation;
+  const state = isAhead ? loadDesired(main).state : null;
+  return main === undefined || state === null ? side : { files: main, state };
+}
+
 interface PlanInputs {
+  readonly tip: DesiredState | null;
+  /** The nodes whose observed state describes the machine that they were before. */
+  readonly replaced: ReadonlySet<string>;
   readonly state: DesiredState;
   readonly observedState: ObservedState;
   readonly commits: EarlierCommits;
@@ -243,13 +261,12 @@ interface PlanInputs {
 
 async function planned(
   { repository, simulator, clock, open }: PlanPorts,
-  { state: declared, observedState: before, commits, base, source }: PlanInputs,
+  { state: declared, observedState: before, commits, base, tip, replaced, source }: PlanInputs,
 ): Promise<
   | { readonly document: PlanDocument; readonly input: PlanSources["input"]; readonly state: DesiredState }
   | { readonly refusal: Refusal; readonly exitCode: number }
 > {
   const now = clock.now();
-  const replaced = replacedMachines(source.trust);
   const started = withDueRounds(declared, before, now);
   const withRules = await withHistory(declared, before, commits, "thorough");
 
@@ -280,6 +297,17 @@ async function planned(
   const { items: expected, asked } = await planItems(visits, input, live);
   const items = await withWorstCaseItems(expected, new Map([...visits].filter(([node]) => !asked.has(node))), input);
 
+  // The base gets the same rounds, or every round would look like a part of this change.
+  const baseState = base.side === null ? null : withRecordedRounds(base.side.state, started);
+  const predicted = await predictChange({
+    plan,
+    state,
+    tip: tip === base.side?.state ? baseState : tip && withRecordedRounds(tip, started),
+    isProposal: base.told?.source !== "reconciled" || base.told.generation !== source.head.generation,
+    observedAtTip: withAllSecrets(started),
+    input,
+  });
+
   const document = assemblePlan({
     ...source,
     warnings: [...source.warnings, ...missingSecretWarnings(plan, before)],
@@ -288,14 +316,26 @@ async function planned(
     observedState: known,
     now,
     base: base.told,
-    // The base gets the same rounds, or every round would look like a part of this change.
-    baseState: base.side === null ? null : withRecordedRounds(base.side.state, started),
+    baseState,
+    replaced,
+    predicted,
+    isInDoubt: (node, unit) => !asked.has(node) && isInDoubt(node, unit, input),
     earlierStates: sources.map((state) => state.state),
     items,
     repairs: await predictRepairs(plan, input, commits),
     asked: live === null ? null : asked,
   });
   return { document: withReturnsBelowData(document, { state, observedState: known }), input, state: withRules };
+}
+
+function damageWarnings({ damaged }: ObservedState, { fleet }: DesiredState): readonly PlanFinding[] {
+  return damaged.map(({ path, message }) => ({
+    code: "damaged-record",
+    message: `${path}: ${message}`,
+    hint: damageHint(path, fleet.observedBranch),
+    file: null,
+    line: null,
+  }));
 }
 
 /** The next run may have the secrets that the last one lacked, so the plan shows what it would do then. */
@@ -325,7 +365,7 @@ function planAsRun(state: DesiredState, observedState: ObservedState, now: Date)
   // These holds end without another review, or with this one, so reviewers must see what follows them.
   const options = {
     heal: state.fleet.drift.heal,
-    ignoredHolds: ["freeze", "window", "out-of-service", "unreviewed-plan"],
+    ignoredHolds: [...PASSING_HOLDS, "unreviewed-plan"],
     trustsUnreadRoles: true,
   } as const;
   const plan = planFleet(state, observedState, now, options);

@@ -31,7 +31,7 @@ import { warnOfUnusedStacks } from "./unused-stacks.ts";
 
 /** Runs `plan`, which shows what a merge would do. It exits with 2 if the plan is blocked. */
 export async function runPlan(ports: PlanPorts, request: PlanRequest, view: PlanView): Promise<CommandResult> {
-  const answer = await answerOf(ports, request);
+  const answer = await readPlan(ports, request);
   if ("refusal" in answer) return refused(answer.refusal, answer.exitCode);
   const { document, made } = answer;
   if (made === null) return planResult(document, view);
@@ -73,7 +73,8 @@ function nextStep(repositoryStatus: RepositoryStatus, { counts, freeze, units }:
   );
 }
 
-async function answerOf(ports: PlanPorts, request: PlanRequest): Promise<PlanOrRefusal> {
+/** Computes the plan of the working tree, with the checks that the next run would make if that is main. */
+export async function readPlan(ports: PlanPorts, request: PlanRequest): Promise<PlanOrRefusal> {
   const answer = await planDocumentOf(ports, request);
   return "refusal" in answer || request.base !== null ? answer : fencedPlan(answer, ports.repository);
 }
@@ -95,7 +96,7 @@ export async function runSimulation(
   request: PlanRequest,
   text: string,
 ): Promise<CommandResult> {
-  const answer = await answerOf({ ...ports, open: null }, { ...request, needsAllRoles: true });
+  const answer = await readPlan({ ...ports, open: null }, { ...request, needsAllRoles: true });
   if ("refusal" in answer) return refused(answer.refusal, answer.exitCode);
 
   const { document, made } = answer;

@@ -3,7 +3,6 @@ import type { FleetHistory } from "../../engine/releases/fleet-history.ts";
 import { findRestoredReleases, type RestoredRelease } from "../../engine/releases/restored-releases.ts";
 import type { PlanDocument, PlannedUnit } from "../../model/document/plan-document.ts";
 import type { RoleChange } from "../../model/observed/rollback-events.ts";
-import { findOwnLines } from "./document/own-lines.ts";
 
 /** Adds to a plan what its change has to do with earlier rollbacks. `fleet` has the planned state. */
 export async function withRollbacks(
@@ -21,7 +20,6 @@ export async function withRollbacks(
     const distinct = [...new Map(described.map((rollback) => [JSON.stringify(rollback), rollback])).values()];
     units.push({
       ...planned,
-      ...(planned.held && { held: { ...planned.held, own_lines: findOwnLines(planned, base) } }),
       ...(distinct.length > 0 && { brings_back: distinct }),
     });
   }

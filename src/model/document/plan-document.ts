@@ -7,6 +7,7 @@ import { commitId, count, digest, label, storedMessage, storedTime } from "../re
 import { name, unitIdSchema } from "../scalar.ts";
 import { UNIT_KINDS } from "../unit.ts";
 import { freezeSchema } from "./freeze.ts";
+import { PLAN_PARTS, statementSchema, WORK_TIMES } from "./plan-statement.ts";
 import { plannedSchedule } from "./planned-schedule.ts";
 import { printedReasonsSchema } from "./rollout-document.ts";
 import { trustChange } from "./trust-change.ts";
@@ -147,6 +148,8 @@ const item = z.strictObject({
   guarded: z.boolean(),
   /** Why this item prevents the rollback of a failed change, such as "runs a command". Absent if it does not. */
   irreversible: storedMessage.optional(),
+  /** The services that a command restarts if it finds that necessary. */
+  may_restart: z.array(z.string()).optional(),
   /** The node whose content and params are shown. Others of its group differ at most by their own name and address. */
   example: z.strictObject({ name: label, address: z.string() }).optional(),
   /** Later resources that need no change now. They are corrected in the same apply if this item changes them. */
@@ -165,6 +168,18 @@ const group = z.strictObject({
   items: z.array(item),
 });
 export type PlannedGroup = z.output<typeof group>;
+
+/** What one unit does to a group of nodes for one reason. A node can have work of the same unit in two parts. */
+const work = group.extend({
+  part: z.enum(PLAN_PARTS),
+  unit: unitIdSchema,
+  when: z.enum(WORK_TIMES),
+  /** What the nodes wait for. Absent unless they are down or held, or the part is `not-now`. */
+  waits: storedMessage.optional(),
+  /** Set if earlier work changes the same resources. Its items then say what the nodes do, and these only what the author did. */
+  combined: z.literal(true).optional(),
+});
+export type PlannedWork = z.output<typeof work>;
 
 const counts = {
   create: count,
@@ -212,6 +227,15 @@ const plannedUnit = z.strictObject({
   provable: z.boolean(),
   /** Why a role will probably be only claimed. */
   why_unprovable: z.string().optional(),
+  /** For a parcel that no run can apply, what a person has to do on each node. */
+  by_hand: z.strictObject({ instruction: z.string(), nodes: names }).optional(),
+  /**
+   * Present for a role that equals the one in the library of this rollcall, unless the change updates it. `variables` has
+   * the values that the fleet passes to it, as written, except those that `causes` or `trust` show.
+   */
+  library: z
+    .strictObject({ variables: z.array(z.strictObject({ name: z.string(), value: z.string(), file: z.string() })) })
+    .optional(),
   /** For a recurring parcel, the number of the round. It runs because of its schedule, and not because of this change. */
   round: count.optional(),
   next,
@@ -268,7 +292,7 @@ const plannedUnit = z.strictObject({
       unit: z.string(),
       reason: z.string(),
       changes: z.array(roleChangeSchema),
-      /** The lines of its diffs that this change adds or removes. All others are held. */
+      /** The lines of its diffs that this change adds or removes. `parts` has the whole change. */
       own_lines: z.array(z.strictObject({ resource: z.string(), lines: z.array(z.string()) })).optional(),
     })
     .optional(),
@@ -337,10 +361,10 @@ const nodeFacts = z.strictObject({
 
 /** A value that differs from `base`. */
 const cause = z.strictObject({
-  kind: z.enum(["variable", "secret", "field"]),
-  /** The variable's path, the secret's reference, or the key of a resource such as `version`. */
+  kind: z.enum(["variable", "secret", "field", "setting"]),
+  /** The variable's path, the secret's reference, or the key of a resource, role or node, such as `version`. */
   name: z.string(),
-  /** The files that set the variable, or the resources that use the secret or have the key. */
+  /** The files that set the variable, the resources that use the secret or have the key, or the roles or node of a setting. */
   places: z.array(z.string()),
   /** The old and new value, or null where there is none. For a secret, they are revisions. */
   from: z.string().nullable(),
@@ -377,7 +401,7 @@ export const planDocumentSchema = z.strictObject({
   /** The changes to what rollcall trusts, compared with `base`, most serious first. */
   trust: z.array(trustChange),
   decisions: z.array(decision),
-  /** The variables, secrets and versions that this change sets. Absent if there are none. */
+  /** The variables, secrets, versions and settings that this change sets. Absent if there are none. */
   causes: z.array(cause).optional(),
   /**
    * The secrets without a revision in git, so that only a run can find a new value. Absent if there are none, or if
@@ -391,6 +415,10 @@ export const planDocumentSchema = z.strictObject({
   worst_risk: z.enum(["none", "safe", "risky"]),
   /** The units that need work, in rollout order. */
   units: z.array(plannedUnit),
+  /** The work of those units by its origin, and what this change does to nodes that wait. Absent if there is none. */
+  parts: z.array(work).optional(),
+  /** What the plan says that the nodes will go through. Absent if there is nothing. */
+  statements: z.array(statementSchema).optional(),
   /** The recurring parcels that are new or get further targets. Absent if there are none. */
   schedules: z.array(plannedSchedule).optional(),
   /** The target nodes of those units, sorted by name. */

@@ -10,6 +10,7 @@ export const FREEZES_FILE = "freezes.jsonl";
 export const FREEZES_NOTIFIED_FILE = "freezes-notified";
 export const RULES_BASELINE_FILE = "drain-baseline";
 export const UPGRADE_BASELINE_FILE = "upgrade-baseline";
+export const RUN_COMMITS_FILE = "run-commits.json";
 export const DATA_LEDGER_FILE = "data.json";
 export const RENDERED_ROLES_FILE = "rendered-roles.json";
 export const BOARD_FILE = "board.md";

@@ -68,8 +68,17 @@ export function plannedItem(
     guarded: finding.verb !== "noop" && mayLockOut(resource),
     ...irreversibleField(entry, context.facts),
     ...rechecks(entry, context.entries),
+    ...possibleRestarts(resource, finding),
     content,
   };
+}
+
+export function possibleRestarts(
+  { spec }: DeclaredResource,
+  { verb }: Pick<ResourceFinding, "verb">,
+): Pick<PlannedItem, "may_restart"> {
+  const services = verb === "noop" ? [] : (resourceType(spec.type).disruption?.mayRestart?.(spec) ?? []);
+  return services.length === 0 ? {} : { may_restart: services.map((name) => name.replace(/^compose:/, "")) };
 }
 
 function rechecks(

@@ -11,6 +11,7 @@ import { assignmentIn, nodeIn } from "../../units/assignment-in.ts";
 import type { Assignment } from "../../units/contract.ts";
 import type { UnitStage } from "../fleet/fleet-plan.ts";
 import { planFleet } from "../fleet/planner.ts";
+import { isMarkedDown } from "../status/down-verdict.ts";
 import { firstClosedStage } from "../waves/plan-stages.ts";
 import { hasRules } from "../waves/role-versions.ts";
 
@@ -46,6 +47,13 @@ export function stagesWaitingAt(
     return stage === undefined ? [] : [[unit.id, stage] as const];
   });
   return new Map(stages);
+}
+
+/** Returns whether a promotion would reach a node. What only the others lack is their backlog, which nobody should revert. */
+export function isLive(name: string, state: DesiredState, observedState: ObservedState, now: Date): boolean {
+  const node = nodeIn(state, name);
+  const isUnreachable = (observedState.heartbeats.get(name)?.failing_since ?? null) !== null;
+  return node !== undefined && !isUnreachable && !isMarkedDown(node, observedState, now);
 }
 
 /** Returns what a node last verified, from which a promotion is counted. `releaseOn` says what it runs. */

@@ -34,7 +34,8 @@ export function mayInterrupt(unit: Unit, role: Role, state: DesiredState): boole
   return (declarationsOf(state).get(owner)?.resources ?? []).some((resource) => {
     const { spec } = resource;
     const path = declaredPath(resource);
-    const named = [...(spec.restarts ?? []), ...(spec.reloads ?? []), declaredService(spec)?.name.name];
+    const possible = resourceType(spec.type).disruption?.mayRestart?.(spec) ?? [];
+    const named = [...possible, ...(spec.restarts ?? []), ...(spec.reloads ?? []), declaredService(spec)?.name.name];
     return (
       resourceType(spec.type).sideEffects?.areUnknown === true ||
       services.some((name) => named.includes(name)) ||

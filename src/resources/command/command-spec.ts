@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { absolutePath, account, boolean, text } from "../../model/scalar.ts";
-import { commonKeys, withDefaultId } from "../common-keys.ts";
+import { commonKeys, unitNames, withDefaultId } from "../common-keys.ts";
 import { shellCommandSchema } from "../validate-key.ts";
 import { commandEnvSchema } from "./command-env.ts";
 
@@ -32,6 +32,9 @@ export const commandSchema = z
       .describe(
         "Reverses the command in a rollback, and must be safe to repeat. It runs first. After a change in `run_on`, it runs once the files are restored if it equals `run`, or if the command was only repeated for files that existed.",
       ),
+    may_restart: unitNames.describe(
+      "Services that the command restarts if it finds that necessary. Plans say so, and their roles are drained for it.",
+    ),
     user: account.optional().describe("Who runs `run`, `unless` and `undo`. Default: root."),
     cwd: absolutePath.optional().describe("Their working directory. Default: `/`."),
     env: commandEnvSchema.optional().describe("Their environment: name → value, or `{ secret_ref: … }`."),

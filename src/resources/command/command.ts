@@ -78,6 +78,7 @@ export const command: ResourceType<CommandSpec> = {
   describe: (_spec, { params }) =>
     params.unverified === true ? "unverified: neither unless nor a health check proves its result" : "",
   sideEffects: { mayCreateAnything: true, mayInstall: () => true },
+  disruption: { mayRestart: ({ may_restart = [] }) => may_restart },
   triggers: {
     causedBy: (resource, other) =>
       other.role === resource.role && resource.spec.run_on?.includes(other.spec.id)

@@ -1,43 +1,46 @@
-import { MergeHistory } from "../../../engine/releases/merge-history.ts";
+import { MergeHistory, type MergeHistoryPorts } from "../../../engine/releases/merge-history.ts";
 import { ExpectedError } from "../../../kit/expected-error.ts";
-import type { PlanDocument, PlannedUnit } from "../../../model/document/plan-document.ts";
+import { groupBy } from "../../../kit/group-by.ts";
+import type { PlanDocument, PlannedUnit, PlannedWork } from "../../../model/document/plan-document.ts";
+import type { PlanPart } from "../../../model/document/plan-statement.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
+import { verifiedProof } from "../../../plan/stages/carried-change.ts";
 import type { Ports } from "../../../workspace/ports.ts";
-import type { EarlierChange, EarlierChanges } from "../../plans/overview/other-changes.ts";
+import type { EarlierChange, EarlierChanges, WorkOrigin } from "../../plans/overview/other-changes.ts";
 import { createRevertJudge } from "../../revert/judge-reverts.ts";
 import { findUnreleasedChanges, includesChange } from "../../rollouts/signals/earlier-changes.ts";
 import type { PlanSubject } from "./pull-request-subject.ts";
 
 /**
- * Finds the merges behind the units that a pull request does not touch, or would release with it. If git or GitHub
- * cannot tell, the comment speaks of an earlier change without naming it.
+ * Finds the merges behind the earlier work in a plan. If git or GitHub cannot tell, the comment speaks of an earlier
+ * change without naming it.
  */
 export async function findEarlierMerges(
-  { repository, history, forge }: Pick<Ports, "repository" | "history" | "forge">,
-  { base, merge, into }: PlanSubject,
-  { units }: PlanDocument,
+  {
+    repository,
+    history,
+    forge,
+  }: Pick<Ports, "repository" | "history"> & { readonly forge: MergeHistoryPorts["forge"] | null },
+  { base, merge, into }: Pick<PlanSubject, "base" | "merge" | "into">,
+  { units, parts = [] }: PlanDocument,
   observedState: ObservedState,
 ): Promise<EarlierChanges> {
-  const found = new Map<string, readonly EarlierChange[]>();
+  const found: WorkOrigin[] = [];
   if (forge === null || base === null || into === null) return found;
 
   const merges = new MergeHistory({ repository, history, forge }, { branch: into, commit: base });
   const judge = createRevertJudge({ repository, history }, merges, { commit: base, observedState });
+  const describe = async (change: EarlierChange, { carries }: PlannedUnit): Promise<EarlierChange> =>
+    judge(change.isUndone ? change : { ...change, rest: await restOf(merges, change, carries?.stage ?? "", units) });
+
   try {
-    // A repair of drift belongs to no merge.
-    for (const { unit, stages = [], unrelated, next } of units) {
-      if (!unrelated || next.because === "heal") continue;
-      const origin = (
-        await merges.originsOf(
-          unit,
-          stages.flatMap(({ nodes }) => nodes),
-        )
-      ).at(-1);
-      if (origin !== undefined) found.set(unit, [await merges.changeOf(origin)]);
-    }
     for (const unit of units) {
-      const changes = await findCarriedChanges(merges, { before: base, after: merge }, unit, units);
-      if (changes !== null) found.set(unit.unit, await Promise.all(changes.map(judge)));
+      const works = parts.filter((work) => work.unit === unit.unit && work.part !== "this-change");
+      for (const { part, nodes, isCarried } of listCohorts(unit, works, observedState)) {
+        const changes = await findLackedChanges(merges, { before: base, after: merge }, unit, nodes, isCarried);
+        const described = isCarried ? await Promise.all(changes.map((change) => describe(change, unit))) : changes;
+        found.push({ unit: unit.unit, part, nodes: nodes.map(({ node }) => node), changes: described });
+      }
     }
   } catch (error) {
     if (!(error instanceof ExpectedError)) throw error;
@@ -45,26 +48,58 @@ export async function findEarlierMerges(
   return found;
 }
 
-async function findCarriedChanges(
+/** Nodes that lack the same changes. `applied` is the commit of the version that a node has, or null if it has none. */
+interface Cohort {
+  readonly part: PlanPart;
+  readonly nodes: NonNullable<PlannedUnit["carries"]>["nodes"];
+  /** Whether they are the stage that a promotion of this change would open. */
+  readonly isCarried: boolean;
+}
+
+/** A repair of drift belongs to no merge. */
+function listCohorts(
+  { unit, carries, next }: PlannedUnit,
+  works: readonly PlannedWork[],
+  observedState: ObservedState,
+): readonly Cohort[] {
+  const carried = new Set(carries?.nodes.map(({ node }) => node));
+  const others = works
+    .filter(({ part }) => next.because !== "heal" || part === "not-now")
+    .flatMap(({ part, nodes }) =>
+      nodes
+        .filter((node) => !carried.has(node))
+        .map((node) => ({ part, node, applied: verifiedProof(observedState, unit, node)?.commit ?? null })),
+    );
+
+  const alike = [...groupBy(others, ({ part, applied }) => `${part} ${applied}`).values()];
+  return [
+    ...(carries === undefined ? [] : [{ part: "released", nodes: carries.nodes, isCarried: true } as const]),
+    ...alike.flatMap((nodes) => nodes.slice(0, 1).map(({ part }) => ({ part, nodes, isCarried: false }))),
+  ];
+}
+
+/** Returns the changes of a unit on main that these nodes lack, and of which the merge leaves something. */
+async function findLackedChanges(
   merges: MergeHistory,
   merge: { readonly before: string; readonly after: string },
-  { unit, carries, rolled_back: rolledBack = [] }: PlannedUnit,
-  units: readonly PlannedUnit[],
-): Promise<readonly EarlierChange[] | null> {
-  const state = carries === undefined ? null : await merges.stateAt(merge.after);
-  if (carries === undefined || state === null) return null;
+  { unit, rolled_back: rolledBack = [] }: PlannedUnit,
+  nodes: Cohort["nodes"],
+  isCarried: boolean,
+): Promise<readonly EarlierChange[]> {
+  // A node without any version lacks the unit's whole history, of which only the newest change is worth naming.
+  if (!isCarried && nodes.every(({ applied }) => applied === null)) {
+    const names = nodes.map(({ node }) => node);
+    return Promise.all((await merges.originsOf(unit, names)).slice(-1).map((commit) => merges.changeOf(commit)));
+  }
 
-  const release = { unit, nodes: carries.nodes, state, head: merge.before, rolledBack };
+  const state = await merges.stateAt(merge.after);
+  if (state === null) return [];
+
+  const release = { unit, nodes, state, head: merge.before, rolledBack: isCarried ? rolledBack : [] };
   const { included, undone } = await findUnreleasedChanges(merges, release);
-  if (await merges.onlyAddsNodes(unit, merge)) return included.map((change) => ({ ...change, keepsWaiting: true }));
-
-  const isRevert = !(await includesChange(merges, release, {
-    before: await merges.stateAt(merge.before),
-    after: state,
-  }));
-  const changes = isRevert ? undone.map((change): EarlierChange => ({ ...change, isUndone: true })) : [];
-  for (const change of included) changes.push({ ...change, rest: await restOf(merges, change, carries.stage, units) });
-  return changes;
+  const change = { before: await merges.stateAt(merge.before), after: state };
+  const isRevert = undone.length > 0 && !(await includesChange(merges, release, change));
+  return [...(isRevert ? undone.map((earlier): EarlierChange => ({ ...earlier, isUndone: true })) : []), ...included];
 }
 
 /** Returns the units of an earlier change that wait for the stage too, and that this pull request does not touch. */

@@ -3,7 +3,7 @@ import { abbreviateList } from "../../../kit/text.ts";
 import type { PlanDecision, PlanDocument, PlanFinding } from "../../../model/document/plan-document.ts";
 import { type Annotation, MAX_ANNOTATIONS } from "../../../ports/workflow-run.ts";
 import { notableDecisions } from "../../plans/overview/dangers.ts";
-import { unitsInScope } from "../../plans/overview/plan-overview.ts";
+import { shownUnits } from "../../plans/overview/shown-units.ts";
 
 /**
  * Converts a plan's blocks into error annotations, and its decisions and warnings into warning annotations. Any beyond
@@ -11,7 +11,7 @@ import { unitsInScope } from "../../plans/overview/plan-overview.ts";
  */
 export function planAnnotations(document: PlanDocument): readonly Annotation[] {
   const { blocks, warnings } = document;
-  const decisions = notableDecisions(document, unitsInScope(document));
+  const decisions = notableDecisions(document, shownUnits(document));
   const errors = blocks.map((finding) => ofFinding(finding, "error"));
   const notices = [...decisions.map(ofDecision), ...warnings.map((finding) => ofFinding(finding, "warning"))];
   return [...bounded(errors, "error"), ...bounded(notices, "warning")];

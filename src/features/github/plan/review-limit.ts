@@ -1,16 +1,14 @@
 import { plural } from "../../../kit/text.ts";
 import type { PlanDocument } from "../../../model/document/plan-document.ts";
-import { commandSection } from "../../plans/comment/commands.ts";
-import { commandsOf } from "../../plans/overview/commands.ts";
-import { unitsInScope } from "../../plans/overview/plan-overview.ts";
+import { commandSections } from "../../plans/comment/commands.ts";
+import { commandsOf, needsReview } from "../../plans/overview/commands.ts";
+import { shownUnits } from "../../plans/overview/shown-units.ts";
 import { trustSection } from "../../plans/overview/trust-words.ts";
 
 /** Blocks a plan whose trust changes or commands do not fit in the comment, because they would be merged unseen. */
 export function withReviewLimit(document: PlanDocument): PlanDocument {
   const trust = trustSection(document.trust).left;
-  const commands = commandSection(
-    commandsOf(document, unitsInScope(document)).filter(({ isRoutine }) => !isRoutine),
-  ).left;
+  const commands = commandSections(commandsOf(document, shownUnits(document)).filter(needsReview)).left;
   const what = [
     ...(trust === 0 ? [] : [plural(trust, "trust change")]),
     ...(commands === 0 ? [] : [plural(commands, "command")]),

@@ -1,11 +1,12 @@
 import { formatTimestamp } from "../../../kit/format-timestamp.ts";
-import { abbreviateList } from "../../../kit/text.ts";
+import { abbreviateList, plural } from "../../../kit/text.ts";
 import { FORGE_BODY_LIMIT } from "../../../model/github/forge.ts";
 import type { Hint } from "../../../model/next-step.ts";
 import type { Freeze } from "../../../observed/freeze.ts";
 import { markdownAdvice } from "../../../output/markdown/comment-advice.ts";
 import { freezeAlert } from "../../../output/markdown/freeze-alert.ts";
 import { markdownCode, markdownText } from "../../../output/markdown/markdown-text.ts";
+import { formatNodeNames } from "../../../output/text/node-names.ts";
 import { truncateText } from "../../../output/text/truncate-text.ts";
 import { failuresFirst, isSettledStatus } from "../../../plan/fleet/unit-status.ts";
 import { labelStatus } from "../../board/status-labels.ts";
@@ -33,11 +34,16 @@ export interface MergeStatusRow extends MergeRow {
   readonly isUnreviewed?: boolean;
   /** Names the changes whose rollback holds the unit, if this merge is not among them. */
   readonly heldBy?: string | undefined;
+  /** The nodes that lack the unit and are marked down. */
+  readonly down?: readonly string[];
 }
 
 /** What has become of a merged pull request. */
 export interface MergeStatusView {
   readonly rows: readonly MergeStatusRow[];
+  /** The units of earlier changes that its plan said it releases, and those that were due anyway. */
+  readonly released?: readonly MergeStatusRow[];
+  readonly due?: readonly MergeStatusRow[];
   /** The units that a later commit changed again. `pullRequest` is null for a direct push. */
   readonly replaced: readonly { readonly unit: string; readonly commit: string; readonly pullRequest: number | null }[];
   /** The units to which it only added nodes, or from which it took them, while an earlier merge rolls them out. */
@@ -145,6 +151,7 @@ export function renderMergeStatus(view: MergeStatusView): string {
     refusal === null ? [] : refusalLines(refusal),
     rows.length === 0 ? [] : table(rows),
     [...problemLines(rows), ...later, ...earlier, ...overrides.slice(-MAX_PROBLEMS)],
+    otherPartLines(view),
     view.leftovers ?? [],
     packageListsMarkdown(rows.flatMap(({ packageLists = [] }) => packageLists)),
     nextLines(view),
@@ -182,8 +189,10 @@ export function renderDoneComment({ rows, run, leftovers = [] }: MergeStatusView
   const stages = rows[0]?.stages ?? [];
   const last = stages.findLast((_, index) => rows.some((row) => (row.stages[index]?.targets ?? 0) > 0));
   const place = stages.length > 1 && last !== undefined ? ` in ${markdownText(last.name)}` : "";
+  const missed = [...new Set([...downNodes(rows), ...rows.flatMap(({ failed }) => failed.map(({ node }) => node))])];
+  const except = missed.length === 0 ? "" : `, except on ${markdownCode(formatNodeNames(missed))}`;
   return paragraphs(
-    ["<!-- rollcall:done -->", `**Done${place}.**${run === null ? "" : ` <sub>[Run](${run})</sub>`}`],
+    ["<!-- rollcall:done -->", `**Done${place}${except}.**${run === null ? "" : ` <sub>[Run](${run})</sub>`}`],
     problemLines(rows),
     leftovers,
   );
@@ -215,6 +224,29 @@ export function renderRevertedComment(
   ]);
 }
 
+/** Reports on the other three parts of the plan. A unit that has not finished is followed on its own pull request. */
+function otherPartLines({ rows, released = [], due = [] }: MergeStatusView): readonly string[] {
+  const progress = (row: MergeStatusRow): string => {
+    const rest = isSettledStatus(row) ? "" : `, ${statusLabel(row)}, and continues where it was merged`;
+    return `${markdownCode(row.unit)} is on ${row.applied} of ${plural(row.targets, "node")}${rest}`;
+  };
+  const down = downNodes([...rows, ...released, ...due]);
+  const returns =
+    down.length === 1
+      ? "is marked down, and catches up when it returns"
+      : "are marked down, and catch up when they return";
+
+  return [
+    ...(released.length === 0 ? [] : [`- **This merge releases** earlier work: ${released.map(progress).join("; ")}.`]),
+    ...(due.length === 0 ? [] : [`- **Due anyway:** ${due.map(progress).join("; ")}.`]),
+    ...(down.length === 0 ? [] : [`- **Not now:** ${markdownCode(formatNodeNames(down))} ${returns}.`]),
+  ];
+}
+
+function downNodes(rows: readonly MergeStatusRow[]): readonly string[] {
+  return [...new Set(rows.flatMap(({ down = [] }) => down))].sort();
+}
+
 /** Whoever promotes a later merge must know that it contains an earlier one, which nobody may have approved. */
 function carriedLines({ promotion }: MergeStatusView): readonly string[] {
   return promotion?.carried.length ? [carriedParagraph(promotion.carried)] : [];
@@ -229,11 +261,13 @@ function paragraphs(...blocks: readonly (readonly string[])[]): string {
   return `${blocks.flatMap((lines) => (lines.length === 0 ? [] : lines.join("\n"))).join("\n\n")}\n`;
 }
 
-function headline({ rows, replaced, shared = [], refusal, wasInvalid }: Omit<MergeStatusView, "run">): string {
+function headline(view: Omit<MergeStatusView, "run">): string {
+  const { rows, replaced, shared = [], released = [], refusal, wasInvalid } = view;
   if (refusal !== null) return "not applied";
   if (wasInvalid) return "its files were not valid, and a later change corrected or reverted them";
   if (rows.length === 0 && shared.length > 0) return "continues with an earlier change";
-  if (rows.length === 0) return replaced.length === 0 ? "no node needs a change" : "replaced by a later change";
+  if (rows.length === 0 && replaced.length > 0) return "replaced by a later change";
+  if (rows.length === 0) return released.length === 0 ? "no node needs a change" : "releases earlier work";
 
   const failed = rows.flatMap((row) => (row.standing === "failed" ? row.failed : []));
   if (failed.length > 0) return describeFailures(failed, rows);

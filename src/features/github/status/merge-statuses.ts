@@ -1,4 +1,3 @@
-import type { DesiredState } from "../../../desired/desired-state.ts";
 import { stageOf } from "../../../desired/stage-of.ts";
 import type { FleetOnMain } from "../../../engine/releases/merge-history.ts";
 import { MergeHistory } from "../../../engine/releases/merge-history.ts";
@@ -11,10 +10,11 @@ import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
 import { unitAdvice } from "../../../plan/fleet/unit-advice.ts";
 import { currentPlan, isSettledStatus, unitStatus } from "../../../plan/fleet/unit-status.ts";
 import { nameChanges, rolledBackChanges } from "../../../plan/rollback/role-rollback.ts";
+import { isMarkedDown } from "../../../plan/status/down-verdict.ts";
 import { listCrossingDrains } from "../../../plan/waves/drain-hosts.ts";
 import { isRecurring } from "../../../units/unit-predicates.ts";
 import type { Ports } from "../../../workspace/ports.ts";
-import { PLAN_COMMENT_MARKER } from "../../plans/comment/plan-mark.ts";
+import { PLAN_COMMENT_MARKER, readOtherUnits } from "../../plans/comment/plan-mark.ts";
 import type { HeldChange } from "../../plans/overview/held-changes.ts";
 import { leftoverLines, readLeftoverLines } from "../../revert/leftovers.ts";
 import { findUndeclaredResources, nameOnNode, staysOnNode } from "../../revert/prepare/undeclared-resources.ts";
@@ -148,7 +148,7 @@ export class MergeStatuses {
       );
 
       const rows = own.map((plan) => ({
-        ...statusRow(plan, fleet.state),
+        ...statusRow(plan, fleet, new Date(now)),
         heldBy: plan.heldBy && !undoesMerge(plan.heldBy, merge) ? nameChanges(plan.heldBy.span.changes) : undefined,
       }));
       const promotion = await this.#promotionOf(fleet, scopes, merge, own);
@@ -164,8 +164,16 @@ export class MergeStatuses {
         return [{ key: situationKey(`${plan.unit.id} ${needsPerson}`), rows: rows.slice(index, index + 1) }];
       });
 
+      const others = readOtherUnits(readPlanCommentParts(merge.comment?.body ?? "").plan);
+      const rowsOf = (units: readonly string[]): readonly MergeStatusRow[] =>
+        plans
+          .filter((plan) => units.includes(plan.unit.id) && !own.includes(plan))
+          .map((plan) => statusRow(plan, fleet, new Date(now)));
+
       const view = {
         rows,
+        released: rowsOf(others.released),
+        due: rowsOf(others.due),
         replaced: merge.replaced.filter(({ unit }) => !own.some((plan) => plan.unit.id === unit)),
         rollbacks: await this.#describeRollbacks(fleet, own),
         shared,
@@ -439,7 +447,7 @@ function withoutRunLink(body: string): string {
   return body.replace(/^<sub>Updated by .*$/m, "");
 }
 
-function statusRow(plan: UnitPlan, state: DesiredState): MergeStatusRow {
+function statusRow(plan: UnitPlan, { state, observedState }: FleetOnMain, now: Date): MergeStatusRow {
   const { fleet, nodes, roles } = state;
   const indexes = new Map(
     fleet.stages.length === 0 ? [] : nodes.map((node) => [node.name, stageOf(node, fleet.stages, roles)]),
@@ -463,5 +471,11 @@ function statusRow(plan: UnitPlan, state: DesiredState): MergeStatusRow {
     };
   });
   const isUnreviewed = plan.next.kind === "stopped" && plan.next.hold === "unreviewed-plan";
-  return { ...mergeSummaryRow(plan), stages, isUnreviewed };
+  const marked = new Set(nodes.filter((node) => isMarkedDown(node, observedState, now)).map(({ name }) => name));
+  const down = plan.cells.flatMap((cell) => (cell.state === "pending" && marked.has(cell.node) ? cell.node : []));
+
+  // What went wrong before a node was marked down is no longer a problem of this merge.
+  const row = mergeSummaryRow(plan);
+  const failed = row.standing === "failed" ? row.failed : row.failed.filter(({ node }) => !marked.has(node));
+  return { ...row, failed, stages, isUnreviewed, down };
 }

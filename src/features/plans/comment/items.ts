@@ -1,31 +1,37 @@
 import { groupBy } from "../../../kit/group-by.ts";
 import { plural } from "../../../kit/text.ts";
-import type { PlannedContent, PlannedGroup, PlannedItem, PlannedUnit } from "../../../model/document/plan-document.ts";
+import type { PlannedContent, PlannedGroup, PlannedItem, PlannedWork } from "../../../model/document/plan-document.ts";
 import { codeBlock, markdownCode } from "../../../output/markdown/markdown-text.ts";
 import { describeNonTextComparison } from "../../../output/text/content-diff.ts";
 import { formatNodeNames } from "../../../output/text/node-names.ts";
 import { escapeUnprintable } from "../../../output/text/printable.ts";
 import { truncateText } from "../../../output/text/truncate-text.ts";
-import { includesEarlierChange } from "../overview/causes.ts";
+import { changeKey } from "../document/diff-lines.ts";
 import { itemLabel } from "../overview/effects.ts";
-import { formatItemAction, itemKindWord } from "../overview/plan-words.ts";
-import { changeKey } from "../overview/short-diff.ts";
+import { describeWork, formatItemAction, itemKindWord } from "../overview/plan-words.ts";
+import type { ShownUnit } from "../overview/shown-units.ts";
 import type { DetailLevel } from "./frame.ts";
 import { codeCell, describeFactSource, htmlText, type NodesByName, truncatedMarkdown } from "./words.ts";
 
 /** Renders a unit's items in tables by class. Classes with identical items share a block. */
-export function groupBlocks(unit: PlannedUnit, nodes: NodesByName, detail: RenderState): readonly string[] {
-  const { groups } = unit;
+export function groupBlocks({ works }: ShownUnit, nodes: NodesByName, detail: RenderState): readonly string[] {
   if (detail.items === "none") return [];
 
-  const alike = [...groupBy(groups, (group) => (detail.merged ? keyWithoutContent(group) : group.same)).values()];
+  const keyOf = (work: PlannedWork): string =>
+    `${describeWork(work)} ${detail.merged ? keyWithoutContent(work) : work.same}`;
+  const alike = [
+    ...groupBy(
+      works.filter(({ items }) => items.length > 0),
+      keyOf,
+    ).values(),
+  ];
   if (detail.items === "counts") {
     return alike.flatMap((those) => [
       "",
       `- ${headOf(mergedGroups(those), detail)}: ${kindCounts(those[0]?.items ?? [])}`,
     ]);
   }
-  return alike.flatMap((those) => groupBlock(unit, those, nodes, detail));
+  return alike.flatMap((those) => groupBlock(those, nodes, detail));
 }
 
 /** Returns a key for a group's items that ignores file content. */
@@ -40,12 +46,7 @@ function keyWithoutContent({ items }: PlannedGroup): string {
 /** A level of detail, plus the keys of the diffs that have already been shown. */
 type RenderState = DetailLevel & { readonly told: Set<string> };
 
-function groupBlock(
-  unit: PlannedUnit,
-  those: readonly PlannedGroup[],
-  nodes: NodesByName,
-  detail: RenderState,
-): readonly string[] {
+function groupBlock(those: readonly PlannedWork[], nodes: NodesByName, detail: RenderState): readonly string[] {
   const items = those[0]?.items ?? [];
   const names = those.flatMap((group) => group.nodes);
   const variants = new Set(those.map(({ same }) => same)).size;
@@ -65,9 +66,10 @@ function groupBlock(
           `File content differs between nodes (${variants} variants); shown: ${markdownCode(those[0]?.nodes[0] ?? "")}.`,
         ];
 
+  const labels = those.slice(0, 1).flatMap(describeWork);
   return [
     "",
-    `On ${headOf(mergedGroups(those), detail)} · ${same}${includesEarlierChange(unit, names) ? " · **includes the earlier change**" : ""}`,
+    `On ${headOf(mergedGroups(those), detail)} · ${same}${labels.map((label) => ` · **${label}**`).join("")}`,
     "",
     ...[...(shared === undefined ? [] : [`Known: ${truncatedMarkdown(shared, detail)}.`]), ...differing].flatMap(
       (line) => [line, ""],

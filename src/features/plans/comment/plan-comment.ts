@@ -1,20 +1,22 @@
 import { formatTimestamp } from "../../../kit/format-timestamp.ts";
 import { groupBy } from "../../../kit/group-by.ts";
 import type { PlanDocument, PlannedNode } from "../../../model/document/plan-document.ts";
+import type { PlanPart } from "../../../model/document/plan-statement.ts";
 import { freezeAlert } from "../../../output/markdown/freeze-alert.ts";
 import { markdownCode } from "../../../output/markdown/markdown-text.ts";
-import { code, phrase, phraseMarkdown } from "../../../output/text/phrase.ts";
+import { code, joinPhrases, phrase, phraseMarkdown } from "../../../output/text/phrase.ts";
 import { truncateText } from "../../../output/text/truncate-text.ts";
 import type { PlanDifference, TrustDifference } from "../document/plan-diff.ts";
+import { needsReview } from "../overview/commands.ts";
 import type { Triggers } from "../overview/course.ts";
 import { type PlanOverview, planOverview } from "../overview/plan-overview.ts";
 import { formatGeneration, formatTotals } from "../overview/plan-words.ts";
 import { trustSection } from "../overview/trust-words.ts";
-import { causeSection } from "./causes.ts";
 import { commandSection } from "./commands.ts";
 import { blockLines, dangerLines, pluralizer, truncatedLines, warningLines } from "./decisions.ts";
 import { DETAIL_LEVELS, type DetailLevel, type PlanCommentContext, type PreviousPlan } from "./frame.ts";
-import { planMarkLines } from "./plan-mark.ts";
+import { partSections } from "./parts.ts";
+import { type OtherUnits, otherUnitsLines, planMarkLines } from "./plan-mark.ts";
 import { NO_REHEARSAL_SECTION, type RehearsalSection, rehearsalSection } from "./rehearsal-comment.ts";
 import { unitSections } from "./units.ts";
 import { htmlCode, htmlText, nodeNamesCode, nodesByName, truncatedMarkdown, unitName } from "./words.ts";
@@ -59,6 +61,7 @@ function triggersOf({ isMerged }: PlanCommentContext): Triggers {
   return {
     start: isMerged ? phrase`After ${code("/rollcall accept")}` : phrase`On merge`,
     promote: "/rollcall promote",
+    release: "/rollcall start",
   };
 }
 
@@ -69,11 +72,11 @@ function withDetail(
   detail: DetailLevel,
   rehearsal: RehearsalSection,
 ): string {
-  const causes = causeSection(overview.causes, detail);
+  const parts = partSections(overview, detail);
   const trust = trustLines(document, overview, detail);
   const carried = overview.carried.map((sentence) => phraseMarkdown(sentence, detail)).join(" ");
   return [
-    ...(frame.mark === null ? [] : planMarkLines(frame.mark)),
+    ...(frame.mark === null ? [] : [...planMarkLines(frame.mark), ...otherUnitsLines(otherUnitsOf(overview))]),
     `### ${headline(overview, detail)}`,
     ...freezeAlert(
       document.freeze,
@@ -83,23 +86,30 @@ function withDetail(
     ...(carried === "" ? [] : ["", "> [!WARNING]", `> ${carried}`]),
     ...trust.shown,
     ...dangerLines(overview.dangers, frame, detail),
-    ...commandSection(overview.commands.filter(({ isRoutine }) => !isRoutine)).lines,
-    ...causes.lines,
+    ...parts.changes,
     ...rehearsal.line,
     ...courseLines(overview, detail),
+    ...parts.others,
     ...warningLines(document, frame, detail),
     ...previousPlanLines(frame.previous, detail),
     ...trust.folded,
     ...rehearsal.details,
-    ...detailLines(document, overview, detail, causes.shownDiffs),
+    ...detailLines(document, overview, detail, parts.shownDiffs),
     ...footer(document, overview, frame, detail),
     ...rehearsal.mark,
     "",
   ].join("\n");
 }
 
+function otherUnitsOf({ units }: PlanOverview): OtherUnits {
+  const unitsIn = (wanted: PlanPart): readonly string[] =>
+    units.filter(({ groups }) => groups.some(({ part }) => part === wanted)).map(({ unit }) => unit);
+  const released = unitsIn("released");
+  return { released, due: unitsIn("due-anyway").filter((unit) => !released.includes(unit)) };
+}
+
 function headline({ headline: { action, alarms, assurances } }: PlanOverview, detail: DetailLevel): string {
-  const dangers = alarms.length === 0 ? [] : [`⚠️ ${alarms.join(", ")}`];
+  const dangers = alarms.length === 0 ? [] : [`⚠️ ${phraseMarkdown(joinPhrases(alarms, ", "), detail)}`];
   const safe = assurances.length === 0 ? [] : [assurances.join(", ")];
   return [phraseMarkdown(action, detail), ...dangers, ...safe].join(" · ");
 }
@@ -145,22 +155,19 @@ function fold(summary: string, lines: readonly string[]): readonly string[] {
 
 function detailLines(
   document: PlanDocument,
-  { units, commands, waiting }: PlanOverview,
+  { units, commands }: PlanOverview,
   detail: DetailLevel,
   shownDiffs: ReadonlySet<string>,
 ): readonly string[] {
-  const others = truncatedLines(waiting, detail, (line) => `- ${phraseMarkdown(line, detail)}`, pluralizer("line"));
-  const apart =
-    others.length === 0 ? [] : fold("Other changes that wait, and are not part of this one", ["", ...others]);
-  if (units.length === 0) return [...(document.blocks.length > 0 ? [] : factLines(document, detail)), ...apart];
+  if (units.length === 0) return document.blocks.length > 0 ? [] : factLines(document, detail);
 
-  const routine = detail.items === "full" ? commandSection(commands.filter(({ isRoutine }) => isRoutine)) : null;
+  const routine = detail.items === "full" ? commandSection(commands.filter((command) => !needsReview(command))) : null;
   const lines = [
     ...unitSections(units, nodesByName(document), detail, shownDiffs),
     ...(routine?.left === 0 ? routine.lines : []),
     ...factLines(document, detail),
   ];
-  return [...fold(`Details: ${formatTotals(document, units)}`, lines), ...apart];
+  return fold(`Details: ${formatTotals(document, units)}`, lines);
 }
 
 /** Renders the "Based on" line, which groups nodes by when they were last checked. */

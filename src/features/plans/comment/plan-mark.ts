@@ -33,3 +33,22 @@ export function readPlanMark(body: string): PlanMark | undefined {
   const id = (word: string) => (word === "none" ? null : word);
   return { base: id(base), head, merge, observed: id(observed), digest };
 }
+
+/** The units of other changes that the merge's run applies. The status reports on them beside the merge's own. */
+export interface OtherUnits {
+  readonly released: readonly string[];
+  readonly due: readonly string[];
+}
+
+/** Formats the hidden line with which the plan below a status begins, or none if there is no other work. */
+export function otherUnitsLines({ released, due }: OtherUnits): readonly string[] {
+  const [first, second] = [released, due].map((units) => units.slice(0, MAX_OTHER_UNITS).join());
+  return released.length + due.length === 0 ? [] : [`<!-- rollcall:parts released=${first} due=${second} -->`];
+}
+
+const MAX_OTHER_UNITS = 8;
+
+export function readOtherUnits(plan: string): OtherUnits {
+  const [, released = "", due = ""] = /^<!-- rollcall:parts released=(\S*) due=(\S*) -->/.exec(plan) ?? [];
+  return { released: released.split(",").filter(Boolean), due: due.split(",").filter(Boolean) };
+}

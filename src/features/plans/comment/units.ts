@@ -16,13 +16,14 @@ import {
   hasPlainRollback,
   reachesOneNode,
 } from "../overview/plan-words.ts";
+import type { ShownUnit } from "../overview/shown-units.ts";
 import type { DetailLevel } from "./frame.ts";
 import { groupBlocks } from "./items.ts";
 import { type NodesByName, nodeNamesCode, truncatedMarkdown, unitName, unitTitle } from "./words.ts";
 
 /** Renders the items and the rollout of each unit. `shownDiffs` has the keys of the diffs that the comment shows above. */
 export function unitSections(
-  units: readonly PlannedUnit[],
+  units: readonly ShownUnit[],
   nodes: NodesByName,
   detail: DetailLevel,
   shownDiffs: ReadonlySet<string>,
@@ -41,7 +42,7 @@ export function unitSections(
 
 type Fact = readonly [label: string, text: string];
 
-function unitFacts(unit: PlannedUnit, detail: DetailLevel): readonly Fact[] {
+function unitFacts(unit: ShownUnit, detail: DetailLevel): readonly Fact[] {
   const { next, supersedes } = unit;
   const ended = supersedes
     .slice(0, 10)
@@ -56,7 +57,7 @@ function unitFacts(unit: PlannedUnit, detail: DetailLevel): readonly Fact[] {
   ];
 }
 
-function waveFacts(unit: PlannedUnit, detail: DetailLevel): readonly Fact[] {
+function waveFacts(unit: ShownUnit, detail: DetailLevel): readonly Fact[] {
   const { reasons, after } = unit;
   const order: readonly Fact[] = [
     ["Waves", wavesLine(unit, detail)],
@@ -72,7 +73,7 @@ function waveFacts(unit: PlannedUnit, detail: DetailLevel): readonly Fact[] {
   ];
 }
 
-function changeFacts(unit: PlannedUnit, detail: DetailLevel): readonly Fact[] {
+function changeFacts(unit: ShownUnit, detail: DetailLevel): readonly Fact[] {
   const { how, tier, on_failure } = unit.rollback;
   return [
     [
@@ -115,7 +116,7 @@ function wavesLine({ waves, reasons, strategy }: PlannedUnit, detail: DetailLeve
   return [...shown, ...(more > 0 ? [plural(more, "more wave")] : [])].join(" → ");
 }
 
-function radiusLine(unit: PlannedUnit, detail: DetailLevel): string {
+function radiusLine(unit: ShownUnit, detail: DetailLevel): string {
   const restarts = unit.waves[0]?.restarts ?? [];
   const units = restarts
     .slice(0, 12)

@@ -10,6 +10,7 @@ import type {
   PlannedItem,
   PlannedNode,
   PlannedUnit,
+  PlannedWork,
 } from "../../../model/document/plan-document.ts";
 import type { TrustChange } from "../../../model/document/trust-change.ts";
 import { formatCommand } from "../../../model/next-step.ts";
@@ -24,10 +25,13 @@ import { companionsOf } from "../../../plan/fleet/companions.ts";
 import type { FleetPlan, UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
 import { isMarkedDown } from "../../../plan/status/down-verdict.ts";
 import { unreachabilityOf } from "../../../plan/status/reachability.ts";
-import { replacedMachines } from "../../../plan/trust/host-keys.ts";
 import { unmanagedLogins } from "../../../plan/trust/unmanaged-logins.ts";
 import { Availability } from "../../../plan/waves/availability.ts";
 import { declarationOf } from "../../../units/index.ts";
+import { isPerformed } from "../parts/performed-work.ts";
+import { planParts } from "../parts/plan-parts.ts";
+import { planStatements, type StatementSource } from "../parts/plan-statements.ts";
+import type { PredictedChange } from "../parts/predict-change.ts";
 import { crossNodeFindings } from "./cross-node-findings.ts";
 import { dataDecisions } from "./data-decisions.ts";
 import { nodeDurations } from "./expected-duration.ts";
@@ -37,7 +41,7 @@ import { type LeavingNode, planDecisions } from "./plan-decisions.ts";
 import { plannedSchedules } from "./planned-schedules.ts";
 import { NO_ITEMS, plannedUnit, type UnitContext } from "./planned-unit.ts";
 import { stackWarnings } from "./stack-warnings.ts";
-import { withOrigins } from "./unit-origins.ts";
+import { withOrigins, withOwnLines } from "./unit-origins.ts";
 
 /** The inputs of a plan document. The current time is used for decisions but does not appear in the document. */
 export interface PlanSource {
@@ -55,7 +59,11 @@ export interface PlanSource {
   readonly head: PlanDocument["head"];
   /** The changes that the next run will make, keyed by unit and then by node. */
   readonly items: ReadonlyMap<string, ReadonlyMap<string, readonly PlannedItem[]>>;
-  readonly repairs?: UnitContext["repairs"];
+  readonly repairs: UnitContext["repairs"];
+  readonly predicted: PredictedChange;
+  /** The nodes that get another machine. */
+  readonly replaced: ReadonlySet<string>;
+  readonly isInDoubt: StatementSource["isInDoubt"];
   /** The time (RFC 3339) at which each node answered a live read, or null if the plan is not live. */
   readonly asked: ReadonlyMap<string, string> | null;
   readonly blocks: readonly PlanFinding[];
@@ -68,9 +76,16 @@ export function assemblePlan(source: PlanSource): PlanDocument {
   const { plan, state, observedState } = source;
   const shown = plan.units.filter((unit) => isShown(unit, source.baseState));
   const nodes = nodesOf(shown, source);
-  const units = withOrigins(unitsOf(shown, source, nodes), source);
+  const availability = new Availability(state, observedState, source.now);
+  const described = withOrigins(unitsOf(shown, { ...source, availability }, nodes), source);
+  const parts = planParts(described, { ...source, availability });
+  const statements = planStatements(parts, source);
+  const units = described.map((unit) => withOwnLines(unit, parts));
+  const decided = units.map((unit) => withPerformedWork(unit, parts));
   const schedules = plannedSchedules(source);
-  const { causes = [] } = source;
+
+  // A value matters only through the work that it causes, whereas a setting also governs later changes.
+  const causes = (source.causes ?? []).filter(({ kind }) => kind === "setting" || units.length + parts.length > 0);
 
   const unseen = units.length === 0 ? unseenSecrets(plan) : [];
   const crossNode = crossNodeFindings(source);
@@ -93,19 +108,27 @@ export function assemblePlan(source: PlanSource): PlanDocument {
       ...crossNode.warnings,
     ],
     trust: [...source.trust],
-    decisions: planDecisions(units, leavingNodes(source), [
-      ...dataDecisions(units, { ...source, replaced: replacedMachines(source.trust) }),
-      ...failedBackupDecisions(units, source),
+    decisions: planDecisions(decided, leavingNodes(source), [
+      ...dataDecisions(decided, source),
+      ...failedBackupDecisions(decided, source),
       ...crossNode.decisions,
     ]),
-    ...(causes.length > 0 && units.length > 0 && { causes: [...causes] }),
+    ...(causes.length > 0 && { causes }),
     ...(unseen.length > 0 && { unseen_secrets: unseen }),
     counts: countsOf(units, state),
     worst_risk: worstRisk(units),
     units,
+    ...(parts.length > 0 && { parts }),
+    ...(statements.length > 0 && { statements }),
     ...(schedules.length > 0 && { schedules }),
     nodes,
   };
+}
+
+/** A reviewer decides on what this merge does to nodes that are down, and not on their older backlog. */
+function withPerformedWork(unit: PlannedUnit, parts: readonly PlannedWork[]): PlannedUnit {
+  const groups = parts.filter((work) => work.unit === unit.unit && isPerformed(work) && work.items.length > 0);
+  return groups.length === 0 && unit.unrelated ? unit : { ...unit, groups };
 }
 
 function unseenSecrets({ units }: FleetPlan): string[] {
@@ -216,7 +239,11 @@ function isShown({ unit, next, repairs }: UnitPlan, base: DesiredState | null): 
   return base !== null && declarationOf(unit.id, base)?.digest !== unit.digest;
 }
 
-function unitsOf(plans: readonly UnitPlan[], source: PlanSource, nodes: readonly PlannedNode[]): PlannedUnit[] {
+function unitsOf(
+  plans: readonly UnitPlan[],
+  source: PlanSource & Pick<UnitContext, "availability">,
+  nodes: readonly PlannedNode[],
+): PlannedUnit[] {
   const before = new Map<string, string[]>();
   const starting = readyUnitPlans(plans);
   const due = new Set(starting.map(({ unit }) => unit.id));
@@ -236,8 +263,8 @@ function unitsOf(plans: readonly UnitPlan[], source: PlanSource, nodes: readonly
     healthy: plans.length === 0 ? new Map() : healthyByClass(source, nodes),
     versionBefore: (plan) => versionBefore(plan, source),
     items: source.items,
-    repairs: source.repairs ?? new Map(),
-    availability: new Availability(source.state, source.observedState, source.now),
+    repairs: source.repairs,
+    availability: source.availability,
     nodeDurations: nodeDurations(source.observedState),
     scheduleMs: source.scheduleMs,
   };

@@ -20,22 +20,37 @@ export function describeFailurePolicy(
     guarded.length === 0
       ? ""
       : `; ${guarded[0]}${more} may lock out SSH: what can be undone is rolled back unless a new connection confirms it within ${wait}`;
-  return `${describeOutcome(unit, next, items)}${guard}`;
+  return `${describeOutcome(failureOutcome(unit, next, items))}${guard}`;
 }
 
-function describeOutcome(unit: Unit, next: NextUnitAction, items: readonly PlannedItem[]): string {
-  const command = items.find(({ irreversible }) => irreversible === RUNS_COMMAND);
+/** What happens to a node on which a unit fails. */
+export interface FailureOutcome {
+  readonly rollsBack: boolean;
+  /** Why nothing can roll it back, or null if that is possible. */
+  readonly lasting: string | null;
+  /** The command without undo after which the node is no longer rolled back, or null if there is none. */
+  readonly unless: string | null;
+}
+
+export function failureOutcome(unit: Unit, next: NextUnitAction, all: readonly PlannedItem[]): FailureOutcome {
+  const items = all.filter(({ kind }) => kind !== "keep" && kind !== "obstacle");
   const lasting = whyNoRollback(
     unit,
     next,
     items.filter(({ irreversible }) => irreversible !== RUNS_COMMAND),
   );
-  if (lasting !== null) return `the node is not rolled back, because ${lasting}`;
-  if (unit.onFailure === "print") return "the node stays as it is, and the rollback steps are printed";
-  if (command === undefined) return "the node is rolled back";
+  if (lasting !== null || unit.onFailure === "print") return { rollsBack: false, lasting, unless: null };
 
-  const others = new Set(items.flatMap((item) => (item.irreversible === RUNS_COMMAND ? item.resource : []))).size > 1;
-  return `the node is rolled back unless ${command.id ?? command.resource}${others ? " or another command" : ""} has run, because it has no undo`;
+  const commands = items.filter(({ irreversible }) => irreversible === RUNS_COMMAND);
+  const [first] = commands;
+  const others = new Set(commands.map(({ resource }) => resource)).size > 1 ? " or another command" : "";
+  return { rollsBack: true, lasting, unless: first === undefined ? null : `${first.id ?? first.resource}${others}` };
+}
+
+function describeOutcome({ rollsBack, lasting, unless }: FailureOutcome): string {
+  if (lasting !== null) return `the node is not rolled back, because ${lasting}`;
+  if (!rollsBack) return "the node stays as it is, and the rollback steps are printed";
+  return `the node is rolled back${unless === null ? "" : ` unless ${unless} has run, because it has no undo`}`;
 }
 
 /** Returns why a change cannot be rolled back, or null if all of it can. */

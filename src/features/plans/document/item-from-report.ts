@@ -12,6 +12,7 @@ import {
   itemKind,
   NEW_SECRET_VALUE,
   NOT_TAKEN_OVER,
+  possibleRestarts,
 } from "../../../plan/document/planned-item.ts";
 import type { DeclaredResource, ResourceFinding } from "../../../resources/contract.ts";
 import { mayLockOut } from "../../../resources/may-lock-out.ts";
@@ -62,6 +63,7 @@ export function itemFromReport(
     kind: itemKind(finding, resource.type, false),
     verb: finding.verb,
     ...detailField(now, finding),
+    ...possibleRestarts(now, finding),
     params,
     runs:
       typeof params.run === "string"

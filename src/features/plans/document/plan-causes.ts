@@ -1,6 +1,7 @@
-import type { DesiredState } from "../../../desired/desired-state.ts";
+import type { DesiredState, Role } from "../../../desired/desired-state.ts";
 import { type FleetDraft, readDraft } from "../../../desired/draft.ts";
 import { findPlaintextSecrets } from "../../../desired/exposed-secrets.ts";
+import { formerNames } from "../../../desired/former-names.ts";
 import { groupBy } from "../../../kit/group-by.ts";
 import type { PlanCause } from "../../../model/document/plan-document.ts";
 import { resourceName } from "../../../model/node/resource-name.ts";
@@ -14,14 +15,19 @@ import { secretRefsOf } from "../../../resources/marked-secrets.ts";
 import { isList, isMap, type TemplateValue, type TemplateValueMap } from "../../../templates/jinja/value.ts";
 import { comparedDeclarationsOf, declarationOf } from "../../../units/index.ts";
 
-/** Lists the variables, secrets and versions that differ between two revisions. Each is named once. */
-export function planCauses(base: TrustSource, head: TrustSource): readonly PlanCause[] {
+/** The name of the setting that stands for the rename of a node. */
+export const NODE_NAME = "node";
+
+/** Lists the settings, variables, secrets and versions that differ between two revisions. Each is named once. */
+export function planCauses(base: TrustSource | null, head: TrustSource): readonly PlanCause[] {
+  if (base === null) return [];
+
   const drafts = [readDraft(base.files), readDraft(head.files)] as const;
-  const exposed = drafts.flatMap(findPlaintextSecrets).flatMap(({ value }) => (value === "" ? [] : value));
-  const mask = (text: string | null): string | null =>
-    text === null ? null : exposed.reduce((masked, value) => masked.replaceAll(value, "<hidden>"), text);
+  const mask = createValueMask(drafts);
 
   const found = [
+    ...changedSettings(base.state, head.state),
+    ...renamedNodes(base.state, head.state),
     ...changedVariables(...drafts),
     ...rotatedSecrets(base.state, head.state),
     ...changedFields(base.state, head.state),
@@ -40,6 +46,48 @@ export function planCauses(base: TrustSource, head: TrustSource): readonly PlanC
   );
 }
 
+/** Returns a function that hides the passwords which these fleets have in plain variables. */
+export function createValueMask(drafts: readonly FleetDraft[]): (text: string | null) => string | null {
+  const exposed = drafts.flatMap(findPlaintextSecrets).flatMap(({ value }) => (value === "" ? [] : value));
+  return (text) =>
+    text === null ? null : exposed.reduce((masked, value) => masked.replaceAll(value, "<hidden>"), text);
+}
+
+/** The keys of a role that decide what later runs do, and that no item shows. */
+const ROLE_SETTINGS: Readonly<Record<string, (role: Role) => string | undefined>> = {
+  mode: ({ mode }) => mode,
+  on_release: ({ onRelease }) => onRelease,
+  "rollout.max_unavailable": ({ rollout }) => rollout.maxUnavailable?.toString(),
+  "drain.on": ({ drain }) => drain?.on.join(" ") || undefined,
+  "drain.only": ({ drain }) => drain?.only?.join(" "),
+  "drain.out": ({ drain }) => drain?.out,
+  "drain.in": ({ drain }) => drain?.in,
+};
+
+function changedSettings(base: DesiredState, head: DesiredState): readonly PlanCause[] {
+  return [...head.roles].flatMap(([role, after]) => {
+    const before = base.roles.get(role);
+    if (before === undefined) return [];
+
+    return Object.entries(ROLE_SETTINGS).flatMap(([name, read]): readonly PlanCause[] => {
+      const from = read(before) ?? null;
+      const to = read(after) ?? null;
+      return from === to ? [] : [{ kind: "setting", name, places: [unitId("role", role)], from, to }];
+    });
+  });
+}
+
+function renamedNodes(base: DesiredState, head: DesiredState): readonly PlanCause[] {
+  const known = new Set(base.nodes.map(({ name }) => name));
+  return [...formerNames(head.nodes, (name) => known.has(name))].map(([to, from]) => ({
+    kind: "setting",
+    name: NODE_NAME,
+    places: [to],
+    from,
+    to,
+  }));
+}
+
 /** A file that is new as a whole is left out, because the plan shows its node or role as new. */
 function changedVariables(base: FleetDraft, head: FleetDraft): readonly PlanCause[] {
   const before = variablesByFile(base);
@@ -49,7 +97,7 @@ function changedVariables(base: FleetDraft, head: FleetDraft): readonly PlanCaus
   });
 }
 
-function variablesByFile({ fleet, groups, roles, nodes }: FleetDraft): ReadonlyMap<string, TemplateValueMap> {
+export function variablesByFile({ fleet, groups, roles, nodes }: FleetDraft): ReadonlyMap<string, TemplateValueMap> {
   const layers = [...(fleet === null ? [] : [fleet]), ...groups, ...roles, ...nodes];
   return new Map(layers.map(({ source, value }) => [source.file, value.vars]));
 }
@@ -85,7 +133,7 @@ function differingParts(old: readonly TemplateValue[], now: readonly TemplateVal
   return [format(before), format(after)];
 }
 
-function textOf(value: TemplateValue | undefined): string | null {
+export function textOf(value: TemplateValue | undefined): string | null {
   if (value === undefined) return null;
   return typeof value === "string" && value !== "" ? value : JSON.stringify(value);
 }

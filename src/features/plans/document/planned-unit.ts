@@ -1,14 +1,8 @@
 import type { DesiredState } from "../../../desired/desired-state.ts";
-import { anonymize } from "../../../kit/anonymize.ts";
-import { cached } from "../../../kit/cached.ts";
-import { compareText } from "../../../kit/compare-text.ts";
-import { sha256Hex } from "../../../kit/digest.ts";
-import { groupBy } from "../../../kit/group-by.ts";
-import { stableJson } from "../../../kit/stable-json.ts";
 import { abbreviateList } from "../../../kit/text.ts";
 import type { PlanCounts, PlannedGroup, PlannedItem, PlannedUnit } from "../../../model/document/plan-document.ts";
 import { formatAction, formatAdvice } from "../../../model/next-step.ts";
-import { ownerOf } from "../../../model/unit.ts";
+import { ownerOf, parseUnit } from "../../../model/unit.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
 import { describeProgramDowngrades, describeUnmergedCode } from "../../../plan/data/unrecorded-code.ts";
 import { describeVersion, type VerifiedVersion } from "../../../plan/deployed/deployed-version.ts";
@@ -34,6 +28,7 @@ import { companionNotes } from "./companion-notes.ts";
 import { describeFailurePolicy, rollsBackAutomatically } from "./describe-failure-policy.ts";
 import { crossingDrainNotes, withDrainItems } from "./drain-items.ts";
 import { expectedDuration } from "./expected-duration.ts";
+import { groupsOf } from "./item-groups.ts";
 import { missingRestartWarnings } from "./missing-restart-warnings.ts";
 import { engineRestartNotes } from "./neighbor-notes.ts";
 import { routineChecks } from "./routine-checks.ts";
@@ -125,6 +120,7 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
     enforced: unit.enforced,
     provable: isProvable(unit) && doubt === null,
     ...(doubt === null ? {} : { why_unprovable: doubt }),
+    ...manualFields(plan, context.state),
     ...(round && { round: round.number }),
     next: nextOf(next, plan),
     waves,
@@ -177,6 +173,12 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
     escapes: overridesOf(plan),
     conflicts: [],
   };
+}
+
+function manualFields({ unit, cells }: UnitPlan, { parcels }: DesiredState): Pick<PlannedUnit, "by_hand"> {
+  const nodes = cells.flatMap((cell) => (cell.state === "pending" && cell.reason === "by-hand" ? cell.node : []));
+  const change = parcels.get(parseUnit(unit.id)?.name ?? "")?.change;
+  return nodes.length > 0 && change?.kind === "command" ? { by_hand: { instruction: change.apply.trim(), nodes } } : {};
 }
 
 /** The rules are in no resource, so no item shows that they change. */
@@ -268,45 +270,6 @@ function countItems(groups: readonly PlannedGroup[]): PlanCounts {
   const counts = { ...NO_ITEMS };
   for (const { nodes, items } of groups) for (const { kind } of items) counts[kind] += nodes.length;
   return counts;
-}
-
-/** Groups nodes of the same class that have identical items, largest group first. */
-function groupsOf(
-  { unit }: Pick<UnitPlan, "unit">,
-  attempted: ReadonlySet<string>,
-  itemsOf: ReadonlyMap<string, readonly PlannedItem[]>,
-): PlannedGroup[] {
-  const digests = new Map<readonly PlannedItem[], string>();
-  const firsts = new Map<string, readonly PlannedItem[]>();
-  const kindOf = (items: readonly PlannedItem[]): string =>
-    cached(digests, items, () => sha256Hex(stableJson(items.map(comparable))));
-
-  const targets = unit.targets.filter(({ node }) => attempted.has(node) && itemsOf.has(node));
-  const alike = groupBy(targets, (target) => `${kindOf(itemsOf.get(target.node) ?? [])} ${target.class}`);
-  const groups = [...alike.values()].flatMap((nodes): PlannedGroup[] => {
-    const [first] = nodes;
-    const items = itemsOf.get(first?.node ?? "") ?? [];
-    if (first === undefined || items.length === 0) return [];
-
-    return [
-      {
-        same: kindOf(items),
-        class: first.class,
-        nodes: nodes.map(({ node }) => node).sort(),
-        items: [...cached(firsts, kindOf(items), () => items)],
-      },
-    ];
-  });
-  return groups.sort((a, b) => b.nodes.length - a.nodes.length || compareText(a.nodes[0] ?? "", b.nodes[0] ?? ""));
-}
-
-/** Normalizes an item, so that items differing only by their node's name or address compare as equal. */
-function comparable({ example, ...item }: PlannedItem): object {
-  if (example === undefined) return item;
-  const lines = JSON.stringify(item.content, (_, value: unknown) =>
-    typeof value === "string" ? anonymize(value, example) : value,
-  );
-  return { ...item, params: { ...item.params, sha256: null, size: null }, content: lines };
 }
 
 function exampleNotes(groups: readonly PlannedGroup[]): readonly string[] {

@@ -1,11 +1,14 @@
 import type { DesiredState } from "../../../desired/desired-state.ts";
-import type { PlannedGroup, PlannedUnit } from "../../../model/document/plan-document.ts";
+import { groupBy } from "../../../kit/group-by.ts";
+import type { PlannedUnit, PlannedWork } from "../../../model/document/plan-document.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
 import { changedUnits, unitDigestsOf } from "../../../plan/fleet/changed-units.ts";
 import type { UnitStage } from "../../../plan/fleet/fleet-plan.ts";
 import { rollbacksByUnit } from "../../../plan/rollback/rollback-log.ts";
-import { carriesChange, stagesWaitingAt, verifiedProof } from "../../../plan/stages/carried-change.ts";
+import { carriesChange, isLive, stagesWaitingAt, verifiedProof } from "../../../plan/stages/carried-change.ts";
 import { assignmentIn } from "../../../units/assignment-in.ts";
+import type { PredictedChange } from "../parts/predict-change.ts";
+import { changedLinesOf } from "./diff-lines.ts";
 
 interface OriginSource {
   readonly state: DesiredState;
@@ -13,43 +16,58 @@ interface OriginSource {
   readonly earlierStates?: readonly DesiredState[];
   readonly observedState: ObservedState;
   readonly now: Date;
+  readonly predicted: PredictedChange;
 }
 
 /** Marks the units that this change does not touch, and those that would release an earlier change with it. */
 export function withOrigins(units: readonly PlannedUnit[], source: OriginSource): PlannedUnit[] {
-  const { state, baseState, observedState, now } = source;
+  const { state, baseState, observedState, now, predicted } = source;
   if (baseState === null || units.length === 0) return [...units];
 
   const own = new Set(changedUnits(unitDigestsOf(baseState), unitDigestsOf(state)));
-  const isStaged = units.some(({ unit, stages }) => own.has(unit) && stages !== undefined);
+  const isStaged = predicted.tip !== null && units.some(({ unit, stages }) => own.has(unit) && stages !== undefined);
   const waiting = isStaged ? stagesWaitingAt(baseState, observedState, now) : null;
   return units.map((planned): PlannedUnit => {
     if (!own.has(planned.unit)) return { ...planned, unrelated: true };
 
-    const stage = planned.held ? undefined : waiting?.get(planned.unit);
+    const isPromoted = planned.held === undefined && predicted.change?.promotes(planned.unit) === true;
+    const stage = isPromoted ? waiting?.get(planned.unit) : undefined;
     const nodes = stage === undefined ? [] : nodesLackingEarlierChange(planned, stage, source);
-    if (stage === undefined || nodes.length === 0) return planned;
-
-    const later = planned.stages?.slice(planned.stages.findIndex(({ name }) => name === stage.name)) ?? [];
-    const mixed = new Set(later.flatMap((origin) => origin.nodes));
-    return {
-      ...planned,
-      carries: { stage: stage.name, nodes },
-      groups: planned.groups.map((group) => (group.nodes.some((node) => mixed.has(node)) ? relabelled(group) : group)),
-    };
+    return stage === undefined || nodes.length === 0 ? planned : { ...planned, carries: { stage: stage.name, nodes } };
   });
+}
+
+/** Adds the lines that the change itself adds or removes to a unit that a rollback holds. */
+export function withOwnLines(unit: PlannedUnit, parts: readonly PlannedWork[]): PlannedUnit {
+  if (unit.held === undefined) return unit;
+
+  const linesOf = (groups: PlannedUnit["groups"]): readonly { resource: string; line: string }[] =>
+    groups
+      .flatMap(({ items }) => items)
+      .flatMap(({ resource, content }) =>
+        content?.status === "text" ? changedLinesOf(content.diff).map((line) => ({ resource, line })) : [],
+      );
+  const proposed = parts.filter((work) => work.unit === unit.unit && work.part === "this-change" && !unit.unrelated);
+  const own = new Set(linesOf(proposed).map((line) => JSON.stringify(line)));
+  const shown = linesOf(unit.groups).filter((line) => own.has(JSON.stringify(line)));
+
+  const lines = [...groupBy(shown, ({ resource }) => resource)].map(([resource, those]) => ({
+    resource,
+    lines: [...new Set(those.map(({ line }) => line))],
+  }));
+  return { ...unit, held: { ...unit.held, own_lines: lines } };
 }
 
 function nodesLackingEarlierChange(
   { unit, stages = [] }: PlannedUnit,
   stage: UnitStage,
-  { state, baseState, earlierStates = [], observedState }: OriginSource,
+  { state, baseState, earlierStates = [], observedState, now }: OriginSource,
 ): NonNullable<PlannedUnit["carries"]>["nodes"] {
   const due = new Set(stages.flatMap(({ nodes }) => nodes));
   const [last] = rollbacksByUnit(observedState).get(unit) ?? [];
   const rolledBack = new Map(last?.request.pins.map(({ node, from }) => [node, from?.digest]));
   return stage.nodes.flatMap((node) => {
-    if (!due.has(node)) return [];
+    if (!due.has(node) || !isLive(node, state, observedState, now)) return [];
 
     // This change corrects the release that was rolled back, which is no other change that it brings along.
     const digest = baseState && assignmentIn(baseState, unit, node)?.digest;
@@ -63,14 +81,4 @@ function nodesLackingEarlierChange(
       carriesChange(unit, node, { before: applied, after: state }, { before: applied, after: baseState });
     return isCarried ? { node, applied: proof?.commit ?? null } : [];
   });
-}
-
-/** Corrects the header of each diff, which would attribute the earlier change to this one. */
-function relabelled(group: PlannedGroup): PlannedGroup {
-  const items = group.items.map((item) => {
-    if (item.content?.status !== "text") return item;
-    const diff = item.content.diff.replace(/^(--- .*\n\+\+\+ .*\t)this change$/m, "$1this and earlier changes");
-    return { ...item, content: { ...item.content, diff } };
-  });
-  return { ...group, items };
 }

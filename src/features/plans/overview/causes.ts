@@ -1,20 +1,12 @@
 import { plural } from "../../../kit/text.ts";
+import { affectedNodes } from "../../../model/document/affected-nodes.ts";
 import type { PlanCause, PlannedItem, PlannedUnit } from "../../../model/document/plan-document.ts";
 import { describeNonTextComparison } from "../../../output/text/content-diff.ts";
 import { code, list, nodeNames, type Phrase, phrase, strong } from "../../../output/text/phrase.ts";
 import { isDestructive } from "../comment/words.ts";
-import {
-  distinct,
-  type Effect,
-  effectsOf,
-  groupAlike,
-  isNewUnit,
-  nodesOf,
-  unitNames,
-  unitsOfEffects,
-} from "./effects.ts";
-import { nameRoleChanges } from "./other-changes.ts";
-import { changeKey, linesWithSign, shortDiff } from "./short-diff.ts";
+import { changeKey, diffTitleOf, linesWithSign, MIXED_TITLE, shortDiff } from "../document/diff-lines.ts";
+import { changesNode } from "../parts/performed-work.ts";
+import { distinct, groupAlike, isNewUnit, nodesOf, unitNames, unitsOfEffects, type WorkItem } from "./effects.ts";
 
 /** A change of a file's content that no changed value explains. */
 export interface ShownDiff {
@@ -22,8 +14,6 @@ export interface ShownDiff {
   readonly lines: readonly string[];
   /** The {@link changeKey} of the diff. */
   readonly key: string;
-  /** Set for lines that wait behind a rollback, and are no part of the planned change. */
-  readonly isHeld?: boolean;
 }
 
 /** Why nodes change. */
@@ -38,49 +28,56 @@ export interface Causes {
   readonly others: readonly Phrase[];
 }
 
-export function causesOf(causes: readonly PlanCause[], units: readonly PlannedUnit[]): Causes {
-  const effects = units.flatMap(ownEffects).filter(({ item }) => item.verb !== "noop");
+/** Explains the items of one part of a plan by these causes. `units` are those that the part introduces or changes. */
+export function causesOf(
+  causes: readonly PlanCause[],
+  items: readonly WorkItem[],
+  units: readonly PlannedUnit[],
+): Causes {
+  const effects = items.filter(({ item }) => item.verb !== "noop");
   const explained = new Map(effects.map((effect) => [effect, causesOfDiff(diffOf(effect.item), causes)]));
 
-  // The versions of a downgrade are among the dangers.
-  const resources = new Set(effects.flatMap(({ item }) => (item.params.downgrade === true ? [] : item.resource)));
-  const shown = causes.filter((cause) =>
-    cause.kind === "field" ? isOwnField(cause, causes, resources) : units.length > 0,
+  // The versions of a downgrade are among the dangers, and the keys of what is removed no longer matter.
+  const resources = new Set(
+    effects.flatMap(({ item }) => (item.params.downgrade === true || item.kind === "remove" ? [] : item.resource)),
   );
+  const shown = causes.filter((cause) => cause.kind !== "field" || isOwnField(cause, causes, resources));
   const named = new Set(shown.flatMap(({ kind, places }) => (kind === "variable" ? [] : places)));
   const rest = effects.filter((effect) => explained.get(effect)?.length === 0);
 
-  const explainedBy = (cause: PlanCause): readonly Effect[] =>
+  const explainedBy = (cause: PlanCause): readonly WorkItem[] =>
     effects.filter((effect) => explained.get(effect)?.includes(cause));
   const reach = causes.slice(0, MAX_EXPLAINING).map((cause) => ({ cause, nodes: nodesOf(explainedBy(cause)) }));
   return {
-    values: shown.map((cause) => valueLine(cause, explainedBy(cause))),
+    values: withMovedVariables(shown).map((cause) => valueLine(cause, explainedBy(cause))),
     reach: reach.filter(({ nodes }) => nodes.length > 0),
     diffs: shownDiffs(rest.filter(isShownAsDiff)),
-    others: units.flatMap((unit) =>
+    others: distinct([...units, ...rest.map(({ unit }) => unit)].map(({ unit }) => unit)).flatMap((id) =>
       otherLines(
-        unit,
-        rest.filter((effect) => effect.unit === unit && !isShownAsDiff(effect) && !named.has(effect.item.resource)),
+        id,
+        units.find(({ unit }) => unit === id),
+        rest.filter((effect) => effect.unit.unit === id && !isShownAsDiff(effect) && !named.has(effect.item.resource)),
       ),
     ),
   };
 }
 
-/** Leaves out the nodes that also get an earlier change, unless no other node shows this one. */
-function ownEffects(unit: PlannedUnit): readonly Effect[] {
-  const alone = unit.groups.filter(({ nodes }) => !includesEarlierChange(unit, nodes));
-  return effectsOf(unit, alone.length > 0 ? alone : unit.groups);
-}
+/** Joins the removal of a variable from some files and its addition to others, if its value stays. */
+function withMovedVariables(
+  causes: readonly PlanCause[],
+): readonly (PlanCause & { readonly left?: readonly string[] })[] {
+  const isMove = (old: PlanCause, now: PlanCause): boolean =>
+    old.kind === "variable" && old.name === now.name && old.to === null && now.from === null && old.from === now.to;
 
-export function includesEarlierChange({ carries, stages = [] }: PlannedUnit, nodes: readonly string[]): boolean {
-  if (carries === undefined) return false;
-  const later = stages.slice(stages.findIndex(({ name }) => name === carries.stage));
-  const behind = new Set(later.flatMap((stage) => stage.nodes));
-  return nodes.some((node) => behind.has(node));
+  return causes.flatMap((cause) => {
+    if (causes.some((other) => isMove(cause, other))) return [];
+    const old = causes.find((other) => isMove(other, cause));
+    return old === undefined ? cause : { ...cause, left: old.places };
+  });
 }
 
 /** A whole new role is summarized instead, and a cron job is shown as the command that it runs. */
-function isShownAsDiff({ item }: Effect): boolean {
+function isShownAsDiff({ item }: WorkItem): boolean {
   const isEdit = diffOf(item) !== null && item.kind !== "remove" && item.basis !== "unknown";
   return (
     isEdit &&
@@ -107,7 +104,7 @@ function causesOfDiff(diff: string | null, causes: readonly PlanCause[]): readon
   const replaced = before.map((line, index) =>
     causes.slice(0, MAX_EXPLAINING).reduce((text, cause) => {
       const { kind, from, to } = cause;
-      if (kind === "field" || !from || to === null || text === after[index]) return text;
+      if (kind === "field" || kind === "setting" || !from || to === null || text === after[index]) return text;
       if (!text.includes(from) || !after[index]?.includes(to)) return text;
       used.add(cause);
       return text.split(from).join(to);
@@ -127,20 +124,28 @@ function isOwnField(
   return places.some((place) => planned.has(place)) && !causes.some(isSetBy);
 }
 
-function valueLine({ kind, name, places, from, to }: PlanCause, explained: readonly Effect[]): Phrase {
+function valueLine(cause: PlanCause & { readonly left?: readonly string[] }, explained: readonly WorkItem[]): Phrase {
+  const { kind, name, places, from, to, left } = cause;
   const where = list(places.map(code), 3);
   const change = phrase`${from === null ? "not set" : code(from)} → ${to === null ? "not set" : code(to)}`;
   if (kind === "field") return phrase`${where} ${name}: ${change}`;
+  if (kind === "setting") return phrase`${strong("Setting")} ${code(name)} of ${unitNames(places)}: ${change}.`;
+  if (left !== undefined)
+    return phrase`${strong("Variable")} ${code(name)} moves from ${list(left.map(code), 3)} to ${where}, and stays ${code(to ?? "")}.`;
+
   const files = distinct(explained.map(({ item }) => item.resource));
   const what = files.length > 2 ? phrase`${plural(files.length, "file")}` : list(files.map(code));
   const reach = files.length === 0 ? [] : phrase`. It changes ${what} of ${unitsOfEffects(explained)}`;
   if (kind === "variable") return phrase`${strong("Variable")} ${code(name)}: ${change} in ${where}${reach}.`;
-  const uses = files.length < places.length ? phrase`. It is used by ${list(places.map(code), places.length)}` : reach;
+
+  // A new use is a trust change, so a long list of the old ones would only repeat earlier reviews.
+  const users = places.length > 3 ? phrase`the same ${places.length} resources as before` : list(places.map(code));
+  const uses = files.length < places.length ? phrase`. It is used by ${users}` : reach;
   return phrase`${strong("Secret")} ${code(name)} gets a new value (revision ${change})${uses}.`;
 }
 
-function shownDiffs(effects: readonly Effect[]): readonly ShownDiff[] {
-  const keyOf = ({ item }: Effect): string => changeKey(item.resource, diffOf(item) ?? "");
+function shownDiffs(effects: readonly WorkItem[]): readonly ShownDiff[] {
+  const keyOf = ({ item }: WorkItem): string => changeKey(item.resource, diffOf(item) ?? "");
   const alike = groupAlike(effects, keyOf);
   const variants = new Map(
     groupAlike(alike, ([{ item }]) => item.resource).map((all) => [all[0][0].item.resource, all.length]),
@@ -148,62 +153,51 @@ function shownDiffs(effects: readonly Effect[]): readonly ShownDiff[] {
 
   return alike
     .toSorted((a, b) => Number(a[0].item.kind === "create") - Number(b[0].item.kind === "create"))
-    .flatMap((those) => {
-      const { item, unit, nodes } = those[0];
+    .map((those) => {
+      const { item } = those[0];
       const example = item.example === undefined ? [] : phrase`, as on ${code(item.example.name)}`;
       const on = (variants.get(item.resource) ?? 0) > 1 ? phrase` on ${nodeNames(nodesOf(those))}` : example;
-      const origin = unit.unrelated
-        ? ""
-        : includesEarlierChange(unit, nodes)
-          ? ", together with the earlier change"
-          : "";
+      const mixed = diffTitleOf(diffOf(item) ?? "") === MIXED_TITLE ? ", together with this change" : "";
 
       const state = item.kind === "create" ? "new, " : "";
-      const diff = {
-        title: phrase`${code(item.resource.replace(/^file:/, ""))} (${state}${unitsOfEffects(those)})${on}${origin}`,
+      return {
+        title: phrase`${code(item.resource.replace(/^file:/, ""))} (${state}${unitsOfEffects(those)})${on}${mixed}${describeInPlace(those)}`,
         lines: shortDiff(diffOf(item) ?? ""),
         key: keyOf(those[0]),
       };
-      return separateHeldLines(diff, those[0]);
-    })
-    .toSorted((a, b) => Number(a.isHeld === true) - Number(b.isHeld === true));
+    });
 }
 
-/** Shows the lines of the planned change apart from those that a rollback holds. */
-function separateHeldLines(diff: ShownDiff, { unit: { held }, item }: Effect): readonly ShownDiff[] {
-  if (held?.own_lines === undefined) return [diff];
-
-  const own = new Set(held.own_lines.find(({ resource }) => resource === item.resource)?.lines);
-  const isChanged = (line: string): boolean => /^[-+]/.test(line);
-  const [mine, others] = [true, false].map((isOwn) =>
-    diff.lines.filter((line) => isChanged(line) && own.has(line) === isOwn),
-  );
-  const ofChange = { ...diff, title: phrase`${diff.title}, from this change` };
-  const ofHold = { ...diff, title: phrase`${diff.title}, held with ${nameRoleChanges(held.changes)}`, isHeld: true };
-  if (!mine?.length || !others?.length) return [mine?.length ? ofChange : ofHold];
-
-  return [
-    { ...ofChange, lines: mine },
-    { ...ofHold, lines: others },
-  ];
+function describeInPlace(effects: readonly WorkItem[]): string {
+  return effects.every(({ when }) => when === "in-place") ? ". Nodes already have this" : "";
 }
 
 function isCommand({ verb, runs }: PlannedItem): boolean {
   return verb === "run" && runs.length > 0;
 }
 
-function otherLines(unit: PlannedUnit, effects: readonly Effect[]): readonly Phrase[] {
-  // Restarts are in the headline, and commands and removals are among the dangers.
-  const rest = effects.filter(({ item }) => item.kind !== "restart" && !isCommand(item) && !isDestructive(item));
+function otherLines(id: string, unit: PlannedUnit | undefined, effects: readonly WorkItem[]): readonly Phrase[] {
+  // Restarts are in the headline, and commands and removals are among the dangers unless nodes already have the result.
+  const isSaid = ({ item, when }: WorkItem): boolean =>
+    item.kind === "restart" || isCommand(item) || (isDestructive(item) && when !== "in-place");
+  const rest = effects.filter((effect) => !isSaid(effect));
   const items = groupAlike(rest, ({ item }) => itemPhrase(item)).map(([{ item }]) => itemPhrase(item));
-  const name = unitNames([unit.unit]);
-  if (!isNewUnit(unit)) {
-    const isWhole = effects.every(({ item }) => item.basis === "unknown") && effects.length > 1;
-    return items.length === 0 ? [] : [phrase`${isWhole ? "Applies" : "Changes in"} ${name}: ${list(items)}`];
-  }
+  const name = unitNames([id]);
+  const title = unit === undefined || unit.title === "" ? [] : phrase` (${unit.title.replace(/\.$/, "")})`;
 
-  const title = unit.title === "" ? [] : phrase` (${unit.title.replace(/\.$/, "")})`;
-  return [phrase`${strong("New")} ${name}${title}${items.length === 0 ? [] : phrase`: ${list(items)}`}`];
+  if (unit?.library !== undefined && isNewUnit(unit))
+    return [phrase`${strong("New")} ${name}${title}, unedited from rollcall's library`];
+  const takesOver = unit?.kind === "role" && unit.groups.length === 0 && affectedNodes(unit).length > 0;
+  if (unit !== undefined && isNewUnit(unit) && takesOver)
+    return [phrase`${strong("New")} ${name}${title}. The nodes already have its resources.`];
+  if (unit !== undefined && isNewUnit(unit))
+    return [phrase`${strong("New")} ${name}${title}${items.length === 0 ? [] : phrase`: ${list(items)}`}`];
+  if (items.length === 0) return [];
+
+  // The resources of a role that only reaches further nodes were reviewed with the role.
+  const isWhole = effects.every(({ item }) => item.basis === "unknown" || !changesNode(item)) && items.length > 1;
+  if (isWhole) return [phrase`Applies all of ${name} to ${nodeNames(nodesOf(rest))}`];
+  return [phrase`Changes in ${name}: ${list(items)}${describeInPlace(rest)}`];
 }
 
 function itemPhrase(item: PlannedItem): Phrase {

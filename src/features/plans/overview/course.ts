@@ -1,11 +1,15 @@
 import { plural } from "../../../kit/text.ts";
 import { affectedNodes } from "../../../model/document/affected-nodes.ts";
 import type { PlannedUnit } from "../../../model/document/plan-document.ts";
+import type { PlanStatement } from "../../../model/document/plan-statement.ts";
 import { type Freeze, isExceptedFromFreeze } from "../../../observed/freeze.ts";
 import { code, joinPhrases, list, nodeNames, type Phrase, phrase } from "../../../output/text/phrase.ts";
+import { restartKindOf, serviceNameOfItem } from "../../../plan/document/blast-radius.ts";
+import { changesNode, isUnderway } from "../parts/performed-work.ts";
 import type { PlannedCommand } from "./commands.ts";
-import { distinct, groupAlike, nodesOf, unitNames } from "./effects.ts";
+import { distinct, groupAlike, itemLabel, nodesOf, unitNames } from "./effects.ts";
 import { formatRoundedDuration } from "./plan-words.ts";
+import type { ShownUnit } from "./shown-units.ts";
 
 /** When a stage starts, and which nodes it changes. */
 export interface StageLine {
@@ -17,21 +21,23 @@ export interface StageLine {
 export interface Triggers {
   readonly start: Phrase;
   readonly promote: string;
+  /** The command that ends the hold of a rollback. */
+  readonly release: string;
 }
 
 /** Describes the rollout in one line for each stage. A stage has several only if its units wait for different things. */
-export function stageLines(units: readonly PlannedUnit[], triggers: Triggers, freeze?: Freeze): readonly StageLine[] {
+export function stageLines(units: readonly ShownUnit[], triggers: Triggers, freeze?: Freeze): readonly StageLine[] {
   const active = units.filter((unit) => affectedNodes(unit).length > 0);
   const parts = active.flatMap((unit) => {
-    const affected = new Set(affectedNodes(unit));
-    const attempted = new Set(unit.waves.flatMap(({ nodes }) => nodes));
+    const nodesAt = (time: string) => new Set(nodesOf(unit.works.filter(({ when }) => when === time)));
+    const attempted = nodesAt("now");
+    const staged = nodesAt("later");
     const stages = unit.stages ?? [{ name: "", state: "open", detail: "", nodes: [...attempted] }];
     const isFrozen = freeze !== undefined && !isExceptedFromFreeze(freeze, unit.unit);
 
     return stages.flatMap((stage, index) => {
-      const nodes = stage.nodes.filter((node) => affected.has(node));
-      const now = nodes.filter((node) => attempted.has(node));
-      const later = nodes.filter((node) => !attempted.has(node));
+      const now = stage.nodes.filter((node) => attempted.has(node));
+      const later = stage.nodes.filter((node) => staged.has(node));
       const base = { unit, index, name: stage.name };
 
       return [
@@ -48,7 +54,7 @@ export function stageLines(units: readonly PlannedUnit[], triggers: Triggers, fr
   const sorted = parts.toSorted((a, b) => Number(a.gate !== null) - Number(b.gate !== null) || a.index - b.index);
   const lines = groupAlike(sorted, ({ name, gate }) => [name, gate]);
   const immediate = lines.filter(([{ gate }]) => gate === null).length;
-  return lines.map((those, position) => {
+  const running = lines.map((those, position) => {
     const { name, gate } = those[0];
     const nodes = nodesOf(those);
     const isSplit = lines.some((other) => other !== those && other[0].name === name);
@@ -69,6 +75,21 @@ export function stageLines(units: readonly PlannedUnit[], triggers: Triggers, fr
       what: phrase`${place}${of}${order}${time}`,
     };
   });
+  return [...running, ...holdLines(units), ...returnLines(units)];
+}
+
+function holdLines(units: readonly ShownUnit[]): readonly StageLine[] {
+  const held = units.flatMap((unit) => (unit.held ? unit.works.filter(({ when }) => when === "held") : []));
+  return held.length === 0 ? [] : [{ when: phrase`When the hold ends`, what: nodeNames(nodesOf(held)) }];
+}
+
+/** A node that is marked down gets the change without another review, at the latest when its mark lapses. */
+function returnLines(units: readonly ShownUnit[]): readonly StageLine[] {
+  const down = units.flatMap(({ works }) => works.filter(({ when }) => when === "down"));
+  return groupAlike(down, ({ waits }) => waits).map((those) => ({
+    when: nodesOf(those).length === 1 ? phrase`When it returns` : phrase`When they return`,
+    what: phrase`${nodeNames(nodesOf(those))}, ${those[0].waits ?? "marked down"}`,
+  }));
 }
 
 /** A stage opens in the first scheduled run after its soak. `scheduleMs` is their interval, or null if it is not known. */
@@ -83,7 +104,7 @@ function gateOf(
   return phrase`After ${formatRoundedDuration(soak_ms)}${latest}${approval ? phrase` and ${code(promote)}` : []}`;
 }
 
-function orderOf(units: readonly PlannedUnit[], nodes: readonly string[]): Phrase {
+function orderOf(units: readonly ShownUnit[], nodes: readonly string[]): Phrase {
   if (nodes.length < 2) return [];
   const own = new Set(nodes);
   const waves = units.map((unit) => unit.waves.filter((wave) => wave.nodes.some((node) => own.has(node))));
@@ -95,31 +116,85 @@ function orderOf(units: readonly PlannedUnit[], nodes: readonly string[]): Phras
 }
 
 /** Returns the total expected duration of the next run, or nothing if any unit has no estimate. */
-function durationOf(units: readonly PlannedUnit[]): Phrase {
+function durationOf(units: readonly ShownUnit[]): Phrase {
   const times = units.filter(({ waves }) => waves.length > 0).map(({ duration }) => duration.expected_ms);
   if (times.includes(null)) return [];
   return phrase`, about ${formatRoundedDuration(times.reduce((sum: number, ms) => sum + (ms ?? 0), 0))}`;
 }
 
 /** Says how a change is checked, and what happens to a node on which it fails. */
-export function failureSentences(
-  units: readonly PlannedUnit[],
-  commands: readonly PlannedCommand[],
-): readonly Phrase[] {
-  const active = units.filter(isActive);
-  const outcomes = groupAlike(active, outcomeOf).map((those, _, all) => {
-    const subject = all.length === 1 ? phrase`it` : phrase`the change of ${unitNames(those.map(({ unit }) => unit))}`;
-    return phrase`If ${subject} fails, ${outcomeOf(those[0])}.`;
+export function failureSentences(units: readonly ShownUnit[], commands: readonly PlannedCommand[]): readonly Phrase[] {
+  const stated = underwayStatements(units).filter(({ kind }) => kind === "rolls-back" || kind === "stays");
+  const alike = groupAlike(stated, ({ kind, subject }) => [kind, subject]);
+
+  const outcomes = alike.map((those) => {
+    const own = distinct(those.map(({ unit }) => unit));
+    const differsByNode = stated.some((other) => !those.includes(other) && own.includes(other.unit));
+    const place = differsByNode ? phrase` on ${nodeNames(nodesOf(those))}` : [];
+    const subject = alike.length === 1 ? phrase`it` : phrase`the change of ${unitNames(own)}`;
+    return phrase`If ${subject} fails${place}, ${describeOutcome(those[0])}.`;
   });
-  return [...checkSentences(units, commands), ...outcomes];
+  return [...units.flatMap(orderSentence).slice(0, MAX_ORDERS), ...checkSentences(units, commands), ...outcomes];
 }
 
-function isActive(unit: PlannedUnit): boolean {
-  return affectedNodes(unit).length > 0 && unit.groups.length > 0;
+/** The most steps whose order a sentence can make clear. */
+const MAX_ORDERED = 6;
+const MAX_ORDERS = 3;
+
+/** Says where a command, such as a migration, stands among the other steps of its role. */
+function orderSentence({ groups, library, version }: ShownUnit): readonly Phrase[] {
+  const orders = groupAlike(groups, ({ items }) => items.filter(changesNode).map(itemLabel));
+  const steps = orders[0]?.[0].items.filter(changesNode) ?? [];
+  const isMixed = steps.some(({ verb }) => verb === "run") && steps.length > 1 && steps.length <= MAX_ORDERED;
+  if (orders.length !== 1 || !isMixed || library !== undefined || version?.from == null) return [];
+
+  const names = steps.map((item) => {
+    const restart = item.kind === "restart" ? restartKindOf(item) : null;
+    return restart === null ? code(itemLabel(item)) : phrase`the ${restart} of ${code(serviceNameOfItem(item))}`;
+  });
+  return [phrase`The order is ${joinPhrases(names, ", then ")}.`];
 }
+
+function describeOutcome({ kind, subject }: PlanStatement): Phrase {
+  if (kind === "stays") return phrase`the node stays as it is until you act`;
+  return phrase`the node is rolled back${subject === "" ? "" : " unless a command without undo has run"}`;
+}
+
+function underwayStatements(units: readonly ShownUnit[]): readonly PlanStatement[] {
+  return units.flatMap(({ statements }) => statements.filter(isUnderway));
+}
+
+function isActive({ groups }: ShownUnit): boolean {
+  return groups.some((work) => isUnderway(work) && work.items.some(changesNode));
+}
+
+/** Names the nodes that are drained. If only some are, it also names those that are interrupted in service. */
+function drainSentences(units: readonly ShownUnit[]): readonly Phrase[] {
+  const statements = underwayStatements(units);
+  const drains = statements.filter(({ kind }) => kind === "drains");
+  if (drains.length === 0) return [];
+
+  const drained = new Set(drains.flatMap(({ unit, nodes }) => nodes.map((node) => `${unit} ${node}`)));
+  const inService = (those: readonly PlanStatement[]): readonly string[] =>
+    distinct(those.flatMap(({ unit, nodes }) => nodes.filter((node) => !drained.has(`${unit} ${node}`)))).toSorted();
+  const activity = units.some(isActive) ? "changes" : "is checked";
+  if (inService(statements).length === 0) return [phrase`Each node is drained while it ${activity}.`];
+
+  const nodes = nodesOf(drains);
+  const hasOtherVisits = inService(statements).some((node) => nodes.includes(node));
+  const purpose = hasOtherVisits ? phrase` for ${unitNames(drains.map(({ unit }) => unit))}` : [];
+
+  const interrupted = inService(statements.filter(({ kind }) => INTERRUPTIONS.includes(kind)));
+  const others = interrupted.filter((node) => !nodes.includes(node));
+  const are = (those: readonly string[]): string => (those.length === 1 ? "is" : "are");
+  const contrast = others.length === 0 ? [] : phrase`, but ${nodeNames(others)} ${are(others)} not`;
+  return [phrase`${nodeNames(nodes)} ${are(nodes)} drained${purpose}${contrast}.`];
+}
+
+const INTERRUPTIONS: readonly PlanStatement["kind"][] = ["restarts", "stops", "reboots"];
 
 /** Says which drains, validators and health checks guard a change. */
-export function checkSentences(units: readonly PlannedUnit[], commands: readonly PlannedCommand[]): readonly Phrase[] {
+export function checkSentences(units: readonly ShownUnit[], commands: readonly PlannedCommand[]): readonly Phrase[] {
   const active = units.filter(isActive);
   const validators = distinct(
     commands.flatMap(({ step, text, isRoutine }) => (step === "validate" && isRoutine ? text.trim() : [])),
@@ -139,13 +214,7 @@ export function checkSentences(units: readonly PlannedUnit[], commands: readonly
   ];
 
   return [
-    ...(commands.some(({ step }) => step === "drain out") ? [phrase`Each node is drained while it changes.`] : []),
+    ...drainSentences(units),
     ...(checks.length === 0 ? [] : [phrase`Checked by ${joinPhrases(checks, ", and ")}.`]),
   ];
-}
-
-function outcomeOf({ rollback, groups }: PlannedUnit): string {
-  if (rollback.automatic !== true) return "the node stays as it is until you act";
-  const hasLastingCommand = groups.some(({ items }) => items.some(({ irreversible }) => irreversible !== undefined));
-  return `the node is rolled back${hasLastingCommand ? " unless a command without undo has run" : ""}`;
 }

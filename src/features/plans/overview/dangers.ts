@@ -6,12 +6,15 @@ import type {
   PlannedItem,
   PlannedUnit,
 } from "../../../model/document/plan-document.ts";
+import type { PlanPart } from "../../../model/document/plan-statement.ts";
 import { removedServices } from "../../../model/node/planned-container.ts";
 import { code, list, nodeNames, type Phrase, phrase } from "../../../output/text/phrase.ts";
 import { isPurging } from "../../../plan/document/planned-item.ts";
 import { withoutDisprovedWarnings } from "../../../strategies/reachability.ts";
 import { type Effect, effectsOf, groupAlike, isNewUnit, itemLabel, nodesOf, unitNames } from "./effects.ts";
 import { separateNewNodes } from "./new-nodes.ts";
+import { type EarlierChanges, nameOrigins } from "./other-changes.ts";
+import { mainPartOf, type ShownUnit } from "./shown-units.ts";
 
 /** Something that a reviewer has to weigh before the merge. */
 export interface Danger {
@@ -22,27 +25,41 @@ export interface Danger {
 }
 
 /** Lists the dangers of these units, most serious first. What several resources or units share is said once. */
-export function dangersOf(document: PlanDocument, units: readonly PlannedUnit[]): readonly Danger[] {
-  const lines = listLines(units, notableDecisions(document, units));
+export function dangersOf(
+  document: PlanDocument,
+  units: readonly ShownUnit[],
+  earlier: EarlierChanges = [],
+): readonly Danger[] {
+  const lines = listLines(units, notableDecisions(document, units)).map((line) => {
+    if (line.part === "this-change" || line.unit === null) return line;
+    const origin = nameOrigins([{ unit: line.unit, part: line.part }], earlier) ?? phrase`an earlier change`;
+    return { ...line, origin };
+  });
   return mergeLines(lines, new Set(units.flatMap(affectedNodes)), MAX_SUBJECTS);
 }
 
-/** Lists one unit's dangers with all their subjects, for a reader who already knows the unit and its nodes. */
-export function dangersWithin(document: PlanDocument, unit: PlannedUnit): readonly Danger[] {
+/** Lists the dangers of one unit in one part with all their subjects, for a reader who already knows the unit and `nodes`. */
+export function dangersWithin(
+  document: PlanDocument,
+  unit: ShownUnit,
+  part: PlanPart,
+  nodes: readonly string[],
+): readonly Danger[] {
   const decisions = notableDecisions(document, [unit]).filter((decision) => decision.unit === unit.unit);
-  const affected = new Set(affectedNodes(unit));
-  const lines = listLines([unit], decisions).map((line) => ({ ...line, unit: null }));
-  return mergeLines(lines, affected, Number.POSITIVE_INFINITY, () => []);
+  const lines = listLines([unit], decisions).flatMap((line) => (line.part === part ? { ...line, unit: null } : []));
+  return mergeLines(lines, new Set(nodes), Number.POSITIVE_INFINITY, () => []);
 }
 
-function listLines(units: readonly PlannedUnit[], decisions: readonly PlanDecision[]): readonly Line[] {
+function listLines(units: readonly ShownUnit[], decisions: readonly PlanDecision[]): readonly Line[] {
   const effects = units.flatMap((unit) => effectsOf(unit));
   const byItem = groupAlike(effects, ({ unit, item }) => [unit.unit, item.resource]);
   const items = new Map(byItem.map((those) => [`${those[0].unit.unit} ${those[0].item.resource}`, those]));
+  const mainParts = new Map<string | null, PlanPart>(units.map((unit) => [unit.unit, mainPartOf(unit)]));
+
   const decided = decisions.map((decision) => {
     const candidates = items.get(`${decision.unit} ${decision.subject}`) ?? [];
     const effect = candidates.find(({ item }) => item.kind === "remove" || isPurging(item)) ?? candidates[0];
-    return decisionLine(decision, effect?.item);
+    return decisionLine(decision, effect?.item, effect?.part ?? mainParts.get(decision.unit) ?? "this-change");
   });
 
   const isRemoval = ({ decision }: Line): boolean => decision?.code === "removes";
@@ -50,12 +67,13 @@ function listLines(units: readonly PlannedUnit[], decisions: readonly PlanDecisi
     ...decided.filter(isRemoval),
     ...units.flatMap(unitLines),
     ...effects.flatMap(effectLines),
+    ...units.flatMap(lockoutLines),
     ...decided.filter((line) => !isRemoval(line)),
   ];
 }
 
 /** Leaves out the decisions of other units, and those that any change of the same kind would have. */
-export function notableDecisions(document: PlanDocument, units: readonly PlannedUnit[]): readonly PlanDecision[] {
+export function notableDecisions(document: PlanDocument, units: readonly ShownUnit[]): readonly PlanDecision[] {
   const { decisions, nodes, trust } = document;
   const facts = new Map(nodes.map((node) => [node.node, node]));
   const added = new Set(separateNewNodes(trust).added);
@@ -67,6 +85,8 @@ export function notableDecisions(document: PlanDocument, units: readonly Planned
     const unit = byId.get(decision.unit);
     if (unit === undefined) return !document.units.some((other) => other.unit === decision.unit);
 
+    if (isSettled(decision, unit)) return false;
+
     // Nothing is known about a node that joins the roster, and it has never answered.
     const isOfNewNodes = decision.nodes.every((node) => added.has(node));
     if (decision.code === "canary")
@@ -77,6 +97,24 @@ export function notableDecisions(document: PlanDocument, units: readonly Planned
     const due = new Set([...affectedNodes(unit), ...unit.pending.map(({ node }) => node)]);
     return new Set([...due].map((node) => `${facts.get(node)?.class} ${facts.get(node)?.os}`)).size > 1;
   });
+}
+
+/** Returns whether someone has decided it already, or the plan says it in another place. */
+function isSettled({ code: kind, subject }: PlanDecision, { next, version, held, by_hand, pending }: ShownUnit): boolean {
+  switch (kind) {
+    // An override in main's rollout was decided by whoever gave it. A revert resumes an older one, but no accepted plan.
+    case "escape":
+      return next.state !== null && (version?.from === version?.to || subject === "escalation");
+    // The stages say when a node that is held or down gets the change.
+    case "stopped":
+      return held !== undefined;
+    case "no-node":
+      return by_hand !== undefined || pending.length === 0;
+    case "unprovable":
+      return by_hand !== undefined;
+    default:
+      return false;
+  }
 }
 
 /** Returns whether a unit does something that no rollback undoes. */
@@ -95,6 +133,9 @@ interface Line {
   readonly unit: string | null;
   readonly nodes: readonly string[];
   readonly why: string;
+  readonly part: PlanPart;
+  /** Names the earlier change that it comes from. */
+  readonly origin?: Phrase;
   readonly decision?: PlanDecision;
 }
 
@@ -121,9 +162,9 @@ const LABELS: Readonly<Record<DecisionCode, string>> = {
   "no-node": "No node available",
 };
 
-function decisionLine(decision: PlanDecision, item: PlannedItem | undefined): Line {
+function decisionLine(decision: PlanDecision, item: PlannedItem | undefined, part: PlanPart): Line {
   const { unit, nodes, subject, text } = decision;
-  const line = { label: LABELS[decision.code], subject: null, unit, nodes, why: text, decision };
+  const line = { label: LABELS[decision.code], subject: null, unit, nodes, why: text, part, decision };
   const name = code(item === undefined ? subject : itemLabel(item));
   switch (decision.code) {
     case "removes": {
@@ -153,8 +194,10 @@ function whyRemoved({ basis, why, reasons }: PlannedItem): string {
   return basis === "unknown" ? "declared absent, and not known to exist" : "declared absent";
 }
 
-function unitLines({ unit, blast_radius, rollback, below_data = [] }: PlannedUnit): readonly Line[] {
-  const line = { subject: null, unit, nodes: [] };
+function unitLines(shown: ShownUnit): readonly Line[] {
+  const { unit, statements, rollback, below_data = [], by_hand } = shown;
+  const line = { subject: null, unit, nodes: [], part: mainPartOf(shown) };
+  const reboots = statements.filter(({ kind }) => kind === "reboots");
   return [
     ...below_data.map(({ nodes, reason, waits }) => {
       const effect = waits
@@ -162,16 +205,18 @@ function unitLines({ unit, blast_radius, rollback, below_data = [] }: PlannedUni
         : "this release must be able to work with that";
       return { ...line, label: "Older than its data", nodes, why: `${reason}; ${effect}` };
     }),
-    ...(blast_radius.reboots
-      ? [{ ...line, label: "Reboots", why: "where the system asks for it after the change" }]
+    ...(reboots.length === 0
+      ? []
+      : [{ ...line, label: "Reboots", nodes: nodesOf(reboots), why: "where the system asks for it after the change" }]),
+    ...(lacksRollback(rollback) && by_hand === undefined
+      ? [{ ...line, label: NO_ROLLBACK, why: rollback.how.replace(/^none: /, "") }]
       : []),
-    ...(lacksRollback(rollback) ? [{ ...line, label: NO_ROLLBACK, why: rollback.how.replace(/^none: /, "") }] : []),
   ];
 }
 
-function effectLines({ unit, item, nodes }: Effect): readonly Line[] {
+function effectLines({ unit, item, nodes, part }: Effect): readonly Line[] {
   const { kind, verb, params, irreversible } = item;
-  const line = { subject: code(itemLabel(item)), unit: unit.unit, nodes, why: "" };
+  const line = { subject: code(itemLabel(item)), unit: unit.unit, nodes, why: "", part };
   const lines: Line[] = [];
   if (kind === "keep") lines.push({ ...line, label: "No longer managed", why: item.why });
   if (kind !== "remove" && (verb === "stop" || verb === "disable"))
@@ -182,15 +227,27 @@ function effectLines({ unit, item, nodes }: Effect): readonly Line[] {
   if (verb === "upgrade" && params.downgrade === true)
     lines.push({ ...line, label: "Downgrades", why: `${String(params.from)} → ${String(params.version)}` });
   if (irreversible !== undefined && kind !== "remove" && !isPurging(item) && !lacksRollback(unit.rollback))
-    lines.push({ ...line, label: NO_ROLLBACK, why: verb === "run" ? "it has no undo" : `it ${irreversible}` });
-
-  if (item.guarded)
-    lines.push({
-      ...line,
-      label: "May lock out SSH",
-      why: "what can be undone is rolled back if no new connection succeeds",
-    });
+    lines.push({ ...line, label: NO_ROLLBACK, why: describeIrreversible(item) });
   return lines;
+}
+
+function lockoutLines({ statements, groups }: ShownUnit): readonly Line[] {
+  const items = groups.flatMap((group) => group.items);
+  return statements
+    .filter(({ kind }) => kind === "risks-ssh")
+    .map(({ subject, unit, nodes, part }) => ({
+      label: "May lock out SSH",
+      subject: code(itemLabel(items.find(({ resource }) => resource === subject) ?? { resource: subject })),
+      unit,
+      nodes,
+      part,
+      why: "what can be undone is rolled back if no new connection succeeds",
+    }));
+}
+
+function describeIrreversible({ verb, irreversible, reasons }: PlannedItem): string {
+  if (verb !== "run") return `it ${irreversible}`;
+  return reasons.includes("unless-fails") ? "it has no undo, and runs if its check fails" : "it has no undo";
 }
 
 /** A danger names up to this many resources. The details list all of them. */
@@ -206,14 +263,16 @@ function mergeLines(
   maxSubjects: number,
   onAll = onAllNodes,
 ): readonly Danger[] {
-  const bySubject = groupAlike(lines, ({ label, subject, why }) => [label, subject, why]).map((those) => ({
-    ...those[0],
-    nodes: nodesOf(those),
-    units: those.flatMap(({ unit }) => unit ?? []),
-    decisions: those.flatMap(({ decision }) => decision ?? []),
-  }));
-  return groupAlike(bySubject, ({ label, why, nodes }) => [label, why, nodes]).map((those) => {
-    const { label, why, nodes } = those[0];
+  const bySubject = groupAlike(lines, ({ label, subject, why, origin }) => [label, subject, why, origin]).map(
+    (those) => ({
+      ...those[0],
+      nodes: nodesOf(those),
+      units: those.flatMap(({ unit }) => unit ?? []),
+      decisions: those.flatMap(({ decision }) => decision ?? []),
+    }),
+  );
+  return groupAlike(bySubject, ({ label, why, nodes, origin }) => [label, why, nodes, origin]).map((those) => {
+    const { label, why, nodes, origin } = those[0];
     const subjects = those.flatMap(({ subject }) => (subject === null ? [] : [subject]));
     const units = those.flatMap((danger) => danger.units);
     const owner = units.length === 0 ? [] : unitNames(units);
@@ -222,7 +281,7 @@ function mergeLines(
 
     const isAll = nodes.length === affected.size && nodes.every((node) => affected.has(node));
     const on = nodes.length === 0 ? [] : isAll ? onAll(nodes) : phrase` on ${nodeNames(nodes)}`;
-    const place = phrase`${what}${of}${on}`;
+    const place = phrase`${what}${of}${on}${origin === undefined ? [] : phrase`, from ${origin}`}`;
     const text = why === "" ? place : place.length === 0 ? phrase`${why}` : phrase`${place}: ${why}`;
     return { label, text, decisions: those.flatMap((danger) => danger.decisions) };
   });

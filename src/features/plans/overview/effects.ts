@@ -1,17 +1,26 @@
 import { groupBy } from "../../../kit/group-by.ts";
-import type { PlannedGroup, PlannedItem, PlannedUnit } from "../../../model/document/plan-document.ts";
+import type { PlannedItem, PlannedUnit, PlannedWork } from "../../../model/document/plan-document.ts";
 import { parseUnit } from "../../../model/unit.ts";
 import { code, list, type Phrase, phrase } from "../../../output/text/phrase.ts";
+import type { ShownUnit } from "./shown-units.ts";
 
-/** A planned item with its unit and the nodes of its group. */
-export interface Effect {
-  readonly unit: PlannedUnit;
+/** A planned item with the nodes and the origin of its work. */
+export interface WorkItem extends Pick<PlannedWork, "nodes" | "part" | "when"> {
+  readonly unit: Pick<PlannedUnit, "unit">;
   readonly item: PlannedItem;
-  readonly nodes: readonly string[];
 }
 
-export function effectsOf(unit: PlannedUnit, groups: readonly PlannedGroup[] = unit.groups): readonly Effect[] {
-  return groups.flatMap(({ nodes, items }) => items.map((item) => ({ unit, item, nodes })));
+/** An item that nodes get. */
+export interface Effect extends WorkItem {
+  readonly unit: ShownUnit;
+}
+
+export function effectsOf(unit: ShownUnit, works: readonly PlannedWork[] = unit.groups): readonly Effect[] {
+  return works.flatMap(({ nodes, items, part, when }) => items.map((item) => ({ unit, item, nodes, part, when })));
+}
+
+export function itemsOfWork({ unit, nodes, items, part, when }: PlannedWork): readonly WorkItem[] {
+  return items.map((item) => ({ unit: { unit }, item, nodes, part, when }));
 }
 
 export function nodesOf(those: readonly { readonly nodes: readonly string[] }[]): readonly string[] {
@@ -45,7 +54,7 @@ export function unitNames(ids: readonly string[]): Phrase {
   return list(kinds);
 }
 
-export function unitsOfEffects(effects: readonly Effect[]): Phrase {
+export function unitsOfEffects(effects: readonly WorkItem[]): Phrase {
   return unitNames(effects.map(({ unit }) => unit.unit));
 }
 

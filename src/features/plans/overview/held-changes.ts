@@ -1,7 +1,7 @@
 import type { PlannedUnit } from "../../../model/document/plan-document.ts";
 import { nodeNames, type Phrase, phrase, strong } from "../../../output/text/phrase.ts";
 import { unitNames } from "./effects.ts";
-import { type EarlierChange, type EarlierChanges, nameChanges } from "./other-changes.ts";
+import { changesOf, type EarlierChange, type EarlierChanges, nameChanges } from "./other-changes.ts";
 
 /** A unit that waits on some nodes for the unfinished change of another unit. */
 export interface HeldChange {
@@ -24,7 +24,7 @@ export function heldChangesOf(units: readonly PlannedUnit[], earlier: EarlierCha
         unit,
         nodes: other.nodes,
         awaited: other.unit,
-        changes: earlier.get(other.unit) ?? [],
+        changes: changesOf([{ unit: other.unit }], earlier),
         isRolledBack: other.held === true,
       })),
   );

@@ -1,9 +1,10 @@
 import { plural } from "../../../kit/text.ts";
-import type { PlanCause, PlannedItem, PlannedUnit } from "../../../model/document/plan-document.ts";
+import type { PlanCause, PlannedItem } from "../../../model/document/plan-document.ts";
 import type { TrustChange } from "../../../model/document/trust-change.ts";
 import { formatNodeNames } from "../../../output/text/node-names.ts";
 import { code, joinPhrases, type Phrase, phrase, strong } from "../../../output/text/phrase.ts";
 import { distinct, groupAlike, nodesOf } from "./effects.ts";
+import type { ShownUnit } from "./shown-units.ts";
 
 interface SeparatedTrust {
   /** The names of the nodes that join the roster. */
@@ -22,8 +23,12 @@ export function withoutRotations(trust: readonly TrustChange[], causes: readonly
   );
   return trust.filter(({ code: kind, subject, to }) => {
     const places = kind === "secret" ? rotated.get(subject) : undefined;
-    const isKnown = (use: string): boolean => places?.includes(use.replace(/ \([^()]*\)$/, "")) ?? false;
-    return places === undefined || !to?.split(", ").every(isKnown);
+    if (places === undefined || to === null) return true;
+
+    // Each use is a place and its role in parentheses. The name of a command can contain commas itself.
+    const longestFirst = places.toSorted((a, b) => b.length - a.length);
+    const roles = longestFirst.reduce((uses, place) => uses.replaceAll(`${place} (`, "("), to);
+    return !roles.split(", ").every((role) => /^\([^() ]*\)$/.test(role));
   });
 }
 
@@ -35,32 +40,18 @@ export function separateNewNodes(trust: readonly TrustChange[]): SeparatedTrust 
   return { added, identities: trust.filter(isIdentity), others: trust.filter((change) => !isIdentity(change)) };
 }
 
-/** Describes a unit by the deployed version that new nodes get, without the release that waits for its own promotion. */
-export function withDeployedVersionOnly(unit: PlannedUnit): PlannedUnit {
-  const groups = unit.repairs?.flatMap((repair) => repair.groups) ?? [];
-  const nodes = [...nodesOf(groups)];
-  if (unit.waves.length > 0 || nodes.length === 0) return { ...unit, carries: undefined };
-
-  return {
-    ...unit,
-    groups,
-    carries: undefined,
-    awaited: undefined,
-    next: { ...unit.next, because: "joined" },
-    waves: [{ nodes, restarts: [] }],
-    stages: unit.stages?.map((stage) => (stage.state === "skipped" ? stage : { ...stage, state: "open" })),
-  };
-}
-
 /** Leaves out what is declared absent on new nodes, which nobody has seen there. */
-export function withoutAssumedRemovals(unit: PlannedUnit, added: readonly string[]): PlannedUnit {
+export function withoutAssumedRemovals(unit: ShownUnit, added: readonly string[]): ShownUnit {
+  const isOfNewNodes = ({ nodes }: { readonly nodes: readonly string[] }): boolean =>
+    nodes.every((node) => added.includes(node));
   const isAssumed = ({ kind, basis }: PlannedItem): boolean => kind === "remove" && basis === "unknown";
   const groups = unit.groups.map((group) =>
-    group.nodes.every((node) => added.includes(node))
-      ? { ...group, items: group.items.filter((item) => !isAssumed(item)) }
-      : group,
+    isOfNewNodes(group) ? { ...group, items: group.items.filter((item) => !isAssumed(item)) } : group,
   );
-  return { ...unit, groups };
+  const statements = unit.statements.filter(
+    (statement) => statement.kind !== "removes" || statement.certainty === "certain" || !isOfNewNodes(statement),
+  );
+  return { ...unit, groups, statements };
 }
 
 /** Up to this many new nodes are shown with all their values. */

@@ -1,8 +1,8 @@
 import { affectedNodes } from "../../../model/document/affected-nodes.ts";
-import type { PlannedUnit } from "../../../model/document/plan-document.ts";
 import { nodeNames, type Phrase, phrase } from "../../../output/text/phrase.ts";
 import { groupAlike, nodesOf, unitNames } from "./effects.ts";
 import { describeNextAction } from "./plan-words.ts";
+import type { ShownUnit } from "./shown-units.ts";
 
 /** A fact that is no danger, but that a reader would not expect. */
 export interface Notice {
@@ -11,7 +11,7 @@ export interface Notice {
 }
 
 /** Lists notes, conflicts, and the nodes and units that are left out. What several units share is said once. */
-export function noticesOf(units: readonly PlannedUnit[]): readonly Notice[] {
+export function noticesOf(units: readonly ShownUnit[]): readonly Notice[] {
   const all = units.flatMap((unit) => unitFacts(unit).map((fact) => ({ ...fact, unit: unit.unit })));
   return groupAlike(all, ({ label, text }) => [label, text]).map((those) => {
     const nodes = nodesOf(those);
@@ -26,11 +26,14 @@ interface Fact {
   readonly nodes: readonly string[];
 }
 
-export function unitFacts(unit: PlannedUnit): readonly Fact[] {
+export function unitFacts(unit: ShownUnit): readonly Fact[] {
   const { next, notes, routine, conflicts } = unit;
   // The decisions of a stopped unit already name its state and its nodes.
   const isDecided = next.kind === "stopped" || next.kind === "no-node";
   const isIdle = affectedNodes(unit).length === 0;
+  const [waiting] = unit.works.filter(({ when }) => when === "held");
+  const isPostponed = isIdle && !isDecided && (waiting !== undefined || unit.works.length === 0);
+  const postponed = { label: "Not applied now", text: waiting?.waits ?? describeNextAction(unit), nodes: [] };
 
   const ofNode = (label: string) => (notice: { node: string; reason: string; detail: string }) => ({
     label,
@@ -39,7 +42,7 @@ export function unitFacts(unit: PlannedUnit): readonly Fact[] {
   });
 
   return [
-    ...(isIdle && !isDecided ? [{ label: "Not applied now", text: describeNextAction(unit), nodes: [] }] : []),
+    ...(isPostponed ? [postponed] : []),
     ...(isIdle ? [] : unit.pending.map(ofNode("Stays pending"))),
     ...unit.left_out
       .filter(({ node }) => !unit.pending.some((pending) => pending.node === node))
@@ -55,7 +58,7 @@ export function unitFacts(unit: PlannedUnit): readonly Fact[] {
 }
 
 /** A stage that a change passes without any node getting it does not test that change. */
-function skippedStages({ stages = [], unrelated }: PlannedUnit): readonly Fact[] {
+function skippedStages({ stages = [], unrelated }: ShownUnit): readonly Fact[] {
   const first = stages.findIndex(({ state }) => state !== "skipped");
   const skipped = unrelated ? [] : stages.slice(0, Math.max(0, first));
   return skipped.map(({ name, detail }) => ({ label: "Note", text: `stage ${name} is skipped: ${detail}`, nodes: [] }));

@@ -1,9 +1,9 @@
 import type { PlannedUnit } from "../../../model/document/plan-document.ts";
+import type { PlanPart } from "../../../model/document/plan-statement.ts";
 import type { RoleChange } from "../../../model/observed/rollback-events.ts";
 import { parseUnit } from "../../../model/unit.ts";
 import { code, list, type Phrase, phrase, pullRequestLink, strong } from "../../../output/text/phrase.ts";
 import { groupAlike, unitNames } from "./effects.ts";
-import { describeNextAction } from "./plan-words.ts";
 
 /** A commit of main that changed a unit. `pullRequest` is null for a direct push. */
 export interface EarlierChange {
@@ -13,14 +13,46 @@ export interface EarlierChange {
   readonly rest?: readonly string[];
   /** Set if the promoted change does nothing to the stage but take this one out of the release. */
   readonly isUndone?: true;
-  /** Set if the planned change only gives the unit to new nodes, so that its promotion leaves this one waiting. */
-  readonly keepsWaiting?: true;
   /** Set if its revert may start older code on newer data. */
   readonly revertsBelowData?: true;
 }
 
-/** The earlier changes of each unit, newest first. A unit is missing if they are not known. */
-export type EarlierChanges = ReadonlyMap<string, readonly EarlierChange[]>;
+/** The changes from which the work of one unit in one part of a plan comes, newest first. */
+export interface WorkOrigin {
+  readonly unit: string;
+  readonly part: PlanPart;
+  readonly nodes: readonly string[];
+  readonly changes: readonly EarlierChange[];
+}
+
+/** The origins of a plan's earlier work. One is missing if it is not known. */
+export type EarlierChanges = readonly WorkOrigin[];
+
+/** Some work of a unit. Without a part or nodes, it stands for all of them. */
+interface WorkSelection {
+  readonly unit: string;
+  readonly part?: PlanPart;
+  readonly nodes?: readonly string[];
+}
+
+/** Returns the changes behind some work. */
+export function changesOf(works: readonly WorkSelection[], earlier: EarlierChanges): readonly EarlierChange[] {
+  const isWanted = (origin: WorkOrigin): boolean => {
+    const own = new Set(origin.nodes);
+    return works.some(
+      ({ unit, part = origin.part, nodes }) =>
+        unit === origin.unit && part === origin.part && nodes?.some((node) => own.has(node)) !== false,
+    );
+  };
+  return earlier.filter(isWanted).flatMap(({ changes }) => changes);
+}
+
+/** Names the changes that some work brings to nodes, or returns null if they are not known. */
+export function nameOrigins(works: readonly WorkSelection[], earlier: EarlierChanges): Phrase | null {
+  const changes = changesOf(works, earlier).filter(({ isUndone }) => !isUndone);
+  const inOrder = changes.toSorted((a, b) => (a.pullRequest ?? 0) - (b.pullRequest ?? 0));
+  return changes.length === 0 ? null : nameChanges(inOrder);
+}
 
 /** A unit whose promotion to a stage includes earlier changes. */
 export interface CarriedChange {
@@ -105,16 +137,12 @@ export function describeRevertRisk(carried: readonly CarriedChange[]): readonly 
   return [phrase`The revert of ${nameChanges(risky)} ${strong("may start older code on newer data")}.`];
 }
 
-export function keepsWaiting(unit: string, earlier: EarlierChanges): boolean {
-  return earlier.get(unit)?.some((change) => change.keepsWaiting) === true;
-}
-
 /** Returns the warning that promoting this change releases earlier ones, or nothing if it does not. */
 export function carriedWarning(units: readonly PlannedUnit[], earlier: EarlierChanges): readonly Phrase[] {
   const carried = units.flatMap(({ unit, carries }) =>
-    carries === undefined || keepsWaiting(unit, earlier)
+    carries === undefined
       ? []
-      : { unit, stage: carries.stage, changes: earlier.get(unit) ?? [] },
+      : { unit, stage: carries.stage, changes: changesOf([{ unit, part: "released" }], earlier) },
   );
   if (carried.length === 0) return [];
   if (isRevert(carried)) return [phrase`Promoting this ${describeCarried(carried)}.`, ...describeRest(carried)];
@@ -125,24 +153,4 @@ export function carriedWarning(units: readonly PlannedUnit[], earlier: EarlierCh
     phrase`To ship this change alone, ${describeRevert(carried)} before you promote.`,
     ...describeRevertRisk(carried),
   ];
-}
-
-/** Describes units that this change does not touch. Those that are due are applied by the same run. */
-export function unrelatedLines(units: readonly PlannedUnit[], earlier: EarlierChanges): readonly Phrase[] {
-  const facts = units.map((unit) => ({
-    unit: unit.unit,
-    changes: unit.next.because === "heal" ? [] : (earlier.get(unit.unit) ?? []),
-    state: describeUnrelated(unit),
-  }));
-  return groupAlike(facts, ({ changes, state }) => [changes, state]).map((those) => {
-    const { changes, state } = those[0];
-    const from = changes.length === 0 ? [] : phrase`, from ${nameChanges(changes)}`;
-    return phrase`${unitNames(those.map(({ unit }) => unit))}${from}: ${state}`;
-  });
-}
-
-function describeUnrelated(unit: PlannedUnit): string {
-  if (unit.waves.length === 0) return describeNextAction(unit);
-  if (unit.round !== undefined) return `round ${unit.round} is due`;
-  return unit.next.because === "heal" ? "repairs drift in the same run" : "due anyway, and applied in the same run";
 }

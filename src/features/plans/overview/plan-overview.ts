@@ -1,16 +1,20 @@
-import type { PlanDocument, PlannedUnit } from "../../../model/document/plan-document.ts";
+import type { PlanCause, PlanDocument } from "../../../model/document/plan-document.ts";
+import type { TrustChange } from "../../../model/document/trust-change.ts";
 import { code, type Phrase, phrase } from "../../../output/text/phrase.ts";
+import { NODE_NAME } from "../document/plan-causes.ts";
 import { type Causes, causesOf } from "./causes.ts";
 import { commandsOf, type PlannedCommand } from "./commands.ts";
 import { failureSentences, type StageLine, stageLines, type Triggers } from "./course.ts";
 import { type Danger, dangersOf } from "./dangers.ts";
-import { distinct } from "./effects.ts";
+import { distinct, itemsOfWork } from "./effects.ts";
 import { type Headline, headlineOf } from "./headline.ts";
 import { describeHeldChange, heldChangesOf } from "./held-changes.ts";
-import { type TrustOverview, trustOverview, withDeployedVersionOnly, withoutRotations } from "./new-nodes.ts";
+import { type TrustOverview, trustOverview, withoutRotations } from "./new-nodes.ts";
 import { type Notice, noticesOf } from "./notices.ts";
-import { carriedWarning, type EarlierChanges, isRevert, keepsWaiting, unrelatedLines } from "./other-changes.ts";
+import { carriedWarning, type EarlierChanges } from "./other-changes.ts";
+import { backlogLines, dueLines, type ReleasedWork, releasedWork } from "./other-parts.ts";
 import { scheduleDanger } from "./schedules.ts";
+import { mainPartOf, type ShownUnit, shownUnits } from "./shown-units.ts";
 import { stackNotice } from "./stacks.ts";
 
 /** What a reader needs to know about a plan, in reading order. The comment, the job summary and the terminal print it. */
@@ -21,79 +25,67 @@ export interface PlanOverview {
   readonly trust: TrustOverview;
   readonly dangers: readonly Danger[];
   readonly commands: readonly PlannedCommand[];
+  /** The part "This change". The other three follow. */
   readonly causes: Causes;
+  readonly released: ReleasedWork | null;
+  readonly due: readonly Phrase[];
+  readonly backlog: readonly Phrase[];
   readonly stages: readonly StageLine[];
   readonly failure: readonly Phrase[];
   readonly notices: readonly Notice[];
   /** The units that the overview describes. */
-  readonly units: readonly PlannedUnit[];
-  /** The units of other changes, which only wait and are no part of this one. */
-  readonly waiting: readonly Phrase[];
+  readonly units: readonly ShownUnit[];
 }
 
 const MAX_HELD = 8;
 
-export function planOverview(
-  document: PlanDocument,
-  triggers: Triggers,
-  earlier: EarlierChanges = new Map(),
-): PlanOverview {
-  const inScope = unitsInScope(document);
-  const joined = inScope.filter(({ unit }) => keepsWaiting(unit, earlier));
-  const units = inScope.map((unit) => (joined.includes(unit) ? withDeployedVersionOnly(unit) : unit));
+export function planOverview(document: PlanDocument, triggers: Triggers, earlier: EarlierChanges = []): PlanOverview {
+  const units = shownUnits(document);
   const commands = commandsOf(document, units);
-  const unrelated = hasOwnChange(document) ? units.filter((unit) => unit.unrelated) : [];
-  const causes = causesOf(document.causes ?? [], units);
   const trust = withoutRotations(document.trust, document.causes ?? []);
-
-  // A revert is meant to release what remains, so that is no danger.
-  const alarming = units.map((unit) =>
-    isRevert([{ changes: earlier.get(unit.unit) ?? [] }]) ? { ...unit, carries: undefined } : unit,
+  const causes = causesOf(
+    (document.causes ?? [])
+      .filter((cause) => !isShownElsewhere(cause, commands))
+      .map((cause) => withoutRepeatedKeys(cause, trust)),
+    (document.parts ?? []).filter(({ part }) => part === "this-change").flatMap(itemsOfWork),
+    units.filter((unit) => mainPartOf(unit) === "this-change"),
   );
-  const headline = headlineOf({ ...document, trust: [...trust] }, alarming, commands, causes);
+  const headline = headlineOf({ document: { ...document, trust: [...trust] }, units, commands, causes, earlier });
 
   return {
     headline,
     carried: [
       ...distinct(units.flatMap(({ held }) => held?.unit ?? [])).map(
         (unit) =>
-          phrase`No change of ${code(unit)} reaches a node until the hold ends, as it does with the revert. The changes below are what ${code("start")} would release.`,
+          phrase`No change of ${code(unit)} reaches a node until the hold ends, as it does with the revert. ${code(triggers.release)} would release the changes below together with the one that was rolled back.`,
       ),
       ...heldChangesOf(units, earlier).slice(0, MAX_HELD).map(describeHeldChange),
       ...carriedWarning(units, earlier),
     ],
     trust: trustOverview(trust),
-    dangers: [...(document.schedules ?? []).map(scheduleDanger), ...dangersOf(document, units)],
+    dangers: [...(document.schedules ?? []).map(scheduleDanger), ...dangersOf(document, units, earlier)],
     commands,
     causes,
+    released: releasedWork(units, earlier),
+    due: dueLines(document, units, earlier),
+    backlog: backlogLines(document, earlier),
     stages: document.blocks.length > 0 ? [] : stageLines(units, triggers, document.freeze),
     failure: document.blocks.length > 0 ? [] : failureSentences(units, commands),
-    notices: [
-      ...headline.otherStacks.map(stackNotice),
-      ...unrelatedLines(unrelated, earlier).map((text) => ({ label: "Not from this change", text })),
-      ...noticesOf(units),
-    ],
+    notices: [...headline.otherStacks.map(stackNotice), ...noticesOf(units)],
     units,
-    waiting: unrelatedLines(
-      document.units.filter((unit) => !inScope.includes(unit) || joined.includes(unit)),
-      earlier,
-    ),
   };
 }
 
-/**
- * Leaves out the units of other changes that only wait. One that the next run applies stays in, because this plan
- * counts as its review. A round of a recurring parcel was reviewed with its schedule.
- */
-export function unitsInScope(document: PlanDocument): readonly PlannedUnit[] {
-  if (!hasOwnChange(document)) return document.units;
-  return document.units.filter(
-    ({ unrelated, waves, repairs, round }) =>
-      !unrelated || (round === undefined && (waves.length > 0 || repairs !== undefined)),
-  );
+/** The headline has the rename of a node, and a new drain command that the merge runs is among the commands. */
+function isShownElsewhere({ kind, name, to }: PlanCause, commands: readonly PlannedCommand[]): boolean {
+  const isListed = commands.some(({ step, text }) => step === name.replace(".", " ") && text === to);
+  return kind === "setting" && (name === NODE_NAME || isListed);
 }
 
-/** A plan of main itself proposes no change, and shows everything that is due. */
-function hasOwnChange({ base, units, schedules }: PlanDocument): boolean {
-  return base?.source === "asked" || schedules !== undefined || units.some(({ unrelated }) => !unrelated);
+/** Abbreviates a long word of a variable, such as a public key, if a trust change shows it in full. */
+function withoutRepeatedKeys(cause: PlanCause, trust: readonly TrustChange[]): PlanCause {
+  const isShown = (word: string): boolean => trust.some(({ from, to }) => from?.includes(word) || to?.includes(word));
+  const abbreviate = (value: string | null): string | null =>
+    value?.replace(/[\w+/=]{40,}/g, (word) => (isShown(word) ? `…${word.slice(-6)}` : word)) ?? null;
+  return cause.kind === "variable" ? { ...cause, from: abbreviate(cause.from), to: abbreviate(cause.to) } : cause;
 }

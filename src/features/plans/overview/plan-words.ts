@@ -1,10 +1,12 @@
 import { abbreviateList, plural } from "../../../kit/text.ts";
 import { affectedNodes } from "../../../model/document/affected-nodes.ts";
-import type { PlanDocument, PlannedItem, PlannedUnit } from "../../../model/document/plan-document.ts";
+import type { PlanDocument, PlannedItem, PlannedUnit, PlannedWork } from "../../../model/document/plan-document.ts";
 import { plannedContainers } from "../../../model/node/planned-container.ts";
 import { parseUnit } from "../../../model/unit.ts";
 import { restartKindOf } from "../../../plan/document/blast-radius.ts";
+import { isUnderway } from "../parts/performed-work.ts";
 import { effectsOf } from "./effects.ts";
+import type { ShownUnit } from "./shown-units.ts";
 
 /** The maximum number of node names to list. The rest are only counted. */
 const MAX_NAMES = 12;
@@ -32,11 +34,11 @@ const COUNTED: Readonly<Record<ReturnType<typeof itemKindWord>, string>> = {
 };
 
 /** Counts the items on all nodes of all stages, as in `2 units on 4 of 9 nodes · 4 to create · up to 2 to remove`. */
-export function formatTotals({ counts }: PlanDocument, units: readonly PlannedUnit[]): string {
+export function formatTotals({ counts }: PlanDocument, units: readonly ShownUnit[]): string {
   const active = units.filter((unit) => affectedNodes(unit).length > 0);
   const nodes = new Set(active.flatMap(affectedNodes)).size;
 
-  const effects = units.flatMap((unit) => effectsOf(unit));
+  const effects = units.flatMap((unit) => effectsOf(unit)).filter(isUnderway);
   const parts = Object.entries(COUNTED).flatMap(([kind, words]) => {
     const those = effects.filter(({ item }) => itemKindWord(item) === kind);
     const count = those.reduce((sum, effect) => sum + effect.nodes.length, 0);
@@ -47,9 +49,11 @@ export function formatTotals({ counts }: PlanDocument, units: readonly PlannedUn
 }
 
 /** Returns whether a failed change is rolled back without any condition, which needs no explanation. */
-export function hasPlainRollback({ rollback, groups }: PlannedUnit): boolean {
-  const isSpecial = ({ guarded, irreversible }: PlannedItem): boolean => guarded || irreversible !== undefined;
-  return rollback.automatic === true && !groups.some(({ items }) => items.some(isSpecial));
+export function hasPlainRollback({ statements }: ShownUnit): boolean {
+  return statements.every(
+    ({ kind, certainty }) =>
+      kind !== "stays" && kind !== "risks-ssh" && (kind !== "rolls-back" || certainty === "certain"),
+  );
 }
 
 export function formatGeneration({ base, head, blocks }: Pick<PlanDocument, "base" | "head" | "blocks">): string {
@@ -181,4 +185,16 @@ export function reachesOneNode(unit: PlannedUnit): boolean {
 
 export function describeReach(unit: PlannedUnit): readonly string[] {
   return reachesOneNode(unit) ? [] : [`${plural(unit.blast_radius.nodes.length, "node")} before the first gate`];
+}
+
+const PART_LABELS = { released: "released by this merge", "due-anyway": "due anyway" } as const;
+const TIME_LABELS = { held: "when the wait ends", down: "on return" } as const;
+
+/** Says how work differs from the usual, which is a part of this change that the rollout brings to the nodes. */
+export function describeWork({ part, when, combined }: PlannedWork): readonly string[] {
+  return [
+    ...(part === "released" || part === "due-anyway" ? [PART_LABELS[part]] : []),
+    ...(when === "held" || when === "down" ? [TIME_LABELS[when]] : []),
+    ...(combined ? ["combined with earlier work"] : []),
+  ];
 }

@@ -4,12 +4,12 @@ import {
   groupContainers,
   networkNote,
   plannedContainers,
-  untouchedServices,
 } from "../../../model/node/planned-container.ts";
 import { code, joinPhrases, list, nodeNames, type Phrase, phrase } from "../../../output/text/phrase.ts";
 import { serviceNameOfItem } from "../../../plan/document/blast-radius.ts";
-import { type Effect, groupAlike, nodesOf } from "./effects.ts";
+import { distinct, type Effect, effectsOf, groupAlike, nodesOf } from "./effects.ts";
 import type { Notice } from "./notices.ts";
+import type { ShownUnit } from "./shown-units.ts";
 
 /** What happens to one stack on some nodes. */
 export interface StackLine {
@@ -27,7 +27,8 @@ export interface StackLine {
 }
 
 /** Describes the stacks whose containers change, with new images first. */
-export function stackLines(effects: readonly Effect[]): readonly StackLine[] {
+export function stackLines(units: readonly ShownUnit[]): readonly StackLine[] {
+  const effects = units.flatMap((unit) => effectsOf(unit));
   const changing = effects.filter(({ item }) => item.verb !== "remove" && plannedContainers(item).length > 0);
   const alike = groupAlike(changing, ({ item }) => [
     item.resource,
@@ -41,7 +42,7 @@ export function stackLines(effects: readonly Effect[]): readonly StackLine[] {
       (a, b) => Number(b.to !== undefined) - Number(a.to !== undefined),
     );
     const changes = groupContainers(containers).map(([names, what]) => phrase`${list(names.map(code))} ${what}`);
-    const untouched = untouchedServices(item).map(code);
+    const untouched = servicesLeftAlone(those).map(code);
 
     return {
       stack: serviceNameOfItem(item),
@@ -57,7 +58,23 @@ export function stackLines(effects: readonly Effect[]): readonly StackLine[] {
   });
 }
 
-export function changesImage(item: Effect["item"]): boolean {
+/** Names the services of one stack that are certainly untouched on all nodes of these effects. */
+export function servicesLeftAlone(effects: readonly [Effect, ...Effect[]]): readonly string[] {
+  const prefix = `${serviceNameOfItem(effects[0].item)}/`;
+  const stated = distinct(effects.map(({ unit }) => unit))
+    .flatMap(({ statements }) => statements)
+    .filter(
+      ({ kind, subject, certainty }) => kind === "untouched" && certainty === "certain" && subject.startsWith(prefix),
+    );
+
+  const nodes = nodesOf(effects);
+  return groupAlike(stated, ({ subject }) => subject).flatMap((those) => {
+    const covered = new Set(nodesOf(those));
+    return nodes.every((node) => covered.has(node)) ? those[0].subject.slice(prefix.length) : [];
+  });
+}
+
+function changesImage(item: Effect["item"]): boolean {
   return plannedContainers(item).some(({ from, to }) => from !== undefined && to !== undefined);
 }
 

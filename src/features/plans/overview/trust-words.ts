@@ -66,8 +66,15 @@ function trustLine(change: TrustChange): string {
   return [head, ...items].join("\n");
 }
 
-/** Returns the lines of a file that go and come, or null if the change fits on one line. */
-function changedLines({ from, to, versions }: TrustChange): readonly string[] | null {
+/** Returns the lines of a file or the uses of a secret that go and come, or null if the change fits on one line. */
+function changedLines({ code, from, to, versions }: TrustChange): readonly string[] | null {
+  if (code === "secret" && from !== null && to !== null && from !== to) {
+    const [before = [], after = []] = [from, to].map((uses) => uses.split(/(?<=\)), /));
+    const dropped = before.filter((use) => !after.includes(use)).map((use) => `- ${use}`);
+    const added = after.filter((use) => !before.includes(use)).map((use) => `+ ${use}`);
+    if (dropped.length + added.length > 0) return [...dropped, ...added];
+  }
+
   if (versions === undefined || !`${from}${to}`.includes("\n")) return null;
   const marked = (sign: string, text: string | null): string[] =>
     text?.split("\n").map((line) => `${sign} ${line}`) ?? [];

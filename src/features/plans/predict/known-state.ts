@@ -9,7 +9,8 @@ import { hasWriterInBetween, isBackAtVerified } from "../../../plan/record/relea
 import { WAITING_REASONS } from "../../../resources/compose/release/stopped-stack.ts";
 import { TRIGGERED_REASONS } from "../../../resources/due-restart.ts";
 import type { Assignment } from "../../../units/contract.ts";
-import { comparedAssignmentsOf } from "../../../units/index.ts";
+import { assignmentsOf, comparedAssignmentsOf } from "../../../units/index.ts";
+import { isContinuousUnit } from "../../../units/kinds.ts";
 
 /** A version of the desired state that may have been applied, with its nodes indexed by name. */
 export interface DeclaredState {
@@ -77,6 +78,35 @@ export function roleBaselines(
     }
   }
   return [...baselines.values()].sort((a, b) => (a.role < b.role ? -1 : 1));
+}
+
+/**
+ * Returns the baselines that a node would have once it had caught up with the roles and agents of the first source. A manual
+ * change stays on it, unless catching up would write that resource anyway.
+ */
+export function assumedBaselines(
+  node: string,
+  sources: readonly DeclaredState[],
+  observedState: ObservedState,
+): readonly RoleBaseline[] {
+  const known = new Map(roleBaselines(node, sources, observedState).map((baseline) => [baseline.role, baseline]));
+  const [first] = sources;
+  const declared = first?.nodes.get(node);
+  if (first === undefined || declared === undefined) return [...known.values()];
+
+  const enforced = new Set(assignmentsOf(declared, first.state).map(({ name }) => name));
+  const declined = new Set(declared.declines.map(({ unit }) => unit));
+  const baselines = comparedAssignmentsOf(declared, first.state).flatMap((assignment): readonly RoleBaseline[] => {
+    const { name, unit, unitDigest, digest, anonymousDigest = digest } = assignment;
+    const real = known.get(name);
+    const isAssumed = enforced.has(name) && isContinuousUnit(unit) && !declined.has(unit);
+    if (!isAssumed || (real?.source === 0 && real.wasApplied)) return real === undefined ? [] : [real];
+
+    const drift = real?.wasApplied ? real.drift.filter((item) => isDeclaredIn(assignment, item)) : [];
+    const digests = [unitDigest, anonymousDigest];
+    return [{ role: name, source: 0, digests, drift, read: true, halfway: false, wasApplied: true }];
+  });
+  return baselines.sort((a, b) => (a.role < b.role ? -1 : 1));
 }
 
 /** Returns a node's role assignments at the versions that it is known to have. */

@@ -111,7 +111,12 @@ function reportedRemovals(node: string, unit: string, { observedState }: Predict
   });
 }
 
-function isInDoubt(name: string, unit: string, { head, observedState }: PredictionInput): boolean {
+/** Returns whether the node may not be in its observed state, because it has another address or a change was cut off. */
+export function isInDoubt(
+  name: string,
+  unit: string,
+  { head, observedState }: Pick<PredictionInput, "head" | "observedState">,
+): boolean {
   const node = head.nodes.get(name);
   const report = observedState.reports.get(name);
   const marker = observedState.states.get(name)?.markers.find((candidate) => candidate.unit === unit);

@@ -1,7 +1,13 @@
 import { cached } from "../../../kit/cached.ts";
 import { ownerOf } from "../../../model/unit.ts";
 import { comparedAssignmentsOf } from "../../../units/index.ts";
-import { baselineAssignments, type RoleBaseline, roleBaselines, validMarkers } from "./known-state.ts";
+import {
+  assumedBaselines,
+  baselineAssignments,
+  type RoleBaseline,
+  roleBaselines,
+  validMarkers,
+} from "./known-state.ts";
 import { isSimulated, type NodeSimulationInput, predictNode, resourcesLeftBehind } from "./predict-node.ts";
 import type { ExpectedVisit, NodePrediction, PredictionInput } from "./prediction.ts";
 import { relatedRoles } from "./related-roles.ts";
@@ -45,9 +51,9 @@ export async function predictNodes(
 export function wholeNodeInput(
   node: string,
   visits: readonly ExpectedVisit[],
-  { sources, observedState }: PredictionInput,
+  { sources, observedState, assumesFirstSource }: PredictionInput,
 ): NodeSimulationInput {
-  const grounds = roleBaselines(node, sources, observedState);
+  const grounds = (assumesFirstSource ? assumedBaselines : roleBaselines)(node, sources, observedState);
   const known = new Set(grounds.map(({ role }) => role));
   const markers = [...validMarkers(node, observedState).values()];
   const left = markers.filter(({ unit }) => !known.has(ownerOf(unit)));

@@ -13,6 +13,8 @@ export interface PredictionInput {
   readonly head: DeclaredState;
   /** The desired states that nodes may currently have, most likely first. May include `head`. */
   readonly sources: readonly DeclaredState[];
+  /** Set to simulate nodes as if they had all roles and agents of the first source, whatever they really have. */
+  readonly assumesFirstSource?: true;
   readonly observedState: ObservedState;
   readonly simulator: Simulator;
   readonly now: Date;

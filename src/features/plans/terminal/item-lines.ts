@@ -7,7 +7,7 @@ import { escapeUnprintable } from "../../../output/text/printable.ts";
 import { restartKindOf } from "../../../plan/document/blast-radius.ts";
 import { resourceProvides } from "../../../resources/index.ts";
 import { itemFacts } from "../overview/causes.ts";
-import { distinct, type Effect, groupAlike, nodesOf } from "../overview/effects.ts";
+import { distinct, groupAlike, nodesOf, type WorkItem } from "../overview/effects.ts";
 import { contentLines } from "./render-plan.ts";
 
 /** Returns ` on NODES`, or nothing for all the nodes of a unit's heading. */
@@ -16,7 +16,7 @@ export type PlaceFormatter = (nodes: readonly string[]) => string;
 const MAX_NAMES = 12;
 
 /** Lists the ordinary changes of a unit, in one line for each action. */
-export function itemLines(effects: readonly Effect[], placeOf: PlaceFormatter): readonly string[] {
+export function itemLines(effects: readonly WorkItem[], placeOf: PlaceFormatter): readonly string[] {
   const paths = effects.map(({ item }) => nameOf(item));
   const isImplied = (item: PlannedItem): boolean =>
     item.verb === "install" &&
@@ -35,7 +35,7 @@ export function itemLines(effects: readonly Effect[], placeOf: PlaceFormatter): 
 }
 
 /** Shows how each file changes. */
-export function diffLines(effects: readonly Effect[], placeOf: PlaceFormatter, paint: Paint): readonly string[] {
+export function diffLines(effects: readonly WorkItem[], placeOf: PlaceFormatter, paint: Paint): readonly string[] {
   const changing = effects.filter(({ item }) => item.content !== null);
   return groupAlike(changing, ({ item }) => [item.resource, item.content]).flatMap((those) => {
     const { item } = those[0];

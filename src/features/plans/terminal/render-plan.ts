@@ -5,10 +5,9 @@ import { affectedNodes } from "../../../model/document/affected-nodes.ts";
 import type {
   PlanDocument,
   PlanFinding,
-  PlannedGroup,
   PlannedItem,
   PlannedNode,
-  PlannedUnit,
+  PlannedWork,
 } from "../../../model/document/plan-document.ts";
 import type { PlannedSchedule } from "../../../model/document/planned-schedule.ts";
 import { describeFreeze } from "../../../observed/freeze.ts";
@@ -29,6 +28,7 @@ import {
   describeRestartRisk,
   describeSecondCanary,
   describeSupersededState,
+  describeWork,
   durationLine,
   formatGeneration,
   formatItemAction,
@@ -41,6 +41,7 @@ import {
   itemKindWord,
   reachesOneNode,
 } from "../overview/plan-words.ts";
+import type { ShownUnit } from "../overview/shown-units.ts";
 import { formatTrustChange } from "../overview/trust-words.ts";
 
 export interface PlanView {
@@ -52,13 +53,13 @@ export interface PlanView {
   readonly next?: string | null;
 }
 
-const TRIGGERS: Triggers = { start: phrase`Next run`, promote: "rollcall rollout promote UNIT" };
+const TRIGGERS: Triggers = { start: phrase`Next run`, promote: "rollcall rollout promote UNIT", release: "start" };
 
 /** Renders a plan in full: its overview, and then each unit. */
 export function renderPlan(document: PlanDocument, paint: Paint, view: PlanView = { diff: false }): string {
   const { blocks, warnings } = document;
   const overview = planOverview(document, TRIGGERS);
-  const { carried, trust, dangers, causes, stages, failure, notices, units, waiting } = overview;
+  const { carried, trust, dangers, causes, stages, failure, notices, units, released, due, backlog } = overview;
   const trusted = [
     ...trust.changes.map(formatTrustChange),
     ...(trust.newNodes === null ? [] : [phraseText(trust.newNodes)]),
@@ -84,7 +85,9 @@ export function renderPlan(document: PlanDocument, paint: Paint, view: PlanView 
     ...section("To decide", labelledLines(dangers, paint.yellow), paint),
     ...section("Values", phraseLines(causes.values), paint),
     ...section("Rollout", [...phraseLines(course), ...labelledLines(notices, paint.dim)], paint),
-    ...section("Not part of this change", phraseLines(waiting), paint),
+    ...section("This merge releases", phraseLines(released === null ? [] : [released.summary]), paint),
+    ...section("Due anyway", phraseLines(due), paint),
+    ...section("Not now", phraseLines(backlog), paint),
     ...(document.schedules ?? []).flatMap((schedule) => ["", ...scheduleLines(schedule, paint)]),
     ...units.flatMap((unit) => ["", ...unitLines(unit, view, paint)]),
     ...section("", ending(document, overview, view, paint), paint),
@@ -93,7 +96,9 @@ export function renderPlan(document: PlanDocument, paint: Paint, view: PlanView 
 }
 
 function headline(document: PlanDocument, { headline, units }: PlanOverview, paint: Paint): string[] {
-  const flags = [headline.alarms, headline.assurances].flatMap((words) => (words.length === 0 ? [] : words.join(", ")));
+  const flags = [headline.alarms.map(phraseText), headline.assurances].flatMap((words) =>
+    words.length === 0 ? [] : words.join(", "),
+  );
   const totals = units.length === 0 ? [] : [formatTotals(document, units)];
   const facts = [[formatGeneration(document), ...totals].join(" · "), ...factsLine(document)];
   return [
@@ -165,21 +170,24 @@ export function scheduleLines({ unit, next, runs }: PlannedSchedule, paint: Pain
   ];
 }
 
-function unitLines(unit: PlannedUnit, view: PlanView, paint: Paint): string[] {
+function unitLines(unit: ShownUnit, view: PlanView, paint: Paint): string[] {
   const facts = unitFacts(unit).map(([name, text]) => [name, escapeUnprintable(text)]);
   return [
     `${paint.bold(formatUnit(unit))} · ${unit.risk} · ${unit.strategy} · ${escapeUnprintable(describeNextAction(unit))}`,
     ...(unit.title === "" ? [] : [paint.dim(`  ${clipToWidth(escapeUnprintable(unit.title), PAGE_WIDTH - 2)}`)]),
     ...fittedColumns(facts, "  ").flat(),
-    ...[...groupBy(unit.groups, ({ same }) => same).values()].flatMap(([first, ...more]) =>
-      first === undefined ? [] : groupLines([first, ...more], view, paint),
-    ),
+    ...[
+      ...groupBy(
+        unit.works.filter(({ items }) => items.length > 0),
+        (work) => `${describeWork(work)} ${work.same}`,
+      ).values(),
+    ].flatMap(([first, ...more]) => (first === undefined ? [] : groupLines([first, ...more], view, paint))),
   ];
 }
 
 type Fact = readonly [name: string, text: string];
 
-function unitFacts(unit: PlannedUnit): Fact[] {
+function unitFacts(unit: ShownUnit): Fact[] {
   const { waves, supersedes, next } = unit;
   return [
     ...(waves.length > 0 ? waveFacts(unit) : changeFacts(unit)),
@@ -195,7 +203,7 @@ function unitFacts(unit: PlannedUnit): Fact[] {
   ];
 }
 
-function waveFacts(unit: PlannedUnit): Fact[] {
+function waveFacts(unit: ShownUnit): Fact[] {
   const { waves, reasons, after, duration } = unit;
   const order: readonly Fact[] = [
     ["waves", waves.map((wave) => formatNames(wave.nodes)).join(" → ")],
@@ -214,7 +222,7 @@ function waveFacts(unit: PlannedUnit): Fact[] {
 }
 
 /** Returns the rollback facts and notes, which also apply to a change that is waiting for its stage. */
-function changeFacts(unit: PlannedUnit): Fact[] {
+function changeFacts(unit: ShownUnit): Fact[] {
   if (affectedNodes(unit).length === 0) return [];
   const { rollback } = unit;
   return [
@@ -224,14 +232,14 @@ function changeFacts(unit: PlannedUnit): Fact[] {
   ];
 }
 
-function radiusWords(unit: PlannedUnit): string {
+function radiusWords(unit: ShownUnit): string {
   const restarts = (unit.waves[0]?.restarts ?? []).map(({ unit: name, how }) => `${name} ${how}s`);
   const what = restarts.length === 0 ? describeRestartRisk(unit) : [restarts.join(", ")];
   return [...describeReach(unit), ...what, ...describeReboots(unit)].join("; ");
 }
 
 /** Renders node groups with identical items together. An explanation that most items share is printed once. */
-function groupLines(groups: readonly [PlannedGroup, ...PlannedGroup[]], view: PlanView, paint: Paint): string[] {
+function groupLines(groups: readonly [PlannedWork, ...PlannedWork[]], view: PlanView, paint: Paint): string[] {
   const [{ items }] = groups;
   const count = groups.reduce((sum, { nodes }) => sum + nodes.length, 0);
   const same = count === 1 ? plural(items.length, "item") : `the same ${plural(items.length, "item")} on all ${count}`;
@@ -255,7 +263,7 @@ function groupLines(groups: readonly [PlannedGroup, ...PlannedGroup[]], view: Pl
   });
 
   const heads = groups.map(({ class: name, nodes }) => escapeUnprintable(`${name} · ${formatNames(nodes)}`)).join("; ");
-  const told = [same, ...(shared === null ? [] : [escapeUnprintable(shared)])].join(" · ");
+  const told = [same, ...describeWork(groups[0]), ...(shared === null ? [] : [escapeUnprintable(shared)])].join(" · ");
   const oneLine = `${heads}  ${told}`;
   const head =
     codePointLength(oneLine) + 2 <= PAGE_WIDTH

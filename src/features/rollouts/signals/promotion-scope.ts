@@ -2,10 +2,11 @@ import type { FleetOnMain, Merge, MergeHistory } from "../../../engine/releases/
 import { cached } from "../../../kit/cached.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
 import { rolledBackChanges } from "../../../plan/rollback/role-rollback.ts";
-import { verifiedProof } from "../../../plan/stages/carried-change.ts";
+import { isLive, verifiedProof } from "../../../plan/stages/carried-change.ts";
 import { staysBehind } from "../../../plan/stages/promotion-readiness.ts";
 import { firstClosedStage } from "../../../plan/waves/plan-stages.ts";
 import { isRecurring } from "../../../units/unit-predicates.ts";
+import type { Ports } from "../../../workspace/ports.ts";
 
 import type { CarriedChange, EarlierChange } from "../../plans/overview/other-changes.ts";
 import { createRevertJudge, type RevertJudge, type RevertJudgePorts } from "../../revert/judge-reverts.ts";
@@ -25,12 +26,19 @@ interface WaitingUnit extends UnreleasedChanges {
 export class PromotionScopes {
   readonly #merges: MergeHistory;
   readonly #judge: RevertJudge;
+  readonly #clock: Ports["clock"];
   readonly #fleet: FleetOnMain;
   readonly #plans: ReadonlyMap<string, UnitPlan>;
   readonly #waiting = new Map<string, Promise<WaitingUnit | null>>();
 
-  constructor(ports: RevertJudgePorts, merges: MergeHistory, fleet: FleetOnMain, plans: readonly UnitPlan[]) {
+  constructor(
+    ports: RevertJudgePorts & Pick<Ports, "clock">,
+    merges: MergeHistory,
+    fleet: FleetOnMain,
+    plans: readonly UnitPlan[],
+  ) {
     this.#merges = merges;
+    this.#clock = ports.clock;
     this.#judge = createRevertJudge(ports, merges, fleet);
     this.#fleet = fleet;
     this.#plans = new Map(plans.map((plan) => [plan.unit.id, plan]));
@@ -156,7 +164,8 @@ export class PromotionScopes {
       if (isRecurring(plan.unit)) return { unit, stage: stage.name, included: [], undone: [] };
 
       const { state, observedState, commit: head } = this.#fleet;
-      const nodes = stage.nodes.map((node) => ({
+      const live = stage.nodes.filter((node) => isLive(node, state, observedState, this.#clock.now()));
+      const nodes = live.map((node) => ({
         node,
         applied: verifiedProof(observedState, unit, node)?.commit ?? null,
       }));

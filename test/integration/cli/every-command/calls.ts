@@ -13,7 +13,7 @@ export type FleetState = (typeof STATES)[number];
 const BROAD_CALLS: CommandGroups = [
   ["render n1", "render n3", "board --verbose", "node show n3", "history --most 1000", "check --diff", "audit"],
   ["ps", "board"],
-  ["plan --diff --verbose", "apply --dry-run --diff", "rollback role:store --dry-run", "reconcile"],
+  ["plan --diff --verbose", "plan --markdown", "apply --dry-run --diff", "rollback role:store --dry-run", "reconcile"],
 ];
 
 /** Add a new command here. Each group starts from the same state. */

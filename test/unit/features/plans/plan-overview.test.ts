@@ -138,7 +138,7 @@ describe("the unfolded part of the plan comment", () => {
     for (const node of ["stg-01", "web-01", "web-02", "web-03"])
       Object.assign(change, edited(`roster/nodes/${node}.yaml`, /roles: \[/, "roles: [tools, "));
     expect(unfolded(await planShop(change))).toContain(
-      "### Removes `file:/etc/old`, installs role `tools` and reloads `nginx` on 4 nodes",
+      "### May remove `file:/etc/old`, installs role `tools` and reloads `nginx` on 4 nodes",
     );
   });
 
@@ -173,24 +173,28 @@ describe("a plan while another change waits in staging", () => {
   it("leaves the waiting role out of the headline, the stages and the totals", async () => {
     const document = await planShop(SHOP_CHANGES.variable, ONE_LINE, afterStaging());
     expect(document.units.filter(({ unrelated }) => unrelated).map(({ unit }) => unit)).toEqual(["role:web"]);
-    expect(unfolded(document)).not.toMatch(/web|nginx/);
+    const [own, backlog] = unfolded(document).split("**Not now:** ");
+    expect(own).not.toMatch(/web|nginx/);
+    expect(backlog.trim()).toBe("role `web` on `web-01 web-02 web-03`: production waits for approval.");
     expect(renderPlan(document, PLAIN)).toMatch(
-      /8 units on 5 of 8 nodes.*Not part of this change\n {2}role web: waits/s,
+      /8 units on 5 of 8 nodes.*Not now\n {2}role web on web-01 web-02 web-03: production waits/s,
     );
   });
 
   it("counts another change that the merge run would apply", async () => {
     const base = { ...SHOP, ...SHOP_CHANGES["removed-administrator"] };
     const top = unfolded(await planShop(SHOP_CHANGES["one-line"], base, appliedEverywhere(SHOP)));
-    expect(top).toContain("**Not from this change:** role `host`: due anyway");
+    expect(top).toContain("**Due anyway:** role `host` on `stg-01`");
   });
 
-  it("warns of the earlier change in the same role, and shows only its own diff", async () => {
+  it("warns of the earlier change in the same role, and shows only its own diff as this change", async () => {
     const document = await planShop(edited(WEB, "listen 80", "listen 8080", ONE_LINE), ONE_LINE, afterStaging());
     expect(unfolded(document)).toContain(
       "also releases an earlier change (role `web`), which has not reached production",
     );
-    expect(unfolded(document)).toContain("+    listen 8080;");
-    expect(unfolded(document)).not.toContain("25m");
+    const [own, released] = unfolded(document).split("#### This merge releases");
+    expect(own).toContain("+    listen 8080;");
+    expect(own).not.toContain("25m");
+    expect(released).toMatch(/^ earlier work: role `web` on `web-01 web-02 web-03`, when the stage opens/);
   });
 });

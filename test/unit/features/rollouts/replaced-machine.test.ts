@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
 import { debianNode } from "../../../../src/adapters/memory/debian-node.ts";
+import { ShopFleet } from "../../../invariants/data-days/shop-fleet.ts";
 import { FleetDesk } from "../../../support/workspace/fleet-desk.ts";
 
 const KEYS = ["IB9Mlm5YezB3GTahABTRNR199Dsh5qgFgkgNQJft4YXP", "IAiPm+7f9/+Bk6A+8jfV5XvdTFCcDpiikdsv4DvY8IIm"];
@@ -30,4 +31,53 @@ it("replacing a node's host key makes plan treat it as a new machine, and reconc
   desk.isInterrupted = false;
   expect(await desk.reconcile()).toMatchObject({ exit: 0, text: expect.stringContaining("1 of 1 node converged") });
   expect(desk.nodes.get("n2")?.files.get("/etc/x")).toBeDefined();
+});
+
+it.each(["apply", "restore"])(
+  "after %s has reached a machine with a new host key, the plan has nothing to do",
+  async (command) => {
+    const shop = new ShopFleet();
+    const node = shop.add("n1", true);
+    const mergeWith = (key: string): void => {
+      shop.merge();
+      shop.desk.files = { ...shop.desk.files, "roster/known_hosts": keyOf("n1", key) };
+    };
+    mergeWith(KEYS[0]);
+    await shop.desk.reconcile();
+    shop.setOrders(node, "orders");
+    shop.save(node);
+
+    if (command === "restore") shop.rebuild(node);
+    mergeWith(KEYS[1]);
+    expect((await shop.desk.plan()).document.units).not.toEqual([]);
+
+    const answer = command === "restore" ? await shop.desk.restore("n1") : await applyAfterEdit(shop);
+    expect(answer.exit, answer.text).toBe(0);
+    const { units, decisions } = (await shop.desk.plan()).document;
+    expect([units, decisions]).toEqual([[], []]);
+  },
+);
+
+/** The machine only has a new key, and `apply` repairs one of its roles. */
+async function applyAfterEdit({ desk }: ShopFleet) {
+  desk.nodes.get("n1").files.remove("/etc/shop");
+  return desk.apply();
+}
+
+it("a machine that is replaced again after its restore is planned as a new one", async () => {
+  const shop = new ShopFleet();
+  const node = shop.add("n1", true);
+  const mergeWith = (key: string): void => {
+    shop.merge();
+    shop.desk.files = { ...shop.desk.files, "roster/known_hosts": keyOf("n1", key) };
+  };
+  mergeWith(KEYS[0]);
+  await shop.desk.reconcile();
+  shop.save(node);
+  shop.rebuild(node);
+  mergeWith(KEYS[1]);
+  expect((await shop.desk.restore("n1")).exit).toBe(0);
+
+  mergeWith(KEYS[1].replace("IAiP", "IAiQ"));
+  expect((await shop.desk.plan()).document.decisions.map(({ code }) => code)).toContain("data-missing");
 });

@@ -26,13 +26,10 @@ it("a shortened plan comment cuts a diff at a hunk boundary", async () => {
   const content = { status: "text", diff } as const;
   const items = <Item extends { readonly content: unknown }>(all: readonly Item[]) =>
     all.map((item) => (item.content === null ? item : { ...item, content }));
-  const units = document.units.map((unit) => ({
-    ...unit,
-    groups: unit.groups.map((group) => ({ ...group, items: items(group.items) })),
-  }));
-  const whole = planComment({ ...document, units }, FRAME, 1_000_000);
+  const parts = document.parts.map((work) => ({ ...work, items: items(work.items) }));
+  const whole = planComment({ ...document, parts }, FRAME, 1_000_000);
   expect(whole).toContain("second 39");
-  const short = planComment({ ...document, units }, FRAME, whole.length - 1);
+  const short = planComment({ ...document, parts }, FRAME, whole.length - 1);
   expect(short).toContain("+first 39\n```");
   expect(short).not.toContain("+second");
   expect(short).toContain("41 more lines in the full plan.");

@@ -15,6 +15,7 @@ import {
   type PlannedUnit,
   planDocumentSchema,
 } from "../../../../../src/model/document/plan-document.ts";
+import { PLAN_PARTS, STATEMENT_KINDS, WORK_TIMES } from "../../../../../src/model/document/plan-statement.ts";
 import { TRUST_CODES } from "../../../../../src/model/document/trust-change.ts";
 import { FORGE_BODY_LIMIT } from "../../../../../src/model/github/forge.ts";
 import { SUMMARY_LIMIT } from "../../../../../src/ports/workflow-run.ts";
@@ -124,6 +125,10 @@ const unit: fc.Arbitrary<PlannedUnit> = fc.record({
   groups: fc.array(group, { maxLength: 8 }),
   supersedes: fc.array(fc.record({ id: text, state: fc.constant("running") }), { maxLength: 20 }),
   escapes: fc.constant([]),
+  by_hand: fc.option(fc.record({ instruction: text, nodes }), { nil: undefined }),
+  library: fc.option(fc.record({ variables: fc.array(fc.record({ name: text, value: text, file: text })) }), {
+    nil: undefined,
+  }),
   conflicts: fc.array(fc.record({ with: text, why: text }), { maxLength: 30 }),
 });
 const finding = fc.record({
@@ -155,7 +160,19 @@ const many = <T>(one: fc.Arbitrary<T>, max: number) =>
     .tuple(fc.array(one, { maxLength: 6 }), fc.integer({ min: 1, max }))
     .map(([few, times]) => Array.from({ length: times }, () => few).flat());
 
-const document: fc.Arbitrary<PlanDocument> = fc.record({
+const place = { part: fc.constantFrom(...PLAN_PARTS), when: fc.constantFrom(...WORK_TIMES) };
+const work = fc.record({ ...place, waits: text });
+const statement = fc.record({
+  ...place,
+  kind: fc.constantFrom(...STATEMENT_KINDS),
+  subject: text,
+  unit: fc.constant("role:edge"),
+  nodes,
+  certainty: fc.constantFrom("certain", "possible"),
+});
+
+const unsplit: fc.Arbitrary<PlanDocument> = fc.record({
+  statements: many(statement, 5),
   plan_version: fc.constant(1 as const),
   base: fc.constantFrom(null, { commit: "a".repeat(40), generation: 41, source: "asked" as const }),
   head: fc.constantFrom({ commit: "b".repeat(40), generation: 42 }, { commit: null, generation: null }),
@@ -193,6 +210,14 @@ const document: fc.Arbitrary<PlanDocument> = fc.record({
   ),
 });
 
+/** Gives each group of a unit some place in the plan. */
+const document = fc.tuple(unsplit, fc.array(work, { minLength: 1 })).map(([plan, works]) => ({
+  ...plan,
+  parts: [...new Set(plan.units)].flatMap(({ unit, groups }) =>
+    groups.map((group, index) => ({ ...group, unit, ...works[index % works.length] })),
+  ),
+}));
+
 const RUNS = { numRuns: Number(process.env.ROLLCALL_RUNS ?? 8), endOnFailure: true };
 
 describe("the pull request comment for a random plan", () => {
@@ -209,14 +234,15 @@ describe("the pull request comment for a random plan", () => {
         expect(body).toBe(planComment(structuredClone(plan), FRAME, FORGE_BODY_LIMIT));
         expect(readPlanMark(body)).toEqual(FRAME.mark);
         if (trustOverview(plan.trust).newNodes === null) expect(countedIn(body, "**Trust**")).toBe(plan.trust.length);
-        const { dangers, units } = planOverview(plan, { start: [], promote: "" });
+        const { dangers, units } = planOverview(plan, { start: [], promote: "", release: "" });
         expect(countedIn(body, "**To decide**")).toBe(dangers.length);
         expect(dangers.flatMap(({ decisions }) => decisions)).toHaveLength(notableDecisions(plan, units).length);
         expect(countedIn(body, "> A merge will be refused")).toBe(plan.blocks.length);
         const lines = body.split("\n");
-        expect(lines.filter((line) => line.trimStart().startsWith("<!--"))).toEqual(lines.slice(0, 2));
+        const marks = lines[2].startsWith("<!-- rollcall:parts ") ? 3 : 2;
+        expect(lines.filter((line) => line.trimStart().startsWith("<!--"))).toEqual(lines.slice(0, marks));
         expect(lines.filter((line) => line === PLAN_COMMENT_MARKER)).toHaveLength(1);
-        const prose = withoutCode(body.split("\n").slice(2).join("\n")).replace(/\]\(https:[^)\s]*\)/g, "]");
+        const prose = withoutCode(lines.slice(marks).join("\n")).replace(/\]\(https:[^)\s]*\)/g, "]");
         expect(prose).not.toMatch(/@[A-Za-z0-9]|(^|\s)#\d|\bGH-\d/i);
         expect(prose.match(/<details( open)?>/g)?.length ?? 0).toBe(prose.match(/<\/details>/g)?.length ?? 0);
         const tags = [...prose.matchAll(/(?<!\\)<\/?[a-z!][^>\n]*/gi)].map(([tag]) => tag);
@@ -244,7 +270,7 @@ function countedIn(body: string, title: string): number {
   const lines = body.split("\n");
   const start = lines.findIndex((line) => line.startsWith(title));
   if (start === -1) return 0;
-  const list = lines.slice(lines[start + 1] === "" ? start + 2 : start + 1);
+  const list = lines.slice(lines[start + 1] === "" ? start + 2 : start + 1).filter((line) => !line.startsWith("  - "));
   const end = list.findIndex((line) => !line.startsWith("- "));
   return list
     .slice(0, end === -1 ? undefined : end)

@@ -22,7 +22,7 @@ const ESCAPED: readonly RolloutEventBody[] = [
   wave(1),
   begin("web-01"),
   fail("web-01"),
-  { event: "escape", gate: "escalation", reason: "the fix is urgent" },
+  { event: "escape", gate: "unrecorded", reason: "the fix is urgent" },
 ];
 
 const FORK =

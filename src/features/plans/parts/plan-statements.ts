@@ -1,0 +1,165 @@
+import type { DesiredState } from "../../../desired/desired-state.ts";
+import { addToGroup, groupBy } from "../../../kit/group-by.ts";
+import type { PlannedItem, PlannedWork } from "../../../model/document/plan-document.ts";
+import type { PlanStatement } from "../../../model/document/plan-statement.ts";
+import { plannedContainers, removedServices, untouchedServices } from "../../../model/node/planned-container.ts";
+import { restartKindOf, serviceNameOfItem } from "../../../plan/document/blast-radius.ts";
+import { isPurging } from "../../../plan/document/planned-item.ts";
+import { isStoppingFinding } from "../../../plan/drift/stops.ts";
+import type { FleetPlan, UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
+import { resourceProvides } from "../../../resources/index.ts";
+import { nodeIn } from "../../../units/assignment-in.ts";
+import { failureOutcome } from "../document/describe-failure-policy.ts";
+import { changesNode, isPerformed } from "./performed-work.ts";
+
+type Fact = Pick<PlanStatement, "kind" | "subject" | "certainty">;
+
+export interface StatementSource {
+  readonly state: DesiredState;
+  readonly plan: FleetPlan;
+  /** Returns whether the node may not be in the state from which its items were predicted. */
+  readonly isInDoubt: (node: string, unit: string) => boolean;
+}
+
+/** States what nodes go through in the work of a plan. This is the one place that decides which of that is certain. */
+export function planStatements(
+  works: readonly PlannedWork[],
+  { plan, state, isInDoubt }: StatementSource,
+): PlanStatement[] {
+  const performed = works.filter(isPerformed);
+  const plans = new Map(plan.units.map((unitPlan) => [unitPlan.unit.id, unitPlan]));
+  const touched = touchedServices(performed);
+
+  const stated = [...groupBy(performed, ({ unit }) => unit)].flatMap(([unit, own]) => {
+    const unitPlan = plans.get(unit);
+    if (unitPlan === undefined) return [];
+
+    const unread = new Set(unitPlan.uncompared);
+    return groupVisits(own, (node) => unread.has(node) || isInDoubt(node, unit)).flatMap((visit) =>
+      [...visitStatements(visit, unitPlan), ...lockouts(visit, state)].flatMap((statement) => {
+        const busy = statement.kind === "untouched" ? touched.get(statement.subject) : undefined;
+        const nodes = busy === undefined ? statement.nodes : statement.nodes.filter((node) => !busy.has(node));
+        return nodes.length === 0 ? [] : { ...statement, nodes };
+      }),
+    );
+  });
+
+  const alike = groupBy(stated, ({ nodes: _nodes, ...rest }) => JSON.stringify(rest));
+  return [...alike.values()].flatMap((those) =>
+    those.slice(0, 1).map((first) => ({ ...first, nodes: [...new Set(those.flatMap(({ nodes }) => nodes))].sort() })),
+  );
+}
+
+/** The nodes that have the same work of one unit, which may be in several parts. */
+interface Visit {
+  readonly works: readonly PlannedWork[];
+  readonly nodes: string[];
+  readonly isInDoubt: boolean;
+}
+
+function groupVisits(works: readonly PlannedWork[], isInDoubt: (node: string) => boolean): readonly Visit[] {
+  // A repair and the version that waits are two visits of one node.
+  return [...groupBy(works, ({ when }) => when).values()].flatMap((simultaneous) => {
+    const indexes = new Map<string, number[]>();
+    for (const [index, { nodes }] of simultaneous.entries()) for (const node of nodes) addToGroup(indexes, node, index);
+
+    const alike = groupBy([...indexes], ([node, own]) => `${own} ${isInDoubt(node)}`);
+    return [...alike.values()].flatMap((those) =>
+      those.slice(0, 1).map(([first, own]) => ({
+        works: own.flatMap((index) => simultaneous[index] ?? []),
+        nodes: those.map(([node]) => node),
+        isInDoubt: isInDoubt(first),
+      })),
+    );
+  });
+}
+
+function visitStatements({ works, nodes, isInDoubt }: Visit, unitPlan: UnitPlan): readonly PlanStatement[] {
+  const items = works.flatMap((work) => work.items);
+  const mayStop = isInDoubt || items.some(isStoppingFinding);
+  const stateOf = ({ part, when, unit }: PlannedWork, fact: Fact): PlanStatement => ({
+    ...fact,
+    unit,
+    nodes,
+    part,
+    when,
+  });
+
+  const ofItems = works.flatMap((work) =>
+    work.items
+      .flatMap((item) => itemFacts(item, items))
+      .map((fact) => stateOf(work, mayStop && fact.kind !== "drains" ? { ...fact, certainty: "possible" } : fact)),
+  );
+
+  // A node that waits without any item has a backlog or a change that the plan has not simulated.
+  const main = works.find((work) => work.items.some(changesNode)) ?? works[0];
+  if (main === undefined || (main.when === "held" && items.length === 0)) return ofItems;
+  return [...ofItems, ...visitFacts(items, unitPlan, mayStop).map((fact) => stateOf(main, fact))];
+}
+
+/** A run confirms the change of any account over a new connection, but only that of its own login is a risk to weigh. */
+function lockouts({ works, nodes }: Visit, state: DesiredState): readonly PlanStatement[] {
+  return works.flatMap(({ part, when, unit, items }) =>
+    items
+      .filter(({ guarded }) => guarded)
+      .flatMap((item): readonly PlanStatement[] => {
+        const account = resourceProvides(item, "account") ? item.resource.replace(`${item.type}:`, "") : null;
+        const atRisk = nodes.filter((node) => [null, "root", nodeIn(state, node)?.user].includes(account));
+        const subject = item.resource;
+        return [{ kind: "risks-ssh", subject, certainty: "possible", unit, nodes: atRisk, part, when }];
+      }),
+  );
+}
+
+function itemFacts(item: PlannedItem, visit: readonly PlannedItem[]): readonly Fact[] {
+  // A plan never knows the installed version of an upgrade, which is registered because nodes lack it.
+  const isAssumed = item.basis === "unknown" && item.verb !== "upgrade";
+  const certainty = isAssumed || followsOnlyChecks(item, visit) ? "possible" : "certain";
+  const fact = (kind: Fact["kind"], subject: string): Fact => ({ kind, subject, certainty });
+  const service = serviceNameOfItem(item);
+  const restart = item.kind === "remove" ? null : restartKindOf(item);
+
+  return [
+    ...(item.reasons.includes("drained") ? [fact("drains", item.role)] : []),
+    ...(item.kind === "remove" ? [fact("removes", item.resource)] : []),
+    ...(isPurging(item) && item.kind !== "remove" ? [fact("purges", item.resource)] : []),
+    ...(item.verb === "stop" && item.kind !== "remove" ? [fact("stops", service)] : []),
+    ...(restart === null ? [] : [fact(`${restart}s`, service)]),
+    ...(item.may_restart ?? []).map((subject): Fact => ({ kind: "restarts", subject, certainty: "possible" })),
+    ...removedServices(item).map((name) => fact("removes-service", `${service}/${name}`)),
+    ...untouchedServices(item).map((name) => fact("untouched", `${service}/${name}`)),
+  ];
+}
+
+/** Only the node can tell whether a command's check fails, and so whether the restart that follows the command is due. */
+function followsOnlyChecks({ params: { because } }: PlannedItem, visit: readonly PlannedItem[]): boolean {
+  const checked = visit.filter(({ reasons }) => reasons.includes("unless-fails"));
+  const isChecked = (cause: unknown): boolean => checked.some(({ id, resource }) => cause === (id ?? resource));
+  return Array.isArray(because) && because.length > 0 && because.every(isChecked);
+}
+
+function visitFacts(items: readonly PlannedItem[], { unit, next }: UnitPlan, isUnsure: boolean): readonly Fact[] {
+  const isIdle = !items.some(changesNode);
+  if (isIdle && !isUnsure) return [{ kind: "untouched", subject: "", certainty: "certain" }];
+
+  const { rollsBack, unless } = failureOutcome(unit, next, items);
+  return [
+    ...(isIdle ? [{ kind: "untouched", subject: "", certainty: "possible" } as const] : []),
+    ...(unit.reboot === "never" ? [] : [{ kind: "reboots", subject: "", certainty: "possible" } as const]),
+    {
+      kind: rollsBack ? "rolls-back" : "stays",
+      subject: unless ?? "",
+      certainty: unless === null ? "certain" : "possible",
+    },
+  ];
+}
+
+/** Returns the nodes on which any unit changes the containers of a service, keyed by `STACK/SERVICE`. */
+function touchedServices(works: readonly PlannedWork[]): ReadonlyMap<string, ReadonlySet<string>> {
+  const touched = new Map<string, string[]>();
+  for (const { nodes, items } of works)
+    for (const item of items)
+      for (const { service } of plannedContainers(item))
+        for (const node of nodes) addToGroup(touched, `${serviceNameOfItem(item)}/${service}`, node);
+  return new Map([...touched].map(([service, nodes]) => [service, new Set(nodes)]));
+}
