@@ -56,18 +56,19 @@ interface Cohort {
   readonly isCarried: boolean;
 }
 
-/** A repair of drift belongs to no merge. */
+/** A repair belongs to no merge. That of a waiting unit runs outside its waves. */
 function listCohorts(
-  { unit, carries, next }: PlannedUnit,
+  { unit, carries, next, waves }: PlannedUnit,
   works: readonly PlannedWork[],
   observedState: ObservedState,
 ): readonly Cohort[] {
   const carried = new Set(carries?.nodes.map(({ node }) => node));
+  const inWaves = new Set(waves.flatMap(({ nodes }) => nodes));
   const others = works
     .filter(({ part }) => next.because !== "heal" || part === "not-now")
-    .flatMap(({ part, nodes }) =>
+    .flatMap(({ part, when, nodes }) =>
       nodes
-        .filter((node) => !carried.has(node))
+        .filter((node) => !carried.has(node) && (when !== "now" || inWaves.has(node)))
         .map((node) => ({ part, node, applied: verifiedProof(observedState, unit, node)?.commit ?? null })),
     );
 

@@ -40,6 +40,7 @@ import { exclusiveRoleWarnings } from "./neighbor-notes.ts";
 import { type LeavingNode, planDecisions } from "./plan-decisions.ts";
 import { plannedSchedules } from "./planned-schedules.ts";
 import { NO_ITEMS, plannedUnit, type UnitContext } from "./planned-unit.ts";
+import { withRoutineChecks } from "./routine-checks.ts";
 import { stackWarnings } from "./stack-warnings.ts";
 import { withOrigins, withOwnLines } from "./unit-origins.ts";
 
@@ -80,7 +81,7 @@ export function assemblePlan(source: PlanSource): PlanDocument {
   const described = withOrigins(unitsOf(shown, { ...source, availability }, nodes), source);
   const parts = planParts(described, { ...source, availability });
   const statements = planStatements(parts, source);
-  const units = described.map((unit) => withOwnLines(unit, parts));
+  const units = described.map((unit) => withRoutineChecks(withOwnLines(unit, parts), parts, source));
   const decided = units.map((unit) => withPerformedWork(unit, parts));
   const schedules = plannedSchedules(source);
 

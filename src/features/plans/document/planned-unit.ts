@@ -31,7 +31,6 @@ import { expectedDuration } from "./expected-duration.ts";
 import { groupsOf } from "./item-groups.ts";
 import { missingRestartWarnings } from "./missing-restart-warnings.ts";
 import { engineRestartNotes } from "./neighbor-notes.ts";
-import { routineChecks } from "./routine-checks.ts";
 
 /** The predicted changes that restore one deployed version, keyed by node. */
 export interface PredictedRepair {
@@ -162,7 +161,7 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
       ...engineRestartNotes(plan, context),
       ...routineNotes,
     ],
-    routine: { notes: routineNotes, ...routineChecks(unit.id, groups, context) },
+    routine: { notes: routineNotes, commands: [], health: false },
     duration: {
       expected_ms: expectedDuration(plan, groups, context.nodeDurations.get(unit.id), context.state),
       worst_wait_ms: context.scheduleMs,

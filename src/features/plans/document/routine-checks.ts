@@ -1,5 +1,5 @@
 import type { DesiredState } from "../../../desired/desired-state.ts";
-import type { PlannedGroup } from "../../../model/document/plan-document.ts";
+import type { PlannedUnit, PlannedWork } from "../../../model/document/plan-document.ts";
 import { isHealthCheck } from "../../../resources/health-check.ts";
 import { resourceType } from "../../../resources/index.ts";
 import { declarationOf } from "../../../units/index.ts";
@@ -9,12 +9,14 @@ export function isGuardCommand({ step }: { readonly step: string }): boolean {
   return step === "validate" || step === "health" || step === "drain out" || step === "drain in";
 }
 
-/** Finds the guards of a unit's change that were reviewed before, because the base declares them in the same words. */
-export function routineChecks(
-  unit: string,
-  groups: readonly PlannedGroup[],
+/** Adds the guards of a unit's work that were reviewed before, because the base declares them in the same words. */
+export function withRoutineChecks(
+  planned: PlannedUnit,
+  parts: readonly PlannedWork[],
   { state, baseState }: { readonly state: DesiredState; readonly baseState: DesiredState | null },
-): { readonly commands: string[]; readonly health: boolean } {
+): PlannedUnit {
+  const { unit } = planned;
+  const groups = [...planned.groups, ...parts.filter((work) => work.unit === unit)];
   const before = baseState === null ? [] : (declarationOf(unit, baseState)?.resources ?? []);
   const declared = before
     .flatMap(({ spec }) => resourceType(spec.type).scripts?.runs(spec) ?? [])
@@ -25,8 +27,10 @@ export function routineChecks(
   const known = new Set([...declared.map(({ text }) => text), ...drains]);
 
   const guards = groups.flatMap(({ items }) => items.flatMap(({ runs }) => runs.filter(isGuardCommand)));
-  return {
+  const routine = {
+    notes: planned.routine?.notes ?? [],
     commands: [...new Set(guards.map(({ text }) => text))].filter((text) => known.has(text)),
     health: declarationOf(unit, state)?.resources.some(({ spec }) => isHealthCheck(spec)) ?? false,
   };
+  return { ...planned, routine };
 }

@@ -3,6 +3,7 @@ import { affectedNodes } from "../../../model/document/affected-nodes.ts";
 import type { PlanCause, PlannedItem, PlannedUnit } from "../../../model/document/plan-document.ts";
 import { describeNonTextComparison } from "../../../output/text/content-diff.ts";
 import { code, list, nodeNames, type Phrase, phrase, strong } from "../../../output/text/phrase.ts";
+import { isOverwriting } from "../../../plan/document/planned-item.ts";
 import { isDestructive } from "../comment/words.ts";
 import { changeKey, diffTitleOf, linesWithSign, MIXED_TITLE, shortDiff } from "../document/diff-lines.ts";
 import { changesNode } from "../parts/performed-work.ts";
@@ -177,9 +178,11 @@ function isCommand({ verb, runs }: PlannedItem): boolean {
 }
 
 function otherLines(id: string, unit: PlannedUnit | undefined, effects: readonly WorkItem[]): readonly Phrase[] {
-  // Restarts are in the headline, and commands and removals are among the dangers unless nodes already have the result.
-  const isSaid = ({ item, when }: WorkItem): boolean =>
-    item.kind === "restart" || isCommand(item) || (isDestructive(item) && when !== "in-place");
+  // Restarts are in the headline, and commands and the author's removals and overwrites are among the dangers.
+  const isSaid = ({ item, part, when }: WorkItem): boolean =>
+    item.kind === "restart" ||
+    isCommand(item) ||
+    ((isDestructive(item) || isOverwriting(item)) && part === "this-change" && when !== "in-place");
   const rest = effects.filter((effect) => !isSaid(effect));
   const items = groupAlike(rest, ({ item }) => itemPhrase(item)).map(([{ item }]) => itemPhrase(item));
   const name = unitNames([id]);
@@ -201,7 +204,7 @@ function otherLines(id: string, unit: PlannedUnit | undefined, effects: readonly
 }
 
 function itemPhrase(item: PlannedItem): Phrase {
-  const facts = itemFacts(item);
+  const facts = [...(item.kind === "remove" ? ["removed"] : []), ...itemFacts(item)];
   return facts.length === 0 ? code(item.resource) : phrase`${code(item.resource)} (${facts.join(", ")})`;
 }
 

@@ -44,6 +44,9 @@ export function clausesOf(units: readonly ShownUnit[], values = NO_VALUES): read
     ...valueClauses(values.reach, new Set(changedNodes(units))),
     ...upgradeClauses(edited.flatMap((unit) => effectsOf(unit))),
     ...serviceClauses(services),
+    ...stackLines(edited.filter((unit) => unitVerb(unit) === null))
+      .filter(({ stack, hasNewImage }) => !hasNewImage && !services.some(({ subject }) => subject === stack))
+      .map(({ stack, nodes }) => ({ verb: "changes", object: code(stack), nodes })),
   ];
   return clauses.length > 0 ? clauses : resourceClauses(effects);
 }

@@ -170,15 +170,14 @@ function isActive({ groups }: ShownUnit): boolean {
 
 /** Names the nodes that are drained. If only some are, it also names those that are interrupted in service. */
 function drainSentences(units: readonly ShownUnit[]): readonly Phrase[] {
-  const statements = underwayStatements(units);
+  const statements = underwayStatements(units).filter(({ kind }) => kind !== "untouched");
   const drains = statements.filter(({ kind }) => kind === "drains");
   if (drains.length === 0) return [];
 
   const drained = new Set(drains.flatMap(({ unit, nodes }) => nodes.map((node) => `${unit} ${node}`)));
   const inService = (those: readonly PlanStatement[]): readonly string[] =>
     distinct(those.flatMap(({ unit, nodes }) => nodes.filter((node) => !drained.has(`${unit} ${node}`)))).toSorted();
-  const activity = units.some(isActive) ? "changes" : "is checked";
-  if (inService(statements).length === 0) return [phrase`Each node is drained while it ${activity}.`];
+  if (inService(statements).length === 0) return [phrase`Each node is drained while it changes.`];
 
   const nodes = nodesOf(drains);
   const hasOtherVisits = inService(statements).some((node) => nodes.includes(node));

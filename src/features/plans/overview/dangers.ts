@@ -100,14 +100,17 @@ export function notableDecisions(document: PlanDocument, units: readonly ShownUn
 }
 
 /** Returns whether someone has decided it already, or the plan says it in another place. */
-function isSettled({ code: kind, subject }: PlanDecision, { next, version, held, by_hand, pending }: ShownUnit): boolean {
+function isSettled(
+  { code: kind, subject }: PlanDecision,
+  { next, version, held, by_hand, pending, works }: ShownUnit,
+): boolean {
   switch (kind) {
     // An override in main's rollout was decided by whoever gave it. A revert resumes an older one, but no accepted plan.
     case "escape":
       return next.state !== null && (version?.from === version?.to || subject === "escalation");
     // The stages say when a node that is held or down gets the change.
     case "stopped":
-      return held !== undefined;
+      return held !== undefined || (works.length > 0 && works.every(({ when }) => when !== "held"));
     case "no-node":
       return by_hand !== undefined || pending.length === 0;
     case "unprovable":

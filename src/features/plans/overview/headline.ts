@@ -243,6 +243,6 @@ function actionOfStack([line, ...others]: readonly StackLine[], all: readonly Cl
   const { stack, changes, untouched, hasNewImage, nodes } = line;
   const isOwn = hasNewImage
     ? clause.verb === "updates"
-    : clause.verb === "restarts" && phraseText(clause.object) === stack;
+    : ["restarts", "changes"].includes(clause.verb) && phraseText(clause.object) === stack;
   return isOwn && nodes.length === count ? phrase`${stack}: ${changes} on ${plural(count, "node")}${untouched}` : null;
 }

@@ -80,6 +80,6 @@ function narrow(
     waves: waves.filter(({ nodes }) => nodes.length > 0),
     stages: unit.stages?.map((stage) => ({ ...stage, nodes: stage.nodes.filter((node) => underway.has(node)) })),
     repairs: undefined,
-    pending: unit.pending.filter(({ node }) => held.has(node) || !placed.has(node)),
+    pending: unit.pending.filter(({ node }) => held.has(node) || !(placed.has(node) || unit.unrelated)),
   };
 }

@@ -46,7 +46,7 @@ export function placeWork(target: Target, predicted: PredictedChange): readonly 
 
   const isRepairDue = tip?.repairs.get(unit)?.has(nameAtTip(node, change)) === true;
   const place = change.affects(unit, node) ? placeOwnWork : placeEarlierWork;
-  return [...repaired(isRepairDue ? "due-anyway" : "released"), ...place(target, timing, change, predicted)];
+  return [...repaired(isRepairDue ? "due-anyway" : "this-change"), ...place(target, timing, change, predicted)];
 }
 
 function placeOnMain(whole: Items, timing: Timing | undefined): readonly Placement[] {

@@ -13,6 +13,7 @@ import { withDrainItems } from "../document/drain-items.ts";
 import { groupNodes } from "../document/item-groups.ts";
 import type { UnitContext } from "../document/planned-unit.ts";
 import { describeNextAction } from "../overview/plan-words.ts";
+import { changesNode } from "./performed-work.ts";
 import { NO_WORK, type Placement, placeWork } from "./place-work.ts";
 import type { PredictedChange } from "./predict-change.ts";
 
@@ -54,8 +55,8 @@ function unitWorks({ id, planned, unit }: SplitUnit, source: PartSource): readon
     const whole = source.items.get(id)?.get(node) ?? NO_WORK;
     return placeWork({ unit: id, node, whole, repair: repair?.items.get(node) }, predicted).map((placement) => {
       const { part, when, items, isCombined } = placement;
-      // A run drains a node before it reads it, and so also if nothing changes there.
-      const isVisited = part !== "not-now" && when !== "in-place" && (when !== "held" || items.length > 0);
+      // A run drains a node only once it has found something to change there.
+      const isVisited = when !== "in-place" && items.some(changesNode);
       const drainer = isVisited ? (placement.isRepair ? repair?.unit : unit) : undefined;
       const drains = drainer === undefined ? [] : availability.drained(drainer, node).map(({ name }) => name);
       const waits = describeWait(node, placement);
@@ -96,6 +97,7 @@ function createWaitDescriber(
     if (when !== "held" || planned === undefined) return null;
 
     if (planned.held !== undefined) return "held by a rollback";
+    if (part === "not-now" && planned.next.state === "failed") return "its rollout has failed";
     if (planned.next.kind !== "start") return describeNextAction(planned);
     const target = pending.get(node);
     if (target === undefined) return "held until someone accepts a direct push that no plan has shown";

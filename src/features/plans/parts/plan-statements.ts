@@ -77,6 +77,8 @@ function groupVisits(works: readonly PlannedWork[], isInDoubt: (node: string) =>
 function visitStatements({ works, nodes, isInDoubt }: Visit, unitPlan: UnitPlan): readonly PlanStatement[] {
   const items = works.flatMap((work) => work.items);
   const mayStop = isInDoubt || items.some(isStoppingFinding);
+  // A run drains a node only if it finds something to change.
+  const mayBeIdle = items.filter(changesNode).every(isAssumed);
   const stateOf = ({ part, when, unit }: PlannedWork, fact: Fact): PlanStatement => ({
     ...fact,
     unit,
@@ -88,7 +90,9 @@ function visitStatements({ works, nodes, isInDoubt }: Visit, unitPlan: UnitPlan)
   const ofItems = works.flatMap((work) =>
     work.items
       .flatMap((item) => itemFacts(item, items))
-      .map((fact) => stateOf(work, mayStop && fact.kind !== "drains" ? { ...fact, certainty: "possible" } : fact)),
+      .map((fact) =>
+        stateOf(work, mayStop || (fact.kind === "drains" && mayBeIdle) ? { ...fact, certainty: "possible" } : fact),
+      ),
   );
 
   // A node that waits without any item has a backlog or a change that the plan has not simulated.
@@ -112,12 +116,10 @@ function lockouts({ works, nodes }: Visit, state: DesiredState): readonly PlanSt
 }
 
 function itemFacts(item: PlannedItem, visit: readonly PlannedItem[]): readonly Fact[] {
-  // A plan never knows the installed version of an upgrade, which is registered because nodes lack it.
-  const isAssumed = item.basis === "unknown" && item.verb !== "upgrade";
-  const certainty = isAssumed || followsOnlyChecks(item, visit) ? "possible" : "certain";
+  const certainty = isAssumed(item) || followsOnlyChecks(item, visit) ? "possible" : "certain";
   const fact = (kind: Fact["kind"], subject: string): Fact => ({ kind, subject, certainty });
   const service = serviceNameOfItem(item);
-  const restart = item.kind === "remove" ? null : restartKindOf(item);
+  const restart = item.kind === "remove" || !interruptsContainers(item) ? null : restartKindOf(item);
 
   return [
     ...(item.reasons.includes("drained") ? [fact("drains", item.role)] : []),
@@ -129,6 +131,19 @@ function itemFacts(item: PlannedItem, visit: readonly PlannedItem[]): readonly F
     ...removedServices(item).map((name) => fact("removes-service", `${service}/${name}`)),
     ...untouchedServices(item).map((name) => fact("untouched", `${service}/${name}`)),
   ];
+}
+
+/** A plan never knows the installed version of an upgrade, which is registered because nodes lack it. */
+function isAssumed({ basis, verb }: PlannedItem): boolean {
+  return basis === "unknown" && verb !== "upgrade";
+}
+
+/** A stack that only gains or loses a service keeps its other containers. */
+function interruptsContainers(item: PlannedItem): boolean {
+  const containers = plannedContainers(item);
+  return (
+    containers.length === 0 || containers.some(({ action }) => !["create", "remove", "run", "start"].includes(action))
+  );
 }
 
 /** Only the node can tell whether a command's check fails, and so whether the restart that follows the command is due. */

@@ -7,6 +7,7 @@ import { assignmentIn } from "../../../units/assignment-in.ts";
 import { isContinuousUnit } from "../../../units/kinds.ts";
 import { predictNodes } from "../predict/predict.ts";
 import type { ExpectedVisit, NodePrediction, PredictionInput } from "../predict/prediction.ts";
+import { withRekeyedSecrets } from "../predict/rekeyed-state.ts";
 import { earlierDeclaredState } from "../predict/renamed-nodes.ts";
 import { ProposedChange } from "./proposed-change.ts";
 import { isRunning, type Timing, type Timings, timingsOf } from "./timings.ts";
@@ -50,7 +51,7 @@ export async function predictChange(source: ChangeSource): Promise<PredictedChan
       ? input
       : {
           ...input,
-          sources: [earlierDeclaredState(tip, change.formerNames), ...input.sources],
+          sources: [earlierDeclaredState(withRekeyedSecrets(tip, state), change.formerNames), ...input.sources],
           assumesFirstSource: true,
         },
   );

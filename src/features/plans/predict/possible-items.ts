@@ -36,8 +36,22 @@ export async function withWorstCaseItems(
       add(unit, node, reportedRemovals(node, unit, input));
       if (isInDoubt(node, unit, input)) add(unit, node, recordedRemovals(node, unit, input));
     }
+    for (const { unit } of own.filter(({ action }) => action === "converge"))
+      add(unit, node, unfinishedRemovals(node, unit, input));
   }
   return items;
+}
+
+/** Lists what a failed change has yet to remove. The simulation starts from that change, which no longer declares it. */
+function unfinishedRemovals(node: string, unit: string, input: PredictionInput): readonly PlannedItem[] {
+  const { head, observedState } = input;
+  const marker = observedState.states.get(node)?.markers.find((candidate) => candidate.unit === unit);
+  const declared = marker?.result === "differs" ? head.nodes.get(node) : undefined;
+  const roles = declared === undefined ? [] : comparedAssignmentsOf(declared, head.state);
+  if (roles.find((role) => role.unit === unit)?.onRelease !== "remove") return [];
+
+  const names = new Set(roles.flatMap(({ resources }) => resources.map(({ spec }) => resourceName(spec, spec))));
+  return reportedRemovals(node, unit, input).filter(({ resource }) => !names.has(resource));
 }
 
 const REMOVAL = {

@@ -1,5 +1,7 @@
 import { memorySimulator } from "../../../../src/adapters/memory/simulator.ts";
 import { planDocumentOf } from "../../../../src/features/plans/plan-document-of.ts";
+import type { PlanDocument } from "../../../../src/model/document/plan-document.ts";
+import { eventsOf, overstated, readMachines, removedPaths } from "../exactness.ts";
 import { unplanned } from "../foresight.ts";
 import type { World } from "./world.ts";
 
@@ -21,7 +23,7 @@ export class Runs {
     return known.clone();
   }
 
-  /** What the next scheduled run does that its plan does not show. */
+  /** What the next scheduled run does that its plan does not show, and what the plan states that the run omits. */
   async unplanned(world: World, key: string): Promise<readonly string[]> {
     if (this.#planned.has(key)) return [];
     this.#planned.add(key);
@@ -40,10 +42,20 @@ export class Runs {
         { base: null, scheduleMs: null },
       );
       if ("refusal" in planned) throw new Error(planned.refusal.message);
-      breaches = unplanned(planned.document, sent);
+      breaches = [...unplanned(planned.document, sent), ...inexact(planned.document, before, this.#after.get(key))];
       return { exitCode: 0, document: planned.document, text: () => "" };
     });
     if (breaches.length > 0) this.#planned.delete(key);
     return breaches;
   }
+}
+
+/** A plan cannot be exact about a run that fails, is held, or meets a node that is off or has changed unobserved. */
+function inexact({ statements = [] }: PlanDocument, before: World, after: World): readonly string[] {
+  const isDisturbed = before.off.size > 0 || before.changed.size > 0 || before.isFrozen || !before.secret.isGiven;
+  if (isDisturbed || after.told?.result?.exitCode !== 0) return [];
+
+  const due = statements.filter(({ when }) => when === "now");
+  const [earlier, later] = [before, after].map(({ nodes }) => readMachines(nodes, removedPaths(due)));
+  return overstated(due, eventsOf(earlier, later, after.told.changes));
 }

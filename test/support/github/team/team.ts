@@ -13,6 +13,7 @@ import { runCiReconcile } from "../../../../src/features/github/merge/reconcile.
 import { runCiPullRequest } from "../../../../src/features/github/plan/pull-request.ts";
 import { replanInRun, runCiReplan } from "../../../../src/features/github/plan/replan-overlaps.ts";
 import { readWorkflowEvent } from "../../../../src/model/github/workflow-event.ts";
+import type { Step } from "../../../../src/model/node/node-operation.ts";
 import { textContent } from "../../../../src/model/text-content.ts";
 import type { CommandResult } from "../../../../src/output/result.ts";
 import { PLAIN } from "../../../../src/output/text/colour.ts";
@@ -58,6 +59,8 @@ export class Team {
   /** The values of the environment's secrets, by reference. */
   readonly secrets: Record<string, string> = {};
   readonly #seen = new Map<string | null, ObservedFiles>();
+  /** The steps that runs have sent to nodes, in order. */
+  readonly sent: { readonly node: string; readonly steps: readonly Step[] }[] = [];
   /** How far the clock of the runners is ahead of GitHub's. */
   skewMs = 0;
   #runs = 0;
@@ -220,7 +223,10 @@ export class Team {
     }
     const transport = new MemoryTransport(this.nodes, faults);
     const change = transport.change.bind(transport);
-    if (afterChange) transport.change = (...request) => change(...request).finally(afterChange);
+    transport.change = (...request) => {
+      this.sent.push({ node: request[0].name, steps: request[1].steps });
+      return afterChange ? change(...request).finally(afterChange) : change(...request);
+    };
     const context = {
       runId: `run-${++this.#runs}`,
       transport,

@@ -1,0 +1,38 @@
+// Reads the unfolded text of a plan comment as a reviewer would.
+import type { Event } from "../laws/exactness.ts";
+
+const namesIn = (text: string): readonly string[] => text.match(/\b(?:stg|web|lb)-\d+/g) ?? [];
+
+/** Returns the sentences that the events of the merge's run contradict. With an approval, that run ends after staging. */
+export function falseSentences(text: string, events: readonly Event[], hasLaterStage: boolean): string[] {
+  const headline = /^### (.*)/m.exec(text)[1];
+  const nodesWith = (...kinds: string[]) => events.filter(({ kind }) => kinds.includes(kind)).map(({ node }) => node);
+  const drained = nodesWith("drains");
+  const [, named = "", undrained = ""] =
+    /(`[^`]*`)\)? (?:is|are) drained[^.]*?(?:, but (.*?) (?:is|are) not)?\./.exec(text) ?? [];
+
+  const claims = {
+    "No node changes":
+      /(^| · )No node changes( ·|$)/.test(headline) && nodesWith("changes", "restarts", "removes").length > 0,
+    "nothing removed": headline.includes("nothing removed") && nodesWith("removes").length > 0,
+    "Each node is drained":
+      text.includes("Each node is drained") && nodesWith("changes").some((node) => !drained.includes(node)),
+    "is drained": !hasLaterStage && namesIn(named).some((node) => !drained.includes(node)),
+    "is not drained": namesIn(undrained).some((node) => drained.includes(node)),
+  };
+  return Object.entries(claims).flatMap(([sentence, isFalse]) => (isFalse ? `"${sentence}" is false` : []));
+}
+
+/** Returns the removals, irreversible steps and overwritten edits that none of these plans has shown for their node. */
+export function hiddenDangers(dangers: readonly { subject: string; node: string }[], reviews): string[] {
+  return dangers.flatMap(({ subject, node }) => {
+    const resource = subject.startsWith("shop/") ? "compose:shop" : subject;
+    const isShown = ({ text, parts }): boolean => {
+      const decisions = text.split("**To decide**")[1]?.split("\n\n")[0] ?? "";
+      const isPlanned = ({ nodes, items }) =>
+        nodes.includes(node) && items.some((item) => item.resource === resource || `command:${item.id}` === resource);
+      return decisions.includes(`${subject}\``) && parts.some(isPlanned);
+    };
+    return reviews.some(isShown) ? [] : `${subject} on ${node} was in no comment's "To decide"`;
+  });
+}
