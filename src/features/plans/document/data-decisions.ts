@@ -138,6 +138,11 @@ function describeMissingData(node: string, set: DataSet, hasBackup: boolean, cha
   }
   if (expected.from === null && !isNewMachine) return [];
 
+  // No restore brings data under another name.
+  const former = abbreviateList((expected.formerly ?? []).map(({ data, node: holder }) => `${data} on ${holder}`));
+  if (former !== "")
+    return [["data-missing", `it looks like ${former}, and waits instead of starting empty; move that first, and rename it afterwards`]];
+
   const source = expected.from === null ? "" : ` from ${expected.from.node}`;
   const need = hasBackup ? "" : "; the node has no backup to restore with";
   const text = `with empty storage, it waits until a restore brings its data${source}, or starts it empty${need}`;
