@@ -6,6 +6,6 @@ stored=$(echo "select rolpassword from pg_authid where rolname = :'name'" | runu
 {% include 'verifies-password.sh' %}
 
 printf '%s\n' "$stored" | verifies_password || {
-  echo "The user $NAME has another password, so its clients would be locked out. Store the present one with rollcall secret set, and rotate it later"
+  echo "The user $NAME has another password, so its clients would be locked out. Store the present one in its secret, and rotate it later"
   exit 1
 }

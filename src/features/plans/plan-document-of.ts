@@ -35,6 +35,7 @@ import { validateAgainstBase } from "../../workspace/validate-against-base.ts";
 import { assemblePlan, blockedPlan } from "./document/assemble-plan.ts";
 import { withReturnsBelowData } from "./document/below-data.ts";
 import { withLibraryRoles } from "./document/library-roles.ts";
+import { markOlderWarnings } from "./document/older-warnings.ts";
 import { planCauses } from "./document/plan-causes.ts";
 import { isUnaffectedBySkipping } from "./document/skipped-roles.ts";
 import { predictChange } from "./parts/predict-change.ts";
@@ -175,7 +176,7 @@ async function planChange(
   const source = {
     blocks,
     warnings: [
-      ...warnings,
+      ...markOlderWarnings(warnings, base.diagnostics),
       ...damageWarnings(observedState, state),
       ...keyless,
       ...rekeyWarnings(base.side?.state, state),
@@ -214,6 +215,7 @@ interface Base {
   readonly told: PlanDocument["base"];
   /** The base's files and state, or null if there is no base or it is invalid. */
   readonly side: TrustSource | null;
+  readonly diagnostics: readonly Diagnostic[];
 }
 
 async function baseOf(
@@ -225,13 +227,14 @@ async function baseOf(
 ): Promise<Base> {
   const loaded = files === undefined ? null : validateDraft({ ...readDraft(files), skipped });
   const side = files === undefined || !loaded?.state ? null : { files, state: loaded.state };
+  const diagnostics = loaded?.diagnostics ?? [];
   if (asked === null) {
     const told = reconciled === null ? null : { commit: reconciled.commit, generation: reconciled.generation };
-    return { told: told === null ? null : { ...told, source: "reconciled" }, side };
+    return { told: told === null ? null : { ...told, source: "reconciled" }, side, diagnostics };
   }
   const commit = (await history.commit(asked))?.id ?? null;
   const generation = loaded?.generation ?? null;
-  return { told: generation === null ? null : { commit, generation, source: "asked" }, side };
+  return { told: generation === null ? null : { commit, generation, source: "asked" }, side, diagnostics };
 }
 
 /** Returns what the change is merged into. That is the base, unless main has commits that no run has reconciled yet. */

@@ -83,6 +83,8 @@ const finding = z.strictObject({
   /** The path in the repository, or null if the finding is not about a file. */
   file: storedMessage.nullable(),
   line: z.int().min(1).nullable(),
+  /** Set if the base has the same warning, so that the change does not cause it. */
+  older: z.literal(true).optional(),
 });
 
 const decision = z.strictObject({

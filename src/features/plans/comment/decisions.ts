@@ -1,4 +1,3 @@
-import { plural } from "../../../kit/text.ts";
 import type { PlanDecision, PlanDocument, PlanFinding } from "../../../model/document/plan-document.ts";
 import { markdownCode, markdownText } from "../../../output/markdown/markdown-text.ts";
 import { phraseMarkdown } from "../../../output/text/phrase.ts";
@@ -36,19 +35,13 @@ export const BUMP_FIXABLE_CODES = ["stale-generation", "role-version"];
 const BUMP = "\nTo increment the numbers, comment `/rollcall bump` on the pull request.";
 const REGISTER = "\nTo register it without a clone, comment `/rollcall register` on the pull request.";
 
+/** Lists warnings below their title. */
 export function warningLines(
-  { warnings }: PlanDocument,
+  warnings: readonly PlanFinding[],
   frame: PlanCommentContext,
   detail: DetailLevel,
 ): readonly string[] {
-  if (warnings.length === 0) return [];
-  const lines = truncatedLines(
-    warnings,
-    detail,
-    (finding) => findingLine(finding, frame, detail),
-    pluralizer("warning"),
-  );
-  return ["", `**${plural(warnings.length, "warning")}**`, ...lines];
+  return truncatedLines(warnings, detail, (finding) => findingLine(finding, frame, detail), pluralizer("warning"));
 }
 
 function findingLine(

@@ -1,5 +1,6 @@
 import { formatTimestamp } from "../../../kit/format-timestamp.ts";
 import { groupBy } from "../../../kit/group-by.ts";
+import { plural } from "../../../kit/text.ts";
 import type { PlanDocument, PlannedNode } from "../../../model/document/plan-document.ts";
 import type { PlanPart } from "../../../model/document/plan-statement.ts";
 import { freezeAlert } from "../../../output/markdown/freeze-alert.ts";
@@ -74,6 +75,7 @@ function withDetail(
 ): string {
   const parts = partSections(overview, detail);
   const trust = trustLines(document, overview, detail);
+  const warnings = warningSections(document, frame, detail);
   const carried = overview.carried.map((sentence) => phraseMarkdown(sentence, detail)).join(" ");
   return [
     ...(frame.mark === null ? [] : [...planMarkLines(frame.mark), ...otherUnitsLines(otherUnitsOf(overview))]),
@@ -90,9 +92,10 @@ function withDetail(
     ...rehearsal.line,
     ...courseLines(overview, detail),
     ...parts.others,
-    ...warningLines(document, frame, detail),
+    ...warnings.shown,
     ...previousPlanLines(frame.previous, detail),
     ...trust.folded,
+    ...warnings.folded,
     ...rehearsal.details,
     ...detailLines(document, overview, detail, parts.shownDiffs),
     ...footer(document, overview, frame, detail),
@@ -126,6 +129,23 @@ function trustLines(
   if (trustSection(document.trust).left > 0)
     return { shown: [...shown, "- … and **their addresses and host keys, which nobody can review here**"], folded: [] };
   return { shown, folded: fold("Addresses and host keys of the new nodes", trustSection(identities).lines) };
+}
+
+/** Warnings that main has already are no matter for this review. */
+function warningSections(
+  { warnings }: PlanDocument,
+  frame: PlanCommentContext,
+  detail: DetailLevel,
+): { readonly shown: readonly string[]; readonly folded: readonly string[] } {
+  const own = warnings.filter(({ older }) => !older);
+  const others = warnings.filter(({ older }) => older);
+  return {
+    shown: own.length === 0 ? [] : ["", `**${plural(own.length, "warning")}**`, ...warningLines(own, frame, detail)],
+    folded:
+      others.length === 0
+        ? []
+        : fold(plural(others.length, "older warning"), ["", ...warningLines(others, frame, detail)]),
+  };
 }
 
 function courseLines({ stages, failure, notices }: PlanOverview, detail: DetailLevel): readonly string[] {
@@ -235,7 +255,13 @@ function previousPlanLines(previous: PreviousPlan, detail: DetailLevel): readonl
         (difference) => movedTrustLine(difference, detail),
         pluralizer("trust change"),
       );
-      return ["", `**Changed since the last plan** (${why})`, ...trusted, ...lines];
+      const title = `**Changed since the last plan** (${why})`;
+      return [
+        "",
+        trusted.length + lines.length === 0 ? `${title}: nothing that nodes do now.` : title,
+        ...trusted,
+        ...lines,
+      ];
     }
   }
 }

@@ -58,15 +58,16 @@ export function headlineOf(source: HeadlineSource): Headline {
   const leads = [...historyOf(units), ...rosterChanges(document)];
   const due = describeDue(units, source.earlier);
 
-  const actions =
-    clauses.length > 0
-      ? [ofStack ?? actionOf(clauses, count, areNew ? "new node" : "node")]
-      : actionWithoutChanges({ ...source, units }, values, due.length > 0);
+  const isOnlyReleasing = changedNodes(narrowUnits(caused, ({ part }) => part === "this-change")).length === 0;
+  const action = isOnlyReleasing
+    ? phrase`Only releases earlier work: ${listClauses(clauses)}`
+    : (ofStack ?? actionOf(clauses, count, areNew ? "new node" : "node"));
+  const actions = clauses.length > 0 ? [action] : actionWithoutChanges({ ...source, units }, values, due.length > 0);
   return {
     action: joinPhrases([...leads, ...actions, ...due], " · "),
     alarms,
     assurances: assurancesOf(source),
-    otherStacks: ofStack === null ? stacks : stacks.filter(({ isClosed }) => isClosed),
+    otherStacks: ofStack === null || isOnlyReleasing ? stacks : stacks.filter(({ isClosed }) => isClosed),
   };
 }
 

@@ -36,6 +36,8 @@ const COUNTED: Readonly<Record<ReturnType<typeof itemKindWord>, string>> = {
 /** Counts the items on all nodes of all stages, as in `2 units on 4 of 9 nodes · 4 to create · up to 2 to remove`. */
 export function formatTotals({ counts }: PlanDocument, units: readonly ShownUnit[]): string {
   const active = units.filter((unit) => affectedNodes(unit).length > 0);
+  if (active.length === 0 && units.length > 0) return `${plural(units.length, "unit")}, on no node now`;
+
   const nodes = new Set(active.flatMap(affectedNodes)).size;
 
   const effects = units.flatMap((unit) => effectsOf(unit)).filter(isUnderway);

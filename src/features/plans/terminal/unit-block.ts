@@ -14,7 +14,7 @@ import { serviceNameOfItem } from "../../../plan/document/blast-radius.ts";
 import { unitVerb } from "../overview/clauses.ts";
 import { commandsOf, type PlannedCommand } from "../overview/commands.ts";
 import { type Danger, dangersWithin, NO_ROLLBACK } from "../overview/dangers.ts";
-import { distinct, type Effect, effectsOf, groupAlike, nodesOf } from "../overview/effects.ts";
+import { distinct, type Effect, effectsOf, groupAlike, isNewUnit, nodesOf } from "../overview/effects.ts";
 import { unitFacts } from "../overview/notices.ts";
 import { describeNextAction, hasPlainRollback } from "../overview/plan-words.ts";
 import { mainPartOf, narrowUnits, type ShownUnit } from "../overview/shown-units.ts";
@@ -149,7 +149,7 @@ function summarize(unit: ShownUnit, verb: string | undefined): string {
 
   const isUnchanged = unit.works.every(({ items }) => items.every(({ reasons }) => reasons.includes("drained")));
   const expectation = unit.rechecked === undefined ? "; no change is expected" : "";
-  if (isUnchanged) return verb ?? `will be checked again${expectation}`;
+  if (isUnchanged) return verb ?? `${isNewUnit(unit) ? "new" : "will be checked again"}${expectation}`;
   return verb ?? (unit.next.because === "heal" ? "repairs drift" : "");
 }
 

@@ -109,7 +109,7 @@ describe("while a change of a role waits for approval", () => {
     const staged = await waiting({ drift: {} });
     for (const node of ["p1", "p2"]) staged.edit(node, "/etc/b");
     expect((await staged.desk.apply({ nodes: ["p2"] })).text).toContain("restored version 1 of role:web");
-    expect((await staged.desk.audit()).next[0]).toBe("rollcall apply p1");
+    expect((await staged.desk.audit()).next[0]).toBe("rollcall apply p1 (overwrites the edit)");
     await staged.desk.reconcile();
     expect([staged.text("p1", "/etc/b"), staged.text("p2", "/etc/b")]).toEqual(["by hand", "b"]);
   });

@@ -220,7 +220,7 @@ it("the plan of a drain change alone is not empty, and a later change carries it
   const stateOf = () => loadDesired(textFiles(fleet.desk.files)).state;
   const applied = stateOf();
   fleet.merge(fleet.role(SERVICE, drain("v2")));
-  expect((await fleet.desk.plan()).text).toMatch(/^Rechecks role web on 3 nodes/);
+  expect((await fleet.desk.plan()).text).toContain("Setting drain.out of role web: out v1 → out v2.");
   const earlier = { before: applied, after: stateOf() };
   const carries = (more) => {
     fleet.merge(fleet.role([...SERVICE, file("/etc/app.conf", "new")], more));

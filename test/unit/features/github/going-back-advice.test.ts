@@ -217,11 +217,9 @@ describe("a plan", () => {
     const team = await newTeam();
     const bad = await release(team, cart("0"));
     await command(team, bad, ROLLBACK);
-    const [, own, held] = team
-      .plan(await team.open(cart("0", "db2")))
-      .split(new RegExp(`from this change|held with #${bad}`));
-    expect(own.match(/^[-+]\w.*/gm)).toEqual(["-db=db1", "+db=db2"]);
-    expect(held.split("<details")[0].match(/^[-+]\w.*/gm)).toEqual(["-limit=1", "+limit=0"]);
+    const [shown] = team.plan(await team.open(cart("0", "db2"))).split("<details");
+    expect(shown.match(/^[-+]\w.*/gm)).toEqual(["-db=db1", "+db=db2"]);
+    expect(shown).toMatch(new RegExp(`Not now:\\*\\* role \`cart\`, from #${bad}, .*: held by a rollback`));
   });
 
   it("of a held role counts a waiting rotation among the held lines", async () => {
@@ -232,7 +230,8 @@ describe("a plan", () => {
     const plan = team.plan(
       await team.open({ "host-roles/cart.yaml": login("two")["host-roles/cart.yaml"].replace("A cart", "Cart") }),
     );
-    expect([plan.includes("held with"), plan.includes("from this change")]).toEqual([true, false]);
+    expect(plan).toMatch(/Not now:.*held by a rollback/);
+    expect(plan.split("<details")[0]).not.toMatch(/rotates|gets a new value/);
   });
 
   it("of the revert says that main returns to what the nodes run", async () => {

@@ -88,10 +88,10 @@ describe("while a role is held", () => {
     return { team, bad, open };
   }
 
-  it("the plan of an open pull request starts with the hold, and shows the bad line", async () => {
+  it("the plan of an open pull request starts with the hold, and names the held change", async () => {
     const { team, bad, open } = await held();
     expect(team.plan(open)).toContain(`### Held by the rollback of #${bad} (price is 0)`);
-    expect(team.plan(open)).toMatch(/^\s*\+limit=2$/m);
+    expect(team.plan(open)).toContain(`**Not now:** role \`cart\`, from #${bad}, on`);
   });
 
   it("an unmerged pull request refuses start", async () => {

@@ -239,3 +239,25 @@ it("a change of a file that work which is due anyway changes too is still the he
   expect(headline).toMatch(/^Changes 1 file on 3 nodes · due anyway: changes 1 file on 3 nodes/);
   expect(changedLines(own)).toEqual(["-limit=1", "+limit=9"]);
 });
+
+it("a refactoring of a role that awaits promotion says that it only releases the earlier change", async () => {
+  const team = await shop();
+  const waiting = await team.land(role("cart", { db: "db2" }));
+  const text = role("cart", { db: "db2" })["host-roles/cart.yaml"];
+  const number = await team.open({
+    "host-roles/cart.yaml": `vars: { store: db2 }\n${text.replace("db2", "{{ store }}").replace("type: file,", "type: file, template: true,")}`,
+  });
+  expect(partsOf(team, number).headline).toContain(
+    `Only releases earlier work: changes 1 file on 2 nodes · ⚠️ releases #${waiting} too`,
+  );
+});
+
+it("a warning is unfolded only in the plan of the change that causes it", async () => {
+  const team = await shop({ fleet: NO_STAGES });
+  const first = await team.land(role("api", { more: SERVICE }));
+  expect(partsOf(team, first).text).toMatch(/\*\*1 warning\*\*\n- \*\*not-enabled/);
+
+  const second = await team.open(role("api", { db: "db2", more: `\n${SERVICE}` }));
+  expect(partsOf(team, second).text).not.toContain("not-enabled");
+  expect(team.plan(second)).toMatch(/<summary>1 older warning<\/summary>\n\n- \*\*not-enabled/);
+});
