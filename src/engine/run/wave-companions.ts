@@ -86,11 +86,17 @@ export class WaveCompanions {
     return this.#isDue(node, unit.id) && unit.reboot === "never" && isInOrder;
   }
 
-  #select(node: string, { unhealthy, named }: CompanionRequest, begun: readonly string[]): ReadyUnitPlan | undefined {
+  #select(
+    node: string,
+    { unhealthy, named, reversible = [] }: CompanionRequest,
+    begun: readonly string[],
+  ): ReadyUnitPlan | undefined {
     const isAble = (plan: ReadyUnitPlan): boolean => this.#isAble(plan, node, begun);
     if (named !== undefined) return named.flatMap((id) => this.#due.get(id) ?? []).find(isAble);
     const able = this.#companions.filter(({ plan, nodes }) => nodes.has(node) && isAble(plan));
-    return (able.find(({ plan }) => unhealthy.includes(plan.unit.id)) ?? able.find(({ isRelated }) => isRelated))?.plan;
+    const mayCure = ({ plan, isRelated, sharesSecret }: Companion): boolean =>
+      isRelated && (sharesSecret || reversible.includes(plan.unit.id));
+    return (able.find(({ plan }) => unhealthy.includes(plan.unit.id)) ?? able.find(mayCure))?.plan;
   }
 
   async #visit(

@@ -12,7 +12,13 @@ import {
 } from "./companion-visit.ts";
 import { type ConvergeResult, convergeNode } from "./converge-node.ts";
 import { decideRollback, withOpening } from "./decide-rollback.ts";
-import { type EarlyCompanion, findEarlyCompanions, followEarly, withDeferredWait } from "./early-companions.ts";
+import {
+  type EarlyCompanion,
+  findEarlyCompanions,
+  findReversibleCompanions,
+  followEarly,
+  withDeferredWait,
+} from "./early-companions.ts";
 import { resumeInterruptedChange } from "./interrupted-change.ts";
 import { awaitRestartedNeighbors, judgeAgain } from "./judge-again.ts";
 import { isUnfinishedAttempt, type VisitResult, visitKind } from "./markers.ts";
@@ -52,8 +58,9 @@ export class NodeChange {
     if (undone !== null) return undone;
 
     const companions = findEarlyCompanions(this.#visit, this.#checks);
+    const reversible = findReversibleCompanions(this.#visit, this.#checks);
     const { sent, result } = await this.#send(companions);
-    const { judged, isHealthFailure } = await this.#judgeHealth(result, companions);
+    const { judged, isHealthFailure } = await this.#judgeHealth(result, companions, reversible);
     const verdict = await judgeSideEffects(judged, this.#visit, this.#withCompanion);
     return { ...(await this.#settle(verdict, sent)), isHealthFailure };
   }
@@ -99,18 +106,19 @@ export class NodeChange {
   async #judgeHealth(
     result: ConvergeResult,
     companions: readonly EarlyCompanion[],
+    reversible: readonly string[],
   ): Promise<{ judged: ConvergeResult; isHealthFailure: boolean }> {
     const { attempt, run } = this.#visit;
     const early = await followEarly(result, companions, this.#visit, this.#withCompanion);
-    const own = early.companion === undefined ? await this.#seekHelp(early) : early;
+    const own = early.companion === undefined ? await this.#seekHelp(early, reversible) : early;
     const judged = withFirstRoleJudged(own, attempt.asCompanion);
     return { judged, isHealthFailure: judged !== own || companionRequest(judged, run) !== null };
   }
 
-  async #seekHelp(result: ConvergeResult): Promise<ConvergeResult> {
+  async #seekHelp(result: ConvergeResult, reversible: readonly string[]): Promise<ConvergeResult> {
     const waited = await awaitRestartedNeighbors(result, this.#visit);
     const request = companionRequest(waited, this.#visit.run);
-    return request === null ? waited : this.#withCompanion(waited, request);
+    return request === null ? waited : this.#withCompanion(waited, { ...request, reversible });
   }
 
   /** Confirms a good change. After any failure, it saves the logs, rolls back if it can, and judges what runs then. */

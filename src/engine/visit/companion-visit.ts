@@ -17,6 +17,8 @@ export interface CompanionRequest {
   readonly unhealthy: readonly string[];
   /** The units to choose from, if the visit knows which ones it needs. */
   readonly named?: readonly string[];
+  /** The due roles whose change can be rolled back. Their order alone is no reason to apply any other. */
+  readonly reversible?: readonly string[];
   /** The ids of the checks that must pass once the companion is applied. */
   readonly required: ReadonlySet<string>;
   /** Whether the first change cannot be rolled back, in which case the companion's must stay too. */

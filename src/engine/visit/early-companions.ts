@@ -48,6 +48,14 @@ export function findEarlyCompanions(visit: StartedVisit, cache: CheckCache): rea
   });
 }
 
+/** Returns the due roles whose change on the node of a visit is known to be reversible. */
+export function findReversibleCompanions({ attempt, target }: StartedVisit, cache: CheckCache): readonly string[] {
+  return (attempt.findCompanions?.() ?? []).flatMap((companion) => {
+    const observed = cache.observedFor(companion.unit, target.node);
+    return observed !== null && canBeRolledBack(companion, observed) ? companion.unit.id : [];
+  });
+}
+
 function rotatedIn({ entries }: ObservedNode): readonly string[] {
   return rotatedSecrets(entries.map(({ item }) => item));
 }

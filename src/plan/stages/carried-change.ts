@@ -68,7 +68,7 @@ const counted = new WeakMap<Assignment, LineCounts>();
 
 function linesOf(unit: string, node: string, state: DesiredState | null): LineCounts {
   const assignment = state === null ? undefined : assignmentIn(state, unit, node);
-  if (state === null || assignment === undefined) return new Map();
+  if (state === null || assignment === undefined || assignment.mode === "observe") return new Map();
 
   return cached(counted, assignment, () => {
     const variables = Object.entries(nodeIn(state, node)?.vars ?? {});

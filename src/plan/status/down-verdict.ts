@@ -3,7 +3,7 @@ import type { Heartbeat } from "../../model/observed/node-record.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 
 /** The number of days after which a node's down mark expires, so that it cannot outlive its evidence. */
-const DOWN_DAYS = 30;
+export const DOWN_DAYS = 30;
 const DAY_MS = 86_400_000;
 
 export type DownStatus =

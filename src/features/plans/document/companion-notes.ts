@@ -51,7 +51,8 @@ function notesOn(first: UnitPlan, companion: Companion, context: Context): reado
     before: `if this breaks ${followsOwnCheck ? "another" : "a"} health check on ${where},`,
     after: `follows after up to ${gapSeconds([first, plan], context)} s, during which that check fails`,
   };
-  return [...(reasons.length > 0 ? [early] : []), ...(isRelated || (hasChecks && !followsOwnCheck) ? [late] : [])];
+  const mayCure = isRelated && (sharesSecret || isReversible(plan, context));
+  return [...(reasons.length > 0 ? [early] : []), ...(mayCure || (hasChecks && !followsOwnCheck) ? [late] : [])];
 }
 
 function isReversible({ unit }: UnitPlan, { items }: Context): boolean {

@@ -177,7 +177,7 @@ function decisionLine(decision: PlanDecision, item: PlannedItem | undefined, par
       return { ...line, subject: phrase`${name}${extent}`, why: item === undefined ? text : whyRemoved(item) };
     }
     case "overwrites":
-      return { ...line, subject: name, why: "changed on the node since the last run; the manual change will be lost" };
+      return { ...line, subject: name, why: "changed outside rollcall; the manual change will be lost" };
     case "escape":
     case "other-storage":
     case "data-missing":

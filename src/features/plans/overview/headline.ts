@@ -100,6 +100,7 @@ function alarmsOf({ document, units, commands, earlier }: HeadlineSource, newNod
     (reboots || schedules.some((schedule) => schedule.reboots)) && "may reboot",
     schedules.length > 0 && "recurs without further review",
     units.some((unit) => unit.groups.length > 0 && isIrreversible(unit)) && "irreversible",
+    decisions.some((decision) => decision.code === "overwrites") && "overwrites manual changes",
     locksOut && "locks clients out until a later stage",
     !locksOut && warnings.some((warning) => warning.code === "rotation-gap") && "interrupts logins",
     others.some(isAccessChange) && "changes access",

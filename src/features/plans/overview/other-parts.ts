@@ -1,4 +1,5 @@
 import type { PlanDocument } from "../../../model/document/plan-document.ts";
+import type { WorkTime } from "../../../model/document/plan-statement.ts";
 import { joinPhrases, nodeNames, type Phrase, phrase } from "../../../output/text/phrase.ts";
 import { changesNode } from "../parts/performed-work.ts";
 import { type Causes, causesOf } from "./causes.ts";
@@ -22,7 +23,8 @@ export function releasedWork(units: readonly ShownUnit[], earlier: EarlierChange
 
   const works = released.flatMap(({ groups }) => groups);
   const origins = nameOrigins(works, earlier) ?? phrase`earlier work`;
-  const time = works.every(({ when }) => when === "later") ? ", when the stage opens" : "";
+  const isAll = (time: WorkTime): boolean => works.every(({ when }) => when === time);
+  const time = isAll("later") ? ", when the stage opens" : isAll("down") ? ", after the down mark" : "";
   return {
     summary: phrase`${origins}: ${unitNames(released.map(({ unit }) => unit))} on ${nodeNames(nodesOf(works))}${time}`,
     causes: causesOf(

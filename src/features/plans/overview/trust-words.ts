@@ -3,6 +3,7 @@ import type { TrustChange, TrustCode } from "../../../model/document/trust-chang
 import { markdownCode } from "../../../output/markdown/markdown-text.ts";
 import { formatNodeNames } from "../../../output/text/node-names.ts";
 import { escapeUnprintable } from "../../../output/text/printable.ts";
+import { DOWN_DAYS } from "../../../plan/status/down-verdict.ts";
 
 const LABELS: Readonly<Record<TrustCode, string>> = {
   "host-key": "Host key",
@@ -51,7 +52,7 @@ export function formatTrustChange(change: TrustChange): string {
   const lines = changedLines(change);
   if (lines !== null) return [`${labelOf(change)} ${about}:`, ...lines].map(escapeUnprintable).join("\n");
   return escapeUnprintable(
-    `${labelOf(change)}${about === "" ? "" : ` ${about}`}: ${movement(from, to, (text) => text)}`,
+    `${labelOf(change)}${about === "" ? "" : ` ${about}`}: ${movement(from, to, (text) => text)}${limitOf(change)}`,
   );
 }
 
@@ -60,10 +61,14 @@ function trustLine(change: TrustChange): string {
   const about = [formatNodeNames(nodes, ALL), subject].filter((part) => part !== "").map(markdownCode);
   const head = `- **${labelOf(change)}**${about.map((part) => ` ${part}`).join("")}:`;
   const lines = changedLines(change);
-  if (lines === null) return `${head} ${movement(from, to, markdownCode)}`;
+  if (lines === null) return `${head} ${movement(from, to, markdownCode)}${limitOf(change)}`;
   // A code block would scroll sideways, and so hide the end of a long rule.
   const items = lines.map((line) => `  - ${line.startsWith("+") ? "adds" : "drops"} ${markdownCode(line.slice(2))}`);
   return [head, ...items].join("\n");
+}
+
+function limitOf({ code, to }: TrustChange): string {
+  return code === "down" && to !== null ? `, for ${DOWN_DAYS} days at most` : "";
 }
 
 /** Returns the lines of a file or the uses of a secret that go and come, or null if the change fits on one line. */

@@ -44,6 +44,12 @@ export function placeWork(target: Target, predicted: PredictedChange): readonly 
   if (repair !== undefined && change.assigns(unit, node) && !change.promotes(unit))
     return [...repaired("this-change"), ...(timing === undefined ? [] : [backlog(timing)])];
 
+  const onReturn = timing === "down" ? predicted.onReturn.get(node)?.get(unit) : undefined;
+  if (onReturn !== undefined) {
+    const proposed = predicted.proposed.get(node)?.get(unit) ?? NO_WORK;
+    return placeSplit(split(onReturn, proposed), "released", "down", change.affects(unit, node));
+  }
+
   const isRepairDue = tip?.repairs.get(unit)?.has(nameAtTip(node, change)) === true;
   const place = change.affects(unit, node) ? placeOwnWork : placeEarlierWork;
   return [...repaired(isRepairDue ? "due-anyway" : "this-change"), ...place(target, timing, change, predicted)];
@@ -72,17 +78,27 @@ function placeOwnWork(
   if (!isRunning(timing)) return [{ part, when, items: proposed ?? NO_WORK }];
   if (proposed === undefined || lacked.length === 0) return [{ part, when, items: whole }];
 
-  // A resource may have moved here from another role that the node lacks.
-  const origins = lacked.includes(unit) ? [unit] : lacked;
+  const origins = change.originsOf(unit, node);
   const isDue = origins.every((origin) => compareWithTip(origin, node, "now", change, predicted) !== "sooner");
 
-  const { own, combined, inPlace, earlier } = split(whole, proposed);
+  return placeSplit(split(whole, proposed), timing === "now" && isDue ? "due-anyway" : "released", when, true);
+}
+
+/** A change that affects the node has its place there even without items. */
+function placeSplit(
+  items: SplitItems,
+  earlierPart: PlanPart,
+  when: WorkTime,
+  isAffected: boolean,
+): readonly Placement[] {
+  const part = "this-change";
   const others: readonly Placement[] = [
-    { part, when, items: combined, isCombined: true },
-    { part, when: "in-place", items: inPlace },
-    { part: timing === "now" && isDue ? "due-anyway" : "released", when, items: earlier },
+    { part, when, items: items.combined, isCombined: true },
+    { part, when: "in-place", items: items.inPlace },
+    { part: earlierPart, when, items: items.earlier },
   ];
-  return [{ part, when, items: own }, ...others.filter(({ items }) => items.length > 0)];
+  const own: readonly Placement[] = isAffected ? [{ part, when, items: items.own }] : [];
+  return [...own, ...others.filter((placement) => placement.items.length > 0)];
 }
 
 function placeEarlierWork(

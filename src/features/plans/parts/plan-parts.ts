@@ -32,7 +32,9 @@ export function planParts(units: readonly PlannedUnit[], source: PartSource): Pl
   const declared = new Map(source.plan.units.map(({ unit }) => [unit.id, unit]));
 
   // A change that the nodes already have needs no unit in the plan.
-  const ids = new Set([...planned.keys(), ...(source.predicted.change?.targets.keys() ?? [])]);
+  const { change, onReturn } = source.predicted;
+  const released = [...onReturn.values()].flatMap((units) => [...units.keys()]);
+  const ids = new Set([...planned.keys(), ...(change?.targets.keys() ?? []), ...released]);
   const works = [...ids].flatMap((id) => unitWorks({ id, planned: planned.get(id), unit: declared.get(id) }, source));
   return PLAN_PARTS.flatMap((part) => works.filter((work) => work.part === part));
 }
@@ -47,7 +49,8 @@ function unitWorks({ id, planned, unit }: SplitUnit, source: PartSource): readon
   const { predicted, state, availability } = source;
   const repairs = (source.repairs.get(id) ?? []).filter(({ refusal }) => refusal === undefined);
   const pending = planned === undefined ? [] : (predicted.timings.get(id)?.keys() ?? []);
-  const nodes = new Set([...pending, ...(predicted.change?.targets.get(id) ?? [])]);
+  const returning = [...predicted.onReturn].flatMap(([node, units]) => (units.has(id) ? node : []));
+  const nodes = new Set([...pending, ...returning, ...(predicted.change?.targets.get(id) ?? [])]);
   const describeWait = createWaitDescriber(planned, source);
 
   const placed = [...nodes].flatMap((node) => {
@@ -90,9 +93,8 @@ function createWaitDescriber(
   const stages = new Map(planned?.stages?.flatMap((stage) => stage.nodes.map((node) => [node, stage])));
 
   return (node, { part, when }) => {
-    if (when === "down") return describeDownMark(node, source);
-
     const stage = stages.get(node);
+    if (when === "down") return describeDownMark(node, source) + describeGate(stage);
     if (when === "later") return part === "not-now" && stage !== undefined ? `${stage.name} ${stage.detail}` : null;
     if (when !== "held" || planned === undefined) return null;
 
@@ -110,4 +112,8 @@ function describeDownMark(node: string, { state, observedState, now }: PartSourc
   const status = downStatus(mark, observedState.heartbeats.get(node), now);
   const until = status.standing === "down" ? ` until ${formatTimestamp(status.until).slice(0, 10)}` : "";
   return `marked down${until} (${mark?.reason})`;
+}
+
+function describeGate(stage: NonNullable<PlannedUnit["stages"]>[number] | undefined): string {
+  return stage?.approval === true || stage?.state === "approval" ? `, and ${stage.name} needs a promotion` : "";
 }

@@ -3,9 +3,11 @@ import { addToGroup, groupBy } from "../../../kit/group-by.ts";
 import type { PlannedItem, PlannedWork } from "../../../model/document/plan-document.ts";
 import type { PlanStatement } from "../../../model/document/plan-statement.ts";
 import { plannedContainers, removedServices, untouchedServices } from "../../../model/node/planned-container.ts";
+import type { ObservedState } from "../../../observed/observed-state.ts";
 import { restartKindOf, serviceNameOfItem } from "../../../plan/document/blast-radius.ts";
 import { isPurging } from "../../../plan/document/planned-item.ts";
 import { isStoppingFinding } from "../../../plan/drift/stops.ts";
+import { companionsOf } from "../../../plan/fleet/companions.ts";
 import type { FleetPlan, UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
 import { resourceProvides } from "../../../resources/index.ts";
 import { nodeIn } from "../../../units/assignment-in.ts";
@@ -17,15 +19,14 @@ type Fact = Pick<PlanStatement, "kind" | "subject" | "certainty">;
 export interface StatementSource {
   readonly state: DesiredState;
   readonly plan: FleetPlan;
+  readonly observedState: ObservedState;
   /** Returns whether the node may not be in the state from which its items were predicted. */
   readonly isInDoubt: (node: string, unit: string) => boolean;
 }
 
 /** States what nodes go through in the work of a plan. This is the one place that decides which of that is certain. */
-export function planStatements(
-  works: readonly PlannedWork[],
-  { plan, state, isInDoubt }: StatementSource,
-): PlanStatement[] {
+export function planStatements(works: readonly PlannedWork[], source: StatementSource): PlanStatement[] {
+  const { plan, state, isInDoubt } = source;
   const performed = works.filter(isPerformed);
   const plans = new Map(plan.units.map((unitPlan) => [unitPlan.unit.id, unitPlan]));
   const touched = touchedServices(performed);
@@ -35,8 +36,12 @@ export function planStatements(
     if (unitPlan === undefined) return [];
 
     const unread = new Set(unitPlan.uncompared);
+    const lasting = lastingStepOfCompanion(unitPlan, performed, source);
     return groupVisits(own, (node) => unread.has(node) || isInDoubt(node, unit)).flatMap((visit) =>
-      [...visitStatements(visit, unitPlan), ...lockouts(visit, state)].flatMap((statement) => {
+      [
+        ...visitStatements(visit, unitPlan).map((stated) => unlessRun(lasting, stated)),
+        ...lockouts(visit, state),
+      ].flatMap((statement) => {
         const busy = statement.kind === "untouched" ? touched.get(statement.subject) : undefined;
         const nodes = busy === undefined ? statement.nodes : statement.nodes.filter((node) => !busy.has(node));
         return nodes.length === 0 ? [] : { ...statement, nodes };
@@ -48,6 +53,31 @@ export function planStatements(
   return [...alike.values()].flatMap((those) =>
     those.slice(0, 1).map((first) => ({ ...first, nodes: [...new Set(those.flatMap(({ nodes }) => nodes))].sort() })),
   );
+}
+
+/** Returns a step without undo in a later role that a failed health check can call for. Both changes stay once it has run. */
+function lastingStepOfCompanion(
+  first: UnitPlan,
+  works: readonly PlannedWork[],
+  source: StatementSource,
+): string | undefined {
+  const irreversible = works.filter(({ items }) => items.some((item) => item.irreversible !== undefined));
+  if (irreversible.length === 0) return undefined;
+
+  const { units } = source.plan;
+  const called = companionsOf(first, units, source).filter(
+    ({ plan, hasChecks, sharesSecret }) => (hasChecks || sharesSecret) && units.indexOf(plan) > units.indexOf(first),
+  );
+  const step = irreversible
+    .filter(({ unit }) => called.some(({ plan }) => plan.unit.id === unit))
+    .flatMap(({ items }) => items)
+    .find((item) => item.irreversible !== undefined);
+  return step && (step.id ?? step.resource);
+}
+
+function unlessRun(step: string | undefined, statement: PlanStatement): PlanStatement {
+  const isWeakened = step !== undefined && statement.kind === "rolls-back" && statement.certainty === "certain";
+  return isWeakened ? { ...statement, subject: step, certainty: "possible" } : statement;
 }
 
 /** The nodes that have the same work of one unit, which may be in several parts. */

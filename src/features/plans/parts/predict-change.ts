@@ -10,7 +10,7 @@ import type { ExpectedVisit, NodePrediction, PredictionInput } from "../predict/
 import { withRekeyedSecrets } from "../predict/rekeyed-state.ts";
 import { earlierDeclaredState } from "../predict/renamed-nodes.ts";
 import { ProposedChange } from "./proposed-change.ts";
-import { isRunning, type Timing, type Timings, timingsOf } from "./timings.ts";
+import { isRunning, type Timing, type Timings, timingsOf, unapprovedNodes } from "./timings.ts";
 import { readTipTimings, type TipTimings } from "./tip-timings.ts";
 
 /** The facts from which a plan is split into its parts. */
@@ -20,6 +20,8 @@ export interface PredictedChange {
   readonly timings: Timings;
   /** What the change alone would do, for the nodes on which the next runs do something else. */
   readonly proposed: ReadonlyMap<string, NodePrediction>;
+  /** All that nodes do when they return, if they are marked down and the merge lets unapproved work reach them. */
+  readonly onReturn: ReadonlyMap<string, NodePrediction>;
   /** Null if the plan has no earlier work. */
   readonly tip: TipTimings | null;
 }
@@ -41,7 +43,7 @@ export async function predictChange(source: ChangeSource): Promise<PredictedChan
   const { observedState, commits, now } = input;
   const planned = timingsOf(plan, state, observedState, now);
   const change = source.isProposal ? new ProposedChange(tip, state, observedState) : null;
-  if (change === null) return { change, timings: planned, proposed: new Map(), tip: null };
+  if (change === null) return { change, timings: planned, proposed: new Map(), onReturn: new Map(), tip: null };
 
   const timings = withLastingHold(planned, change, observedState);
   const visits = proposedVisits(change, timings, source);
@@ -60,12 +62,35 @@ export async function predictChange(source: ChangeSource): Promise<PredictedChan
     visits.size > 0 ||
     plan.units.some(({ repairs }) => repairs.length > 0) ||
     [...timings].some(([unit, nodes]) =>
-      [...nodes].some(([node, timing]) => isRunning(timing) && !change.affects(unit, node)),
+      [...nodes].some(([node, timing]) => (isRunning(timing) || timing === "down") && !change.affects(unit, node)),
     );
-  if (tip === null || !hasEarlierWork) return { change, timings, proposed, tip: null };
+  if (tip === null || !hasEarlierWork) return { change, timings, proposed, onReturn: new Map(), tip: null };
 
   const tipSource = { tip, result: state, observedState: source.observedAtTip, commits, now };
-  return { change, timings, proposed, tip: await readTipTimings(tipSource) };
+  const atTip = await readTipTimings(tipSource);
+  const onReturn = await predictNodes(releasedOnReturn(change, timings, atTip, source), input);
+  return { change, timings, proposed, onReturn, tip: atTip };
+}
+
+/** Returns the visits to nodes that are marked down whose backlog lacks a promotion, which this change gives or drops. */
+function releasedOnReturn(
+  change: ProposedChange,
+  timings: Timings,
+  tip: TipTimings,
+  source: ChangeSource,
+): ReadonlyMap<string, readonly ExpectedVisit[]> {
+  const unapproved = unapprovedNodes(source.plan);
+  const isReleased = (unit: string, node: string): boolean => {
+    const name = change.formerNames.get(node) ?? node;
+    const wasWaiting = change.originsOf(unit, node).some((origin) => tip.unapproved.get(origin)?.has(name));
+    return wasWaiting && (change.promotes(unit) || unapproved.get(unit)?.has(node) !== true);
+  };
+
+  const released = new Map<string, string[]>();
+  for (const [unit, nodes] of timings)
+    for (const [node, timing] of nodes)
+      if (timing === "down" && isReleased(unit, node)) addToGroup(released, node, unit);
+  return visitsOf(released, source);
 }
 
 /** A merge run keeps holding a direct push that nobody has reviewed, unless the merge changes its units again. */
@@ -83,8 +108,9 @@ function withLastingHold(timings: Timings, change: ProposedChange, { reconciled 
 function proposedVisits(
   change: ProposedChange,
   timings: Timings,
-  { plan, state, tip }: ChangeSource,
+  source: ChangeSource,
 ): ReadonlyMap<string, readonly ExpectedVisit[]> {
+  const { plan, tip } = source;
   const all = new Map<string, string[]>();
   for (const unit of new Set([...plan.units.map((unitPlan) => unitPlan.unit.id), ...change.targets.keys()]))
     for (const node of change.targets.get(unit) ?? [])
@@ -93,7 +119,13 @@ function proposedVisits(
   const waits = (unit: string, node: string): boolean => !isRunning(timings.get(unit)?.get(node) ?? "now");
   const isBehind = (node: string): boolean => tip !== null && change.lackedBy(node).some(isContinuousUnit);
   const unusual = [...all].filter(([node, units]) => isBehind(node) || units.some((unit) => waits(unit, node)));
+  return visitsOf(new Map(unusual), source);
+}
 
+function visitsOf(
+  unitsByNode: ReadonlyMap<string, readonly string[]>,
+  { plan, state }: ChangeSource,
+): ReadonlyMap<string, readonly ExpectedVisit[]> {
   const releases = new Set(
     plan.units.flatMap(({ unit }) =>
       unit.targets.filter(({ action }) => action === "release").map(({ node }) => `${unit.id} ${node}`),
@@ -105,5 +137,5 @@ function proposedVisits(
       return [{ unit, action: "release" }];
     return isDeclared ? [{ unit, action: "converge" }] : [];
   };
-  return new Map(unusual.map(([node, units]) => [node, units.flatMap((unit) => visitOf(unit, node))]));
+  return new Map([...unitsByNode].map(([node, units]) => [node, units.flatMap((unit) => visitOf(unit, node))]));
 }

@@ -63,6 +63,12 @@ export class ProposedChange {
     });
   }
 
+  /** Returns the lacking units from which earlier work in this one can come. A resource may have moved between roles. */
+  originsOf(unit: string, node: string): readonly string[] {
+    const lacked = this.lackedBy(node);
+    return lacked.includes(unit) ? [unit] : lacked;
+  }
+
   #tipDigest(unit: string, node: string): string | undefined {
     return this.#before.units.get(unit)?.targets.get(node);
   }

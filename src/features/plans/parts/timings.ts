@@ -1,7 +1,7 @@
 import type { DesiredState } from "../../../desired/desired-state.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
 import { attemptedWaves, reviewedNodes } from "../../../plan/fleet/attempts.ts";
-import type { FleetPlan, UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
+import type { FleetPlan, UnitPlan, UnitStage } from "../../../plan/fleet/fleet-plan.ts";
 import { skipReasonOf } from "../../../plan/status/cell.ts";
 import { isMarkedDown } from "../../../plan/status/down-verdict.ts";
 
@@ -29,9 +29,9 @@ function unitTimings(plan: UnitPlan, down: ReadonlySet<string>): ReadonlyMap<str
   }
 
   const staged = new Set(plan.heldBy === undefined ? reviewedNodes(plan) : []);
-  for (const { nodes, state, awaitsApproval } of plan.stages) {
-    const timing = awaitsApproval || state === "approval" ? "approval" : "soak";
-    for (const node of nodes) if (staged.has(node) && !down.has(node)) timings.set(node, timing);
+  for (const stage of plan.stages) {
+    const timing = needsApproval(stage) ? "approval" : "soak";
+    for (const node of stage.nodes) if (staged.has(node) && !down.has(node)) timings.set(node, timing);
   }
 
   for (const node of attemptedWaves(plan).flat()) timings.set(node, "now");
@@ -45,4 +45,15 @@ export function isRunning(timing: Timing): boolean {
 
 export function isSooner(timing: Timing, than: Timing): boolean {
   return TIMINGS.indexOf(timing) < TIMINGS.indexOf(than);
+}
+
+/** Returns the nodes whose stage still needs a promotion, keyed by unit. That includes nodes that are marked down. */
+export function unapprovedNodes({ units }: FleetPlan): ReadonlyMap<string, ReadonlySet<string>> {
+  const nodesOf = ({ stages }: UnitPlan): readonly string[] =>
+    stages.flatMap((stage) => (needsApproval(stage) ? stage.nodes : []));
+  return new Map(units.map((plan) => [plan.unit.id, new Set(nodesOf(plan))]));
+}
+
+function needsApproval({ awaitsApproval, state }: UnitStage): boolean {
+  return awaitsApproval === true || state === "approval";
 }

@@ -4,13 +4,15 @@ import { withHistory } from "../../../engine/releases/with-history.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
 import type { PlanOptions } from "../../../plan/fleet/fleet-plan.ts";
 import { planFleet } from "../../../plan/fleet/planner.ts";
-import { type Timings, timingsOf } from "./timings.ts";
+import { type Timings, timingsOf, unapprovedNodes } from "./timings.ts";
 
 /** When nodes would get their units without the merge. They have the names of main's tip. */
 export interface TipTimings {
   readonly timings: Timings;
   /** The nodes on which an earlier version of a unit would be restored, keyed by the unit that waits. */
   readonly repairs: ReadonlyMap<string, ReadonlySet<string>>;
+  /** The nodes whose stage lacks a promotion, keyed by unit. */
+  readonly unapproved: ReadonlyMap<string, ReadonlySet<string>>;
   /** The timings without and with the merge if the unreachable nodes stay so, or null if all nodes answer. */
   readonly whileUnreachable: { readonly tip: Timings; readonly result: Timings } | null;
 }
@@ -33,15 +35,16 @@ export async function readTipTimings(source: TipSource): Promise<TipTimings> {
   const plan = (state: DesiredState, options: Partial<PlanOptions> = {}) => {
     const usual = { heal: state.fleet.drift.heal, ignoredHolds: PASSING_HOLDS, trustsUnreadRoles: true } as const;
     const fleetPlan = planFleet(state, observedState, now, { ...usual, ...options });
-    return { units: fleetPlan.units, timings: timingsOf(fleetPlan, state, observedState, now) };
+    return { fleetPlan, timings: timingsOf(fleetPlan, state, observedState, now) };
   };
-  const { units, timings } = plan(tip);
+  const { fleetPlan, timings } = plan(tip);
 
   const isAnyUnreachable = [...observedState.heartbeats.values()].some(({ failing_since }) => failing_since !== null);
   const stillUnreachable = { assumesStillUnreachable: true };
   return {
     timings,
-    repairs: new Map(units.map(({ unit, repairs }) => [unit.id, new Set(repairs.map(({ node }) => node))])),
+    unapproved: unapprovedNodes(fleetPlan),
+    repairs: new Map(fleetPlan.units.map(({ unit, repairs }) => [unit.id, new Set(repairs.map(({ node }) => node))])),
     whileUnreachable: isAnyUnreachable
       ? { tip: plan(tip, stillUnreachable).timings, result: plan(result, stillUnreachable).timings }
       : null,

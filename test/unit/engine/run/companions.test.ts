@@ -235,3 +235,30 @@ it.each([
   ];
   expect(flat((await shop.desk.apply({ nodes: ["n1"] })).text)).toContain(why);
 });
+
+it("a migration that is only ordered after an unhealthy role does not run, and that role is rolled back", async () => {
+  const shop = new Shop();
+  const client = { rollout: { after: ["role:db"] }, health: [] };
+  const merge = (value, more) => {
+    shop.merge((role) => [port(role, role === "db" ? value : "first"), ...(role === "app" ? more : [])], client);
+    const db = JSON.parse(shop.desk.files["host-roles/db.yaml"]);
+    shop.desk.merge({ "host-roles/db.yaml": JSON.stringify({ ...db, health: ["pg_isready -d db"] }) });
+  };
+  merge("first", []);
+  await shop.desk.reconcile();
+  merge("wrong", [COMMAND]);
+
+  const { exit, text } = await shop.desk.reconcile();
+  expect([exit, shop.values], text).toEqual([1, everywhere("first/first")]);
+  expect(shop.desk.nodes.get("n1").files.get("/srv/migrated")).toBeUndefined();
+});
+
+it("the plan promises no rollback that a later role's migration can prevent", async () => {
+  const shop = new Shop();
+  await shop.merge((role) => [port(role, "first")]).desk.reconcile();
+  shop.merge((role) => [port(role, "wrong"), ...(role === "app" ? [COMMAND] : [])]);
+  const { statements } = (await shop.desk.plan()).document;
+  expect(statements.filter(({ kind, unit }) => kind === "rolls-back" && unit === "role:db")).toMatchObject([
+    { certainty: "possible", subject: "migrate" },
+  ]);
+});

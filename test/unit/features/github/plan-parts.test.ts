@@ -261,3 +261,54 @@ it("a warning is unfolded only in the plan of the change that causes it", async 
   expect(partsOf(team, second).text).not.toContain("not-enabled");
   expect(team.plan(second)).toMatch(/<summary>1 older warning<\/summary>\n\n- \*\*not-enabled/);
 });
+
+describe("an unapproved command for a node that is marked down", () => {
+  async function waiting() {
+    const team = await shop({ files: { ...role("db"), ...node("db-01", ["db"]) } });
+    await team.land(markedDown(team, "db-01", ["db"]));
+    const number = await team.land(role("db", { more: DROP }));
+    return { team, number };
+  }
+
+  it("is said to need a promotion", async () => {
+    const { team, number } = await waiting();
+    expect(partsOf(team, number).text).toMatch(/When it returns:.*marked down until.*production needs a promotion/);
+  });
+
+  it.each([
+    ["another change of its role", () => role("db", { limit: "2", more: DROP })],
+    [
+      "a rename of its role",
+      (team) => ({
+        "host-roles/db.yaml": null,
+        "host-roles/store.yaml": role("db", { more: DROP })["host-roles/db.yaml"].replace("role: db", "role: store"),
+        "roster/nodes/db-01.yaml": team.git.files()["roster/nodes/db-01.yaml"].replace(/\bdb\b(?!-)/, "store"),
+      }),
+    ],
+    [
+      "the end of approvals",
+      (team) => ({
+        "roster/fleet.yaml": team.git.files()["roster/fleet.yaml"].replace(/,\s*"approval": ?"manual"/, ""),
+      }),
+    ],
+  ])("is unfolded in the plan of %s", async (_, edits) => {
+    const { team } = await waiting();
+    const { headline, released } = partsOf(team, await team.open(edits(team)));
+    expect(headline).toMatch(/irreversible.*runs 1 command, releases/);
+    expect(released).toContain("`dropdb old`");
+  });
+
+  it("is only a backlog for a change of another role", async () => {
+    const { team } = await waiting();
+    expect(partsOf(team, await team.open(role("cart", { limit: "2" }))).text).not.toContain("dropdb");
+  });
+});
+
+it("enforcing a role that only observed releases no earlier commit", async () => {
+  const observing = role("motd")["host-roles/motd.yaml"].replace("resources:", "mode: observe\nresources:");
+  const roles = ["api", "cart", "mail", "motd"];
+  const team = await shop({ files: { "host-roles/motd.yaml": observing, ...node("web-01", roles) } });
+  const number = await team.land(role("motd"));
+  expect(team.comments(number).join()).toContain("/rollcall promote");
+  expect(team.comments(number).join()).not.toContain("/rollcall revert");
+});
