@@ -30,6 +30,8 @@ export interface DesiredState {
    * that of `roles`. Null stands for one whose commit cannot be read. Commands add them once they know observed state.
    */
   readonly earlierRoles?: ReadonlyMap<string, Role | null>;
+  /** The nodes that still use a secret which their role has dropped, by unit and reference without revision. Commands add it. */
+  readonly droppedSecrets?: ReadonlyMap<string, ReadonlyMap<string, ReadonlySet<string>>>;
   /** How this state compares with each rollback that has not ended, by unit. Commands add it with `earlierRoles`. */
   readonly holdChecks?: ReadonlyMap<string, HoldCheck>;
   /** For the roles that `after` or a freeze may hold, the nodes to which this state gives their previous release. */

@@ -6,6 +6,7 @@ import { isPlainRevert } from "../../plan/releases/compare-release.ts";
 import { renderingOf } from "../../plan/releases/rendering.ts";
 import { rollbacksByUnit } from "../../plan/rollback/rollback-log.ts";
 import { assignmentIn } from "../../units/assignment-in.ts";
+import { withDroppedSecrets } from "../deployed/dropped-secrets.ts";
 import { type EarlierCommits, TODAY } from "../deployed/earlier-commits.ts";
 import { withEarlierRoles } from "../deployed/earlier-roles.ts";
 import { checkHold } from "./check-hold.ts";
@@ -33,7 +34,11 @@ export async function withHistory<State extends DesiredState>(
   const holders = listDataHolders(state, fleet.observedState);
   const withCode = await withCodeHistories(fleet, depth);
   const withData = holders.length === 0 ? withCode : { ...withCode, expectedData: expectedDataOf(holders) };
-  const withRules = await withEarlierRoles(withData, known, commits);
+  const withRules = await withEarlierRoles(
+    await withDroppedSecrets(withData, fleet.observedState, commits),
+    known,
+    commits,
+  );
   return holdChecks.size + reverts.size === 0 ? withRules : { ...withRules, holdChecks, reverts };
 }
 

@@ -19,6 +19,8 @@ export interface PutBack {
   readonly drained: DrainedNode;
   /** Why `in` failed, or null if the node is back in service. */
   readonly failure: FailedDrain | null;
+  /** Why `in` failed on a host that no longer drains the node. That does not keep the node recorded as drained. */
+  readonly ignored?: FailedDrain | undefined;
   /** Whether no later run tries again. */
   readonly isLast: boolean;
 }
@@ -50,9 +52,13 @@ export async function putBackNode(name: string, context: DrainContext): Promise<
     if (condition === "stopped") remaining.set(role, []);
     if (condition !== "healthy") continue;
 
-    const { failed, failure, hasRun } = await runFirstThatWorks(versions, { node, drained, availability }, context);
+    const { failed, failure, ignored, hasRun } = await runFirstThatWorks(
+      versions,
+      { node, drained, availability },
+      context,
+    );
     const isLast = !canBeCorrected(drained, availability.versions);
-    if (hasRun) attempts.push({ drained, failure, isLast });
+    if (hasRun) attempts.push({ drained, failure, ignored, isLast });
 
     const hosts = [...failed, ...idleHosts].filter((host) => host !== name);
     const record = { role, hosts, isOut: failure !== null, hasFailed: failure !== null };
@@ -126,7 +132,7 @@ export function versionsOfDrainedNodes({ drainedNodes, versions }: Availability)
   );
 }
 
-interface Attempt {
+interface Attempt extends Pick<PutBack, "ignored"> {
   /** The hosts on which `in` failed, and the first failure. */
   readonly failed: readonly string[];
   readonly failure: FailedDrain | null;
@@ -156,7 +162,7 @@ async function runFirstThatWorks(
     const failures = results.map((result, index) => (index < declared.length ? result : null));
     const failure = failures.find((drain) => drain !== null) ?? null;
     const attempt = { failed: hosts.filter((_, index) => failures[index] !== null), failure, hasRun: drained.isOut };
-    if (failure === null) return attempt;
+    if (failure === null) return { ...attempt, ignored: results.find((result) => result !== null) };
     first ??= { ...attempt, hasRun: true };
   }
   return first ?? { failed: [], failure: null, hasRun: false };
@@ -227,18 +233,16 @@ export async function putBackReturnedNode(
 
 /** Reports an attempt. A success is listed under the node's role, and a failure under the unit that `blame` selects. */
 export function putBackVisit(
-  { drained, failure, isLast }: PutBack,
+  { drained, failure, ignored, isLast }: PutBack,
   blame: (units: readonly string[]) => string | undefined,
 ): FinishedVisit {
   const { node, servedRole, markers } = drained;
   const role = unitOfOwner(servedRole);
-  if (failure === null)
-    return {
-      unit: role,
-      outcome: { node, outcome: "converged", message: "put back in service" },
-      reports: [],
-      isRepair: true,
-    };
+  if (failure === null) {
+    const doubt = `that host no longer drains ${node}, so check that it is not left out of service there`;
+    const message = ignored === undefined ? "put back in service" : `${ignored.message}; ${doubt}`;
+    return { unit: role, outcome: { node, outcome: "converged", message }, reports: [], isRepair: true };
+  }
 
   const unit = blame(markers.map((marker) => marker.unit)) ?? role;
   if (!isLast)

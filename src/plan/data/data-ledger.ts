@@ -108,7 +108,10 @@ export function listDataHolders(
     if (before === "held") return [];
 
     const others = holders.get(holder.data)?.filter((other) => sharesStage(holder, other)) ?? [];
-    const state = isAwaited(before, others) || renames.has(keyOf(holder)) ? "awaited" : "new";
+    // A renamed stack may get another node while it waits.
+    const isNoted = earlier.some((note) => listFormerData(holder.data, [note]).length > 0 && sharesStage(holder, note));
+    const isRenamed = renames.has(keyOf(holder)) || (isNoted && before === undefined && others.length === 0);
+    const state = isAwaited(before, others) || isRenamed ? "awaited" : "new";
     return { ...holder, state, machine_id: null, ...(from !== undefined && { from }), isDeclared: true };
   });
 

@@ -1,5 +1,6 @@
 import { isWithin } from "../../kit/paths.ts";
 import { STALE_SECRET } from "../../model/secret/managed-secret.ts";
+import { hasReason, type RecordedItem } from "../../observed/recorded-items.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import { resourceType } from "../../resources/index.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
@@ -13,6 +14,12 @@ const PASSING_REASONS: ReadonlySet<string> = new Set(["crash-loop", "activating"
 
 export function isStoppingFinding({ severity, reasons }: Pick<DriftEntry["finding"], "severity" | "reasons">): boolean {
   return severity === "error" && !PASSING_REASONS.has(reasons[0] ?? "");
+}
+
+/** Returns whether a recorded difference is an error at which the next change of its role would end. */
+export function isStoppingItem(item: RecordedItem): boolean {
+  const isPassing = [...PASSING_REASONS].some((reason) => hasReason(item, reason));
+  return item.severity === "error" && !isPassing && !isHealthCheck(item.resource);
 }
 
 /** Returns whether an entry is an error that ends its role's change, if it is still there at its turn. */

@@ -1,6 +1,8 @@
 import { abbreviateList } from "../../kit/text.ts";
 import { withoutRevision } from "../../model/secret/managed-secret.ts";
+import { isSecretChange, isStaleSecret, unitOfItem } from "../../observed/recorded-items.ts";
 import type { Unit } from "../../units/contract.ts";
+import { isStoppingItem } from "../drift/stops.ts";
 import { recoveryBlocker } from "../waves/within-budget.ts";
 import { type Blocker, blockerTexts } from "./blocker.ts";
 import type { UnitPlan } from "./fleet-plan.ts";
@@ -30,6 +32,9 @@ function describeOwnObstacle(
 ): string | null {
   if (next.kind === "stopped") return next.state === "failed" ? "has failed" : "is held";
   if (lost.length > 0) return `cannot reach ${abbreviateList(lost)}`;
+
+  if (nodes.length > 0 && nodes.every((node) => hasKnownError(unit, node, context)))
+    return `stops at an error on ${abbreviateList(nodes)}`;
 
   const missing = unit.secrets.filter((secret) => context.missingSecrets.has(secret));
   if (missing.length > 0) return `lacks the secret ${abbreviateList(missing.map(withoutRevision))}`;
@@ -87,4 +92,11 @@ function findExhaustedBudgets(unit: Unit, nodes: readonly string[], context: Pla
 
 function isUnreachable(node: string, { facts }: PlanContext): boolean {
   return facts.get(node)?.unreachable === true;
+}
+
+/** An error that concerns the secret itself ends with the new value. */
+function hasKnownError({ id }: Unit, node: string, { observedState }: PlanContext): boolean {
+  const items = observedState.reports.get(node)?.items ?? [];
+  const own = items.filter((item) => unitOfItem(item) === id);
+  return own.some((item) => isStoppingItem(item) && !isStaleSecret(item) && !isSecretChange(item));
 }

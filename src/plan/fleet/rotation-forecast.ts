@@ -1,6 +1,7 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { withoutRevision } from "../../model/secret/managed-secret.ts";
+import { readRekeyedSecrets, rekeyedReference } from "../../model/secret/rekeyed-secrets.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
 import { assignmentIn } from "../../units/assignment-in.ts";
@@ -39,7 +40,7 @@ export interface ForecastInput {
 /** Forecasts the rotations that a change brings, and those that its run begins. It needs no check of the nodes. */
 export function forecastRotations(input: ForecastInput): readonly RotationForecast[] {
   const { plan, state, observedState, now } = input;
-  const due = listSharedSecrets(plan.units).filter(({ plans }) => plans.filter(hasPendingNode).length > 1);
+  const due = listSharedSecrets(plan.units, state).filter(({ plans }) => plans.filter(hasPendingNode).length > 1);
   if (due.length === 0) return [];
 
   const context = planContext(state, observedState, now, { heal: false, missingSecrets: new Set() });
@@ -53,8 +54,8 @@ function hasPendingNode({ cells }: UnitPlan): boolean {
 function forecastSecret(shared: SharedSecret, input: ForecastInput, context: PlanContext): readonly RotationForecast[] {
   const { secret } = shared;
   const holders = listHolders(shared, context);
-  const isNew = (holder: Holder): boolean => hadOtherRevision(holder, secret, input.baseState);
-  const lacking = holders.filter((holder) => isNew(holder) || lacksValue(holder, secret, context));
+  const isNew = (holder: Holder): boolean => hadOtherValue(holder, secret, input);
+  const lacking = holders.filter((holder) => holder.isLeaving || isNew(holder) || lacksValue(holder, secret, context));
 
   // A client can pass the secret to a command too. Of two such roles, the one that goes first sets it.
   const candidates = groupBy(
@@ -96,9 +97,11 @@ function forecastSecret(shared: SharedSecret, input: ForecastInput, context: Pla
   });
 }
 
-function hadOtherRevision({ plan, node }: Holder, secret: string, base: DesiredState | null): boolean {
+function hadOtherValue({ plan, node }: Holder, secret: string, { baseState: base, state }: ForecastInput): boolean {
+  const rekeyed = readRekeyedSecrets(state.secretFiles);
   const resources = base === null ? [] : (assignmentIn(base, plan.unit.id, node)?.resources ?? []);
   return resources
     .flatMap(secretRefsOf)
+    .map((other) => rekeyedReference(other, rekeyed))
     .some((other) => other !== secret && withoutRevision(other) === withoutRevision(secret));
 }

@@ -1,4 +1,4 @@
-import { groupBy } from "../../kit/group-by.ts";
+import type { DesiredState } from "../../desired/desired-state.ts";
 import { withoutRevision } from "../../model/secret/managed-secret.ts";
 import { followsRotation, maySetSecret } from "../../resources/sets-secret.ts";
 import { assignmentIn } from "../../units/assignment-in.ts";
@@ -19,18 +19,24 @@ export interface Holder {
   readonly node: string;
   /** Whether the role may set the secret, as a database does, instead of only presenting it. */
   readonly isSetter: boolean;
+  /** Set if only the version that the node still runs uses the secret. It needs its pending change instead of the value. */
+  readonly isLeaving?: true;
   /** When the node was last verified with the declared digest, whatever has drifted since. Null if it has another one. */
   readonly verifiedAt: number | null;
 }
 
-export function listSharedSecrets(plans: readonly UnitPlan[]): readonly SharedSecret[] {
-  const uses = plans
-    .filter(({ unit }) => unit.kind === "role" && unit.enforced)
-    .flatMap((plan) => plan.unit.secrets.map((secret) => ({ plan, secret })));
+export function listSharedSecrets(plans: readonly UnitPlan[], state: DesiredState): readonly SharedSecret[] {
+  const roles = plans.filter(({ unit }) => unit.kind === "role" && unit.enforced);
+  const usedBy = (secret: string): readonly UnitPlan[] =>
+    roles.filter(({ unit }) => unit.secrets.includes(secret) || leavingNodes(unit, secret, state) !== undefined);
 
-  return [...groupBy(uses, ({ secret }) => secret)]
-    .map(([secret, sharing]) => ({ secret, plans: sharing.map(({ plan }) => plan) }))
+  return [...new Set(roles.flatMap(({ unit }) => unit.secrets))]
+    .map((secret) => ({ secret, plans: usedBy(secret) }))
     .filter((shared) => shared.plans.length > 1);
+}
+
+function leavingNodes({ id }: Unit, secret: string, { droppedSecrets }: DesiredState): ReadonlySet<string> | undefined {
+  return droppedSecrets?.get(id)?.get(withoutRevision(secret));
 }
 
 /** Nodes that are marked as down do not count, and neither do those that have never had the role. */
@@ -40,9 +46,12 @@ export function listHolders({ secret, plans }: SharedSecret, context: PlanContex
     const { unit, cells } = plan;
     const isFollowed = plans.some((other) => predecessorsOf(other.unit).includes(unit.id));
 
-    return cells.flatMap(({ node, state: standing }) => {
+    return cells.flatMap(({ node, state: standing }): Holder | [] => {
       const isManaged = standing === "applied" || standing === "pending";
       if (!isManaged || !markerOf(unit.id, node, context)?.proved || facts.get(node)?.down === true) return [];
+
+      if (leavingNodes(unit, secret, state)?.has(node))
+        return { plan, node, isSetter: false, isLeaving: true, verifiedAt: null };
 
       const resources = assignmentIn(state, unit.id, node)?.resources ?? [];
       if (!resources.some((resource) => followsRotation(resource, secret))) return [];

@@ -39,7 +39,7 @@ interface Circle {
 
 /** Finds the roles that must wait before they get a new value of a secret in a stage. */
 export function findWaitingSetters(plans: readonly UnitPlan[], context: PlanContext): RotationWaits {
-  const found = listSharedSecrets(plans).flatMap((shared) => {
+  const found = listSharedSecrets(plans, context.state).flatMap((shared) => {
     const { secret } = shared;
     if (!shared.plans.some(({ cells }) => cells.some(({ state }) => state === "pending"))) return [];
 
@@ -82,8 +82,7 @@ function judgeSetter(
 
   const client = stuck.find(({ members }) => members.some((holder) => needsValue(holder, secret, context)));
   const since = findFirstSighting(own, secret, context);
-  const hasBegun = holders.some((holder) => hasValue(holder, { secret, since }, context));
-  if (client === undefined || hasBegun) return [];
+  if (client === undefined || holders.some((holder) => hasRotated(holder, { secret, since }, context))) return [];
 
   const waiting = own
     .filter((holder) => lacksValue(holder, secret, context))
@@ -92,10 +91,11 @@ function judgeSetter(
   if (waiting.length === 0) return [];
 
   const name = client.plan.unit.id;
-  const text = `${name}, which needs the new value of ${withoutRevision(secret)} but ${client.why}; the old value still works`;
+  const need = client.members.every(({ isLeaving }) => isLeaving) ? "still uses" : "needs the new value of";
+  const text = `${name}, which ${need} ${withoutRevision(secret)} but ${client.why}; the old value still works`;
   const followers = changing
     .filter(({ plan, isSetter }) => !isSetter && plan.unit !== unit && !stuck.some((other) => other.plan === plan))
-    .filter((holder) => lacksValue(holder, secret, context));
+    .filter((holder) => !holder.isLeaving && lacksValue(holder, secret, context));
   return [
     ...waiting.map((node) => ({ unit, node, blocker: blocker("rotation", name, text) })),
     ...waitForSetter(followers, unit, waiting),
@@ -116,12 +116,13 @@ function findEarlyClients(
   if (own.some(({ plan, node }) => plan.open.has(node))) return [];
 
   const clients = changing.filter(
-    (holder) => predecessorsOf(holder.plan.unit).includes(unit.id) && lacksValue(holder, secret, context),
+    (holder) =>
+      !holder.isLeaving && predecessorsOf(holder.plan.unit).includes(unit.id) && lacksValue(holder, secret, context),
   );
   if (clients.length === 0) return [];
 
   const since = findFirstSighting(holders, secret, context);
-  if (holders.some((holder) => hasValue(holder, { secret, since }, context))) return [];
+  if (holders.some((holder) => hasRotated(holder, { secret, since }, context))) return [];
 
   const nodes = own.filter((holder) => needsValue(holder, secret, context)).map(({ node }) => node);
   return nodes.length === 0 ? [] : waitForSetter(clients, unit, nodes);
@@ -144,7 +145,7 @@ function findFirstSighting(holders: readonly Holder[], secret: string, { observe
  * The digest shows the revision of an encrypted secret. Any other may be outdated unnoticed on a node that cannot be
  * compared, unless it has been changed `since` the value appeared.
  */
-function hasValue(
+function hasRotated(
   holder: Holder,
   { secret, since }: { readonly secret: string; readonly since: number },
   context: PlanContext,
@@ -153,11 +154,17 @@ function hasValue(
   if (verifiedAt === null) return false;
 
   const isKnown = managedSecret(secret) !== null || canBeCompared(holder, context) || verifiedAt >= since;
-  return isKnown && !lacksValue(holder, secret, context);
+  return isKnown && !lacksValue(holder, secret, context) && (holder.isSetter || !isFirstInstall(holder, context));
+}
+
+/** A client that was installed with the new value has never worked, so that no outage has begun there. */
+function isFirstInstall({ plan, node }: Holder, { observedState }: PlanContext): boolean {
+  const logs = [...observedState.rollouts].flatMap(([id, events]) => (id.startsWith(`${plan.unit.id}@`) ? events : []));
+  return logs.filter((event) => event.event === "node-succeeded" && event.node === node).length === 1;
 }
 
 function needsValue(holder: Holder, secret: string, context: PlanContext): boolean {
-  return !canBeCompared(holder, context) || lacksValue(holder, secret, context);
+  return holder.isLeaving || !canBeCompared(holder, context) || lacksValue(holder, secret, context);
 }
 
 /** A check cannot compare a file for which one secret is missing, even if another has changed. */

@@ -37,14 +37,13 @@ export function findLapsedApprovals(units: readonly Unit[], fleet: StagedFleet):
   const lapsed = [...commands].filter(([, own]) => {
     if (own.length < 2) return false;
 
+    // A visit that finds nothing to change logs only its success.
     const hasBegun = own.some(({ promotion, log }) => {
-      const next = log.find(
-        (event) =>
-          event.seq > promotion.seq &&
-          (event.event === "promoted" ||
-            (event.event === "node-started" && stageOf.get(event.node) === indexOf(promotion))),
-      );
-      return next?.event === "node-started";
+      const isVisit = (event: RolloutEvent): boolean =>
+        (event.event === "node-started" || event.event === "node-succeeded") &&
+        stageOf.get(event.node) === indexOf(promotion);
+      const next = log.find((event) => event.seq > promotion.seq && (event.event === "promoted" || isVisit(event)));
+      return next !== undefined && isVisit(next);
     });
 
     const hasChanged = ({ id, promotion }: (typeof own)[number]): boolean => {

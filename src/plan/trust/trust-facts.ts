@@ -1,6 +1,6 @@
 import type { DesiredState, Fleet, Node } from "../../desired/desired-state.ts";
 import { groupBy } from "../../kit/group-by.ts";
-import type { TrustCode } from "../../model/document/trust-change.ts";
+import type { TrustChange, TrustCode } from "../../model/document/trust-change.ts";
 import { resourceName } from "../../model/node/resource-name.ts";
 import { RECIPIENTS_FILE, recipientsIn } from "../../model/secret/managed-secret.ts";
 import { backupSettingsOf } from "../../resources/backup/backup-spec.ts";
@@ -108,12 +108,20 @@ export function fleetFacts(fleet: Fleet): readonly TrustFact[] {
     ...fleet.stages.flatMap(({ name, match, soakMs, needsApproval }, index) =>
       fact(
         "setting",
-        `${name}: ${match.join(" ") || "the rest"}, soak ${soakMs / 1000}s, ${needsApproval ? "manual" : "no"} approval`,
+        `${name}: ${match.join(" ") || "the rest"}, soak ${soakMs / 1000}s, ${needsApproval ? MANUAL_APPROVAL : "no approval"}`,
         `stages.${index}`,
       ),
     ),
     ...Object.entries(settings).flatMap(([key, value]) => fact("setting", value, key)),
   ];
+}
+
+const MANUAL_APPROVAL = "manual approval";
+
+/** Returns whether a stage that needed a promotion no longer does. */
+export function dropsApproval({ code, subject, from, to }: TrustChange): boolean {
+  const isStage = code === "setting" && subject.startsWith("stages.");
+  return isStage && from?.endsWith(MANUAL_APPROVAL) === true && to?.endsWith(MANUAL_APPROVAL) !== true;
 }
 
 function rolloutSettings(rollout: Fleet["rollout"]): Readonly<Record<string, string>> {

@@ -50,7 +50,7 @@ export function partSections(overview: PlanOverview, detail: DetailLevel): PartS
       ...releasedTitle,
       ...commandsOf("released"),
       ...(earlier?.lines ?? []),
-      ...(released === null ? [] : ["", "#### Rollout"]),
+      ...(released === null || overview.stages.length === 0 ? [] : ["", "#### Rollout"]),
     ],
     others: [
       ...briefLines("Due anyway", due, detail),

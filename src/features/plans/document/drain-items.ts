@@ -4,6 +4,7 @@ import { groupBy } from "../../../kit/group-by.ts";
 import { stableJson } from "../../../kit/stable-json.ts";
 import { abbreviateList } from "../../../kit/text.ts";
 import type { PlannedGroup, PlannedItem } from "../../../model/document/plan-document.ts";
+import { unitOfOwner } from "../../../model/unit.ts";
 import type { Availability } from "../../../plan/waves/availability.ts";
 import { listCrossingDrains } from "../../../plan/waves/drain-hosts.ts";
 import type { Unit } from "../../../units/contract.ts";
@@ -22,6 +23,10 @@ export function withDrainItems(group: PlannedGroup, unit: Unit, availability: Av
 
     // After a rollback, the new command may lack what the change would have brought.
     const fallbacks = drained.flatMap(({ node }) => availability.versions.running(name, node)?.drain?.in ?? []);
+    const staysOut =
+      unit.id === unitOfOwner(name) &&
+      unit.targets.some(({ node, action }) => action === "release" && node === drained[0]?.node);
+    const back = staysOut ? [] : [...new Set([drain.in, ...fallbacks])];
     const as = drain.on.length === 0 ? "root" : `root on ${abbreviateList(hosts)}`;
     return [
       {
@@ -33,12 +38,12 @@ export function withDrainItems(group: PlannedGroup, unit: Unit, availability: Av
         params: { on: hosts },
         runs: [
           { step: "drain out", text: drain.out, as },
-          ...[...new Set([drain.in, ...fallbacks])].map((text) => ({ step: "drain in" as const, text, as })),
+          ...back.map((text) => ({ step: "drain in" as const, text, as })),
         ],
         severity: "warn",
         reasons: ["drained"],
         basis: "desired",
-        why: "out of service during the change, until it is healthy",
+        why: staysOut ? "out of service from now on" : "out of service during the change, until it is healthy",
         guarded: false,
         content: null,
       },

@@ -195,5 +195,6 @@ function resourceClauses(effects: readonly Effect[]): readonly Clause[] {
   const types = distinct(changing.map(({ item }) => item.type));
   const count = distinct(changing.map(({ item }) => item.resource)).length;
   const noun = types.length === 1 && /^(file|package|user|group|link)$/.test(types.join()) ? types.join() : "resource";
-  return count === 0 ? [] : [{ verb: "changes", object: phrase`${plural(count, noun)}`, nodes: nodesOf(changing) }];
+  const verb = noun === "user" && changing.every(({ item }) => item.kind === "create") ? "adds" : "changes";
+  return count === 0 ? [] : [{ verb, object: phrase`${plural(count, noun)}`, nodes: nodesOf(changing) }];
 }

@@ -70,17 +70,31 @@ export function stageLines(units: readonly ShownUnit[], triggers: Triggers, free
         : [];
 
     const time = position === immediate - 1 ? durationOf(active) : [];
+    const purpose = those.every(({ unit }) => isUntouched(unit))
+      ? phrase`, only to verify ${nodes.length === 1 ? "it" : "them"}`
+      : order;
     return {
       when: gate ?? (position === 0 ? triggers.start : phrase`Then`),
-      what: phrase`${place}${of}${order}${time}`,
+      what: phrase`${place}${of}${purpose}${time}`,
     };
   });
   return [...running, ...holdLines(units), ...returnLines(units)];
 }
 
+function isUntouched({ statements }: ShownUnit): boolean {
+  return (
+    statements.length > 0 &&
+    statements.every(
+      ({ kind, subject, certainty }) => kind === "untouched" && subject === "" && certainty === "certain",
+    )
+  );
+}
+
 function holdLines(units: readonly ShownUnit[]): readonly StageLine[] {
   const held = units.flatMap((unit) => (unit.held ? unit.works.filter(({ when }) => when === "held") : []));
-  return held.length === 0 ? [] : [{ when: phrase`When the hold ends`, what: nodeNames(nodesOf(held)) }];
+  return held.length === 0
+    ? []
+    : [{ when: phrase`When the hold ends`, what: phrase`${nodeNames(nodesOf(held))}, in an ordinary rollout` }];
 }
 
 /** A node that is marked down gets the change without another review, at the latest when its mark lapses. */

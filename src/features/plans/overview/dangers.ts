@@ -201,7 +201,13 @@ function unitLines(shown: ShownUnit): readonly Line[] {
   const { unit, statements, rollback, below_data = [], by_hand } = shown;
   const line = { subject: null, unit, nodes: [], part: mainPartOf(shown) };
   const reboots = statements.filter(({ kind }) => kind === "reboots");
+  const leftOut = shown.groups.filter(({ items }) =>
+    items.some(({ reasons, runs }) => reasons.includes("drained") && runs.every(({ step }) => step === "drain out")),
+  );
   return [
+    ...(leftOut.length === 0
+      ? []
+      : [{ ...line, label: "Stays out of service", nodes: nodesOf(leftOut), why: "drained, and not put back" }]),
     ...below_data.map(({ nodes, reason, waits }) => {
       const effect = waits
         ? "the run stops there until someone allows it"
@@ -250,7 +256,9 @@ function lockoutLines({ statements, groups }: ShownUnit): readonly Line[] {
 
 function describeIrreversible({ verb, irreversible, reasons }: PlannedItem): string {
   if (verb !== "run") return `it ${irreversible}`;
-  return reasons.includes("unless-fails") ? "it has no undo, and runs if its check fails" : "it has no undo";
+  return reasons.includes("unless-fails")
+    ? "it has no undo, but is skipped where it has already taken effect"
+    : "it has no undo";
 }
 
 /** A danger names up to this many resources. The details list all of them. */

@@ -3,6 +3,7 @@ import type { PlanDocument, PlannedUnit } from "../../../model/document/plan-doc
 import type { StatementKind } from "../../../model/document/plan-statement.ts";
 import { isAccessChange } from "../../../model/document/trust-change.ts";
 import { code, joinPhrases, list, type Phrase, phrase, phraseText } from "../../../output/text/phrase.ts";
+import { dropsApproval } from "../../../plan/trust/trust-facts.ts";
 import { resourceType } from "../../../resources/index.ts";
 import { NODE_NAME } from "../document/plan-causes.ts";
 import { changesNode, isUnderway } from "../parts/performed-work.ts";
@@ -60,7 +61,7 @@ export function headlineOf(source: HeadlineSource): Headline {
 
   const isOnlyReleasing = changedNodes(narrowUnits(caused, ({ part }) => part === "this-change")).length === 0;
   const action = isOnlyReleasing
-    ? phrase`Only releases earlier work: ${listClauses(clauses)}`
+    ? phrase`Changes no node itself, but releases earlier work: ${listClauses(clauses)}`
     : (ofStack ?? actionOf(clauses, count, areNew ? "new node" : "node"));
   const actions = clauses.length > 0 ? [action] : actionWithoutChanges({ ...source, units }, values, due.length > 0);
   return {
@@ -103,6 +104,8 @@ function alarmsOf({ document, units, commands, earlier }: HeadlineSource, newNod
     decisions.some((decision) => decision.code === "overwrites") && "overwrites manual changes",
     locksOut && "locks clients out until a later stage",
     !locksOut && warnings.some((warning) => warning.code === "rotation-gap") && "interrupts logins",
+    others.some(dropsApproval) && "drops an approval",
+    others.some((change) => change.code === "signatures" && change.to === "off") && "turns signatures off",
     others.some(isAccessChange) && "changes access",
     others.length > 0 && !others.some(isAccessChange) && plural(others.length, "trust change"),
     newNodes > 0 && `adds ${plural(newNodes, "node")}`,
@@ -150,16 +153,22 @@ function historyOf(units: readonly PlannedUnit[]): readonly Phrase[] {
   ];
 }
 
-function rosterChanges({ decisions, causes = [] }: PlanDocument): readonly Phrase[] {
+function rosterChanges({ decisions, causes = [], trust }: PlanDocument): readonly Phrase[] {
   const leaving = decisions.filter((decision) => decision.code === "node-leaves").map(({ subject }) => code(subject));
   const renamed = causes
     .filter(({ kind, name }) => kind === "setting" && name === NODE_NAME)
     .map(({ from, to }) => phrase`${code(from ?? "")} to ${code(to ?? "")}`);
 
+  const marks = trust.filter((change) => change.code === "down");
+  const down = nodesOf(marks.filter(({ from }) => from === null)).map(code);
+  const up = nodesOf(marks.filter(({ to }) => to === null)).map(code);
+
   const few = (names: readonly Phrase[]): Phrase => (names.length > 2 ? phrase`${names.length} nodes` : list(names));
   return [
     ...(leaving.length === 0 ? [] : [phrase`Stops managing ${few(leaving)}`]),
     ...(renamed.length === 0 ? [] : [phrase`Renames ${few(renamed)}`]),
+    ...(down.length === 0 ? [] : [phrase`Marks ${few(down)} down`]),
+    ...(up.length === 0 ? [] : [phrase`Marks ${few(up)} up`]),
   ];
 }
 

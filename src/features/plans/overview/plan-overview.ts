@@ -57,7 +57,7 @@ export function planOverview(document: PlanDocument, triggers: Triggers, earlier
     carried: [
       ...distinct(units.flatMap(({ held }) => held?.unit ?? [])).map(
         (unit) =>
-          phrase`No change of ${code(unit)} reaches a node until the hold ends, as it does with the revert. ${code(triggers.release)} would release the changes below together with the one that was rolled back.`,
+          phrase`The hold of ${code(unit)} stays after this merge, so no node gets its changes yet. ${code(triggers.release)} would release all of them, with whatever main still has of the one that was rolled back.`,
       ),
       ...heldChangesOf(units, earlier).slice(0, MAX_HELD).map(describeHeldChange),
       ...carriedWarning(units, earlier),

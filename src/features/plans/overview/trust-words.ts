@@ -41,34 +41,38 @@ const LABELS: Readonly<Record<TrustCode, string>> = {
   backup: "Backups",
 };
 
-function labelOf({ code, from }: TrustChange): string {
+function labelOf({ code, from, to }: TrustChange): string {
+  if (code === "down" && to === null) return "Marked up";
   return code === "address" && from === null ? "New node" : LABELS[code];
 }
 
 /** Formats a trust change in full, such as `Login web-01: deploy → root`. Several lines of a file get a line each. */
 export function formatTrustChange(change: TrustChange): string {
-  const { subject, from, to } = change;
+  const { subject } = change;
   const about = [formatNodeNames(change.nodes, ALL), subject].filter((part) => part !== "").join(" ");
   const lines = changedLines(change);
   if (lines !== null) return [`${labelOf(change)} ${about}:`, ...lines].map(escapeUnprintable).join("\n");
   return escapeUnprintable(
-    `${labelOf(change)}${about === "" ? "" : ` ${about}`}: ${movement(from, to, (text) => text)}${limitOf(change)}`,
+    `${labelOf(change)}${about === "" ? "" : ` ${about}`}: ${describeValues(change, (text) => text)}`,
   );
 }
 
 function trustLine(change: TrustChange): string {
-  const { nodes, subject, from, to } = change;
+  const { nodes, subject } = change;
   const about = [formatNodeNames(nodes, ALL), subject].filter((part) => part !== "").map(markdownCode);
   const head = `- **${labelOf(change)}**${about.map((part) => ` ${part}`).join("")}:`;
   const lines = changedLines(change);
-  if (lines === null) return `${head} ${movement(from, to, markdownCode)}${limitOf(change)}`;
+  if (lines === null) return `${head} ${describeValues(change, markdownCode)}`;
   // A code block would scroll sideways, and so hide the end of a long rule.
   const items = lines.map((line) => `  - ${line.startsWith("+") ? "adds" : "drops"} ${markdownCode(line.slice(2))}`);
   return [head, ...items].join("\n");
 }
 
-function limitOf({ code, to }: TrustChange): string {
-  return code === "down" && to !== null ? `, for ${DOWN_DAYS} days at most` : "";
+function describeValues({ code, from, to }: TrustChange, quote: (text: string) => string): string {
+  if (code !== "down") return movement(from, to, quote);
+  return to === null
+    ? `its mark was ${quote(from ?? "")}`
+    : `${movement(from, to, quote)}, for ${DOWN_DAYS} days at most`;
 }
 
 /** Returns the lines of a file or the uses of a secret that go and come, or null if the change fits on one line. */

@@ -2,7 +2,7 @@ import type { DesiredState } from "../../../desired/desired-state.ts";
 import { formatTimestamp } from "../../../kit/format-timestamp.ts";
 import { groupBy } from "../../../kit/group-by.ts";
 import type { PlannedUnit, PlannedWork } from "../../../model/document/plan-document.ts";
-import { PLAN_PARTS } from "../../../model/document/plan-statement.ts";
+import { PLAN_PARTS, type PlanPart } from "../../../model/document/plan-statement.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
 import type { FleetPlan } from "../../../plan/fleet/fleet-plan.ts";
 import { downStatus } from "../../../plan/status/down-verdict.ts";
@@ -51,6 +51,7 @@ function unitWorks({ id, planned, unit }: SplitUnit, source: PartSource): readon
   const pending = planned === undefined ? [] : (predicted.timings.get(id)?.keys() ?? []);
   const returning = [...predicted.onReturn].flatMap(([node, units]) => (units.has(id) ? node : []));
   const nodes = new Set([...pending, ...returning, ...(predicted.change?.targets.get(id) ?? [])]);
+  const leaving = new Set(unit?.targets.flatMap(({ node, action }) => (action === "release" ? node : [])));
   const describeWait = createWaitDescriber(planned, source);
 
   const placed = [...nodes].flatMap((node) => {
@@ -58,12 +59,12 @@ function unitWorks({ id, planned, unit }: SplitUnit, source: PartSource): readon
     const whole = source.items.get(id)?.get(node) ?? NO_WORK;
     return placeWork({ unit: id, node, whole, repair: repair?.items.get(node) }, predicted).map((placement) => {
       const { part, when, items, isCombined } = placement;
-      // A run drains a node only once it has found something to change there.
-      const isVisited = when !== "in-place" && items.some(changesNode);
+      // A run drains a node only once it has found something to change there, or to give up.
+      const isVisited = when !== "in-place" && (items.some(changesNode) || (leaving.has(node) && items.length > 0));
       const drainer = isVisited ? (placement.isRepair ? repair?.unit : unit) : undefined;
       const drains = drainer === undefined ? [] : availability.drained(drainer, node).map(({ name }) => name);
       const waits = describeWait(node, placement);
-      const key = JSON.stringify([part, when, isCombined, waits, drainer?.digest, drains]);
+      const key = JSON.stringify([part, when, isCombined, waits, drainer?.digest, drains, leaving.has(node)]);
       return { ...placement, node, class: nodeIn(state, node)?.class ?? "", drainer, waits, key };
     });
   });
@@ -94,7 +95,7 @@ function createWaitDescriber(
 
   return (node, { part, when }) => {
     const stage = stages.get(node);
-    if (when === "down") return describeDownMark(node, source) + describeGate(stage);
+    if (when === "down") return describeDownMark(node, source) + describeGate(stage, part);
     if (when === "later") return part === "not-now" && stage !== undefined ? `${stage.name} ${stage.detail}` : null;
     if (when !== "held" || planned === undefined) return null;
 
@@ -114,6 +115,7 @@ function describeDownMark(node: string, { state, observedState, now }: PartSourc
   return `marked down${until} (${mark?.reason})`;
 }
 
-function describeGate(stage: NonNullable<PlannedUnit["stages"]>[number] | undefined): string {
-  return stage?.approval === true || stage?.state === "approval" ? `, and ${stage.name} needs a promotion` : "";
+function describeGate(stage: NonNullable<PlannedUnit["stages"]>[number] | undefined, part: PlanPart): string {
+  const isGated = stage?.approval === true || stage?.state === "approval";
+  return isGated && part !== "not-now" ? `, and ${stage.name} needs a promotion` : "";
 }

@@ -1,8 +1,11 @@
 import type { DesiredState } from "../../../desired/desired-state.ts";
+import { mapSecretReferences } from "../../../desired/roles/secret-revisions.ts";
 import type { Release, StageReleases } from "../../../engine/releases/list-releases.ts";
 import { describeRelease, type MergedFleet } from "../../../engine/releases/release-changes.ts";
+import { stableJson } from "../../../kit/stable-json.ts";
 import type { Advice } from "../../../model/next-step.ts";
 import type { RoleChange } from "../../../model/observed/rollback-events.ts";
+import { readRekeyedSecrets, rekeyedReference } from "../../../model/secret/rekeyed-secrets.ts";
 import { ownerOf, unitOfOwner } from "../../../model/unit.ts";
 import { adviseTriedRevert } from "../../../plan/record/return-advice.ts";
 import { nameChanges } from "../../../plan/rollback/role-rollback.ts";
@@ -25,14 +28,21 @@ export async function offerReverts(changes: readonly RoleChange[], { main }: Mer
   return steps;
 }
 
-/** Refuses to undo a release after which its nodes have got other secrets or peers, because those may be the cause. */
+/**
+ * Refuses to undo a release after which its nodes have got other secrets or peers, because those may be the cause. Returns
+ * null if secrets were only encrypted again.
+ */
 export async function refuseOtherChange(
   { unit, fleet }: RoleReleases,
   stage: StageReleases,
   release: Release,
-): Promise<RollbackRefusal> {
+): Promise<RollbackRefusal | null> {
+  const since = [release.latest.commit, release.commit] as const;
   const revises = ({ before, after }: LoadedChange): boolean => differsOnAny(unit, stage.nodes, [before, after]);
-  const change = await findChange(unit, [release.latest.commit, release.commit], revises, fleet);
+  const isOther = (loaded: LoadedChange): boolean => revises(loaded) && !isRekey(unit, stage.nodes, loaded);
+  const change = await findChange(unit, since, isOther, fleet);
+  if (change === undefined && (await findChange(unit, since, revises, fleet)) !== undefined) return null;
+
   const name = change === undefined ? "a change of secrets or nodes" : nameChanges([change]);
   return {
     ...ambiguous(
@@ -51,6 +61,17 @@ export async function isChangedByMerge(
   const before = merge.before === null ? null : await commits.load(merge.before, unit);
   const after = await commits.load(merge.after, unit);
   return before !== null && after !== null && differsOnAny(unit, before.nodes, [before, after]);
+}
+
+function isRekey(unit: string, nodes: DesiredState["nodes"], { before, after }: LoadedChange): boolean {
+  const rekeyed = readRekeyedSecrets(after.secretFiles);
+  const describe = (state: DesiredState, node: string): string =>
+    stableJson(
+      (assignmentIn(state, unit, node)?.resources ?? [])
+        .map((resource) => mapSecretReferences(resource, (reference) => rekeyedReference(reference, rekeyed)))
+        .map(({ spec, content }) => [spec, content?.sha256 ?? null]),
+    );
+  return rekeyed.size > 0 && nodes.every(({ name }) => describe(before, name) === describe(after, name));
 }
 
 function differsOnAny(

@@ -107,8 +107,16 @@ async function undoNewest(role: RoleReleases, running: readonly Running[]): Prom
     return hasReturned ? undoNewest(role, others) : ambiguousStage(role, running);
   }
 
-  const changed = running.find(([stage, { hasChangedSince }]) => hasChangedSince && targets.has(stage));
-  return changed === undefined ? targets : refuseOtherChange(role, ...changed);
+  const undone = running.filter(([stage]) => targets.has(stage));
+  return (await findOtherChange(role, undone)) ?? targets;
+}
+
+async function findOtherChange(role: RoleReleases, undone: readonly Running[]): Promise<RollbackRefusal | null> {
+  for (const [stage, release] of undone) {
+    const refusal = release.hasChangedSince ? await refuseOtherChange(role, stage, release) : null;
+    if (refusal !== null) return refusal;
+  }
+  return null;
 }
 
 async function undoPullRequest(

@@ -22,8 +22,9 @@ export async function maySetNewValue(
   { state, observedState, plans }: RolloutView,
   { repository, clock }: RolloutPorts,
 ): Promise<boolean> {
-  const shared = listSharedSecrets(plans ?? []).filter((candidate) => candidate.plans.includes(plan));
-  if (state === null || shared.length === 0) return false;
+  if (state === null) return false;
+  const shared = listSharedSecrets(plans ?? [], state).filter((candidate) => candidate.plans.includes(plan));
+  if (shared.length === 0) return false;
 
   const context = planContext(state, observedState, clock.now(), { heal: false });
   for (const candidate of shared) {

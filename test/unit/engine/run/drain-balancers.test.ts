@@ -180,12 +180,30 @@ describe("after drain.in has failed", () => {
     expect([(await site.desk.reconcile()).exit, site.out.size]).toEqual([0, 0]);
   });
 
+  it("a run does not claim to have put back a node that drain.only now leaves out", async () => {
+    const site = await stuck();
+    const only = ["w2", "w3"];
+    const { text } = await site.change({ lb: "ok", drain: { ...site.declared.drain, only } });
+    expect(site.out).toContain("w1");
+    expect(flat(text)).toContain("no longer drains w1, so check that it is not left out of service");
+  });
+
   it("the run that removes the drain fails, and says that the node is still out", async () => {
     const site = await stuck();
     const run = await site.change({ drain: undefined });
     expect([run.exit, site.out.size]).toEqual([1, 1]);
     expect(flat(run.text)).toContain("no run tries again: put it back by hand");
   });
+});
+
+it("the plan says that a node stays out once its role is taken off", async () => {
+  const site = await Site.start();
+  site.merge({ spare: "w2" });
+  const { text, document } = await site.desk.plan();
+  expect(flat(text)).toMatch(/Stays out of service: .*w2: drained, and not put back/);
+  expect(document.statements.filter(({ kind }) => kind === "drains").flatMap(({ nodes }) => nodes)).toEqual(["w2"]);
+  await site.desk.reconcile();
+  expect([...site.out]).toEqual(["w2"]);
 });
 
 it("a dry run of apply fails like apply for a repair that a freeze holds", async () => {

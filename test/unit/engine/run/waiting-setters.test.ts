@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { debianNode } from "../../../../src/adapters/memory/debian-node.ts";
+import { sha256Hex } from "../../../../src/kit/digest.ts";
 import { contentText } from "../../../../src/model/text-content.ts";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
 import { encrypted } from "../../../invariants/bad-days/site.ts";
@@ -47,6 +48,7 @@ describe.each(["env", "age"])("with an %s secret", (kind) => {
 
     const team = {
       desk,
+      merge,
       store(value) {
         if (kind === "age") merge(encrypted(desk, `${value}-value`, "PW"));
         else desk.secrets["env:PW"] = `${value}-value`;
@@ -72,9 +74,9 @@ describe.each(["env", "age"])("with an %s secret", (kind) => {
       markDown(name) {
         merge(node(name, { down: { reason: "broken", by: "ann", since: "2026-11-01T00:00:00Z", recheck: "never" } }));
       },
-      addClient(name) {
+      addClient(name, client = "app") {
         desk.nodes.set(name, debianNode({ name }));
-        merge(node(name, { roles: ["app"] }));
+        merge(node(name, { roles: [client] }));
       },
       releaseClient() {
         merge(role("app", { ...app, resources: [holding({ PW, TAG: "2" })] }));
@@ -121,6 +123,38 @@ describe.each(["env", "age"])("with an %s secret", (kind) => {
       team.addClient("w3");
       await team.rotate("new");
       expect(contentText(team.desk.nodes.get("db").files.get("/etc/login").content)).toContain("old-value");
+    });
+
+    it("although a new node has been installed with the new value", async () => {
+      const team = await start({ app: AFTER, others: { x: {} } });
+      await team.desk.signal("pause", "role:app");
+      await team.rotate("new");
+      team.addClient("x1", "x");
+      for (const _run of [1, 2]) await team.desk.reconcile();
+      expect(team.values()).toEqual(["old", "old", "old", "new"]);
+    });
+
+    it("while its client is known to stop at an error", async () => {
+      const team = await start({ app: { ...AFTER, resources: [{ type: "directory", path: "/etc/conf" }, holding()] } });
+      for (const name of ["w1", "w2"]) putFile(team.desk.nodes.get(name), "/etc/conf", "in the way");
+      await team.desk.audit();
+      await team.rotate("new");
+      expect(team.values()).toEqual(["old", "old", "old"]);
+      expect(await team.status("db")).toContain("stops at an error on w1, w2");
+    });
+
+    it("until its client's switch to a second login has reached the nodes", async () => {
+      const team = await start({ app: AFTER });
+      await team.desk.signal("pause", "role:app");
+      team.edit("app", { ...AFTER, resources: [holding({ PW: { secret_ref: "env:B" } })] });
+      await team.desk.reconcile();
+      await team.rotate("new");
+      expect(team.values()).toEqual(["old", "old", "old"]);
+      expect(await team.status("db")).toContain(`role:app, which still uses ${kind}:PW but is held`);
+
+      await team.desk.signal("resume", "role:app");
+      await team.desk.reconcile();
+      expect(team.values()).toEqual(["new", "other", "other"]);
     });
 
     it("while no node of its client answers", async () => {
@@ -367,6 +401,33 @@ describe.each(["env", "age"])("with an %s secret", (kind) => {
         expect(await team.findings()).toEqual([]);
       });
     });
+
+  describe.runIf(kind === "age")("a rekey", () => {
+    function rekey({ desk, merge }) {
+      const path = "roster/secrets/PW.age";
+      const old = sha256Hex(desk.files[path]).slice(0, 12);
+      const files = encrypted(desk, "encrypted again", "PW");
+      const revision = sha256Hex(files[path]).slice(0, 12);
+      desk.secrets[`age:PW@${revision}`] = desk.secrets[`age:PW@${old}`];
+      merge(files, { "roster/secrets/rekeyed": `PW ${revision} ${old}\n` });
+    }
+
+    it("is planned as no rotation", async () => {
+      const team = await start();
+      rekey(team);
+      expect(await team.findings()).toEqual([]);
+    });
+
+    it("does not stand in the way of a rollback", async () => {
+      const team = await start({ app: AFTER });
+      await team.releaseClient();
+      rekey(team);
+      await team.desk.reconcile();
+      const { exit, text } = await team.desk.rollBack("role:app");
+      expect(exit, text).toBe(0);
+      expect(contentText(team.desk.nodes.get("w1").files.get("/etc/login").content)).not.toContain("TAG");
+    });
+  });
 
   describe("a rotation is not delayed", () => {
     it("for a client that follows it through a third role", async () => {

@@ -116,6 +116,14 @@ describe("a stack that is renamed and moved in one commit", () => {
     return { fleet, desk, node, target };
   }
 
+  it("keeps waiting if it gets another node meanwhile", async () => {
+    const { fleet, target } = await renameAndMove();
+    await ship(fleet, 1);
+    target.hasRole = false;
+    fleet.add("n3", true);
+    expect(await ship(fleet, 1)).toContain("it looks like compose:shop on n1 under another name");
+  });
+
   it.each(["app", "store"])("waits in the role %s, and moves once it has its name again", async (role) => {
     const { fleet, desk, target } = await renameAndMove({ role });
     for (const _ of ["first", "second"]) {

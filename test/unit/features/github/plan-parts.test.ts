@@ -243,12 +243,12 @@ it("a change of a file that work which is due anyway changes too is still the he
 it("a refactoring of a role that awaits promotion says that it only releases the earlier change", async () => {
   const team = await shop();
   const waiting = await team.land(role("cart", { db: "db2" }));
-  const text = role("cart", { db: "db2" })["host-roles/cart.yaml"];
+  const text = role("cart", { db: "db2", more: "    template: true\n" })["host-roles/cart.yaml"];
   const number = await team.open({
-    "host-roles/cart.yaml": `vars: { store: db2 }\n${text.replace("db2", "{{ store }}").replace("type: file,", "type: file, template: true,")}`,
+    "host-roles/cart.yaml": `syntax: jinja\nvars: { store: db2 }\n${text.replace("db2", "{{ store }}")}`,
   });
   expect(partsOf(team, number).headline).toContain(
-    `Only releases earlier work: changes 1 file on 2 nodes · ⚠️ releases #${waiting} too`,
+    `Changes no node itself, but releases earlier work: changes 1 file on 2 nodes · ⚠️ releases #${waiting} too`,
   );
 });
 
@@ -311,4 +311,17 @@ it("enforcing a role that only observed releases no earlier commit", async () =>
   const number = await team.land(role("motd"));
   expect(team.comments(number).join()).toContain("/rollcall promote");
   expect(team.comments(number).join()).not.toContain("/rollcall revert");
+});
+
+it("one promotion is enough for a role that is renamed beside a node that is marked down", async () => {
+  const team = await shop({ files: all(role("db"), node("db-01", ["db"]), node("db-02", ["db"])) });
+  await team.land(markedDown(team, "db-01", ["db"]));
+  const number = await team.land({
+    "host-roles/db.yaml": null,
+    "host-roles/store.yaml": role("db")["host-roles/db.yaml"].replace("role: db", "role: store"),
+    "roster/nodes/db-01.yaml": team.git.files()["roster/nodes/db-01.yaml"].replace(/\bdb\b(?!-)/, "store"),
+    ...node("db-02", ["store"]),
+  });
+  await team.command(number, "/rollcall promote");
+  expect(team.status(number)).not.toContain("/rollcall promote");
 });

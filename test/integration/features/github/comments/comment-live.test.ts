@@ -171,11 +171,12 @@ describe("ci comment --live", () => {
 
   it("shows predicted results for the resources that it may not read", async () => {
     const { answers } = await scene();
-    const fold =
-      answers
-        .join()
-        .split("\nOn ")
-        .find((part) => /^[^\n]*`same`/.test(part)) ?? "";
+    const fold = answers
+      .join()
+      .split("\nOn ")
+      .filter((part) => /^[^\n]*`same`/.test(part) && !part.includes("**combined with earlier work**"))
+      .toReversed()
+      .join("\n");
     const rows = fold.split("\n").filter((line) => /^\| \S+ \| `/.test(line));
     expect(rows.map((row) => [row.split("`")[1], row.includes("read now")])).toEqual([
       ["directory:/srv/edge", true],

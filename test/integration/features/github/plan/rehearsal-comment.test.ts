@@ -29,7 +29,7 @@ describe("the result of a rehearsal in the plan comment", () => {
     const [comment, ...others] = trial.comments();
     expect(others).toEqual([]);
     const [above] = comment.split(LINE);
-    expect(above).toContain("Applies role `edge`");
+    expect(above).toContain("-one\n+two");
     expect(plan).toContain(above.slice(above.indexOf("###")));
     expect(comment).toContain(FAILED.lines[0]);
     expect(comment).not.toContain("last plan");
