@@ -12,7 +12,7 @@ it("npm start shows a plan, a rollout, a failed canary, drift and a failed migra
   expect(stdout).not.toMatch(/waiting for rollout|updates unknown|not checked/);
   const migration = stdout.slice(stdout.indexOf("A release with a database migration")).replace(/\s+(│ +)?/g, " ");
   expect(migration).toContain("only an in-memory model: no SSH, Docker or restic runs");
-  expect(migration).toMatch(/the stack stops.* saved first, and restored by a rollback: pgdata;/);
+  expect(migration).toMatch(/the stack stops.* Saved first, and restored by a rollback: pgdata\./);
   expect(migration).toMatch(/db-01, and was rolled back: compose:orders start closed: .*migrate exited with status 1/);
   expect(migration).toContain("model of db-01: app (registry.example.org/orders:1), db (postgres:17)");
   const lines = stdout.trimEnd().split("\n");

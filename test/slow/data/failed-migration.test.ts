@@ -13,7 +13,7 @@ afterAll(() => orders?.data.stop());
 it("undoes a migration that crashes, and loses no acknowledged order", async () => {
   await orders.merge("2-crash");
   const plan = await orders.data.run(0, "plan");
-  expect(plan).toMatch(/the stack stops.* saved first.*: .*pg.* not restored: /);
+  expect(plan).toMatch(/the stack stops.* Saved first.*: .*pg.* Not restored: /);
   expect(plan).not.toMatch(/no rollback|irreversible/i);
   const result = await orders.whileOrdering(() => orders.data.run(1, "reconcile"));
   expect(result).toMatch(/rolled.back.*the migration has crashed/);

@@ -139,7 +139,7 @@ afterAll(() => data?.stop());
 
 it("undoes a release that migrates and stays unhealthy, and loses no acknowledged issue", async () => {
   data.commit(giteaFiles(`${NEW}-faulty`));
-  expect(await data.run(0, "plan")).toMatch(/the stack stops.* saved first/);
+  expect(await data.run(0, "plan")).toMatch(/the stack stops.* Saved first/);
   expect(await runWhileWriting(1, "reconcile")).toMatch(/rolled.back.*server.*healthy/);
   await expectRunning(OLD);
 });

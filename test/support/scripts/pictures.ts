@@ -9,9 +9,7 @@ import { NOW } from "../plan/fleet/simulated-run.ts";
 const browser = await launchChromium();
 try {
   const page = await browser.newPage({ viewport: { width: COMMENT_WIDTH, height: 600 }, deviceScaleFactor: 1.5 });
-  // The golden file's commit ids repeat one letter, which would look like a mistake.
-  const comment = readFileSync("test/golden/plan-comment/shop-one-line.md", "utf8");
-  await page.setContent(commentPage(comment.replaceAll("ccccccc", "7b1e40c").replaceAll("eeeeeee", "d93a2f6")));
+  await page.setContent(commentPage(readFileSync("test/golden/team/05-page-size.plan.md", "utf8")));
   await page.locator("main").screenshot({ path: "docs/images/plan-comment.png" });
 
   await page.setViewportSize({ width: 1200, height: 740 });

@@ -63,7 +63,10 @@ export function headlineOf(source: HeadlineSource): Headline {
   const action = isOnlyReleasing
     ? phrase`Changes no node itself, but releases earlier work: ${listClauses(clauses)}`
     : (ofStack ?? actionOf(clauses, count, areNew ? "new node" : "node"));
-  const actions = clauses.length > 0 ? [action] : actionWithoutChanges({ ...source, units }, values, due.length > 0);
+  const actions =
+    clauses.length > 0
+      ? [action, ...describeReturning(units)]
+      : actionWithoutChanges({ ...source, units }, values, due.length > 0);
   return {
     action: joinPhrases([...leads, ...actions, ...due], " · "),
     alarms,
@@ -207,6 +210,12 @@ function actionWithoutChanges(
   const secret = unseen.length === 1 ? phrase`the secret ${list(unseen.map(code))}` : "a secret";
   const caveat = unseen.length === 0 ? "" : phrase`, unless ${secret} has a new value`;
   return [phrase`Nothing to do on ${plural(counts.of_nodes, "node")}${caveat}`];
+}
+
+/** The count of the headline leaves out the nodes that are marked down. */
+function describeReturning(units: readonly ShownUnit[]): readonly Phrase[] {
+  const { length } = changedNodes(narrowUnits(units, ({ when }) => when === "down"));
+  return length === 0 ? [] : [phrase`${length} more when ${length === 1 ? "it returns" : "they return"}`];
 }
 
 function describeDue(units: readonly ShownUnit[], earlier: EarlierChanges): readonly Phrase[] {

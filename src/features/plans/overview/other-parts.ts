@@ -24,7 +24,7 @@ export function releasedWork(units: readonly ShownUnit[], earlier: EarlierChange
   const works = released.flatMap(({ groups }) => groups);
   const origins = nameOrigins(works, earlier) ?? phrase`earlier work`;
   const isAll = (time: WorkTime): boolean => works.every(({ when }) => when === time);
-  const time = isAll("later") ? ", when the stage opens" : isAll("down") ? ", after the down mark" : "";
+  const time = isAll("later") ? ", when the stage opens" : isAll("down") ? ", when the down mark ends" : "";
   return {
     summary: phrase`${origins}: ${unitNames(released.map(({ unit }) => unit))} on ${nodeNames(nodesOf(works))}${time}`,
     causes: causesOf(

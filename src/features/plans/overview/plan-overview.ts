@@ -15,7 +15,7 @@ import { carriedWarning, type EarlierChanges } from "./other-changes.ts";
 import { backlogLines, dueLines, type ReleasedWork, releasedWork } from "./other-parts.ts";
 import { scheduleDanger } from "./schedules.ts";
 import { mainPartOf, type ShownUnit, shownUnits } from "./shown-units.ts";
-import { stackNotice } from "./stacks.ts";
+import { stackNotices } from "./stacks.ts";
 
 /** What a reader needs to know about a plan, in reading order. The comment, the job summary and the terminal print it. */
 export interface PlanOverview {
@@ -71,7 +71,7 @@ export function planOverview(document: PlanDocument, triggers: Triggers, earlier
     backlog: backlogLines(document, earlier),
     stages: document.blocks.length > 0 ? [] : stageLines(units, triggers, document.freeze),
     failure: document.blocks.length > 0 ? [] : failureSentences(units, commands),
-    notices: [...headline.otherStacks.map(stackNotice), ...noticesOf(units)],
+    notices: [...headline.otherStacks.flatMap(stackNotices), ...noticesOf(units)],
     units,
   };
 }

@@ -78,9 +78,12 @@ function changesImage(item: Effect["item"]): boolean {
   return plannedContainers(item).some(({ from, to }) => from !== undefined && to !== undefined);
 }
 
-export function stackNotice(line: StackLine): Notice {
+export function stackNotices(line: StackLine): readonly Notice[] {
   const { stack, changes, untouched, nodes, isInstall, dataWarning, networkNote } = line;
-  const remarks = [networkNote, isInstall ? ADOPTION_NOTE : null, dataWarning].filter((remark) => remark !== null);
+  const remarks = [networkNote, isInstall ? ADOPTION_NOTE : null].filter((remark) => remark !== null);
   const note = remarks.length === 0 ? [] : phrase`; ${remarks.join("; ")}`;
-  return { label: "Containers", text: phrase`${stack} on ${nodeNames(nodes)}: ${changes}${untouched}${note}` };
+  return [
+    { label: "Containers", text: phrase`${stack} on ${nodeNames(nodes)}: ${changes}${untouched}${note}` },
+    ...(dataWarning === null ? [] : [{ label: "Data", text: phrase`${stack}: ${dataWarning}` }]),
+  ];
 }

@@ -138,17 +138,15 @@ export function describeClosing(spec: ComposeSpec, carried: readonly CarriedStor
       .filter(({ source }) => !carried.some((storage) => storage.source === source))
       .map(({ key }) => key);
   const saved = keysOf("covered", "possible");
-  const outside = [...keysOf("disposable", "external", "uncovered"), "what it does outside"];
+  const outside = [...keysOf("disposable", "external", "uncovered"), "what the stack does outside"];
 
   return [
-    "the stack stops, and starts closed: without ports, and cut off from other stacks",
-    ...carried.map(({ from, source }) => `${from} is dumped and loaded into ${source}, and stays as it is`),
-    ...(saved.length === 0 ? [] : [`saved first, and restored by a rollback: ${abbreviateList(saved)}`]),
-    `not restored: ${abbreviateList(outside)}, and anything once it has opened`,
-    ...(spec.rollback_data
-      ? ["a database outside the stack does not go back: if you have one, use holds_data without rollback_data"]
-      : []),
-  ].join("; ");
+    "the stack stops. It starts without ports and cut off from other stacks, and opens once it works",
+    ...carried.map(({ from, source }) => `The data of ${from} is dumped and loaded into ${source}, and stays as it is`),
+    ...(saved.length === 0 ? [] : [`Saved first, and restored by a rollback: ${abbreviateList(saved)}`]),
+    `Not restored: ${abbreviateList(outside)}, and anything after it has opened`,
+    ...(spec.rollback_data ? ["With a database outside the stack, use holds_data instead of rollback_data"] : []),
+  ].join(". ");
 }
 
 /** Warns that `rollback_data` does not cover a change that restarts a service with data, but does not start closed. */

@@ -59,7 +59,7 @@ async function planRelease(source: string, node: MemoryNode, stage: Stage, audie
   const edit = { path: COMPOSE_FILE, from: `image: ${OLD_IMAGE}`, to: `image: ${NEW_IMAGE}` };
   await propose({ kind: "edit", ...edit }, stage, audience);
   const plan = await runQuietly(stage, ["plan", "--verbose"], audience.signal);
-  const [excerpt] = /^ {2}Containers: .*(\n {4}.*)*/m.exec(plan) ?? [];
+  const [excerpt] = /^ {2}Containers: .*(\n {4}.*)*\n {2}Data: .*(\n {4}.*)*/m.exec(plan) ?? [];
   if (excerpt === undefined) return `the plan lists no containers:\n${plan}`;
   const say = narrator(audience.stream);
   say.line("\nFrom its plan:");

@@ -81,7 +81,7 @@ it("the plan says that the stack stops, what is saved and what is not, and other
   const stack = { data: { "./cache": "disposable" } };
   const services = { app: { volumes: ["./cache:/cache"] } };
   const plan = await planOf(await started({ stack: { ...stack, rollback_data: "true" }, services }), { tag: "2" });
-  expect(plan).toMatch(/Containers: .* the stack stops.* by a rollback: pg; not restored: .\/cache/);
+  expect(plan).toMatch(/Containers: .* the stack stops.* by a rollback: pg\. Not restored: .\/cache/);
   expect(plan).toContain("If it fails, the node is rolled back");
   expect(await planOf(await started({ stack: {} }), { tag: "2" })).toContain(
     "rollback_data: true to roll its data back",
