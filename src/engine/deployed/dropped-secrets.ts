@@ -1,7 +1,7 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { cached } from "../../kit/cached.ts";
 import { withoutRevision } from "../../model/secret/managed-secret.ts";
-import { unitOfOwner } from "../../model/unit.ts";
+import { parseUnit, unitOfOwner } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
 import { followsRotation } from "../../resources/sets-secret.ts";
@@ -18,18 +18,19 @@ export async function withDroppedSecrets<State extends DesiredState>(
   { states }: ObservedState,
   commits: EarlierCommits,
 ): Promise<State> {
-  const roles = [...state.roles.values()].filter(({ resources }) => resources !== undefined);
+  const roles = [...state.roles.values()];
   if (!roles.some(({ resources = [] }) => resources.some((own) => secretRefsOf(own).length > 0))) return state;
 
-  const rendered = new Set<string>(roles.map(({ name }) => unitOfOwner(name)));
+  const unrendered = new Set<string>(roles.flatMap(({ name, resources }) => (resources ? [] : unitOfOwner(name))));
   const dropped = new Map<string, Map<string, Set<string>>>();
   const loaded = new Map<string, Promise<DesiredState | null>>();
   for (const { name } of state.nodes) {
     for (const { unit, proved, result } of states.get(name)?.markers ?? []) {
-      if (!proved?.commit || result === "released" || !rendered.has(unit)) continue;
+      if (!proved?.commit || result === "released" || parseUnit(unit)?.kind !== "role" || unrendered.has(unit))
+        continue;
       const { commit, digest } = proved;
       const declared = assignmentIn(state, unit, name);
-      if (declared === undefined || declared.digest === digest) continue;
+      if (declared?.digest === digest) continue;
 
       const earlier = await cached(loaded, `${commit} ${unit}`, () => commits.load(commit, unit));
       const running = earlier === null ? undefined : assignmentIn(earlier, unit, name);
@@ -42,8 +43,9 @@ export async function withDroppedSecrets<State extends DesiredState>(
   return dropped.size === 0 ? state : { ...state, droppedSecrets: dropped };
 }
 
-function listDropped(running: Assignment | undefined, declared: Assignment): readonly string[] {
-  return running === undefined ? [] : [...secretsOf(running)].filter((secret) => !secretsOf(declared).has(secret));
+function listDropped(running: Assignment | undefined, declared: Assignment | undefined): readonly string[] {
+  const kept = declared && secretsOf(declared);
+  return running === undefined ? [] : [...secretsOf(running)].filter((secret) => kept?.has(secret) !== true);
 }
 
 const secrets = new WeakMap<Assignment, ReadonlySet<string>>();

@@ -13,7 +13,7 @@ import {
 } from "../../resources/data/data-set.ts";
 import { comparedAssignmentsOf } from "../../units/index.ts";
 import { backupOf, dataOf, type RoleData } from "../../units/node-data.ts";
-import { listFormerData, mayContinue, RENAMED, renameNote } from "./renamed-moves.ts";
+import { isOpenRename, listFormerData, mayContinue, RENAMED, renameNote } from "./renamed-moves.ts";
 
 type Known = Pick<ObservedState, "states" | "reports" | "dataLedger" | "stackReadings">;
 
@@ -141,7 +141,11 @@ export function listDataHolders(
   const stateless = listStateless(unlisted, { ...known, dataLedger: earlier }, imageVolumes);
 
   const waiting = coming.filter(({ state }) => state === "awaited");
-  const stillNoted = earlier.filter((note) => waiting.some(({ data }) => listFormerData(data, [note]).length > 0));
+  const stillNoted = earlier.filter(
+    (note) =>
+      waiting.some(({ data }) => listFormerData(data, [note]).length > 0) ||
+      (isOpenRename(note, kept) && !coming.some(({ data }) => listFormerData(data, [note]).length > 0)),
+  );
   const renamed = new Map([...stillNoted, ...[...renames.values()].flat()].map((note) => [keyOf(note), note]));
   const notes = [
     ...backups,

@@ -25,6 +25,17 @@ export function listFormerData(data: string, entries: readonly Entry[]): readonl
     .map((entry) => ({ data: entry.data.slice(prefix.length), node: entry.node }));
 }
 
+/** Returns whether an entry notes a rename that may still be completed: only the former name has data, and nothing declares it. */
+export function isOpenRename(note: Entry, holders: readonly (Entry & { readonly isDeclared: boolean })[]): boolean {
+  if (!note.data.startsWith(RENAMED)) return false;
+
+  const [data, former] = note.data.slice(RENAMED.length).split(" ");
+  const held = holders.filter(({ state }) => state === "held");
+  return (
+    held.every((holder) => holder.data !== data) && held.some((holder) => holder.data === former && !holder.isDeclared)
+  );
+}
+
 /** Returns whether a new stack runs what a former one last ran. If nothing says what that was, it may. */
 export function mayContinue(set: DataSet, former: Entry, known: Pick<ObservedState, "stackReadings">): boolean {
   if (!set.name.startsWith(STACK) || !former.data.startsWith(STACK)) return false;

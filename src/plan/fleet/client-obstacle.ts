@@ -6,7 +6,7 @@ import { isStoppingItem } from "../drift/stops.ts";
 import { recoveryBlocker } from "../waves/within-budget.ts";
 import { type Blocker, blockerTexts } from "./blocker.ts";
 import type { UnitPlan } from "./fleet-plan.ts";
-import type { PlanContext } from "./plan-context.ts";
+import { markerOf, type PlanContext } from "./plan-context.ts";
 
 export interface ObstacleQuery {
   /** The role that sets the secret. Waiting for it is no obstacle. */
@@ -33,8 +33,8 @@ function describeOwnObstacle(
   if (next.kind === "stopped") return next.state === "failed" ? "has failed" : "is held";
   if (lost.length > 0) return `cannot reach ${abbreviateList(lost)}`;
 
-  if (nodes.length > 0 && nodes.every((node) => hasKnownError(unit, node, context)))
-    return `stops at an error on ${abbreviateList(nodes)}`;
+  const broken = nodes.filter((node) => hasKnownError(unit, node, context));
+  if (broken.length > 0) return `stops at an error on ${abbreviateList(broken)} as of the last audit`;
 
   const missing = unit.secrets.filter((secret) => context.missingSecrets.has(secret));
   if (missing.length > 0) return `lacks the secret ${abbreviateList(missing.map(withoutRevision))}`;
@@ -94,9 +94,11 @@ function isUnreachable(node: string, { facts }: PlanContext): boolean {
   return facts.get(node)?.unreachable === true;
 }
 
-/** An error that concerns the secret itself ends with the new value. */
-function hasKnownError({ id }: Unit, node: string, { observedState }: PlanContext): boolean {
-  const items = observedState.reports.get(node)?.items ?? [];
+/** A new version of the role may cure an error, and so may the new value if the error concerns the secret. */
+function hasKnownError({ id, digest }: Unit, node: string, context: PlanContext): boolean {
+  if (markerOf(id, node, context)?.proved?.unit_digest !== digest) return false;
+
+  const items = context.observedState.reports.get(node)?.items ?? [];
   const own = items.filter((item) => unitOfItem(item) === id);
   return own.some((item) => isStoppingItem(item) && !isStaleSecret(item) && !isSecretChange(item));
 }

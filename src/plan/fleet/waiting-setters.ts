@@ -12,8 +12,8 @@ import type { PlanContext } from "./plan-context.ts";
 import { type Holder, lacksValue, listHolders, listSharedSecrets } from "./shared-secrets.ts";
 
 // A database that gets a new password locks out its clients until they have it too. So it waits while a client is known
-// not to follow, and its other clients keep the old value with it. Once any node of the stage has the new value, nothing
-// waits, because that would prolong an outage.
+// not to follow, and its other clients keep the old value with it. It does not wait for a client that has the new value on
+// some node, nor once another role has set it, because that would prolong an outage.
 
 /** A node on which a role would get a secret's new value too early. */
 export interface RotationWait {
@@ -80,9 +80,15 @@ function judgeSetter(
     return why === null ? [] : { plan, members, why };
   });
 
-  const client = stuck.find(({ members }) => members.some((holder) => needsValue(holder, secret, context)));
   const since = findFirstSighting(own, secret, context);
-  if (client === undefined || holders.some((holder) => hasRotated(holder, { secret, since }, context))) return [];
+  const hasNew = (holder: Holder): boolean => hasValue(holder, { secret, since }, context);
+  const client = stuck.find(
+    ({ members }) => !members.some(hasNew) && members.some((holder) => needsValue(holder, secret, context)),
+  );
+  const isSetElsewhere = clients.some(
+    (holder) => holder.isSetter && hasNew(holder) && !isFirstInstall(holder, context),
+  );
+  if (client === undefined || isSetElsewhere) return [];
 
   const waiting = own
     .filter((holder) => lacksValue(holder, secret, context))
@@ -122,7 +128,8 @@ function findEarlyClients(
   if (clients.length === 0) return [];
 
   const since = findFirstSighting(holders, secret, context);
-  if (holders.some((holder) => hasRotated(holder, { secret, since }, context))) return [];
+  const involved = holders.filter(({ plan }) => plan.unit === unit || clients.some((client) => client.plan === plan));
+  if (involved.some((holder) => hasValue(holder, { secret, since }, context))) return [];
 
   const nodes = own.filter((holder) => needsValue(holder, secret, context)).map(({ node }) => node);
   return nodes.length === 0 ? [] : waitForSetter(clients, unit, nodes);
@@ -145,7 +152,7 @@ function findFirstSighting(holders: readonly Holder[], secret: string, { observe
  * The digest shows the revision of an encrypted secret. Any other may be outdated unnoticed on a node that cannot be
  * compared, unless it has been changed `since` the value appeared.
  */
-function hasRotated(
+function hasValue(
   holder: Holder,
   { secret, since }: { readonly secret: string; readonly since: number },
   context: PlanContext,
@@ -154,10 +161,10 @@ function hasRotated(
   if (verifiedAt === null) return false;
 
   const isKnown = managedSecret(secret) !== null || canBeCompared(holder, context) || verifiedAt >= since;
-  return isKnown && !lacksValue(holder, secret, context) && (holder.isSetter || !isFirstInstall(holder, context));
+  return isKnown && !lacksValue(holder, secret, context);
 }
 
-/** A client that was installed with the new value has never worked, so that no outage has begun there. */
+/** A role that was only just installed with the new value is a client with a command, rather than the database. */
 function isFirstInstall({ plan, node }: Holder, { observedState }: PlanContext): boolean {
   const logs = [...observedState.rollouts].flatMap(([id, events]) => (id.startsWith(`${plan.unit.id}@`) ? events : []));
   return logs.filter((event) => event.event === "node-succeeded" && event.node === node).length === 1;

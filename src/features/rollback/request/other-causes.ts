@@ -71,7 +71,8 @@ function isRekey(unit: string, nodes: DesiredState["nodes"], { before, after }: 
         .map((resource) => mapSecretReferences(resource, (reference) => rekeyedReference(reference, rekeyed)))
         .map(({ spec, content }) => [spec, content?.sha256 ?? null]),
     );
-  return rekeyed.size > 0 && nodes.every(({ name }) => describe(before, name) === describe(after, name));
+  const kept = nodes.filter(({ name }) => [before, after].every((state) => assignmentIn(state, unit, name)));
+  return rekeyed.size > 0 && kept.every(({ name }) => describe(before, name) === describe(after, name));
 }
 
 function differsOnAny(

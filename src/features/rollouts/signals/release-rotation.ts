@@ -1,5 +1,6 @@
 import { RECONCILE } from "../../../model/next-step.ts";
 import { managedSecret, revisionOf, secretFile } from "../../../model/secret/managed-secret.ts";
+import { readRekeyedSecrets } from "../../../model/secret/rekeyed-secrets.ts";
 import { rolloutId } from "../../../model/unit.ts";
 import { appendEvents } from "../../../observed/append-events.ts";
 import { type CommandResult, EXIT, refused } from "../../../output/result.ts";
@@ -33,10 +34,11 @@ export async function maySetNewValue(
     if (managed === null && own.length > 0) return true;
     if (managed === null) continue;
 
+    const sameValue = [managed.revision, ...(readRekeyedSecrets(state.secretFiles).get(managed.name)?.earlier ?? [])];
     const outdated = own.filter(({ verifiedAt }) => verifiedAt === null);
     for (const commit of new Set(outdated.map(({ node }) => markerOf(plan.unit.id, node, context)?.proved?.commit))) {
       const applied = commit ? (await repository.at(commit))?.read(secretFile(managed.name)) : undefined;
-      if (applied === undefined || revisionOf(applied.sha256) !== managed.revision) return true;
+      if (applied === undefined || !sameValue.includes(revisionOf(applied.sha256))) return true;
     }
   }
   return false;

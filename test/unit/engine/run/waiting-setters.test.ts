@@ -49,6 +49,7 @@ describe.each(["env", "age"])("with an %s secret", (kind) => {
     const team = {
       desk,
       merge,
+      node,
       store(value) {
         if (kind === "age") merge(encrypted(desk, `${value}-value`, "PW"));
         else desk.secrets["env:PW"] = `${value}-value`;
@@ -125,22 +126,47 @@ describe.each(["env", "age"])("with an %s secret", (kind) => {
       expect(contentText(team.desk.nodes.get("db").files.get("/etc/login").content)).toContain("old-value");
     });
 
-    it("although a new node has been installed with the new value", async () => {
-      const team = await start({ app: AFTER, others: { x: {} } });
+    it.each([
+      ["only presents it", {}],
+      ["passes it to a command", SETTING],
+    ])("although a new node has the new value in a role that %s", async (_, x) => {
+      const team = await start({ app: AFTER, others: { x } });
       await team.desk.signal("pause", "role:app");
       await team.rotate("new");
       team.addClient("x1", "x");
       for (const _run of [1, 2]) await team.desk.reconcile();
+      expect(team.values().slice(0, 3)).toEqual(["old", "old", "old"]);
+    });
+
+    it("although another role has started to use the new value", async () => {
+      const others = { x: { resources: [{ type: "file", path: "/etc/other", content: "x" }] } };
+      const team = await start({ app: AFTER, others, rolesOf: { ...ROLES_OF, x1: ["x"] } });
+      await team.desk.signal("pause", "role:app");
+      await team.rotate("new");
+      team.edit("x", {});
+      for (const _run of [1, 2]) await team.desk.reconcile();
       expect(team.values()).toEqual(["old", "old", "old", "new"]);
     });
 
-    it("while its client is known to stop at an error", async () => {
+    it("while its client is paused and taken off its nodes", async () => {
+      const team = await start({ app: AFTER });
+      await team.desk.signal("pause", "role:app");
+      team.merge(team.node("w1", { roles: [] }), team.node("w2", { roles: [] }));
+      await team.rotate("new");
+      expect(team.values()).toEqual(["old", "old", "old"]);
+    });
+
+    it("while its client is known to stop at an error, until a commit corrects that", async () => {
       const team = await start({ app: { ...AFTER, resources: [{ type: "directory", path: "/etc/conf" }, holding()] } });
-      for (const name of ["w1", "w2"]) putFile(team.desk.nodes.get(name), "/etc/conf", "in the way");
+      putFile(team.desk.nodes.get("w1"), "/etc/conf", "in the way");
       await team.desk.audit();
       await team.rotate("new");
       expect(team.values()).toEqual(["old", "old", "old"]);
-      expect(await team.status("db")).toContain("stops at an error on w1, w2");
+      expect(await team.status("db")).toContain("stops at an error on w1");
+
+      team.edit("app", AFTER);
+      await team.desk.reconcile();
+      expect(team.values()).toEqual(["new", "new", "new"]);
     });
 
     it("until its client's switch to a second login has reached the nodes", async () => {

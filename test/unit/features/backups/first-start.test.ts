@@ -116,10 +116,11 @@ describe("a stack that is renamed and moved in one commit", () => {
     return { fleet, desk, node, target };
   }
 
-  it("keeps waiting if it gets another node meanwhile", async () => {
+  it.each(["the same", "a later"])("keeps waiting if %s commit replaces its node", async (commit) => {
     const { fleet, target } = await renameAndMove();
     await ship(fleet, 1);
     target.hasRole = false;
+    if (commit === "a later") await ship(fleet, 0);
     fleet.add("n3", true);
     expect(await ship(fleet, 1)).toContain("it looks like compose:shop on n1 under another name");
   });
