@@ -146,7 +146,8 @@ function lockouts({ works, nodes }: Visit, state: DesiredState): readonly PlanSt
 }
 
 function itemFacts(item: PlannedItem, visit: readonly PlannedItem[]): readonly Fact[] {
-  const certainty = isAssumed(item) || followsOnlyChecks(item, visit) ? "possible" : "certain";
+  const certainty =
+    isAssumed(item) || followsOnlyChecks(item, visit) || lacksUnitFile(item, visit) ? "possible" : "certain";
   const fact = (kind: Fact["kind"], subject: string): Fact => ({ kind, subject, certainty });
   const service = serviceNameOfItem(item);
   const restart = item.kind === "remove" || !interruptsContainers(item) ? null : restartKindOf(item);
@@ -181,6 +182,12 @@ function followsOnlyChecks({ params: { because } }: PlannedItem, visit: readonly
   const checked = visit.filter(({ reasons }) => reasons.includes("unless-fails"));
   const isChecked = (cause: unknown): boolean => checked.some(({ id, resource }) => cause === (id ?? resource));
   return Array.isArray(because) && because.length > 0 && because.every(isChecked);
+}
+
+/** A service whose unit file is missing, as on a reinstalled machine, may not be running at all. */
+function lacksUnitFile(item: PlannedItem, visit: readonly PlannedItem[]): boolean {
+  const ending = `/${serviceNameOfItem(item)}`;
+  return item.kind === "restart" && visit.some(({ kind, resource }) => kind === "create" && resource.endsWith(ending));
 }
 
 function visitFacts(items: readonly PlannedItem[], { unit, next }: UnitPlan, isUnsure: boolean): readonly Fact[] {
