@@ -1,11 +1,10 @@
 // A stack that gets another name and another node in one commit has no entry in the ledger, and its new node has no
 // trace of it. The ledger therefore notes the former stacks that it resembles, for as long as it waits.
 
-import { buildHashOf } from "../../model/node/image-build.ts";
-import { repositoryName } from "../../model/node/servers.ts";
 import type { DataLedgerEntry as Entry } from "../../model/observed/data-ledger.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { isDatabase } from "../../resources/compose/data/data-services.ts";
+import { isSameSoftware, type Software } from "../../resources/compose/data/same-software.ts";
 import type { DataSet, FormerData } from "../../resources/data/data-set.ts";
 
 const STACK = "compose:";
@@ -43,26 +42,13 @@ export function mayContinue(set: DataSet, former: Entry, known: Pick<ObservedSta
   const readings = known.stackReadings?.();
   const ran = [former.node, ...former.aliases]
     .flatMap((node) => readings?.get(node)?.services ?? [])
-    .filter(({ stack }) => STACK + stack === former.data);
+    .filter(({ stack }) => STACK + stack === former.data)
+    .map(({ service, image }) => ({ name: service, image }));
   if (ran.length === 0) return true;
 
   // Unrelated stacks have the same databases, so those count only if one of the two has nothing else.
-  const own = [...set.images].map(([service, image]) => ({ service, image }));
-  const isApplication = ({ image }: Running): boolean => !isDatabase(image, []);
+  const own = [...set.images].map(([name, image]) => ({ name, image }));
+  const isApplication = ({ image }: Software): boolean => !isDatabase(image, []);
   const compared = own.some(isApplication) && ran.some(isApplication) ? own.filter(isApplication) : own;
   return compared.some((service) => ran.some((other) => isSameSoftware(service, other)));
-}
-
-interface Running {
-  readonly service: string;
-  readonly image: string;
-}
-
-/** An image that is built, or that its owner publishes, changes its name with its project. */
-function isSameSoftware(one: Running, other: Running): boolean {
-  const ownerOf = ({ image }: Running): string =>
-    image.replace(/[^/]*$/, "").replace(/^(docker\.io\/)?(library\/)?/, "");
-  const isBuilt = [one, other].some(({ image }) => buildHashOf(image) !== null);
-  const followsProject = isBuilt || (ownerOf(one) !== "" && ownerOf(one) === ownerOf(other));
-  return repositoryName(one.image) === repositoryName(other.image) || (followsProject && one.service === other.service);
 }

@@ -643,3 +643,23 @@
   file: src/shell/backup/retention.sh
   find: has_drill && has_lasted
   replace: "1"
+
+# Exactness
+- name: core-change-of-down-node-is-hidden
+  test: test/invariants/plan-days/pull-requests.test.ts
+  title: "every plan comment is exact"
+  file: src/features/plans/overview/shown-units.ts
+  find: 'part !== "not-now" && when !== "in-place" &&'
+  replace: 'part !== "not-now" && when !== "in-place" && when !== "down" &&'
+- name: core-each-node-is-said-to-be-drained
+  test: test/invariants/plan-days/pull-requests.test.ts
+  title: "every plan comment is exact"
+  file: src/features/plans/overview/course.ts
+  find: if (inService(statements).length === 0) return
+  replace: return
+- name: core-unchanged-node-is-said-to-be-drained
+  test: test/invariants/plan-days/pull-requests.test.ts
+  title: "every plan comment is exact"
+  file: src/features/plans/parts/plan-parts.ts
+  find: const drainer = isVisited ?
+  replace: const drainer = when !== "in-place" ?

@@ -141,7 +141,12 @@ function describeMissingData(node: string, set: DataSet, hasBackup: boolean, cha
   // No restore brings data under another name.
   const former = abbreviateList((expected.formerly ?? []).map(({ data, node: holder }) => `${data} on ${holder}`));
   if (former !== "")
-    return [["data-missing", `it looks like ${former}, and waits instead of starting empty; move that first, and rename it afterwards`]];
+    return [
+      [
+        "data-missing",
+        `it looks like ${former}, and waits instead of starting empty; move that first, and rename it afterwards`,
+      ],
+    ];
 
   const source = expected.from === null ? "" : ` from ${expected.from.node}`;
   const need = hasBackup ? "" : "; the node has no backup to restore with";

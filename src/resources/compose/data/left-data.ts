@@ -1,9 +1,7 @@
 import { sha256Hex } from "../../../kit/digest.ts";
 import { groupBy } from "../../../kit/group-by.ts";
-import { buildHashOf } from "../../../model/node/image-build.ts";
 import type { NodeFacts } from "../../../model/node/node-facts.ts";
 import { type ProbeQuery, probeAnswerLines } from "../../../model/node/probe.ts";
-import { repositoryName } from "../../../model/node/servers.ts";
 import type { MountFact } from "../../../model/node/stack-facts.ts";
 import { LEFT_DATA } from "../../../shell/compose/data/left-data.ts";
 import { lastingStorageOf } from "../../data/data-set.ts";
@@ -12,6 +10,7 @@ import { type ComposeSpec, modelOf, stackServiceName } from "../compose-spec.ts"
 import type { ServiceModel } from "../project/stack-model.ts";
 import { isDatabase } from "./data-services.ts";
 import { describeKeeping, describeSource, isAnonymousVolume, isSystemPath } from "./moved-data.ts";
+import { isSameSoftware } from "./same-software.ts";
 
 /** A stack that rollcall has deployed on a node, and that is no longer declared there. */
 interface LeftStack {
@@ -122,21 +121,6 @@ function isOtherApplication(services: readonly ServiceModel[], left: LeftStack):
   const others = left.services.filter(({ image }) => !isDatabase(image, []));
   if (own.length === 0 || others.length === 0) return false;
   return !own.some((service) => others.some((former) => isSameSoftware(former, service)));
-}
-
-/** An image that is built, or that its owner publishes, changes its name with its project. */
-function isSameSoftware(former: LeftService, service: ServiceModel): boolean {
-  const hasSameName = former.name === service.name;
-  if (service.build !== null || buildHashOf(former.image) !== null) return hasSameName;
-
-  const owner = ownerOfImage(service.image);
-  const isRenamed = hasSameName && owner !== "" && owner === ownerOfImage(former.image);
-  return isRenamed || repositoryName(former.image) === repositoryName(service.image);
-}
-
-/** Returns `ghcr.io/acme/` for `ghcr.io/acme/notes:2`, and nothing for an official image. */
-function ownerOfImage(image: string): string {
-  return image.replace(/[^/]*$/, "").replace(/^(docker\.io\/)?(library\/)?/, "");
 }
 
 function startsEmpty(
