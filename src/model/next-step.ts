@@ -154,6 +154,8 @@ export function adviceOf(hint: Hint): Advice {
 }
 
 function losesSomething(step: NextStep): boolean {
+  // An early promotion gives up the proof of the earlier stage.
+  if (step.do === "promote" && step.needsReason) return true;
   return UNDOING.has(step.do) || ("discards" in step && step.discards === true);
 }
 

@@ -202,7 +202,7 @@ systemd-run -u backup systemd-inhibit --what=shutdown --who=backup --why='Writin
 until systemd-inhibit --list | grep -q backup; do sleep 0.1; done`);
   const { code, text } = await patch("microcode", { reboot: "if-needed" });
   expect(text).toContain("a shutdown is blocked by backup (Writing a tape)");
-  expect(text).toContain("next: rollcall rollout retry parcel:microcode, or rollcall parcel withdraw");
+  expect(text).toMatch(/next: rollcall rollout retry parcel:microcode.*, or rollcall parcel withdraw/);
   expect((await fleet.run("reboot", "n1")).text).toContain("wait until n1 has finished, then rollcall reboot n1");
   expect([code, fleet.canary.bootId]).toEqual([1, bootId]);
 });

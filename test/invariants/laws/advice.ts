@@ -31,6 +31,7 @@ function hintsOf({ units }: BoardDocument): string[] {
 
 const UNDOING_COMMAND =
   /rollcall (revert|rollback|rollout rollback|parcel withdraw|restore .*--(empty|allow-missing)) /;
+const OVERRIDE = /rollout promote .*--reason/;
 const SAYS_WHAT = /\(.*\b(undo|gives up|discard|remove|revert|overwrite|reset|without|back|ends |what is left)/;
 
 /** A step that undoes or discards something must say what, and must come after every step that does not. */
@@ -38,7 +39,8 @@ export function riskyAdvice(hint: string): string[] {
   const steps = hint.split(/, or (?![^(]*\))/);
   const silent = steps.filter((step) => UNDOING_COMMAND.test(step) && !SAYS_WHAT.test(step));
   const firstLoss = steps.findIndex((step) => SAYS_WHAT.test(step));
-  const late = firstLoss < 0 ? [] : steps.slice(firstLoss).filter((step) => !SAYS_WHAT.test(step));
+  const late =
+    firstLoss < 0 ? [] : steps.slice(firstLoss).filter((step) => !SAYS_WHAT.test(step) && !OVERRIDE.test(step));
   return [
     ...silent.map((step) => `${step} does not say what it undoes`),
     ...late.map((step) => `${step} comes after ${steps[firstLoss]}`),

@@ -38,8 +38,8 @@ describe("while a change waits in staging", () => {
     const { trial, waiting } = await withWaitingChange();
     const comment = await trial.plan(trial.proposed(roleFile("app", 1, "two")));
     expect(unfolded(comment)).toContain("### Changes 1 file on 2 nodes");
-    expect(unfolded(comment)).not.toMatch(/role `web`|Promoting this/);
-    expect(comment).toContain(`- role \`web\`, from #${waiting}: waits for stage production`);
+    expect(unfolded(comment).replace(/^\*\*Not now:.*/m, "")).not.toMatch(/role `web`|Promoting this/);
+    expect(comment).toContain(`**Not now:** role \`web\`, from #${waiting}, on \`web-01\`: production waits`);
     expect(comment).not.toContain("experimental");
   });
 
@@ -47,8 +47,8 @@ describe("while a change waits in staging", () => {
     const { trial, waiting } = await withWaitingChange();
     const fix = trial.proposed(web("experimental", 20));
     const comment = unfolded(await trial.plan(fix));
-    expect(comment.split("\n").slice(2, 6)).toEqual([
-      expect.stringMatching(/^### .*releases an earlier change too/),
+    expect(comment.split("\n").slice(3, 7)).toEqual([
+      expect.stringMatching(new RegExp(`^### .*releases #${waiting} too`)),
       "",
       "> [!WARNING]",
       expect.stringContaining(`also releases #${waiting} (role \`web\`), which has not reached production`),
@@ -56,7 +56,8 @@ describe("while a change waits in staging", () => {
     expect(comment).toContain(`comment \`/rollcall revert\` on #${waiting} and merge the revert`);
     expect(comment).not.toContain("older code");
     expect(comment).toContain("+limit = 20");
-    expect(comment).not.toContain("experimental");
+    expect(comment.split("#### This merge releases")[0]).not.toMatch(/^[-+].*experimental/m);
+    expect(comment).toMatch(/#### This merge releases.*\+engine = experimental/s);
 
     trial.mergeBranch((await trial.comment(waiting, "/rollcall revert")).branch);
     await trial.reconcile();

@@ -43,14 +43,14 @@ const OVERRIDE = '/rollcall promote --reason "…"';
 const STATES: Readonly<Record<string, State>> = {
   "a failed canary": {
     run: { faults: [failsOn("stg-01")] },
-    comments: ["/rollcall revert", "/rollcall retry role:web"],
+    comments: ["/rollcall retry role:web", "/rollcall revert"],
     notifies: true,
   },
   "a failed parcel": {
     fleet: { signatures: "off" },
     files: PARCEL,
     run: { faults: [failsOn("stg-01")] },
-    comments: ['/rollcall revert parcel:fix --reason "…"', "/rollcall retry parcel:fix"],
+    comments: ["/rollcall retry parcel:fix", '/rollcall revert parcel:fix --reason "…"'],
     notifies: true,
   },
   "a wait for approval": {

@@ -3,7 +3,6 @@ import type { PlanPart } from "../../../model/document/plan-statement.ts";
 import type { RoleChange } from "../../../model/observed/rollback-events.ts";
 import { parseUnit } from "../../../model/unit.ts";
 import { code, list, type Phrase, phrase, pullRequestLink, strong } from "../../../output/text/phrase.ts";
-import { diffTitleOf, MIXED_TITLE } from "../document/diff-lines.ts";
 import { groupAlike, unitNames } from "./effects.ts";
 
 /** A commit of main that changed a unit. `pullRequest` is null for a direct push. */
@@ -148,17 +147,10 @@ export function carriedWarning(units: readonly PlannedUnit[], earlier: EarlierCh
   if (carried.length === 0) return [];
   if (isRevert(carried)) return [phrase`Promoting this ${describeCarried(carried)}.`, ...describeRest(carried)];
 
-  // A change that edits the lines of the earlier one cannot be shipped without it.
-  const isEntangled = units
-    .flatMap(({ groups }) => groups.flatMap(({ items }) => items))
-    .some(({ content }) => content?.status === "text" && diffTitleOf(content.diff) === MIXED_TITLE);
-  const advice = [
-    phrase`To ship this change alone, ${describeRevert(carried)} before you promote.`,
-    ...describeRevertRisk(carried),
-  ];
   return [
     phrase`${strong("Promoting this")} ${describeCarried(carried)}.`,
     ...describeRest(carried),
-    ...(isEntangled ? [] : advice),
+    phrase`To ship this change alone, ${describeRevert(carried)} before you promote.`,
+    ...describeRevertRisk(carried),
   ];
 }
