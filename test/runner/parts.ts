@@ -29,6 +29,7 @@ export const CORE = [
   // Checks that an edit of any script or message can fail.
   "unit/output/week/",
   "invariants/team/",
+  "invariants/plan-days/",
   "integration/shell/names",
 ];
 

@@ -4,7 +4,7 @@ import { withoutRevision } from "../../model/secret/managed-secret.ts";
 import { parseUnit, unitOfOwner } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
-import { followsRotation } from "../../resources/sets-secret.ts";
+import { followsRotation, maySetSecret } from "../../resources/sets-secret.ts";
 import { assignmentIn } from "../../units/assignment-in.ts";
 import type { Assignment } from "../../units/contract.ts";
 import type { EarlierCommits } from "./earlier-commits.ts";
@@ -19,7 +19,7 @@ export async function withDroppedSecrets<State extends DesiredState>(
   commits: EarlierCommits,
 ): Promise<State> {
   const roles = [...state.roles.values()];
-  if (!roles.some(({ resources = [] }) => resources.some((own) => secretRefsOf(own).length > 0))) return state;
+  if (!hasSetter(state)) return state;
 
   const unrendered = new Set<string>(roles.flatMap(({ name, resources }) => (resources ? [] : unitOfOwner(name))));
   const dropped = new Map<string, Map<string, Set<string>>>();
@@ -41,6 +41,19 @@ export async function withDroppedSecrets<State extends DesiredState>(
     }
   }
   return dropped.size === 0 ? state : { ...state, droppedSecrets: dropped };
+}
+
+/** Only a role that sets a secret waits for its clients, so other fleets need not read earlier commits. */
+function hasSetter(state: DesiredState): boolean {
+  const roles = [...state.roles.values()];
+  const followed = new Set<string>(
+    roles.flatMap(({ requires, rollout }) => [...requires.map(unitOfOwner), ...(rollout.after ?? [])]),
+  );
+  return roles.some(({ name, resources = [] }) =>
+    resources.some((resource) =>
+      secretRefsOf(resource).some((secret) => followed.has(unitOfOwner(name)) || maySetSecret(resource, secret)),
+    ),
+  );
 }
 
 function listDropped(running: Assignment | undefined, declared: Assignment | undefined): readonly string[] {

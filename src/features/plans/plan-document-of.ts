@@ -166,11 +166,10 @@ async function planChange(
     skipped,
   );
 
-  const { blocks, warnings } = findingsOf(
-    (await isExemptFromImmutability(repository, repositoryStatus, observedState))
-      ? diagnostics
-      : await checkImmutableContent(repository, { files: headFiles, state }, observedState, diagnostics),
-  );
+  const checked = await checkImmutableContent(repository, { files: headFiles, state }, observedState, diagnostics);
+  const hasNewFinding = checked.some((diagnostic) => !diagnostics.includes(diagnostic));
+  const isExempt = hasNewFinding && (await isExemptFromImmutability(repository, repositoryStatus, observedState));
+  const { blocks, warnings } = findingsOf(isExempt ? diagnostics : checked);
 
   const keyless = missingHostKeyWarnings(base.side, { state, files: headFiles });
   const source = {

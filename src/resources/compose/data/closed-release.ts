@@ -145,7 +145,9 @@ export function describeClosing(spec: ComposeSpec, carried: readonly CarriedStor
     ...carried.map(({ from, source }) => `The data of ${from} is dumped and loaded into ${source}, and stays as it is`),
     ...(saved.length === 0 ? [] : [`Saved first, and restored by a rollback: ${abbreviateList(saved)}`]),
     `Not restored: ${abbreviateList(outside)}, and anything after it has opened`,
-    ...(spec.rollback_data ? ["With a database outside the stack, use holds_data instead of rollback_data"] : []),
+    ...(spec.rollback_data
+      ? ["A database outside the stack does not go back. If you have one, use holds_data instead"]
+      : []),
   ].join(". ");
 }
 

@@ -92,7 +92,7 @@ it("a plan with rollback_data says which data does not go back", async () => {
   expect(inOneLine((await fleet.desk.plan()).text)).toContain("the data of db does not go back");
 
   fleet.merge({ tag: "2" });
-  expect(inOneLine((await fleet.desk.plan()).text)).toContain("a database outside the stack does not go back");
+  expect(inOneLine((await fleet.desk.plan()).text)).toContain("A database outside the stack does not go back");
 });
 
 it.each(["1", "2"])("a return to an earlier image gets a warning although another service has tag %s", async (tag) => {
