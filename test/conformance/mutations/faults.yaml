@@ -648,9 +648,9 @@
 - name: core-change-of-down-node-is-hidden
   test: test/invariants/plan-days/pull-requests.test.ts
   title: "every plan comment is exact"
-  file: src/features/plans/overview/shown-units.ts
-  find: 'part !== "not-now" && when !== "in-place" &&'
-  replace: 'part !== "not-now" && when !== "in-place" && when !== "down" &&'
+  file: src/features/plans/parts/place-work.ts
+  find: 'const lacked = predicted.tip === null'
+  replace: 'if (timing === "down") return []; const lacked = predicted.tip === null'
 - name: core-each-node-is-said-to-be-drained
   test: test/invariants/plan-days/pull-requests.test.ts
   title: "every plan comment is exact"

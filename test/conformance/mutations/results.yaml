@@ -71,6 +71,9 @@ faults/core-abandoned-move-loses-writes:
 faults/core-advice-restores-twice:
   detail: the advice after an interrupted rollback of two stacks restores each once
   outcome: caught
+faults/core-change-of-down-node-is-hidden:
+  detail: in history 7, every plan comment is exact and hides nothing
+  outcome: caught
 faults/core-data-goes-back-too-far:
   detail: rollback --with-data never goes back to the snapshot of a release that a plain rollback has left
   outcome: caught
@@ -85,6 +88,9 @@ faults/core-departed-node-breaks-jinja-rollback:
   outcome: caught
 faults/core-downgrade-is-advised:
   detail: no repair or advice downgrades a failed release that has run a job, after its correction was rolled back
+  outcome: caught
+faults/core-each-node-is-said-to-be-drained:
+  detail: in history 1, every plan comment is exact and hides nothing
   outcome: caught
 faults/core-emptied-snapshot-is-newest-backup:
   detail: --snapshot null selects c
@@ -178,6 +184,9 @@ faults/core-trial-is-no-release:
   outcome: caught
 faults/core-trial-is-skipped-by-rollback:
   detail: a rollback does not undo the release before a merged trial that has failed on a node
+  outcome: caught
+faults/core-unchanged-node-is-said-to-be-drained:
+  detail: in history 18, every plan comment is exact and hides nothing
   outcome: caught
 faults/core-uncovered-storage-starts-empty:
   detail: a path that no backup covers waits until it is filled (moved from null)

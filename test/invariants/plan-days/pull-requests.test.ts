@@ -211,7 +211,10 @@ class Days {
 
 const SEEDS = process.env.PLAN_SEEDS?.split(",").map(Number);
 
-it.each(SEEDS ?? Array.from({ length: isDeep ? 150 : 8 }, (_, index) => index + 1))(
+/** These have a node that needs no change beside one that is drained, and an unknown machine in a later stage. */
+const RARE_SEEDS = [18, 25];
+
+it.each(SEEDS ?? [...Array.from({ length: isDeep ? 150 : 8 }, (_, index) => index + 1), ...(isDeep ? [] : RARE_SEEDS)])(
   "in history %i, every plan comment is exact and hides nothing",
   async (seed) => {
     const days = new Days(seed);

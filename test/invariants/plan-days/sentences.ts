@@ -31,7 +31,9 @@ export function hiddenDangers(dangers: readonly { subject: string; node: string 
       const decisions = text.split("**To decide**")[1]?.split("\n\n")[0] ?? "";
       const isPlanned = ({ nodes, items }) =>
         nodes.includes(node) && items.some((item) => item.resource === resource || `command:${item.id}` === resource);
-      return decisions.includes(`${subject}\``) && parts.some(isPlanned);
+      // After a failed change, no plan can tell a manual edit from what the failure has left.
+      const isUnknown = text.includes(`${subject}\` (current content on the node is unknown; it will be overwritten)`);
+      return (decisions.includes(`${subject}\``) || isUnknown) && parts.some(isPlanned);
     };
     return reviews.some(isShown) ? [] : `${subject} on ${node} was in no comment's "To decide"`;
   });

@@ -119,7 +119,7 @@ function visitStatements({ works, nodes, isInDoubt }: Visit, unitPlan: UnitPlan)
 
   const ofItems = works.flatMap((work) =>
     work.items
-      .flatMap((item) => itemFacts(item, items))
+      .flatMap((item) => [...itemFacts(item, items), ...laterRestart(item, work)])
       .map((fact) =>
         stateOf(work, mayStop || (fact.kind === "drains" && mayBeIdle) ? { ...fact, certainty: "possible" } : fact),
       ),
@@ -162,6 +162,12 @@ function itemFacts(item: PlannedItem, visit: readonly PlannedItem[]): readonly F
     ...removedServices(item).map((name) => fact("removes-service", `${service}/${name}`)),
     ...untouchedServices(item).map((name) => fact("untouched", `${service}/${name}`)),
   ];
+}
+
+/** An unknown node may get the stage's present version first, so that its service runs when the new one arrives. */
+function laterRestart(item: PlannedItem, { when }: PlannedWork): readonly Fact[] {
+  const mayRun = when === "later" && item.verb === "start" && isAssumed(item) && item.kind !== "restart";
+  return mayRun ? [{ kind: "restarts", subject: serviceNameOfItem(item), certainty: "possible" }] : [];
 }
 
 /** A plan never knows the installed version of an upgrade, which is registered because nodes lack it. */
