@@ -1,5 +1,6 @@
 import { laterOf } from "../kit/compare-text.ts";
 import type { DataLedgerEntry } from "../model/observed/data-ledger.ts";
+import { withFormerName } from "../model/observed/drain-entries.ts";
 import type { FreezeEvent } from "../model/observed/freeze-event.ts";
 import type {
   Heartbeat,
@@ -126,6 +127,9 @@ export function moveRenamedNodeData(
     return {
       ...state,
       node,
+      markers: state.markers.map((marker) =>
+        marker.drained === undefined ? marker : { ...marker, drained: withFormerName(marker.drained, state.node) },
+      ),
       formerly: [...new Set([...(state.formerly ?? []), state.node])].filter((name) => name !== node),
     };
   });

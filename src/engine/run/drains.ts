@@ -1,8 +1,8 @@
 import type { Node, Role } from "../../desired/desired-state.ts";
 import type { FailureCause } from "../../model/node/failure-cause.ts";
+import { drainEntries } from "../../model/observed/drain-entries.ts";
 import { describeDrainFailure } from "../../model/observed/failure-messages.ts";
 import type { Availability } from "../../plan/waves/availability.ts";
-import { drainEntries } from "../../plan/waves/drain-record.ts";
 import { quote } from "../../shell/text.ts";
 import type { Unit } from "../../units/contract.ts";
 import type { CommandFailure } from "../visit/node-commands.ts";

@@ -1,11 +1,12 @@
 import type { Node, Role } from "../../desired/desired-state.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { stableJson } from "../../kit/stable-json.ts";
+import { drainEntries, roleOfDrainEntry } from "../../model/observed/drain-entries.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import { ownerOf, unitOfOwner } from "../../model/unit.ts";
 import type { DrainedNode } from "../../plan/waves/availability.ts";
 import { Availability } from "../../plan/waves/availability.ts";
-import { drainEntries, hasFailedReboot, roleOfDrainEntry } from "../../plan/waves/drain-record.ts";
+import { hasFailedReboot } from "../../plan/waves/drain-record.ts";
 import type { RoleVersions } from "../../plan/waves/role-versions.ts";
 import { comparedAssignmentsOf } from "../../units/index.ts";
 import { isStoppedRole } from "../../units/role.ts";
@@ -38,7 +39,7 @@ export async function putBackNode(name: string, context: DrainContext): Promise<
   const attempts: PutBack[] = [];
   const remaining = new Map<string, readonly string[]>();
   for (const drained of availability.drainsOf(node)) {
-    const { role, idleHosts } = drained;
+    const { role } = drained;
     const hasLeft = hasLeftRole(drained, availability.versions);
     const versions = hasLeft ? [] : versionsToTry(drained, availability.versions, context);
     if (versions.length === 0) {
@@ -60,13 +61,21 @@ export async function putBackNode(name: string, context: DrainContext): Promise<
     const isLast = !canBeCorrected(drained, availability.versions);
     if (hasRun) attempts.push({ drained, failure, ignored, isLast });
 
-    const hosts = [...failed, ...idleHosts].filter((host) => host !== name);
-    const record = { role, hosts, isOut: failure !== null, hasFailed: failure !== null };
-    remaining.set(role, isLast ? [] : drainEntries(record));
+    remaining.set(role, isLast ? [] : remainingEntries(drained, { failed, failure }));
   }
 
   recordRemainingDrains(name, remaining, context);
   return attempts;
+}
+
+function remainingEntries(
+  { node, role, idleHosts, formerNames }: DrainedNode,
+  { failed, failure }: Pick<Attempt, "failed" | "failure">,
+): readonly string[] {
+  const hosts = [...failed, ...idleHosts].filter((host) => host !== node);
+  const hasFailed = failure !== null;
+  const isOver = !hasFailed && hosts.length === 0;
+  return isOver ? [] : drainEntries({ role, hosts, isOut: hasFailed, hasFailed, formerNames });
 }
 
 /** Replaces the drain entries of these roles in all markers of a node. */
@@ -156,7 +165,12 @@ async function runFirstThatWorks(
   for (const role of versions) {
     const declared = availability.hosts(role, node.name);
     const hosts = [...new Set([...declared, ...recorded])];
-    const results = await Promise.all(hosts.map((host) => runDrainCommand({ role, host, node }, "in", context)));
+    const runIn = (name: string): Promise<readonly (FailedDrain | null)[]> =>
+      Promise.all(hosts.map((host) => runDrainCommand({ role, host, node: { ...node, name } }, "in", context)));
+
+    // A load balancer may have forgotten a former name, so only the present one decides.
+    for (const name of drained.formerNames ?? []) await runIn(name);
+    const results = await runIn(node.name);
 
     // A host that `drain.on` no longer selects is still told, but it must not keep the node out for good.
     const failures = results.map((result, index) => (index < declared.length ? result : null));

@@ -16,7 +16,7 @@ const service = (name) => [
 /** Three web nodes behind a balancer that follows them with `after`. The file /etc/lb names the command that fails on it. */
 class Site {
   desk = new FleetDesk(["lb", ...WEB], {});
-  declared = { web: "1", lb: "1", drain: DRAIN, spare: null };
+  declared = { web: "1", lb: "1", drain: DRAIN, spare: null, renamed: {} };
   generation = 0;
   out = new Set();
   unhealthy = new Set();
@@ -43,16 +43,17 @@ class Site {
   }
 
   merge(changes) {
-    const { web, lb, drain, spare } = Object.assign(this.declared, changes);
+    const { web, lb, drain, spare, renamed } = Object.assign(this.declared, changes);
     const version = String(++this.generation);
     const role = (name, text, more) => {
       const resources = [file(`/etc/${name}`, text), ...service(`${name}.service`)];
       return [`host-roles/${name}.yaml`, { role: name, version, description: "Test.", resources, ...more }];
     };
     const node = (name) => [
-      `roster/nodes/${name}.yaml`,
+      `roster/nodes/${renamed[name] ?? name}.yaml`,
       {
-        name,
+        name: renamed[name] ?? name,
+        aliases: name in renamed ? [name] : [],
         class: "server",
         address: `${name}.example.org`,
         roles: name === spare ? [] : [name === "lb" ? "lb" : "web"],
@@ -116,6 +117,41 @@ describe("a balancer that follows the role it drains", () => {
     putFile(site.desk.nodes.get("lb"), "/etc/lb", "by hand");
     await site.desk.apply();
     expect([site.text("lb", "/etc/lb"), site.text("w1", "/etc/web")]).toEqual(["1", "1"]);
+  });
+});
+
+describe("a node that is renamed while it is out", () => {
+  async function renamedWhileOut() {
+    const site = await Site.start();
+    await site.change({ lb: "no in" });
+    await site.change({ web: "2" });
+    const [former] = site.out;
+    site.desk.nodes.set("n9", site.desk.nodes.get(former));
+    site.desk.nodes.delete(former);
+    const { [`roster/nodes/${former}.yaml`]: _, ...files } = site.desk.files;
+    site.desk.files = files;
+    return { site, renamed: { [former]: "n9" } };
+  }
+
+  it.each([
+    ["in the run that renames it", []],
+    ["after a run in which that has failed again", [{}]],
+  ])("is put back under the name that the balancer was given, %s", async (_, earlier) => {
+    const { site, renamed } = await renamedWhileOut();
+    for (const changes of earlier) expect(await site.change({ ...changes, renamed })).toMatchObject({ exit: 1 });
+
+    const run = await site.change({ lb: "corrected", renamed });
+    expect([run.exit, [...site.out]], run.text).toEqual([0, []]);
+  });
+
+  it("has only its new name in later drains", async () => {
+    const { site, renamed } = await renamedWhileOut();
+    await site.change({ lb: "corrected", renamed });
+    const [former] = Object.keys(renamed);
+    site.out.add(former);
+
+    expect(await site.change({ web: "3" })).toMatchObject({ exit: 0 });
+    expect([...site.out]).toEqual([former]);
   });
 });
 
