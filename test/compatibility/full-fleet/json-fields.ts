@@ -1,3 +1,6 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { addressOf, PORT } from "../releases/fixture.ts";
 import { type Call, callsOf, withJson } from "./command-calls.ts";
 import type { FixtureFleet } from "./fixture-fleet.ts";
 import { JSON_COMMANDS } from "./json-commands.ts";
@@ -9,9 +12,22 @@ export async function printedJsonFields(fleet: FixtureFleet): Promise<string[]> 
     fleet.repository.git("clean", "-qfd");
   };
   const lines = new Set<string>();
-  for await (const call of callsOf(fleet, JSON_COMMANDS[fleet.version], reset))
+  for await (const call of callsOf(fleet, JSON_COMMANDS[fleet.version], reset)) {
+    if (call.words[0] === "plan") addUnseenHostKeys(fleet);
     for (const line of await fieldsPrintedBy(fleet, call)) lines.add(`${call.command}: ${line}`);
+  }
   return [...lines];
+}
+
+/**
+ * Makes every node a new machine, whose plan has the fields of every resource. The releases planned this way for the
+ * keys that `restore` adds, even after an earlier call had changed the node under them.
+ */
+function addUnseenHostKeys({ repository, release, nodes, scratch }: FixtureFleet): void {
+  const key = readFileSync(join(scratch, "signer.pub"), "utf8").trim();
+  const lines = nodes.map((_node, index) => `[${addressOf(release, index)}]:${PORT} ${key}\n`).join("");
+  const known = repository.read("roster/known_hosts");
+  if (!known.endsWith(lines)) repository.write({ "roster/known_hosts": known + lines });
 }
 
 async function fieldsPrintedBy({ repository }: FixtureFleet, { command, words, input }: Call): Promise<string[]> {
