@@ -83,14 +83,14 @@ export function textOf({ name, content }: ShippedFiles[number]): string {
   return bytes.includes(0) ? "" : new TextDecoder().decode(bytes);
 }
 
-const TASK_FILE = /^[^/]+\/(tasks|handlers)\//;
-const YAML_FILE = /^[^/]+\/(tasks|handlers|vars|defaults|meta)\//;
+export const TASK_FILE = /^[^/]+\/(tasks|handlers)\//;
+export const YAML_FILE = /^[^/]+\/(tasks|handlers|vars|defaults|meta)\//;
 const PLUGIN_FILE = /^(\.\/roles\/)?[^/]+\/(library|module_utils|\w+_plugins|collections)\//;
 
 /** A template can choose other delimiters than Jinja's, in its first line or through its task. */
 const OWN_DELIMITER = /^(#jinja2:.*)?(variable|block)_start_string/;
 
-function isHandlerFile(name: string): boolean {
+export function isHandlerFile(name: string): boolean {
   return /^[^/]+\/handlers\//.test(name);
 }
 
@@ -109,7 +109,7 @@ export function roleTasks(files: ShippedFiles): readonly PlacedTask[] {
  * YAML is searched after parsing, so that comments do not count and escapes hide nothing. Outside the directories for YAML,
  * it may be a template, whose `port: {{ port }}` would be parsed as a map.
  */
-function expressionsOf({ name, content }: ShippedFiles[number], text: string): string {
+export function expressionsOf({ name, content }: ShippedFiles[number], text: string): string {
   const document = YAML_FILE.test(name) || /\.ya?ml$/.test(name) ? readAnsibleDocument(content) : null;
   const inText = document === null || !YAML_FILE.test(name) ? jinjaTags(text) : [];
   return [...inText, ...expressionsInValue(document?.value)].join("\n");
@@ -153,7 +153,7 @@ export function lookupsIn(expressions: string): readonly string[] {
     .filter(needsConsent);
 }
 
-function escapesCheckMode({ keywords, args }: RoleTask): boolean {
+export function escapesCheckMode({ keywords, args }: RoleTask): boolean {
   return [keywords.check_mode, mapOrEmpty(args.apply).check_mode].some(
     (value) => value !== undefined && !isLiterally(value, true),
   );
@@ -163,7 +163,7 @@ function consentName({ name, file, line }: PlacedTask): string {
   return name === "" ? `${file}:${line}` : name.replace(/\s+/g, " ");
 }
 
-function describeTask(task: PlacedTask): string {
+export function describeTask(task: PlacedTask): string {
   return `"${(task.name || shortModuleName(task)).replace(/\s+/g, " ").slice(0, 70)}" (${task.file}:${task.line})`;
 }
 
@@ -214,13 +214,13 @@ function fileObstacles({ name, content }: ShippedFiles[number], text: string): r
   return delegated ? [`${name} delegates a dependency to another machine`] : [];
 }
 
-function dependenciesIn({ name, content }: ShippedFiles[number]): readonly unknown[] {
+export function dependenciesIn({ name, content }: ShippedFiles[number]): readonly unknown[] {
   if (!/^[^/]+\/meta\/main(\.ya?ml)?$/.test(name)) return [];
   const { dependencies } = mapOrEmpty(readAnsibleDocument(content)?.value);
   return Array.isArray(dependencies) ? dependencies : [];
 }
 
-function dependencyName(written: unknown): string {
+export function dependencyName(written: unknown): string {
   return String(typeof written === "string" ? written : (mapOrEmpty(written).role ?? mapOrEmpty(written).name));
 }
 

@@ -1,12 +1,23 @@
 import * as z from "zod";
 import { baseName } from "../../kit/paths.ts";
 import { duration } from "../../model/scalar.ts";
-import { commonKeys, sourcePath } from "../common-keys.ts";
+import { commonKeys, environmentName, sourcePath } from "../common-keys.ts";
 import type { ResourceSpec } from "../contract.ts";
+import { shellCommandSchema } from "../validate-key.ts";
 
 const variables = z.record(z.string().regex(/^[A-Za-z_]\w*$/, "must be a variable name"), z.unknown());
 
 const names = z.array(z.string().min(1)).optional();
+
+const verifyCommand = z.union([
+  shellCommandSchema,
+  z.strictObject({
+    run: shellCommandSchema,
+    env: z.record(environmentName, z.string().regex(/^[^\0]*$/, "must not contain NUL")).optional(),
+  }),
+]);
+
+export type VerifyCommand = z.output<typeof verifyCommand>;
 
 const host = z.looseObject({
   name: z.string().min(1),
@@ -84,10 +95,18 @@ export const ansibleRoleSchema = z
         tasks: names.describe("The names of the tasks with `check_mode: false`."),
         lookups: names.describe("The lookups that do more than read, such as `pipe` or `password`."),
         plugins: names.describe("The files of the role's own modules and plugins."),
+        on_node: names.describe("The tasks that are delegated to localhost, and may run on the node instead."),
       })
       .optional()
       .describe(
-        "Consent to what really runs in check mode, and so in every `check` and `audit`. `validate` names each entry.",
+        "Consent to what really runs in check mode, and so in every `check` and `audit`, or runs on the node instead of the controller. `validate` names each entry.",
+      ),
+    skip: names.describe("The tasks that never run, each by its name or as `FILE:LINE`."),
+    verify: z
+      .record(z.string().min(1), verifyCommand)
+      .optional()
+      .describe(
+        "Task → a read-only check of its result, for a task that check mode cannot read back. It runs as root, also in audits, and is limited to 30 seconds. Write `{ run, env }` to pass a secret.",
       ),
     timeout: duration
       .refine((milliseconds) => milliseconds >= 1000, "must be at least 1s")
@@ -121,7 +140,11 @@ export interface AnsibleRoleSpec extends ResourceSpec {
   readonly vars?: Readonly<Record<string, unknown>> | undefined;
   readonly params?: Readonly<Record<string, unknown>> | undefined;
   readonly hosts?: readonly InventoryNode[] | undefined;
-  readonly allow?: Partial<Record<"tasks" | "lookups" | "plugins", readonly string[] | undefined>> | undefined;
+  readonly allow?:
+    | Partial<Record<"tasks" | "lookups" | "plugins" | "on_node", readonly string[] | undefined>>
+    | undefined;
+  readonly skip?: readonly string[] | undefined;
+  readonly verify?: Readonly<Record<string, VerifyCommand>> | undefined;
   readonly timeout: number;
   /** The digest of the role's files, which packing adds. */
   readonly sha256?: string;

@@ -65,6 +65,7 @@ export function packRole(
     role: spec.name,
     timeout_seconds: Math.ceil(spec.timeout / 1000),
     allow: spec.allow,
+    skip: spec.skip,
     playbook_path: playbookPath(spec).join("/") || undefined,
     vars,
     params,

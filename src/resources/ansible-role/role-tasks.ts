@@ -13,7 +13,19 @@ export interface RoleTask {
   readonly args: Readonly<Record<string, unknown>>;
   /** The task's keywords, including those of the blocks around it. */
   readonly keywords: Readonly<Record<string, unknown>>;
+  /** The keywords that the task itself has. */
+  readonly ownKeywords: Readonly<Record<string, unknown>>;
+  /** Each `when` of the task and of the blocks around it. */
+  readonly conditions: readonly string[];
+  readonly isInRescue: boolean;
+  /** Where its text starts and ends in the file, or null if it is an alias. */
+  readonly range: readonly [start: number, end: number] | null;
 }
+
+/** What a task inherits from the blocks around it. */
+type Surroundings = Pick<RoleTask, "keywords" | "conditions" | "isInRescue">;
+
+const TOP_LEVEL: Surroundings = { keywords: {}, conditions: [], isInRescue: false };
 
 export interface AnsibleDocument {
   readonly value: unknown;
@@ -43,7 +55,7 @@ export function readAnsibleDocument(content: FileContent): AnsibleDocument | nul
     try {
       const value: unknown = document.toJS();
       const lineOf = (node: YAMLMap | undefined): number => lineCounter.linePos(node?.range?.[0] ?? 0).line;
-      return { value, tasks: tasksIn(value, document.contents, {}, lineOf) };
+      return { value, tasks: tasksIn(value, document.contents, TOP_LEVEL, lineOf) };
     } catch {
       // The library throws for an alias that has no anchor or expands too far.
       return null;
@@ -55,7 +67,7 @@ export function readAnsibleDocument(content: FileContent): AnsibleDocument | nul
 function tasksIn(
   list: unknown,
   node: unknown,
-  outer: RoleTask["keywords"],
+  outer: Surroundings,
   lineOf: (node: YAMLMap | undefined) => number,
 ): readonly RoleTask[] {
   if (!Array.isArray(list)) return [];
@@ -65,19 +77,33 @@ function tasksIn(
     const map = isMap(source) ? source : undefined;
 
     const own = Object.entries(written).filter(([key]) => isKeyword(key) && !BLOCK_PARTS.includes(key));
-    const keywords = { ...outer, ...Object.fromEntries(own) };
+    const ownKeywords = Object.fromEntries(own);
+    const keywords = { ...outer.keywords, ...ownKeywords };
+    const conditions = [...outer.conditions, ...conditionsOf(written.when)];
     if (BLOCK_PARTS.some((part) => part in written))
       return BLOCK_PARTS.flatMap((part) => {
         const inner = map?.items.find(({ key }) => isScalar(key) && key.value === part)?.value;
-        return tasksIn(written[part], inner, keywords, lineOf);
+        const isInRescue = outer.isInRescue || part === "rescue";
+        return tasksIn(written[part], inner, { keywords, conditions, isInRescue }, lineOf);
       });
 
     const [module, given] = moduleOf(written);
     if (module === "") return [];
 
     const args = { ...mapOrEmpty(written.args), ...(typeof given === "string" ? freeForm(given) : mapOrEmpty(given)) };
-    return [{ line: lineOf(map), name: String(written.name ?? "").trim(), module, args, keywords }];
+    const name = String(written.name ?? "").trim();
+    const range = map?.range ? ([map.range[0], map.range[1]] as const) : null;
+    const { isInRescue } = outer;
+    return [{ line: lineOf(map), name, module, args, keywords, ownKeywords, conditions, isInRescue, range }];
   });
+}
+
+/** Returns the expressions of a `when`, without those that always hold. */
+export function conditionsOf(when: unknown): readonly string[] {
+  return [when ?? []]
+    .flat()
+    .map(String)
+    .filter((condition) => condition !== "" && !isLiterally(condition, true));
 }
 
 function isKeyword(key: string): boolean {

@@ -28,6 +28,10 @@ export function isUnverifiableKind(word: string): word is Unverifiable["kind"] {
   return Object.hasOwn(EXPLANATIONS, word);
 }
 
+export function explainUnverifiable({ kind, task }: Unverifiable): string {
+  return `${EXPLANATIONS[kind][0]} ${task}`;
+}
+
 /** Names the first of `count` tasks, and says how to guard it. */
 export function describeUnverifiable([first]: readonly Unverifiable[], count: number): string {
   if (first === undefined) return "check mode cannot verify it";

@@ -1,0 +1,81 @@
+import type { ShippedFiles } from "../contract.ts";
+import { describeTask, expressionsInValue, expressionsOf, type PlacedTask, textOf } from "./analyze-role.ts";
+import { mapOrEmpty, readAnsibleDocument, shortModuleName } from "./role-tasks.ts";
+
+/** Returns the variables that some Jinja may read. `hostvars` and `vars` also reach one as an attribute or by a string. */
+export function variablesIn(expressions: readonly string[]): ReadonlySet<string> {
+  return new Set(
+    expressions.flatMap((expression) => {
+      if (/\b(hostvars|vars)\b/.test(expression)) return expression.match(/\w+/g) ?? [];
+      const code = expression.replace(/"[^"\n{]*"|'[^'\n{]*'/g, '""');
+      return code.match(/(?<![\w.])\w+/g) ?? [];
+    }),
+  );
+}
+
+/** Returns what decides whether a task runs, and for which items. */
+export function decidingExpressions({ conditions, keywords }: PlacedTask): readonly string[] {
+  const loops = Object.entries(keywords).filter(([key]) => key === "loop" || key.startsWith("with_"));
+  return [...conditions, ...expressionsInValue(loops)];
+}
+
+/** These keywords are evaluated after the task has run, and so see its own result. */
+const AFTERWARDS = new Set(["until", "changed_when", "failed_when"]);
+
+function readsEarlierResult(task: PlacedTask, name: string): boolean {
+  const isOwn = task.keywords.register === name;
+  const keywords = Object.entries(task.keywords).filter(([key]) => !(isOwn && AFTERWARDS.has(key)));
+  const expressions = expressionsInValue([Object.fromEntries(keywords), task.args, task.module]);
+  return variablesIn([...task.conditions, ...expressions]).has(name);
+}
+
+/** What may read the result of a task. `tasks` are those of all files, in their order. */
+export interface ResultReaders {
+  readonly files: ShippedFiles;
+  readonly tasks: readonly PlacedTask[];
+  /** The tasks that never run. */
+  readonly skipped: ReadonlySet<PlacedTask>;
+}
+
+/** Names the first task or file that reads what a task registers, or returns null. */
+export function findReader(source: PlacedTask, { files, tasks, skipped }: ResultReaders): string | null {
+  const name = source.keywords.register;
+  if (typeof name !== "string") return null;
+
+  // Roles reuse names such as `result`, so a task reads the nearest one above it. Without one, it may read that of any file.
+  const nearest = new Map<string, PlacedTask>();
+  for (const task of tasks) {
+    const origin = nearest.get(task.file) ?? (task.file === source.file ? null : source);
+    if (origin === source && !skipped.has(task) && readsEarlierResult(task, name)) return describeTask(task);
+    if (task.keywords.register === name && (task === source || !skipped.has(task))) nearest.set(task.file, task);
+  }
+
+  const taskFiles = new Set(tasks.map(({ file }) => file));
+  const others = files.filter((file) => !taskFiles.has(file.name) && textOf(file).includes(name));
+  return others.find((file) => variablesIn([expressionsOf(file, textOf(file))]).has(name))?.name ?? null;
+}
+
+/** Returns the variables whose value in check mode says nothing about a real run: results, and all that follows from them. */
+export function unforeseeableVariables(files: ShippedFiles, tasks: readonly PlacedTask[]): ReadonlySet<string> {
+  const defined = (values: unknown, more: readonly string[] = []) =>
+    Object.entries(mapOrEmpty(values)).map(([name, value]) => ({
+      name,
+      reads: [...variablesIn([...expressionsInValue(value), ...more])],
+    }));
+  const definitions = [
+    ...tasks.flatMap((task) =>
+      shortModuleName(task) === "set_fact" ? defined(task.args, decidingExpressions(task)) : [],
+    ),
+    ...tasks.flatMap(({ keywords }) => defined(keywords.vars)),
+    ...files
+      .filter(({ name }) => /^[^/]+\/(vars|defaults)\//.test(name))
+      .flatMap(({ content }) => defined(readAnsibleDocument(content)?.value)),
+  ];
+
+  const names = new Set([
+    "ansible_check_mode",
+    ...tasks.flatMap(({ keywords }) => keywords.register ?? []).map(String),
+  ]);
+  for (const known of names) for (const { name, reads } of definitions) if (reads.includes(known)) names.add(name);
+  return names;
+}

@@ -1,0 +1,51 @@
+import { escapesCheckMode, isHandlerFile, type PlacedTask } from "./analyze-role.ts";
+import { shortModuleName } from "./role-tasks.ts";
+import { isStandIn } from "./stand-ins.ts";
+import type { TaskRoutes } from "./task-routes.ts";
+import type { Unverifiable } from "./unverifiable.ts";
+
+const SKIPPED_MODULES = new Set(["command", "shell", "script", "raw", "uri", "wait_for", "tempfile", "expect"]);
+
+const OTHER_SYSTEM_CONDITION = /(os_family|distribution|system)[^=]{0,16}==\W*(?!debian|ubuntu|linux)[a-z]/i;
+const OTHER_SYSTEM_FILE = /\b(redhat|suse|(free|open)bsd|archlinux|solaris|alpine|darwin|windows)\b/i;
+
+/** Returns whether a task is written to report a change in every run. */
+export function alwaysChanges({ args }: PlacedTask): boolean {
+  return /^(restarted|reloaded|touch)$/.test(String(args.state)) && args.modification_time === undefined;
+}
+
+/** Returns what check mode may report about a task that has a `verify`, without making its role claimed. */
+export function coveredKinds({ args }: PlacedTask): readonly Unverifiable["kind"][] {
+  return [
+    "skipped",
+    "excluded",
+    ...(/^(restarted|reloaded|touch)$/.test(String(args.state)) ? (["changed"] as const) : []),
+  ];
+}
+
+/** Predicts why check mode cannot read a task back on Debian or Ubuntu, or returns null. Only a node can tell for certain. */
+export function predictUnchecked(task: PlacedTask, routes: TaskRoutes): Unverifiable["kind"] | null {
+  const module = shortModuleName(task);
+  const includers = routes.includersOf(task);
+  const conditions = [task, ...includers].flatMap((one) => one.conditions).join("\n");
+
+  const isRun = !["never", "handler", "rescue"].includes(routes.reachOf(task)) && !isHandlerFile(task.file);
+  const isForOtherSystem =
+    (OTHER_SYSTEM_CONDITION.test(conditions) && !/debian|ubuntu/i.test(conditions)) ||
+    OTHER_SYSTEM_FILE.test(task.file.replace(/^[^/]+/, ""));
+  if (!isRun || isForOtherSystem || isStandIn(task)) return null;
+
+  // Ansible reports an include that it leaves out, but each task of such an import.
+  const isExcluded = ({ conditions: own }: PlacedTask): boolean => own.join().includes("ansible_check_mode");
+  const isImport = (one: PlacedTask): boolean => shortModuleName(one).startsWith("import_");
+  if (isImport(task) || includers.some((one) => isExcluded(one) && !isImport(one))) return null;
+  if (conditions.includes("ansible_check_mode")) return "excluded";
+
+  // A task under a condition on a result is taken to be guarded by it, which is the usual reason for one.
+  if (/\bchanged\b/.test(conditions)) return null;
+  if (!SKIPPED_MODULES.has(module)) return alwaysChanges(task) ? "changed" : null;
+  if (escapesCheckMode(task)) return task.keywords.changed_when === undefined && module !== "uri" ? "changed" : null;
+  const isGuarded =
+    (task.args.creates ?? task.args.removes) !== undefined || /\b(stat|rc|stdout|exists)\b/.test(conditions);
+  return isGuarded ? null : "skipped";
+}
