@@ -11,6 +11,9 @@ import { createRevertJudge } from "../../revert/judge-reverts.ts";
 import { findUnreleasedChanges, includesChange } from "../../rollouts/signals/earlier-changes.ts";
 import type { PlanSubject } from "./pull-request-subject.ts";
 
+/** The plan has only the name of a unit that waits for nothing but nodes that are marked down. */
+type WaitingUnit = Pick<PlannedUnit, "unit"> & Partial<PlannedUnit>;
+
 /**
  * Finds the merges behind the earlier work in a plan. If git or GitHub cannot tell, the comment speaks of an earlier
  * change without naming it.
@@ -30,11 +33,13 @@ export async function findEarlierMerges(
 
   const merges = new MergeHistory({ repository, history, forge }, { branch: into, commit: base });
   const judge = createRevertJudge({ repository, history }, merges, { commit: base, observedState });
-  const describe = async (change: EarlierChange, { carries }: PlannedUnit): Promise<EarlierChange> =>
+  const describe = async (change: EarlierChange, { carries }: WaitingUnit): Promise<EarlierChange> =>
     judge(change.isUndone ? change : { ...change, rest: await restOf(merges, change, carries?.stage ?? "", units) });
 
+  const planned = new Map<string, WaitingUnit>(units.map((unit) => [unit.unit, unit]));
   try {
-    for (const unit of units) {
+    for (const id of new Set([...planned.keys(), ...parts.map(({ unit }) => unit)])) {
+      const unit = planned.get(id) ?? { unit: id };
       const works = parts.filter((work) => work.unit === unit.unit && work.part !== "this-change");
       for (const { part, nodes, isCarried } of listCohorts(unit, works, observedState)) {
         const changes = await findLackedChanges(merges, { before: base, after: merge }, unit, nodes, isCarried);
@@ -58,14 +63,14 @@ interface Cohort {
 
 /** A repair belongs to no merge. That of a waiting unit runs outside its waves. */
 function listCohorts(
-  { unit, carries, next, waves }: PlannedUnit,
+  { unit, carries, next, waves = [] }: WaitingUnit,
   works: readonly PlannedWork[],
   observedState: ObservedState,
 ): readonly Cohort[] {
   const carried = new Set(carries?.nodes.map(({ node }) => node));
   const inWaves = new Set(waves.flatMap(({ nodes }) => nodes));
   const others = works
-    .filter(({ part }) => next.because !== "heal" || part === "not-now")
+    .filter(({ part }) => next?.because !== "heal" || part === "not-now")
     .flatMap(({ part, when, nodes }) =>
       nodes
         .filter((node) => !carried.has(node) && (when !== "now" || inWaves.has(node)))
@@ -83,7 +88,7 @@ function listCohorts(
 async function findLackedChanges(
   merges: MergeHistory,
   merge: { readonly before: string; readonly after: string },
-  { unit, rolled_back: rolledBack = [] }: PlannedUnit,
+  { unit, rolled_back: rolledBack = [] }: WaitingUnit,
   nodes: Cohort["nodes"],
   isCarried: boolean,
 ): Promise<readonly EarlierChange[]> {

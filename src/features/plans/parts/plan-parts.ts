@@ -16,6 +16,7 @@ import { describeNextAction } from "../overview/plan-words.ts";
 import { changesNode } from "./performed-work.ts";
 import { NO_WORK, type Placement, placeWork } from "./place-work.ts";
 import type { PredictedChange } from "./predict-change.ts";
+import type { Timings } from "./timings.ts";
 
 export interface PartSource extends Pick<UnitContext, "items" | "repairs"> {
   readonly plan: FleetPlan;
@@ -31,12 +32,16 @@ export function planParts(units: readonly PlannedUnit[], source: PartSource): Pl
   const planned = new Map(units.map((unit) => [unit.unit, unit]));
   const declared = new Map(source.plan.units.map(({ unit }) => [unit.id, unit]));
 
-  // A change that the nodes already have needs no unit in the plan.
-  const { change, onReturn } = source.predicted;
-  const released = [...onReturn.values()].flatMap((units) => [...units.keys()]);
-  const ids = new Set([...planned.keys(), ...(change?.targets.keys() ?? []), ...released]);
+  // A change needs no unit in the plan if the nodes already have it, or are marked down.
+  const { change, timings } = source.predicted;
+  const awaitingReturn = [...timings.keys()].filter((unit) => listDownTargets(unit, timings).length > 0);
+  const ids = new Set([...planned.keys(), ...(change?.targets.keys() ?? []), ...awaitingReturn]);
   const works = [...ids].flatMap((id) => unitWorks({ id, planned: planned.get(id), unit: declared.get(id) }, source));
   return PLAN_PARTS.flatMap((part) => works.filter((work) => work.part === part));
+}
+
+function listDownTargets(unit: string, timings: Timings): readonly string[] {
+  return [...(timings.get(unit) ?? [])].flatMap(([node, timing]) => (timing === "down" ? node : []));
 }
 
 interface SplitUnit {
@@ -48,9 +53,9 @@ interface SplitUnit {
 function unitWorks({ id, planned, unit }: SplitUnit, source: PartSource): readonly PlannedWork[] {
   const { predicted, state, availability } = source;
   const repairs = (source.repairs.get(id) ?? []).filter(({ refusal }) => refusal === undefined);
-  const pending = planned === undefined ? [] : (predicted.timings.get(id)?.keys() ?? []);
-  const returning = [...predicted.onReturn].flatMap(([node, units]) => (units.has(id) ? node : []));
-  const nodes = new Set([...pending, ...returning, ...(predicted.change?.targets.get(id) ?? [])]);
+  const { timings, change } = predicted;
+  const pending = planned === undefined ? listDownTargets(id, timings) : (timings.get(id)?.keys() ?? []);
+  const nodes = new Set([...pending, ...(change?.targets.get(id) ?? [])]);
   const leaving = new Set(unit?.targets.flatMap(({ node, action }) => (action === "release" ? node : [])));
   const describeWait = createWaitDescriber(planned, source);
 
