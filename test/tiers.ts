@@ -84,6 +84,7 @@ export const PATHS: Readonly<Record<Tier, readonly string[]>> = {
     "fleet/random/memory-parity",
     "fleet/resources/ansible-role",
     "fleet/resources/ansible-role-runs",
+    "fleet/resources/ansible-role-tasks",
     "fleet/resources/batched-reads",
     "fleet/resources/drop-ins",
     "fleet/resources/exotic-files",

@@ -219,6 +219,8 @@ export interface Action {
   readonly undo: readonly NodeOperation[] | null;
   /** Set if it needs no earlier step and interrupts nothing, so that it also runs before the node is drained or changed. */
   readonly isPreparation?: true;
+  /** Set if it only decides whether the next action may run, so that its failure leaves no restart pending. */
+  readonly isTrial?: true;
   /** What the result of the visit says, unless the node finds the action not needed. */
   readonly warning?: string;
   readonly refusal?: Step["refusal"];

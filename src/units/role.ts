@@ -216,10 +216,8 @@ function unitOf(role: Role, spec: string, targets: readonly UnitTarget[], { roll
 function verifiabilityOf({ resources = [] }: Role): Pick<RoleUnit, "verifiability"> {
   const doubtful = resources.filter(({ spec }) => resourceType(spec.type).unverified !== undefined);
   if (doubtful.length === 0) return {};
-  const [doubt = null] = doubtful.flatMap(
-    (resource) => resourceType(resource.spec.type).unverified?.predict(resource) ?? [],
-  );
-  return { verifiability: { doubt } };
+  const doubts = doubtful.flatMap((resource) => resourceType(resource.spec.type).unverified?.predict(resource) ?? []);
+  return { verifiability: { doubt: [...new Set(doubts)].join("; ") || null } };
 }
 
 function secretsOf({ resources = [] }: Role): readonly string[] {

@@ -116,11 +116,11 @@ export class NodeRun {
     const wasNotNeeded = step.operations.some((operation) => isOperationNotNeeded(this.#node, operation));
     for (const { role, beforeSteps } of this.#request.records ?? [])
       extendReleaseRecord(this.#node, role, beforeSteps.get(index));
-    noteCommand(this.#node, this.#request, "ran", step.resource);
+    noteCommand(this.#node, this.#request, "ran", step);
 
     const result = yield* this.#step(step, index);
     const isSkipped = wasNotNeeded && result === null;
-    if (isSkipped) noteCommand(this.#node, this.#request, "skipped", step.resource);
+    if (isSkipped) noteCommand(this.#node, this.#request, "skipped", step);
     this.steps[index] = { index, ...outcomeOf(result), ...(isSkipped ? { wasNotNeeded: true } : {}) };
     return result === null || result.code === NO_HEALTH_DATA;
   }

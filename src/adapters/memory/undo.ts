@@ -1,5 +1,5 @@
 import type { StepResult } from "../../model/node/node-facts.ts";
-import type { ChangeRequest, UndoOperation, UnitRollback } from "../../model/node/node-operation.ts";
+import type { ChangeRequest, Step, UndoOperation, UnitRollback } from "../../model/node/node-operation.ts";
 import { EARLIER_PASS } from "../../model/node/node-operation.ts";
 import { unitKey } from "../../model/node/node-query.ts";
 import type { OwnedResource } from "../../model/node/owned-resource.ts";
@@ -44,8 +44,9 @@ export function noteCommand(
   node: MemoryNode,
   { rollbacks = [] }: ChangeRequest,
   kind: "ran" | "skipped",
-  id: string,
+  { resource: id, undo }: Step,
 ): void {
+  if (undo !== undefined) return;
   for (const { unit, commands } of rollbacks) {
     const stack = node.undo.get(unit) ?? [];
     const top = stack.at(-1);

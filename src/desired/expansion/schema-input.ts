@@ -8,6 +8,7 @@ import { childOrigin, expansionErrorAt, type SourceOrigin } from "./expansion-er
 /** The resource keys that may contain secrets, because their values only reach a file or a process environment. */
 const TEXT_KEYS = new Set(["content", "line"]);
 const ENVIRONMENT_KEYS = new Set(["vars", "env", "registries", "password"]);
+const COMMAND_MAP_KEYS = new Set(["verify"]);
 
 /**
  * Converts a rendered value to the all-strings form of parsed YAML, which the schemas expect. `keys` is its path within
@@ -31,9 +32,14 @@ export function toSchemaInput(value: TemplateValue, origin: SourceOrigin, keys: 
   const text = String(value ?? "");
   const [reference] = secretReferences(text);
   const [key = "this value"] = keys;
-  if (reference === undefined || TEXT_KEYS.has(key)) return text;
+  if (reference === undefined || TEXT_KEYS.has(key) || isInNestedEnvironment(keys)) return text;
   if (!ENVIRONMENT_KEYS.has(key)) throw expansionErrorAt(origin, secretMisuseError(`used in ${key}`));
   return text === secretMark(reference) ? { secret_ref: reference } : text;
+}
+
+/** A map of commands gives each its own environment, at `KEY.NAME.env.VARIABLE`. */
+function isInNestedEnvironment([key = "", , part, variable]: readonly string[]): boolean {
+  return COMMAND_MAP_KEYS.has(key) && part === "env" && variable !== undefined;
 }
 
 /** A typed value is passed on as it is. Its secrets stay marks, which may not be in a key. */

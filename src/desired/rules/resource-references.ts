@@ -184,9 +184,10 @@ export const validateReadOnlyChecks: ValidationRule = ({ roles }) =>
         const { provable, reason, hint } = cached(judgedChecks, text, () =>
           analyzeShellStep({ text, field: "verify", shell: "sh" }),
         );
+        const path = key.split(/\.(.*)/s, 2);
         return provable
           ? []
-          : diagnosticAtEntry(entry, ["resources", index, key], {
+          : diagnosticAtEntry(entry, ["resources", index, ...path], {
               code: "check-unprovable",
               message: `this cannot be a check: ${reason}`,
               hint,

@@ -129,7 +129,7 @@ function stepsOf(
   const leaving = `${RELEASED_ROLE_PREFIX}${role.name}`;
   const name = release?.isFinal ? leaving : role.name;
   const needs = release?.isFinal ? [leaving] : requirementsOf(role, roles);
-  const firstChange = actions.findIndex(({ isPreparation }) => !isPreparation);
+  const firstChange = actions.findIndex(({ isPreparation, isTrial }) => !isPreparation && !isTrial);
 
   return actions.map((action, index) => ({
     role: name,

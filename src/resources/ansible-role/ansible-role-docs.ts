@@ -21,6 +21,7 @@ export const ANSIBLE_ROLE_DOCS: ResourceDocs = {
       severity: "drift",
       means: "check mode finds work for the tasks that follow this reason",
     },
+    { codes: ["verify-fails"], severity: "drift", means: "the entries of `verify` that follow this reason fail" },
     {
       codes: ["not-verifiable"],
       severity: "warn",
@@ -37,6 +38,12 @@ export const ANSIBLE_ROLE_DOCS: ResourceDocs = {
       severity: "error",
       means:
         "Ansible on the node lacks these modules; declare the package ansible above the role, or install their collection in /usr/share/ansible/collections",
+    },
+    {
+      codes: ["needs-other-machine"],
+      severity: "error",
+      means:
+        "this node reaches a task for another machine; make its condition false here, or list it under skip or allow.on_node",
     },
     { codes: ["timed-out"], severity: "error", means: "check mode took longer than the resource's timeout" },
     {

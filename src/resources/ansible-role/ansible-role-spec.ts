@@ -152,6 +152,11 @@ export interface AnsibleRoleSpec extends ResourceSpec {
   readonly directory?: string;
 }
 
+/** Returns the declaration if it is of this type. */
+export function asAnsibleRole(spec: { readonly type: string }): AnsibleRoleSpec | undefined {
+  return spec.type === "ansible_role" ? (spec as AnsibleRoleSpec) : undefined;
+}
+
 /** Returns the directories that lead from `project_dir` to `playbook_dir`. */
 export function playbookPath({
   project_dir,

@@ -7,10 +7,14 @@ import signal
 from ansible.executor import task_result
 from ansible.playbook.handler import Handler
 from ansible.plugins.callback import CallbackBase
+from ansible.plugins.loader import connection_loader
 
 PACKAGE_MODULES = {"apt", "dnf", "yum", "package"}
 PACKAGE_ARGUMENTS = {"name", "pkg", "package", "deb", "upgrade", "autoremove"}
 WRITING_MODULES = {"copy", "template", "file", "lineinfile", "blockinfile", "replace", "user", "service", "systemd"}
+# These are the messages of the stand-ins for tasks that must not run.
+SKIP, STOP = "rollcall: skip", "rollcall: stop"
+PLAYBOOK_PROCESS = os.getpid()
 
 # With no_log, Ansible also hides why it skipped a task. If this list is ever gone, such a task counts as unverifiable.
 task_result._PRESERVE = (*getattr(task_result, "_PRESERVE", ()), "skip_reason")
@@ -25,11 +29,20 @@ def module_of(task):
     return str(task.action).rsplit(".", 1)[-1]
 
 
-def label_of(task):
+def name_of(task):
     """The name is taken as written, because a rendered one may contain a secret."""
     source = getattr(task, "_ds", None)
     written = source if isinstance(source, dict) else {}
-    name = " ".join(str(written.get("name") or module_of(task)).split())[:70]
+    return " ".join(str(written.get("name") or "").split())
+
+
+def identity_of(task):
+    path, _, line = (task.get_path() or "").rpartition(":")
+    return [os.path.realpath(path), line, name_of(task)]
+
+
+def label_of(task):
+    name = (name_of(task) or module_of(task))[:70]
     place = (task.get_path() or "").replace(os.environ["ROLLCALL_PLAY"], "").removeprefix("roles/")
     return f'"{name}" ({place[-90:]})'
 
@@ -53,20 +66,41 @@ class CallbackModule(CallbackBase):
         super().__init__()
         # Results carry a copy of their task, whose keywords are already rendered.
         self.tasks = {}
+        self.current = None
+        self.refuse_connections()
+
+    def refuse_connections(self):
+        """Validation cannot see a connection that a variable chooses, or a task that the role includes from the node."""
+        load = connection_loader.get_with_context
+
+        def load_only_local(name, *arguments, **options):
+            if str(name).rsplit(".", 1)[-1] != "local" and not options.get("class_only"):
+                self.end_play("stopped", self.current)
+            return load(name, *arguments, **options)
+
+        connection_loader.get_with_context = load_only_local
+
+    def end_play(self, kind, task):
+        """Neither `rescue` nor `ignore_errors` can catch this. The caller may be a worker, which Ansible has forked."""
+        try:
+            self.record(kind, task)
+        finally:
+            os.kill(PLAYBOOK_PROCESS, signal.SIGKILL)
+            os._exit(1)
 
     def record(self, kind, task, message=""):
         task = self.tasks.get(task._uuid, task)
         # A handler runs only after a change, which is recorded already.
-        if kind in ("started", "failed", "unapproved") or not isinstance(task, Handler):
-            append(os.environ["ROLLCALL_RESULTS"], {"kind": kind, "task": label_of(task), "message": message})
+        if kind in ("started", "failed", "unapproved", "stopped") or not isinstance(task, Handler):
+            result = {"kind": kind, "task": label_of(task), "identity": identity_of(task), "message": message}
+            append(os.environ["ROLLCALL_RESULTS"], result)
 
     def v2_playbook_on_task_start(self, task, is_conditional=False):
-        self.tasks[task._uuid] = task
+        self.tasks[task._uuid] = self.current = task
         self.record("started", task)
         # Validation finds these in the role's own files, but not in a file that the role includes from the node.
         if os.environ["ROLLCALL_STRICT"] and task.check_mode is False:
-            self.record("unapproved", task)
-            os.kill(os.getpid(), signal.SIGKILL)
+            self.end_play("unapproved", task)
 
     v2_playbook_on_handler_task_start = v2_playbook_on_task_start
 
@@ -96,6 +130,8 @@ class CallbackModule(CallbackBase):
 
     def v2_runner_item_on_skipped(self, result):
         task = self.tasks.get(result._task._uuid, result._task)
+        if task.args.get("msg") in (SKIP, STOP):
+            return
         if "ansible_check_mode" in str(task.when):
             self.record("excluded", task)
         elif "skip_reason" not in result._result:
@@ -103,9 +139,11 @@ class CallbackModule(CallbackBase):
 
     def v2_runner_on_failed(self, result, ignore_errors=False):
         task = self.tasks.get(result._task._uuid, result._task)
+        fields = result._result
+        if module_of(task) == "fail" and any(one.get("msg") == STOP for one in [fields, *fields.get("results", [])]):
+            self.end_play("stopped", task)
         if ignore_errors and "ansible_check_mode" not in str(task.ignore_errors):
             return
-        fields = result._result
         fields = next((item for item in fields.get("results", []) if item.get("failed")), fields)
         details = [fields.get("censored") or fields.get("msg"), str(fields.get("stderr") or "").strip().split("\n")[-1]]
         self.record("failed", task, ": ".join(str(part) for part in details if part))

@@ -29,6 +29,8 @@ export interface TaskFinding {
   readonly reason: string;
   /** The entry that resolves it, or null if only a change of the role does. */
   readonly entry: TaskEntry | null;
+  /** Why `skip` does not resolve an obstacle. */
+  readonly whyNoEntry?: string;
 }
 
 export interface UncheckedTask extends TaskFinding {
@@ -83,7 +85,7 @@ function review(files: ShippedFiles, entries: TaskEntries): TaskReview {
   const findingOf = (task: PlacedTask): TaskFinding => ({
     ...placeFields(task),
     reason: describeOtherMachine(task, stopped.includes(task) ? null : routes.reachOf(task)),
-    entry: entryFor(asWritten(task)),
+    ...entryFor(asWritten(task)),
   });
 
   const isCovered = ({ task, kind }: UncheckedTask): boolean =>
@@ -111,19 +113,23 @@ function suggestEntries(
   skipped: readonly PlacedTask[],
   files: ShippedFiles,
   written: readonly PlacedTask[],
-): (task: PlacedTask) => TaskEntry | null {
+): (task: PlacedTask) => Pick<TaskFinding, "entry" | "whyNoEntry"> {
   const candidates = new Set([...skipped, ...tasks.filter((task) => whyNotOnNode(task) !== null)]);
+  const refused = new Map<PlacedTask, string>();
   for (let known = 0; known !== candidates.size; ) {
     known = candidates.size;
-    const refusals = whyNotSkipped([...candidates], files, written);
-    for (const task of refusals.keys()) candidates.delete(task);
+    for (const [task, { message }] of whyNotSkipped([...candidates], files, written)) {
+      candidates.delete(task);
+      refused.set(task, message);
+    }
   }
 
   return (task) => {
     const text = entryTextFor(task, written);
-    if (text === null) return null;
-    if (whyNotOnNode(task) === null) return { key: "allow.on_node", task: text };
-    return candidates.has(task) ? { key: "skip", task: text } : null;
+    if (text === null) return { entry: null, whyNoEntry: "it has neither a name nor a line of its own" };
+    const whyNoEntry = refused.get(task);
+    if (whyNoEntry !== undefined) return { entry: null, whyNoEntry };
+    return { entry: { key: whyNotOnNode(task) === null ? "allow.on_node" : "skip", task: text } };
   };
 }
 

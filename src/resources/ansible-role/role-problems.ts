@@ -1,10 +1,12 @@
 import { baseName } from "../../kit/paths.ts";
 import type { DeclaredResource, ResourceProblem } from "../contract.ts";
 import { resourceError } from "../paths/path-problems.ts";
-import { analyzeRole, type Consents, expressionsInValue, lookupsIn } from "./analyze-role.ts";
+import { analyzeRole, type Consents, describeTask, expressionsInValue, lookupsIn } from "./analyze-role.ts";
 import type { AnsibleRoleSpec } from "./ansible-role-spec.ts";
 import { lostPasswordFiles } from "./lost-passwords.ts";
 import { isOversized, readSettings } from "./pack-role.ts";
+import { variablesIn } from "./registered-results.ts";
+import { reviewTasks, type TaskFinding, type TaskReview } from "./review-tasks.ts";
 import { mapOrEmpty } from "./role-tasks.ts";
 
 export function roleProblems({
@@ -23,7 +25,8 @@ export function roleProblems({
       ),
     ];
 
-  const analysis = analyzeRole(files);
+  const review = reviewTasks(files, spec);
+  const analysis = analyzeRole(review.copy);
   const settings = readSettings(content);
   const expressions = expressionsInValue([settings.vars, settings.params, settings.hosts]).join("\n");
   const consents = {
@@ -32,7 +35,7 @@ export function roleProblems({
   };
 
   const variables = { ...mapOrEmpty(settings.vars), ...mapOrEmpty(settings.params) };
-  const lost = lostPasswordFiles(files, `${analysis.expressions}\n${expressions}`, variables);
+  const lost = lostPasswordFiles(review.copy, `${analysis.expressions}\n${expressions}`, variables);
   return [
     ...(files.some(
       ({ name }) => name.startsWith(`${spec.name}/tasks/main`) || name.startsWith(`${spec.name}/meta/main`),
@@ -46,20 +49,51 @@ export function roleProblems({
             "name the directory of an Ansible role",
           ),
         ]),
-    ...analysis.obstacles.map((message) =>
-      resourceError(
-        "ansible-unsupported",
-        "source",
-        message,
-        "the role runs on each node alone and without a vault password; replace that part with resources or secrets",
-      ),
-    ),
+    ...taskProblems(review),
+    ...skippedResultProblems(review, expressions),
     ...dependencyProblems(spec, analysis.roles),
     ...lost.map(lostPasswordProblem),
     ...consentProblems(spec, consents, lost.length > 0),
     ...inventoryProblems(`${analysis.expressions}\n${expressions}`, settings),
     ...reservedParameters(settings),
   ];
+}
+
+function taskProblems({ refusedEntries, obstacles, stops }: TaskReview): readonly ResourceProblem[] {
+  return [
+    ...refusedEntries.map(({ entry, message, hint }) => resourceError("ansible-entry", entry.key, message, hint)),
+    ...obstacles.map((obstacle) =>
+      resourceError("ansible-unsupported", "source", obstacle.reason, adviceFor(obstacle)),
+    ),
+    ...stops.map((stop): ResourceProblem => {
+      const hint = `nothing is needed if the condition holds on no node; otherwise, ${adviceFor(stop)}`;
+      return { code: "ansible-stop", severity: "warning", key: "source", message: stop.reason, hint };
+    }),
+  ];
+}
+
+function adviceFor({ entry, whyNoEntry }: TaskFinding): string {
+  if (entry === null) {
+    const why = whyNoEntry ?? "the role runs on each node alone and without a vault password";
+    return `${why}; replace that part with resources or secrets`;
+  }
+  const condition = entry.key === "skip" ? "if the role works without it" : "if it may run on the node instead";
+  return `${condition}, add ${JSON.stringify(entry.task)} to ${entry.key}`;
+}
+
+/** The review sees only the role's files, but a value in the manifest can be Jinja for Ansible too. */
+function skippedResultProblems({ skipped }: TaskReview, expressions: string): readonly ResourceProblem[] {
+  const read = variablesIn([expressions]);
+  return skipped
+    .filter(({ keywords }) => typeof keywords.register === "string" && read.has(keywords.register))
+    .map((task) =>
+      resourceError(
+        "ansible-entry",
+        "skip",
+        `the task ${describeTask(task)} cannot be skipped, because a variable of the resource reads its result ${task.keywords.register}`,
+        "change that variable, or remove the entry",
+      ),
+    );
 }
 
 function dependencyProblems(

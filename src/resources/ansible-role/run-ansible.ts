@@ -8,15 +8,19 @@ import { defineOperation, RUNS_COMMAND } from "../../shell/operations/contract.t
 import { quote } from "../../shell/text.ts";
 import { simulateCommand } from "../../simulation/commands.ts";
 import { putDirectories } from "../../simulation/files/file-operations.ts";
-import type { DeclaredResource } from "../contract.ts";
-import { analyzeRole } from "./analyze-role.ts";
+import type { BoundResource } from "../contract.ts";
+import { analyzeRole, describeTask, textOf } from "./analyze-role.ts";
 import type { AnsibleRoleSpec } from "./ansible-role-spec.ts";
 import callback from "./callback.py";
+import { reviewTasks } from "./review-tasks.ts";
 import runner from "./runner.py";
+import { onOneLine } from "./task-entries.ts";
+import { coveredKinds } from "./unchecked-tasks.ts";
 import type { Unverifiable } from "./unverifiable.ts";
+import { verifyChecks } from "./verify-checks.ts";
 
 /** A role together with the node that it runs on. */
-export interface BoundRole extends DeclaredResource<AnsibleRoleSpec> {
+export interface BoundRole extends BoundResource<AnsibleRoleSpec> {
   readonly node?: { readonly name: string; readonly address: string };
 }
 
@@ -42,9 +46,16 @@ export function applyTimeoutMs({ timeout }: AnsibleRoleSpec): number {
   return 3 * timeout + MARGIN_MS;
 }
 
+/** A trial runs Ansible once. */
+export function trialTimeoutMs({ timeout }: AnsibleRoleSpec): number {
+  return timeout + MARGIN_MS;
+}
+
 /** The program is read from standard input, so that neither it nor the checksum of its secrets is in a process list. */
-function runnerStep({ spec, content, files = [], node }: BoundRole, mode: "check" | "apply"): StepText {
-  const { modules } = analyzeRole(files);
+function runnerStep({ spec, content, files = [], node }: BoundRole, mode: "check" | "trial" | "apply"): StepText {
+  const { copy, verified } = reviewTasks(files, spec);
+  const { modules } = analyzeRole(copy);
+  const replaced = copy.filter((file, index) => file !== files[index]);
   const request = {
     mode,
     directory: stateDirectoryOf(spec),
@@ -53,6 +64,14 @@ function runnerStep({ spec, content, files = [], node }: BoundRole, mode: "check
     address: node?.address ?? "",
     required_modules: modules.required,
     optional_modules: modules.optional,
+    // The listing has the role as it is written, so that digests do not depend on the form of a stand-in.
+    replaced_files: Object.fromEntries(replaced.map((file) => [file.name, textOf(file)])),
+    covered_tasks: [...verified.values()].map((task) => ({
+      file: task.file,
+      line: task.line,
+      name: onOneLine(task.name),
+      kinds: coveredKinds(task),
+    })),
   };
   const program = `CALLBACK = ${JSON.stringify(callback)}\nREQUEST = ${JSON.stringify(request)}\n${runner}`;
   const end = `RC_${sha256Hex(program).slice(0, 16)}`;
@@ -66,22 +85,49 @@ ${end}`;
   return { run, shell: "sh", runAs: null, parcel: "none", node: "", payload: null };
 }
 
+function renderRunner({ step }: { readonly step: StepText }): string {
+  return `${renderStepCall(step, '"$rc_timeout"')}
+set -- $?
+[ "$1" != 124 ] || rc_fail step-timeout "still running after $rc_timeout seconds"
+return "$1"`;
+}
+
+const tryRole = defineOperation<{ readonly step: StepText; readonly listing: string }>("try-ansible-role", {
+  shell: renderRunner,
+  functions: [STEP_FUNCTIONS],
+  simulate: (node, { listing }) => {
+    node.files.remove(listing);
+    return simulateCommand(node, listing, null);
+  },
+  inverse: () => [],
+  runsProgram: true,
+});
+
+export function trialListingPath(spec: AnsibleRoleSpec): string {
+  return `${stateDirectoryOf(spec)}/trial`;
+}
+
+/** Runs the role in check mode, and fails if that reaches a stop. */
+export function tryRoleOperation(resource: BoundRole): NodeOperation {
+  return tryRole({ step: runnerStep(resource, "trial"), listing: trialListingPath(resource.spec) });
+}
+
 const runRole = defineOperation<{
   readonly step: StepText;
   readonly check: string;
   readonly name: string;
   readonly predicted: readonly Unverifiable[];
+  /** The keys of the checks in `verify`. */
+  readonly verifies: readonly string[];
 }>("run-ansible-role", {
-  shell: ({ step }) => `${renderStepCall(step, '"$rc_timeout"')}
-set -- $?
-[ "$1" != 124 ] || rc_fail step-timeout "still running after $rc_timeout seconds"
-return "$1"`,
+  shell: renderRunner,
   functions: [STEP_FUNCTIONS],
-  simulate: (node, { check, name, predicted }) => {
+  simulate: (node, { check, name, predicted, verifies }) => {
     const failure = simulateCommand(node, name, null);
     const tasks = predicted.map(({ kind, task }) => `${kind}\t${task}`);
     const report = tasks.length === 0 ? "verified 0" : [`claimed ${tasks.length}`, ...tasks].join("\n");
     node.saying.set(check, failure === null ? report : "unfinished");
+    if (failure === null) for (const key of verifies) node.passing.add(key);
     return failure;
   },
   inverse: () => RUNS_COMMAND,
@@ -100,10 +146,12 @@ export const createStateDirectory = defineOperation<{ readonly path: string }>("
 });
 
 export function runRoleOperation(resource: BoundRole): NodeOperation {
+  const { unchecked } = reviewTasks(resource.files ?? [], resource.spec);
   return runRole({
     step: runnerStep(resource, "apply"),
     check: checkKeyOf(resource.spec),
     name: resource.spec.id,
-    predicted: analyzeRole(resource.files ?? []).unverifiable,
+    predicted: unchecked.map(({ kind, task }) => ({ kind, task: describeTask(task) })),
+    verifies: [...verifyChecks(resource).values()].map(({ key }) => key),
   });
 }

@@ -17,6 +17,9 @@ import sys
 import tempfile
 
 STATE = REQUEST["directory"]
+MODE = REQUEST["mode"]
+# A trial comes before any change, so it has a listing of its own.
+LISTING = f"{STATE}/trial" if MODE == "trial" else f"{STATE}/role"
 PREFIX = "rollcall-ansible-"
 # Package modules refresh these even in check mode, so a check gets a temporary layer over them.
 CACHES = ["/var/cache/apt", "/var/lib/apt", "/var/cache/dnf", "/var/cache/libdnf5", "/var/cache/yum"]
@@ -26,6 +29,7 @@ MAX_REPORT_BYTES = 350
 CONFIGURATION = "[defaults]\ninternal_poll_interval = 0.01\n"
 # A template can print the time of its file, which therefore must not change between runs.
 FILE_TIME = 946684800
+STOP_ADVICE = "make its condition false on this node, or list it under skip or allow.on_node"
 
 
 class Stop(Exception):
@@ -80,6 +84,10 @@ def work_directory():
     return path
 
 
+def path_of(name, home):
+    return f"{home}/play/{name[2:]}" if name.startswith("./") else f"{home}/play/roles/{name}"
+
+
 def unpack(listing, home):
     """Writes the role's files, and returns the settings."""
     parts = {}
@@ -94,11 +102,13 @@ def unpack(listing, home):
             raise Stop("role-changed")
     for name, text in settings.get("secret_files", {}).items():
         files[name] = (text["__ansible_unsafe"] if isinstance(text, dict) else text).encode()
+    for name, text in REQUEST["replaced_files"].items():
+        files[name] = text.encode()
     if "playbook_path" in settings:
         os.makedirs(f"{home}/project/{settings['playbook_path']}")
         os.symlink(f"project/{settings['playbook_path']}", f"{home}/play")
     for name, content in files.items():
-        path = f"{home}/play/{name[2:]}" if name.startswith("./") else f"{home}/play/roles/{name}"
+        path = path_of(name, home)
         write(path, content, 0o755 if content.startswith(b"#!") else 0o644)
         os.utime(path, (FILE_TIME, FILE_TIME))
     return settings
@@ -204,6 +214,9 @@ def play(settings, host, home, is_check):
         "become": True,
         "roles": [{**settings.get("params", {}), "role": settings["role"]}],
     }
+    if MODE == "trial":
+        # Before the first run many tasks fail in check mode, which would hide a later stop.
+        content["ignore_errors"] = True
     if due:
         # Ansible forgets notifications when a play fails, and the repeated tasks no longer notify.
         names = [json.loads(line) for line in dict.fromkeys(due)]
@@ -243,6 +256,9 @@ def play(settings, host, home, is_check):
     last = results[-1]["task"] if results else "the start of the role"
     if status is None:
         raise Stop("timed-out", f"after {settings['timeout_seconds']} seconds, in {last}")
+    for one in results:
+        if one["kind"] == "stopped":
+            raise Stop("needs-other-machine", one["task"] + ("" if MODE == "check" else f"; {STOP_ADVICE}"))
     errors = read(f"{home}/errors").decode(errors="replace")
     # Ansible only warns if a callback fails, and a result that was not recorded would count as verified.
     if is_check and status == 0 and (not results or re.search("Callback dispatch|Failure using method", errors)):
@@ -295,10 +311,20 @@ def apply(settings, host, home, checksum):
             remove(f"{STATE}/{name}")
 
 
+def is_covered(result, home):
+    """Returns whether a `verify` reads what check mode could not. The controller runs and judges that command."""
+    return any(
+        result.get("identity") == [os.path.realpath(path_of(task["file"], home)), str(task["line"]), task["name"]]
+        and result["kind"] in task["kinds"]
+        for task in REQUEST["covered_tasks"]
+    )
+
+
 def check(settings, host, home, unverifiable):
-    found = findings(play(settings, host, home, True))
-    drift = [one for one in found if one not in unverifiable]
-    status, listed = ("drift", drift) if drift else ("claimed", found) if found else ("verified", [])
+    results = play(settings, host, home, True)
+    drift = [one for one in findings(results) if one not in unverifiable]
+    unchecked = findings(one for one in results if not is_covered(one, home))
+    status, listed = ("drift", drift) if drift else ("claimed", unchecked) if unchecked else ("verified", [])
     lines = [f"{status} {len(listed)}"]
     for kind, task in listed:
         line = f"{kind}\t{task}"
@@ -309,11 +335,13 @@ def check(settings, host, home, unverifiable):
 
 
 def main(home, variables):
-    is_check = REQUEST["mode"] == "check"
+    is_check = MODE == "check"
     os.environ.clear()
     os.environ.update(variables)
     write(f"{home}/ansible.cfg", CONFIGURATION.encode())
-    listing = read(f"{STATE}/role", b"")
+    listing = read(LISTING, b"")
+    if MODE == "trial":
+        remove(LISTING)
     checksum = hashlib.sha256(listing).hexdigest()
     applied = json.loads(read(f"{STATE}/applied", b"{}"))
     is_current = checksum == REQUEST["sha256"] and (not is_check or applied.get("sha256") == checksum)
@@ -328,6 +356,8 @@ def main(home, variables):
     write(f"{home}/callbacks/rollcall.py", CALLBACK.encode())
     if is_check:
         check(settings, host, home, applied["unverifiable"])
+    elif MODE == "trial":
+        play(settings, host, home, True)
     else:
         apply(settings, host, home, checksum)
 
@@ -338,7 +368,7 @@ def run():
     # Variables stay in memory. Scripts and large archives need a disk that allows programs.
     directories = [work_directory()]
     try:
-        if REQUEST["mode"] != "check":
+        if MODE != "check":
             directories.append(temporary_directory("/var/tmp"))
         home, shared = f"{directories[0]}/private", f"{directories[-1]}/shared"
         os.mkdir(home, 0o700)
@@ -348,7 +378,7 @@ def run():
         return 0
     except Stop as stop:
         print(f"{stop.status} {stop.detail}".strip())
-        return 0 if REQUEST["mode"] == "check" else 1
+        return 0 if MODE == "check" else 1
     finally:
         for directory in directories:
             shutil.rmtree(directory, ignore_errors=True)

@@ -1,15 +1,13 @@
+import { groupBy } from "../../kit/group-by.ts";
 import { plural } from "../../kit/text.ts";
 
 const EXPLANATIONS = {
-  skipped: [
-    "check mode skips the task",
-    "add creates or removes to it, or if it only reads, check_mode: false and changed_when: false",
-  ],
+  skipped: ["check mode skips the task", "add creates or removes to it, or give it an entry under verify"],
   changed: [
     "check mode always reports a change for the task",
-    "guard it with creates, when or changed_when, or make it a handler",
+    "guard it with creates, when or changed_when, or if it is written as restarted, reloaded or touch, give it an entry under verify",
   ],
-  excluded: ["ansible_check_mode leaves out the task", "remove that condition"],
+  excluded: ["ansible_check_mode leaves out the task", "remove that condition, or give it an entry under verify"],
   hidden: ["changed_when hides the changes of the task", "remove changed_when from it"],
   failed: ["check mode fails at the task", "give check_mode: false to the reading task whose result it needs"],
   unapproved: [
@@ -32,9 +30,12 @@ export function explainUnverifiable({ kind, task }: Unverifiable): string {
   return `${EXPLANATIONS[kind][0]} ${task}`;
 }
 
-/** Names the first of `count` tasks, and says how to guard it. */
-export function describeUnverifiable([first]: readonly Unverifiable[], count: number): string {
-  if (first === undefined) return "check mode cannot verify it";
-  const [what, guard] = EXPLANATIONS[first.kind];
-  return `${what} ${first.task}; ${guard}${count > 1 ? ` (and ${plural(count - 1, "more task")})` : ""}`;
+/** Names these of `count` tasks by kind, and says how to guard them. */
+export function describeUnverifiable(tasks: readonly Unverifiable[], count: number): string {
+  if (tasks.length === 0) return "check mode cannot verify it";
+  const parts = [...groupBy(tasks, ({ kind }) => kind)].map(([kind, those]) => {
+    const [what, guard] = EXPLANATIONS[kind];
+    return `${what} ${those.map(({ task }) => task).join(", and ")}; ${guard}`;
+  });
+  return `${parts.join("; ")}${count > tasks.length ? ` (and ${plural(count - tasks.length, "more task")})` : ""}`;
 }

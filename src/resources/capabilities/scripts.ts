@@ -7,6 +7,6 @@ import type { ReviewableScript } from "../contract.ts";
 export interface ScriptsCapability<Spec> {
   /** Returns every shell script that the resource may run on a node. */
   runs(spec: Spec): readonly ReviewableScript[];
-  /** Returns the commands that every check runs, by manifest key. */
+  /** Returns the commands that every check runs, by manifest key, or as `KEY.NAME` for the members of a map. */
   auditChecks?(spec: Spec): Readonly<Record<string, string>>;
 }

@@ -90,10 +90,10 @@ function appendNotes(notes: readonly string[]): string {
  */
 export function withIrreversibleCommandNotes(
   calls: readonly string[],
-  { resource }: Step,
+  { resource, undo }: Step,
   { rollbacks = [] }: ChangeRequest,
 ): readonly string[] {
-  if (!rollbacks.some(({ commands }) => commands?.includes(resource))) return calls;
+  if (undo !== undefined || !rollbacks.some(({ commands }) => commands?.includes(resource))) return calls;
   return [
     appendNotes([rollbackNote("ran", resource)]),
     'sync "$rc_attempt/notes"',

@@ -3,6 +3,7 @@ import { FleetDesk, fleetFiles } from "../../support/workspace/fleet-desk.ts";
 
 const NAMES = ["n1", "n2", "n3"];
 const COPY = "- name: Write the site\n  copy: { dest: /srv/site, content: one }\n";
+const REMOTE = "- name: Tell\n  ping:\n  delegate_to: db1\n";
 const UNGUARDED = "- name: Migrate\n  command: /opt/migrate\n";
 
 /** A fleet whose role `web` runs the Ansible role `legacy`, which has these files. */
@@ -99,6 +100,70 @@ describe("validation of an Ansible role", () => {
     expect(/stores its value at (.*?), inside/.exec(text)?.[1] ?? null, text).toBe(path);
   });
 
+  it("lists all obstacles at once, each with its place and entry, and accepts those entries", async () => {
+    const roleFiles = { "tasks/main.yml": `${REMOTE}- name: Fetch\n  ping:\n  delegate_to: localhost\n` };
+    const text = await planText(roleFiles);
+    expect(text).toMatch(/"Tell" \(legacy\/tasks\/main.yml:1\) uses delegate_to.*add "Tell" to skip/);
+    expect(text).toMatch(/"Fetch" \(legacy\/tasks\/main.yml:4\) uses delegate_to.*add "Fetch" to allow.on_node/);
+
+    const plan = await planText(roleFiles, { skip: ["Tell"], allow: { on_node: ["Fetch"] } });
+    expect(plan).toMatch(/^exit 0.*Skips the task "Tell".*Runs the task "Fetch" on the node/);
+  });
+
+  it.each([
+    [{ skip: ["tell"] }, 'the entry "tell" of skip matches no task'],
+    [{ allow: { on_node: ["Tell"] } }, "cannot be listed under allow.on_node"],
+    [{ skip: ["Tell"], verify: { Gone: "test -e /a" } }, 'the entry "Gone" of verify matches no task'],
+    [
+      { skip: ["Tell"], vars: { a: "{% raw %}{{ told.rc }}{% endraw %}" } },
+      "a variable of the resource reads its result",
+    ],
+  ])("refuses the entries %j", async (keys, message) => {
+    const text = await planText({ "tasks/main.yml": `${REMOTE}  register: told\n` }, keys);
+    expect(text).toContain(message);
+    expect(text).not.toMatch(/^exit 0/);
+  });
+
+  it("says why no entry resolves an obstacle", async () => {
+    const text = await planText({ "tasks/main.yml": `${REMOTE}  register: told\n- debug: var=told\n` });
+    expect(text).toContain('cannot be skipped, because "debug" (legacy/tasks/main.yml:5) reads its result told');
+  });
+
+  it("asks for nothing that only a skipped task needs", async () => {
+    const tasks = `- name: A\n  command: "{{ lookup('pipe', groups.db) }}"\n  check_mode: false\n- name: B\n  include_role: name=gone\n`;
+    expect(await planText({ "tasks/main.yml": tasks }, { skip: ["A", "B"] })).toMatch(/^exit 0/);
+  });
+
+  it("only warns of a task for another machine that has a condition", async () => {
+    const text = await planText({ "tasks/main.yml": `${REMOTE}  when: clustered\n` });
+    expect(text).toMatch(/^exit 0.*"Tell" \(legacy\/tasks\/main.yml:1\).*a node on which its condition holds stops/);
+  });
+
+  it.each([
+    "true",
+    "test -e /a || true",
+    "touch /a && test -e /a",
+    "{{ check }}",
+    { run: "echo $A", env: { A: "{{ token }}" } },
+  ])("refuses the verify %j, which cannot fail or changes the node", async (command) => {
+    const keys = { verify: { "legacy/tasks/main.yml:1": command } };
+    const text = await planText({ "tasks/main.yml": UNGUARDED }, keys, { vars: { check: "exit 0", token: "a" } });
+    expect(text).toContain("this cannot be a check");
+  });
+
+  it("takes a secret for verify only through env, and shows it by its name", async () => {
+    const planOf = async (command) => {
+      const vars = { token: { secret_ref: "env:TOKEN" } };
+      const all = files(1, { "tasks/main.yml": UNGUARDED }, { verify: { Migrate: command } }, { vars });
+      return flat(await new FleetDesk(NAMES, withFleetKeys(all, { secrets: { env: ["TOKEN"] } })).plan());
+    };
+    expect(await planOf("grep -q {{ token }} /a")).toMatch(/secret.*used in verify/);
+    expect(await planOf({ run: "grep -q {{ token }} /a" })).toMatch(/secret.*used in verify/);
+    expect(await planOf({ run: 'grep -q "$A" /a', env: { A: "{{ token }}" } })).toContain(
+      "export A='<secret env:TOKEN>'",
+    );
+  });
+
   it("needs consent for a lookup that arrives in a variable", async () => {
     const vars = { a: "{% raw %}{{ lookup('pipe', 'id') }}{% endraw %}" };
     expect(await planText({ "tasks/main.yml": COPY }, { vars })).toContain('add "pipe" to allow.lookups');
@@ -150,6 +215,31 @@ describe("the plan of an Ansible role", () => {
     expect(await planText({ "tasks/main.yml": UNGUARDED })).toMatch(/probably be only claimed.*"Migrate".*add creates/);
   });
 
+  it("names each unchecked task, and shows each verify as a command of root", async () => {
+    const tasks = ["A", "B", "C", "D"].map((name) => UNGUARDED.replace("Migrate", name)).join("");
+    const verify = { B: "test -e /srv/{{ 'b' }}", D: "{{ None }}" };
+    const plan = await new FleetDesk(NAMES, files(1, { "tasks/main.yml": tasks }, { verify })).plan();
+    expect(flat(plan)).toMatch(/only claimed.*"A" \(legacy\/tasks\/main.yml:1\), and "C" \(.*:5\), and "D" \(.*:7\);/);
+    expect(flat(plan)).toContain("test -e /srv/b");
+    const [{ runs }] = plan.document.units[0].groups[0].items;
+    expect(runs).toContainEqual({ step: "verify", text: "test -e /srv/b", as: "root" });
+  });
+
+  it("is not certain of a drain if only a verify is new, because that may already pass", async () => {
+    const drain = { out: "lb out", in: "lb in" };
+    const version = (number, keys) => files(number, { "tasks/main.yml": UNGUARDED }, keys, { drain });
+    const desk = new FleetDesk(NAMES, version(1, {}));
+    await desk.reconcile();
+    await desk.signal("approve-canary", "role:web");
+    await desk.reconcile();
+    await desk.audit();
+    desk.merge(version(2, { verify: { Migrate: "test -e /srv/b" } }));
+    const { document } = await desk.plan();
+    expect(document.units[0].groups[0].items.flatMap(({ reasons }) => reasons)).toContain("verify-fails");
+    const drains = document.statements.filter(({ kind }) => kind === "drains");
+    expect([...new Set(drains.map(({ certainty }) => certainty))]).toEqual(["possible"]);
+  });
+
   it("predicts no claim for a command that only other systems include", async () => {
     const main = `${COPY}- include_tasks: rpm.yml\n  when: ansible_facts['os_family'] == 'RedHat'\n`;
     expect(await planText({ "tasks/main.yml": main, "tasks/rpm.yml": UNGUARDED })).not.toContain("claimed");
@@ -178,6 +268,37 @@ describe("the rollout of an Ansible role", () => {
     const desk = new FleetDesk(NAMES, files(1, { "tasks/main.yml": COPY }));
     expect(await desk.reconcile()).toMatchObject({ exit: 0 });
     expect(ranOn(desk)).toEqual(NAMES);
+  });
+
+  it("needs no approval with a verify, whose failure is drift that a run repairs", async () => {
+    const keys = { verify: { Migrate: "test -e /srv/migrated" } };
+    const desk = new FleetDesk(NAMES, files(1, { "tasks/main.yml": UNGUARDED }, keys));
+    expect(await desk.reconcile()).toMatchObject({ exit: 0 });
+    expect((await desk.board()).document.units).toMatchObject([{ applied: NAMES, grades: { transition: 3 } }]);
+
+    desk.nodes.get("n2").passing.clear();
+    expect(flat(await desk.audit())).toContain('no longer passes its verification ("Migrate") on n2');
+    const next = desk.clone();
+    next.merge(files(2, { "tasks/main.yml": UNGUARDED }, keys, { health: ["test -e /srv/site"] }));
+    const items = (await next.plan()).document.units.flatMap(({ groups }) => groups.flatMap(({ items }) => items));
+    expect(items.filter(({ type }) => type === "ansible_role")).toMatchObject([
+      { basis: "audit", reasons: ["verify-fails", '"Migrate"'] },
+    ]);
+    expect(await desk.apply()).toMatchObject({ exit: 0 });
+    expect(await desk.audit()).toMatchObject({ exit: 0 });
+  });
+
+  it("rolls the whole change back if the trial reaches a stop, and leaves no restart pending", async () => {
+    const resources = [
+      { type: "file", path: "/etc/first", content: "x" },
+      { type: "ansible_role", source: "legacy", restarts: ["ssh.service"] },
+      { type: "systemd_unit", name: "ssh.service", state: "started" },
+    ];
+    const desk = new FleetDesk(NAMES, files(1, { "tasks/main.yml": `${REMOTE}  when: a\n` }, {}, { resources }));
+    const node = desk.nodes.get("n1");
+    node.commands.set("/var/lib/rollcall/ansible/web+legacy/trial", { exitCode: 1, output: "needs-other-machine" });
+    expect(flat(await desk.reconcile())).toMatch(/was rolled back: .*needs-other-machine/);
+    expect([node.files.get("/etc/first"), ranOn(desk), node.pending.size]).toEqual([undefined, [], 0]);
   });
 
   it("waits for approve-canary after a claimed canary, and again when a variable changes", async () => {

@@ -91,9 +91,14 @@ export const FILE_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "two-checksums":
     "The address of an image holds its digest, and target_checksum names another one. Remove target_checksum.",
   "ansible-consent": "A part of an Ansible role really runs in check mode, and so in every audit. List it under allow.",
+  "ansible-entry":
+    "An entry of skip, allow.on_node or verify must match exactly one task of the Ansible role, and be allowed for that task.",
   "ansible-lost-password":
     "An Ansible role stores a generated password in a directory that lasts for one run. Use a secret, or an absolute path.",
-  "ansible-unsupported": "An Ansible role needs another machine or a vault password, so it cannot run on a node alone.",
+  "ansible-stop":
+    "A task of an Ansible role needs another machine, but has a condition. The role fails on a node where that holds.",
+  "ansible-unsupported":
+    "An Ansible role needs another machine or a vault password, so it cannot run on a node alone. For a task, the hint names an entry of skip or allow.on_node.",
   "role-name": "role: differs from the file's name. They must be the same.",
   "role-version": "The role changed, and its version did not. rollcall generation bump increments both.",
   "source-missing": "source: names a file that is not in the role's files directory.",

@@ -256,7 +256,7 @@ function lockoutLines({ statements, groups }: ShownUnit): readonly Line[] {
 
 function describeIrreversible({ verb, irreversible, reasons }: PlannedItem): string {
   if (verb !== "run") return `it ${irreversible}`;
-  return reasons.includes("unless-fails")
+  return reasons.includes("unless-fails") || reasons.includes("verify-fails")
     ? "it has no undo, but is skipped where it has already taken effect"
     : "it has no undo";
 }

@@ -108,7 +108,7 @@ function visitStatements({ works, nodes, isInDoubt }: Visit, unitPlan: UnitPlan)
   const items = works.flatMap((work) => work.items);
   const mayStop = isInDoubt || items.some(isStoppingFinding);
   // A run drains a node only if it finds something to change.
-  const mayBeIdle = items.filter(changesNode).every(isAssumed);
+  const mayBeIdle = items.filter(changesNode).every((item) => isAssumed(item) || awaitsNewVerify(item));
   const stateOf = ({ part, when, unit }: PlannedWork, fact: Fact): PlanStatement => ({
     ...fact,
     unit,
@@ -175,6 +175,11 @@ function isAssumed({ basis, verb }: PlannedItem): boolean {
   return basis === "unknown" && verb !== "upgrade";
 }
 
+/** The simulation expects a new `verify` to fail, but on the node it may pass, and then nothing runs. */
+function awaitsNewVerify({ basis, reasons }: PlannedItem): boolean {
+  return basis === "desired" && reasons.includes("verify-fails");
+}
+
 /** A stack that only gains or loses a service keeps its other containers. */
 function interruptsContainers(item: PlannedItem): boolean {
   const containers = plannedContainers(item);
@@ -185,7 +190,7 @@ function interruptsContainers(item: PlannedItem): boolean {
 
 /** Only the node can tell whether a command's check fails, and so whether the restart that follows the command is due. */
 function followsOnlyChecks({ params: { because } }: PlannedItem, visit: readonly PlannedItem[]): boolean {
-  const checked = visit.filter(({ reasons }) => reasons.includes("unless-fails"));
+  const checked = visit.filter((item) => item.reasons.includes("unless-fails") || awaitsNewVerify(item));
   const isChecked = (cause: unknown): boolean => checked.some(({ id, resource }) => cause === (id ?? resource));
   return Array.isArray(because) && because.length > 0 && because.every(isChecked);
 }
