@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import type { Command } from "commander";
 import { InvalidArgumentError } from "commander";
-import { originalEnvironment } from "../adapters/system/environment.ts";
+import type { BootstrapOptions } from "../features/github/bootstrap/bootstrap.ts";
 import type { AgeKey } from "../features/github/setup/setup-secrets.ts";
 import { RefusedError } from "../kit/expected-error.ts";
 import { recommendCommand } from "../model/next-step.ts";
@@ -10,15 +10,21 @@ import { EXIT, type Refusal, refused } from "../output/result.ts";
 import { directoryWriter } from "./directory-writer.ts";
 import type { FleetContext } from "./fleet.ts";
 import { addCiCommands } from "./github/ci.ts";
+import { NO_ACTION, openForge, ownAction, repositoryName } from "./github/origin.ts";
 import { parseWholeNumber } from "./options.ts";
 import type { ActionWrapper } from "./output.ts";
 
-/** The reference of this version's released GitHub action, or an empty string. build.mjs defines it. */
-declare const __ROLLCALL_ACTION__: string;
+const APPROVALS_OPTION = [
+  "--approvals <n>",
+  "approvals that a pull request needs; 0 if you work alone (default: as it is, or 1)",
+  approvalCount,
+] as const;
 
 export function addGitHubCommands(program: Command, run: ActionWrapper): void {
   addWorkflows(program, run);
-  addGitHubSetup(program, run);
+  const github = program.command("github").description("configure the fleet's repository on GitHub");
+  addGitHubBootstrap(github, run);
+  addGitHubSetup(github, run);
   addCiCommands(program, run);
 }
 
@@ -43,23 +49,22 @@ function addWorkflows(program: Command, run: ActionWrapper): void {
         const version = program.version() ?? "";
         const hasOrigin = (await repository.remote()) !== null;
 
-        const bundled =
-          options.action === undefined && __ROLLCALL_ACTION__ === "" ? await bundledAction(fleet, version) : null;
+        const { action, push } = options.action === undefined ? await ownAction(fleet, version) : NO_ACTION;
         return runWorkflows(fleet, {
           version,
           named: options.action ?? null,
           rehearses: options.rehearse,
           releases: options.release,
           home: await repositoryName(fleet),
-          released: bundled?.action ?? __ROLLCALL_ACTION__,
-          branch: await defaultBranch(fleet, options.write && bundled !== null),
+          released: action,
+          branch: await defaultBranch(fleet, options.write && push !== null),
           directory: repositoryPrefixOf(directory).slice(0, -1),
           present: await workflowFiles(directory, [RELEASE_LAUNCHER]),
           write: options.write ? directoryWriter(`${workTreeOf(directory)}/.github/workflows`) : null,
           async publish(observedBranch) {
             const { resolveCommit } = await import("../adapters/git/git-objects.ts");
             const isLocal = async () => (await resolveCommit(directory, `refs/heads/${observedBranch}`)) !== undefined;
-            const notes = bundled === null ? [] : [`the action is on origin as the tag ${await bundled.push()}`];
+            const notes = push === null ? [] : [`the action is on origin as the tag ${await push()}`];
             if (!hasOrigin || !(await isLocal())) return notes;
 
             // In an empty repository, GitHub would make the observed branch the default one.
@@ -78,16 +83,6 @@ function addWorkflows(program: Command, run: ActionWrapper): void {
     );
 }
 
-async function bundledAction(
-  fleet: FleetContext,
-  version: string,
-): Promise<{ action: string; push(): Promise<string> } | null> {
-  const { commitBundledAction, pushBundledAction } = await import("../features/github/adapters/bundled-action.ts");
-  if ((await fleet.repository.remote()) === null) return null;
-  const commit = await commitBundledAction(fleet.directory, __dirname, version);
-  return { action: `${await repositoryName(fleet)}@${commit}`, push: () => pushBundledAction(fleet.directory, commit) };
-}
-
 /**
  * Returns the default branch. For an empty remote that is the current branch, because the first one pushed becomes the
  * default.
@@ -96,11 +91,6 @@ async function defaultBranch({ directory, repository }: FleetContext, online: bo
   const { tryGit } = await import("../adapters/git/git-process.ts");
   const known = online ? (await repository.main())?.branch : (await repository.status()).mainBranch;
   return known?.replace(/^origin\//, "") || (await tryGit(directory, "branch", "--show-current")) || "main";
-}
-
-/** Returns the repository's `OWNER/NAME`, even behind an SSH host alias or on GitHub Enterprise. */
-export async function repositoryName({ repository }: FleetContext): Promise<string> {
-  return ((await repository.remote()) ?? "").split("/").slice(-2).join("/");
 }
 
 interface SetupFlags {
@@ -113,20 +103,37 @@ interface SetupFlags {
   readonly commentSigning: boolean;
 }
 
-function addGitHubSetup(program: Command, run: ActionWrapper): void {
-  program
-    .command("github")
-    .description("configure the fleet's repository on GitHub")
+function addGitHubBootstrap(github: Command, run: ActionWrapper): void {
+  github
+    .command("bootstrap")
+    .description("show the steps from this clone to the first audit on GitHub; needs an administrator's GITHUB_TOKEN")
+    .option(
+      "--apply",
+      "run them: keys for CI, their authorization on the nodes, workflows, settings and the audit",
+      false,
+    )
+    .option(...APPROVALS_OPTION)
+    .option(
+      "--free-plan",
+      "accept that everyone who can push can read the keys, if the plan has no environments",
+      false,
+    )
+    .action(
+      run(async (fleet, options: BootstrapOptions) => {
+        const { bootstrapGitHub } = await import("./github/bootstrap.ts");
+        return bootstrapGitHub(fleet, github.parent?.version() ?? "", options);
+      }),
+    );
+}
+
+function addGitHubSetup(github: Command, run: ActionWrapper): void {
+  github
     .command("setup")
     .description("show the environments, secrets and rules that are missing; needs an administrator's GITHUB_TOKEN")
     .option("--apply", "create them", false)
     .option("--ssh-key <file>", "the private key for the nodes, stored as the secret ROLLCALL_SSH_KEY")
     .option("--age-key <file>", "the private key for the fleet's secrets, stored as the secret ROLLCALL_AGE_KEY")
-    .option(
-      "--approvals <n>",
-      "approvals that a pull request needs; 0 if you work alone (default: as it is, or 1)",
-      approvalCount,
-    )
+    .option(...APPROVALS_OPTION)
     .option(
       "--release-app <id>",
       "let this GitHub App merge without an approval, which gives it root on the fleet",
@@ -138,7 +145,6 @@ function addGitHubSetup(program: Command, run: ActionWrapper): void {
     .action(
       run(async (fleet, options: SetupFlags) => {
         const { runGitHubSetup } = await import("../features/github/setup/github-setup.ts");
-        const { forgeFromEnvironment } = await import("../features/github/adapters/forge.ts");
         const { newKeyPair } = await import("../adapters/ssh/keys/private-keys.ts");
         const { tryGit } = await import("../adapters/git/git-process.ts");
         const { repository, editor, directory } = fleet;
@@ -148,9 +154,7 @@ function addGitHubSetup(program: Command, run: ActionWrapper): void {
         const ageKey = options.ageKey === undefined ? null : await readAgeKey(options.ageKey);
         if (ageKey !== null && "code" in ageKey) return refused(ageKey, EXIT.usage);
 
-        // The full remote name is used, so that a key never goes to a repository of the same name on another host.
-        const GITHUB_REPOSITORY = originalEnvironment().GITHUB_REPOSITORY || (await repository.remote()) || "";
-        const setup = forgeFromEnvironment({ ...originalEnvironment(), GITHUB_REPOSITORY });
+        const setup = await openForge(repository);
         if (setup.kind === "problem") return refused(setup, EXIT.failed);
 
         const main = await repository.main();
@@ -194,11 +198,9 @@ function approvalCount(text: string): number {
 /** Runs `doctor --repo` with GITHUB_TOKEN. The repository is GITHUB_REPOSITORY if set, and otherwise `origin`. */
 export async function checkRepositorySettings({ directory, repository }: FleetContext): Promise<CommandResult> {
   const { runDoctorRepo } = await import("../features/github/doctor/doctor-repo.ts");
-  const { forgeFromEnvironment } = await import("../features/github/adapters/forge.ts");
   const { RELEASE_LAUNCHER } = await import("../features/github/workflows/templates/release-launcher.ts");
   const { workflowFiles } = await import("../features/github/adapters/workflow-files.ts");
-  const GITHUB_REPOSITORY = originalEnvironment().GITHUB_REPOSITORY || (await repository.remote()) || "";
-  const setup = forgeFromEnvironment({ ...originalEnvironment(), GITHUB_REPOSITORY });
+  const setup = await openForge(repository);
   if (setup.kind === "problem") return refused(setup, EXIT.failed);
   return runDoctorRepo({
     repository,

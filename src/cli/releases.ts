@@ -7,7 +7,7 @@ import type { ReleasePorts } from "../features/releases/release-ports.ts";
 import { ReleaseError } from "../model/release-error.ts";
 import type { CommandResult } from "../output/result.ts";
 import type { FleetContext } from "./fleet.ts";
-import { repositoryName } from "./github.ts";
+import { repositoryName } from "./github/origin.ts";
 import { collectOption, parseDurationOption } from "./options.ts";
 import type { ActionWrapper } from "./output.ts";
 

@@ -1,4 +1,4 @@
-import type { DeployKey, ForgeResponse, OwnRuleset } from "../model/github/forge.ts";
+import type { DeployKey, ForgeResponse, OwnRuleset, TokenAccess } from "../model/github/forge.ts";
 
 export interface RequiredCheck {
   readonly name: string;
@@ -32,6 +32,9 @@ export interface RepositoryAdmin {
    */
   restrictEnvironment(environment: string, branch: string): ForgeResponse<unknown>;
   setSecret(environment: string, name: string, value: string): ForgeResponse<unknown>;
+  /** Stores a secret that workflows on every branch can read. */
+  setRepositorySecret(name: string, value: string): ForgeResponse<unknown>;
+  tokenAccess(): ForgeResponse<TokenAccess>;
   deployKeys(): ForgeResponse<readonly DeployKey[]>;
   addDeployKey(title: string, publicKey: string): ForgeResponse<unknown>;
   ownRulesets(): ForgeResponse<readonly OwnRuleset[]>;

@@ -2,7 +2,7 @@ import { type CommandResult, EXIT, refused } from "../output/result.ts";
 import type { HeldLock, ObservedStore } from "../ports/observed-store.ts";
 
 /** How long the fleet lock lasts unless it is renewed. */
-const LEASE_MS = 600_000;
+export const LEASE_MS = 600_000;
 
 export interface LockOptions {
   /** A human-readable description of the lock's holder. */

@@ -27,6 +27,7 @@ export class FirstDay {
   readonly #main: string;
   #pull: { number: number; sha: string };
   #merged: string;
+  #loginKey: string;
   /** Whether the workflows load the action from a commit of the repository itself. */
   hasOwnAction = false;
 
@@ -42,21 +43,21 @@ export class FirstDay {
     github.write("node/runner-node.sh", readFileSync(new URL("runner-node.sh", import.meta.url), "utf8"));
     github.write("node/machine-id", `${randomUUID().replaceAll("-", "")}\n`);
     await github.shell(`ssh-keygen -q -t ed25519 -N "" -C node -f node/host_key
-ssh-keygen -q -t ed25519 -N "" -C rollcall-ci -f ~/login_key; cp ~/login_key.pub node/
+touch node/login_key.pub
 git add -A; git commit -qm "Start the fleet"; git push -qu origin HEAD
 rollcall workflows --write`);
 
     for (const job of ["reconcile", "audit"]) this.#addNodeTo(job);
-    await github.shell('git add -A; git commit -qm "Add the workflows [skip ci]"; git push -q');
+    await github.shell('git add -A; git commit -qm "Add the workflows [skip ci]"');
 
-    await github.shell(
-      this.#options.isFreePlan
-        ? 'gh secret set ROLLCALL_SSH_KEY --repo "$GITHUB_REPOSITORY" <~/login_key'
-        : "rollcall github setup --ssh-key ~/login_key --approvals 0 --apply",
-    );
+    // The node exists only within a job, so the pull request that adds it also gives it CI's key.
+    const flags = this.#options.isFreePlan ? "--free-plan" : "--approvals 0";
+    const report = JSON.parse(await github.shell(`rollcall github bootstrap ${flags} --apply --json`));
+    this.#loginKey = report.public_key;
+
     // Its findings are for the owner to read. The next steps show whether they matter.
     const findings = await github.shell("rollcall doctor --repo || true");
-    return `doctor --repo says\n${findings.replace(/^fine .*\n( .*\n)*/gm, "")}`;
+    return `github bootstrap has run ${report.done} steps, and doctor --repo says\n${findings.replace(/^fine .*\n( .*\n)*/gm, "")}`;
   }
 
   #addNodeTo(job: string): void {
@@ -79,6 +80,7 @@ rollcall workflows --write`);
     const github = this.#github;
     const { api, repository } = github;
     github.write("host-roles/site.yaml", ROLE);
+    github.write("node/login_key.pub", `${this.#loginKey}\n`);
     await github.shell(
       `echo "[$ADDRESS]:$PORT $(cat node/host_key.pub)" >>roster/known_hosts
 rollcall node add runner --class server --address "$ADDRESS" --port "$PORT" user=root become=none roles=site

@@ -15,7 +15,7 @@ const READING = `node list, node show, vendor list, doctor, validate, render, va
   ssh-config, parcel proof, proof, agent status, agent doctor, agent verify, agent attach, agent logs, schemas, docs, status, verify,
   completion, manual, explain, help`;
 /** These set a fleet up, or change how it is reached. */
-const SETTING_UP = `init, import ansible, bootstrap, workflows, github setup, key rotate, fleet identity, secret keygen,
+const SETTING_UP = `init, import ansible, bootstrap, workflows, github setup, github bootstrap, key rotate, fleet identity, secret keygen,
   secret rekey, migrate`;
 /** These run other commands in a workflow. */
 const WRAPPING = "ci pull-request, ci rehearse, ci reconcile, ci audit, ci comment";

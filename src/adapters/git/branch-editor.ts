@@ -50,7 +50,11 @@ export function branchEditor(
   };
 }
 
-export function branchWriter(directory: string, repository: Pick<Repository, "at">): BranchWriter {
+export function branchWriter(
+  directory: string,
+  repository: Pick<Repository, "at">,
+  email = WORKFLOW_EMAIL,
+): BranchWriter {
   return {
     async commit(parent, writes, message, at) {
       const files = await filesAt(repository, parent);
@@ -63,7 +67,7 @@ export function branchWriter(directory: string, repository: Pick<Repository, "at
       const commit = {
         message,
         at,
-        email: WORKFLOW_EMAIL,
+        email,
         parent,
         tree: "parent" as const,
         writes: new Map(fromRoot.map(({ path, text }) => [path, text])),

@@ -18,6 +18,7 @@ import { unitOfOwner } from "../../model/unit.ts";
 import type { CommandResult } from "../../output/result.ts";
 import { EXIT } from "../../output/result.ts";
 import { escapeUnprintable } from "../../output/text/printable.ts";
+import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { SecretCipher } from "../../ports/secret-cipher.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
@@ -50,7 +51,7 @@ export async function runSecretKeygen(
   const result = await runEdit(
     editor,
     guard,
-    (files) => ({ writes: [{ path: RECIPIENTS_FILE, text: `${recipientsText(files).trimEnd()}\n${recipient}\n` }] }),
+    (files) => ({ writes: [addRecipient(files, recipient)] }),
     (outcome) => editCommandResult(outcome, next),
   );
 
@@ -60,6 +61,10 @@ export async function runSecretKeygen(
     document: { ...(result.document as object), key_file: file, recipient },
     text: (paint) => note + result.text(paint),
   };
+}
+
+export function addRecipient(files: DesiredFiles, recipient: string): FileWrite {
+  return { path: RECIPIENTS_FILE, text: `${recipientsText(files).trimEnd()}\n${recipient}\n` };
 }
 
 /** Runs `secret set`, which encrypts a value for the recipients and needs no private key. */
@@ -95,7 +100,12 @@ export async function runSecretRekey(
   { repository, editor, cipher }: SecretPorts,
   guard: EditGuard,
 ): Promise<CommandResult> {
-  const files = await repository.workingTree();
+  const writes = await rekeySecrets(cipher, await repository.workingTree());
+  return runEdit(editor, guard, () => ({ writes }));
+}
+
+/** Returns the writes that encrypt every secret again, for the recipients in `files`. */
+export async function rekeySecrets(cipher: SecretCipher, files: DesiredFiles): Promise<readonly FileWrite[]> {
   const recipients = recipientsOf(files);
   const known = readRekeyedSecrets({ get: (path) => files.read(path) });
   const secrets = await Promise.all(
@@ -109,7 +119,7 @@ export async function runSecretRekey(
 
   const writes = secrets.map(({ name, text }) => ({ path: secretFile(name), text }));
   const record = secrets.length === 0 ? [] : [{ path: REKEYED_FILE, text: formatRekeyedSecrets(secrets) }];
-  return runEdit(editor, guard, () => ({ writes: [...writes, ...record] }));
+  return [...writes, ...record];
 }
 
 /** Runs `secret list`, which shows each secret's revision and the units that use it. It needs no key. */
@@ -168,8 +178,12 @@ function recipientsText(files: DesiredFiles): string {
     : new TextDecoder().decode(content.bytes());
 }
 
+export function listRecipients(files: DesiredFiles): readonly string[] {
+  return recipientsIn(recipientsText(files));
+}
+
 export function recipientsOf(files: DesiredFiles): readonly string[] {
-  const recipients = recipientsIn(recipientsText(files));
+  const recipients = listRecipients(files);
   if (recipients.length === 0)
     throw new RefusedError({
       code: "no-key",

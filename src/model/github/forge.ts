@@ -201,8 +201,18 @@ export interface ExecutionRules {
   readonly admitsJobs: boolean | null;
 }
 
+/** What GitHub reveals about a token before it is used. */
+export interface TokenAccess {
+  /** Null for a token that has permissions instead of scopes, such as a fine-grained one. GitHub does not list those. */
+  readonly scopes: readonly string[] | null;
+  /** Whether its owner administers the repository. Null for an app, and if the repository cannot be read. */
+  readonly isAdministrator: boolean | null;
+}
+
 export interface DeployKey {
   readonly title: string;
+  /** Its type and its base64 field. */
+  readonly publicKey: string;
   readonly canWrite: boolean;
   readonly isEnabled: boolean;
 }

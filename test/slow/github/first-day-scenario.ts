@@ -1,13 +1,13 @@
 // Runs `npm run first-day` against the simulated GitHub. act.test.ts runs it in a network namespace.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { tryFirstDay } from "../../first-day/try-first-day.ts";
 import { startFleet } from "../../fleet/fleet.ts";
-import { ADMIN_PERMISSIONS } from "../../support/github/admin-routes.ts";
+import { OWNER_TOKEN } from "../../support/github/admin-routes.ts";
 import { RELEASE_PERMISSIONS } from "../../support/github/release-routes.ts";
 import { Hub } from "./hub.ts";
 
@@ -25,8 +25,7 @@ class HubWithRunners extends Hub {
       await runner.wipe();
       await runner.start();
     }
-    const stored = existsSync(`${home}/secret`) && { ROLLCALL_SSH_KEY: readFileSync(`${home}/secret`, "utf8") };
-    const played = await super.runWorkflow({ ...run, secrets: { ...stored, ...run.secrets } });
+    const played = await super.runWorkflow(run);
     assert.equal(played.code, 0, played.log);
     return played;
   }
@@ -34,19 +33,15 @@ class HubWithRunners extends Hub {
 
 const hub = new HubWithRunners(home);
 const { world } = hub;
+world.isFreePlan = isFreePlan;
 await hub.start(fleet);
 
 // act runs its steps on this machine, so what a runner does as root goes to the test's node.
-const programs = {
-  "as-root": `exec '${resolve("test/fleet/fleet.sh")}' exec ${fleet.id} ${runner.name} "$@"`,
-  gh: `[ "$*" = "secret set ROLLCALL_SSH_KEY --repo acme/fleet" ] && cat >'${home}/secret'`,
-};
-for (const [name, script] of Object.entries(programs))
-  writeFileSync(join(home, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
-process.env.PATH = `${home}:${process.env.PATH}`;
+const asRoot = `exec '${resolve("test/fleet/fleet.sh")}' exec ${fleet.id} ${runner.name} "$@"`;
+writeFileSync(join(home, "as-root"), `#!/bin/sh\n${asRoot}\n`, { mode: 0o755 });
 
-const permissions = [...ADMIN_PERMISSIONS, ...RELEASE_PERMISSIONS, "actions:write", "issues:write"];
-const token = world.token("owner-token", { login: "octocat", kind: "person", permissions });
+const permissions = [...OWNER_TOKEN.permissions, ...RELEASE_PERMISSIONS, "issues:write"];
+const token = world.token("owner-token", { ...OWNER_TOKEN, permissions });
 const target = {
   name: "acme/fleet",
   token,

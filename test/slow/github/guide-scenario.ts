@@ -1,16 +1,16 @@
 // Runs the commands of docs/guides/github.md as they are printed, alone or as a team. act.test.ts runs it in a network namespace.
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { MAIN } from "../../fleet/command-line.ts";
 import { startFleet } from "../../fleet/fleet.ts";
 import { runProcess } from "../../fleet/run-process.ts";
-import { codeBlocks, findExample } from "../../support/docs/code-blocks.ts";
+import { findExample } from "../../support/docs/code-blocks.ts";
 import { type Files, pushedCommits } from "../../support/git-remote/pushed-commits.ts";
-import { ADMIN_PERMISSIONS } from "../../support/github/admin-routes.ts";
+import { OWNER_TOKEN } from "../../support/github/admin-routes.ts";
 import { RELEASE_APP, RELEASE_PERMISSIONS } from "../../support/github/release-routes.ts";
 import { releasedWorkflows } from "../../support/workflows/written-workflows.ts";
 import { startComposeFleet } from "../compose/support/compose-fleet.ts";
@@ -20,7 +20,6 @@ import { BRANCH, gitIn, Hub, type Played } from "./hub.ts";
 assert.equal(execFileSync("ip", ["route"], { encoding: "utf8" }), "", "this must run without a route");
 
 const [lastStep, isTeam] = [process.argv[2], process.argv[3] === "team"];
-const GUIDE_STEPS = 5;
 
 const home = mkdtempSync(join(tmpdir(), "rollcall-act-"));
 const hub = new Hub(home);
@@ -44,10 +43,10 @@ resources:
 `,
 });
 
-/** The programs of the user's machine. `gh` knows the two commands that the guide needs. */
+/** The programs of the user's machine. `gh` knows the one command that the guide needs. */
 const PROGRAMS = {
   rollcall: `exec '${process.execPath}' '${MAIN}' "$@"`,
-  gh: 'case "$1 $2" in "auth token") echo admin-token ;; "workflow run") echo "$3" >>~/dispatched ;; *) exit 1 ;; esac',
+  gh: '[ "$*" = "auth token" ] && echo admin-token',
   passphrase: "echo correct horse",
 };
 
@@ -69,10 +68,6 @@ async function shell(script: string, { clone = "fleet", fails = false } = {}): P
 
 /** Plays the runs that GitHub would have started, none of which may fail. Returns their workflows. */
 async function greenRuns(): Promise<readonly string[]> {
-  const dispatched = join(home, "dispatched");
-  for (const workflow of readFileSync(dispatched, "utf8").split("\n").slice(0, -1))
-    hub.world.dispatches.push({ workflow, inputs: {}, actor: "octocat" });
-  writeFileSync(dispatched, "");
   const runs = await hub.playStarted();
   for (const { code, log } of runs) assert.equal(code, 0, log);
   return runs.map(({ file }) => file);
@@ -106,8 +101,7 @@ async function localFleet(): Promise<void> {
   for (const directory of ["bin", ".ssh", "fleet"]) mkdirSync(join(home, directory), { mode: 0o700 });
   for (const [name, script] of Object.entries(PROGRAMS))
     writeFileSync(join(home, "bin", name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
-  writeFileSync(join(home, "dispatched"), "");
-  hub.world.token("admin-token", { login: "octocat", kind: "person", permissions: ADMIN_PERMISSIONS });
+  hub.world.token("admin-token", OWNER_TOKEN);
   while (!existsSync(join(home, "agent"))) await setTimeout(50);
   await shell(`install -m 600 '${fleet.keyFile}' ~/.ssh/fleet
 ssh-keygen -q -p -N "$(passphrase)" -f ~/.ssh/fleet
@@ -125,24 +119,18 @@ rollcall secret generate db`);
   writeFileSync(join(home, "fleet/host-roles/web.yaml"), role("first")["host-roles/web.yaml"]);
   await shell(`rollcall node add ${node.name} --class server --address ${node.address} roles=web
 git add --all && git commit --quiet -m "Start the fleet"
-rollcall reconcile
-git remote add origin '${hub.remote}'
-git push --quiet -u origin ${BRANCH}`);
+rollcall reconcile`);
 }
 
 async function guide(): Promise<void> {
+  const opening = findExample("docs/guides/github.md", "git remote add");
+  const output = await shell(opening.replace("https://github.com/acme/fleet.git", hub.remote));
+  assert.deepEqual(await greenRuns(), ["audit.yml"]);
+  assert.match(output, /if you work alone, add --approvals 0/);
+  assert.match(await shell("GITHUB_TOKEN=$(gh auth token) rollcall doctor --repo"), /^0 problem, 0 unknown/m);
+
   const refusal = await shell("rollcall github setup --ssh-key ~/.ssh/fleet", { fails: true });
   assert.match(refusal, /has a passphrase.*ssh-keygen -t ed25519 -N "" -f ~\/.ssh\/fleet-ci/s);
-  const started: (readonly string[])[] = [];
-  let output = "";
-  for (const { text } of codeBlocks("docs/guides/github.md").slice(0, GUIDE_STEPS)) {
-    output += await shell(text);
-    started.push(await greenRuns());
-  }
-  assert.deepEqual(started, [[], [], [], [], ["audit.yml"]]);
-  assert.match(output, /git commit -m "[^"]*\[skip ci\]"/);
-  assert.match(output, /if you work alone, add --approvals 0/);
-  assert.match(output, /^0 problem, 0 unknown/m);
   if (!isTeam) await shell("GITHUB_TOKEN=$(gh auth token) rollcall github setup --approvals 0 --apply");
   await green(hub.play("reconcile.yml", "reconcile", "schedule"));
 }

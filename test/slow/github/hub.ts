@@ -197,6 +197,7 @@ export class Hub {
       return { code: 1, log: `${ref} is not allowed to deploy to ${environment}`, artifact: "" };
     const granted = Object.entries(permissions).map((entry) => entry.join(":").replace("-", "_"));
     const secrets = {
+      ...this.world.repositorySecretValues,
       ...this.world.secretValues.get(environment),
       GITHUB_TOKEN: this.world.token(`job-token-${this.world.id()}`, { permissions: ["metadata:read", ...granted] }),
     };

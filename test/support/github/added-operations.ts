@@ -55,6 +55,16 @@ export function addedOperations(saved: Paths): Paths {
         requestBody: saved[`${REPO}/rulesets`].post.requestBody,
       },
     },
+    [`${REPO}/actions/secrets/public-key`]: {
+      get: operation("actions/get-repo-public-key", [], schema("actions-public-key")),
+    },
+    [`${REPO}/actions/secrets/{secret_name}`]: {
+      put: {
+        operationId: "actions/create-or-update-repo-secret",
+        requestBody: bodyOf("encrypted_value", "key_id"),
+        responses: { 201: asJson(schema("empty-object")), 204: {} },
+      },
+    },
     [`${REPO}/actions/organization-secrets`]: {
       get: operation("actions/list-repo-organization-secrets", PAGES, objectWith("total_count", "secrets")),
     },

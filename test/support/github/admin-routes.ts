@@ -13,6 +13,13 @@ export function openSecret(encrypted: string): string {
 
 const ADMIN = ["administration:write"];
 export const ADMIN_PERMISSIONS = [...ADMIN, "environments:write", "secrets:read", "actions:read", "metadata:read"];
+/** What the token of an administrator who has logged in with `gh` may do. */
+export const OWNER_TOKEN = {
+  login: "octocat",
+  kind: "person",
+  scopes: ["gist", "read:org", "repo", "workflow"],
+  permissions: [...ADMIN_PERMISSIONS, "secrets:write", "actions:write"],
+} as const;
 
 const environmentOf = ({ operation }: Call): string => operation.path.environment_name ?? "";
 const branchesOf = (call: Call): readonly string[] => call.world.environmentBranches.get(environmentOf(call)) ?? [];
@@ -68,6 +75,19 @@ export const adminRoutes: Readonly<Record<string, Route>> = {
       const values = { ...world.secretValues.get(environmentOf(call)), [operation.path.secret_name ?? ""]: value };
       world.secretValues.set(environmentOf(call), values);
       world.environmentSecrets.set(environmentOf(call), Object.keys(values));
+      return ok({}, 201);
+    },
+  },
+  "actions/get-repo-public-key": {
+    needs: ["secrets:read"],
+    answer: () => ok(PUBLIC_KEY),
+  },
+  "actions/create-or-update-repo-secret": {
+    needs: ["secrets:write"],
+    answer: ({ world, body, operation: { path } }) => {
+      world.repositorySecretValues[path.secret_name] = openSecret(body.encrypted_value);
+      if (world.secrets.includes(path.secret_name)) return { status: 204 };
+      world.secrets.push(path.secret_name);
       return ok({}, 201);
     },
   },

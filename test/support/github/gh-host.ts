@@ -40,7 +40,7 @@ export async function startGhHost(world: World, token: string) {
     if (name === undefined) return undefined;
     if (name === "public-key") return PUBLIC_KEY;
     secrets[name] = openSecret(JSON.parse(body).encrypted_value);
-    world.secrets = Object.keys(secrets);
+    world.secrets = [...new Set([...world.secrets, name])];
     return {};
   }
 

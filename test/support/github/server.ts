@@ -93,7 +93,8 @@ export async function startGitHub(world: World): Promise<GitHubServer> {
         ...responseProblems(operation, answer.status, answer.data).map((one) => `answer ${operation.id}: ${one}`),
       );
     }
-    return { answer, headers: { ...limits.headers(), ...headers } };
+    const scopes = token.scopes && { "x-oauth-scopes": token.scopes.join(", ") };
+    return { answer, headers: { ...limits.headers(), ...scopes, ...headers } };
   }
 
   const server = createServer((request, response) => {
@@ -126,9 +127,16 @@ function versionProblems({ id }: Operation, { headers }: IncomingMessage): strin
     : [`${id} does not ask for version ${API_VERSION}`];
 }
 
+const PAID_OPERATIONS = /ruleset|branch-rules|branch-protection|actions-polic|create-or-update-environment/;
+
 function perform(call: Call): Answer {
-  if (call.operation.id !== "users/get-authenticated" && call.operation.path.owner !== call.world.owner)
-    return refused(404, "Not Found");
+  const { world, operation, token } = call;
+  const isHidden =
+    operation.path.owner !== world.owner || (world.isPrivate && token.scopes?.includes("repo") === false);
+  if (operation.id !== "users/get-authenticated" && isHidden) return refused(404, "Not Found");
+  if (world.isFreePlan && world.isPrivate && PAID_OPERATIONS.test(operation.id))
+    return refused(403, "Upgrade to GitHub Pro or make this repository public to enable this feature.");
+
   const route = ROUTES[call.operation.id];
   if (route === undefined) throw new Error(`${call.operation.id} is described, but the server does not play it`);
   if (route.needs.length > 0 && !route.needs.some((need) => allows(call.token, need))) {

@@ -9,7 +9,8 @@ const ADMIN = ["administration:read"];
 export const settingsRoutes: Readonly<Record<string, Route>> = {
   "repos/get": {
     needs: ["metadata:read"],
-    answer: ({ world }) => {
+    answer: ({ world, token }) => {
+      const role = world.roles.get(token.login);
       const {
         source: _source,
         parent: _parent,
@@ -22,6 +23,11 @@ export const settingsRoutes: Readonly<Record<string, Route>> = {
         full_name: "acme/fleet",
         default_branch: world.defaultBranch,
         private: world.isPrivate,
+        permissions: {
+          admin: role?.permission === "admin",
+          push: ["admin", "write"].includes(role?.permission),
+          pull: true,
+        },
         allow_merge_commit: world.mergeMethods.includes("merge"),
         allow_squash_merge: world.mergeMethods.includes("squash"),
         allow_rebase_merge: world.mergeMethods.includes("rebase"),
@@ -114,6 +120,7 @@ export const settingsRoutes: Readonly<Record<string, Route>> = {
     answer: ({ world, operation, body }) => {
       const run = world.id();
       world.dispatches.push({ workflow: operation.path.workflow_id, ...body });
+      world.onDispatch(operation.path.workflow_id);
       if (body.return_run_details !== true) return { status: 204 };
       return ok({ ...exampleOf("workflow-dispatch-response"), workflow_run_id: run });
     },

@@ -10,6 +10,8 @@ export interface Token {
   readonly kind: "installation" | "person";
   /** Scopes such as `issues:write` and `pull_requests:read`. `write` includes `read`. */
   readonly permissions: readonly string[];
+  /** The scopes of a classic or OAuth token, which each response lists. Without `repo`, it finds no private repository. */
+  readonly scopes?: readonly string[];
   /** The expiry on the server's clock, in milliseconds. */
   readonly expiresAt: number;
 }
@@ -104,6 +106,8 @@ export class World {
   /** The ids of GitHub Apps, by the logins of their bots. */
   readonly apps = new Map<string, number>();
   isPrivate = true;
+  /** On the free plan, a private repository has no branch protection, rulesets or environments. */
+  isFreePlan = false;
   mergeMethods = ["merge", "squash", "rebase"];
   /** The git repository, for the requests that open and merge pull requests. `merge` returns false after a conflict. */
   git: {
@@ -112,6 +116,8 @@ export class World {
   };
   readonly labels = new Set<string>();
   readonly dispatches: Made[] = [];
+  /** Is called with the workflow of each dispatch. */
+  onDispatch = (_workflow: string): void => {};
   readonly protections = new Map<string, Made>();
   /** Rules that an organization imposes, by branch. They are listed, but not enforced. */
   readonly rules = new Map<string, Made[]>();
@@ -137,6 +143,8 @@ export class World {
   /** Decrypted secrets, by environment. */
   readonly secretValues = new Map<string, Record<string, string>>();
   secrets: string[] = [];
+  /** The decrypted secrets of the whole repository that the API has stored. */
+  readonly repositorySecretValues: Record<string, string> = {};
   /** Null for a repository without an organization. */
   organizationSecrets: string[] | null = null;
   environments: Made[] = [];
@@ -178,6 +186,7 @@ export class World {
       login: token.login ?? "github-actions[bot]",
       kind: token.kind ?? "installation",
       permissions,
+      scopes: token.scopes,
       expiresAt,
     });
     return name;

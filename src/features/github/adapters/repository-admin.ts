@@ -1,3 +1,4 @@
+import type { ForgeResponse, TokenAccess } from "../../../model/github/forge.ts";
 import type { RepositoryAdmin } from "../../../ports/repository-admin.ts";
 import { callGitHub } from "./call-github.ts";
 import type { GitHubResponseData } from "./client.ts";
@@ -39,11 +40,19 @@ export function repositoryAdmin(repo: GitHubRepo): RepositoryAdmin {
           encrypted_value: sealedBox(value, key),
         });
       }),
+    setRepositorySecret: (secret_name, value) =>
+      callGitHub(async () => {
+        const { key, key_id } = (await actions.getRepoPublicKey(place)).data;
+        const encrypted_value = sealedBox(value, key);
+        return actions.createOrUpdateRepoSecret({ ...place, secret_name, key_id, encrypted_value });
+      }),
+    tokenAccess: () => readTokenAccess(repo),
     deployKeys: () =>
       callGitHub(async () => {
         const keys = await client.paginate(repos.listDeployKeys, { ...place, ...PAGE_SIZE });
-        return keys.map(({ title, read_only, enabled }) => ({
+        return keys.map(({ title, key, read_only, enabled }) => ({
           title,
+          publicKey: key.split(" ", 2).join(" "),
           canWrite: !read_only,
           isEnabled: enabled ?? true,
         }));
@@ -57,6 +66,20 @@ export function repositoryAdmin(repo: GitHubRepo): RepositoryAdmin {
         }),
       ),
   };
+}
+
+/** The scopes are read from the user, because a token without `repo` does not find a private repository. */
+async function readTokenAccess({ client, place }: GitHubRepo): ForgeResponse<TokenAccess> {
+  const user = await callGitHub(() => client.rest.users.getAuthenticated());
+  const isApp = user.kind === "failed" && user.code === "forbidden";
+  if (isApp) return { kind: "ok", value: { scopes: null, isAdministrator: null } };
+  if (user.kind === "failed") return user;
+
+  // Tokens without scopes lack the header, or have an empty one.
+  const scopes = user.value.headers["x-oauth-scopes"]?.match(/[^\s,]+/g) ?? null;
+  const repository = await callGitHub(() => client.rest.repos.get(place));
+  const isAdministrator = repository.kind === "ok" ? (repository.value.data.permissions?.admin ?? null) : null;
+  return { kind: "ok", value: { scopes, isAdministrator } };
 }
 
 type ProtectionRule = NonNullable<GitHubResponseData<"repos", "getEnvironment">["protection_rules"]>[number];

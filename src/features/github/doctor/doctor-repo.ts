@@ -1,12 +1,14 @@
 import { referencesOf } from "../../../desired/edit/referenced-writes.ts";
 import { loadDesired } from "../../../desired/load-desired.ts";
 import { stateSigners } from "../../../desired/state-signers.ts";
+import type { RepositorySettings } from "../../../model/github/forge.ts";
 import type { WorkflowFile } from "../../../model/github/workflow-file.ts";
 import { pickJsonFields } from "../../../output/json/fields.ts";
 import { type CommandResult, EXIT, refused } from "../../../output/result.ts";
 import type { Forge } from "../../../ports/forge.ts";
 import type { Repository } from "../../../ports/repository.ts";
 import { deployKeyFindings, readDeployKeyState } from "../setup/deploy-key.ts";
+import { requireReadable } from "../setup/setup-step.ts";
 import { RELEASE_LAUNCHER } from "../workflows/templates/release-launcher.ts";
 import { isForeignWorkflow } from "../workflows/templates/stamp.ts";
 import { pathFilterFindings, workflowFindings, workflowTriggers } from "../workflows/workflow-findings.ts";
@@ -19,6 +21,7 @@ import type { RepoFinding } from "./repo-finding.ts";
 import {
   defaultBranchFindings,
   freePlanFindings,
+  isFreePlan,
   keyFindings,
   observedBranchFinding,
   observedHistoryFinding,
@@ -41,14 +44,34 @@ export interface DoctorPorts {
  * Runs `doctor --repo`, which checks the GitHub repository's settings. It exits with 1 if a setting is wrong or the
  * token cannot read it.
  */
-export async function runDoctorRepo({ repository, forge, workflows }: DoctorPorts): Promise<CommandResult> {
-  const settings = await forge.settings();
+export async function runDoctorRepo(ports: DoctorPorts): Promise<CommandResult> {
+  const settings = await ports.forge.settings();
   if (settings.repository.kind === "failed") {
     const { code, message, hint } = settings.repository;
     return refused({ code, message: `the repository cannot be read: ${message}`, hint }, EXIT.failed);
   }
 
-  const { name, defaultBranch, private: isPrivate, mergeMethods } = settings.repository.value;
+  const { name, defaultBranch } = settings.repository.value;
+  const findings = await listRepoFindings(ports, settings);
+  const bad = findings.some(({ level }) => level === "problem" || level === "unknown");
+
+  return {
+    exitCode: bad ? EXIT.failed : EXIT.ok,
+    document: {
+      ok: !bad,
+      repository: name,
+      default_branch: defaultBranch,
+      findings: findings.map((finding) => pickJsonFields(finding, "code", "level", "about", "found", "change")),
+    },
+    text: (paint) => renderDoctorRepo(name, findings, paint),
+  };
+}
+
+export async function listRepoFindings(
+  { repository, forge, workflows }: DoctorPorts,
+  settings: RepositorySettings,
+): Promise<readonly RepoFinding[]> {
+  const { defaultBranch, private: isPrivate, mergeMethods } = requireReadable(settings.repository);
   const files = await repository.workingTree();
   const { state } = loadDesired(files);
   const fleet = state?.fleet;
@@ -64,12 +87,12 @@ export async function runDoctorRepo({ repository, forge, workflows }: DoctorPort
   const present = listed.filter(({ file }) => file !== RELEASE_LAUNCHER);
   const releases = listed.some(({ file, text }) => file === RELEASE_LAUNCHER && !isForeignWorkflow(text));
   const reconcile = present.find(({ file }) => file === "reconcile.yml")?.text ?? "";
-  const isFree = main.rules.kind === "failed" && main.rules.isPlanLimit === true;
+  const isFree = isFreePlan(main);
   const unlessFree = (those: readonly RepoFinding[]): readonly RepoFinding[] => (isFree ? [] : those);
   const secrets = isFree ? null : await forge.environmentSecrets(SSH_KEY_ENVIRONMENT);
 
   const isSigned = Boolean(fleet?.sshSigner);
-  const findings: readonly RepoFinding[] = [
+  return [
     visibilityFinding(isPrivate),
     ...unlessFree([...defaultBranchFindings(main), ...reviewFindings(main)]),
     ...(releases ? [await releaseFinding(forge, main, mergeMethods)] : []),
@@ -97,16 +120,4 @@ export async function runDoctorRepo({ repository, forge, workflows }: DoctorPort
     ...workflowFindings(present, queue),
     ...(referencesOf(files).length > 0 ? pathFilterFindings(present) : []),
   ];
-  const bad = findings.some(({ level }) => level === "problem" || level === "unknown");
-
-  return {
-    exitCode: bad ? EXIT.failed : EXIT.ok,
-    document: {
-      ok: !bad,
-      repository: name,
-      default_branch: defaultBranch,
-      findings: findings.map((finding) => pickJsonFields(finding, "code", "level", "about", "found", "change")),
-    },
-    text: (paint) => renderDoctorRepo(name, findings, paint),
-  };
 }

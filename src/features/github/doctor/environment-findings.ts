@@ -11,10 +11,11 @@ export const COMMENT_ENVIRONMENT = "rollcall-record";
  */
 export const GITHUB_ENVIRONMENTS = [SSH_KEY_ENVIRONMENT, COMMENT_ENVIRONMENT];
 export const PUSH_SECRET = "ROLLCALL_PUSH_KEY";
+export const SIGNING_SECRET = "ROLLCALL_SIGNING_KEY";
 export const PARCEL_SECRET = "ROLLCALL_PARCEL_KEY";
 
 /** The secrets to check besides the SSH key, which has its own finding. */
-const OTHER_KEYS = ["ROLLCALL_AGE_KEY", "ROLLCALL_SIGNING_KEY", PUSH_SECRET, PARCEL_SECRET];
+const OTHER_KEYS = ["ROLLCALL_AGE_KEY", SIGNING_SECRET, PUSH_SECRET, PARCEL_SECRET];
 
 /** Checks that only the default branch can read the keys. */
 export async function environmentFindings(

@@ -244,6 +244,10 @@ export function keyFindings(
   ];
 }
 
+export function isFreePlan({ rules }: EffectiveBranchProtection): boolean {
+  return rules.kind === "failed" && rules.isPlanLimit === true;
+}
+
 /** Replaces the checks of rules and environments, which a private repository on the free plan cannot have. */
 export function freePlanFindings({ secrets }: RepositorySettings, isSigned: boolean): readonly RepoFinding[] {
   return [

@@ -13,11 +13,19 @@ export function hasCommentSigner(files: DesiredFiles): boolean {
 
 /** Lists the key for parcels only. An earlier key stays, because the parcels that it signed may still be due. */
 export function addCommentSigner(files: DesiredFiles, publicKey: string): FileWrite {
+  return addSigner(files, { name: COMMENT_SIGNER, namespace: "rollcall-parcel" }, publicKey);
+}
+
+export function addSigner(
+  files: DesiredFiles,
+  { name, namespace }: { readonly name: string; readonly namespace: string },
+  publicKey: string,
+): FileWrite {
   const before = signersOf(files).replace(/(?<=[^\n])$/, "\n");
-  const line = `${COMMENT_SIGNER} namespaces="rollcall-parcel" ${publicKey.trim().split(" ", 2).join(" ")}`;
+  const line = `${name} namespaces="${namespace}" ${publicKey.trim().split(" ", 2).join(" ")}`;
   return { path: ALLOWED_SIGNERS, text: `${before}${line}\n` };
 }
 
-function signersOf(files: DesiredFiles): string {
+export function signersOf(files: DesiredFiles): string {
   return new TextDecoder().decode(files.read(ALLOWED_SIGNERS)?.bytes() ?? new Uint8Array());
 }

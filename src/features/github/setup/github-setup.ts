@@ -1,4 +1,5 @@
 import { ALLOWED_SIGNERS } from "../../../desired/layout.ts";
+import { once } from "../../../kit/cached.ts";
 import { RefusedError } from "../../../kit/expected-error.ts";
 import type { ForgeEnvironment, ForgeResponse, RepositorySettings } from "../../../model/github/forge.ts";
 import { formatCommand } from "../../../model/next-step.ts";
@@ -15,9 +16,17 @@ import { REQUIRED_CHECK, visibilityFinding } from "../doctor/repo-findings.ts";
 import { AGE_SECRET, secretFindings } from "../doctor/secret-findings.ts";
 import { addCommentSigner, COMMENT_SIGNER, hasCommentSigner } from "./comment-signing.ts";
 import { defaultBranchSteps } from "./setup-default-branch.ts";
-import { observedSteps } from "./setup-observed.ts";
+import { deployKeySteps, observedSteps } from "./setup-observed.ts";
 import { type AgeKey, ageKeySteps, sshKeySteps, storedSecrets } from "./setup-secrets.ts";
-import { ACCESS_HINT, refuseSetup, requireReadable, type SetupPorts, type SetupStep } from "./setup-step.ts";
+import {
+  ACCESS_HINT,
+  type KeySteps,
+  refuseSetup,
+  requireReadable,
+  type SettingPorts,
+  type SetupPorts,
+  type SetupStep,
+} from "./setup-step.ts";
 
 /** An option that is null or absent keeps what the repository has. */
 export interface SetupOptions {
@@ -42,21 +51,21 @@ export async function runGitHubSetup(ports: SetupPorts, options: SetupOptions): 
 
   const { forge } = ports;
   const settings = await forge.settings();
-  const { name, defaultBranch, actionsApp, private: isPrivate } = requireReadable(settings.repository);
+  const { name, defaultBranch, private: isPrivate } = requireReadable(settings.repository);
   const environments = requireReadable(settings.environments);
-  const { ageKey = null, approvals = null, adminPush = null } = options;
-  const restricting = await environmentSteps(forge, environments, defaultBranch);
-  const stored = await storedSecrets(forge, environments);
+  const { ageKey = null } = options;
+  const readStored = once(() => storedSecrets(forge, environments));
 
-  const own = requireReadable(await forge.ownRulesets());
-  const check = { name: REQUIRED_CHECK, app: actionsApp };
+  const target = { settings, branch: defaultBranch, observed: state.fleet.observedBranch };
+  const keys: KeySteps = {
+    secrets: async () => [
+      ...sshKeySteps(forge, await readStored(), state.fleet, options.sshKey),
+      ...ageKeySteps(forge, await readStored(), files, ageKey),
+    ],
+    deployKey: () => deployKeySteps(forge, ports.newKeyPair()),
+  };
   const steps = [
-    ...restricting,
-    ...sshKeySteps(forge, stored, state.fleet, options.sshKey),
-    ...ageKeySteps(forge, stored, files, ageKey),
-    ...tokenSteps(forge, settings),
-    ...(await defaultBranchSteps(ports, own, { branch: defaultBranch, check, approvals, app: options.releaseApp })),
-    ...(await observedSteps(ports, environments, own, { observed: state.fleet.observedBranch, adminPush })),
+    ...(await settingSteps(ports, target, keys, options)),
     ...(options.commentSigning ? await commentSigningSteps(ports, environments, files) : []),
   ];
 
@@ -76,6 +85,7 @@ export async function runGitHubSetup(ports: SetupPorts, options: SetupOptions): 
   const changes = steps.map(({ what }) => what);
   const workflow = await ports.mergedWorkflow("reconcile.yml");
 
+  const stored = await readStored();
   const secrets = { kind: "ok", value: ageKey === null ? stored : [...stored, AGE_SECRET] } as const;
   const left = [
     visibilityFinding(isPrivate),
@@ -100,6 +110,35 @@ export async function runGitHubSetup(ports: SetupPorts, options: SetupOptions): 
         "",
       ].join("\n"),
   };
+}
+
+interface SetupTarget {
+  readonly settings: RepositorySettings;
+  /** The default branch, which an empty repository gets only with its first push. */
+  readonly branch: string;
+  readonly observed: string;
+}
+
+/** Returns the steps that create the missing environments, secrets and rules, in the order in which they must run. */
+export async function settingSteps(
+  ports: SettingPorts,
+  { settings, branch, observed }: SetupTarget,
+  keys: KeySteps,
+  { approvals = null, adminPush = null, releaseApp }: Pick<SetupOptions, "approvals" | "adminPush" | "releaseApp">,
+): Promise<readonly SetupStep[]> {
+  const { forge } = ports;
+  const environments = requireReadable(settings.environments);
+  const restricting = await environmentSteps(forge, environments, branch);
+
+  const own = requireReadable(await forge.ownRulesets());
+  const check = { name: REQUIRED_CHECK, app: requireReadable(settings.repository).actionsApp };
+  return [
+    ...restricting,
+    ...(await keys.secrets()),
+    ...tokenSteps(forge, settings),
+    ...(await defaultBranchSteps(ports, own, { branch, check, approvals, app: releaseApp })),
+    ...(await observedSteps(ports, environments, own, { observed, adminPush, deployKey: keys.deployKey })),
+  ];
 }
 
 async function environmentSteps(
@@ -127,7 +166,7 @@ async function environmentSteps(
   return steps;
 }
 
-function tokenSteps(forge: Forge, { workflowToken }: RepositorySettings): readonly SetupStep[] {
+export function tokenSteps(forge: Forge, { workflowToken }: RepositorySettings): readonly SetupStep[] {
   if (requireReadable(workflowToken).default === "read") return [];
   return [{ what: "make the tokens of all workflows read-only by default", run: () => forge.makeTokensReadOnly() }];
 }

@@ -6,7 +6,7 @@ import type { RequiredCheck } from "../../../ports/repository-admin.ts";
 import { defaultBranchFindings, RULES_SETTINGS_PATH } from "../doctor/repo-findings.ts";
 import { requiredApprovals, reviewFindings } from "../doctor/review-findings.ts";
 import { isForeignWorkflow } from "../workflows/templates/stamp.ts";
-import { refuseSetup, requireReadable, type SetupPorts, type SetupStep } from "./setup-step.ts";
+import { refuseSetup, requireReadable, type SettingPorts, type SetupStep } from "./setup-step.ts";
 
 const BRANCH_FINDINGS = ["required-check", "pull-request-required", "stale-approvals", "no-force-push"];
 const APPROVALS_RULESET = "approvals";
@@ -23,7 +23,7 @@ interface BranchRequest {
 
 /** Returns the steps that protect the default branch, or complete its protection. */
 export async function defaultBranchSteps(
-  ports: SetupPorts,
+  ports: SettingPorts,
   own: readonly OwnRuleset[],
   request: BranchRequest,
 ): Promise<readonly SetupStep[]> {
@@ -77,7 +77,7 @@ interface SharedApprovals {
 }
 
 async function protectionSteps(
-  { forge, mergedWorkflow }: SetupPorts,
+  { forge, mergedWorkflow }: SettingPorts,
   guard: EffectiveBranchProtection,
   request: BranchRequest,
   { approvals, outdated, hasApp }: SharedApprovals,

@@ -12,17 +12,18 @@ import {
   readDeployKeyState,
   TOKEN_WARNING,
 } from "./deploy-key.ts";
-import { refuseSetup, requireReadable, type SetupPorts, type SetupStep } from "./setup-step.ts";
+import { type KeySteps, refuseSetup, requireReadable, type SettingPorts, type SetupStep } from "./setup-step.ts";
 
 interface ObservedRequest {
   readonly observed: string;
   /** Whether administrators may push. Null keeps an earlier choice, and lets them if there is none. */
   readonly adminPush: boolean | null;
+  readonly deployKey: KeySteps["deployKey"];
 }
 
 /** Returns the steps that protect the observed branches. A ruleset cannot exempt a job's token, so the workflows get a deploy key. */
 export async function observedSteps(
-  ports: SetupPorts,
+  ports: SettingPorts,
   environments: readonly ForgeEnvironment[],
   own: readonly OwnRuleset[],
   request: ObservedRequest,
@@ -43,7 +44,7 @@ export async function observedSteps(
         `${file} on the default branch does not use ${PUSH_SECRET}, and would be locked out`,
         `run ${formatCommand("workflows", "--write")} and merge; in a file that you edited, add ssh-key: \${{ secrets.${PUSH_SECRET} }} to the first checkout`,
       );
-  return [...(deployKeyProblem(key) === null ? [] : deployKeySteps(ports)), ...rules];
+  return [...(deployKeyProblem(key) === null ? [] : request.deployKey(key)), ...rules];
 }
 
 function branchesOf({ observed }: ObservedRequest): readonly string[] {
@@ -106,19 +107,25 @@ function historyStep(forge: Forge, observed: string): SetupStep {
 }
 
 /** The key is added first, because a checkout would fail with a secret that GitHub does not know. */
-function deployKeySteps({ forge, newKeyPair }: SetupPorts): readonly SetupStep[] {
-  const pair = newKeyPair();
+export function deployKeySteps(
+  forge: Forge,
+  pair: { readonly private: string; readonly public: string },
+): readonly SetupStep[] {
   return [
-    {
-      what: "add a new deploy key with write access",
-      run: () => forge.addDeployKey(DEPLOY_KEY_TITLE, pair.public.trim()),
-      hint: ORGANIZATION_SETTING,
-      warning: TOKEN_WARNING,
-    },
+    addDeployKeyStep(forge, pair.public),
     ...GITHUB_ENVIRONMENTS.map((name) => ({
       what: `store that key as the secret ${PUSH_SECRET} in ${name}`,
       run: () => forge.setSecret(name, PUSH_SECRET, pair.private),
       hint: `delete the deploy key "${DEPLOY_KEY_TITLE}" under Settings → Deploy keys, so that the next attempt replaces it`,
     })),
   ];
+}
+
+export function addDeployKeyStep(forge: Forge, publicKey: string): SetupStep {
+  return {
+    what: "add a new deploy key with write access",
+    run: () => forge.addDeployKey(DEPLOY_KEY_TITLE, publicKey.trim()),
+    hint: ORGANIZATION_SETTING,
+    warning: TOKEN_WARNING,
+  };
 }

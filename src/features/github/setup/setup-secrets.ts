@@ -1,5 +1,6 @@
 import type { Fleet } from "../../../desired/desired-state.ts";
 import type { ForgeEnvironment } from "../../../model/github/forge.ts";
+import { formatCommand } from "../../../model/next-step.ts";
 import { RECIPIENTS_FILE } from "../../../model/secret/managed-secret.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import type { Forge } from "../../../ports/forge.ts";
@@ -9,8 +10,7 @@ import { AGE_KEY_RECIPE, AGE_SECRET } from "../doctor/secret-findings.ts";
 import { refuseSetup, requireReadable, type SetupStep } from "./setup-step.ts";
 
 /** How to get a key without a passphrase that the nodes accept. */
-export const SSH_KEY_RECIPE =
-  'make one for CI with ssh-keygen -t ed25519 -N "" -f ~/.ssh/fleet-ci, and let the nodes accept it; see rollcall manual github#setup';
+export const SSH_KEY_RECIPE = `make one for CI with ssh-keygen -t ed25519 -N "" -f ~/.ssh/fleet-ci, and let the nodes accept it; ${formatCommand("github bootstrap")} does both`;
 
 export interface AgeKey {
   readonly text: string;

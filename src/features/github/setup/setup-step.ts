@@ -3,6 +3,7 @@ import type { ForgeAnswer, ForgeResponse } from "../../../model/github/forge.ts"
 import type { DesiredEditor } from "../../../ports/desired-editor.ts";
 import type { Forge } from "../../../ports/forge.ts";
 import type { Repository } from "../../../ports/repository.ts";
+import type { DeployKeyState } from "./deploy-key.ts";
 
 export interface SetupPorts {
   readonly repository: Pick<Repository, "workingTree">;
@@ -11,6 +12,15 @@ export interface SetupPorts {
   readonly newKeyPair: () => { readonly private: string; readonly public: string };
   /** Returns the text of a workflow on the default branch, or an empty string if it does not exist. */
   readonly mergedWorkflow: (file: string) => Promise<string>;
+}
+
+export type SettingPorts = Pick<SetupPorts, "forge" | "mergedWorkflow">;
+
+/** The steps that handle private keys. `github setup` may replace a key, and `github bootstrap` never does. */
+export interface KeySteps {
+  readonly secrets: () => Promise<readonly SetupStep[]>;
+  /** It is called only if the workflows lack a deploy key that works. */
+  readonly deployKey: (present: DeployKeyState) => readonly SetupStep[];
 }
 
 /** One change that `github setup` lists, and makes with `--apply`. */

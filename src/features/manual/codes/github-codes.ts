@@ -33,6 +33,15 @@ export const GITHUB_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
     "The workflows need rollcall's action. Add the remote origin so that a copy can be pushed there, or name one: --action OWNER/rollcall@COMMIT.",
   "setup-blocked":
     "The repository is not ready for its settings, and nothing was changed. Follow the hint, then run rollcall github setup again.",
+  "setup-incomplete":
+    "rollcall doctor --repo finds a problem that only you can fix. Fix it, then run rollcall github bootstrap --apply again.",
+  "diverged-clone":
+    "This clone and origin each have commits, or observed state, that the other lacks. Bring them together as the hint says.",
+  "no-node-reached": "No node can be reached, or none accepts CI's SSH key, so that key was not stored on GitHub.",
+  "other-branch": "The workflows run on GitHub's default branch. Switch to it, or make the fleet's branch the default.",
+  "rollouts-pending":
+    "The first scheduled run would continue a rollout without a review. Finish it from your clone before you move to GitHub.",
+  "token-scope": "The token, or git's login, lacks the scope repo or workflow. Add it with gh auth refresh --scopes.",
   "state-missing":
     "Nodes already belong to this fleet, but its observed state is not here, so pauses and failures are unknown. Push the observed branches from the clone that has them. If they are lost: rollcall reconcile --state-lost --reason …",
   "workflow-changed":

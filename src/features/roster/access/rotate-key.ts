@@ -73,7 +73,7 @@ function declaredKeys(works: readonly NodeWork[], { removed }: KeyRotation): Ref
   return null;
 }
 
-function containsKey(resource: DeclaredResource, keys: readonly string[]): boolean {
+export function containsKey(resource: DeclaredResource, keys: readonly string[]): boolean {
   const { spec, content } = resource;
   if (!isDeclaredPresent(resource)) return false;
   const text = content === null || content.size > MAX_KEY_FILE_BYTES ? "" : new TextDecoder().decode(content.bytes());

@@ -4,6 +4,7 @@ import { applyUnrecordedSteps } from "../../../engine/visit/apply-unrecorded-ste
 import { inParallel } from "../../../kit/in-parallel.ts";
 import { formatAuthorizedKey, parseAuthorizedKey } from "../../../kit/ssh/authorized-key.ts";
 import { ACCOUNT_FILES, accountOf } from "../../../model/node/accounts.ts";
+import type { NodeFacts } from "../../../model/node/node-facts.ts";
 import type { Step } from "../../../model/node/node-operation.ts";
 import { NO_QUERIES } from "../../../model/node/node-query.ts";
 import { writeKeyFile } from "../../../resources/user/authorized-keys.ts";
@@ -97,12 +98,15 @@ async function checkOldKeyRejected({ target }: NodeWork, { transport, runId }: R
   return answer.outcome === "auth-failed" ? null : `whether the old key still opens it is unknown: ${answer.message}`;
 }
 
-/** Edits the authorized_keys files of the controller's login account. Returns an error message, or null on success. */
-async function editAuthorizedKeys(
-  { target }: NodeWork,
-  run: RunContext,
-  edit: (lines: readonly string[], file: KeyFile, login: SshLoginSettings) => readonly string[],
-): Promise<string | null> {
+interface LoginKeyFiles {
+  readonly holder: { readonly name: string; readonly home: string };
+  readonly group: string;
+  readonly login: SshLoginSettings;
+  readonly facts: NodeFacts;
+}
+
+/** Reads the authorized_keys files of the controller's login account, or returns why they cannot be edited. */
+export async function readKeyFiles({ target }: NodeWork, run: RunContext): Promise<LoginKeyFiles | string> {
   const name = target.user;
   const accounts = await run.transport.observe(target, { ...NO_QUERIES, texts: [...ACCOUNT_FILES] });
   if (accounts.kind === "failure") return accounts.message;
@@ -126,19 +130,29 @@ async function editAuthorizedKeys(
   // Never overwrite a file that could not be read, such as a symlink or an oversized file.
   const unread = login.own.find(({ keys }) => keys === null);
   if (unread !== undefined) return `${unread.path} is no small regular file`;
+  return { holder, group: account.group, login, facts: seen.facts };
+}
 
+/** Edits the authorized_keys files of the controller's login account. Returns an error message, or null on success. */
+export async function editAuthorizedKeys(
+  work: NodeWork,
+  run: RunContext,
+  edit: (lines: readonly string[], file: KeyFile, login: SshLoginSettings) => readonly string[],
+): Promise<string | null> {
+  const read = await readKeyFiles(work, run);
+  if (typeof read === "string") return read;
+
+  const { holder, group, login, facts } = read;
   const operations = login.own.flatMap((file) => {
-    const text = new TextDecoder().decode(seen.facts.texts.get(file.path) ?? new Uint8Array());
+    const text = new TextDecoder().decode(facts.texts.get(file.path) ?? new Uint8Array());
     const lines = text.split("\n").filter((line) => line !== "");
     const wanted = edit(lines, file, login).map((line) => `${line}\n`);
-    return wanted.length === lines.length
-      ? []
-      : writeKeyFile(holder, account.group, file.path, wanted.join(""), seen.facts);
+    return wanted.length === lines.length ? [] : writeKeyFile(holder, group, file.path, wanted.join(""), facts);
   });
   if (operations.length === 0) return null;
 
-  const step: Step = { role: "key", resource: `user:${name}`, needs: [], operations };
-  const result = await applyUnrecordedSteps(target, seen.facts, { steps: [step] }, run);
+  const step: Step = { role: "key", resource: `user:${holder.name}`, needs: [], operations };
+  const result = await applyUnrecordedSteps(work.target, facts, { steps: [step] }, run);
   if ("kind" in result) return result.message;
 
   const [done] = result;
