@@ -10,6 +10,7 @@ import { revokesAccess } from "../../plan/isolation/revokes-access.ts";
 import { assetsOf } from "../../resources/assets.ts";
 import { isStack } from "../../resources/compose/find-stack.ts";
 import { isFirstStart } from "../../resources/compose/release/stack-actions.ts";
+import { plansToKeepContainers } from "../../resources/compose/release/takeover-question.ts";
 import { declaredServices } from "../../resources/declared-services.ts";
 import { resourceType } from "../../resources/index.ts";
 import type { Assignment } from "../../units/contract.ts";
@@ -37,16 +38,20 @@ interface JointGroup {
   readonly before: ObservedNode;
 }
 
-/** Selects the first of these units that can share a visit, by the node's latest check. Returns null if those are fewer than two. */
+/**
+ * Selects the first of these units that can share a visit, by the node's latest check. Returns null if those are fewer
+ * than two. `kept` names the stacks whose takeover replaces no container.
+ */
 export function selectJointGroup(
   parts: readonly JointVisitPart[],
   node: string,
   checks: CheckCache,
+  kept: ReadonlySet<string>,
 ): JointGroup | null {
   const [first] = parts;
   if (first === undefined || parts.length < 2) return null;
   // The first two often decide, and are much cheaper to compare than all.
-  if (parts.length > 2 && selectJointGroup(parts.slice(0, 2), node, checks) === null) return null;
+  if (parts.length > 2 && selectJointGroup(parts.slice(0, 2), node, checks, kept) === null) return null;
 
   const observed = observeInOrder(parts, node, checks);
   if (observed === null) return null;
@@ -54,11 +59,11 @@ export function selectJointGroup(
   const interrupted = parts.findIndex(
     ({ unit, attempt }) => attempt.earlier?.result === "begun" && storedAttempts(observed.facts, unit.id).length > 0,
   );
-  const count = interrupted === -1 ? countIndependentUnits(observed) : interrupted;
-  if (count < parts.length) return selectJointGroup(parts.slice(0, count), node, checks);
+  const count = interrupted === -1 ? countIndependentUnits(observed, kept) : interrupted;
+  if (count < parts.length) return selectJointGroup(parts.slice(0, count), node, checks, kept);
 
   const changes = parts.map(({ attempt, target }) => ({ earlier: attempt.earlier, digest: target.digest }));
-  return { first, parts, before: asJointVisit(withSharedHealthExpectation(observed, changes)) };
+  return { first, parts, before: asJointVisit(withSharedHealthExpectation(observed, changes), kept) };
 }
 
 /** The node's file may list its roles in another order than the run has. */
@@ -74,10 +79,12 @@ function observeInOrder(parts: readonly JointVisitPart[], node: string, checks: 
 }
 
 /** Returns how many of the observed units, counted from the first, cannot affect each other. */
-function countIndependentUnits(observed: ObservedNode): number {
+function countIndependentUnits(observed: ObservedNode, kept: ReadonlySet<string>): number {
   const { entries, work } = observed;
   const revoking = entries.filter(revokesAccess).map(({ role }) => role.name);
-  const affecting = work.roles.every(({ independent }) => independent === true) ? [] : listAffectingRoles(observed);
+  const affecting = work.roles.every(({ independent }) => independent === true)
+    ? []
+    : listAffectingRoles(observed, kept);
 
   // A step in a role that is not applied, such as a restart, may be caused by any of them.
   const places = [...revoking, ...affecting].map((name) => work.roles.findIndex((role) => role.name === name));
@@ -85,9 +92,9 @@ function countIndependentUnits(observed: ObservedNode): number {
 }
 
 /** Lists the roles that have side effects, or whose steps depend on what an earlier one of them does. */
-function listAffectingRoles(observed: ObservedNode): readonly string[] {
+function listAffectingRoles(observed: ObservedNode, kept: ReadonlySet<string>): readonly string[] {
   const { entries, facts, work } = observed;
-  const firstStarts = listFirstStarts(observed);
+  const harmless = listHarmlessStacks(observed, kept);
   const units = new Map(work.roles.map((role) => [role.name, unitsOf(role)]));
 
   const isIndependent = (step: Step): boolean => {
@@ -95,19 +102,25 @@ function listAffectingRoles(observed: ObservedNode): readonly string[] {
     const own = units.get(role);
     if (own === undefined || confirm === true || needs.some((name) => name !== role && units.has(name))) return false;
 
-    const isNewStack = firstStarts.some((entry) => entry.role.name === role && entry.resource.spec.id === resource);
-    return isNewStack || operations.every((operation) => isPlain(operation, own));
+    const isHarmless = harmless.some((entry) => entry.role.name === role && entry.resource.spec.id === resource);
+    return isHarmless || operations.every((operation) => isPlain(operation, own));
   };
   const steps = planSteps(entries, affectedRoles(work), facts).steps.filter((step) => !isIndependent(step));
 
   // An earlier role may bring what a blocked one lacks.
   const blocked = entries.filter(isStoppingError).map(({ role }) => role.name);
-  const deferred = firstStarts.length === 0 ? [] : resourcesAfterCheckpoint(entries, work.roles);
+  const deferred = harmless.length === 0 ? [] : resourcesAfterCheckpoint(entries, work.roles);
   return [...[...steps, ...deferred].map(({ role }) => role), ...blocked, ...listSharingRoles(observed)];
 }
 
-function listFirstStarts({ entries, facts }: ObservedNode): readonly DriftEntry[] {
-  return entries.filter(({ resource, finding }) => isStack(resource) && isFirstStart(resource.spec, finding, facts));
+/** Lists the changes of stacks that take no container down: first starts, and takeovers that keep all. */
+function listHarmlessStacks({ entries, facts }: ObservedNode, kept: ReadonlySet<string>): readonly DriftEntry[] {
+  return entries.filter(({ resource, finding }) => {
+    if (!isStack(resource)) return false;
+
+    const { spec } = resource;
+    return isFirstStart(spec, finding, facts) || (kept.has(spec.name) && plansToKeepContainers(spec, finding, facts));
+  });
 }
 
 /** Returns whether an operation has no side effects, and touches only its role's own `units` and stacks. */
@@ -136,14 +149,14 @@ function listSharingRoles({ entries, work }: ObservedNode): readonly string[] {
 }
 
 /**
- * Prepares the node for one visit of independent units. Their steps are interleaved, unless they start stacks. Those go
+ * Prepares the node for one visit of independent units. Their steps are interleaved, unless they have stacks. Those go
  * one after the other, because one may need another without saying so, and each has the time of a whole visit.
  */
-function asJointVisit(observed: ObservedNode): ObservedNode {
+function asJointVisit(observed: ObservedNode, kept: ReadonlySet<string>): ObservedNode {
   const { work, facts, startedAt, finishedAt } = observed;
   if (work.roles.every(({ independent }) => independent === true)) return observed;
 
-  if (listFirstStarts(observed).length > 0) {
+  if (listHarmlessStacks(observed, kept).length > 0) {
     const single = work.target.visitTimeoutMs;
     const visitTimeoutMs = Math.max(single, Math.min(single * work.roles.length, MAX_VISIT_MS));
     return { ...observed, work: { ...work, target: { ...work.target, visitTimeoutMs } } };

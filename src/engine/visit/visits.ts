@@ -23,6 +23,7 @@ import { withHealthBeforeInterruption } from "./interrupted-change.ts";
 import { selectJointGroup } from "./joint-group.ts";
 import { type JointVisitPart, ofUnit, runJointVisit } from "./joint-visit.ts";
 import { keepValidations } from "./keep-validations.ts";
+import { KeptStacks } from "./kept-stacks.ts";
 import type { LateCheckScope } from "./late-failures.ts";
 import { rollBackLateFailures } from "./late-failures.ts";
 import { type ApplyAttemptContext, isResumed, isUnfinishedAttempt, type VisitResult, visitKind } from "./markers.ts";
@@ -45,6 +46,7 @@ export class Visits {
   readonly skippedCommands = new SkippedCommands();
   readonly checks: CheckCache;
   readonly selfChecks: SelfCheckRecords;
+  readonly #keptStacks: KeptStacks;
   readonly #started = new StartedServices();
   readonly #commands = new Map<string, Promise<unknown>>();
   /** For each node, the units that were applied there and whose rollback scripts are still on it. */
@@ -52,6 +54,7 @@ export class Visits {
 
   constructor(fleet: CheckedFleet, checks = new CheckCache(fleet)) {
     this.checks = checks;
+    this.#keptStacks = new KeptStacks(checks);
     this.selfChecks = new SelfCheckRecords(fleet, checks);
   }
 
@@ -230,7 +233,8 @@ export class Visits {
     if (check === undefined || check.outcome !== null)
       return new Map(candidates.map((part) => [part, notVisited(name, check)]));
 
-    const group = selectJointGroup(candidates, name, this.checks);
+    const roles = candidates.map(({ unit }) => ownerOf(unit.id));
+    const group = selectJointGroup(candidates, name, this.checks, await this.#keptStacks.find(name, roles, run));
     if (group === null) return null;
 
     const { first, parts, before } = group;

@@ -30,6 +30,13 @@ export function disownStack(
   removeFile(node, stackRecordPath(name));
 }
 
+/** Returns the ids of a stack's containers that were created from no known definition. */
+export function listForeignContainers({ engine }: MemoryNode, name: string): readonly string[] {
+  return engine.containers
+    .filter(({ stack, configuration }) => stack === name && !engine.configurations.has(configuration))
+    .map(({ id }) => id);
+}
+
 /** Brings back a stack that is declared absent, and that an audit has still found. */
 export function replayRemainingStack(
   node: MemoryNode,

@@ -1,5 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { debianNode } from "../../../../src/adapters/memory/debian-node.ts";
+import { putFile } from "../../../../src/simulation/files/file-operations.ts";
+import { disownStack } from "../../../../src/simulation/stacks/disown-stack.ts";
 import { simulatedImageId } from "../../../../src/simulation/stacks/memory-engine.ts";
 import { FleetDesk } from "../../../support/workspace/fleet-desk.ts";
 
@@ -218,6 +220,90 @@ it("a replaced machine gets its stacks in one visit", async () => {
   await server.desk.audit();
 
   expect(await server.reconcile()).toMatchObject({ visits: "abcd", waits: 1 });
+});
+
+describe("a takeover", () => {
+  /** Returns a fleet that declares `roles`, and whose node runs the stacks of `found` without a record of them. */
+  async function foundRunning(roles: Record<string, Role> = {}, found: Record<string, Role> = {}): Promise<Server> {
+    const source = new Server(found);
+    await source.reconcile();
+    for (const name of NAMES) disownStack(source.machine, name, { containers: { app: { state: "running" } } }, []);
+
+    const server = new Server(roles);
+    const { engine, files } = source.machine;
+    Object.assign(server.machine, { engine, starts: source.machine.starts });
+    for (const name of NAMES)
+      for (const path of ["", "/compose.yaml", "/.env"].map((file) => `/srv/${name}${file}`))
+        server.machine.files.put(path, files.get(path));
+    return server;
+  }
+
+  const listIds = ({ machine }: Server) => machine.engine.containers.map(({ id, start }) => `${id} ${start}`).sort();
+  const withVariables = (env) => ({ b: { tag: "${TAG}", stack: { env } } });
+
+  it.each([
+    ["unchanged stacks", {}, {}],
+    ["a stack with a variable that nothing reads", withVariables({ TAG: "1", NOTE: "x" }), withVariables({ TAG: "1" })],
+    ["a role with a health check", { b: { keys: { health: ["test -e /srv/b/compose.yaml"] } } }, {}],
+  ])("of %s has one visit and no wait, and restarts nothing", async (_what, roles, found) => {
+    const server = await foundRunning(roles, found);
+    const ids = listIds(server);
+
+    expect(await server.reconcile()).toMatchObject({ visits: "abcd", waits: 0 });
+    expect(listIds(server)).toEqual(ids);
+    expect(await server.applied()).toEqual(NAMES);
+  });
+
+  it.each([
+    ["another image", { b: { tag: "2" } }, {}, () => {}],
+    [
+      "a changed variable",
+      { b: { tag: "1${X:+}", stack: { env: { X: "2" } } } },
+      { b: { tag: "1${X:+}", stack: { env: { X: "1" } } } },
+      () => {},
+    ],
+    ["an edited Compose file", {}, {}, ({ machine }) => putFile(machine, "/srv/b/compose.yaml", "services: {}")],
+    [
+      "a container that Compose would replace",
+      {},
+      {},
+      ({ machine: { engine } }) => {
+        engine.containers = engine.containers.map((own) => (own.stack === "b" ? { ...own, configuration: "" } : own));
+      },
+    ],
+  ])("gives the stack with %s its own visit", async (_what, roles, found, edit) => {
+    const server = await foundRunning(roles, found);
+    edit(server);
+
+    expect((await server.reconcile()).visits).toBe("a b cd");
+    expect(await server.applied()).toEqual(NAMES);
+  });
+
+  it.each(["begin", "end", { step: 1, operation: 0 }, { step: 3, operation: 0 }])(
+    "restarts nothing if the controller is killed at %j",
+    async (at) => {
+      const server = await foundRunning();
+      const ids = listIds(server);
+      server.desk.faults = [
+        { node: "n1", fault: "controller-killed", on: { kind: "change", nth: 0 }, at, orphan: "dies" },
+      ];
+      await expect(server.desk.reconcile()).rejects.toThrow();
+
+      server.desk.faults = [];
+      server.desk.nowMs += 3_600_000;
+      await server.reconcile();
+      expect([listIds(server), await server.applied()]).toEqual([ids, NAMES]);
+    },
+  );
+
+  it("leaves the others applied and running if the check of one fails", async () => {
+    const server = await foundRunning({ b: { keys: { health: ["test -e /ready"] } } });
+    server.machine.program = (_node, run) => ({ exitCode: Number(run.includes("/ready")), output: "" });
+    const ids = listIds(server);
+
+    await server.reconcile(1);
+    expect([listIds(server), await server.applied()]).toEqual([ids, ["a", "c", "d"]]);
+  });
 });
 
 describe("updates", () => {
