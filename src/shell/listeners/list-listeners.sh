@@ -25,12 +25,23 @@ RC_ALL
       if (address ~ /^[0-9]+\/tcp$/)
         for (owner in network_of) if (owner ~ /^compose:/ && network_of[owner] == network) print_once("open " owner " " address)
     }
-    # The kernel lists the listening TCP sockets first. Docker has its resolver on 127.0.0.11.
-    function read_ports(network, table,  file, protocol, line, field, local_end) {
+    function count_sockets(network, table,  file, line, field) {
+      file = "/proc/" member_of[network] "/net/" table
+      while ((getline line <file) > 0) {
+        split(tolower(line), field, /[: ]+/)
+        in_use[network, field[1]] = field[3]
+      }
+      close(file)
+    }
+    # The kernel lists the listening TCP sockets first. Each read at the end of that list searches the connections of the
+    # whole machine, so this stops at the last socket. Docker has its resolver on 127.0.0.11.
+    function read_ports(network, table,  file, protocol, left, line, field, local_end) {
       file = "/proc/" member_of[network] "/net/" table
       protocol = substr(table, 1, 3)
+      left = protocol == "tcp" && ((network, table) in in_use) ? in_use[network, table] + 0 : -1
+      if (left == 0) return
       getline line <file
-      while ((getline line <file) > 0) {
+      while (left-- != 0 && (getline line <file) > 0) {
         split(line, field, " ")
         if (protocol == "tcp" && field[4] != "0A") break
         if ((protocol == "udp" && field[4] != "07") || field[2] ~ /^0B00007F:/) continue
@@ -56,6 +67,7 @@ RC_ALL
     END {
       for (owner in network_of) print "read", owner
       for (network in member_of) {
+        count_sockets(network, "sockstat"); count_sockets(network, "sockstat6")
         read_ports(network, "tcp"); read_ports(network, "tcp6"); read_ports(network, "udp"); read_ports(network, "udp6")
         read_paths(network)
       }
