@@ -288,7 +288,18 @@ $(rc_st_log "$id" | rc_tail 1500)"
 
 # SERVICE...: notes how often their running containers have crashed so far, which `rc_st_settle` must not blame on the change.
 rc_st_note_restarts() {
-  rc_st_earlier_restarts=$(rc_st_containers "$@" | rc_st_containers_awk 'status == "running" { print id, restarts }')
+  rc_st_before_start=$(rc_st_containers "$@")
+  rc_st_earlier_restarts=$(printf '%s\n' "$rc_st_before_start" | rc_st_containers_awk 'status == "running" { print id, restarts }')
+}
+
+# SERVICE...: succeeds if each had containers at the last call of `rc_st_note_restarts`, and all of those ran.
+rc_st_were_running() {
+  local service
+  for service; do
+    printf '%s\n' "${rc_st_before_start-}" | rc_st_containers_awk '
+      service == name { count++; if (status == "running") running++ }
+      END { exit count == 0 || running != count }' name="$service" || return 1
+  done
 }
 
 # LENIENT_SECONDS JOBS SERVICE...: waits until the jobs have succeeded, and the other services run and are healthy. At

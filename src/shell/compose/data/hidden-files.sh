@@ -39,8 +39,9 @@ rc_st_find_hidden() {
 rc_st_compare_volume() {
   local image_id="$1" target="$2" source="$3" name="rollcall-files-$rc_st_name"
   [ -d "$source" ] || return 1
-  rc_ct rm -fv "$name" >/dev/null 2>&1
-  rc_ct create --name "$name" --network none --label com.docker.compose.oneoff=True --entrypoint true "$image_id" >/dev/null 2>&1 || return
+  set -- create --name "$name" --network none --label com.docker.compose.oneoff=True --entrypoint true "$image_id"
+  # A killed run may have left the container behind.
+  { rc_ct "$@" || { rc_ct rm -fv "$name" && rc_ct "$@"; }; } >/dev/null 2>&1 || return
   rc_ct cp "$name:$target/." - 2>/dev/null | tar --compare -f - -C "$source" 2>&1 |
     sed -nE 's/^(tar: )?(\.\/)?(.*): (Size differs|Contents differ|Warning: Cannot stat: No such file.*)$/\3/p' |
     awk -v source="$source" '{ print source "/" $0 }'

@@ -85,8 +85,7 @@ rc_st_use_build() {
 # again, even if a container uses it.
 rc_st_found_image() {
   local id="$1" name="$2"
-  rc_ct image inspect "$id" >/dev/null 2>&1 || id=$name
-  rc_ct image inspect -f '{{.ID}}' "$id"
+  rc_ct image inspect -f '{{.ID}}' "$id" 2>/dev/null | grep . || rc_ct image inspect -f '{{.ID}}' "$name"
 }
 
 # NAME ID: points a name at the image that a container had before its takeover.

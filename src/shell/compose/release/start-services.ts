@@ -26,10 +26,15 @@ export function startServices(services: readonly StartedService[], isTakeover: b
 
   return [
     ...moving.map(beginMove),
-    `{ ${renderStart(services)}; }`,
+    `{ ${isTakeover ? unlessRunning(services) : ""}${renderStart(services)}; }`,
     ...(isTakeover ? moving.flatMap(reloadIfMoving) : reloadCallers(moving)),
     ...moving.map(({ name }) => `rc_st_end_move ${quote(name)}`),
   ];
+}
+
+/** Compose has nothing to start if a takeover has kept the running containers of all these services. */
+function unlessRunning(services: readonly StartedService[]): string {
+  return `rc_st_were_running ${quoteWords(...services.map(({ name }) => name))} || `;
 }
 
 export function renderStart(services: readonly StartedService[]): string {
