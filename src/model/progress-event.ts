@@ -30,7 +30,7 @@ export type ProgressEvent =
       /** For the last step, how long the node may watch its services afterwards. */
       readonly watchMs?: number;
     }
-  /** A restore has written some more of its snapshot, or a run waits for one. */
+  /** A restore has written some more of its snapshot or begins its first backup, or a run waits for one. */
   | { readonly kind: "transferring"; readonly node: string; readonly what: string }
   | {
       readonly kind: "finished";

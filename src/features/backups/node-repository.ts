@@ -5,9 +5,10 @@ import { ExpectedError } from "../../kit/expected-error.ts";
 import { parseSnapshotList, type SnapshotList } from "../../model/data/snapshot.ts";
 import { ROOMS, type Room } from "../../model/data/swap-result.ts";
 import type { NodeTarget } from "../../model/node/node.ts";
+import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation, Step } from "../../model/node/node-operation.ts";
 import { NO_QUERIES } from "../../model/node/node-query.ts";
-import { probeAnswerLines } from "../../model/node/probe.ts";
+import { type ProbeQuery, probeAnswerLines } from "../../model/node/probe.ts";
 import { TRANSFER_MS } from "../../shell/backup/backup-operations.ts";
 import { REPOSITORY_READING } from "../../shell/backup/backup-queries.ts";
 
@@ -35,9 +36,20 @@ export class NodeRepository {
 
   /** Lists the snapshots in the node's own repository, or in that of the node with these names. */
   async listSnapshots(data: string, names: readonly string[] = []): Promise<SnapshotList> {
-    const list = parseSnapshotList(await this.#read("snapshots", data, ...names));
-    if (list === null) throw this.#failure("its list of snapshots cannot be read");
-    return list;
+    return this.#parseList(await this.#read("snapshots", data, ...names));
+  }
+
+  /** Lists the snapshots of several stacks or directories with one call of restic. */
+  async listSnapshotsOfAll<Data>(
+    all: readonly Data[],
+    nameOf: (data: Data) => string,
+    names: readonly string[] = [],
+  ): Promise<readonly { readonly data: Data; readonly list: SnapshotList }[]> {
+    if (all.length === 0) return [];
+
+    const queryOf = (data: Data): ProbeQuery => readingQuery("snapshots", nameOf(data), ...names);
+    const facts = await this.#ask(all.map(queryOf));
+    return all.map((data) => ({ data, list: this.#parseList(this.#answerTo(queryOf(data), facts)) }));
   }
 
   async readContents(data: string, repository: string, snapshot: string): Promise<SnapshotContents> {
@@ -69,20 +81,36 @@ export class NodeRepository {
   }
 
   async #read(...words: readonly string[]): Promise<readonly string[]> {
-    const query = { probe: REPOSITORY_READING, key: words.join(" "), timeoutMs: READING_MS };
-    const queries = { ...NO_QUERIES, probes: [query] };
-    const read = await this.#run.transport.observe(this.#target, queries);
-    if (read.kind === "failure") throw this.#failure(read.message, read.outcome);
+    const query = readingQuery(...words);
+    return this.#answerTo(query, await this.#ask([query]));
+  }
 
-    const lines = probeAnswerLines(query, read.facts);
+  async #ask(probes: readonly ProbeQuery[]): Promise<NodeFacts> {
+    const read = await this.#run.transport.observe(this.#target, { ...NO_QUERIES, probes });
+    if (read.kind === "failure") throw this.#failure(read.message, read.outcome);
+    return read.facts;
+  }
+
+  #answerTo(query: ProbeQuery, facts: NodeFacts): readonly string[] {
+    const lines = probeAnswerLines(query, facts);
     if (lines.at(-1) !== "done") throw this.#failure(lines.at(-1) ?? "it gave no answer");
     return lines.slice(0, -1);
+  }
+
+  #parseList(lines: readonly string[]): SnapshotList {
+    const list = parseSnapshotList(lines);
+    if (list === null) throw this.#failure("its list of snapshots cannot be read");
+    return list;
   }
 
   #failure(message: string, code = "backup-failed"): ExpectedError {
     const text = this.#run.secrets.redact(message).slice(0, 1000);
     return new ExpectedError(`${this.#target.name}: ${text}`, { code, hint: "correct that, and repeat the command" });
   }
+}
+
+function readingQuery(...words: readonly string[]): ProbeQuery {
+  return { probe: REPOSITORY_READING, key: words.join(" "), timeoutMs: READING_MS };
 }
 
 export function backupStep(operations: readonly NodeOperation[]): Step {

@@ -20,6 +20,11 @@ export function renderDataFile(name: string, file: DataFile): string {
   return `"$rc_state"${quote(dataFilePath(name, file).slice(STATE_DIRECTORY.length))}`;
 }
 
+/** The restores of one run share one list of the repository's snapshots. */
+export function renderPutBack(name: string): string {
+  return `rc_my_backup put-back ${quote(name)} "$rc_state/runs/$rc_run/listing"`;
+}
+
 /** Opens or creates the repository with new settings, and only then puts them into force. */
 export const activateBackup = defineOperation<simulated.BackupActivation>("activate-backup", {
   shell: ({ file, settings, names, mustExist }) =>
@@ -135,7 +140,7 @@ export const restoreDirectoryData = defineOperation<{ readonly name: string; rea
       [
         INSTALL_SCRIPT,
         ...(name === together[0] ? [`rc_my_backup prepare-restore ${quoteWords(...together)}`] : []),
-        `rc_my_backup put-back ${quote(name)}`,
+        renderPutBack(name),
         ...(name === together.at(-1) ? [`rc_my_backup complete-restore "$rc_run" ${quoteWords(...together)}`] : []),
       ].join(" &&\n"),
     functions: [stepsScript],

@@ -70,15 +70,23 @@ done`,
 
 /**
  * The key is a reading command of the script with its arguments. The last line of the answer is `done` unless it failed.
- * It runs this version's script, and leaves the installed one alone.
+ * It runs this version's script, and leaves the installed one alone. The keys of one request share one list of snapshots,
+ * and a failure leaves the later ones without an answer.
  */
 export const REPOSITORY_READING: Probe = defineProbe({
   name: "repository",
   script: `set -f
+rc_my_listing=''
+[ $# = 1 ] || rc_my_listing=$(mktemp -d /run/rollcall-listing.XXXXXX 2>/dev/null)
 for rc_my_key; do
 # shellcheck disable=SC2086 # The key is a list of words.
-{ printf %s ${quote(BACKUP_SCRIPT)} | sh -c 'eval "$(cat)"' "$rc_state/backup/backup" $rc_my_key 2>&1 && echo 'done'; } | while IFS= read -r rc_line; do rc_answer "$rc_my_key" "$rc_line"; done
+{ printf %s ${quote(BACKUP_SCRIPT)} | ROLLCALL_LISTING=$rc_my_listing sh -c 'eval "$(cat)"' "$rc_state/backup/backup" $rc_my_key 2>&1 && echo 'done'; } | {
+rc_my_last=''
+while IFS= read -r rc_line; do rc_answer "$rc_my_key" "$rc_line"; rc_my_last=$rc_line; done
+[ "$rc_my_last" = 'done' ]
+} || break
 done
+[ -z "$rc_my_listing" ] || rm -rf -- "$rc_my_listing"
 set +f`,
   simulate: simulated.readRepository,
 });

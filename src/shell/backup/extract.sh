@@ -6,6 +6,18 @@ read_record() {
   grep -qE '^(storage|dump) ' "$work/record" || fail "the snapshot lists no storage"
 }
 
+# A snapshot never changes, so the record that a restore's plan has read also serves the restore. It never fails.
+keep_record() {
+  local wanted="$1" prefix="$RESTIC_CACHE_DIR/record-${own##*/}."
+  rm -f -- "$prefix"????????????????????????????????????????????????????????????????
+  (store "$prefix$wanted" "$(cat -- "$work/record")") 2>/dev/null || :
+}
+
+take_kept_record() {
+  local wanted="$1"
+  mv -f -- "$RESTIC_CACHE_DIR/record-${own##*/}.$wanted" "$work/record" 2>/dev/null
+}
+
 # Pairs the record's storage with the present one, by its key or else by its mount. Writes $work/pairs, with tabs between
 # KEY TYPE FILES BYTES KILOBYTES FORMER_PATH PATH, and the former paths without a partner to $work/unused. It also pairs the dumps.
 pair_storage() {

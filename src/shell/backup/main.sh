@@ -1,4 +1,5 @@
 clean_up() {
+  rm -rf -- "$work/listing"
   rm -f -- "$home/reserve" "$work/added" "$work/earlier-demands" "$work/is-full"
   systemctl stop rollcall-backup-stall.service 2>/dev/null
   thaw
@@ -69,7 +70,7 @@ run_scheduled() {
 
 # DATA NAME...: prints the snapshots in the repository of the node with these names, or in this node's own.
 print_snapshots() {
-  open_for_reading "$@" && list_snapshots || return
+  open_for_reading "$@" && list_snapshots_in_turn || return
   echo "repository $host"
   head -n 2000 "$work/snapshots" | cut -d ' ' -f 1,3- | sed 's/^/snapshot /'
 }
@@ -77,6 +78,7 @@ print_snapshots() {
 # DATA REPOSITORY SNAPSHOT: prints the images and releases that wrote it, and the key and the mount of each storage.
 print_contents() {
   open_for_reading "$1" "$2" && read_record "$3" || return
+  keep_record "$3"
   grep '^image ' "$work/record" | head -n 200
   grep '^release ' "$work/record"
   list_saved "$work/record" | head -n 200 | awk -F "$tab" '{ print "has " $1; print "has " $2 }'
@@ -110,14 +112,14 @@ main() {
     activate) mkdir -p -- "$work" && activate "$@" ;;
     reopen) is_reopening=yes && main activate "$@" ;;
     # Only the timer removes snapshots, because pruning may take hours, and a step holds the node's lock.
-    save) begin_step && for_each back_up "$@" ;;
+    save) begin_step && listing=$work/listing && for_each back_up "$@" ;;
     drill) begin_step && for_each drill "$@" ;;
     # Another run may have finished the restore since this one read the node, and nothing would release the services.
     hold) select_data "$1" && { [ ! -f "$own/request" ] || hold_services; } ;;
     prepare-restore) begin_step && prepare_restore "$@" ;;
     create-volumes) begin_step && select_data "$1" && shift && create_saved_volumes "$@" ;;
     create-paths) begin_step && select_data "$1" && shift && create_placeholders "$@" ;;
-    put-back) begin_step && put_back_in_turn "$1" ;;
+    put-back) begin_step && listing=${2-} && put_back_in_turn "$1" ;;
     finish-restore) finish_restore "$@" ;;
     complete-restore) complete_restore "$@" ;;
     resume-others) select_data "$1" && { [ ! -f "$own/restored" ] || resume_other_containers; } ;;

@@ -142,8 +142,28 @@ note_key() {
 
 # Writes one line for each snapshot of the selected data to $work/snapshots, the newest first:
 # SNAPSHOT DATA ID NUMBER STATE TIME BYTES. An ID starts with its place in the succession of IDs.
-list_snapshots() {
-  run_restic 300 snapshots --json --no-lock --tag "rollcall,data=$data" || return
+list_snapshots() { list_tagged "rollcall,data=$data"; }
+
+# Does the same with one call of restic for all data that is handled in turn, if $listing names a directory for that. Each
+# gets its part only once, because it may write to the repository afterwards.
+list_snapshots_in_turn() {
+  if [ -z "$listing" ] || grep -qsxF -- "$data" "$listing/used"; then
+    list_snapshots
+    return
+  fi
+
+  if ! grep -qsxF -- "$RESTIC_REPOSITORY" "$listing/repository"; then
+    list_tagged rollcall || return
+    mkdir -p -- "$listing" && cp -- "$work/snapshots" "$listing/snapshots" &&
+      printf '%s\n' "$RESTIC_REPOSITORY" >"$listing/repository" || fail_to_write || return
+  fi
+  printf '%s\n' "$data" >>"$listing/used" &&
+    data=$data awk '$2 == ENVIRON["data"]' "$listing/snapshots" >"$work/snapshots" || fail_to_write
+}
+
+list_tagged() {
+  local tags="$1"
+  run_restic 300 snapshots --json --no-lock --tag "$tags" || return
   grep -oE '"tags":\[[^]]*\]|"id":"[0-9a-f]{64}"' "$work/output" | tr -d '"]' | awk '
     /^tags:/ {
       split("", tag)

@@ -11,7 +11,7 @@ open_source() {
     cp -- "$own/lists/$wanted.record" "$work/record" || fail_to_write
     return
   fi
-  read_record "$wanted" || return
+  take_kept_record "$wanted" || read_record "$wanted" || return
   mkdir -p -- "$own/lists"
   store "$own/lists/$wanted.record" "$(cat -- "$work/record")"
 }
@@ -295,7 +295,7 @@ note_restored() {
   # After a failed release, the snapshot is still the newest backup.
   if ! is_closed; then
     open_own_repository
-    cp -- "$own/listed" "$work/snapshots" 2>/dev/null || list_snapshots || return
+    cp -- "$own/listed" "$work/snapshots" 2>/dev/null || list_snapshots_in_turn || return
     start_id && note_restored_storage && forget_later_releases || return
   fi
   store "$own/filled" "$(cut -f 7 "$work/pairs" "$work/loads")" || return

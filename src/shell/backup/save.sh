@@ -26,7 +26,7 @@ save_newest() {
   rm -f -- "$own/empty"
   # A server may have its data only in memory.
   [ -s "$work/dumpable" ] || need_files || return
-  need_writers && need_repository_disk && list_snapshots || return
+  need_writers && need_repository_disk && list_snapshots_in_turn || return
 
   # This guard needs no controller: data of unknown origin must not become the newest.
   [ -s "$own/id" ] || ! grep -q ' complete ' "$work/snapshots" ||

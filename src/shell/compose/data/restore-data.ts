@@ -1,6 +1,6 @@
 import type { StackChange } from "../../../model/node/stack-change.ts";
 import { stackRecordHeader } from "../../../model/node/stack-facts.ts";
-import { BACKUP_STEPS, INSTALL_SCRIPT, RESTORES_DATA } from "../../backup/backup-operations.ts";
+import { BACKUP_STEPS, INSTALL_SCRIPT, RESTORES_DATA, renderPutBack } from "../../backup/backup-operations.ts";
 import { defineOperation } from "../../operations/contract.ts";
 import { quote, quoteWords } from "../../text.ts";
 import { CHANGE_FUNCTIONS, replaceAll } from "../release/change-stack.ts";
@@ -29,7 +29,7 @@ export const restoreStackData = defineOperation<StackRestore>("restore-stack-dat
       ...(externalVolumes.length === 0 ? [] : [`rc_my_backup create-volumes ${quoteWords(data, ...externalVolumes)}`]),
       ...(paths.length === 0 ? [] : [`rc_my_backup create-paths ${quoteWords(data, ...paths)}`]),
       ...replaceAll(change),
-      `rc_my_backup put-back ${quote(data)}`,
+      renderPutBack(data),
     ]);
   },
   functions: [...CHANGE_FUNCTIONS, BACKUP_STEPS],

@@ -22,7 +22,7 @@ export async function finishRestore(restore: Restore, plan: RestorePlan): Promis
   if (after !== null) await verifyUnchangedRoles(result.data, after, visits);
 
   const warnings = [...describeFailedReleases(result.data, visits), ...describeStoppedData(order, observed)];
-  const backupNotes = await backUp(result.data, repository, visits);
+  const backupNotes = await backUp(result.data, repository, restore);
   const notes = [...result.notes, ...plan.notes, ...warnings, ...backupNotes];
 
   // The advice for these repeats the command, which must then still find the node's record.
@@ -58,13 +58,15 @@ function describeFailedReleases(data: readonly RestoredData[], { unverified }: R
 async function backUp(
   data: readonly RestoredData[],
   repository: NodeRepository,
-  visits: RestoreRun,
+  { order, run, visits }: Restore,
 ): Promise<readonly string[]> {
   const names = data
     .filter(({ isDone, snapshot, wasRestored }) => isDone && (snapshot !== null || wasRestored))
     .map(({ name }) => name);
   if (names.length === 0) return [];
 
+  const what = `restored ${names.length} of ${data.length}, whose services are back; taking new backups`;
+  run.progress.event({ kind: "transferring", node: order.node.name, what });
   try {
     await repository.send([runBackupCommand({ command: "save", names })]);
     await visits.observe();

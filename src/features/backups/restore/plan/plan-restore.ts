@@ -99,9 +99,7 @@ async function listDueData(
   selected: readonly RoleData[],
   { observed, repository, source }: RestoreSetting,
 ): Promise<DueData> {
-  const listed: DataWithSnapshots[] = [];
-  for (const data of selected)
-    listed.push({ data, list: await repository.listSnapshots(data.set.name, source?.names) });
+  const listed = await repository.listSnapshotsOfAll(selected, ({ set }) => set.name, source?.names);
 
   // An id belongs to one stack or directory.
   const choice = order.snapshot === null ? null : parseSnapshotChoice(order.snapshot);
