@@ -46,8 +46,19 @@ class Trial {
       `${median(costs.map(({ cpu }) => cpu)).toFixed(1)} s of the node's CPU`,
       `${median(costs.map(({ docker }) => docker.length))} Docker`,
       `${median(costs.map(({ compose }) => compose.length))} Compose`,
+      `${median(costs.map(({ restic }) => restic))} restic`,
+      `${median(costs.map(({ processes }) => processes))} processes`,
+      `${Math.round(median(costs.map(({ bytes }) => bytes)) / 1000)} kB`,
     ];
     console.log(`| ${this.names.length} stacks | ${name} | ${this.#tool} | ${cells.join(" | ")} |`);
+  }
+
+  async measureRebuild(act: () => Promise<unknown>): Promise<void> {
+    const startMs = Date.now();
+    await this.measure("rebuild", act);
+    const seconds = ((await this.server.servesSinceMs()) - startMs) / 1000;
+    console.log(`| ${this.names.length} stacks | rebuild until all serve | ${this.#tool} | ${seconds.toFixed(1)} s |`);
+    expect(await this.server.readData(this.names)).toEqual(this.names);
   }
 
   async pushNextTag(): Promise<void> {
@@ -72,12 +83,11 @@ async function measureByHand(trial: Trial): Promise<void> {
   if (CASES.includes("rebuild")) {
     await server.sh(`${RESTIC} init; ${RESTIC} backup ${names.map(volumeOf).join(" ")}`);
     await server.replaceMachine();
-    await trial.measure("rebuild", async () => {
+    await trial.measureRebuild(async () => {
       await server.composeByHand(names, 1, "create");
       await server.byHand(`${RESTIC} restore latest --target /; sync`);
       await server.composeByHand(names, 1);
     });
-    expect(await server.readData(names)).toEqual(names);
   }
 
   await trial.measure(
@@ -125,8 +135,7 @@ async function measureLife(trial: Trial): Promise<void> {
 
   await server.sh(`${SCRIPT} save ${names.map((name) => `compose:${name}`).join(" ")}`);
   await server.replaceMachine();
-  await trial.measure("rebuild", () => server.run(0, "restore", "n1", "--reason", "bench"));
-  expect(await server.readData(names)).toEqual(names);
+  await trial.measureRebuild(() => server.run(0, "restore", "n1", "--reason", "bench"));
 }
 
 test.each(SIZES)("a server with %i stacks", { timeout: 3 * BENCH_TIMEOUT_MS }, async (count) => {

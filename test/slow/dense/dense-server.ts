@@ -1,15 +1,23 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { expect } from "vitest";
 import type { FleetNode } from "../../fleet/fleet-node.ts";
+import { beginListingProcesses, endListingProcesses } from "../../fleet/started-processes.ts";
 import { manyStacks, stackFile } from "../../support/desired/many-stacks.ts";
 import { sh } from "../compose/support/docker-node.ts";
 import { DataFleet, FLEET_FILE } from "../data/support/data-fleet.ts";
 
 const CALLS = "/var/log/docker-calls";
+const VERSION_CALLS = "/var/log/restic-versions";
 const HOUR_MS = 3_600_000;
 
 /** Templates have several lines, so each call ends with a zero byte. */
 const LOG_CALL = `#!/bin/sh\nprintf '%s\\0' "$*" >>${CALLS}\nexec /usr/bin/docker "$@"\n`;
+
+/** A restore runs restic where it cannot write, so only the calls that need no key are logged. */
+const LOG_VERSION_CALL = `#!/bin/sh\n[ "$1" != version ] || echo >>${VERSION_CALLS}\nexec /usr/bin/restic "$@"\n`;
+
+/** A rule without a target only counts. */
+const SSH_RULE = "INPUT -p tcp --dport 22";
 
 export function volumeOf(stack: string): string {
   return `/var/lib/docker/volumes/${stack}_data/_data`;
@@ -22,6 +30,11 @@ export interface Cost {
   /** The arguments of each call of `docker`, except those of Compose. */
   readonly docker: readonly string[];
   readonly compose: readonly string[];
+  /** The calls of restic that open the repository. */
+  readonly restic: number;
+  readonly processes: number;
+  /** What the node's SSH port has received. */
+  readonly bytes: number;
 }
 
 /** One Docker host with a `backup` and any number of small stacks, on which every call of `docker` is logged. */
@@ -100,18 +113,34 @@ done`);
   }
 
   async measure(act: () => Promise<unknown>): Promise<Cost> {
-    await this.sh(`: >${CALLS}`);
+    await this.sh(
+      `: >${CALLS}; : >${VERSION_CALLS}; iptables -D ${SSH_RULE} 2>/dev/null || :; iptables -I ${SSH_RULE}`,
+    );
+    await beginListingProcesses(this.node);
     const cpuBefore = await this.#cpuSeconds();
     const start = performance.now();
     await act();
     const seconds = (performance.now() - start) / 1000;
     const cpu = (await this.#cpuSeconds()) - cpuBefore;
 
+    const processes = await endListingProcesses(this.node);
+    const versionCalls = readFileSync(this.node.root + VERSION_CALLS, "utf8").length;
+    const restic = processes.filter((name) => name === "restic").length - versionCalls;
+    const bytes = Number(await this.sh("iptables -nvxL INPUT 1 | awk '{ print $2 }'"));
+
     const calls = readFileSync(this.node.root + CALLS, "utf8")
       .split("\0")
       .slice(0, -1);
     const compose = calls.filter((call) => call.startsWith("compose "));
-    return { seconds, cpu, compose, docker: calls.filter((call) => !compose.includes(call)) };
+    const docker = calls.filter((call) => !compose.includes(call));
+    return { seconds, cpu, compose, docker, restic, processes: processes.length, bytes };
+  }
+
+  /** Asks the engine when the last of its containers first passed its health check. */
+  async servesSinceMs(): Promise<number> {
+    const passed = "{{range .State.Health.Log}}{{if eq .ExitCode 0}}{{json .End}} {{end}}{{end}}";
+    const lines = await this.sh(`docker ps -q | xargs docker inspect -f '${passed}'`);
+    return Math.max(...lines.split("\n").map((line) => Date.parse(line.split('"')[1])));
   }
 
   async #cpuSeconds(): Promise<number> {
@@ -126,5 +155,6 @@ done`);
       `echo '${JSON.stringify(settings)}' >/etc/docker/daemon.json; systemctl reset-failed; systemctl restart docker`,
     );
     writeFileSync(`${this.node.root}/usr/local/bin/docker`, LOG_CALL, { mode: 0o755 });
+    writeFileSync(`${this.node.root}/usr/local/bin/restic`, LOG_VERSION_CALL, { mode: 0o755 });
   }
 }

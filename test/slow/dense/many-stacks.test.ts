@@ -55,12 +55,13 @@ it("new stacks share one wait, and add no call to a reading", async () => {
 
 it("an update calls Compose seven times, and lists the containers only before and after the health checks", async () => {
   server.data.commit({ ...stackFile("s002", 2), ...stackRole("s002", "rollout: { health_wait: 4s }") });
-  const { compose, docker } = await server.measure(() => server.data.run(0, "reconcile"));
+  const { compose, docker, bytes } = await server.measure(() => server.data.run(0, "reconcile"));
 
   expect(await server.healthyTags()).toMatchObject({ s002: "2" });
   expect(compose).toHaveLength(7);
   expect(docker.filter((call) => call.includes("{{.State.Pid}}"))).toHaveLength(2);
   expect(docker.filter((call) => call.startsWith("volume "))).toHaveLength(5);
+  expect(bytes).toBeLessThan(900_000);
 });
 
 if (isDeep)

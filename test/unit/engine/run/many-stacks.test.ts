@@ -1,3 +1,4 @@
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: Compose has the same syntax for its variables
 import { describe, expect, it } from "vitest";
 import { debianNode } from "../../../../src/adapters/memory/debian-node.ts";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
