@@ -66,7 +66,7 @@ function taskProblems({ refusedEntries, obstacles, stops }: TaskReview): readonl
       resourceError("ansible-unsupported", "source", obstacle.reason, adviceFor(obstacle)),
     ),
     ...stops.map((stop): ResourceProblem => {
-      const hint = `nothing is needed if the condition holds on no node; otherwise, ${adviceFor(stop)}`;
+      const hint = `keep the condition false on every node, or ${adviceFor(stop)}`;
       return { code: "ansible-stop", severity: "warning", key: "source", message: stop.reason, hint };
     }),
   ];
@@ -75,10 +75,10 @@ function taskProblems({ refusedEntries, obstacles, stops }: TaskReview): readonl
 function adviceFor({ entry, whyNoEntry }: TaskFinding): string {
   if (entry === null) {
     const why = whyNoEntry ?? "the role runs on each node alone and without a vault password";
-    return `${why}; replace that part with resources or secrets`;
+    return `replace that part with resources or secrets: ${why}`;
   }
   const condition = entry.key === "skip" ? "if the role works without it" : "if it may run on the node instead";
-  return `${condition}, add ${JSON.stringify(entry.task)} to ${entry.key}`;
+  return `add ${JSON.stringify(entry.task)} to ${entry.key}, ${condition}`;
 }
 
 /** The review sees only the role's files, but a value in the manifest can be Jinja for Ansible too. */

@@ -1,4 +1,4 @@
-import { isMap, isScalar, isSeq, LineCounter, parseDocument, type YAMLMap } from "yaml";
+import { isMap, isScalar, isSeq, LineCounter, parseDocument, type Tags, type YAMLMap } from "yaml";
 import { cached } from "../../kit/cached.ts";
 import type { FileContent } from "../../model/file-content.ts";
 
@@ -42,6 +42,15 @@ const KEYWORDS: ReadonlySet<string> = new Set(
 
 const BLOCK_PARTS = ["block", "rescue", "always"];
 
+/** Ansible's parser reads a lone `y` or `n` as text, although YAML 1.1 has them as booleans. */
+function withoutSingleLetterBooleans(tags: Tags): Tags {
+  return tags.map((tag) =>
+    typeof tag !== "string" && tag.tag.endsWith(":bool") && "test" in tag && tag.test !== undefined
+      ? { ...tag, test: new RegExp(`(?!.$)${tag.test.source}`) }
+      : tag,
+  );
+}
+
 const documents = new WeakMap<FileContent, AnsibleDocument | null>();
 
 /** Parses a YAML file of a role as Ansible does. Returns null if it is not YAML. */
@@ -49,7 +58,13 @@ export function readAnsibleDocument(content: FileContent): AnsibleDocument | nul
   return cached(documents, content, () => {
     const lineCounter = new LineCounter();
     const text = new TextDecoder().decode(content.bytes());
-    const document = parseDocument(text, { version: "1.1", uniqueKeys: false, logLevel: "silent", lineCounter });
+    const document = parseDocument(text, {
+      version: "1.1",
+      customTags: withoutSingleLetterBooleans,
+      uniqueKeys: false,
+      logLevel: "silent",
+      lineCounter,
+    });
     if (document.errors.length > 0) return null;
 
     try {
@@ -138,5 +153,5 @@ export function shortModuleName({ module }: RoleTask): string {
 
 /** Returns whether Ansible reads a keyword's value as this boolean, whatever the variables are. */
 export function isLiterally(value: unknown, wanted: boolean): boolean {
-  return (wanted ? /^(true|yes|on|1)$/i : /^(false|no|off|0)$/i).test(String(value));
+  return (wanted ? /^(true|yes|y|on|1)$/i : /^(false|no|n|off|0)$/i).test(String(value));
 }

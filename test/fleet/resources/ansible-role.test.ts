@@ -95,7 +95,7 @@ it("a task that check mode cannot verify makes the role claimed, and the other t
   host.merge([role("legacy", { "tasks/main.yml": tasks }, { allow: { tasks: ["Read the version"] } })]);
   const { text } = await host.rollcall("reconcile");
   expect(text).toMatch(
-    /only claimed: .*skips the task "Count runs" \(legacy\/tasks\/main.yml:2\); add creates.*1 more task/,
+    /only claimed: .*skips the task "Count runs" \(legacy\/tasks\/main.yml:2\); add creates.*"Touch it"/,
   );
   const board = JSON.parse((await host.fleet.repository.rollcall("board", "--json")).stdout);
   expect(board.units).toMatchObject([{ applied: [], claimed: [host.node.name] }]);

@@ -205,6 +205,18 @@ describe("the copy that a node runs", () => {
     expect(roleTasks(copy).find(({ name }) => name === "Tell").keywords.when).toBe(false);
   });
 
+  it("gives a stop the condition, the loop and the variables of its task, as Ansible reads them", () => {
+    const deciding = "  when: n\n  loop: [y, yes, 0644]\n  loop_control: { loop_var: n }\n  vars: { a: '{{ b }}' }\n";
+    const [stop] = JSON.parse(`[${contentText(review(REMOTE + deciding).copy[0].content).slice(2)}]`);
+    expect(stop).toMatchObject({
+      when: "n",
+      loop: ["y", true, 420],
+      loop_control: { loop_var: "n" },
+      vars: { a: "{{ b }}" },
+      delegate_to: null,
+    });
+  });
+
   it("is the role itself if nothing is replaced", () => {
     const files = filesOf(LOCAL);
     expect(reviewTasks(files, { allow: { on_node: ["Fetch"] } }).copy).toBe(files);

@@ -219,7 +219,7 @@ describe("the plan of an Ansible role", () => {
     const tasks = ["A", "B", "C", "D"].map((name) => UNGUARDED.replace("Migrate", name)).join("");
     const verify = { B: "test -e /srv/{{ 'b' }}", D: "{{ None }}" };
     const plan = await new FleetDesk(NAMES, files(1, { "tasks/main.yml": tasks }, { verify })).plan();
-    expect(flat(plan)).toMatch(/only claimed.*"A" \(legacy\/tasks\/main.yml:1\), and "C" \(.*:5\), and "D" \(.*:7\);/);
+    expect(flat(plan)).toMatch(/only claimed.*"A" \(legacy\/tasks\/main.yml:1\), "C" \(.*:5\), "D" \(.*:7\);/);
     expect(flat(plan)).toContain("test -e /srv/b");
     const [{ runs }] = plan.document.units[0].groups[0].items;
     expect(runs).toContainEqual({ step: "verify", text: "test -e /srv/b", as: "root" });
