@@ -133,6 +133,8 @@ export const FILE_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "not-loaded": "A network setting is written, but nothing loads it, so no new connection can confirm it.",
   "check-unprovable":
     "A command's unless runs in every audit, so it must be able to fail and must not change the node.",
+  "unresolved-todo":
+    "An enforced role still has TODO comments from its import, so it does less than the Ansible role did. Resolve each, and delete its comment.",
   "unused-file": "No resource ships this file.",
   "unused-role": "No node has this role. Add it: rollcall node set NAME roles+=ROLE.",
   "unused-variable": "No role uses this variable, and a role's vars_schema has one with a similar name.",

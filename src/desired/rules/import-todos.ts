@@ -1,0 +1,46 @@
+import { CST, Lexer } from "yaml";
+import { plural } from "../../kit/text.ts";
+import { fileDiagnostic } from "../problem-at.ts";
+import type { ValidationRule } from "./rule.ts";
+
+/** An import leaves this in place of a task, a variable or an entry. */
+const OF_TASK = /^# TODO \S.*?:\d+: /;
+/** An import leaves this on a resource that differs from its task. People write the same, so it counts only in an imported role. */
+const OF_RESOURCE = /^# TODO: /;
+const IMPORTED = /^(description: ["']?Imported from |# Change this to enforce when no TODO is left)/m;
+
+/**
+ * Returns the lines of a role's manifest on which an import has left a TODO. The comments are the only record, so the
+ * roles of every release have it, and no digest covers it.
+ */
+export function findImportTodos(text: string): readonly number[] {
+  if (!text.includes("# TODO")) return [];
+  const isImported = IMPORTED.test(text);
+
+  const lines: number[] = [];
+  let line = 1;
+  let isInScalar = false;
+  for (const token of new Lexer().lex(text)) {
+    const isTodo = OF_TASK.test(token) || (isImported && OF_RESOURCE.test(token));
+    if (isTodo && !isInScalar) lines.push(line);
+    isInScalar = token === CST.SCALAR;
+    line += token.split("\n").length - 1;
+  }
+  return lines;
+}
+
+/** Warns about an enforced role whose import is not finished. */
+export const checkImportTodos: ValidationRule = ({ roles }) =>
+  roles.flatMap(({ stem, value, source }) => {
+    const lines = value.mode === "enforce" ? findImportTodos(source.text) : [];
+    const [line] = lines;
+    if (line === undefined) return [];
+
+    const warning = fileDiagnostic(source.file, {
+      code: "unresolved-todo",
+      severity: "warning",
+      message: `the role ${stem} is enforced, but has ${plural(lines.length, "TODO")} from its import, so it does not do all that Ansible did`,
+      hint: "Resolve each TODO and delete its comment, or set `mode: observe`.",
+    });
+    return { ...warning, line };
+  });
