@@ -1,4 +1,4 @@
-import { existsSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import type { Command } from "commander";
 import { recommendCommand } from "../model/next-step.ts";
@@ -16,6 +16,7 @@ interface ImportFlags {
   readonly system?: readonly string[];
   readonly class?: readonly string[];
   readonly bridge?: boolean;
+  readonly notSecret?: readonly string[];
   readonly generation?: number | null;
 }
 
@@ -32,7 +33,7 @@ export function addImportCommands(program: Command, run: ActionWrapper): void {
       collectOption,
     )
     .option("--role <dir>", "a role to translate without a play (repeatable)", collectOption)
-    .option("--roles-path <dir>", "another directory with roles (repeatable)", collectOption)
+    .option("--roles-path <dir>", "another directory with roles or collections (repeatable)", collectOption)
     .option("--playbook-dir <dir>", "another directory with group_vars and host_vars (repeatable)", collectOption)
     .option("-e, --extra-vars <name=value>", "a variable that you pass to ansible-playbook (repeatable)", collectOption)
     .option(
@@ -46,6 +47,11 @@ export function addImportCommands(program: Command, run: ActionWrapper): void {
       collectOption,
     )
     .option("--bridge", "run each role that would have a TODO with Ansible on the node, instead of translating it")
+    .option(
+      "--not-secret <file[:line]>",
+      "a file or line of the project that only looks like a secret, and is copied as it is (repeatable)",
+      collectOption,
+    )
     .option("--class <group>", "a group that is a class (repeatable)", collectOption)
     .option(...GENERATION_OPTION)
     .action(
@@ -53,15 +59,10 @@ export function addImportCommands(program: Command, run: ActionWrapper): void {
         const playbooks = named.map((path) => resolve(path));
         const roles = (flags.role ?? []).map((path) => resolve(path));
         const paths = [...playbooks, ...roles];
-        const missing = paths.find((path) => !existsSync(path));
         const settings = (flags.extraVars ?? []).map((setting) => /^(\w+)=(.*)$/s.exec(setting)?.slice(1) ?? []);
         if (paths[0] === undefined) return usage("specify a playbook or a role");
-        if (missing !== undefined) return usage(`${missing} does not exist`);
-        if (settings.some((setting) => setting.length === 0)) return usage("-e takes NAME=VALUE");
-
-        const { DISTRIBUTION_NAMES, factsOfSystem } = await import("../features/ansible-import/playbooks/systems.ts");
-        if (flags.system?.some((name) => factsOfSystem(name) === undefined))
-          return usage(`--system takes NAME or NAME-VERSION, where NAME is one of ${DISTRIBUTION_NAMES.join(", ")}`);
+        const problem = await problemOf(paths, settings, flags.system ?? []);
+        if (problem !== null) return usage(problem);
 
         const { ansibleSource } = await import("../features/ansible-import/adapters/ansible-source.ts");
         const { readInventoryFiles } = await import("../adapters/files/inventory-files.ts");
@@ -72,11 +73,18 @@ export function addImportCommands(program: Command, run: ActionWrapper): void {
         const source = ansibleSource(dirname(paths[0]), [...(flags.rolesPath ?? []), ...new Set(roles.map(dirname))]);
         const configured = playbooks.length === 0 ? [] : (source.settings.get("inventory")?.split(",") ?? []);
         const inventories = flags.inventory ?? configured.map((path) => resolve(source.root, path.trim()));
+
+        const notSecret = (flags.notSecret ?? []).map((written) => filePartOf(written, source.root));
+        const unknown = notSecret.find(({ path }) => !statSync(path, { throwIfNoEntry: false })?.isFile());
+        if (unknown !== undefined) return usage(`--not-secret takes FILE or FILE:LINE, and ${unknown.path} is no file`);
+
         return runImportPlaybooks(fleet.editor, {
           source: { ...source, readVault: vaultReader(flags.vaultPasswordFile ?? [], variableNames) },
           playbooks,
           roles,
           inventory: readInventoryFiles(inventories, [...(flags.playbookDir ?? []), ...playbooks.map(dirname)]).files,
+          hasInventory: inventories.length > 0,
+          notSecret,
           extraVariables: Object.fromEntries(settings),
           systems: flags.system ?? [],
           bridge: flags.bridge === true,
@@ -85,6 +93,32 @@ export function addImportCommands(program: Command, run: ActionWrapper): void {
         });
       }),
     );
+}
+
+async function problemOf(
+  paths: readonly string[],
+  settings: readonly (readonly string[])[],
+  systems: readonly string[],
+): Promise<string | null> {
+  const missing = paths.find((path) => !existsSync(path));
+  if (missing !== undefined) return `${missing} does not exist`;
+  if (settings.some((setting) => setting.length === 0)) return "-e takes NAME=VALUE";
+
+  const { DISTRIBUTION_NAMES, factsOfSystem } = await import("../features/ansible-import/playbooks/systems.ts");
+  const isUnknown = systems.some((name) => factsOfSystem(name) === undefined);
+  return isUnknown
+    ? `--system takes NAME or NAME-VERSION, where NAME is one of ${DISTRIBUTION_NAMES.join(", ")}`
+    : null;
+}
+
+/** The report names files from the root of the Ansible project, and a shell completes them from the working directory. */
+function filePartOf(written: string, root: string): { readonly path: string; readonly line: number | null } {
+  const [, file = written, line] = /^(.+):([1-9]\d*)$/s.exec(written) ?? [];
+  const inProject = resolve(root, file);
+  return {
+    path: existsSync(inProject) || !existsSync(file) ? inProject : resolve(file),
+    line: line === undefined ? null : Number(line),
+  };
 }
 
 function usage(message: string): CommandResult {

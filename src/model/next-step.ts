@@ -139,7 +139,7 @@ export function formatCommand(name: string, ...words: readonly (string | number)
   return command(name, ...words.map(String).map(quoteArgument));
 }
 
-function quoteArgument(word: string): string {
+export function quoteArgument(word: string): string {
   if (word === "…") return '"…"';
   // Inside an argument, = and # mean nothing to the shell.
   if (/^\w[\w./:@%+,=#-]*$/.test(word)) return word;

@@ -4,14 +4,16 @@
 export type VaultReader = (path: string, text: string) => readonly string[] | null;
 
 /**
- * Read-only access to an Ansible project by absolute paths. Files outside the project and its role paths appear not to
+ * Read-only access to an Ansible project by absolute paths. Files outside the project and its role and collection paths appear not to
  * exist.
  */
 export interface AnsibleSource {
   /** The project's root directory. Reports show paths relative to it. */
   readonly root: string;
   readonly rolePaths: readonly string[];
-  /** The settings of ansible.cfg. */
+  /** The directories called `ansible_collections`, in the order in which Ansible searches them. */
+  readonly collectionPaths: readonly string[];
+  /** The settings of ansible.cfg. In those that are paths, `~` and the variables that are set are expanded. */
   readonly settings: ReadonlyMap<string, string>;
   readonly readVault?: VaultReader;
   resolve(directory: string, path: string): string;
@@ -24,3 +26,6 @@ export interface AnsibleSource {
   size(path: string): number;
   read(path: string): Uint8Array;
 }
+
+/** The settings of ansible.cfg that name files or directories which the import reads. */
+export const PATH_SETTING = /^(roles_path|collections_paths?|inventory|library|(filter|test|lookup|action)_plugins)$/;

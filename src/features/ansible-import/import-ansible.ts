@@ -60,9 +60,7 @@ export async function runImportAnsible(editor: DesiredEditor, given: Inventory):
     const nodes = read.nodes.filter(({ name }) => changed.includes(nodeFile(name)));
     const leftOut = ofAll([...read.leftOut, ...existing]);
     const summary = { nodes, leftOut, unread: [...read.unread, ...ignored, ...nearby], emptyGroups: read.emptyGroups };
-    const hasNoHost = read.nodes.length === 0 && existing.length === 0;
-    const isUnreadable = hasNoHost && read.unread.some(({ reason }) => reason === "syntax");
-    const ok = outcome.ok && !isUnreadable;
+    const ok = outcome.ok && read.nodes.length > 0;
     const { generation } = outcome;
 
     return {

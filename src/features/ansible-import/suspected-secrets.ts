@@ -1,6 +1,7 @@
 import { isOrdinarySetting, secretReason } from "../../model/secret/secret.ts";
 import { secretInText } from "../../model/secret/secret-in-text.ts";
 import { isSecretName, mayNameSecret, toSnakeCase } from "../../model/secret/secret-names.ts";
+import { isOpenPgpFingerprint, isPublicText } from "./public-texts.ts";
 
 const SWITCH = /^(|true|false|yes|no|on|off|none|null|[01]|[!*]{1,2})$/i;
 const PUBLIC_KEY = /(^|\s)(ssh|ecdsa|sk)-\S+ AAAA|^-----BEGIN (PGP PUBLIC|PUBLIC|CERTIFICATE)/;
@@ -29,9 +30,10 @@ function withoutJinja(text: string): string {
     .replace(/\{%(?![-+\s]*set\s+\w+\s*=\s*["']).*?%\}/g, EXPRESSION);
 }
 
-/** Returns whether a variable's value may be a secret and must stay out of the repository. */
-export function isSuspectedSecret(name: string, written: string): boolean {
+/** Returns whether a variable's value may be a secret and must stay out of the repository. `outer` has the keys above it. */
+export function isSuspectedSecret(name: string, written: string, outer: readonly string[] = []): boolean {
   if (findSuspectedSecretLine(written) !== null) return true;
+  if (isPublicText(written) || isOpenPgpFingerprint(name, written, outer.join(" "))) return false;
 
   const value = withoutJinja(written).replaceAll(EXPRESSION, "").trim();
   if (SWITCH.test(value) || PUBLIC_KEY.test(value) || SYSTEM_PATH.test(value)) return false;
@@ -47,8 +49,18 @@ export function isSuspectedSecret(name: string, written: string): boolean {
 
 /** Returns the 1-based number of the first line that seems to contain a secret, or null if there is none. */
 export function findSuspectedSecretLine(text: string): number | null {
-  const index = text.split("\n").findIndex((line) => isSuspectedLine(withoutJinja(line.slice(0, 4096))));
-  return index === -1 ? null : index + 1;
+  return findSuspectedSecretLines(text)[0] ?? null;
+}
+
+/** The number of lines above a setting that may say what it is for. */
+const CONTEXT_LINES = 4;
+
+export function findSuspectedSecretLines(text: string): readonly number[] {
+  const lines = text.split("\n").map((line) => withoutJinja(line.slice(0, 4096)));
+  return lines.flatMap((line, index) => {
+    const context = lines.slice(Math.max(0, index - CONTEXT_LINES), index + 1);
+    return isSuspectedLine(line, context) ? index + 1 : [];
+  });
 }
 
 const SETTINGS = [
@@ -60,7 +72,18 @@ const SETTINGS = [
   /\b(PASSWORD|Bearer) (["']?[^\s"']+)["']/g,
 ];
 
-function isSuspectedLine(line: string): boolean {
+/** `rest` is the line from the value on, and `context` ends with the whole line. */
+function isPublicSetting(name: string, value: string, rest: string, context: readonly string[]): boolean {
+  const isSudoTag = name === "NOPASSWD" || (/^(no)?passwd$/i.test(name) && value === "ALL");
+  // This is a line of nsswitch.conf.
+  const isNameService = name === "passwd" && /^(files|compat)$/.test(value);
+  if (isSudoTag || isNameService || /^(ask|prompt)$/.test(value)) return true;
+
+  const texts = [context.at(-1) ?? "", rest.replace(/^(["'])(.*)\1,?\s*$/, "$2")];
+  return texts.some(isPublicText) || isOpenPgpFingerprint(name, value, context.join("\n"));
+}
+
+function isSuspectedLine(line: string, context: readonly string[]): boolean {
   if (
     /PRIVATE KEY( BLOCK)?-----|AGE-SECRET-KEY-|OpenVPN Static key|\$apr1\$|\$argon2|hooks\.slack\.com\/services\/\w|\w:[^\s$|]+\s*\|\s*chpasswd|\s-u ["']?\w+:[^\s$]+["']? .*https?:|IDENTIFIED BY '[^$]|\b(mysql\w*\s.*-p|sshpass -p ?)["']?\w{4}(?<!-p(ass|ort|rot).)/i.test(
       line,
@@ -75,15 +98,16 @@ function isSuspectedLine(line: string): boolean {
     return true;
 
   const isComment = /^\s*(#|;|\/\/|\*)/.test(line);
-  return SETTINGS.flatMap((pattern) => [...line.matchAll(pattern)]).some(([, name = "", quoted = ""]) => {
+  return SETTINGS.flatMap((pattern) => [...line.matchAll(pattern)]).some(({ 1: name = "", 2: quoted = "", index }) => {
     const value = quoted.replace(/^["']/, "");
     const isCode = CODE.test(quoted) || value.includes(EXPRESSION);
-    if (isCode || SWITCH.test(value) || SYSTEM_PATH.test(value) || name === "NOPASSWD") return false;
-    // The second form is a line of nsswitch.conf.
-    if (/^(ask|prompt)$/.test(value) || (name === "passwd" && /^(files|compat)$/.test(value))) return false;
+    if (isCode || SWITCH.test(value) || SYSTEM_PATH.test(value)) return false;
+    if (!isSecretName(name) && name !== "key" && !mayNameSecret(name)) return false;
+    if (isPublicSetting(name, value, line.slice(line.indexOf(quoted, index + name.length)), context)) return false;
+
     if (WEB_ADDRESS.test(value) && /ur[il]$|endpoint$/i.test(name))
       return isSecretName(name) && isSecretAddress(name, value);
     if (isSecretName(name)) return !isComment || (/\d/.test(value) && /[a-z]/i.test(value));
-    return (name === "key" || mayNameSecret(name)) && looksRandom(value);
+    return looksRandom(value);
   });
 }

@@ -3,7 +3,24 @@ import { homedir } from "node:os";
 import { basename, dirname, join, resolve, sep } from "node:path";
 import { workTreeOf } from "../../../adapters/git/git-directory.ts";
 import { cached } from "../../../kit/cached.ts";
-import type { AnsibleSource } from "../ansible-source.ts";
+import { type AnsibleSource, PATH_SETTING } from "../ansible-source.ts";
+
+const DEFAULT_ROLES_PATH = "~/.ansible/roles:/usr/share/ansible/roles:/etc/ansible/roles";
+const DEFAULT_COLLECTIONS_PATH = "~/.ansible/collections:/usr/share/ansible/collections";
+/** The package `ansible` installs the community's collections here. */
+const DEBIAN_PYTHON_PATH = "/usr/lib/python3/dist-packages";
+
+/** Expands a list of paths as Ansible does when it runs in `root`. A variable that is not set stays as it is. */
+function expandPaths(list: string, root: string): string {
+  const variables: NodeJS.ProcessEnv = { ...process.env, PWD: root };
+  return list
+    .replaceAll("{{CWD}}", () => root)
+    .replace(
+      /\$(?:(\w+)|\{(\w+)\})/g,
+      (whole, bare?: string, braced?: string) => variables[bare ?? braced ?? ""] ?? whole,
+    )
+    .replace(/(?<=^|[:,]\s*)~(?=[/:,]|$)/g, () => homedir());
+}
 
 /** Opens the Ansible project that contains a directory of playbooks or roles. */
 export function ansibleSource(directory: string, extraRolePaths: readonly string[]): AnsibleSource {
@@ -13,19 +30,33 @@ export function ansibleSource(directory: string, extraRolePaths: readonly string
     (/^(playbooks|roles)$/.test(basename(directory)) ? dirname(directory) : directory);
   const config = existsSync(join(root, "ansible.cfg")) ? readFileSync(join(root, "ansible.cfg"), "utf8") : "";
   const settings = new Map(
-    [...config.matchAll(/^(\w+)[ \t]*[=:][ \t]*(.*?)\s*$/gm)].map(([, key = "", value = ""]) => [key, value]),
+    [...config.matchAll(/^(\w+)[ \t]*[=:][ \t]*(.*?)\s*$/gm)].map(([, key = "", value = ""]) => [
+      key,
+      PATH_SETTING.test(key) ? expandPaths(value, root) : value,
+    ]),
   );
 
-  const configured = (
-    settings.get("roles_path") ?? "~/.ansible/roles:/usr/share/ansible/roles:/etc/ansible/roles"
-  ).split(":");
+  const given = extraRolePaths.map((path) => resolve(path));
+  const searchPath = (...lists: (string | undefined)[]): readonly string[] =>
+    lists.flatMap((list) => (list ? expandPaths(list, root).split(":") : [])).map((path) => resolve(root, path.trim()));
   const rolePaths = [
-    ...extraRolePaths.map((path) => resolve(path)),
-    ...[...configured, "roles"].map((path) => resolve(root, path.replace(/^~/, homedir()))),
+    ...given,
+    ...searchPath(process.env.ANSIBLE_ROLES_PATH, settings.get("roles_path") ?? DEFAULT_ROLES_PATH, "roles"),
   ];
+  const collectionPaths = [
+    ...given,
+    ...[directory, root].map((path) => join(path, "collections")),
+    ...searchPath(
+      process.env.ANSIBLE_COLLECTIONS_PATH ?? process.env.ANSIBLE_COLLECTIONS_PATHS,
+      settings.get("collections_path") ?? settings.get("collections_paths") ?? DEFAULT_COLLECTIONS_PATH,
+      DEBIAN_PYTHON_PATH,
+    ),
+  ].map((path) => (basename(path) === "ansible_collections" ? path : join(path, "ansible_collections")));
 
   // A task may copy any file of the operator's machine, such as a private key, which must not end up in git.
-  const allowed = [workTreeOf(root), ...rolePaths].filter(existsSync).map((path) => realpathSync(path) + sep);
+  const allowed = [workTreeOf(root), ...rolePaths, ...collectionPaths]
+    .filter(existsSync)
+    .map((path) => realpathSync(path) + sep);
   const kinds = new Map<string, ReturnType<AnsibleSource["kind"]>>();
   const kind: AnsibleSource["kind"] = (path) => cached(kinds, path, () => readKind(path));
   const readKind: AnsibleSource["kind"] = (path) => {
@@ -58,5 +89,16 @@ export function ansibleSource(directory: string, extraRolePaths: readonly string
   const isSame = (path: string, other: string): boolean =>
     path === other || realpathSync.native(path) === realpathSync.native(other);
   const size = (path: string): number => statSync(path).size;
-  return { root, rolePaths, settings, resolve, kind, isSame, list, size, read: (path) => readFileSync(path) };
+  return {
+    root,
+    rolePaths,
+    collectionPaths,
+    settings,
+    resolve,
+    kind,
+    isSame,
+    list,
+    size,
+    read: (path) => readFileSync(path),
+  };
 }

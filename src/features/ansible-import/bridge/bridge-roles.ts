@@ -2,28 +2,35 @@ import { readDraft } from "../../../desired/draft.ts";
 import { overlayWrites } from "../../../desired/edit/overlay.ts";
 import { roleManifestPath } from "../../../desired/layout.ts";
 import { validateDraft } from "../../../desired/load-desired.ts";
+import { findImportTodos } from "../../../desired/rules/import-todos.ts";
 import { cached } from "../../../kit/cached.ts";
 import type { FileWrite } from "../../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
-import { tryTranslate, Untranslatable } from "../playbooks/findings.ts";
+import type { ImportNote } from "../playbooks/findings.ts";
 import { redactSecretLines } from "../playbooks/manifest-text.ts";
 import type { AnsibleProject } from "../playbooks/project.ts";
 import type { TranslatedRole } from "../playbooks/translate-role.ts";
 import { validatedRoles } from "../playbooks/validated-roles.ts";
-import { type BridgeContext, type BridgedManifest, bridgedManifest } from "./bridged-manifest.ts";
+import { type BridgeContext, type BridgedManifest, type BridgeResult, bridgeRole } from "./bridged-manifest.ts";
+import { attempt, type BridgeObstacle, distinctByPlace, obstacleAt } from "./obstacles.ts";
+import type { TaskFindings } from "./task-findings.ts";
 
 /** How a whole role moves. Without `--bridge`, the two `bridged` statuses say what the flag would give. */
-export interface RoleOutcome {
+export interface RoleOutcome extends TaskFindings {
   readonly role: string;
   readonly status: "translated" | "bridged-verified" | "bridged-claimed" | "left-over";
   /** The number of TODOs in its translation. */
   readonly todos: number;
-  /** Why it is left over or will probably be claimed, and what helps. */
+  /** The first reason why it is left over or will probably be claimed, and what helps. */
   readonly reason: string;
   readonly instead: string;
   readonly consents: readonly string[];
   /** The places of its tasks and handlers, as `FILE:LINE`. */
   readonly tasks: readonly string[];
+  /** True if it is left over only until the entries that its bridged manifest offers are accepted. */
+  readonly awaitsEntries: boolean;
+  /** The files of a bridged role that were not copied, because nothing reads them. */
+  readonly unread: readonly string[];
 }
 
 export interface BridgeInput extends BridgeContext {
@@ -40,9 +47,11 @@ export function writeRoles(input: BridgeInput): {
   readonly outcomes: readonly RoleOutcome[];
 } {
   const { project, roles, requires, files, isWanted } = input;
-  const manifests = new Map<string, BridgedManifest | Untranslatable>();
+  const results = new Map<string, BridgeResult>();
   const todos = new Map<string, number>();
-  const bridged = (): readonly BridgedManifest[] => (isWanted ? [...manifests.values()].filter(isManifest) : []);
+  const manifests = (): ReadonlyMap<string, BridgedManifest> =>
+    new Map([...results].flatMap(([name, { manifest }]) => (isWanted && manifest !== null ? [[name, manifest]] : [])));
+  const bridged = (): readonly BridgedManifest[] => [...manifests().values()];
 
   // Parsed files are cached by their write, so an unchanged file keeps its write from round to round.
   const rosterWrites = new Map<string, FileWrite>();
@@ -56,83 +65,102 @@ export function writeRoles(input: BridgeInput): {
       .roster()
       .map((write) => cached(rosterWrites, `${write.path} ${String(write.text)}`, () => write));
     const given = [...roster, ...bridged().flatMap((manifest) => manifest.writes)];
-    const rest = roles.filter(({ name }) => !(isWanted && isManifest(manifests.get(name))));
+    const written = manifests();
+    const rest = roles.filter(({ name }) => !written.has(name));
     writes = [...given, ...validatedRoles(project, overlayWrites(files, given), rest, requires)];
 
-    const invalid =
-      known === 0 ? [] : invalidRoles(overlayWrites(files, writes)).filter(([name]) => isManifest(manifests.get(name)));
-    for (const [name, problem] of invalid) manifests.set(name, problem);
-    if (invalid.length > 0) known = -1;
+    const errors = known === 0 ? [] : validationErrors(overlayWrites(files, writes));
+    for (const [name, result] of results) {
+      const own = written.has(name) ? errors.filter(({ role }) => role === name).map(({ obstacle }) => obstacle) : [];
+      if (own.length === 0) continue;
+      results.set(name, { ...result, obstacles: [...distinctByPlace(own), ...result.obstacles], manifest: null });
+      known = -1;
+    }
 
     for (const { name, origin } of rest) {
       todos.set(name, countTodos(writes, name));
-      if (todos.get(name) !== 0)
-        cached(manifests, name, () => tryTranslate(() => bridgedManifest(name, origin, input)));
+      if (todos.get(name) !== 0) cached(results, name, () => tryToBridge(name, origin, input));
     }
   }
 
   for (const note of bridged().flatMap(({ differences }) => differences)) project.note(note, note);
-  if (isWanted) {
-    noteReboots(project, manifests);
-    noteMissingVariables(project, manifests, overlayWrites(files, writes));
-  }
+  noteReboots(project, manifests());
+  noteMissingVariables(project, manifests(), overlayWrites(files, writes));
 
+  const offers = new Map(bridged().flatMap(({ offer }) => (offer === null ? [] : [[offer.path, offer]])));
   return {
-    writes,
-    outcomes: roles.map((role) => outcomeOf(role, todos.get(role.name) ?? 0, manifests.get(role.name))),
+    writes: writes.map((write) => offers.get(write.path) ?? write),
+    outcomes: roles.map((role) => outcomeOf(role, todos.get(role.name) ?? 0, results.get(role.name))),
   };
 }
 
-function isManifest(result: BridgedManifest | Untranslatable | undefined): result is BridgedManifest {
-  return result !== undefined && !(result instanceof Untranslatable);
+/** A role that cannot even be read, as for a file that is no YAML, has that one obstacle. */
+function tryToBridge(name: string, origin: string, context: BridgeContext): BridgeResult {
+  const obstacles: BridgeObstacle[] = [];
+  const place = context.occurrences.find(({ role }) => role === name)?.play ?? { file: origin, line: 1 };
+  const result = attempt(obstacles, place, () => bridgeRole(name, origin, context));
+  return result ?? { obstacles, stops: [], unchecked: [], manifest: null };
 }
 
 function countTodos(writes: readonly FileWrite[], role: string): number {
   const text = writes.find(({ path }) => path === roleManifestPath(role))?.text;
-  return String(text).match(/^\s*# TODO\b/gm)?.length ?? 0;
+  return findImportTodos(String(text)).length;
 }
 
-function invalidRoles(files: DesiredFiles): readonly (readonly [string, Untranslatable])[] {
-  return validateDraft(readDraft(files)).diagnostics.flatMap(({ severity, file, message, hint }) => {
+function validationErrors(
+  files: DesiredFiles,
+): readonly { readonly role: string; readonly obstacle: BridgeObstacle }[] {
+  return validateDraft(readDraft(files)).diagnostics.flatMap(({ severity, file, line, message, hint }) => {
     const role = /^host-roles\/([^/]+?)(\.yaml$|\/)/.exec(file)?.[1];
-    return severity === "error" && role !== undefined
-      ? [[role, new Untranslatable(`the result is not valid: ${message}`, hint)] as const]
-      : [];
+    if (severity !== "error" || role === undefined) return [];
+    return { role, obstacle: obstacleAt({ file, line }, `the result is not valid: ${message}`, hint) };
   });
 }
 
 function outcomeOf(
   { name, translations }: TranslatedRole,
   todos: number,
-  result: BridgedManifest | Untranslatable | undefined,
+  result: BridgeResult | undefined,
 ): RoleOutcome {
-  const tasks = [...new Set(translations.map(({ task }) => `${task.file}:${task.line}`))];
-  const common = { role: name, todos, reason: "", instead: "", consents: [], tasks };
-  if (result === undefined) return { ...common, status: "translated" };
-  if (!isManifest(result))
-    return { ...common, status: "left-over", reason: redactSecretLines(result.reason), instead: result.instead };
-
-  const { doubt, consents } = result;
-  return {
-    ...common,
-    consents,
-    status: doubt === null ? "bridged-verified" : "bridged-claimed",
-    reason: redactSecretLines(doubt ?? ""),
+  const { manifest = null, stops = [], unchecked = [] } = result ?? {};
+  const obstacles = (result?.obstacles ?? []).map((one) => ({ ...one, reason: redactSecretLines(one.reason) }));
+  const common = {
+    role: name,
+    todos,
+    tasks: [...new Set(translations.map(({ task }) => `${task.file}:${task.line}`))],
+    obstacles,
+    stops,
+    unchecked,
+    consents: manifest?.consents ?? [],
+    unread: manifest?.unread ?? [],
+    awaitsEntries: manifest !== null && obstacles.length > 0,
   };
+  const explained = (note: ImportNote | undefined): Pick<RoleOutcome, "reason" | "instead"> =>
+    note === undefined
+      ? { reason: "", instead: "" }
+      : { reason: `${note.file}:${note.line}: ${note.reason}`, instead: note.instead };
+
+  if (result === undefined) return { ...common, ...explained(undefined), status: "translated" };
+  if (obstacles.length > 0) return { ...common, ...explained(obstacles[0]), status: "left-over" };
+
+  const open = unchecked.find(({ check }) => check === null);
+  return { ...common, ...explained(open), status: open === undefined ? "bridged-verified" : "bridged-claimed" };
 }
 
 /** A roster from an earlier import is left as it is, and may lack what a role now inherits. */
 function noteMissingVariables(
   project: AnsibleProject,
-  manifests: ReadonlyMap<string, BridgedManifest | Untranslatable>,
+  manifests: ReadonlyMap<string, BridgedManifest>,
   files: DesiredFiles,
 ): void {
+  if (manifests.size === 0) return;
+
   const texts = files.paths
     .filter((path) => /^roster\/(groups|nodes)\//.test(path))
     .map((path) => new TextDecoder().decode(files.read(path)?.bytes() ?? new Uint8Array()));
   const keys = new Set(texts.flatMap((text) => text.match(/\w+(?=["']?:)/g) ?? []));
   for (const [role, manifest] of manifests) {
-    const missing = isManifest(manifest) ? [...new Set(manifest.inherited)].filter((name) => !keys.has(name)) : [];
+    const missing = [...new Set(manifest.inherited)].filter((name) => !keys.has(name));
     if (missing.length > 0)
       project.note(
         { file: roleManifestPath(role), line: 1 },
@@ -145,9 +173,9 @@ function noteMissingVariables(
   }
 }
 
-function noteReboots(project: AnsibleProject, manifests: ReadonlyMap<string, BridgedManifest | Untranslatable>): void {
+function noteReboots(project: AnsibleProject, manifests: ReadonlyMap<string, BridgedManifest>): void {
   for (const [name, manifest] of manifests)
-    if (isManifest(manifest) && manifest.reboots)
+    if (manifest.reboots)
       project.note(
         { file: roleManifestPath(name), line: 1 },
         {

@@ -8,6 +8,9 @@ import type { TemplateValue, TemplateValueMap } from "../../../templates/jinja/v
 import { tryTranslate, Untranslatable, untranslatable } from "../playbooks/findings.ts";
 import { yamlText } from "../playbooks/manifest-text.ts";
 import type { AnsibleProject } from "../playbooks/project.ts";
+import { withShippedRoleNames } from "./collection-roles.ts";
+import { BY_HAND } from "./obstacles.ts";
+import { isAlwaysLoaded, mayRead, readerOfFile } from "./read-files.ts";
 import { withoutEntries } from "./suspected-values.ts";
 import { type CopiedFile, copyCheckedYaml, copyFile } from "./withheld-secrets.ts";
 
@@ -16,9 +19,9 @@ export interface CopiedRole {
   readonly files: readonly CopiedFile[];
   /** The variables with secrets that were taken out of its `defaults/main` and `vars/main`. */
   readonly secrets: { readonly defaults: TemplateValueMap; readonly vars: TemplateValueMap };
+  /** The files that were left out because nothing in the role reads them, by their paths in it. */
+  readonly unread: readonly string[];
 }
-
-const BY_HAND = "Resolve its TODOs, or change that part and import again.";
 
 export function cannotBridge(reason: string, instead = BY_HAND): never {
   return untranslatable(reason, instead);
@@ -34,43 +37,73 @@ export function hasSecretReference(value: TemplateValue | undefined): boolean {
 
 const copies = new WeakMap<AnsibleProject, Map<string, CopiedRole | Untranslatable>>();
 
-/** Copies a role. With `withoutTasks`, only what other roles can use of it is copied: its variables and handlers. */
-export function copyRole(project: AnsibleProject, directory: string, withoutTasks: boolean): CopiedRole {
+/** The part of a role that a run needs. */
+export interface RolePart {
+  readonly directory: string;
+  /** If set, only what other roles can use of it is copied: its variables and handlers. */
+  readonly withoutTasks: boolean;
+  /** The files that something outside the role may read. */
+  readonly alsoRead: readonly string[];
+}
+
+/** Copies the files of a role that Ansible may read. */
+export function copyRole(project: AnsibleProject, part: RolePart): CopiedRole {
   const known = cached(copies, project, () => new Map<string, CopiedRole | Untranslatable>());
-  const copy = cached(known, `${withoutTasks} ${directory}`, () =>
-    tryTranslate(() => readRole(project, directory, withoutTasks)),
-  );
+  const copy = cached(known, JSON.stringify(part), () => tryTranslate(() => readRole(project, part)));
   if (copy instanceof Untranslatable) throw copy;
   return copy;
 }
 
 const MAIN_VARIABLES = /^(defaults|vars)\/main(\/([^.]+|.*\.(ya?ml|json))|\.ya?ml)?$/;
 
-function readRole(project: AnsibleProject, directory: string, withoutTasks: boolean): CopiedRole {
-  const secrets = { defaults: {}, vars: {} };
+function readRole(project: AnsibleProject, { directory, withoutTasks, alsoRead }: RolePart): CopiedRole {
   const names = project.source
     .list(directory)
     .filter((name) => isRoleFile(name) && !(withoutTasks && /^(tasks|files|templates)\//.test(name)));
-  if (names.reduce((sum, name) => sum + project.source.size(`${directory}/${name}`), 0) > MAX_ROLE_BYTES)
-    cannotBridge("the Ansible role has more than 64 MiB", "Move its large files out, and import again.");
 
-  const files = names.map((name) => {
-    const path = `${directory}/${name}`;
-    const shipped = `${baseName(directory)}/${name}`;
-    const part = MAIN_VARIABLES.exec(name)?.[1] as "defaults" | "vars" | undefined;
-    if (part === undefined) return copyFile(project, path, shipped, name.replace(/\/.*/s, ""));
+  const secrets = { defaults: {}, vars: {} };
+  const copied = new Map<string, CopiedFile>();
+  const read = new Set(names.filter((name) => isAlwaysLoaded(name) || alsoRead.includes(name)));
+  let size = 0;
+  for (const name of read) {
+    size += project.source.size(`${directory}/${name}`);
+    if (size > MAX_ROLE_BYTES)
+      cannotBridge("the Ansible role has more than 64 MiB", "Move its large files out, and import again.");
 
-    const entries = Object.entries(project.variables(path));
-    const secret = entries.filter(([, value]) => hasSecretReference(value));
-    if (secret.length === 0) return copyCheckedYaml(project, path, shipped);
+    const file = withShippedRoleNames(project, copyRoleFile(project, directory, name, secrets));
+    copied.set(name, file);
+    const reader = readerOfFile(file);
+    for (const other of names) if (!read.has(other) && mayRead(reader, other)) read.add(other);
+  }
 
-    secrets[part] = { ...secrets[part], ...Object.fromEntries(secret) };
-    const rest = withoutEntries(
-      project.text(path),
-      secret.map(([key]) => key),
-    );
-    if (rest !== null && !hasVaultText(rest)) return { name: shipped, content: textContent(rest) };
-    return generatedYamlFile(shipped, Object.fromEntries(entries.filter((entry) => !secret.includes(entry))));
-  });
-  return { files, secrets };
+  const files = names.flatMap((name) => copied.get(name) ?? []);
+  return { files, secrets, unread: names.filter((name) => !read.has(name)) };
+}
+
+/** The secrets of a main variable file move into `secrets`. */
+function copyRoleFile(
+  project: AnsibleProject,
+  directory: string,
+  name: string,
+  secrets: Record<"defaults" | "vars", TemplateValueMap>,
+): CopiedFile {
+  const path = `${directory}/${name}`;
+  const shipped = `${baseName(directory)}/${name}`;
+  const part = MAIN_VARIABLES.exec(name)?.[1] as "defaults" | "vars" | undefined;
+  if (part === undefined) return copyFile(project, path, shipped, name.replace(/\/.*/s, ""));
+
+  const entries = Object.entries(project.variables(path));
+  const secret = entries.filter(([, value]) => hasSecretReference(value));
+  if (secret.length === 0) return copyCheckedYaml(project, path, shipped);
+
+  secrets[part] = { ...secrets[part], ...Object.fromEntries(secret) };
+  const rest = withoutEntries(
+    project.text(path),
+    secret.map(([key]) => key),
+  );
+  if (rest !== null && !hasVaultText(rest)) return { name: shipped, path, content: textContent(rest) };
+  return {
+    ...generatedYamlFile(shipped, Object.fromEntries(entries.filter((entry) => !secret.includes(entry)))),
+    path,
+  };
 }

@@ -4,6 +4,7 @@ import { groupBy } from "../../../kit/group-by.ts";
 import type { FileWrite } from "../../../ports/desired-editor.ts";
 import {
   analyzeRole,
+  type Consents,
   expressionsInValue,
   lookupsIn,
   roleTasks,
@@ -11,21 +12,25 @@ import {
 } from "../../../resources/ansible-role/analyze-role.ts";
 import { levelsAbove } from "../../../resources/ansible-role/ansible-role-spec.ts";
 import { inventoryReads, isRoleKeyword } from "../../../resources/ansible-role/role-problems.ts";
-import { describeUnverifiable } from "../../../resources/ansible-role/unverifiable.ts";
 import type { TemplateValueMap } from "../../../templates/jinja/value.ts";
 import type { ImportNote } from "../playbooks/findings.ts";
 import type { FleetVariables } from "../playbooks/fleet-variables.ts";
 import { yamlText } from "../playbooks/manifest-text.ts";
 import type { AnsibleProject } from "../playbooks/project.ts";
 import { ansibleMap } from "../playbooks/values.ts";
-import { cannotBridge } from "./bridged-files.ts";
 import { type BridgedRun, bridgedRun } from "./bridged-run.ts";
 import { type HostVariables, readableNames, unrenderedVariables, variablesOn } from "./bridged-variables.ts";
 import { needsCollections } from "./builtin-modules.ts";
+import { neededCollections } from "./collection-roles.ts";
 import { differencesOf, numberedMaps } from "./differences.ts";
-import { referencesInText } from "./file-references.ts";
-import { refuseOutsideValues } from "./outside-values.ts";
+import { type BridgeObstacle, distinctByPlace, isResolvedInManifest, obstacleAt } from "./obstacles.ts";
+import { outsideValues } from "./outside-values.ts";
+import { readCode } from "./read-code.ts";
+import { readerOfText } from "./read-files.ts";
+import { resourceText } from "./resource-text.ts";
 import type { RoleOccurrence } from "./role-occurrence.ts";
+import { SourcePlaces } from "./source-places.ts";
+import { type TaskFindings, taskFindings } from "./task-findings.ts";
 
 export interface BridgeContext {
   readonly project: AnsibleProject;
@@ -35,10 +40,17 @@ export interface BridgeContext {
   readonly requires: ReadonlyMap<string, readonly string[]>;
 }
 
+/** What the bridge makes of an imported role. */
+export interface BridgeResult extends TaskFindings {
+  /** Null if some obstacle needs more than an entry in the manifest. */
+  readonly manifest: BridgedManifest | null;
+}
+
 export interface BridgedManifest {
+  /** The role's files. If it has obstacles, the manifest has the entries that resolve them, so that it can be validated. */
   readonly writes: readonly FileWrite[];
-  /** Why check mode probably cannot verify the role, or null. */
-  readonly doubt: string | null;
+  /** The manifest to write instead, which only offers those entries and runs nothing. Null if there is no obstacle. */
+  readonly offer: FileWrite | null;
   /** What the manifest allows check mode to really run. */
   readonly consents: readonly string[];
   /** The variables that the roster must have. */
@@ -46,6 +58,8 @@ export interface BridgedManifest {
   readonly reboots: boolean;
   /** What the role does differently than in its play. */
   readonly differences: readonly ImportNote[];
+  /** The files of the project that were not copied, because nothing reads them. */
+  readonly unread: readonly string[];
 }
 
 /** One run of a role with one set of variables, on these nodes. */
@@ -56,13 +70,35 @@ interface Variant {
   readonly nodes: readonly string[];
 }
 
-/** Writes an imported role as `ansible_role` resources, or throws `Untranslatable` if it cannot be bridged. */
-export function bridgedManifest(name: string, origin: string, context: BridgeContext): BridgedManifest {
+interface ReviewedVariant extends Variant {
+  readonly findings: TaskFindings;
+}
+
+/** Lists all that keeps an imported role off the bridge, and writes it as `ansible_role` resources if entries resolve that. */
+export function bridgeRole(name: string, origin: string, context: BridgeContext): BridgeResult {
   const all = context.occurrences.filter(({ role }) => role === name);
   // `only` cannot select a play without nodes, so such a play counts only if there is no other.
   const withNodes = all.filter(({ play }) => play.hosts.length > 0);
   const occurrences = withNodes.length > 0 ? withNodes : all.slice(0, 1);
   const found = occurrences.flatMap((occurrence) => variantsOf(occurrence, context));
+
+  const findings = [...new Set(found.map((variant) => variant.findings))];
+  const obstacles = distinctByPlace(findings.flatMap((one) => one.obstacles));
+  return {
+    obstacles,
+    stops: distinctByPlace(findings.flatMap(({ stops }) => stops)),
+    unchecked: distinctByPlace(findings.flatMap(({ unchecked }) => unchecked)),
+    manifest: obstacles.every(isResolvedInManifest) ? bridgedManifest(name, origin, occurrences, found, context) : null,
+  };
+}
+
+function bridgedManifest(
+  name: string,
+  origin: string,
+  occurrences: readonly RoleOccurrence[],
+  found: readonly ReviewedVariant[],
+  context: BridgeContext,
+): BridgedManifest {
   const variants = [
     ...groupBy(found, ({ filesKey, variables: { vars, params } }) => JSON.stringify([filesKey, vars, params])).values(),
   ];
@@ -79,12 +115,8 @@ export function bridgedManifest(name: string, origin: string, context: BridgeCon
       variants.length === 1
         ? {}
         : { id: `${name}-${index + 1}`, only: [...new Set(same.flatMap(({ nodes }) => nodes))] };
-
-    return {
-      type: "ansible_role",
-      ...place,
-      ...resourceKeys(first.run, { ...first.variables, inherited }, prefixOf(first.filesKey)),
-    };
+    const keys = resourceKeys(first.run, { ...first.variables, inherited }, prefixOf(first.filesKey));
+    return { keys: { type: "ansible_role", ...place, ...keys }, consents: consentsOf(first), findings: first.findings };
   });
 
   const needsAll = occurrences.some(({ section }) =>
@@ -103,18 +135,15 @@ export function bridgedManifest(name: string, origin: string, context: BridgeCon
     requires: requires.length === 0 ? undefined : requires,
     reboot: reboots ? "if-needed" : undefined,
     vars: withheld.length === 0 ? undefined : ansibleMap(withheld.map(({ secrets = {} }) => secrets)),
-    resources: [{ type: "package", name: needsAll ? "ansible" : "ansible-core" }, ...resources],
+    resources: [{ type: "package", name: needsAll ? "ansible" : "ansible-core" }],
+  }).replace(
+    /^mode: observe$/m,
+    "# Nothing runs until you change this to enforce. A plan cannot list what the Ansible role then does.\n$&",
+  );
+  const manifest = (isAccepted: boolean): FileWrite => ({
+    path: roleManifestPath(name),
+    text: head + resources.map((resource) => resourceText(resource, isAccepted)).join(""),
   });
-
-  const text = head
-    .replace(
-      /^mode: observe$/m,
-      "# Nothing runs until you change this to enforce. A plan cannot list what the Ansible role then does.\n$&",
-    )
-    .replace(
-      /^( +)allow:$/gm,
-      "$1# These really run in every check and audit. Read them before you enforce the role.\n$&",
-    );
 
   const shipped = fileSets.flatMap(([key, run]) =>
     run.files
@@ -125,17 +154,20 @@ export function bridgedManifest(name: string, origin: string, context: BridgeCon
       })),
   );
 
-  const doubts = fileSets.flatMap(([, { files }]) => analyzeRole(files).unverifiable);
+  const { project, fleet } = context;
+  const hasObstacles = resources.some(({ findings }) => findings.obstacles.length > 0);
   return {
-    writes: [{ path: roleManifestPath(name), text }, ...shipped],
-    doubt: doubts.length === 0 ? null : describeUnverifiable(doubts, doubts.length),
-    consents: [...new Set(resources.flatMap(({ allow = {} }) => Object.values(allow).flat()))],
+    writes: [manifest(hasObstacles), ...shipped],
+    offer: hasObstacles ? manifest(false) : null,
+    consents: [...new Set(resources.flatMap(({ consents }) => Object.values(consents).flat()))],
     inherited: found.flatMap(({ variables }) => variables.inherited),
     reboots,
     differences: [
       ...occurrences.flatMap((occurrence) => differencesOf(occurrence, context)),
-      ...found.flatMap(({ variables }) => numberedMaps(name, variables, context.fleet)),
+      ...found.flatMap(({ variables }) => numberedMaps(name, variables, fleet)),
+      ...fileSets.flatMap(([, { files }]) => neededCollections(project, files)),
     ],
+    unread: [...new Set(fileSets.flatMap(([, { unread }]) => unread.map((path) => project.shown(path))))],
   };
 }
 
@@ -150,23 +182,56 @@ function storedName(name: string, { playbookPath }: BridgedRun): string {
 }
 
 /** Variables can read files, which can read further variables. */
-function variantsOf(occurrence: RoleOccurrence, context: BridgeContext): readonly Variant[] {
+function variantsOf(occurrence: RoleOccurrence, context: BridgeContext): readonly ReviewedVariant[] {
   const lookups = new Set<string>();
   for (;;) {
     const known = lookups.size;
-    const variants = variantsOfRun(
-      bridgedRun(context.project, context.fleet, occurrence, [...lookups].join("\n")),
-      occurrence,
-      context,
-    );
+    const run = bridgedRun(context.project, context.fleet, occurrence, [...lookups].join("\n"));
+    const variants = variantsOfRun(run, occurrence, context);
     const expressions = expressionsInValue(variants.map(({ variables }) => [variables.vars, variables.params]));
-    for (const lookup of expressions) if (referencesInText(lookup, "").length > 0) lookups.add(lookup);
+    for (const lookup of expressions) if (readerOfText(lookup).references.length > 0) lookups.add(lookup);
     if (lookups.size > known) continue;
 
-    const inFiles = variants.slice(0, 1).map(({ run }) => analyzeRole(run.files).expressions);
-    refuseOutsideValues([...inFiles, ...new Set(expressions)].join("\n"), occurrence, context);
-    return variants;
+    const places = new SourcePlaces(context.project, occurrence, run.files);
+    const hosts = variants.map(({ variables }) => variables);
+    const ofTasks = taskFindings(run.files, places);
+    const obstacles = [
+      ...run.obstacles,
+      ...ofTasks.obstacles,
+      ...outsideValues(readCode(run.files, hosts), occurrence, places, context),
+      ...controllerLookups([analyzeRole(run.files).expressions, ...new Set(expressions)].join("\n"), places),
+    ];
+    const findings = { ...ofTasks, obstacles };
+    return variants.map((variant) => ({ ...variant, findings }));
   }
+}
+
+/** These ran a program or stored a password on the controller. */
+const CONTROLLER_LOOKUP = /pipe|lines|password/;
+
+function controllerLookups(code: string, places: SourcePlaces): readonly BridgeObstacle[] {
+  const names = [...new Set(lookupsIn(code))].filter((name) => CONTROLLER_LOOKUP.test(name));
+  return names.flatMap((name) => {
+    const found = places.ofText([`'${name}'`, `"${name}"`, `.${name}'`, `.${name}"`, `with_${name}`]);
+    const reason = `it uses the lookup ${name}, which would run on the node instead of the controller`;
+    return found.map((place): BridgeObstacle => {
+      if (name.includes("password"))
+        return obstacleAt(
+          place,
+          reason,
+          "Each node would get a new password. Use a variable with a secret, and import again.",
+        );
+      const obstacle = obstacleAt(place, reason, "With this entry it runs on each node, also in every check.");
+      return { ...obstacle, entry: { key: "allow.lookups", value: name } };
+    });
+  });
+}
+
+/** The import consents to what has run on the nodes so far. */
+function consentsOf({ run, variables: { vars, params } }: Variant): Consents {
+  const { consents } = analyzeRole(run.files);
+  const lookups = new Set([...consents.lookups, ...lookupsIn(expressionsInValue([vars, params]).join("\n"))]);
+  return { ...consents, lookups: [...lookups].filter((name) => !CONTROLLER_LOOKUP.test(name)) };
 }
 
 function variantsOfRun(
@@ -207,14 +272,6 @@ function resourceKeys(
 ) {
   const analysis = analyzeRole(files);
   const inValues = expressionsInValue([vars, params]).join("\n");
-  const lookups = [...new Set([...analysis.consents.lookups, ...lookupsIn(inValues)])];
-  if (lookups.length > 0 && lookups.some((name) => /pipe|lines|password/.test(name)))
-    cannotBridge(
-      `it uses the lookup ${lookups.join(", ")}, which would run on the node instead of the controller`,
-      "If that is fine, write the ansible_role resource yourself, with allow.lookups.",
-    );
-
-  const allowed = Object.entries({ ...analysis.consents, lookups }).filter(([, names]) => names.length > 0);
   const reads = inventoryReads(`${analysis.expressions}\n${inValues}`);
   const asVariables = Object.entries(params).filter(([name]) => isRoleKeyword(name));
   const withheld = files.filter(({ isWithheld }) => isWithheld);
@@ -231,6 +288,5 @@ function resourceKeys(
     vars: unrenderedVariables({ ...vars, ...Object.fromEntries(asVariables) }),
     params: unrenderedVariables(Object.fromEntries(Object.entries(params).filter(([name]) => !isRoleKeyword(name)))),
     hosts: reads.hostvars || (reads.groups && !inherited.includes("groups")) ? "{{ nodes('all') }}" : undefined,
-    allow: allowed.length === 0 ? undefined : Object.fromEntries(allowed),
   };
 }

@@ -43,12 +43,16 @@ const CONNECTION =
 const COMPUTED_NAME =
   /["'](ansible\.builtin\.)?vars["']|\bvarnames\b|(?<![\w.])(vars|hostvars\s*\[\s*inventory_hostname\s*\])\s*(\[(?!\s*["']\w+["']\s*\])|\.(get|items|keys)\(|[|,)}])/;
 
+export function readsByComputedName(code: string): boolean {
+  return COMPUTED_NAME.test(code);
+}
+
 /** Returns the names of the variables that Jinja may read. */
 export function readableNames(
   code: string,
   { fleet, ofPlay, ofEntry, parameters, secretDefaults }: VariableSources,
 ): readonly string[] {
-  const computed = COMPUTED_NAME.test(code)
+  const computed = readsByComputedName(code)
     ? [
         ...fleet.names,
         ...Object.keys({ ...ofPlay.defaults, ...ofPlay.variables, ...ofEntry, ...secretDefaults, ...parameters }),

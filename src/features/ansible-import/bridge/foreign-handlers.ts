@@ -8,18 +8,20 @@ import type { AnsibleVariableLayers } from "../playbooks/task-scope.ts";
 import { ansibleList, ansibleMap, isSameJson } from "../playbooks/values.ts";
 import { cannotBridge } from "./bridged-files.ts";
 import { argumentReferences } from "./file-references.ts";
+import { attempt, type BridgeObstacle } from "./obstacles.ts";
 import type { RoleOccurrence } from "./role-occurrence.ts";
 import { namesIn, possibleValuesOf } from "./section-variables.ts";
 
 /** The keywords that a handler takes from its play, its role's entry or a block. */
 const INHERITED_KEYWORDS = ["become_user", "become_flags", "environment", "module_defaults", "ignore_errors", "no_log"];
 
-/** Returns the handlers of the play or its other roles that these files notify. */
+/** Returns the handlers of the play or its other roles that these files notify. One that cannot be copied is added to `obstacles`. */
 export function foreignHandlers(
   occurrence: RoleOccurrence,
   fleet: FleetVariables,
   files: ShippedFiles,
   roleFiles: ShippedFiles,
+  obstacles: BridgeObstacle[],
 ): readonly TemplateValueMap[] {
   const notified = new Set(roleTasks(files).flatMap(({ keywords }) => [keywords.notify ?? []].flat().map(String)));
   const own = roleTasks(roleFiles).filter(({ file }) => /^[^/]+\/handlers\//.test(file));
@@ -32,7 +34,8 @@ export function foreignHandlers(
     const listens = ansibleList(written.listen).some((topic) => notified.has(String(topic)));
     return (name === "" || !own.some((task) => task.name === name)) && (listens || (isLast && notified.has(name)));
   });
-  for (const step of wanted) refuseDependentHandler(step, occurrence, fleet);
+  for (const step of wanted)
+    attempt(obstacles, notifiedTask(step), () => refuseDependentHandler(step, occurrence, fleet));
   return [...new Map(wanted.map((step) => [JSON.stringify(notifiedTask(step).written), standalone(step)])).values()];
 }
 

@@ -5,8 +5,11 @@ import { remoteUser } from "../playbooks/logins.ts";
 import type { Play } from "../playbooks/plays.ts";
 import type { AnsibleProject } from "../playbooks/project.ts";
 import { isAnsibleTrue } from "../playbooks/values.ts";
-import { cannotBridge, hasSecretReference } from "./bridged-files.ts";
+import { hasSecretReference } from "./bridged-files.ts";
+import { type BridgeObstacle, obstacleAt, type Resolution } from "./obstacles.ts";
+import type { ReadCode } from "./read-code.ts";
 import type { RoleOccurrence } from "./role-occurrence.ts";
+import type { SourcePlaces } from "./source-places.ts";
 
 export interface ImportedFleet {
   readonly project: AnsibleProject;
@@ -16,42 +19,104 @@ export interface ImportedFleet {
 
 const CONTROLLER_VALUE =
   /\b(inventory_dir|inventory_file|(ansible_)?play_hosts\w*|ansible_play_(batch|name)|(ansible_(play_|dependent_)?)?role_names|ansible_config_file|ansible_inventory_sources)\b/;
-const ENV_LOOKUP = /\b(lookup|query|q)\s*\(\s*["'](ansible\.builtin\.)?env["']/;
+const ENV_LOOKUP = /\b(?:lookup|query|q)\s*\(\s*["'](?:ansible\.builtin\.)?env["'](?:\s*,\s*["'](\w+)["'])?/g;
+const HAS_FALLBACK = /\b(default|d|ternary)\(|\bdefault\s*=|\b(if|or)\b/;
+/** A node has these too, so their fallback would not apply, and neither would it on the controller. */
+const SET_FOR_EVERYONE = /^(USER|USERNAME|LOGNAME|HOME|PWD|PATH|SHELL|LANG|SUDO_\w+|SSH_\w+)$/;
 /** Ansible tests a path on the controller. The role's own files are on the node too. */
-const PATH_TEST = /^(?!.*role_path).*\bis\s+(not\s+)?(exists|file|directory)\b/m;
+const PATH_TEST = /\bis\s+(not\s+)?(exists|file|directory)\b(?<!role_path.*)(?!.*role_path)/;
+const LOGIN_VARIABLE = /\bSUDO_(USER|UID|GID)\b/;
 const ACCOUNT_FACT = /\bansible_(facts\W+)?(user_(id|uid|gid|dir|shell|gecos)|env\W+(HOME|USER|LOGNAME))\b/;
 
-/** Refuses Jinja that reads the controller, the login or other hosts, where the node would answer differently. */
-export function refuseOutsideValues(code: string, { play }: RoleOccurrence, context: ImportedFleet): void {
-  const ofController =
-    CONTROLLER_VALUE.exec(code)?.[0] ??
-    (ENV_LOOKUP.test(code) ? "the lookup env" : undefined) ??
-    (PATH_TEST.test(code) ? "the state of a path" : undefined);
-  if (ofController !== undefined)
-    cannotBridge(
-      `it reads ${ofController}, which belongs to the controller`,
-      "Put the value into a variable or a secret, and import again.",
-    );
+/** Something that Jinja reads and that a node would answer differently. `text` is how it is written. */
+interface OutsideValue {
+  readonly text: string;
+  readonly reason: string;
+  readonly instead: string;
+  readonly entry?: Resolution;
+}
 
-  const ofLogin = /\bSUDO_(USER|UID|GID)\b/.exec(code) ?? (runsAsRoot(play, context) ? null : ACCOUNT_FACT.exec(code));
-  if (ofLogin !== null)
-    cannotBridge(
-      `it reads ${ofLogin[0].replace(/\W+/g, ".")}, which would describe root instead of Ansible's account`,
-      "Name the account in a variable, and import again.",
-    );
-
-  const ofOthers = inventoryReads(code).hostvars ? missingOfOtherHosts(code, context.fleet) : undefined;
-  if (ofOthers !== undefined)
-    cannotBridge(
-      `it reads ${ofOthers} from hostvars, which has only the addresses and plain variables of other nodes`,
-      "Put the value into the inventory, and import again.",
-    );
+/** Lists the Jinja that reads the controller, the login or other hosts, where the node would answer differently. */
+export function outsideValues(
+  pieces: readonly ReadCode[],
+  { play }: RoleOccurrence,
+  places: SourcePlaces,
+  context: ImportedFleet,
+): readonly BridgeObstacle[] {
+  const isRoot = runsAsRoot(play, context);
+  const inCode = pieces.flatMap((piece) => {
+    const { code } = piece;
+    const found = [
+      ...ofController(code),
+      ...ofEnvironment(code),
+      ...ofLogin(code, isRoot),
+      ...ofOtherHosts(code, context.fleet),
+    ];
+    return found.flatMap((value) => placed(value, piece, places));
+  });
 
   const user = [...context.fleet.definitions("ansible_become_user", play)]
     .map((user) => user ?? (play.written.become_user ? undefined : context.project.source.settings.get("become_user")))
     .find((user) => user !== undefined && user !== "root");
-  if (user !== undefined)
-    cannotBridge("the inventory or ansible.cfg sets its become_user", "Set become_user in the play, and import again.");
+  const reason = "the inventory or ansible.cfg sets the become_user of this play";
+  return user === undefined
+    ? inCode
+    : [...inCode, obstacleAt(play, reason, "Set become_user in the play, and import again.")];
+}
+
+function placed(
+  { text, reason, instead, entry }: OutsideValue,
+  { code, variable, files }: ReadCode,
+  places: SourcePlaces,
+): readonly BridgeObstacle[] {
+  if (variable === null)
+    return places
+      .ofText(text, files)
+      .map((place) => ({ ...obstacleAt(place, `it ${reason}`, instead), entry: entry ?? null }));
+
+  const place = places.ofVariable(variable, code, files);
+  const advice = entry === undefined ? "Give it a fixed value, with this flag or in the inventory." : instead;
+  const obstacle = obstacleAt(place, `the variable ${variable} ${reason}`, advice);
+  return [{ ...obstacle, entry: entry ?? { key: "--extra-vars", value: `${variable}=VALUE` } }];
+}
+
+function distinctMatches(code: string, pattern: RegExp): readonly string[] {
+  return [...new Set(code.match(new RegExp(pattern, `${pattern.flags}g`)))];
+}
+
+const USE_VARIABLE = "Put the value into a variable or a secret, and import again.";
+
+function ofController(code: string): readonly OutsideValue[] {
+  const found = (pattern: RegExp, what?: string): readonly OutsideValue[] =>
+    distinctMatches(code, pattern).map((text) => ({
+      text,
+      reason: `reads ${what ?? text}, which belongs to the controller`,
+      instead: USE_VARIABLE,
+    }));
+  return [...found(CONTROLLER_VALUE), ...found(PATH_TEST, "the state of a path")];
+}
+
+/** If the role provides for a variable that is not set, the node's environment may do. That is for its owner to say. */
+function ofEnvironment(code: string): readonly OutsideValue[] {
+  return [...code.matchAll(ENV_LOOKUP)].map(({ 0: text, 1: name, index }): OutsideValue => {
+    const reason = `reads ${name ?? "a variable"} with the lookup env, which belongs to the controller`;
+    const line = code.slice(code.lastIndexOf("\n", index) + 1).replace(/\n.*/s, "");
+    if (name === undefined || !HAS_FALLBACK.test(line) || SET_FOR_EVERYONE.test(name))
+      return { text, reason, instead: USE_VARIABLE };
+
+    const instead = `With this entry it reads the node's environment, and gets its fallback. Accept it only if you never set ${name}.`;
+    return { text, reason, instead, entry: { key: "allow.lookups", value: "env" } };
+  });
+}
+
+function ofLogin(code: string, isRoot: boolean): readonly OutsideValue[] {
+  return [...distinctMatches(code, LOGIN_VARIABLE), ...(isRoot ? [] : distinctMatches(code, ACCOUNT_FACT))].map(
+    (text) => ({
+      text,
+      reason: `reads ${text.replace(/\W+/g, ".")}, which would describe root instead of Ansible's account`,
+      instead: "Name the account in a variable, and import again.",
+    }),
+  );
 }
 
 export function logsInAsRoot(play: Play, { project, fleet }: ImportedFleet): boolean {
@@ -81,18 +146,26 @@ const HOST_KEYS = new RegExp(
 );
 const KNOWN_OF_OTHERS = /^ansible_((ssh_)?(host|user|port)|hostname|fqdn|default_ipv[46](\.address)?|facts)$/;
 
-/** Returns the first fact, result or secret of another host that Jinja reads, and that the roster cannot supply. */
-function missingOfOtherHosts(code: string, fleet: FleetVariables): string | undefined {
+/** Returns the facts, results and secrets of other hosts that Jinja reads, and that the roster cannot supply. */
+function ofOtherHosts(code: string, fleet: FleetVariables): readonly OutsideValue[] {
+  if (!inventoryReads(code).hostvars) return [];
+
   return [...code.matchAll(HOST_KEYS)]
-    .map(([, keys, extracted]) => {
+    .map(([text, keys, extracted]) => {
       const written = [...(keys ?? extracted ?? "").matchAll(/[."'](\w+)/g)].map(([, key = ""]) => key);
       const [first = "", second] =
         written[0] === "ansible_facts" ? [`ansible_${written[1] ?? "facts"}`, written[2]] : written;
-      return /^ansible_default_ipv[46]$/.test(first) && second !== undefined ? `${first}.${second}` : first;
+      const isAddress = /^ansible_default_ipv[46]$/.test(first) && second !== undefined;
+      return { text, name: isAddress ? `${first}.${second}` : first };
     })
-    .find((name) =>
+    .filter(({ name }) =>
       fleet.names.has(name)
         ? [...fleet.hosts.values()].some((variables) => hasSecretReference(variables[name]))
         : fleet.assignedNames.has(name) || (name.startsWith("ansible_") && !KNOWN_OF_OTHERS.test(name)),
-    );
+    )
+    .map(({ text, name }) => ({
+      text,
+      reason: `reads ${name} from hostvars, which has only the addresses and plain variables of other nodes`,
+      instead: "Put the value into the inventory, and import again.",
+    }));
 }

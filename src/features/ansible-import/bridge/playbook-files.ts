@@ -3,7 +3,6 @@ import { analyzeRole, roleTasks } from "../../../resources/ansible-role/analyze-
 import type { ShippedFiles } from "../../../resources/contract.ts";
 import type { AnsibleProject } from "../playbooks/project.ts";
 import { containsJinja, parentDirectoryOf } from "../playbooks/values.ts";
-import { cannotBridge } from "./bridged-files.ts";
 import { type FileReference, referencesIn } from "./file-references.ts";
 import { type CopiedFile, copyFile } from "./withheld-secrets.ts";
 
@@ -26,20 +25,23 @@ const ROLE_DIRECTORY = /^\{\{\s*role_path\s*\}\}\//;
 
 /**
  * Returns the files outside the shipped roles that these references need, directly or through each other. Each is named
- * by its place relative to the playbook, such as `./files/motd` or `./../keys/ana.pub`.
+ * by its place relative to the playbook, such as `./files/motd` or `./../keys/ana.pub`. The references that are `outside`
+ * name a path of the controller.
  */
 export function playbookFiles(
   project: AnsibleProject,
   playbookDirectory: string,
   roles: ShippedRoles,
   start: readonly FileReference[],
-): readonly CopiedFile[] {
+): { readonly files: readonly CopiedFile[]; readonly outside: readonly FileReference[] } {
   const found = new Map<string, CopiedFile>();
   const sources = new Map<string, Location>();
   const shipped = new Set(roles.files.map(({ name }) => `./roles/${name}`));
 
   const references = [...start];
+  const isOutside = ({ name }: FileReference): boolean => /^[/~]/.test(name);
   for (const reference of references) {
+    if (isOutside(reference)) continue;
     const searched = searchedDirectories(playbookDirectory, roles, reference, sources.get(reference.from));
     for (const location of locate(project, searched, reference)) {
       const name = `./${relativePath(playbookDirectory, location.onNode)}`;
@@ -50,7 +52,7 @@ export function playbookFiles(
       references.push(...referencesIn([file]));
     }
   }
-  return [...found.values()];
+  return { files: [...found.values()], outside: references.filter(isOutside) };
 }
 
 function relativePath(directory: string, path: string): string {
@@ -93,11 +95,10 @@ function searchedDirectories(
 function locate(
   project: AnsibleProject,
   directories: readonly Location[],
-  { name: written, from, isOptional }: FileReference,
+  { name: written, isOptional }: FileReference,
 ): readonly Location[] {
   const { source } = project;
   const name = written.replace(PLAYBOOK_DIRECTORY, "").replace(ROLE_DIRECTORY, "").replaceAll("*", "{{ any }}");
-  if (/^[/~]/.test(name)) cannotBridge(`${from} reads ${written} on the controller`);
   // A name that is only a variable could match any file.
   if (/^(\{\{[^}]*\}\}\/?)+$/.test(name)) return [];
 

@@ -1,6 +1,7 @@
 import { isList, isMap, type TemplateValue } from "../../../templates/jinja/value.ts";
 import { ansibleYamlValue, parseAnsibleYaml } from "../inventory/ansible-yaml.ts";
-import { isConfidential, replaceSecrets } from "../playbooks/secrets.ts";
+import { yamlText } from "../playbooks/manifest-text.ts";
+import { confidentialArgument, type FoundSecret, replaceSecrets } from "../playbooks/secrets.ts";
 import { readTask } from "../playbooks/task.ts";
 import { ansibleMap, containsJinja, isSameJson, mapAnsibleTexts } from "../playbooks/values.ts";
 import { findSuspectedSecretLine } from "../suspected-secrets.ts";
@@ -11,34 +12,42 @@ function yamlValue(text: string): TemplateValue {
 }
 
 /**
- * Returns whether YAML has a secret that only its structure shows, such as a value on the line below its key. Values with
+ * Returns the secrets that only the structure of YAML shows, such as a value on the line below its key. Values with
  * Jinja are left to the search by lines.
  */
-export function hasSuspectedValue(text: string): boolean {
+export function suspectedValues(text: string): readonly FoundSecret[] {
   const value = mapAnsibleTexts(yamlValue(text), (part) => (containsJinja(part) ? "" : part));
-  return (
-    typeof value === "object" &&
-    !isSameJson(
-      value,
-      replaceSecrets(value, [], () => null),
-    )
-  );
+  const found: FoundSecret[] = [];
+  if (typeof value === "object") replaceSecrets(value, [], (secret) => found.push(secret));
+  return found;
 }
 
-/** Returns whether a list of tasks has a secret, including the fixed content of a confidential task. */
-export function hasSuspectedTask(text: string): boolean {
-  return hasSuspectedValue(text) || hasConfidentialContent(yamlValue(text));
+/** Returns the secrets of a list of tasks, including the fixed content of a confidential task. */
+export function suspectedInTasks(text: string): readonly FoundSecret[] {
+  return [...suspectedValues(text), ...confidentialContents(yamlValue(text))];
 }
 
-function hasConfidentialContent(tasks: TemplateValue | undefined): boolean {
-  return (isList(tasks) ? tasks : []).filter(isMap).some((written) => {
-    const task = readTask(written, { file: "", line: 1 });
-    const content = task.args.content ?? task.args.value ?? task.args.line ?? task.args._raw ?? "";
-    const isFixed = String(content).trim() !== "" && !containsJinja(content);
-    return (
-      (isFixed && isConfidential(task)) || [written.block, written.rescue, written.always].some(hasConfidentialContent)
-    );
+function confidentialContents(tasks: TemplateValue | undefined): readonly FoundSecret[] {
+  return (isList(tasks) ? tasks : []).filter(isMap).flatMap((written) => {
+    const own = confidentialArgument(readTask(written, { file: "", line: 1 }), ["content", "value", "line", "_raw"]);
+    return [own ?? [], ...[written.block, written.rescue, written.always].map(confidentialContents)].flat();
   });
+}
+
+/**
+ * Returns the values of generated YAML that the search by lines suspects. Its lines are not those of the project, so
+ * only a value leads back to a place there.
+ */
+export function suspectedByLines(text: string): readonly FoundSecret[] {
+  if (findSuspectedSecretLine(text) === null) return [];
+
+  const search = (value: TemplateValue, name: string): readonly FoundSecret[] => {
+    if (isList(value)) return value.flatMap((item) => search(item, name));
+    if (isMap(value)) return Object.entries(value).flatMap(([key, member]) => search(member, key));
+    return findSuspectedSecretLine(yamlText({ [name]: value })) === null ? [] : [{ path: [name], name, value }];
+  };
+  const found = search(yamlValue(text), "");
+  return found.length > 0 ? found : [{ path: [], name: "", value: text }];
 }
 
 /**

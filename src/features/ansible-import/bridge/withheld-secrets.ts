@@ -1,19 +1,18 @@
-import { baseName } from "../../../kit/paths.ts";
 import { decodeUtf8 } from "../../../kit/text.ts";
 import { MAX_SECRET_BYTES } from "../../../model/secret/secret.ts";
-import { isSecretName } from "../../../model/secret/secret-names.ts";
 import { byteContent, textContent } from "../../../model/text-content.ts";
 import { hasVaultText } from "../../../resources/ansible-role/analyze-role.ts";
 import { isSecretFileName } from "../../../resources/ansible-role/ansible-role-spec.ts";
 import type { ShippedFiles } from "../../../resources/contract.ts";
 import { isList, isMap, mapValues, type TemplateValue, type TemplateValueMap } from "../../../templates/jinja/value.ts";
-import { untranslatable } from "../playbooks/findings.ts";
 import { findJinjaTags } from "../playbooks/jinja-tags.ts";
 import { yamlText } from "../playbooks/manifest-text.ts";
 import type { AnsibleProject } from "../playbooks/project.ts";
+import type { FilePart } from "../playbooks/secret-search.ts";
 import { ansibleList, ansibleMap } from "../playbooks/values.ts";
-import { findSuspectedSecretLine } from "../suspected-secrets.ts";
-import { hasSuspectedTask, hasSuspectedValue, withoutSecretLikeComments } from "./suspected-values.ts";
+import { findSuspectedSecretLine, findSuspectedSecretLines } from "../suspected-secrets.ts";
+import { type BridgeObstacle, obstacleAt } from "./obstacles.ts";
+import { suspectedByLines, suspectedInTasks, suspectedValues, withoutSecretLikeComments } from "./suspected-values.ts";
 
 /** A file of a bridged role, without the secrets that it had. */
 export type CopiedFile = ShippedFiles[number] & {
@@ -21,6 +20,12 @@ export type CopiedFile = ShippedFiles[number] & {
   readonly secrets?: TemplateValueMap;
   /** True if it is not stored in the repository. Its text is then the template of an entry of `secret_files`. */
   readonly isWithheld?: boolean;
+  /** The path of the original. A generated file has none. */
+  readonly path?: string;
+  /** The directories of the collections' roles that it names, by their last names. */
+  readonly collectionRoles?: ReadonlyMap<string, string>;
+  /** The secrets that are still in it. Such a file is only analyzed, and never written. */
+  readonly obstacles?: readonly BridgeObstacle[];
 };
 
 /** Replaces each `secret_ref` in a value with a variable, which is added to `secrets`. */
@@ -33,7 +38,6 @@ export function withSecretVariables(value: TemplateValue, secrets: Record<string
   return `{{ ${name} }}`;
 }
 
-const KEY_FILE = /\.(key|p12|pfx|jks|keytab|kdbx)$|(^|\/)(id_[a-z0-9]+|\.?(netrc|pgpass|htpasswd))$/;
 const CODE_FILE = /^[^/]+\/(library|module_utils|\w+_plugins|meta)\//;
 const META_FILE = /^[^/]+\/meta\/main(\.ya?ml)?$/;
 /** Only the first line of such a secret is recognizable. */
@@ -43,9 +47,16 @@ const MAX_SECRET_LINES = 5;
 /** Copies a YAML file whose values hold no secret. Its comments may still have one, such as an earlier password. */
 export function copyCheckedYaml(project: AnsibleProject, path: string, name: string): CopiedFile {
   const text = project.text(path);
-  if (hasVaultText(text)) refuseEncrypted(project.shown(path));
-  const cleaned = withoutSecretLikeComments(text) ?? refuseSuspected(project.shown(path));
-  return { name, content: cleaned === text ? byteContent(project.source.read(path)) : textContent(cleaned) };
+  if (hasVaultText(text)) return encryptedFile(project, path, name);
+
+  const unchanged = { name, path, content: byteContent(project.source.read(path)) };
+  const suspected = project.suspects.inLines(path);
+  const isAllSettled = suspected.length === 0 && findSuspectedSecretLine(text) !== null;
+  const cleaned = isAllSettled ? text : withoutSecretLikeComments(text);
+  if (cleaned !== null) return cleaned === text ? unchanged : { name, path, content: textContent(cleaned) };
+
+  const parts = suspected.length > 0 ? suspected : project.suspects.asWhole(path);
+  return { ...unchanged, obstacles: secretObstacles(project, parts) };
 }
 
 /** Copies `meta/main.yml`, in which the parameters of dependencies may be secrets. */
@@ -56,40 +67,53 @@ function copyMeta(project: AnsibleProject, path: string, name: string): CopiedFi
     isMap(entry) ? withSecretVariables(project.inlineVariables(entry, project.placeOf(entry)), secrets) : entry,
   );
   if (Object.keys(secrets).length === 0) return copyCheckedYaml(project, path, name);
-  return { name, content: textContent(yamlText({ ...meta, dependencies })), secrets };
+  return { name, path, content: textContent(yamlText({ ...meta, dependencies })), secrets };
 }
 
-function refuseSuspected(place: string): never {
-  return untranslatable(
-    `${place} looks like a secret, which must not be copied`,
-    "Move the value into a variable and import again. If it is no secret, write the ansible_role resource yourself.",
+export function secretObstacles(project: AnsibleProject, parts: readonly FilePart[]): readonly BridgeObstacle[] {
+  return parts.map((part) => ({
+    file: project.shown(part.path),
+    line: part.line ?? 1,
+    reason: `this ${part.line === null ? "file" : "line"} looks like a secret, which must not be copied`,
+    instead: "If it is a secret, move the value into a variable and import again.",
+    entry: { key: "--not-secret", value: project.shownParts([part]).join() },
+  }));
+}
+
+function encryptedFile(project: AnsibleProject, path: string, name: string): CopiedFile {
+  const [place = { file: project.shown(path), line: 1 }] = project.linesWith("$ANSIBLE_VAULT", [path]);
+  const obstacle = obstacleAt(
+    place,
+    "this is encrypted with Ansible Vault",
+    "If it holds variables, import with --vault-password-file. Otherwise decrypt it, and move its secrets into variables.",
   );
+  return { name, path, content: textContent(""), obstacles: [obstacle] };
 }
 
-function isWholeSecret(project: AnsibleProject, path: string, text: string): boolean {
-  const isNamed = KEY_FILE.test(path) || (isSecretName(baseName(path)) && /^\S+\s*$/.test(text));
+/** Returns the places for which a file is a secret as a whole. */
+function suspectedAsWhole(project: AnsibleProject, path: string): readonly FilePart[] {
   // The translation also suspects a file because of the task that copies it.
   const isKnown = project.secrets.all.some(({ source }) => source === `the content of ${project.shown(path)}`);
-  return isKnown || hasVaultText(text) || (isNamed && !/\{\{|PUBLIC KEY/.test(text));
+  const byName = project.suspects.byFileName(path);
+  if (!isKnown || byName.length > 0) return byName;
+
+  const lines = project.suspects.inLines(path);
+  return lines.length > 0 ? lines : project.suspects.asWhole(path);
 }
 
 /** Code mentions passwords all the time, so only the texts that it assigns to a name are searched. */
-function suspectedConstantLine(code: string): number | null {
+function suspectedConstantLines(code: string): readonly number[] {
   const constants = code.split("\n").map((line) => (/^\s*\w+ = (["'])[^"']+\1\s*$/.test(line) ? line : ""));
-  return findSuspectedSecretLine(constants.join("\n"));
+  return findSuspectedSecretLines(constants.join("\n"));
 }
 
-function hasStructuredSecret(path: string, kind: string, text: string): boolean {
-  if (kind === "tasks" || kind === "handlers") return hasSuspectedTask(text);
+function suspectedByStructure(project: AnsibleProject, path: string, kind: string, text: string): readonly FilePart[] {
+  const isTaskList = kind === "tasks" || kind === "handlers";
   const isYaml = kind === "vars" || kind === "defaults" || /\.ya?ml(\.j2)?$/.test(path);
-  return isYaml && text.length <= MAX_SECRET_BYTES && hasSuspectedValue(text);
-}
+  if (!isTaskList && !(isYaml && text.length <= MAX_SECRET_BYTES)) return [];
 
-function refuseEncrypted(file: string): never {
-  return untranslatable(
-    `${file} is encrypted with Ansible Vault`,
-    "If it holds variables, import with --vault-password-file. Otherwise decrypt it, and move its secrets into variables.",
-  );
+  const found = isTaskList ? suspectedInTasks(text) : suspectedValues(text);
+  return found.flatMap((secret) => project.placesOfSecret(secret, { file: path, line: 1 }));
 }
 
 /**
@@ -101,19 +125,28 @@ export function copyFile(project: AnsibleProject, path: string, name: string, ki
 
   const bytes = project.source.read(path);
   const text = decodeUtf8(bytes) ?? "";
-  const isWhole = bytes.length > 0 && isWholeSecret(project, path, text);
+  const isVaulted = hasVaultText(text);
+  const whole = suspectedAsWhole(project, path);
   // Text in another encoding than UTF-8 is searched too.
-  const isSearched = !isWhole && !CODE_FILE.test(name) && (text !== "" || !bytes.includes(0));
-  const line = isSearched ? project.suspectedLine(path) : isWhole ? null : suspectedConstantLine(text);
-  const isStructured = isSearched && line === null && hasStructuredSecret(path, kind, text);
-  if (!isWhole && !isStructured && line === null) return { name, content: byteContent(bytes) };
+  const isSearched = !CODE_FILE.test(name) && (text !== "" || !bytes.includes(0));
+  const lines = isSearched
+    ? project.suspects.inLines(path)
+    : project.suspects.unsettled(path, suspectedConstantLines(text));
+  const values = isSearched ? suspectedByStructure(project, path, kind, text) : [];
+
+  const unchanged = { name, path, content: byteContent(bytes) };
+  const suspected = whole.length > 0 ? whole : [...lines, ...values];
+  if (!isVaulted && suspected.length === 0) return unchanged;
 
   const isText = text !== "" && !text.includes("\0") && bytes.length <= MAX_SECRET_BYTES;
-  const copy = isText ? withoutSecrets(project, { path, name, kind, isWhole: isWhole || isStructured }) : null;
-  if (copy !== null) return copy;
+  const isWhole = isVaulted || whole.length > 0 || lines.length === 0;
+  const file = { path, name, kind, isWhole, suspected: isVaulted ? [] : suspected };
+  const copy = isText ? withoutSecrets(project, file) : null;
+  if (copy !== null) return { ...copy, path };
 
-  if (hasVaultText(text)) refuseEncrypted(project.shown(path));
-  return refuseSuspected(isStructured ? `a value in ${project.shown(path)}` : `${project.shown(path)}:${line ?? 1}`);
+  return isVaulted
+    ? encryptedFile(project, path, name)
+    : { ...unchanged, obstacles: secretObstacles(project, suspected) };
 }
 
 interface SuspectedFile {
@@ -122,10 +155,14 @@ interface SuspectedFile {
   readonly kind: string;
   /** True if the whole file is the secret, and not only some lines. */
   readonly isWhole: boolean;
+  readonly suspected: readonly FilePart[];
 }
 
 /** Returns a copy that gives the same result from secrets, or null if there is none. */
-function withoutSecrets(project: AnsibleProject, { path, name, kind, isWhole }: SuspectedFile): CopiedFile | null {
+function withoutSecrets(
+  project: AnsibleProject,
+  { path, name, kind, isWhole, suspected }: SuspectedFile,
+): CopiedFile | null {
   const text = decodeUtf8(project.source.read(path)) ?? "";
   const secrets: Record<string, TemplateValue> = {};
 
@@ -133,17 +170,19 @@ function withoutSecrets(project: AnsibleProject, { path, name, kind, isWhole }: 
   const wanted = project.shown(path).replace(/^(.*\/)?roles\/|\b(files|templates)\//g, "");
   const secret: SecretPrinter = (line) => {
     const [suffix, part] = line === null ? ["", "the content"] : [`_${line}`, `line ${line}`];
-    const reference = project.secrets.reference(wanted + suffix, `${part} of ${project.shown(path)}`);
+    const places = project.shownParts(line === null ? suspected : [{ path, line }]);
+    const reference = project.secrets.reference(wanted + suffix, `${part} of ${project.shown(path)}`, places);
     return String(withSecretVariables(reference, secrets));
   };
   if (kind === "templates") {
-    const template = templateWithSecrets(text, isWhole, secret);
+    const template = templateWithSecrets(text, isWhole ? null : new Set(suspected.map(({ line }) => line)), secret);
     return template === null ? null : { name, content: textContent(template), secrets };
   }
 
   if (kind === "vars" || kind === "defaults") {
     const variables = yamlText(withSecretVariables(project.variables(path), secrets));
-    const isClean = Object.keys(secrets).length > 0 && findSuspectedSecretLine(variables) === null;
+    const left = suspectedByLines(variables).flatMap((found) => project.placesOfSecret(found, { file: path, line: 1 }));
+    const isClean = Object.keys(secrets).length > 0 && left.length === 0;
     return isClean ? { name, content: textContent(variables), secrets } : null;
   }
   if (!isSecretFileName(name)) return null;
@@ -158,10 +197,14 @@ function wholeText(text: string, secret: SecretPrinter): string {
   return secret(null) + (/^[^\r\n]*(\r?\n)$/.exec(text)?.[1] ?? "");
 }
 
-/** Returns a template that prints the same text from secrets, or null if there is none. */
-function templateWithSecrets(text: string, isWhole: boolean, secret: SecretPrinter): string | null {
+/** Returns a template that prints the same text from secrets, or null if there is none. Without `suspected` lines, all of it is secret. */
+function templateWithSecrets(
+  text: string,
+  suspected: ReadonlySet<number | null> | null,
+  secret: SecretPrinter,
+): string | null {
   if (hasVaultText(text) || text.startsWith("#jinja2:")) return null;
-  const lines = isWhole || SECRET_OF_MANY_LINES.test(text) ? null : replaceableLines(text);
+  const lines = suspected === null || SECRET_OF_MANY_LINES.test(text) ? null : replaceableLines(text, suspected);
   if (lines === null) return /\{[{%#]|\r/.test(text) ? null : wholeText(text, secret);
   return text
     .split("\n")
@@ -170,7 +213,7 @@ function templateWithSecrets(text: string, isWhole: boolean, secret: SecretPrint
 }
 
 /** Returns the indexes of a template's suspected lines, or null unless they are few and each is printed as it is. */
-function replaceableLines(text: string): readonly number[] | null {
+function replaceableLines(text: string, suspected: ReadonlySet<number | null>): readonly number[] | null {
   const spans = [
     // A tag with `-` also removes the whitespace beside it.
     ...findJinjaTags(text).map(({ start, end }) => [
@@ -183,15 +226,15 @@ function replaceableLines(text: string): readonly number[] | null {
     ]),
   ];
 
-  const suspected: number[] = [];
+  const indexes: number[] = [];
   let offset = 0;
   for (const [index, line] of text.split("\n").entries()) {
     const start = offset;
     const end = offset + line.length;
     offset = end + 1;
-    if (findSuspectedSecretLine(line) === null) continue;
+    if (!suspected.has(index + 1)) continue;
     if (/\{[{%#]|\r/.test(line) || spans.some(([from = 0, to = 0]) => from < end && to > start)) return null;
-    suspected.push(index);
+    indexes.push(index);
   }
-  return suspected.length <= MAX_SECRET_LINES ? suspected : null;
+  return indexes.length <= MAX_SECRET_LINES ? indexes : null;
 }

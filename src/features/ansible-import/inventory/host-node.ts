@@ -4,6 +4,7 @@ import { type ImportedNode, toValidName } from "../../../desired/edit/imported-n
 import { formatVariable } from "../../../desired/edit/written-variable.ts";
 import { formatYamlString } from "../../../desired/edit/yaml-text.ts";
 import { account, hostAddress, port } from "../../../model/scalar.ts";
+import { jumpHostIn, otherSshOptions, SSH_ARGUMENT_SETTINGS } from "./connection-settings.ts";
 import type { InventoryHost } from "./groups.ts";
 import { resolveHostVariable, type UnresolvedVariableReason } from "./host-text.ts";
 
@@ -14,6 +15,7 @@ export type LeftOutReason =
   | "name"
   | "jump"
   | "jump-chain"
+  | "jump-login"
   | "address"
   | "not-over-ssh"
   | "exists";
@@ -34,6 +36,10 @@ export interface ImportContext {
   readonly classes: readonly string[];
   /** Maps each host's inventory name and address to its node name. */
   readonly nodeNames: ReadonlyMap<string, string>;
+  /** Returns the user or port with which the node of this name is reached. Without it, a jump's login is not compared. */
+  readonly loginOf?: ((node: string, part: "user" | "port") => string) | undefined;
+  /** The settings of ansible.cfg, which a host's variables override. */
+  readonly settings?: ReadonlyMap<string, string> | undefined;
 }
 
 /** The node class for hosts that are in no group. */
@@ -45,7 +51,6 @@ const CONNECTION_VARIABLES = {
   port: ["ansible_port", "ansible_ssh_port"],
   user: ["ansible_user", "ansible_ssh_user"],
   connection: ["ansible_connection"],
-  jump: ["ansible_ssh_args", "ansible_ssh_extra_args", "ansible_ssh_common_args"],
 } as const;
 
 /** Ansible variables that are dropped silently, because the import already accounts for them. */
@@ -57,7 +62,7 @@ const IMPLIED_VARIABLES: ReadonlySet<string> = new Set(["ansible_become", "ansib
  */
 export function convertHostToNode(
   host: InventoryHost,
-  { defaults, classes, nodeNames }: ImportContext,
+  { defaults, classes, nodeNames, loginOf, settings }: ImportContext,
 ): { readonly node: ImportedNode | null; readonly leftOut: readonly OmittedSetting[] } {
   const leftOut: OmittedSetting[] = [];
   const leave = (what: string, reason: LeftOutReason): null => {
@@ -95,6 +100,19 @@ export function convertHostToNode(
     return { node: null, leftOut: [{ what: host.name, reason: "address", host: host.name }] };
   }
 
+  // Ansible passes all three to ssh, which takes the first value that it gets for an option.
+  const sshArguments = SSH_ARGUMENT_SETTINGS.flatMap((setting) => {
+    const variable = `ansible_${setting}`;
+    if (!host.variables.has(variable)) return { name: setting, text: settings?.get(setting) ?? "" };
+
+    taken.add(variable);
+    const resolved = resolveHostVariable(variable, host.name, host.variables);
+    if ("reason" in resolved) return leave(variable, resolved.reason) ?? [];
+    if (jumpHostIn(resolved.text) === undefined || otherSshOptions(resolved.text).length > 0)
+      leave(variable, "setting");
+    return { name: variable, text: resolved.text };
+  });
+
   const user = checked("user", account);
   const name = nodeNames.get(host.name) ?? host.name;
   const groups = new Set(host.groups);
@@ -106,7 +124,7 @@ export function convertHostToNode(
     port: checked("port", port),
     user,
     become: user === "root" && defaults.become !== "none" ? "none" : null,
-    jump: jumpOf(connectionSetting("jump"), name, nodeNames, leave),
+    jump: jumpOf(sshArguments, name, { nodeNames, loginOf }, leave),
     roles: [],
     labels: new Map(host.groups.map((group) => [toValidName(group), "yes"])),
     vars: varsOf(host, taken, leave),
@@ -137,27 +155,26 @@ function formatValue(name: string, text: string, value: unknown): string {
   return typeof value === "number" ? formatVariable(name, text).yaml : formatYamlString(text);
 }
 
-/**
- * Returns the node that SSH arguments name as jump host through `-J`, `ProxyJump` or `ProxyCommand`, or null if there
- * is none.
- */
+/** Returns the node that SSH arguments name as jump host, or null if there is none. */
 function jumpOf(
-  resolved: { readonly name: string; readonly text: string } | null,
+  sshArguments: readonly { readonly name: string; readonly text: string }[],
   node: string,
-  nodeNames: ReadonlyMap<string, string>,
+  { nodeNames, loginOf }: Pick<ImportContext, "nodeNames" | "loginOf">,
   leave: (what: string, reason: LeftOutReason) => null,
 ): string | null {
-  if (resolved === null) return null;
-
-  const direct = /(?:-J\s*|ProxyJump[=\s]\s*)["']?([^\s"']+)/.exec(resolved.text)?.[1];
-  const command = /ProxyCommand[=\s]\s*["']?ssh\s([^"']+)/.exec(resolved.text)?.[1]?.trim().split(/\s+/).at(-1);
-  const through = direct ?? command;
-  if (through === undefined) return leave(resolved.name, "setting");
+  const resolved = sshArguments.find(({ text }) => jumpHostIn(text) !== undefined);
+  const through = jumpHostIn(resolved?.text ?? "");
+  if (resolved === undefined || through === undefined) return null;
   if (through.includes(",")) return leave(`${resolved.name} (${through})`, "jump-chain");
 
-  const host = through.replace(/^.*@/, "").replace(/:\d+$/, "");
+  const [, user, host = "", port] = /^(?:(.*)@)?(.*?)(?::(\d+))?$/.exec(through) ?? [];
   const jump = nodeNames.get(host);
   // Group variables often give the jump host itself as its own jump host, so ignore that.
   if (jump === node) return null;
-  return jump ?? leave(`${resolved.name} (${host})`, "jump");
+  if (jump === undefined) return leave(`${resolved.name} (${host})`, "jump");
+
+  const differs = (part: "user" | "port", written: string | undefined): boolean =>
+    written !== undefined && loginOf !== undefined && written !== loginOf(jump, part);
+  if (differs("user", user) || differs("port", port)) leave(`${resolved.name} (${through})`, "jump-login");
+  return jump;
 }

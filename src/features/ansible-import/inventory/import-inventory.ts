@@ -4,7 +4,13 @@ import { type Inventory, type InventoryHost, resolveInventory, type VariableFile
 import { convertHostToNode, type OmittedSetting } from "./host-node.ts";
 import { resolveHostVariable } from "./host-text.ts";
 import { readIniInventory } from "./ini-inventory.ts";
-import { type InventoryFile, type InventorySection, isEncrypted, type UnreadFile } from "./inventory.ts";
+import {
+  type AnsibleValue,
+  type InventoryFile,
+  type InventorySection,
+  isEncrypted,
+  type UnreadFile,
+} from "./inventory.ts";
 import { readVariables, readYamlInventory } from "./yaml-inventory.ts";
 
 /** The result of importing an Ansible inventory: the nodes, and everything that was omitted. */
@@ -19,15 +25,19 @@ export interface ImportedInventory extends Inventory {
   readonly unread: readonly UnreadFile[];
   /** The inventory groups that have no hosts. */
   readonly emptyGroups: readonly string[];
+  /** The file in which each value is written. */
+  readonly origins: ReadonlyMap<AnsibleValue, InventoryFile>;
 }
 
 /**
- * Converts Ansible inventory files to nodes, without side effects. `classes` lists the groups to use as node classes.
+ * Converts Ansible inventory files to nodes, without side effects. `classes` lists the groups to use as node classes,
+ * and `settings` are those of ansible.cfg.
  */
 export function importInventory(
   files: readonly InventoryFile[],
   defaults: Fleet["defaults"],
   classes: readonly string[],
+  settings?: ReadonlyMap<string, string>,
 ): ImportedInventory {
   const read = files.map((file) => ({ file, said: readInventoryFile(file) }));
   const sections = read.flatMap(({ said }) => ("sections" in said ? said.sections : []));
@@ -37,7 +47,15 @@ export function importInventory(
   );
 
   const { hosts } = inventory;
-  const context = { defaults, classes, nodeNames: nodeNamesOfHosts(hosts) };
+  const nodeNames = nodeNamesOfHosts(hosts);
+  const byNode = new Map(hosts.map((host) => [nodeNames.get(host.name), host]));
+  const loginOf = (node: string, part: "user" | "port"): string => {
+    const variables = byNode.get(node)?.variables;
+    const written = variables?.get(`ansible_ssh_${part}`) ?? variables?.get(`ansible_${part}`);
+    return String(written?.value ?? settings?.get(`remote_${part}`) ?? defaults[part]);
+  };
+
+  const context = { defaults, classes, settings, nodeNames, loginOf };
   const made = hosts.map((host) => convertHostToNode(host, context));
   const used = new Set(hosts.flatMap(({ groups }) => groups));
   const groups = new Set(sections.flatMap(({ group, children }) => [group, ...children]));
@@ -45,12 +63,19 @@ export function importInventory(
   return {
     ...inventory,
     defaults,
-    nodeNames: context.nodeNames,
+    nodeNames,
     nodes: made.flatMap(({ node }) => node ?? []),
     leftOut: made.flatMap(({ leftOut }) => leftOut),
     unread: read.flatMap(({ file: { path }, said }) => ("reason" in said ? { path, ...said } : [])),
     emptyGroups: [...groups].filter((group) => !used.has(group) && group !== "all" && group !== "ungrouped"),
+    origins: new Map(read.flatMap(({ file, said }) => valuesIn(said).map((value) => [value, file] as const))),
   };
+}
+
+function valuesIn(said: ParsedInventoryFile): readonly AnsibleValue[] {
+  if ("reason" in said) return [];
+  const owners = "sections" in said ? said.sections.flatMap((section) => [section, ...section.hosts]) : [said];
+  return owners.flatMap(({ variables }) => [...variables.values()]);
 }
 
 type ParsedInventoryFile =

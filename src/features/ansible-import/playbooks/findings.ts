@@ -60,4 +60,6 @@ export interface SecretReport {
   /** The secret's name, as passed to `rollcall secret set`. */
   readonly name: string;
   readonly source: string;
+  /** The arguments of `--not-secret` that keep the value as it is. A value that Ansible keeps secret has none. */
+  readonly notSecret: readonly string[];
 }

@@ -28,10 +28,14 @@ export class FleetVariables {
     this.inventory = inventory;
     const masked = new Map<AnsibleValue, TemplateValue>();
     const mask = (variables: AnsibleVariables, owner: string): TemplateValueMap => {
-      const hide = (name: string, { value }: AnsibleValue): TemplateValue =>
-        project.secrets.mask({ [name]: value }, `the variables of ${owner}`, owner === "all" ? "" : `${owner}-`)[
-          name
-        ] ?? null;
+      const prefix = owner === "all" ? "" : `${owner}-`;
+      const hide = (name: string, written: AnsibleValue): TemplateValue => {
+        const file = inventory.origins.get(written);
+        const place = file === undefined ? null : { file: project.source.resolve(".", file.path), line: 1 };
+        return (
+          project.withoutSecrets({ [name]: written.value }, `the variables of ${owner}`, place, prefix)[name] ?? null
+        );
+      };
       return Object.fromEntries(
         [...variables].map(([name, value]) => [name, cached(masked, value, () => hide(name, value))]),
       );

@@ -5,11 +5,12 @@ import { cached } from "../../../kit/cached.ts";
 import type { FileWrite } from "../../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import type { TemplateValueMap } from "../../../templates/jinja/value.ts";
-import type { AnsibleSource } from "../ansible-source.ts";
+import { type AnsibleSource, PATH_SETTING } from "../ansible-source.ts";
 import { type RoleOutcome, writeRoles } from "../bridge/bridge-roles.ts";
 import type { RoleOccurrence } from "../bridge/role-occurrence.ts";
 import type { InventoryHost } from "../inventory/groups.ts";
 import type { ImportedInventory } from "../inventory/import-inventory.ts";
+import { connectionNotes } from "./connection-notes.ts";
 import { EarlierTasks } from "./earlier-tasks.ts";
 import {
   type ImportNote,
@@ -28,6 +29,7 @@ import { AnsibleProject } from "./project.ts";
 import type { Requirement } from "./requirements.ts";
 import { recordRequirements } from "./requirements.ts";
 import { rosterFiles } from "./roster-files.ts";
+import type { FilePart } from "./secret-search.ts";
 import { PlaySteps } from "./steps.ts";
 import { FleetSystems } from "./systems.ts";
 import type { AnsibleVariableLayers, VariableAssignment } from "./task-scope.ts";
@@ -45,12 +47,16 @@ export interface PlaybookRequest {
   readonly systems?: readonly string[];
   /** Whether a role whose translation has a TODO runs with Ansible instead. */
   readonly bridge?: boolean;
+  /** The files and lines that hold no secret, whatever they look like. */
+  readonly notSecret?: readonly FilePart[];
 }
 
 export interface PlaybookReport {
   readonly roles: readonly string[];
   readonly isBridged: boolean;
   readonly outcomes: readonly RoleOutcome[];
+  /** The names of the roles that a play or a task uses, and that are not installed. */
+  readonly missingRoles: readonly string[];
   readonly tasks: readonly TaskReport[];
   readonly templates: readonly TemplateReport[];
   readonly secrets: readonly SecretReport[];
@@ -65,11 +71,12 @@ export function importPlaybooks(
   inventory: ImportedInventory,
   files: DesiredFiles,
 ): { readonly writes: readonly FileWrite[]; readonly report: PlaybookReport } {
-  const project = new AnsibleProject(request.source, new FleetSystems(request.systems ?? []));
+  const systems = new FleetSystems(request.systems ?? []);
+  const project = new AnsibleProject(request.source, systems, request.notSecret ?? [], inventory.origins.values());
   project.hasVaultFiles = inventory.unread.some(({ reason }) => reason === "encrypted");
 
   const nodes = new Set(inventory.nodes.filter(({ os }) => os === null).map(({ name }) => name));
-  const extraVariables = project.secrets.mask(request.extraVariables, "the command line");
+  const extraVariables = project.withoutSecrets(request.extraVariables, "the command line", null);
   const reader = new PlaybookReader(
     project,
     inventory.hosts.filter(({ name }) => nodes.has(inventory.nodeNames.get(name) ?? "")),
@@ -82,6 +89,7 @@ export function importPlaybooks(
     ...request.roles.filter((directory) => !used.has(directory)).map((directory) => reader.forRole(directory)),
   );
   noteSettings(project);
+  for (const note of connectionNotes(project, plays, extraVariables)) project.note(note, note);
 
   const fleet = new FleetVariables(project, inventory, plays);
   const { roles, byPlay, occurrences } = translatePlays(project, fleet, plays, extraVariables);
@@ -103,6 +111,7 @@ export function importPlaybooks(
   const context = { project, fleet, extraVariables, occurrences, requires: predecessors(byPlay) };
   const { writes, outcomes } = writeRoles({ ...context, isWanted, files, roles: fresh, roster });
   noteExistingFiles(project, [...existing]);
+  noteUnusedSettlements(project);
 
   const referenced = new Set(
     writes.flatMap(({ text }) => (typeof text === "string" ? (text.match(/(?<=age:)[\w-]+/g) ?? []) : [])),
@@ -127,6 +136,7 @@ export function importPlaybooks(
     roles: fresh.map(({ name }) => name),
     isBridged: isWanted,
     outcomes,
+    missingRoles: [...project.missingRoles],
     tasks: taskReports(translations),
     templates: templateReports(project, translations),
     secrets: project.secrets.all.filter(({ name }) => referenced.has(name)),
@@ -229,10 +239,30 @@ function noteExistingFiles(project: AnsibleProject, files: readonly string[]): v
   for (const file of isMany ? files.slice(0, 1) : files) project.note({ file, line: 1 }, note);
 }
 
+function noteUnusedSettlements(project: AnsibleProject): void {
+  for (const { path, line } of project.suspects.unused)
+    project.note(
+      { file: project.shown(path), line: line ?? 1 },
+      {
+        reason: "--not-secret names this place, but the import suspected nothing there",
+        instead: "Use the place that the report prints. An encrypted value always stays a secret.",
+      },
+    );
+}
+
 function noteSettings(project: AnsibleProject): void {
   for (const [name, matters, instead] of SETTINGS)
     if (matters.test(project.source.settings.get(name) ?? ""))
-      project.note({ file: "ansible.cfg", line: 1 }, { reason: `${name} is not applied`, instead });
+      project.note(project.placeOfSetting(name), { reason: `${name} is not applied`, instead });
+
+  for (const [name, value] of project.source.settings) {
+    const unset = PATH_SETTING.test(name) ? /\$\{?\w+\}?/.exec(value)?.[0] : undefined;
+    if (unset !== undefined)
+      project.note(project.placeOfSetting(name), {
+        reason: `${name} has the variable ${unset}, which is not set`,
+        instead: "Export it, and import again.",
+      });
+  }
 }
 
 /**

@@ -3,9 +3,9 @@ import { isSecretName } from "../../../model/secret/secret-names.ts";
 import { escapeJinjaTags } from "../../../templates/jinja/escape-tags.ts";
 import type { TemplateValue } from "../../../templates/jinja/value.ts";
 import { isEncrypted } from "../inventory/inventory.ts";
-import { findSuspectedSecretLine } from "../suspected-secrets.ts";
 import { findJinjaTags, type PlacedToken, splitAtOutputTags, wholeExpression } from "./jinja-tags.ts";
-import type { AnsibleProject } from "./project.ts";
+import type { AnsibleProject, FoundFile } from "./project.ts";
+import type { FilePart } from "./secret-search.ts";
 import { containsJinja, toJinjaExpression } from "./values.ts";
 
 /** What a lookup needs from the task that contains it. */
@@ -74,8 +74,14 @@ function variableName(prefix: string, path: string): string {
   return `${prefix}_${baseName(path.replace(/\/$/, "")).replace(/\W+/g, "_")}`.replace(/_+$/, "");
 }
 
-function isSecretFile(name: string, text: string): boolean {
-  return isEncrypted(text) || isSecretName(name) || /\.key$/.test(name) || findSuspectedSecretLine(text) !== null;
+/** Returns the places at which a file is suspected. `name` is what the lookup calls it. */
+function suspectedIn({ suspects }: AnsibleProject, { name, path }: FoundFile): readonly FilePart[] {
+  const whole = isSecretName(name) || /\.key$/.test(name) ? suspects.asWhole(path) : [];
+  return whole.length > 0 ? whole : suspects.inLines(path);
+}
+
+function isSecretFile(project: AnsibleProject, file: FoundFile): boolean {
+  return isEncrypted(project.text(file.path)) || suspectedIn(project, file).length > 0;
 }
 
 function fileLookup(name: string, scope: LookupScope): string | undefined {
@@ -87,8 +93,10 @@ function fileLookup(name: string, scope: LookupScope): string | undefined {
 
   const text = project.text(path).trimEnd();
   const shown = name.startsWith("/") ? project.shown(path) : name;
-  const value = isSecretFile(shown, text)
-    ? project.secrets.reference(shown, `${project.shown(path)}, without final whitespace`)
+  const file = { name: shown, path };
+  const places = isEncrypted(text) ? [] : project.shownParts(suspectedIn(project, file));
+  const value = isSecretFile(project, file)
+    ? project.secrets.reference(shown, `${project.shown(path)}, without final whitespace`, places)
     : escapeJinjaTags(text);
   return scope.define(variableName("file", name), value);
 }
@@ -99,11 +107,12 @@ function computedFileLookup(name: string, scope: LookupScope): string | undefine
   const directory = (splitAtOutputTags(name)[0] ?? "").replace(/[^/]*$/, "");
   if (directory === "" || name.includes("{%")) return undefined;
 
-  const files = project
+  const found = project
     .candidates(searchPath(scope, "files"), name)
-    .map((file) => [file.name.slice(directory.length), project.text(file.path).trimEnd()] as const);
+    .map((file) => ({ ...file, name: file.name.slice(directory.length) }));
+  const files = found.map((file) => [file.name, project.text(file.path).trimEnd()] as const);
   const size = files.reduce((sum, [, text]) => sum + text.length, 0);
-  if (files.length === 0 || size > MAX_LOOKUP_BYTES || files.some(([file, text]) => isSecretFile(file, text)))
+  if (files.length === 0 || size > MAX_LOOKUP_BYTES || found.some((file) => isSecretFile(project, file)))
     return undefined;
 
   const map = Object.fromEntries(files.map(([file, text]) => [file, escapeJinjaTags(text)]));
@@ -117,7 +126,12 @@ function templateLookup(name: string, scope: LookupScope): string | undefined {
   if (path === undefined || project.source.kind(path) !== "file") return undefined;
   const text = project.text(path);
   const needsFile = findJinjaTags(text).some(({ code }) => /\\|\blookup\b|^(include|import|from|extends)\b/.test(code));
-  if (needsFile || text.startsWith("#jinja2:") || wholeExpression(text) !== undefined || isSecretFile(name, text))
+  if (
+    needsFile ||
+    text.startsWith("#jinja2:") ||
+    wholeExpression(text) !== undefined ||
+    isSecretFile(project, { name, path })
+  )
     return undefined;
   return scope.translate(variableName("template", name), text);
 }

@@ -79,14 +79,19 @@ export function substituteLoopItem(text: string, iteration: TemplateValueMap): s
 export function resolveRoleDependencies(
   project: AnsibleProject,
   written: TemplateValue,
-  playbookDirectory: string,
+  play: Pick<Play, "directory" | "written">,
   place: SourcePlace,
   parents: readonly RoleUse[] = [],
 ): readonly RoleUse[] {
   const uses = tryTranslate(() => {
     const { role, name, ...keys } = isMap(written) ? written : ({ role: written } as TemplateValueMap);
     const parent = parents.at(-1);
-    const directory = project.findRole(String(role ?? name), playbookDirectory, parent?.directory ?? null);
+    const directory = project.findRole(
+      String(role ?? name),
+      play.directory,
+      parent?.directory ?? null,
+      keys.collections ?? play.written.collections,
+    );
     if (parents.some((use) => use.directory === directory))
       untranslatable(`the role ${baseName(directory)} depends on itself`, "Remove the cycle.");
 
@@ -112,10 +117,7 @@ export function resolveRoleDependencies(
     const dependencies = ansibleList(ansibleMap(meta).dependencies);
     return [
       ...dependencies.flatMap((dependency) =>
-        resolveRoleDependencies(project, dependency, playbookDirectory, project.placeOf(meta ?? null), [
-          ...parents,
-          use,
-        ]),
+        resolveRoleDependencies(project, dependency, play, project.placeOf(meta ?? null), [...parents, use]),
       ),
       use,
     ];
@@ -213,7 +215,7 @@ export class PlaybookReader {
       });
 
     const roles = ansibleList(written.roles).flatMap((role) =>
-      resolveRoleDependencies(project, role, directory, place),
+      resolveRoleDependencies(project, role, { directory, written }, place),
     );
     noteAmbiguousRoleVariables(project, roles, place);
 

@@ -1,16 +1,17 @@
 import { cached } from "../../../kit/cached.ts";
 import { baseName } from "../../../kit/paths.ts";
-import type { TemplateValue, TemplateValueMap } from "../../../templates/jinja/value.ts";
+import { mapValues, type TemplateValue, type TemplateValueMap } from "../../../templates/jinja/value.ts";
 import type { AnsibleSource } from "../ansible-source.ts";
 import { ansibleYamlValue, parseAnsibleYaml } from "../inventory/ansible-yaml.ts";
-import { isEncrypted } from "../inventory/inventory.ts";
+import { type InventoryFile, isEncrypted, VAULTED_VALUE } from "../inventory/inventory.ts";
 import { withVaultNames } from "../inventory/vault-names.ts";
-import { findSuspectedSecretLine } from "../suspected-secrets.ts";
+import { type Collection, collectionOf, collectionRolePath } from "./collections.ts";
 import { type ImportNote, type SourcePlace, type TranslationObstacle, untranslatable } from "./findings.ts";
 import { splitAtOutputTags } from "./jinja-tags.ts";
-import { SecretNames } from "./secrets.ts";
+import { type FilePart, SecretSearch } from "./secret-search.ts";
+import { type FoundSecret, replaceSecrets, SecretNames } from "./secrets.ts";
 import type { FleetSystems } from "./systems.ts";
-import { ansibleMap, containsJinja, escapePattern, parentDirectoryOf } from "./values.ts";
+import { ansibleList, ansibleMap, containsJinja, escapePattern, parentDirectoryOf } from "./values.ts";
 
 export interface FoundFile {
   /** The file's name as a task would refer to it. */
@@ -23,19 +24,53 @@ export class AnsibleProject {
   readonly source: AnsibleSource;
   readonly systems: FleetSystems;
   readonly secrets = new SecretNames();
+  readonly suspects: SecretSearch;
+  /** The names of the roles that were not found. */
+  readonly missingRoles = new Set<string>();
   readonly notes = new Map<string, ImportNote>();
   /** True if some files are encrypted, in which case a variable that seems undefined may be defined there. */
   hasVaultFiles = false;
+  readonly #inventory: ReadonlyMap<string, string>;
   readonly #documents = new Map<string, TemplateValue>();
   readonly #variables = new Map<string, TemplateValueMap>();
   readonly #ownModules = new Map<string, readonly string[]>();
   readonly #texts = new Map<string, string>();
-  readonly #suspectedLines = new Map<string, number | null>();
   readonly #places = new Map<unknown, SourcePlace>();
 
-  constructor(source: AnsibleSource, systems: FleetSystems) {
+  constructor(
+    source: AnsibleSource,
+    systems: FleetSystems,
+    notSecret: readonly FilePart[],
+    inventory: Iterable<InventoryFile>,
+  ) {
     this.systems = systems;
     this.source = source;
+
+    // An inventory may be outside the project.
+    this.#inventory = new Map([...inventory].map(({ path, text }) => [source.resolve(".", path), text]));
+    this.suspects = new SecretSearch((path) => this.#searchedText(path), notSecret);
+  }
+
+  #searchedText(path: string): string {
+    return this.source.kind(path) === "file" ? this.text(path) : (this.#inventory.get(path) ?? "");
+  }
+
+  /** The paths of the inventory's files, and of the variable files that have been read. */
+  get variableFiles(): readonly string[] {
+    return [...this.#inventory.keys(), ...this.#variables.keys()];
+  }
+
+  /** Returns the lines of these files that contain a text, other than comments and as part of a longer word. */
+  linesWith(text: string, paths: readonly string[]): readonly SourcePlace[] {
+    const whole = escapePattern(text).replace(/^(?=\w)|(?<=\w)$/g, "\\b");
+    const pattern = new RegExp(`^(?!\\s*#).*${whole}`);
+    return paths
+      .filter((path) => this.#searchedText(path).includes(text))
+      .flatMap((path) =>
+        this.#searchedText(path)
+          .split("\n")
+          .flatMap((line, index) => (pattern.test(line) ? { file: this.shown(path), line: index + 1 } : [])),
+      );
   }
 
   /** The value of `ansible_managed`, as a template. Ansible formats it first, which also halves doubled braces. */
@@ -59,8 +94,18 @@ export class AnsibleProject {
     return path.startsWith(`${this.source.root}/`) ? path.slice(this.source.root.length + 1) : path;
   }
 
+  /** Returns the path of a file that `shown` has spelled. */
+  pathOf(file: string): string {
+    return this.source.resolve(this.source.root, file);
+  }
+
   placeOf(map: TemplateValue): SourcePlace {
     return this.#places.get(map) ?? { file: "", line: 1 };
+  }
+
+  placeOfSetting(name: string): SourcePlace {
+    const lines = this.#searchedText(this.pathOf("ansible.cfg")).split("\n");
+    return { file: "ansible.cfg", line: lines.findLastIndex((line) => line.split(/[\s=:]/)[0] === name) + 1 || 1 };
   }
 
   note({ file, line }: SourcePlace, { reason, instead }: TranslationObstacle): void {
@@ -71,9 +116,37 @@ export class AnsibleProject {
     return cached(this.#texts, path, () => new TextDecoder().decode(this.source.read(path)));
   }
 
-  /** Returns the first line of a file that seems to contain a secret, or null if there is none. */
-  suspectedLine(path: string): number | null {
-    return cached(this.#suspectedLines, path, () => findSuspectedSecretLine(this.text(path)));
+  /** Spells places as `--not-secret` takes them. */
+  shownParts(parts: readonly FilePart[]): readonly string[] {
+    return [...new Set(parts.map(({ path, line }) => this.shown(path) + (line === null ? "" : `:${line}`)))];
+  }
+
+  /** Returns the unsettled places of a suspected value that is written at `place`, or in one of the `others` files. */
+  placesOfSecret(
+    { name, value }: FoundSecret,
+    place: SourcePlace,
+    others: readonly string[] = [],
+  ): readonly FilePart[] {
+    const [path = "", ...paths] = [place.file, ...others].map((file) => this.pathOf(file));
+    return this.suspects.ofValue(name, String(value), [...new Set([path, ...paths])], { path, line: place.line });
+  }
+
+  /** Replaces the secrets in variables with references. `place` is where they are written, if that is in a file. */
+  withoutSecrets(
+    variables: TemplateValueMap,
+    source: string,
+    place: SourcePlace | null,
+    prefix = "",
+  ): TemplateValueMap {
+    const replace = (secret: FoundSecret): TemplateValue => {
+      const canBeSettled = place !== null && place.file !== "" && secret.value !== VAULTED_VALUE;
+      const parts = canBeSettled ? this.placesOfSecret(secret, place) : [];
+      if (canBeSettled && parts.length === 0) return secret.value;
+
+      const { path } = secret;
+      return this.secrets.reference(prefix + path.join("_"), `${path.join(".")} in ${source}`, this.shownParts(parts));
+    };
+    return mapValues(variables, (value, name) => replaceSecrets(value, [name], replace));
   }
 
   document(path: string): TemplateValue {
@@ -107,7 +180,7 @@ export class AnsibleProject {
     if (path === undefined) return {};
     return cached(this.#variables, path, () =>
       this.source.kind(path) === "file"
-        ? this.secrets.mask(ansibleMap(this.document(path)), this.shown(path))
+        ? this.withoutSecrets(ansibleMap(this.document(path)), this.shown(path), { file: path, line: 1 })
         : ansibleMap(
             this.source
               .list(path)
@@ -119,7 +192,7 @@ export class AnsibleProject {
 
   /** Returns the variables defined inline in a play or task, replacing secrets with references. */
   inlineVariables(variables: TemplateValue | undefined, { file, line }: SourcePlace): TemplateValueMap {
-    return this.secrets.mask(ansibleMap(variables), `${file}:${line}`);
+    return this.withoutSecrets(ansibleMap(variables), `${file}:${line}`, { file, line });
   }
 
   find(directories: readonly string[], name: string): string | undefined {
@@ -137,6 +210,9 @@ export class AnsibleProject {
 
   /** Returns whether a role or playbook directory has its own module or action of this name, which Ansible prefers. */
   overridesModule(directories: readonly string[], module: string): boolean {
+    const collection = collectionOf(directories[0] ?? "");
+    if (collection !== null && this.collectionHasModule(collection, module)) return true;
+
     return [...directories, this.source.root].some((directory) =>
       cached(this.#ownModules, directory, () =>
         ["library", "action_plugins", ...(this.source.settings.get("library")?.split(":") ?? [])]
@@ -146,7 +222,25 @@ export class AnsibleProject {
     );
   }
 
-  findRole(name: string, playbookDirectory: string, from: string | null): string {
+  /** Returns whether a collection has a module of this short name, which its own roles prefer. */
+  collectionHasModule({ directory }: Collection, module: string): boolean {
+    return ["modules", "action"].some((kind) => this.source.kind(`${directory}/plugins/${kind}/${module}.py`) !== null);
+  }
+
+  /** Returns the directory of a role such as `acme.base.motd`, if its collection is installed. */
+  findCollectionRole(fullName: string): string | undefined {
+    const path = collectionRolePath(fullName);
+    return path === null ? undefined : this.find(this.source.collectionPaths, path);
+  }
+
+  /** `from` is the directory of the role that names it, and `collections` the value of that keyword. */
+  findRole(name: string, playbookDirectory: string, from: string | null, collections: TemplateValue = []): string {
+    const searched = [collectionOf(from ?? "")?.name ?? [], ansibleList(collections).map(String)].flat();
+    const [ofCollection] = [name, ...searched.map((collection) => `${collection}.${name}`)].flatMap(
+      (fullName) => this.findCollectionRole(fullName) ?? [],
+    );
+    if (ofCollection !== undefined) return ofCollection;
+
     const directories = [
       `${playbookDirectory}/roles`,
       ...this.source.rolePaths,
@@ -154,12 +248,16 @@ export class AnsibleProject {
       playbookDirectory,
     ];
 
-    const found =
-      this.find(directories, name) ??
+    const found = this.find(directories, name);
+    if (found === undefined) {
+      this.missingRoles.add(name);
       untranslatable(
         `the role ${name} was not found`,
-        "Install it with ansible-galaxy, or pass --roles-path, and import again.",
+        collectionRolePath(name) === null
+          ? "Install it with ansible-galaxy, or pass --roles-path, and import again."
+          : "Install its collection with ansible-galaxy, or pass the directory that holds ansible_collections as --roles-path, and import again.",
       );
+    }
 
     // The roles beside a playbook are often a link to the project's, and one role must not be imported under two paths.
     const usual = this.find(this.source.rolePaths, name);

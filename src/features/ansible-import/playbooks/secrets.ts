@@ -1,15 +1,25 @@
 import { cached } from "../../../kit/cached.ts";
 import { baseName } from "../../../kit/paths.ts";
+import { quoteArgument } from "../../../model/next-step.ts";
 import { isSecretName } from "../../../model/secret/secret-names.ts";
 import { isList, isMap, mapValues, type TemplateValue, type TemplateValueMap } from "../../../templates/jinja/value.ts";
 import { VAULTED_VALUE } from "../inventory/inventory.ts";
+import { isPublicText } from "../public-texts.ts";
 import { isSuspectedSecret } from "../suspected-secrets.ts";
 import type { SecretReport } from "./findings.ts";
 import type { AnsibleTask } from "./task.ts";
-import { availableName, isAnsibleTrue } from "./values.ts";
+import { availableName, containsJinja, isAnsibleTrue } from "./values.ts";
 
 const SECRET_LOOKUP =
   /^\s*\{\{\s*lookup\(\s*["'][\w.]*(password|passwordstore|ssm|secret|vault|onepassword|bitwarden)["']/;
+
+/** A value that is encrypted or looks like a secret. */
+export interface FoundSecret {
+  readonly path: readonly string[];
+  /** The last key of the path that is no index. */
+  readonly name: string;
+  readonly value: TemplateValue;
+}
 
 /**
  * Recursively replaces values that may be secrets. `path` is the value's key path, and its last key is the value's
@@ -18,9 +28,11 @@ const SECRET_LOOKUP =
 export function replaceSecrets(
   value: TemplateValue,
   path: readonly string[],
-  replace: (path: readonly string[]) => TemplateValue,
+  replace: (secret: FoundSecret) => TemplateValue,
 ): TemplateValue {
-  if (value === VAULTED_VALUE) return replace(path);
+  const keys = path.filter((key) => !/^\d+$/.test(key));
+  const name = keys.at(-1) ?? "";
+  if (value === VAULTED_VALUE) return replace({ path, name, value });
   if (isList(value)) return value.map((item, index) => replaceSecrets(item, [...path, String(index)], replace));
   if (isMap(value))
     return "secret_ref" in value
@@ -29,13 +41,10 @@ export function replaceSecrets(
   if (value === null || typeof value === "boolean") return value;
 
   const text = String(value);
-  const keys = path.filter((key) => !/^\d+$/.test(key));
-  const name = keys.at(-1) ?? "";
   const container = keys.slice(0, -1).findLast(isSecretName);
   const isFetched = SECRET_LOOKUP.test(text) || (isSecretName(name) && /\blookup\(/.test(text));
-  return isFetched || isSuspectedSecret(container === undefined ? name : `${container}_${name}`, text)
-    ? replace(path)
-    : value;
+  const fullName = container === undefined ? name : `${container}_${name}`;
+  return isFetched || isSuspectedSecret(fullName, text, keys) ? replace({ path, name, value }) : value;
 }
 
 /**
@@ -50,6 +59,23 @@ export function isConfidential({ written, args }: AnsibleTask): boolean {
   );
 }
 
+/** Returns the argument with the fixed text that a confidential task writes or runs, unless that text is public. */
+export function confidentialArgument(task: AnsibleTask, names: readonly string[]): FoundSecret | undefined {
+  const isFixedText = (value: TemplateValue): boolean => !containsJinja(value) && !isPublicText(String(value ?? ""));
+  const given = names.map((name) => ({ path: [name], name, value: task.args[name] ?? null }));
+  return isConfidential(task) ? given.find(({ value }) => isFixedText(value)) : undefined;
+}
+
+/** Spells the flags that settle these places. */
+export function notSecretFlags(places: readonly string[]): string {
+  return places.map((place) => `--not-secret ${quoteArgument(place)}`).join(" ");
+}
+
+/** Returns the sentence that ends the advice for a suspected secret. */
+export function ifNoSecret(places: readonly string[]): string {
+  return places.length === 0 ? "" : `If it is no secret, import with ${notSecretFlags(places)}`;
+}
+
 /** Assigns a unique name to each secret that the user must set after the import. */
 export class SecretNames {
   readonly #bySource = new Map<string, SecretReport>();
@@ -59,23 +85,21 @@ export class SecretNames {
     return [...this.#bySource.values()];
   }
 
-  reference(wanted: string, source: string): TemplateValueMap {
+  /** Returns the arguments of `--not-secret` for the secret that a reference names. */
+  settlementsOf({ secret_ref: reference }: TemplateValueMap): readonly string[] {
+    return this.all.find(({ name }) => `age:${name}` === reference)?.notSecret ?? [];
+  }
+
+  reference(wanted: string, source: string, notSecret: readonly string[] = []): TemplateValueMap {
     const { name } = cached(this.#bySource, source, () => {
       const plain = wanted
         .replace(/[^\w-]+/g, "_")
         .slice(-56)
         .replace(/^[_-]+/, "");
-      return { name: availableName(plain || "secret", (candidate) => !this.#names.has(candidate)), source };
+      const free = availableName(plain || "secret", (candidate) => !this.#names.has(candidate));
+      return { name: free, source, notSecret };
     });
     this.#names.add(name);
     return { secret_ref: `age:${name}` };
-  }
-
-  mask(variables: TemplateValueMap, source: string, prefix = ""): TemplateValueMap {
-    return mapValues(variables, (value, name) =>
-      replaceSecrets(value, [name], (path) =>
-        this.reference(prefix + path.join("_"), `${path.join(".")} in ${source}`),
-      ),
-    );
   }
 }

@@ -1,11 +1,12 @@
 import { baseName } from "../../../kit/paths.ts";
 import { decodeUtf8 } from "../../../kit/text.ts";
-import { isSecretName } from "../../../model/secret/secret-names.ts";
 import type { TemplateValue } from "../../../templates/jinja/value.ts";
 import { isEncrypted } from "../inventory/inventory.ts";
 import { untranslatable } from "./findings.ts";
 import type { AnsibleProject, FoundFile } from "./project.ts";
 import { templateLocalNames } from "./rewrite-names.ts";
+import type { FilePart } from "./secret-search.ts";
+import { ifNoSecret } from "./secrets.ts";
 import type { TaskScope } from "./task-scope.ts";
 import { availableName, containsJinja, isSameJson, parentDirectoryOf } from "./values.ts";
 
@@ -13,7 +14,6 @@ import { availableName, containsJinja, isSameJson, parentDirectoryOf } from "./v
 export type ShippedSource = { readonly text: string } | { readonly path: string };
 
 const INCLUDE = /(\{%[-+]?\s*(?:include|import|from|extends)\s*["'])([^"']+)(?=["']\s*[-+%\w])/g;
-const KEY_FILE = /\.(key|p12|pfx|jks|keytab|kdbx)$|(^|\/)(id_[a-z0-9]+|\.?(netrc|pgpass|htpasswd))$/;
 
 /** Finds the files that one task copies or renders, and gives them their names below the role's `files/`. */
 export class TaskFiles {
@@ -75,9 +75,11 @@ export class TaskFiles {
       return { source: this.#scope.text(storedName(name)), template };
     }
 
-    const isBareWord = isPrivate && /^\S+\s*$|\0/.test(this.#project.text(path));
-    if ((isBareWord || this.#secretIn(path) !== null) && !(template && containsJinja(this.#project.text(path))))
-      return this.#secretContent(path);
+    const text = this.#project.text(path);
+    const isBareWord = isPrivate && /^\S+\s*$|\0/.test(text);
+    const suspected = [...(isBareWord ? this.#project.suspects.asWhole(path) : []), ...this.#suspectedIn(path)];
+    if ((isEncrypted(text) || suspected.length > 0) && !(template && containsJinja(text)))
+      return this.#secretContent(path, isEncrypted(text) ? [] : suspected);
 
     return {
       source: this.#add(storedName(name), read(path)),
@@ -85,27 +87,28 @@ export class TaskFiles {
     };
   }
 
-  #secretContent(path: string): Readonly<Record<string, TemplateValue>> {
-    const secret = this.#project.secrets.reference(baseName(path), `the content of ${this.#project.shown(path)}`);
+  #secretContent(path: string, suspected: readonly FilePart[]): Readonly<Record<string, TemplateValue>> {
+    const source = `the content of ${this.#project.shown(path)}`;
+    const secret = this.#project.secrets.reference(baseName(path), source, this.#project.shownParts(suspected));
     // `rollcall secret set` drops the final newline of a single line.
     if (!/^[^\r\n]*\n$/.test(this.#project.text(path))) return { content: secret };
     const variable = this.#scope.variableFor(`secret_${baseName(path).replace(/\W+/g, "_")}`, secret);
     return { content: `{{ ${variable} }}\n`, template: true };
   }
 
-  #secretIn(path: string): number | null {
-    const text = this.#project.text(path);
-    const isNamed = KEY_FILE.test(path) || (isSecretName(baseName(path)) && /^\S+\s*$/.test(text));
-    if (isEncrypted(text) || (isNamed && !/\{\{|PUBLIC KEY/.test(text))) return 1;
-    return text.includes("\0") ? null : this.#project.suspectedLine(path);
+  #suspectedIn(path: string): readonly FilePart[] {
+    const { suspects } = this.#project;
+    const whole = suspects.byFileName(path);
+    return whole.length > 0 || this.#project.text(path).includes("\0") ? whole : suspects.inLines(path);
   }
 
   #checked(path: string): ShippedSource {
-    const line = this.#secretIn(path);
-    if (line !== null)
+    const isVaulted = isEncrypted(this.#project.text(path));
+    const suspected = isVaulted ? [] : this.#suspectedIn(path);
+    if (isVaulted || suspected.length > 0)
       untranslatable(
-        `${this.#project.shown(path)}:${line} looks like a secret`,
-        "Move the value into a variable with a secret_ref, or copy the file yourself if it is none.",
+        `${this.#project.shown(path)}:${suspected[0]?.line ?? 1} looks like a secret`,
+        `Move the value into a variable with a secret_ref. ${ifNoSecret(this.#project.shownParts(suspected))}`.trim(),
       );
     return { path };
   }

@@ -350,11 +350,16 @@ export class PlaySteps {
     const { task, directories } = step;
     const project = this.#project;
     const name = String(task.args.name ?? task.args.role);
-    const directory = project.findRole(name, this.#play.directory, directories[0] ?? null);
+    const directory = project.findRole(
+      name,
+      this.#play.directory,
+      directories[0] ?? null,
+      task.written.collections ?? this.#play.written.collections,
+    );
     if (containsJinja([task.args.vars_from ?? null, task.args.defaults_from ?? null, task.args.handlers_from ?? null]))
       untranslatable("the name of a file of the role is computed", "Name the file, and import again.");
 
-    const uses = resolveRoleDependencies(project, directory, this.#play.directory, task).filter(
+    const uses = resolveRoleDependencies(project, directory, this.#play, task).filter(
       (use) =>
         use.directory === directory ||
         allowsDuplicates(project, use) ||

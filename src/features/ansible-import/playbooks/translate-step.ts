@@ -1,6 +1,5 @@
 import { baseName } from "../../../kit/paths.ts";
 import { isList, isMap, mapValues, type TemplateValue, type TemplateValueMap } from "../../../templates/jinja/value.ts";
-import { VAULTED_VALUE } from "../inventory/inventory.ts";
 import type { EarlierTasks } from "./earlier-tasks.ts";
 import { type TranslationObstacle, tryTranslate, Untranslatable, untranslatable } from "./findings.ts";
 import { replaceOutputTags, wholeExpression } from "./jinja-tags.ts";
@@ -9,7 +8,7 @@ import { findModuleTranslator, isInert } from "./modules/index.ts";
 import { type ImportedResourceFields, ModuleArguments, mayBeOmitted } from "./modules/module.ts";
 import { substituteLoopItem } from "./plays.ts";
 import { mayBeBoolean, PossibleResults, withBooleanAsText } from "./possible-results.ts";
-import { isConfidential } from "./secrets.ts";
+import { confidentialArgument, ifNoSecret } from "./secrets.ts";
 import { type ShippedSource, TaskFiles } from "./shipped-files.ts";
 import { NESTED_LOOP, type PlayStep } from "./steps.ts";
 import { type AnsibleTask, loopKeyOf, loopOf, loopVariableOf } from "./task.ts";
@@ -258,13 +257,26 @@ class StepTranslator {
   #arguments(): TemplateValueMap {
     const { task } = this.#step;
     const { project } = this.#context;
-    const { content, line, _raw } = task.args;
-    if (isConfidential(task) && [line, _raw].some((text) => text !== undefined && !containsJinja(text)))
-      untranslatable("it has no_log, so its text may be a secret", "Write it by hand, with a secret_ref.");
+    const unsettledIn = (...names: string[]): readonly string[] => {
+      const argument = confidentialArgument(task, names);
+      return argument === undefined ? [] : project.shownParts(project.placesOfSecret(argument, task));
+    };
 
+    const ofText = unsettledIn("line", "_raw");
+    if (ofText.length > 0)
+      untranslatable(
+        "it has no_log, so its text may be a secret",
+        `Write it by hand, with a secret_ref. ${ifNoSecret(ofText)}`,
+      );
+
+    const ofContent = unsettledIn("content");
+    const source = `${task.file}:${task.line}`;
+    const prefix = `${slugify(task.name)}-`;
     const args =
-      isConfidential(task) && content && !containsJinja(content) ? { ...task.args, content: VAULTED_VALUE } : task.args;
-    const masked = project.secrets.mask(args, `${task.file}:${task.line}`, `${slugify(task.name)}-`);
+      ofContent.length === 0
+        ? task.args
+        : { ...task.args, content: project.secrets.reference(`${prefix}content`, `content in ${source}`, ofContent) };
+    const masked = project.withoutSecrets(args, source, task, prefix);
     for (const [key, value] of Object.entries(masked))
       if (
         isMap(value) &&
@@ -274,7 +286,7 @@ class StepTranslator {
       )
         untranslatable(
           "an argument looks like a secret",
-          "Move the value into a variable with a secret_ref. A command takes secrets in env.",
+          `Move the value into a variable with a secret_ref. A command takes secrets in env. ${ifNoSecret(project.secrets.settlementsOf(value))}`.trim(),
         );
     return masked;
   }

@@ -7,8 +7,15 @@ import { escapeUnprintable } from "../../../output/text/printable.ts";
 import type { ImportNote, TaskReport } from "../playbooks/findings.ts";
 import type { PlaybookReport } from "../playbooks/import-playbooks.ts";
 import type { Requirement } from "../playbooks/requirements.ts";
+import { notSecretFlags } from "../playbooks/secrets.ts";
 import { bridgeSections, bridgeSummary, translatedTasks } from "./bridged-roles.ts";
 import { COPY_HOST_KEYS } from "./inventory.ts";
+
+const KEEPING = [
+  "1. Find the files that use it: grep -rl age:NAME host-roles roster",
+  "2. Delete them, each role with its directory, because an import overwrites no file.",
+  "3. Repeat this import with the value's --not-secret.",
+];
 
 export function renderPlaybookImport(report: PlaybookReport, changed: readonly string[], paint: Paint): string {
   const { roles, secrets, notes, requirements } = report;
@@ -57,7 +64,15 @@ export function renderPlaybookImport(report: PlaybookReport, changed: readonly s
     ...section("Also check:", notes.flatMap(explained)),
     ...section(
       "Secrets to fill in with rollcall secret set NAME:",
-      secrets.map(({ name, source }) => `${name}: ${source}`),
+      secrets.map(({ name, source, notSecret }) =>
+        notSecret.length === 0
+          ? `${name}: ${source}`
+          : `${name}: ${source} (if it is none: ${notSecretFlags(notSecret)})`,
+      ),
+    ),
+    ...section(
+      "To keep a value that is no secret:",
+      secrets.some(({ notSecret }) => notSecret.length > 0) ? KEEPING : [],
     ),
     ...(changed.length === 0 ? ["nothing was imported"] : summary),
     "",

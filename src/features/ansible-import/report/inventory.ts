@@ -5,6 +5,7 @@ import type { Paint } from "../../../output/text/colour.ts";
 import { nextSteps } from "../../../output/text/next-steps.ts";
 import { fittedColumns } from "../../../output/text/wrap.ts";
 import type { RosterComparison } from "../inventory/compare-with-roster.ts";
+import { connectionAdvice } from "../inventory/connection-settings.ts";
 import type { LeftOutReason } from "../inventory/host-node.ts";
 import type { ImportedInventory } from "../inventory/import-inventory.ts";
 import type { UnreadFile, UnreadReason } from "../inventory/inventory.ts";
@@ -35,6 +36,7 @@ const WHY: Readonly<Record<LeftOutReason, string>> = {
   name: "a name that templates cannot use: letters, digits and _",
   jump: "this jump host is no node yet. Add it, then: rollcall node set NODE jump=NAME",
   "jump-chain": "a chain of jump hosts. Set jump=NAME on the node and on each later hop",
+  "jump-login": "a jump host is reached with the user and port of its own node, which differ from these. Check them",
   address:
     "its address is computed, invalid or a range of more than 10,000 hosts. Add the node by hand, and set address= to a host name or an IP address",
   "not-over-ssh": "not reached over SSH",
@@ -61,7 +63,7 @@ export function renderInventory(
   const rows = [
     ...leftOut.map(({ what, reason, hosts }) => [
       what ?? abbreviateList(hosts),
-      `${WHY[reason]} (${plural(hosts.length, "host")})`,
+      `${adviceFor({ what, reason })} (${plural(hosts.length, "host")})`,
     ]),
     ...unread.map((file) => [file.line === undefined ? file.path : `${file.path}:${file.line}`, describeUnread(file)]),
     ...(emptyGroups.length === 0 ? [] : [[abbreviateList(emptyGroups), "groups without hosts"]]),
@@ -92,7 +94,7 @@ const NEXT = [COPY_HOST_KEYS, "rollcall check"];
 
 /** Lists the inventory files, hosts and connection settings that a playbook import omits. */
 export function inventoryNotes({ unread, leftOut }: ImportedInventory): readonly ImportNote[] {
-  const hosts = leftOut.filter(({ what, host }) => what === host || what.startsWith("ansible_"));
+  const hosts = leftOut.filter(({ what, host }) => what === host || /^(ansible_|ssh_\w*args \()/.test(what));
   return [
     ...unread.map((file) => ({
       file: file.path,
@@ -100,13 +102,18 @@ export function inventoryNotes({ unread, leftOut }: ImportedInventory): readonly
       reason: "this file was not read",
       instead: describeUnread(file),
     })),
-    ...[...groupBy(hosts, ({ reason }) => WHY[reason])].map(([instead, all]) => ({
+    ...[...groupBy(hosts, adviceFor)].map(([instead, all]) => ({
       file: "inventory",
       line: 1,
       reason: `left out: ${[...new Set(all.map(({ what }) => what))].join(", ")}`,
       instead,
     })),
   ];
+}
+
+/** A setting of the connection has its own advice, unless it names a jump host. */
+function adviceFor({ what, reason }: Pick<OmittedSettingGroup, "what" | "reason">): string {
+  return (what?.startsWith("ansible_") ? connectionAdvice(what) : undefined) ?? WHY[reason];
 }
 
 function describeUnread({ reason, hasTab }: UnreadFile): string {

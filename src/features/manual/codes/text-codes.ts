@@ -7,6 +7,8 @@ export const TEXT_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "forbidden-path": "A secret cannot come from /proc, /sys, /dev or .git.",
   "invalid-key": "The key has characters that are not allowed there.",
   "invalid-utf8": "The file is not UTF-8. Save it as UTF-8.",
+  "inventory-empty":
+    "The Ansible inventory has no host that can become a node. For a script or a plugin, import the output of ansible-inventory --list.",
   "inventory-unread": "The Ansible inventory cannot be read.",
   "malformed-tag": "In a template only {{ name }} is known. Write {{ '{{' }} for the braces themselves.",
   "more-findings": "The file has more errors than are shown. Fix these first.",

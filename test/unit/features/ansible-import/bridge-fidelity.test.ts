@@ -11,7 +11,7 @@ import { importPlaybooks } from "../../../../src/features/ansible-import/playboo
 import { readSettings } from "../../../../src/resources/ansible-role/pack-role.ts";
 import { writeFiles } from "../../../slow/ansible/ansible.ts";
 import { FLEET, textFiles } from "../../../support/desired/text-files.ts";
-import { imported } from "./imported.ts";
+import { imported, taskReading } from "./imported.ts";
 
 /** Imports the role `app`, which a command without a guard puts on the bridge. */
 function bridged(tasks, more = {}) {
@@ -37,7 +37,10 @@ it.each([
   ["files/users.yml", "passwords:\n  ana: hunter2\n"],
   ["templates/app.yml.j2", "password: >\n  hunter2\n"],
 ])("%s is bridged without its secret %j", (name, text) => {
-  const result = bridged([], { [`roles/app/${name}`]: text, "roles/db/tasks/main.yml": "- apt: name=curl" });
+  const result = bridged([taskReading(name)], {
+    [`roles/app/${name}`]: text,
+    "roles/db/tasks/main.yml": "- apt: name=curl",
+  });
   expect(result.outcome.status).toBe("bridged-claimed");
   expect(result.text).not.toContain("hunter2");
 });
@@ -48,7 +51,7 @@ it.each([
   ["{ command: 'x {{ api_key }}', vars: { api_key: hunter2 } }", {}],
   ["mysql_user:\n    name: a\n    password: >-\n      hunter2", {}],
   ["command: x", play("become: yes, environment: { API_KEY: hunter2 }, roles: [app]")],
-  ["command: x", { "roles/app/files/a.conf": Buffer.from("# für\npassword = hunter2\n", "latin1") }],
+  [taskReading("files/a.conf"), { "roles/app/files/a.conf": Buffer.from("# für\npassword = hunter2\n", "latin1") }],
   ["command: x", { "roles/app/library/notify.py": 'API_TOKEN = "hunter2"\n' }],
   ["copy: { src: ../templates/a.conf, dest: /x }", { "roles/app/templates/a.conf": "a\npassword = hunter2\n" }],
 ])("a role is left over for a secret in or around %j (%#)", (task, more) => {
@@ -63,8 +66,8 @@ it("a role that is imported later does not take the secret of another role's fil
       [],
       {
         ...play(`become: yes, roles: [${role}]`),
-        [`roles/${role}/tasks/main.yml`]: "- command: x",
-        [`roles/${role}/templates/config.j2`]: "password = hunter2\n",
+        [`roles/${role}/tasks/main.yml`]: `- command: x\n- ${taskReading("templates/config.j2")}`,
+        [`roles/${role}/templates/config.j2`]: "password = hunter2\n{{ inventory_hostname }}",
       },
       [],
       true,
@@ -163,7 +166,7 @@ it("a loop over inventory_hostnames gets the groups", () => {
 });
 
 it("ansible_managed reaches Ansible as ansible.cfg spells it", () => {
-  const { settings } = bridged([], {
+  const { settings } = bridged([taskReading("templates/a.j2")], {
     "ansible.cfg": "[defaults]\nansible_managed = From {file}",
     "roles/app/templates/a.j2": "{{ ansible_managed }}",
   });

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { parse } from "yaml";
 import { renderPlaybookImport } from "../../../../src/features/ansible-import/report/imported-playbooks.ts";
 import { readSettings } from "../../../../src/resources/ansible-role/pack-role.ts";
-import { imported } from "./imported.ts";
+import { imported, taskReading } from "./imported.ts";
 
 const UNKNOWN =
   "{ name: Open the port, ufw: { rule: allow, port: '{{ port }}' }, ignore_errors: true, become_flags: -i }";
@@ -45,7 +45,7 @@ it("only roles with a TODO are bridged, and each gets its outcome", () => {
   });
   const report = renderPlaybookImport(result, ["x"], PLAIN);
   expect(report).toMatch(/manual: its translation has 1 TODO\n.*"Migrate"[\s\S]*repeat this import without --bridge/);
-  expect(report).not.toContain("roles/manual/tasks/main.yml:1:");
+  expect(report).not.toMatch(/^ {2}roles\/manual\/tasks\/main.yml:1:/m);
 });
 
 it("each node gets the variables that Ansible gave it, with Jinja left to Ansible and secrets as references", () => {
@@ -238,12 +238,12 @@ it.each([
   for (const tasks of [["command: x {{ b }}"], ["set_fact: { a: '{{ a }}x' }", UNGUARDED]])
     expect(outcomeOfApp(afterRole(earlier, tasks, { "group_vars/web.yml": "b: '{{ a }}'" }))).toMatchObject({
       status: "left-over",
-      reason: "it reads a, which an earlier task of the play sets",
+      obstacles: [{ reason: "it reads a, which an earlier task of the play sets" }],
     });
 });
 
 it("a key file and the suspected line of a template become secrets", () => {
-  const result = bridged([UNGUARDED], {
+  const result = bridged([UNGUARDED, "script: site.key", "template: { src: app.j2, dest: /x, attributes: i }"], {
     "roles/app/files/site.key": "hunter2\n",
     "roles/app/templates/app.j2": "port = {{ port }}\n  password = hunter2\nend\n",
   });
@@ -271,7 +271,7 @@ it.each([
   ["tasks/other.yml", "- mysql_user: name=a password=hunter2\n"],
   ["files/store.p12", "\0hunter2"],
 ])("a role is left over if %s has the secret %j, which no variable can replace", (name, text) => {
-  const result = bridged([UNGUARDED], { [`roles/app/${name}`]: text });
+  const result = bridged([UNGUARDED, taskReading(name)], { [`roles/app/${name}`]: text });
   expect(outcomeOfApp(result)).toMatchObject({ status: "left-over", reason: expect.stringContaining(name) });
   expect(result.text).not.toContain("hunter2");
 });

@@ -100,6 +100,7 @@ plain ansible_user=deploy ansible_port=22
   // Values that equal the fleet's defaults are omitted.
   expect(node({ hosts: text }, "plain")).toMatchObject({ user: null, port: null });
   expect(imported({ hosts: text }).leftOut).toEqual([
+    { what: "ansible_ssh_common_args (me@198.51.100.1)", reason: "jump-login", host: "inner" },
     { what: "ansible_ssh_common_args (elsewhere)", reason: "jump", host: "far" },
     { what: "localhost", reason: "not-over-ssh", host: "localhost" },
   ]);

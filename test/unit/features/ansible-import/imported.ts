@@ -26,6 +26,7 @@ export function imported(
   systems: string[] = [],
   bridge = false,
   playbook = "site.yml",
+  { notSecret = [], extraVariables = {} } = {},
 ) {
   const outer = mkdtempSync(join(tmpdir(), "rollcall-playbooks-"));
   const directory = join(outer, "project");
@@ -42,16 +43,22 @@ export function imported(
     passwordFiles.map((name) => join(directory, name)),
     variableNames,
   );
+  const source = { ...ansibleSource(directory, []), readVault };
   const inventory = importInventory(
     inventoryWithVaultNames(readInventoryFiles([join(directory, "hosts")], []).files, readVault),
     {},
     [],
+    source.settings,
   );
   const request = {
-    source: { ...ansibleSource(directory, []), readVault },
+    source,
     playbooks: [join(directory, playbook)],
     roles: [],
-    extraVariables: {},
+    extraVariables,
+    notSecret: notSecret.map((place) => {
+      const [file, line] = place.split(":");
+      return { path: join(directory, file), line: line === undefined ? null : Number(line) };
+    }),
     systems,
     bridge,
   };
@@ -72,4 +79,16 @@ export function imported(
     node: (name: string) => parse(String(writes.find(({ path }) => path === `roster/nodes/${name}.yaml`)?.text)),
     repeated: () => importPlaybooks(request, inventory, files),
   };
+}
+
+/** Returns a task that makes Ansible read this file of its role, such as `templates/a.j2`. */
+export function taskReading(name: string): string {
+  const [directory, file] = name.split("/");
+  const tasks = {
+    files: `copy: { src: ${file}, dest: /etc/${file} }`,
+    templates: `template: { src: ${file}, dest: /etc/${file} }`,
+    vars: `include_vars: ${file}`,
+    tasks: `include_tasks: ${file}`,
+  };
+  return tasks[directory] ?? "debug: msg=loaded";
 }

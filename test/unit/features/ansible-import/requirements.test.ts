@@ -56,10 +56,12 @@ it("finds requirements beside a playbook and in the directories above it", () =>
 
 it("does not bridge a role above 64 MiB", () => {
   const { outcomes } = imported(
-    ["mysql_db: { name: shop }"],
+    ["mysql_db: { name: shop }", "script: big"],
     { "roles/app/files/big": "\0".repeat(65 * 2 ** 20) },
     [],
     true,
   );
-  expect(outcomes).toMatchObject([{ status: "left-over", reason: "the Ansible role has more than 64 MiB" }]);
+  expect(outcomes).toMatchObject([
+    { status: "left-over", reason: "site.yml:1: the Ansible role has more than 64 MiB" },
+  ]);
 });
