@@ -109,11 +109,13 @@ function placeOf(
 /** Writes variables so that rollcall passes them on with their types, and leaves their Jinja to Ansible. */
 export function unrenderedVariables(variables: TemplateValueMap): TemplateValue | undefined {
   if (Object.keys(variables).length === 0) return undefined;
-  const protect = (text: string): string => {
-    if (!/\{[{%#]/.test(text)) return text;
-    if (!/endraw|^\s|\r/.test(text)) return `{% raw %}${text}{% endraw %}`;
-    // A raw block cannot hold these. The string is in a statement, because `{{ … }}` would not decode its escapes.
-    return `{% set text = ${JSON.stringify(text)} %}{{ text }}`;
-  };
-  return preserveScalarTypes(mapAnsibleTexts(variables, protect));
+  return preserveScalarTypes(mapAnsibleTexts(variables, unrenderedText));
+}
+
+/** Writes a text so that a manifest's Jinja gives it back as it is. */
+export function unrenderedText(text: string): string {
+  if (!/\{[{%#]/.test(text)) return text;
+  if (!/endraw|^\s|\r/.test(text)) return `{% raw %}${text}{% endraw %}`;
+  // A raw block cannot hold these. The string is in a statement, because `{{ … }}` would not decode its escapes.
+  return `{% set text = ${JSON.stringify(text)} %}{{ text }}`;
 }

@@ -1,6 +1,7 @@
 import { groupBy } from "../../../kit/group-by.ts";
 import type { Consents } from "../../../resources/ansible-role/analyze-role.ts";
 import { yamlText } from "../playbooks/manifest-text.ts";
+import { unrenderedText } from "./bridged-variables.ts";
 import type { BridgeObstacle } from "./obstacles.ts";
 import type { TaskFindings } from "./task-findings.ts";
 
@@ -32,7 +33,9 @@ export function resourceText({ keys, consents, findings }: BridgedResource, isAc
     ([first]) => first ?? [],
   );
   const entries = [
-    ...Object.entries(consents).flatMap(([kind, names]) => names.map((value) => ({ key: `allow.${kind}`, value }))),
+    ...Object.entries(consents).flatMap(([kind, names]) =>
+      names.map((name) => ({ key: `allow.${kind}`, value: unrenderedText(name) })),
+    ),
     ...distinct.map(({ key, value, offeredFor }) => (isAccepted ? { key, value } : { key, value, offeredFor })),
     ...findings.unchecked.flatMap(({ task, check, file, line }): readonly ManifestEntry[] => {
       if (task === null) return [];

@@ -21,7 +21,6 @@ const NEWER_CALLS: CommandGroups = [
   ["vars n3", "ask updates", "unfreeze", "restart role:store", "apply"],
   ["release role:store --set TAG=2 --dry-run", "revert role:front"],
   ["secret import --prefix shop", "github bootstrap"],
-  ["secret import --prefix shop"],
   ["import ansible $T/site.yml -i $T/hosts --bridge --not-secret $T/site.yml:1"],
   ["backup role:store --list", "backup role:store", "restore n3 --dry-run"],
   ["backup n3", "restore role:store n3 --into /var/tmp/restored"],

@@ -104,6 +104,11 @@ it("a role that two plays give different parameters gets one resource for each, 
   ]);
 });
 
+it("a task with check_mode: false and Jinja in its name is allowed by that name, unrendered", () => {
+  const result = bridged(["{ name: 'Probe {{ item }}', command: id, check_mode: false, changed_when: false }"]);
+  expect(settingsOn(result, "a")).toMatchObject([{ allow: { tasks: ["Probe {{ item }}"] } }]);
+});
+
 it("a task with check_mode: false is listed under allow and in the report", () => {
   const result = bridged([UNGUARDED, "{ name: Probe, command: id, check_mode: false, changed_when: false }"]);
   expect(result.outcomes).toMatchObject([{ consents: ["Probe"] }]);
