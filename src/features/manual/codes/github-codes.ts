@@ -21,6 +21,8 @@ export const GITHUB_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
     "A policy of the repository or its owner may stop a workflow. Allow the workflows' events, and the actor github-actions[bot].",
   "fleet-secret":
     "Runs do not get a secret that the fleet needs. Store it in the environment rollcall, and update the workflows.",
+  forbidden:
+    "GitHub refuses the token. Settings need the token of an administrator, and a job needs the right in its permissions.",
   "key-before-merge": "A workflow that a pull request starts names the SSH key. Remove it there.",
   "keep-not-audited":
     "A comment keeps only what the audit's issue shows. Comment /rollcall audit, and read the issue again.",
