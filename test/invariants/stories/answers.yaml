@@ -40,4 +40,4 @@
 - name: drift
   fleet: n1 n2 n3 | a
   steps:
-    - { do: [tamper a on n2, audit], answers: { exits: 0 1 1 1 0, says: changed on the node, next: rollcall apply n2 (overwrites the edit), agentNext: rollcall apply n2 } }
+    - { do: [tamper a on n2, audit], answers: { exits: 0 1 1 1 0, says: changed on the node, next: rollcall apply n2 (overwrites the edit) } }

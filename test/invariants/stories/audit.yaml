@@ -8,7 +8,7 @@
   fleet: n1 n2 | a
   steps:
     - { do: [edit a, audit], exit: 0, says: [not rolled out yet (2)], next: rollcall reconcile }
-    - { do: [reconcile, tamper a on n2, audit], exit: 1, says: [changed on the node (1)], next: rollcall apply n2 (overwrites the edit), agentNext: rollcall apply n2 }
+    - { do: [reconcile, tamper a on n2, audit], exit: 1, says: [changed on the node (1)], next: rollcall apply n2 (overwrites the edit) }
 - name: a fleet of which nothing could be compared is not green
   fleet: n1 n2 | a
   steps:

@@ -95,7 +95,7 @@
 - name: what changed on a node is mended by a run only where the fleet says heal
   fleet: n1 n2 | a
   steps:
-    - { do: [tamper a on n2, audit, reconcile], asked: "", has: { a: new hand }, next: rollcall apply n2 (overwrites the edit), agentNext: rollcall apply n2 }
+    - { do: [tamper a on n2, audit, reconcile], asked: "", has: { a: new hand }, next: rollcall apply n2 (overwrites the edit) }
 # host-state/5.schedule-heals
 - name: where it says heal
   fleet: n1 n2 | a | heal
