@@ -37,7 +37,7 @@ export function computedReferences(
   });
 }
 
-/** Follows variables, their keys, `default` and a task's loop. Any other expression gives no name. */
+/** Follows variables, their keys, `default`, `mandatory` and a task's loop. Any other expression gives no name. */
 class PossibleNames {
   readonly #step: PlayStep;
   readonly #variable: (name: string) => readonly TemplateValue[];
@@ -57,8 +57,9 @@ class PossibleNames {
       .flatMap((value) => (typeof value === "string" && value !== "" ? this.of(value + ending, depth + 1) : []));
   }
 
-  #evaluate(code: string, depth: number): readonly TemplateValue[] {
+  #evaluate(written: string, depth: number): readonly TemplateValue[] {
     if (depth > MAX_DEPTH) return [];
+    const code = written.replace(/\s*\|\s*mandatory\s*$/, "");
 
     const [, first = code, fallback] = /^(.*?)\s*\|\s*(?:default|d)\(\s*(.*?)\s*(?:,\s*true\s*)?\)$/i.exec(code) ?? [];
     const others = fallback === undefined ? [] : this.#evaluate(fallback, depth + 1);

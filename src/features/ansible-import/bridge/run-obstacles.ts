@@ -1,3 +1,4 @@
+import { baseName } from "../../../kit/paths.ts";
 import { type PlacedTask, roleTasks, textOf } from "../../../resources/ansible-role/analyze-role.ts";
 import { whyNotOnNode } from "../../../resources/ansible-role/other-machines.ts";
 import type { RoleUse } from "../playbooks/plays.ts";
@@ -80,11 +81,10 @@ export function controllerFiles(
   return outside
     .filter((reference) => !isWritten(reference))
     .flatMap(({ name, from }) => {
-      const start = name.replace(/\s*\{\{.*/s, "");
-      const found = places.ofText(
-        start.replace(/\/$/, "") || name,
-        files.filter((file) => file.name === from),
-      );
+      // A variable may supply the directory, and then only the end of the path is written in the file.
+      const within = files.filter((file) => file.name === from);
+      const start = name.replace(/\/?\s*\{\{.*/s, "") || name;
+      const found = places.ofText([start, `}}/${baseName(name)}`], within);
       const instead = "Put the file into the project, or its content into a variable, and import again.";
       return found.map((place) => obstacleAt(place, `it reads ${name} on the controller`, instead));
     });

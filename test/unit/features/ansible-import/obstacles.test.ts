@@ -129,6 +129,15 @@ it.each(["lookup('env', 'DB_PASSWORD')", "lookup('env', 'USER') or 'a'", "lookup
   },
 );
 
+it("the entry for the lookup env does not hide that its fallback names a file of the controller", () => {
+  const task = "{ include_vars: '{{ item }}', with_first_found: ['{{ store | mandatory }}/app.yml', empty.yml] }";
+  const defaults = "store: \"{{ lookup('env', 'STORE') | default('/etc/store', true) }}\"";
+  expect(outcomeOf(bridged([UNGUARDED, task], { "roles/app/defaults/main.yml": defaults }))).toMatchObject({
+    awaitsEntries: false,
+    obstacles: [{ entry: { value: "env" } }, { line: 2, reason: "it reads /etc/store/app.yml on the controller" }],
+  });
+});
+
 const FROM_ENVIRONMENT = "owner: \"{{ lookup('env', 'USER') }}\"";
 
 it.each([
