@@ -2,20 +2,15 @@ import { cached } from "../../kit/cached.ts";
 import { MAX_TEXT_BYTES } from "../../model/node/node-query.ts";
 import type { ShippedFiles } from "../contract.ts";
 import { isLiterally, mapOrEmpty, type RoleTask, readAnsibleDocument, shortModuleName } from "./role-tasks.ts";
-import type { Unverifiable } from "./unverifiable.ts";
 
 /** What can be told about a role without running it. Files are named `ROLE/tasks/main.yml`, or `./PATH` beside the playbook. */
 export interface RoleAnalysis {
-  /** What keeps the role from running on a node alone. */
-  readonly obstacles: readonly string[];
   /** What check mode would really run, in the form of the resource's `allow`. */
   readonly consents: Consents;
   /** The roles that it depends on or includes. */
   readonly roles: readonly string[];
   /** The modules that it cannot run without, and those that only some nodes may load. */
   readonly modules: { readonly required: readonly string[]; readonly optional: readonly string[] };
-  /** The tasks that check mode probably cannot verify. Only a node can tell for certain. */
-  readonly unverifiable: readonly Unverifiable[];
   /** The Jinja of all its files. */
   readonly expressions: string;
   /** The text of its task files. */
@@ -52,10 +47,6 @@ export function analyzeRole(files: ShippedFiles): RoleAnalysis {
 
     const uses = usedRoles(files, tasks);
     return {
-      obstacles: [
-        ...withoutIdleHandlers(tasks).flatMap(taskObstacles),
-        ...files.flatMap((file) => fileObstacles(file, texts.get(file.name) ?? "")),
-      ],
       consents: {
         tasks: distinct(tasks.filter(escapesCheckMode).map(consentName)),
         lookups: distinct(lookupsIn(expressions)),
@@ -63,7 +54,6 @@ export function analyzeRole(files: ShippedFiles): RoleAnalysis {
       },
       roles: uses,
       modules: modulesOf(files, tasks),
-      unverifiable: likelyTasks(tasks).flatMap(predictUnverifiable),
       expressions,
       taskText: distinct(tasks.map(({ file }) => file))
         .map((file) => texts.get(file))
@@ -167,8 +157,6 @@ export function describeTask(task: PlacedTask): string {
   return `"${(task.name || shortModuleName(task)).replace(/\s+/g, " ").slice(0, 70)}" (${task.file}:${task.line})`;
 }
 
-const OTHER_MACHINE_MODULES = new Set(["fetch", "synchronize", "add_host", "reboot"]);
-
 /** Leaves out the handlers that nothing notifies, such as those that a dependency offers to other roles. */
 export function withoutIdleHandlers(tasks: readonly PlacedTask[]): readonly PlacedTask[] {
   const notified = tasks.flatMap(({ keywords }) => [keywords.notify ?? []].flat().map(String));
@@ -180,38 +168,9 @@ export function withoutIdleHandlers(tasks: readonly PlacedTask[]): readonly Plac
   });
 }
 
-function taskObstacles(task: PlacedTask): readonly string[] {
-  const {
-    delegate_to: target,
-    local_action: local,
-    run_once: once,
-    connection,
-  } = { ...task.keywords, ...mapOrEmpty(task.args.apply) };
-
-  const module = shortModuleName(task);
-  const uses = [
-    ...(target === undefined || /^\{\{\s*inventory_hostname\s*\}\}$/.test(String(target)) ? [] : ["delegate_to"]),
-    ...(local === undefined ? [] : ["local_action"]),
-    ...(connection === undefined ? [] : ["connection"]),
-    ...(once === undefined || isLiterally(once, false) ? [] : ["run_once"]),
-    ...(OTHER_MACHINE_MODULES.has(module) ? [module] : []),
-  ];
-  return uses.map((what) => `the task ${describeTask(task)} uses ${what}, which needs a controller or another host`);
-}
-
 /** Returns whether a file is encrypted with Ansible Vault, or has a value that is. */
 export function hasVaultText(text: string): boolean {
   return /^\s*\$ANSIBLE_VAULT;\d/m.test(text);
-}
-
-function fileObstacles({ name, content }: ShippedFiles[number], text: string): readonly string[] {
-  if (hasVaultText(text)) return [`${name} is encrypted with Ansible Vault`];
-  const isMain = YAML_FILE.test(name) && /^[^/]+\/\w+\/main\.ya?ml$/.test(name);
-  if (isMain && readAnsibleDocument(content) === null) return [`${name} is not valid YAML`];
-  const delegated = dependenciesIn({ name, content }).some(
-    (dependency) => "delegate_to" in mapOrEmpty(dependency) || "run_once" in mapOrEmpty(dependency),
-  );
-  return delegated ? [`${name} delegates a dependency to another machine`] : [];
 }
 
 export function dependenciesIn({ name, content }: ShippedFiles[number]): readonly unknown[] {
@@ -276,48 +235,6 @@ function alwaysLoadedFiles(files: ShippedFiles, tasks: readonly PlacedTask[]): R
   return loaded;
 }
 
-const SKIPPED_MODULES = new Set(["command", "shell", "script", "raw", "uri", "wait_for", "tempfile", "expect"]);
-
-const OTHER_SYSTEM = /(os_family|distribution|system)[^=]{0,16}==\W*(?!debian|ubuntu|linux)[a-z]/i;
-
-/** Leaves out handlers, and the tasks and files that are meant for other systems than Debian and Ubuntu. */
-function likelyTasks(tasks: readonly PlacedTask[]): readonly PlacedTask[] {
-  const isForOthers = ({ keywords }: RoleTask): boolean => {
-    const conditions = String(keywords.when);
-    return OTHER_SYSTEM.test(conditions) && !/debian|ubuntu/i.test(conditions);
-  };
-  const files = new Set(tasks.filter(isForOthers).map(includedFileOf));
-
-  return tasks.filter(
-    (task) =>
-      !isHandlerFile(task.file) &&
-      !isForOthers(task) &&
-      !files.has(task.file) &&
-      !/\b(redhat|suse|(free|open)bsd|archlinux|solaris|alpine|darwin|windows)\b/i.test(
-        task.file.replace(/^[^/]+/, ""),
-      ),
-  );
-}
-
 function includedFileOf({ file, args }: PlacedTask): string {
   return `${file.split("/", 2).join("/")}/${String(args.file ?? args._raw)}`;
-}
-
-/** A command under a condition is taken to be guarded by it, which is the usual reason for one. */
-function predictUnverifiable(task: PlacedTask): readonly Unverifiable[] {
-  const { args, keywords } = task;
-  const module = shortModuleName(task);
-  const of = (kind: Unverifiable["kind"]): readonly Unverifiable[] => [{ kind, task: describeTask(task) }];
-  const conditions = JSON.stringify(keywords.when ?? "");
-  if (conditions.includes("ansible_check_mode")) return of("excluded");
-  if (/\bchanged\b/.test(conditions)) return [];
-
-  if (SKIPPED_MODULES.has(module)) {
-    if (escapesCheckMode(task)) return keywords.changed_when === undefined && module !== "uri" ? of("changed") : [];
-    const isGuarded = (args.creates ?? args.removes) !== undefined || /\b(stat|rc|stdout|exists)\b/.test(conditions);
-    return isGuarded ? [] : of("skipped");
-  }
-
-  const alwaysChanges = /^(restarted|reloaded|touch)$/.test(String(args.state)) && args.modification_time === undefined;
-  return alwaysChanges ? of("changed") : [];
 }

@@ -9,18 +9,13 @@ const SKIPPED_MODULES = new Set(["command", "shell", "script", "raw", "uri", "wa
 const OTHER_SYSTEM_CONDITION = /(os_family|distribution|system)[^=]{0,16}==\W*(?!debian|ubuntu|linux)[a-z]/i;
 const OTHER_SYSTEM_FILE = /\b(redhat|suse|(free|open)bsd|archlinux|solaris|alpine|darwin|windows)\b/i;
 
-/** Returns whether a task is written to report a change in every run. */
-export function alwaysChanges({ args }: PlacedTask): boolean {
-  return /^(restarted|reloaded|touch)$/.test(String(args.state)) && args.modification_time === undefined;
+function isWrittenToRepeat({ args }: PlacedTask): boolean {
+  return /^(restarted|reloaded|touch)$/.test(String(args.state));
 }
 
 /** Returns what check mode may report about a task that has a `verify`, without making its role claimed. */
-export function coveredKinds({ args }: PlacedTask): readonly Unverifiable["kind"][] {
-  return [
-    "skipped",
-    "excluded",
-    ...(/^(restarted|reloaded|touch)$/.test(String(args.state)) ? (["changed"] as const) : []),
-  ];
+export function coveredKinds(task: PlacedTask): readonly Unverifiable["kind"][] {
+  return isWrittenToRepeat(task) ? ["skipped", "excluded", "changed"] : ["skipped", "excluded"];
 }
 
 /** Predicts why check mode cannot read a task back on Debian or Ubuntu, or returns null. Only a node can tell for certain. */
@@ -43,7 +38,8 @@ export function predictUnchecked(task: PlacedTask, routes: TaskRoutes): Unverifi
 
   // A task under a condition on a result is taken to be guarded by it, which is the usual reason for one.
   if (/\bchanged\b/.test(conditions)) return null;
-  if (!SKIPPED_MODULES.has(module)) return alwaysChanges(task) ? "changed" : null;
+  const alwaysChanges = isWrittenToRepeat(task) && task.args.modification_time === undefined;
+  if (!SKIPPED_MODULES.has(module)) return alwaysChanges ? "changed" : null;
   if (escapesCheckMode(task)) return task.keywords.changed_when === undefined && module !== "uri" ? "changed" : null;
   const isGuarded =
     (task.args.creates ?? task.args.removes) !== undefined || /\b(stat|rc|stdout|exists)\b/.test(conditions);
