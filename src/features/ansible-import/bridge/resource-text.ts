@@ -88,7 +88,7 @@ function entryLine({ value, check, offeredFor }: ManifestEntry): string {
 }
 
 /** Writes a text on one line, with quotes only where YAML needs them. */
-export function scalarText(text: string): string {
+function scalarText(text: string): string {
   const plain = yamlText(text).trimEnd();
   return plain === text ? plain : JSON.stringify(text);
 }
