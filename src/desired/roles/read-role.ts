@@ -21,6 +21,7 @@ import { readVarsSchema } from "../vars-schema/read-vars-schema.ts";
 import { ansibleTypeHint, withAnsibleHint } from "./ansible-hints.ts";
 import { completeComposites, placeImpliedDirectories } from "./complete-composites.ts";
 import { expandComposites } from "./expand-composites.ts";
+import { warnOfImportTodos } from "./import-todos.ts";
 import { preserveMountedAttributes, unstatedAttributes } from "./mounted-attributes.ts";
 import { packResource } from "./pack-resource.ts";
 import { findReferenceProblem } from "./reference-problem.ts";
@@ -64,8 +65,13 @@ export interface RoleManifest extends Omit<RoleFile, "resources"> {
 }
 
 export function readManifest(source: YamlSource): ValidationResult<RoleManifest> {
-  if (source.value.syntax === "jinja") return readJinjaManifest(source);
+  const { value, diagnostics } =
+    source.value.syntax === "jinja" ? readJinjaManifest(source) : readPlainManifest(source);
+  const todos = value?.mode === "enforce" ? warnOfImportTodos(source, value.role) : [];
+  return { value, diagnostics: [...diagnostics, ...todos] };
+}
 
+function readPlainManifest(source: YamlSource): ValidationResult<RoleManifest> {
   const top = validateAgainstSchema(roleSchema, source.value, source);
   const diagnostics: Diagnostic[] = [...top.diagnostics];
   if (source.value.vars_schema !== undefined)

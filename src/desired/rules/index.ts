@@ -17,7 +17,6 @@ import { checkResourceConflicts } from "./conflicts.ts";
 import { checkDrainVariables } from "./drain-variables.ts";
 import { checkFirstInstall } from "./first-install.ts";
 import { validateHealthChecks } from "./health-checks.ts";
-import { checkImportTodos } from "./import-todos.ts";
 import { checkJumpHosts } from "./jumps.ts";
 import { checkKnownHostsSyntax } from "./known-hosts.ts";
 import { checkOnlySelectors, checkReferencedNames } from "./known-names.ts";
@@ -82,7 +81,6 @@ const RULES: readonly ValidationRule[] = [
   checkRecurringParcels,
   checkSchedules,
   checkVendoredFiles,
-  checkImportTodos,
 ];
 
 /** The validation rules for resources. They receive drafts in which Jinja roles are already expanded. */

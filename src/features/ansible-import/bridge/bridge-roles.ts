@@ -2,7 +2,7 @@ import { readDraft } from "../../../desired/draft.ts";
 import { overlayWrites } from "../../../desired/edit/overlay.ts";
 import { roleManifestPath } from "../../../desired/layout.ts";
 import { validateDraft } from "../../../desired/load-desired.ts";
-import { findImportTodos } from "../../../desired/rules/import-todos.ts";
+import { findImportTodos } from "../../../desired/roles/import-todos.ts";
 import { cached } from "../../../kit/cached.ts";
 import type { FileWrite } from "../../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";

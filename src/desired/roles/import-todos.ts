@@ -1,7 +1,8 @@
 import { CST, Lexer } from "yaml";
+import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { plural } from "../../kit/text.ts";
+import type { YamlSource } from "../../model/yaml/read-yaml.ts";
 import { fileDiagnostic } from "../problem-at.ts";
-import type { ValidationRule } from "./rule.ts";
 
 /** An import leaves this in place of a task, a variable or an entry. */
 const OF_TASK = /^# TODO \S.*?:\d+: /;
@@ -29,18 +30,17 @@ export function findImportTodos(text: string): readonly number[] {
   return lines;
 }
 
-/** Warns about an enforced role whose import is not finished. */
-export const checkImportTodos: ValidationRule = ({ roles }) =>
-  roles.flatMap(({ stem, value, source }) => {
-    const lines = value.mode === "enforce" ? findImportTodos(source.text) : [];
-    const [line] = lines;
-    if (line === undefined) return [];
+/** Returns the warning for an enforced role whose import is not finished. */
+export function warnOfImportTodos({ file, text }: YamlSource, role: string): readonly Diagnostic[] {
+  const lines = findImportTodos(text);
+  const [line] = lines;
+  if (line === undefined) return [];
 
-    const warning = fileDiagnostic(source.file, {
-      code: "unresolved-todo",
-      severity: "warning",
-      message: `the role ${stem} is enforced, but has ${plural(lines.length, "TODO")} from its import, so it does not do all that Ansible did`,
-      hint: "Resolve each TODO and delete its comment, or set `mode: observe`.",
-    });
-    return { ...warning, line };
+  const warning = fileDiagnostic(file, {
+    code: "unresolved-todo",
+    severity: "warning",
+    message: `the role ${role} is enforced, but has ${plural(lines.length, "TODO")} from its import, so it does not do all that Ansible did`,
+    hint: "Resolve each TODO and delete its comment, or set `mode: observe`.",
   });
+  return [{ ...warning, line }];
+}
