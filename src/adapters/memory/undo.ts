@@ -44,9 +44,9 @@ export function noteCommand(
   node: MemoryNode,
   { rollbacks = [] }: ChangeRequest,
   kind: "ran" | "skipped",
-  { resource: id, undo }: Step,
+  { resource: id, isTrial }: Step,
 ): void {
-  if (undo !== undefined) return;
+  if (isTrial) return;
   for (const { unit, commands } of rollbacks) {
     const stack = node.undo.get(unit) ?? [];
     const top = stack.at(-1);

@@ -64,7 +64,7 @@ export interface ConvergeResult {
   readonly undo: RollbackOutcome | null;
   /** The copies that the node made of files before it overwrote them. */
   readonly saved?: readonly SavedCopy[];
-  /** The ids of the resources whose steps without a declared undo started and had something to do. It is missing if no step was answered. */
+  /** The ids of the resources whose steps started and had something to do, other than a trial. It is missing if no step was answered. */
   readonly ran?: readonly string[];
   /** The ids of the commands without `undo` that ran, and so prevent the rollback. */
   readonly irreversible?: readonly string[];
@@ -221,7 +221,7 @@ function listResourcesThatRan(steps: readonly Step[], results: readonly StepResu
   return results
     .filter(({ state, wasNotNeeded }) => state !== "skipped" && !wasNotNeeded)
     .flatMap(({ index }) => steps[index] ?? [])
-    .filter(({ undo }) => undo === undefined)
+    .filter(({ isTrial }) => !isTrial)
     .map(({ resource }) => resource);
 }
 

@@ -202,6 +202,8 @@ export interface Step {
   readonly independent?: true;
   /** Set if the step interrupts nothing, and is also run on its own before the node is drained or changed. */
   readonly isPreparation?: true;
+  /** Set if the step only tries its resource's command, which therefore does not count as having run. */
+  readonly isTrial?: true;
   /** What the result of the visit says, unless the node finds the step not needed. */
   readonly warning?: string;
   /** What the result says if the step fails with this code. A node's own output is withheld during a rotation. */

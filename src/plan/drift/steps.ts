@@ -150,6 +150,7 @@ function stepsOf(
     ...timeLimitsOf(action),
     ...(action.undo === null ? {} : { undo: action.undo }),
     ...(action.isPreparation ? { isPreparation: true } : {}),
+    ...(action.isTrial && { isTrial: true }),
     ...messagesOf(action),
     ...(action.outlastsFiles && {
       preparationKey: stableJson([role.name, resource.spec.id, action.name, finding.params]),

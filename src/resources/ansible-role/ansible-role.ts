@@ -148,8 +148,11 @@ interface CheckReport {
   readonly count: number;
 }
 
-const STATUS =
-  /^(verified|claimed|drift|role-changed|unfinished|ansible-missing|ansible-broken|collection-missing|timed-out|needs-other-machine)(?: (.*))?$/;
+const STATUSES = [
+  ...["verified", "claimed", "drift", "role-changed", "unfinished", "timed-out"],
+  ...["ansible-missing", "ansible-broken", "collection-missing", "needs-other-machine"],
+];
+const STATUS = new RegExp(`^(${STATUSES.join("|")})(?: (.*))?$`);
 
 function readCheck(spec: AnsibleRoleSpec, facts: NodeFacts): CheckReport {
   const result = facts.checks.get(checkKeyOf(spec));

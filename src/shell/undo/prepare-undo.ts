@@ -90,10 +90,10 @@ function appendNotes(notes: readonly string[]): string {
  */
 export function withIrreversibleCommandNotes(
   calls: readonly string[],
-  { resource, undo }: Step,
+  { resource, isTrial }: Step,
   { rollbacks = [] }: ChangeRequest,
 ): readonly string[] {
-  if (undo !== undefined || !rollbacks.some(({ commands }) => commands?.includes(resource))) return calls;
+  if (isTrial || !rollbacks.some(({ commands }) => commands?.includes(resource))) return calls;
   return [
     appendNotes([rollbackNote("ran", resource)]),
     'sync "$rc_attempt/notes"',
