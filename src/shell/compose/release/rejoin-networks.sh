@@ -5,8 +5,6 @@
 # after the steps names a container that is still cut off.
 rc_st_rejoin_followers() {
   local owner_stack="$rc_st_name" all id stack service
-  # Such a container has no network of its own, and listing is much cheaper than inspecting.
-  rc_ct ps -a --format '={{.Networks}}' --filter label=com.docker.compose.project | grep -qxE '=(\[\])?' || return 0
   all=$(rc_st_inspect) || return 0
   printf '%s\n' "$all" | rc_st_list_followers | while read -r id stack service; do
     case "${rc_st_rejoined-} " in *" $stack/$service "*) continue ;; esac
