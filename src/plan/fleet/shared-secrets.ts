@@ -17,6 +17,7 @@ export interface SharedSecret {
 export interface Holder {
   readonly plan: UnitPlan;
   readonly node: string;
+  readonly isDown: boolean;
   /** Whether the role may set the secret, as a database does, instead of only presenting it. */
   readonly isSetter: boolean;
   /** Set if only the version that the node still runs uses the secret. It needs its pending change instead of the value. */
@@ -39,8 +40,12 @@ function leavingNodes({ id }: Unit, secret: string, { droppedSecrets }: DesiredS
   return droppedSecrets?.get(id)?.get(withoutRevision(secret));
 }
 
-/** Nodes that are marked as down do not count, and neither do those that have never had the role. */
-export function listHolders({ secret, plans }: SharedSecret, context: PlanContext): readonly Holder[] {
+/** Nodes that are marked as down do not count, and neither do machines that have never had the role. */
+export function listHolders(shared: SharedSecret, context: PlanContext): readonly Holder[] {
+  return listHoldersWithDown(shared, context).filter(({ isDown }) => !isDown);
+}
+
+export function listHoldersWithDown({ secret, plans }: SharedSecret, context: PlanContext): readonly Holder[] {
   const { state, facts } = context;
   return plans.flatMap((plan) => {
     const { unit, cells } = plan;
@@ -48,16 +53,17 @@ export function listHolders({ secret, plans }: SharedSecret, context: PlanContex
 
     return cells.flatMap(({ node, state: standing }): Holder | [] => {
       const isManaged = standing === "applied" || standing === "pending";
-      if (!isManaged || !markerOf(unit.id, node, context)?.proved || facts.get(node)?.down === true) return [];
+      if (!isManaged || !markerOf(unit.id, node, context)?.proved || plan.replaced?.includes(node)) return [];
 
+      const isDown = facts.get(node)?.down === true;
       if (leavingNodes(unit, secret, state)?.has(node))
-        return { plan, node, isSetter: false, isLeaving: true, verifiedAt: null };
+        return { plan, node, isDown, isSetter: false, isLeaving: true, verifiedAt: null };
 
       const resources = assignmentIn(state, unit.id, node)?.resources ?? [];
       if (!resources.some((resource) => followsRotation(resource, secret))) return [];
 
       const isSetter = isFollowed || resources.some((resource) => maySetSecret(resource, secret));
-      return { plan, node, isSetter, verifiedAt: verificationTime(unit, node, context) };
+      return { plan, node, isDown, isSetter, verifiedAt: verificationTime(unit, node, context) };
     });
   });
 }

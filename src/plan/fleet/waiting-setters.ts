@@ -1,7 +1,8 @@
 import { groupBy } from "../../kit/group-by.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { managedSecret, withoutRevision } from "../../model/secret/managed-secret.ts";
-import { rotatedSecrets } from "../../observed/recorded-items.ts";
+import { rolloutId } from "../../model/unit.ts";
+import { describeSecretChange, rotatedSecrets } from "../../observed/recorded-items.ts";
 import type { Unit } from "../../units/contract.ts";
 import { isRotationReleased } from "../record/overridden-gate.ts";
 import { type Blocker, blocker } from "./blocker.ts";
@@ -9,7 +10,7 @@ import { describeClientObstacle } from "./client-obstacle.ts";
 import { changedNodes, predecessorsOf } from "./companions.ts";
 import type { UnitPlan } from "./fleet-plan.ts";
 import type { PlanContext } from "./plan-context.ts";
-import { type Holder, lacksValue, listHolders, listSharedSecrets } from "./shared-secrets.ts";
+import { type Holder, lacksValue, listHoldersWithDown, listSharedSecrets } from "./shared-secrets.ts";
 
 // A database that gets a new password locks out its clients until they have it too. So it waits while a client is known
 // not to follow, and its other clients keep the old value with it. It does not wait for a client that has the new value on
@@ -44,14 +45,17 @@ export function findWaitingSetters(plans: readonly UnitPlan[], context: PlanCont
     if (!shared.plans.some(({ cells }) => cells.some(({ state }) => state === "pending"))) return [];
 
     const due = new Map(shared.plans.map((plan) => [plan, new Set(changedNodes(plan, context))]));
-    const byStage = groupBy(listHolders(shared, context), ({ node }) => context.staging.stageOf.get(node));
-    return [...byStage.values()].flatMap((holders) => {
+    const byStage = groupBy(listHoldersWithDown(shared, context), ({ node }) => context.staging.stageOf.get(node));
+    return [...byStage.values()].flatMap((all) => {
+      const holders = all.filter(({ isDown }) => !isDown);
       // A visit that a run left unfinished has to be judged, whatever else waits.
       const changing = holders.filter(({ plan, node }) => due.get(plan)?.has(node) && !plan.open.has(node));
       const circle = { secret, holders, changing, plans };
-      const setters = new Set(holders.filter(({ isSetter }) => isSetter).map(({ plan }) => plan.unit));
+      const setters = new Set(all.filter(({ isSetter }) => isSetter).map(({ plan }) => plan.unit));
 
       return [...setters].map((unit) => {
+        if (!holders.some(({ plan }) => plan.unit === unit)) return holdClientsOfDownSetter(unit, all, circle, context);
+
         const own = changing.filter(({ plan, isSetter }) => isSetter && plan.unit === unit);
         // A run reads nodes only at its start, when it knows neither which of them answer nor an outside secret's value.
         const mayRotate = own.length > 0 || managedSecret(secret) === null;
@@ -63,6 +67,21 @@ export function findWaitingSetters(plans: readonly UnitPlan[], context: PlanCont
     });
   });
   return { waits: found.flatMap(({ waits }) => waits), unread: found.flatMap(({ unread }) => unread) };
+}
+
+/** A database whose nodes are all marked down may still serve, with the old value. */
+function holdClientsOfDownSetter(
+  unit: Unit,
+  all: readonly Holder[],
+  circle: Circle,
+  context: PlanContext,
+): RotationWaits {
+  const holders = [...circle.holders, ...all.filter(({ plan }) => plan.unit === unit)];
+  const clients = circle.changing.filter(({ plan }) => predecessorsOf(plan.unit).includes(unit.id));
+  return {
+    waits: findEarlyClients(unit, { ...circle, holders }, context),
+    unread: clients.map(({ plan, node }) => ({ unit: plan.unit, node })),
+  };
 }
 
 /** Decides whether a role waits on its `own` nodes, and which clients wait with it. */
@@ -86,7 +105,7 @@ function judgeSetter(
     ({ members }) => !members.some(hasNew) && members.some((holder) => needsValue(holder, secret, context)),
   );
   const isSetElsewhere = clients.some(
-    (holder) => holder.isSetter && hasNew(holder) && !isFirstInstall(holder, context),
+    (holder) => holder.isSetter && hasNew(holder) && hasRotated(holder, secret, context),
   );
   if (client === undefined || isSetElsewhere) return [];
 
@@ -98,7 +117,7 @@ function judgeSetter(
 
   const name = client.plan.unit.id;
   const need = client.members.every(({ isLeaving }) => isLeaving) ? "still uses" : "needs the new value of";
-  const text = `${name}, which ${need} ${withoutRevision(secret)} but ${client.why}; the old value still works`;
+  const text = `${name}, which ${need} ${withoutRevision(secret)} but ${client.why}; the old value still works${adviseOrder(client.plan, unit)}`;
   const followers = changing
     .filter(({ plan, isSetter }) => !isSetter && plan.unit !== unit && !stuck.some((other) => other.plan === plan))
     .filter((holder) => !holder.isLeaving && lacksValue(holder, secret, context));
@@ -106,6 +125,13 @@ function judgeSetter(
     ...waiting.map((node) => ({ unit, node, blocker: blocker("rotation", name, text) })),
     ...waitForSetter(followers, unit, waiting),
   ];
+}
+
+/** A client that goes first fails on the new value, and would do so in every retry. */
+function adviseOrder({ unit, next }: UnitPlan, setter: Unit): string {
+  const mayHaveGoneFirst =
+    next.kind === "stopped" && next.state === "failed" && !predecessorsOf(unit).includes(setter.id);
+  return mayHaveGoneFirst ? `; if the new value made it fail, add ${setter.id} to its rollout.after, and retry it` : "";
 }
 
 /**
@@ -164,10 +190,18 @@ function hasValue(
   return isKnown && !lacksValue(holder, secret, context);
 }
 
-/** A role that was only just installed with the new value is a client with a command, rather than the database. */
-function isFirstInstall({ plan, node }: Holder, { observedState }: PlanContext): boolean {
-  const logs = [...observedState.rollouts].flatMap(([id, events]) => (id.startsWith(`${plan.unit.id}@`) ? events : []));
-  return logs.filter((event) => event.event === "node-succeeded" && event.node === node).length === 1;
+/** Returns whether the role's last change of the node replaced an earlier value, as its log records. */
+function hasRotated({ plan, node }: Holder, secret: string, { observedState }: PlanContext): boolean {
+  const log = observedState.rollouts.get(rolloutId(plan.unit.id, plan.unit.digest)) ?? [];
+  const last = log.findLast((event) => event.event === "node-succeeded" && event.node === node);
+  const item = describeSecretChange(withoutRevision(secret));
+  return log.some(
+    (event) =>
+      event.event === "drift-found" &&
+      event.node === node &&
+      event.run_id === last?.run_id &&
+      event.items.includes(item),
+  );
 }
 
 function needsValue(holder: Holder, secret: string, context: PlanContext): boolean {
@@ -175,6 +209,7 @@ function needsValue(holder: Holder, secret: string, context: PlanContext): boole
 }
 
 /** A check cannot compare a file for which one secret is missing, even if another has changed. */
-function canBeCompared({ plan, node }: Holder, { facts, missingSecrets }: PlanContext): boolean {
-  return facts.get(node)?.unreachable !== true && !plan.unit.secrets.some((secret) => missingSecrets.has(secret));
+function canBeCompared({ plan, node, isDown }: Holder, { facts, missingSecrets }: PlanContext): boolean {
+  const isRead = !isDown && facts.get(node)?.unreachable !== true;
+  return isRead && !plan.unit.secrets.some((secret) => missingSecrets.has(secret));
 }

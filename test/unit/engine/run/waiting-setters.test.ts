@@ -138,6 +138,32 @@ describe.each(["env", "age"])("with an %s secret", (kind) => {
       expect(team.values().slice(0, 3)).toEqual(["old", "old", "old"]);
     });
 
+    it.each([
+      [
+        "has had a second release",
+        (team) => team.edit("x", { resources: [command, holding({ TAG: "2" })] }),
+        [command, holding({ TAG: "1" })],
+      ],
+      ["is rebuilt", (team) => team.desk.nodes.set("x1", debianNode({ name: "another" })), SETTING.resources],
+    ])("although a client with a command %s", async (_, happen, resources) => {
+      const team = await start({ app: AFTER, others: { x: { resources } }, rolesOf: { ...ROLES_OF, x1: ["x"] } });
+      await team.desk.signal("pause", "role:app");
+      await team.rotate("new");
+      happen(team);
+      await team.desk.audit();
+      for (const _run of [1, 2]) await team.desk.reconcile();
+      expect(contentText(team.desk.nodes.get("db").files.get("/etc/login").content)).toContain("old-value");
+    });
+
+    it("although one machine of its paused client is new, and has no value", async () => {
+      const team = await start({ app: AFTER });
+      team.desk.nodes.set("w2", debianNode({ name: "another" }));
+      await team.desk.audit();
+      await team.desk.signal("pause", "role:app");
+      await team.rotate("new");
+      expect(contentText(team.desk.nodes.get("db").files.get("/etc/login").content)).toContain("old-value");
+    });
+
     it("although another role has started to use the new value", async () => {
       const others = { x: { resources: [{ type: "file", path: "/etc/other", content: "x" }] } };
       const team = await start({ app: AFTER, others, rolesOf: { ...ROLES_OF, x1: ["x"] } });
@@ -181,6 +207,25 @@ describe.each(["env", "age"])("with an %s secret", (kind) => {
       await team.desk.signal("resume", "role:app");
       await team.desk.reconcile();
       expect(team.values()).toEqual(["new", "other", "other"]);
+    });
+
+    it("for a client that went first and failed on the new value, and says how to order them", async () => {
+      const health = ["pg_isready"];
+      const team = await start({ db: SETTING, app: { health } });
+      for (const name of ["w1", "w2"])
+        team.desk.nodes.get(name).program = (node) => {
+          const [own, accepted] = [node, team.desk.nodes.get("db")].map(({ files }) =>
+            contentText(files.get("/etc/login").content),
+          );
+          return { exitCode: Number(own !== accepted), output: "" };
+        };
+      await team.rotate("new");
+      expect(await team.status("db")).toContain("add role:db to its rollout.after, and retry it");
+
+      team.edit("app", { health, ...AFTER });
+      await team.desk.signal("retry", "role:app");
+      await team.desk.reconcile();
+      expect(team.values()).toEqual(["new", "new", "new"]);
     });
 
     it("while no node of its client answers", async () => {
@@ -322,6 +367,7 @@ describe.each(["env", "age"])("with an %s secret", (kind) => {
 
   it.each([
     ["is unreachable", (team) => team.cutOff("db"), (team) => team.cutOff()],
+    ["is marked down", (team) => team.markDown("db"), (team) => team.merge(team.node("db"))],
     ["is paused", ({ desk }) => desk.signal("pause", "role:db"), ({ desk }) => desk.signal("resume", "role:db")],
   ])("clients keep the old password while the database that they follow %s", async (_, stop, repair) => {
     const team = await start({ app: AFTER });
