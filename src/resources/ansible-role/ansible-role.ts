@@ -42,7 +42,7 @@ export const ansibleRole: ResourceType<AnsibleRoleSpec> = {
   docs: ANSIBLE_ROLE_DOCS,
   schema: ansibleRoleSchema,
   templating: { typedKeys: ["vars", "params", "hosts", "secret_files"] },
-  packing: { sources: sourcesOf, pack: packRole, sourceKeys: ["dependencies", "playbook_dir"] },
+  packing: { sources: sourcesOf, pack: packRole, sourceKeys: ["dependencies", "playbook_dir", "project_dir"] },
   problems: roleProblems,
   assets: (spec) => [`ansible-role:${spec.directory}`],
   stands: () => true,
