@@ -181,6 +181,21 @@ if (isDeep)
       },
     );
 
+    it("takes the key back if a role would remove it, and continues once the role keeps it", async () => {
+      const trial = await startLocalFleet({
+        resources: '  - { type: directory, path: /home/ops/.ssh, owner: ops, group: ops, mode: "0700", purge: true }\n',
+      });
+      const { code, error, public_key: line } = await trial.bootstrap();
+      expect([code, error?.code, await countCiKeys(), trial.listWrites()]).toEqual([1, "keys-declared", 0, []]);
+      expect(error.message).toContain("directory:/home/ops/.ssh of role app");
+      expect((await trial.bootstrap()).error?.code).toBe("keys-declared");
+
+      const resource = `  - { type: file, path: ${KEYS}, owner: ops, mode: "0600", content: "${line}" }`;
+      await trial.shell(`echo '${resource}' >>host-roles/app.yaml; ${COMMIT}; git push -q; rollcall reconcile`);
+      expect(await trial.bootstrap()).toMatchObject({ code: 0, public_key: line });
+      expect((await auditAsWorkflow(trial)).code).toBe(0);
+    });
+
     it("authorizes a jump host and the node behind it, in a frozen fleet", async () => {
       const behind = (await fleet.nodes[0].exec("hostname -I")).stdout.split(" ")[0].trim();
       const trial = await startLocalFleet({

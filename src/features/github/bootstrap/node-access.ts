@@ -14,6 +14,7 @@ import type { RecordedFleet } from "../../board/read-board.ts";
 import { containsKey } from "../../roster/access/rotate-key.ts";
 import { editAuthorizedKeys, readKeyFiles } from "../../roster/access/rotate-node-key.ts";
 import type { BootstrapPorts, BootstrapStep, CiKey } from "./bootstrap-ports.ts";
+import { findKeyRemover } from "./key-remover.ts";
 import { refuseBootstrap } from "./preconditions.ts";
 
 export interface MissedNode {
@@ -128,9 +129,49 @@ export class FleetAccess {
   }
 
   async #authorize(works: readonly NodeWork[]): Promise<Refusal | null> {
-    const { connect, store, holder } = this.#ports;
     const line = authorizedKeyLine(this.#key);
-    const refusal = await connect(null, async (open) => {
+    const refusal = await this.#editKeys(works, (lines) => (lines.includes(line) ? lines : [...lines, line]));
+    if (refusal !== null) return refusal;
+
+    const objecting = await this.#findObjections(works);
+    if (objecting.length > 0) {
+      // A repetition asks only the nodes that do not accept the key.
+      const nodes = objecting.map(({ work }) => work);
+      const notTakenBack = await this.#editKeys(nodes, (lines) => lines.filter((other) => other !== line));
+      return notTakenBack ?? this.#removalRefusal(objecting);
+    }
+
+    // Logins are tried only now, because a node behind a jump host needs the key on both.
+    for (const node of await this.#logIn(this.#worksIn("lacks"))) this.#set(node);
+    return this.isTrusted ? null : this.#noAccess("accepts CI's key");
+  }
+
+  #findObjections(works: readonly NodeWork[]): Promise<readonly NodeAccess[]> {
+    return this.#ports.connect(null, async (open) => {
+      const run = open(this.#parallel);
+      const nodes = await inParallel(works, run.parallel, async (work): Promise<readonly NodeAccess[]> => {
+        const resource = await findKeyRemover(work, run);
+        return resource === undefined ? [] : [{ work, state: "lacks", declaration: { resource, isEnforced: true } }];
+      });
+      return nodes.flat();
+    });
+  }
+
+  #removalRefusal(nodes: readonly NodeAccess[]): Refusal {
+    const repair = `if it does not decide the keys of the login account, repair its drift with ${formatCommand("apply")}`;
+    return {
+      code: "keys-declared",
+      message: `${describeDeclarations(nodes)} would run again, and may remove CI's key`,
+      hint: `${repair}; otherwise declare this line in that role, then commit, push and ${formatCommand("reconcile")}:\n${authorizedKeyLine(this.#key)}`,
+    };
+  }
+
+  #editKeys(
+    works: readonly NodeWork[],
+    edit: (lines: readonly string[]) => readonly string[],
+  ): Promise<Refusal | null> {
+    const { connect, store, holder } = this.#ports;
+    return connect(null, async (open) => {
       const run = open(this.#parallel);
       const request = { holder, runId: run.runId, takeOver: null, leaseMs: LEASE_MS };
       const locked = await store(this.#fleet.state.fleet.observedBranch).lock(request);
@@ -139,17 +180,12 @@ export class FleetAccess {
       const { lock } = locked;
       await inParallel(works, run.parallel, async (work) => {
         const problem = await editAuthorizedKeys(work, { ...run, lock }, (lines, file, login) =>
-          file === login.own[0] && !lines.includes(line) ? [...lines, line] : lines,
+          file === login.own[0] ? edit(lines) : lines,
         );
         if (problem !== null) this.#set(missed(work, problem));
       }).finally(() => lock.release());
       return null;
     });
-    if (refusal !== null) return refusal;
-
-    // Logins are tried only now, because a node behind a jump host needs the key on both.
-    for (const node of await this.#logIn(this.#worksIn("lacks"))) this.#set(node);
-    return this.isTrusted ? null : this.#noAccess("accepts CI's key");
   }
 
   #logIn(works: readonly NodeWork[]): Promise<readonly NodeAccess[]> {
