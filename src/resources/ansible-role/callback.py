@@ -98,6 +98,9 @@ class CallbackModule(CallbackBase):
     def v2_playbook_on_task_start(self, task, is_conditional=False):
         self.tasks[task._uuid] = self.current = task
         self.record("started", task)
+        # This may end the play without a result.
+        if module_of(task) == "meta":
+            self.record("dependent", task)
         # Validation finds these in the role's own files, but not in a file that the role includes from the node.
         if os.environ["ROLLCALL_STRICT"] and task.check_mode is False:
             self.end_play("unapproved", task)
@@ -127,6 +130,8 @@ class CallbackModule(CallbackBase):
         # The items of a loop are reported one by one.
         if task.loop is None and task.loop_with is None:
             self.v2_runner_item_on_skipped(result)
+        elif not result._result.get("results"):
+            self.record("dependent", task)
 
     def v2_runner_item_on_skipped(self, result):
         task = self.tasks.get(result._task._uuid, result._task)
@@ -136,6 +141,9 @@ class CallbackModule(CallbackBase):
             self.record("excluded", task)
         elif "skip_reason" not in result._result:
             self.record("skipped", task)
+        else:
+            # The runner knows which tasks depend on a result that check mode lacks, and drops the others.
+            self.record("dependent", task)
 
     def v2_runner_on_failed(self, result, ignore_errors=False):
         task = self.tasks.get(result._task._uuid, result._task)

@@ -57,6 +57,35 @@ export function findReader(source: PlacedTask, { files, tasks, skipped }: Result
 
 /** Returns the variables whose value in check mode says nothing about a real run: results, and all that follows from them. */
 export function unforeseeableVariables(files: ShippedFiles, tasks: readonly PlacedTask[]): ReadonlySet<string> {
+  return withDerivedVariables(["ansible_check_mode", ...resultNames(tasks)], files, tasks);
+}
+
+/** Returns a test for whether the result of one of `sources` decides if a task runs, or for which items. */
+export function decidedByResults(
+  sources: readonly PlacedTask[],
+  files: ShippedFiles,
+  tasks: readonly PlacedTask[],
+): (task: PlacedTask) => boolean {
+  const names = withDerivedVariables(resultNames(sources), files, tasks);
+  const readsSource = (task: PlacedTask, name: string): boolean => {
+    const nearest = tasks.findLast(
+      ({ file, line, keywords }) => file === task.file && line < task.line && keywords.register === name,
+    );
+    return nearest === undefined || sources.includes(nearest);
+  };
+  return (task) =>
+    [...variablesIn(decidingExpressions(task))].some((name) => names.has(name) && readsSource(task, name));
+}
+
+function resultNames(tasks: readonly PlacedTask[]): readonly string[] {
+  return tasks.flatMap(({ keywords }) => keywords.register ?? []).map(String);
+}
+
+function withDerivedVariables(
+  origins: readonly string[],
+  files: ShippedFiles,
+  tasks: readonly PlacedTask[],
+): ReadonlySet<string> {
   const defined = (values: unknown, more: readonly string[] = []) =>
     Object.entries(mapOrEmpty(values)).map(([name, value]) => ({
       name,
@@ -72,10 +101,7 @@ export function unforeseeableVariables(files: ShippedFiles, tasks: readonly Plac
       .flatMap(({ content }) => defined(readAnsibleDocument(content)?.value)),
   ];
 
-  const names = new Set([
-    "ansible_check_mode",
-    ...tasks.flatMap(({ keywords }) => keywords.register ?? []).map(String),
-  ]);
+  const names = new Set(origins);
   for (const known of names) for (const { name, reads } of definitions) if (reads.includes(known)) names.add(name);
   return names;
 }

@@ -6,6 +6,7 @@ import { findReader } from "./registered-results.ts";
 import { isReplaceable } from "./stand-ins.ts";
 import {
   type EntryKey,
+  entryTextFor,
   findNamedTasks,
   listEntries,
   placeOf,
@@ -26,6 +27,7 @@ export interface ResolvedEntries {
   readonly onNode: readonly PlacedTask[];
   readonly verified: ReadonlyMap<string, PlacedTask>;
   readonly problems: readonly EntryProblem[];
+  readonly doubts: readonly EntryProblem[];
 }
 
 type Refusal = Omit<EntryProblem, "entry">;
@@ -71,6 +73,18 @@ export function resolveEntries(
         return refusal === null ? [] : { entry, ...refusal };
       }),
     ],
+    doubts: named.flatMap(({ entry, task }) => doubtAboutPlace(entry, task, tasks) ?? []),
+  };
+}
+
+/** A place is advised only for a task without a usable name, so an update has probably moved another task there. */
+function doubtAboutPlace(entry: TaskEntry, task: PlacedTask, tasks: readonly PlacedTask[]): EntryProblem | null {
+  const name = entryTextFor(task, tasks);
+  if (entry.task !== placeOf(task) || name === entry.task) return null;
+  return {
+    entry,
+    message: `the entry ${JSON.stringify(entry.task)} of ${entry.key} is the task ${JSON.stringify(name)}`,
+    hint: "write that name if you mean this task; otherwise an update has moved yours, so correct the line",
   };
 }
 

@@ -16,7 +16,7 @@ import { mapOrEmpty, readAnsibleDocument } from "./role-tasks.ts";
 import { isReplaceable, isStandIn, withStandIns } from "./stand-ins.ts";
 import { entryTextFor, listEntries, type TaskEntries, type TaskEntry, titleOf } from "./task-entries.ts";
 import { type Reach, type TaskRoutes, traceRoutes } from "./task-routes.ts";
-import { coveredKinds, predictUnchecked } from "./unchecked-tasks.ts";
+import { coveredKinds, findDependentTasks, predictUnchecked } from "./unchecked-tasks.ts";
 import { explainUnverifiable, type Unverifiable } from "./unverifiable.ts";
 
 /** Something about one task or file that the owner of a role must know. */
@@ -51,7 +51,11 @@ export interface TaskReview {
   readonly skipped: readonly PlacedTask[];
   /** The task of each entry of `verify`. */
   readonly verified: ReadonlyMap<string, PlacedTask>;
+  /** The tasks that the result of a verified task decides about. Where check mode leaves one out, it is unchecked. */
+  readonly dependent: readonly PlacedTask[];
   readonly refusedEntries: readonly EntryProblem[];
+  /** The entries that have a place, although their task has a name of its own. */
+  readonly doubtfulEntries: readonly EntryProblem[];
   /** The files that a node runs, in which stand-ins replace the skipped tasks and the stops. */
   readonly copy: ShippedFiles;
 }
@@ -66,7 +70,7 @@ export function reviewTasks(files: ShippedFiles, entries: TaskEntries = {}): Tas
 
 function review(files: ShippedFiles, entries: TaskEntries): TaskReview {
   const written = roleTasks(files);
-  const { skipped, onNode, verified, problems } = resolveEntries(entries, files, written);
+  const { skipped, onNode, verified, problems, doubts } = resolveEntries(entries, files, written);
 
   // What only a skipped task includes or notifies is never reached. Each task has the same index in both lists.
   const remaining = withStandIns(files, skipped, "skip");
@@ -88,17 +92,24 @@ function review(files: ShippedFiles, entries: TaskEntries): TaskReview {
     ...entryFor(asWritten(task)),
   });
 
-  const isCovered = ({ task, kind }: UncheckedTask): boolean =>
-    [...verified.values()].includes(asWritten(task)) && coveredKinds(task).includes(kind);
+  const isVerified = (task: PlacedTask): boolean => [...verified.values()].includes(asWritten(task));
   const running = tasks.filter((task) => ![task, ...routes.includersOf(task)].some((one) => stopped.includes(one)));
+  const dependent = findDependentTasks(running.filter(isVerified), remaining, running, routes);
+  const unchecked = running.flatMap((task) => {
+    const kind = predictUnchecked(task, routes) ?? (dependent.includes(task) ? "dependent" : null);
+    if (kind === null || (isVerified(task) && coveredKinds(task).includes(kind))) return [];
+    return uncheckedTask(task, kind, routes, written);
+  });
 
   return {
     obstacles: [...elsewhere.filter((task) => !stopped.includes(task)).map(findingOf), ...files.flatMap(fileObstacles)],
     stops: stopped.filter((task) => routes.reachOf(task) !== "never").map(findingOf),
-    unchecked: running.flatMap((task) => uncheckedTask(task, routes, written) ?? []).filter((one) => !isCovered(one)),
+    unchecked,
     skipped,
     verified,
+    dependent,
     refusedEntries: problems,
+    doubtfulEntries: doubts,
     copy: withStandIns(remaining, stopped, "stop"),
   };
 }
@@ -150,10 +161,12 @@ function describeOtherMachine(task: PlacedTask, reach: Reach | null): string {
   return `the task ${describeTask(task)} uses ${uses.join(" and ")}, which needs a controller or another host${more}`;
 }
 
-function uncheckedTask(task: PlacedTask, routes: TaskRoutes, written: readonly PlacedTask[]): UncheckedTask | null {
-  const kind = predictUnchecked(task, routes);
-  if (kind === null) return null;
-
+function uncheckedTask(
+  task: PlacedTask,
+  kind: Unverifiable["kind"],
+  routes: TaskRoutes,
+  written: readonly PlacedTask[],
+): UncheckedTask {
   const text = coveredKinds(task).includes(kind) ? entryTextFor(task, written) : null;
   return {
     ...placeFields(task),

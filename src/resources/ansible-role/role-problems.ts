@@ -59,9 +59,18 @@ export function roleProblems({
   ];
 }
 
-function taskProblems({ refusedEntries, obstacles, stops }: TaskReview): readonly ResourceProblem[] {
+function taskProblems({ refusedEntries, doubtfulEntries, obstacles, stops }: TaskReview): readonly ResourceProblem[] {
   return [
     ...refusedEntries.map(({ entry, message, hint }) => resourceError("ansible-entry", entry.key, message, hint)),
+    ...doubtfulEntries.map(
+      ({ entry, message, hint }): ResourceProblem => ({
+        code: "ansible-entry",
+        severity: "warning",
+        key: entry.key,
+        message,
+        hint,
+      }),
+    ),
     ...obstacles.map((obstacle) =>
       resourceError("ansible-unsupported", "source", obstacle.reason, adviceFor(obstacle)),
     ),

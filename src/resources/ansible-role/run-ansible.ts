@@ -9,7 +9,7 @@ import { quote } from "../../shell/text.ts";
 import { simulateCommand } from "../../simulation/commands.ts";
 import { putDirectories } from "../../simulation/files/file-operations.ts";
 import type { BoundResource } from "../contract.ts";
-import { analyzeRole, describeTask, textOf } from "./analyze-role.ts";
+import { analyzeRole, describeTask, type PlacedTask, textOf } from "./analyze-role.ts";
 import type { AnsibleRoleSpec } from "./ansible-role-spec.ts";
 import callback from "./callback.py";
 import { reviewTasks } from "./review-tasks.ts";
@@ -51,9 +51,13 @@ export function trialTimeoutMs({ timeout }: AnsibleRoleSpec): number {
   return timeout + MARGIN_MS;
 }
 
+function identityOf({ file, line, name }: PlacedTask): object {
+  return { file, line, name: onOneLine(name) };
+}
+
 /** The program is read from standard input, so that neither it nor the checksum of its secrets is in a process list. */
 function runnerStep({ spec, content, files = [], node }: BoundRole, mode: "check" | "trial" | "apply"): StepText {
-  const { copy, verified } = reviewTasks(files, spec);
+  const { copy, verified, dependent } = reviewTasks(files, spec);
   const { modules } = analyzeRole(copy);
   const replaced = copy.filter((file, index) => file !== files[index]);
   const request = {
@@ -66,12 +70,8 @@ function runnerStep({ spec, content, files = [], node }: BoundRole, mode: "check
     optional_modules: modules.optional,
     // The listing has the role as it is written, so that digests do not depend on the form of a stand-in.
     replaced_files: Object.fromEntries(replaced.map((file) => [file.name, textOf(file)])),
-    covered_tasks: [...verified.values()].map((task) => ({
-      file: task.file,
-      line: task.line,
-      name: onOneLine(task.name),
-      kinds: coveredKinds(task),
-    })),
+    covered_tasks: [...verified.values()].map((task) => ({ ...identityOf(task), kinds: coveredKinds(task) })),
+    dependent_tasks: dependent.map(identityOf),
   };
   const program = `CALLBACK = ${JSON.stringify(callback)}\nREQUEST = ${JSON.stringify(request)}\n${runner}`;
   const end = `RC_${sha256Hex(program).slice(0, 16)}`;

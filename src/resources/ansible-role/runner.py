@@ -24,6 +24,7 @@ PREFIX = "rollcall-ansible-"
 # Package modules refresh these even in check mode, so a check gets a temporary layer over them.
 CACHES = ["/var/cache/apt", "/var/lib/apt", "/var/cache/dnf", "/var/cache/libdnf5", "/var/cache/yum"]
 COLLECTIONS = "/root/.ansible/collections:/usr/share/ansible/collections"
+LOCALHOST = {"localhost", "127.0.0.1", "::1"}
 MAX_REPORT_BYTES = 350
 # By default Ansible looks for a task's result every millisecond, which costs a tenth of a check's processor time.
 CONFIGURATION = "[defaults]\ninternal_poll_interval = 0.01\n"
@@ -131,6 +132,9 @@ def write_inventory(settings, home):
                 groups.setdefault(group, []).append(host["name"])
     known = {name: {} for name in groups.pop("all", [])}
     known.update({host["name"]: host["vars"] for host in hosts})
+    # Once an inventory lists the controller, Ansible would reach it over SSH.
+    for name in LOCALHOST & {*known, *(name for members in groups.values() for name in members)}:
+        known.setdefault(name, {}).update(ansible_connection="local", ansible_python_interpreter=sys.executable)
     # Facts are gathered on this node, so its entry takes none from the roster.
     known[own] = {
         "ansible_host": REQUEST["address"],
@@ -206,6 +210,16 @@ def with_temporary_caches(command, home):
     return ["unshare", "-m", "sh", "-c", "\n".join([*mounts, 'exec "$@"']), "sh", *command]
 
 
+def is_result_of(result, task, home):
+    return result.get("identity") == [os.path.realpath(path_of(task["file"], home)), str(task["line"]), task["name"]]
+
+
+def is_left_out_rightly(result, home):
+    """Returns whether a real run would leave the task out too."""
+    tasks = REQUEST["dependent_tasks"]
+    return result["kind"] == "dependent" and not any(is_result_of(result, task, home) for task in tasks)
+
+
 def play(settings, host, home, is_check):
     """Runs the role once, and returns what the callback recorded about each task."""
     due = [] if is_check else read(f"{STATE}/handlers", b"").decode().splitlines()
@@ -263,7 +277,7 @@ def play(settings, host, home, is_check):
     # Ansible only warns if a callback fails, and a result that was not recorded would count as verified.
     if is_check and status == 0 and (not results or re.search("Callback dispatch|Failure using method", errors)):
         raise Stop("ansible-broken")
-    results = [one for one in results if one["kind"] != "started"]
+    results = [one for one in results if one["kind"] != "started" and not is_left_out_rightly(one, home)]
     if status != 0 and not any(one["kind"] in ("failed", "unapproved") for one in results):
         # What follows the first line of an error quotes the role's files or its variables.
         message = re.search(r"^\[?ERROR[!\]]:? *(.*)", errors, re.M)
@@ -313,16 +327,14 @@ def apply(settings, host, home, checksum):
 
 def is_covered(result, home):
     """Returns whether a `verify` reads what check mode could not. The controller runs and judges that command."""
-    return any(
-        result.get("identity") == [os.path.realpath(path_of(task["file"], home)), str(task["line"]), task["name"]]
-        and result["kind"] in task["kinds"]
-        for task in REQUEST["covered_tasks"]
-    )
+    tasks = REQUEST["covered_tasks"]
+    return any(is_result_of(result, task, home) and result["kind"] in task["kinds"] for task in tasks)
 
 
 def check(settings, host, home, unverifiable):
     results = play(settings, host, home, True)
-    drift = [one for one in findings(results) if one not in unverifiable]
+    # A new `verify` can make a task dependent without a run.
+    drift = [one for one in findings(results) if one not in unverifiable and one[0] != "dependent"]
     unchecked = findings(one for one in results if not is_covered(one, home))
     status, listed = ("drift", drift) if drift else ("claimed", unchecked) if unchecked else ("verified", [])
     lines = [f"{status} {len(listed)}"]

@@ -23,7 +23,8 @@ export function isStandIn({ args }: RoleTask): boolean {
 function standInText({ ownKeywords }: RoleTask, kind: StandIn): string {
   const isKept = kind === "skip" ? SKIP_KEYWORDS : STOP_KEYWORDS;
   const kept = Object.fromEntries(Object.entries(ownKeywords).filter(([key]) => isKept.test(key)));
-  const never = kind === "skip" ? { when: false } : {};
+  // The tag keeps Ansible from evaluating the condition of a block, which may read the result of another skipped task.
+  const never = kind === "skip" ? { when: false, tags: ["never"] } : {};
   return JSON.stringify({ ...kept, ...never, "ansible.builtin.fail": { msg: MESSAGES[kind] }, ...NEUTRAL_KEYWORDS });
 }
 

@@ -1,10 +1,13 @@
+import type { ShippedFiles } from "../contract.ts";
 import { escapesCheckMode, isHandlerFile, type PlacedTask } from "./analyze-role.ts";
+import { decidedByResults } from "./registered-results.ts";
 import { shortModuleName } from "./role-tasks.ts";
 import { isStandIn } from "./stand-ins.ts";
 import type { TaskRoutes } from "./task-routes.ts";
 import type { Unverifiable } from "./unverifiable.ts";
 
 const SKIPPED_MODULES = new Set(["command", "shell", "script", "raw", "uri", "wait_for", "tempfile", "expect"]);
+const READING_MODULES = new Set(["debug", "fail", "assert", "set_fact", "include_vars", "stat", "slurp", "find"]);
 
 const OTHER_SYSTEM_CONDITION = /(os_family|distribution|system)[^=]{0,16}==\W*(?!debian|ubuntu|linux)[a-z]/i;
 const OTHER_SYSTEM_FILE = /\b(redhat|suse|(free|open)bsd|archlinux|solaris|alpine|darwin|windows)\b/i;
@@ -15,7 +18,36 @@ function isWrittenToRepeat({ args }: PlacedTask): boolean {
 
 /** Returns what check mode may report about a task that has a `verify`, without making its role claimed. */
 export function coveredKinds(task: PlacedTask): readonly Unverifiable["kind"][] {
-  return isWrittenToRepeat(task) ? ["skipped", "excluded", "changed"] : ["skipped", "excluded"];
+  return isWrittenToRepeat(task)
+    ? ["skipped", "excluded", "dependent", "changed"]
+    : ["skipped", "excluded", "dependent"];
+}
+
+function isImport(task: PlacedTask): boolean {
+  return shortModuleName(task).startsWith("import_");
+}
+
+/**
+ * A `verify` does not give its task a result in check mode. Returns the tasks that may change the node in a real run, but that
+ * check mode may leave out for that reason.
+ */
+export function findDependentTasks(
+  verified: readonly PlacedTask[],
+  files: ShippedFiles,
+  tasks: readonly PlacedTask[],
+  routes: TaskRoutes,
+): readonly PlacedTask[] {
+  const sources = verified.filter((task) => !isWrittenToRepeat(task) || predictUnchecked(task, routes) === "excluded");
+  if (sources.length === 0) return [];
+
+  const isDecided = decidedByResults(sources, files, tasks);
+  return tasks
+    .filter((task) => isRun(task, routes) && !isImport(task) && !READING_MODULES.has(shortModuleName(task)))
+    .filter((task) => [task, ...routes.includersOf(task).filter(isImport)].some(isDecided));
+}
+
+function isRun(task: PlacedTask, routes: TaskRoutes): boolean {
+  return !["never", "handler", "rescue"].includes(routes.reachOf(task)) && !isHandlerFile(task.file);
 }
 
 /** Predicts why check mode cannot read a task back on Debian or Ubuntu, or returns null. Only a node can tell for certain. */
@@ -24,15 +56,13 @@ export function predictUnchecked(task: PlacedTask, routes: TaskRoutes): Unverifi
   const includers = routes.includersOf(task);
   const conditions = [task, ...includers].flatMap((one) => one.conditions).join("\n");
 
-  const isRun = !["never", "handler", "rescue"].includes(routes.reachOf(task)) && !isHandlerFile(task.file);
   const isForOtherSystem =
     (OTHER_SYSTEM_CONDITION.test(conditions) && !/debian|ubuntu/i.test(conditions)) ||
     OTHER_SYSTEM_FILE.test(task.file.replace(/^[^/]+/, ""));
-  if (!isRun || isForOtherSystem || isStandIn(task)) return null;
+  if (!isRun(task, routes) || isForOtherSystem || isStandIn(task)) return null;
 
   // Ansible reports an include that it leaves out, but each task of such an import.
   const isExcluded = ({ conditions: own }: PlacedTask): boolean => own.join().includes("ansible_check_mode");
-  const isImport = (one: PlacedTask): boolean => shortModuleName(one).startsWith("import_");
   if (isImport(task) || includers.some((one) => isExcluded(one) && !isImport(one))) return null;
   if (conditions.includes("ansible_check_mode")) return "excluded";
 

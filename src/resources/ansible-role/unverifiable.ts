@@ -8,6 +8,7 @@ const EXPLANATIONS = {
     "add when or changed_when, or for restarted, reloaded and touch an entry under verify",
   ],
   excluded: ["ansible_check_mode leaves out", "remove that condition, or add an entry under verify"],
+  dependent: ["check mode lacks the result that decides about", "add an entry under verify"],
   hidden: ["changed_when hides the changes of", "remove changed_when"],
   failed: ["check mode fails at", "give check_mode: false to the reading task whose result it needs"],
   unapproved: ["check mode stopped before it would really run", "move it into the role, and list it under allow.tasks"],

@@ -45,6 +45,7 @@ it("a skipped task never runs, one for the controller runs on the node, and a st
       acme.hypervisor.register: { name: a }
       delegate_to: "{{ undefined_host }}"
       notify: Tell
+      register: registered
 - name: Prepare
   copy: { dest: /srv/made/prepared, content: here, mode: "0644" }
   delegate_to: localhost
@@ -61,6 +62,8 @@ it("a skipped task never runs, one for the controller runs on the node, and a st
   when: joined is skipped
   notify: [Announce, Reload]
 - meta: reset_connection
+- when: registered.rc == 0
+  block: [{ name: Confirm, command: touch /srv/made/confirmed }]
 `,
     "handlers/main.yml": `
 - name: Tell
@@ -72,8 +75,12 @@ it("a skipped task never runs, one for the controller runs on the node, and a st
   command: touch /srv/made/reloaded
 `,
   };
-  const keys = { skip: ["Register", "Announce"], allow: { on_node: ["Prepare", "shop/tasks/main.yml:13"] } };
-  await host.applies([role("shop", files, keys)]);
+  const keys = {
+    skip: ["Register", "Confirm", "Announce"],
+    allow: { on_node: ["Prepare", "shop/tasks/main.yml:14"] },
+    vars: { groups: { control: ["localhost"] } },
+  };
+  await host.applies([role("shop", files, keys)], { syntax: "jinja" });
   expect(await listMade()).toBe("installed local prepared reloaded");
   expect(await boardOfRole()).toMatchObject({ applied: [host.node.name], claimed: [] });
 }, 1_200_000);
@@ -208,4 +215,24 @@ it("a passing verify covers no task that fails or hides its changes in check mod
   expect(text).toMatch(/only claimed: .*"Stamp".*"Hide".*fails at the task "Use"/);
   expect(text).not.toContain('"Ask"');
   expect(await boardOfRole()).toMatchObject({ applied: [], claimed: [host.node.name] });
+}, 1_200_000);
+
+it("a task that check mode leaves out for want of a verified task's result needs its own verify", async () => {
+  const tasks = `
+- { name: Ask, command: echo a, register: asked }
+- { name: Write, copy: { dest: /srv/made/config, content: x }, when: asked.stdout == "a" }
+- { name: Each, file: { path: "/srv/made/{{ item }}", state: directory }, loop: "{{ asked.stdout_lines }}" }
+- { name: End, meta: end_host, when: asked.stdout == "" }
+`;
+  const version = (verify: object) => [role("asking", { "tasks/main.yml": tasks }, { verify })];
+  const some = { Ask: "test -d /srv/made" };
+
+  host.merge(version(some));
+  expect((await host.rollcall("reconcile")).text).toMatch(/only claimed: .*"Write".*"Each".*"End"/);
+  expect(await boardOfRole()).toMatchObject({ applied: [], claimed: [host.node.name] });
+
+  await host.applies(
+    version({ ...some, Write: "test -s /srv/made/config", Each: "test -d /srv/made/a", End: some.Ask }),
+  );
+  expect(await boardOfRole()).toMatchObject({ applied: [host.node.name], claimed: [] });
 }, 1_200_000);

@@ -262,3 +262,33 @@ describe("the unchecked tasks", () => {
     expect(review(role, entries).unchecked.map(({ name }) => name)).toEqual(["Read"]);
   });
 });
+
+describe("a task that the result of a verified task decides about", () => {
+  const ASK = "- name: Ask\n  command: app --version\n  register: asked\n";
+  const WRITE = "- name: Write\n  copy: { dest: /a, content: a }\n";
+  const open = (role, more) => review(role, { verify: { Ask: "a", ...more } }).unchecked.map(({ name }) => name);
+
+  it.each([
+    `${ASK}${WRITE}  when: asked.stdout == "2"\n`,
+    `${ASK}${WRITE}  loop: "{{ asked.stdout_lines }}"\n`,
+    `${ASK}- set_fact: { version: "{{ asked.stdout }}" }\n${WRITE}  when: version == "2"\n`,
+    `${ASK}- name: Write\n  command: upgrade\n  when: asked.rc != 0\n`,
+    `${ASK}- name: Write\n  meta: end_host\n  when: asked.rc == 0\n`,
+    { "tasks/main.yml": `${ASK}- import_tasks: more.yml\n  when: asked is changed\n`, "tasks/more.yml": WRITE },
+    {
+      "tasks/main.yml": `${ASK}- name: Write\n  include_tasks: more.yml\n  when: asked.rc\n`,
+      "tasks/more.yml": "- ping:\n",
+    },
+  ])("needs a verify of its own in %j", (role) => {
+    expect(open(role)).toEqual(["Write"]);
+    expect(open(role, { Write: "b" })).toEqual([]);
+  });
+
+  it.each([
+    `${ASK}- fail:\n  when: asked.rc != 0\n`,
+    `${ASK}- stat: path=/a\n  register: asked\n${WRITE}  when: asked.stat.exists\n`,
+    `- name: Ask\n  service: name=a state=restarted\n  register: asked\n${WRITE}  when: asked is changed\n`,
+  ])("needs none in %j", (role) => {
+    expect(open(role)).toEqual([]);
+  });
+});

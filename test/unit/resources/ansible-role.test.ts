@@ -124,6 +124,15 @@ describe("validation of an Ansible role", () => {
     expect(text).not.toMatch(/^exit 0/);
   });
 
+  it("warns if the place in an entry is that of a task with a name, as after an update of the role", async () => {
+    const keys = { skip: ["legacy/tasks/main.yml:1"] };
+    const tell = `${REMOTE.replace("Tell", "Tell {{ host }}")}  when: clustered\n`;
+    expect(await planText({ "tasks/main.yml": tell }, keys)).not.toContain("is the task");
+    expect(await planText({ "tasks/main.yml": COPY + tell }, keys)).toMatch(
+      /^exit 0.*the entry "legacy\/tasks\/main.yml:1" of skip is the task "Write the site"/,
+    );
+  });
+
   it("says why no entry resolves an obstacle", async () => {
     const text = await planText({ "tasks/main.yml": `${REMOTE}  register: told\n- debug: var=told\n` });
     expect(text).toContain('cannot be skipped, because "debug" (legacy/tasks/main.yml:5) reads its result told');

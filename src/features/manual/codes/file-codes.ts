@@ -92,7 +92,7 @@ export const FILE_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
     "The address of an image holds its digest, and target_checksum names another one. Remove target_checksum.",
   "ansible-consent": "A part of an Ansible role really runs in check mode, and so in every audit. List it under allow.",
   "ansible-entry":
-    "An entry of skip, allow.on_node or verify must match exactly one task of the Ansible role, and be allowed for that task.",
+    "An entry of skip, allow.on_node or verify must match exactly one task of the Ansible role, and be allowed for that task. It is a warning if the entry has the place of a task with a name.",
   "ansible-lost-password":
     "An Ansible role stores a generated password in a directory that lasts for one run. Use a secret, or an absolute path.",
   "ansible-stop":
