@@ -9,6 +9,7 @@ import {
   uncheckedScopeJson,
 } from "../../output/json/checks.ts";
 import { type JsonObject, pickJsonFields, withHint } from "../../output/json/fields.ts";
+import { revokedAccessJson } from "../../output/json/runs.ts";
 import type { NodeFinding } from "../../plan/status/excluded-findings.ts";
 import type { AuditResult } from "./findings/audit-fleet.ts";
 
@@ -32,7 +33,7 @@ export function auditJson(result: AuditResult, leftOut: UncheckedScope): JsonObj
     full_disks: result.fullDisks.map((disk) => pickJsonFields(disk, "node", "path", "bytes", "percent")),
     leftover_files: result.leftoverFiles.map((file) => pickJsonFields(file, "node", "resource", "detail")),
     failed_jobs: result.failedJobs.map((job) => pickJsonFields(job, "node", "unit", "detail")),
-    revoked_access: result.revoked.map((access) => pickJsonFields(access, "node", "unit", "detail")),
+    revoked_access: result.revoked.map(revokedAccessJson),
     behind: result.behind.map((node) => pickJsonFields(node, "node", "unit", "detail")),
     at_work: result.atWork.map((node) => pickJsonFields(node, "node", "unit", "run_id")),
     units: result.units.map((unit) => ({

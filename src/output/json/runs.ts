@@ -2,6 +2,7 @@ import type { ReconcileResult } from "../../engine/run/reconcile-result.ts";
 import { formatAdvice } from "../../model/next-step.ts";
 import type { ReconciledUnit } from "../../plan/fleet/unit-after.ts";
 import type { UnitStatus } from "../../plan/fleet/unit-status.ts";
+import type { RevokedAccess } from "../../plan/status/revoked-access.ts";
 import { damagedLogJson, outcomeJson, reportJson } from "./checks.ts";
 import type { JsonObject } from "./fields.ts";
 import { pickJsonFields } from "./fields.ts";
@@ -42,6 +43,10 @@ function courseJson(course: ReconcileResult["courses"][number]): JsonObject {
     waves: course.waves.map((wave) => wave.map((node) => pickJsonFields(node, "node", "state", "outcome", "skipped"))),
     second_look_missing: course.second_look_missing,
   };
+}
+
+export function revokedAccessJson(access: RevokedAccess): JsonObject {
+  return pickJsonFields(access, "node", "unit", "detail");
 }
 
 export function stopJson(stop: ReconcileResult["stopped"]): JsonObject | null {

@@ -34,7 +34,7 @@ function resourcesOf(assignments: readonly Assignment[]): readonly DeclaredResou
   return assignments.filter(({ registeredAt }) => registeredAt === null).flatMap(({ resources }) => resources);
 }
 
-function isRevocation(resource: DeclaredResource): boolean {
+export function isRevocation(resource: DeclaredResource): boolean {
   const { spec } = resource;
   if (resourceType(spec.type).removal(spec) !== null || isDeclaredPresent(resource)) return false;
   return concernsAccess(resource) || trustCodeOf(declaredPath(resource) ?? "") !== null;

@@ -1,10 +1,12 @@
 import type { DesiredState } from "../../../desired/desired-state.ts";
 import { generationOf } from "../../../desired/generation-fence.ts";
+import { findDueRevocations } from "../../../engine/deployed/due-revocations.ts";
 import type { NodeWork } from "../../../engine/node/node-work.ts";
 import { parseUnit, unitOfOwner } from "../../../model/unit.ts";
 import { uncheckedScopeJson } from "../../../output/json/checks.ts";
 import { pickJsonFields } from "../../../output/json/fields.ts";
 import { referencedFilesJson } from "../../../output/json/referenced-files.ts";
+import { revokedAccessJson } from "../../../output/json/runs.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../../../output/result.ts";
 import type { ShownOverride } from "../../../output/text/overrides.ts";
 import { newerStateRefusal } from "../../../plan/fleet/merge-fence.ts";
@@ -101,19 +103,19 @@ async function run(apply: LockedApply, { fleet, source }: Current, held: Held): 
   const barred = refusedParcel(selection.unit, state);
   if (barred !== null) return refused(barred, EXIT.refused);
 
-  const result = await applyRecorded(
-    { state, secrets, commits, ...selectedWork(selection, fleet), commit, actor, recorder },
-    locked,
-  );
+  const work = { state, secrets, commits, ...selectedWork(selection, fleet), commit, actor, recorder };
+  const result = await applyRecorded(work, locked);
   if (result.kind === "refused") return refused(tooEarly(result), EXIT.refused);
 
   const applied = withoutExcludedFindings(result, state, locked.clock.now());
-  const shown = { ...applied, escapes, tookOver: held.tookOver };
+  const revoked = await findDueRevocations(result, work, locked);
+  const shown = { ...applied, revoked, escapes, tookOver: held.tookOver };
   return notifier.withDeliveryResult({
     exitCode: recordedExit(result),
     document: {
       ...applyJson(applied),
       ...referencedFilesJson(applied.reports, files),
+      revoked_access: revoked.map(revokedAccessJson),
       escapes: escapes.map((override) => pickJsonFields(override, "gate", "reason", "by")),
       left_out: uncheckedScopeJson(view.leftOut),
     },

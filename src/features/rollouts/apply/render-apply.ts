@@ -4,8 +4,10 @@ import type { Paint } from "../../../output/text/colour.ts";
 import { formatNodeNames } from "../../../output/text/node-names.ts";
 import { overrideLines, type ShownOverride } from "../../../output/text/overrides.ts";
 import { escapeUnprintable } from "../../../output/text/printable.ts";
+import type { RevokedAccess } from "../../../plan/status/revoked-access.ts";
 import {
   logsLines,
+  revokedLines,
   type StopView,
   statusLines,
   stopLine,
@@ -21,6 +23,7 @@ export interface RecordedApplyView extends FleetResult {
   readonly units: readonly UnitView[];
   readonly retried: readonly { readonly unit: string; readonly nodes: readonly string[] }[];
   readonly despiteVerdict: readonly string[];
+  readonly revoked: readonly RevokedAccess[];
   readonly stopped: StopView | null;
   readonly unrecorded: readonly string[];
   readonly escapes: readonly ShownOverride[];
@@ -41,6 +44,7 @@ export function renderRecordedApply(view: RecordedApplyView, fleet: FleetView, p
   // A unit's own advice starts a run of main, which would undo an unmerged change.
   const isUnmerged = view.escapes.some(({ gate }) => gate === "unmerged");
   const after = [
+    ...revokedLines(view.revoked, paint),
     ...open.flatMap((unit) => [
       unitCells(unit, paint).join("  "),
       ...logsLines(

@@ -20,6 +20,7 @@ import {
   outcomeWords,
   QUIET,
   type ReconcileView,
+  revokedLines,
   stoppedLines,
   type UnitView,
   warningHeaderLines,
@@ -50,6 +51,7 @@ export function renderBriefReconcile(view: RunView, local: LocalChanges, paint: 
     ...successLines(view, paint),
     ...failureLines(failed, paint),
     ...openLines(open, failed, next, paint),
+    ...revokedLines(view.revoked, paint),
     ...[...new Set(courses.flatMap(({ waves, warnings }) => (waves.flat().length > 1 ? warnings : [])))].map(
       (warning) => `${paint.yellow("warning")}: ${escapeUnprintable(warning)}`,
     ),

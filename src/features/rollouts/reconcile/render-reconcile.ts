@@ -14,6 +14,7 @@ import { escapeUnprintable } from "../../../output/text/printable.ts";
 import { failuresFirst } from "../../../plan/fleet/unit-status.ts";
 import type { RolloutSummary } from "../../../plan/rollout/summarize-rollout.ts";
 import { describePackageList, type PackageList } from "../../../plan/stages/package-list.ts";
+import type { RevokedAccess } from "../../../plan/status/revoked-access.ts";
 import { labelStatus, statusColour } from "../../board/status-labels.ts";
 import { waveProgressLines, wrapAndIndent } from "./progress.ts";
 
@@ -58,6 +59,7 @@ export interface ReconcileView {
   readonly outcomes: readonly (NodeOutcome & { readonly unit: string })[];
   /** The names of the nodes that were unreachable. */
   readonly silent: readonly string[];
+  readonly revoked?: readonly RevokedAccess[];
   readonly stopped: StopView | null;
   readonly unrecorded: readonly string[];
   readonly unpublished: { readonly code: string; readonly message: string } | null;
@@ -91,6 +93,7 @@ export function renderReconcile(view: ReconcileView, paint: Paint): string {
     }),
     ...unmanagedLines(view, paint),
     ...quietLines(quiet, paint),
+    ...revokedLines(view.revoked, paint),
     "",
     summary(view),
     ...stoppedLines(view, paint),
@@ -288,6 +291,13 @@ export function stoppedLines({ stopped, unrecorded, unpublished }: ReconcileView
       ? []
       : [`${paint.yellow("not pushed")} ${unpublished.code}: ${escapeUnprintable(unpublished.message)}`];
   return [...(stopped === null ? [] : [stopLine(stopped, paint)]), ...changed, ...live];
+}
+
+/** Each name may be someone who still has access, so none is left out. */
+export function revokedLines(revoked: readonly RevokedAccess[] | undefined, paint: Paint): readonly string[] {
+  return [...groupBy(revoked ?? [], ({ unit, detail }) => `${unit}: ${detail}`)].map(([text, those]) =>
+    paint.red(`${escapeUnprintable(text)} on ${formatNodeNames(those.map(({ node }) => node))}`),
+  );
 }
 
 export function unrecordedLines(nodes: readonly string[]): readonly string[] {

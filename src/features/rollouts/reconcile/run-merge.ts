@@ -1,3 +1,4 @@
+import { findDueRevocations } from "../../../engine/deployed/due-revocations.ts";
 import type { RunContext } from "../../../engine/node/run-context.ts";
 import { missingSecrets } from "../../../engine/node/secret-values.ts";
 import { reconcile } from "../../../engine/run/reconcile.ts";
@@ -7,10 +8,11 @@ import { startDueRounds } from "../../../engine/run/start-rounds.ts";
 import type { WaveShardSet } from "../../../engine/shards/sharded-wave.ts";
 import { Visits } from "../../../engine/visit/visits.ts";
 import { referencedFilesJson } from "../../../output/json/referenced-files.ts";
-import { reconcileJson } from "../../../output/json/runs.ts";
+import { reconcileJson, revokedAccessJson } from "../../../output/json/runs.ts";
 import { type CommandResult, EXIT, refused } from "../../../output/result.ts";
 import type { Notification } from "../../../plan/rollout/notifications.ts";
 import { withRecordedRounds } from "../../../plan/rounds/recorded-rounds.ts";
+import type { RevokedAccess } from "../../../plan/status/revoked-access.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import type { HeldLock, ObservedStore } from "../../../ports/observed-store.ts";
 import type { RepositoryStatus } from "../../../ports/repository.ts";
@@ -102,15 +104,18 @@ export async function runMerge(
     ...(shards !== undefined && { shards: { size: shards.size, take: (wave) => void handedWaves.push(wave) } }),
   };
   const result = await reconcile(request, run);
+  // The job that ends a sharded run cannot reach the nodes.
+  const mayReadNodes = ending === undefined && handedWaves.length === 0;
+  const revoked = mayReadNodes ? await findDueRevocations(result, { state, secrets, commits, recorder }, run) : [];
   ports.observer?.ended(result);
 
   const mayHandOver = shards !== undefined && result.stopped === null;
   const left = mayHandOver ? await handWaveToJobs(handedWaves, shards, lock, run.clock) : null;
-  return notifier.withDeliveryResult(commandResultOf(result, left, locked, merged.files));
+  return notifier.withDeliveryResult(commandResultOf({ ...result, revoked }, left, locked, merged.files));
 }
 
 function commandResultOf(
-  result: ReconcileResult,
+  result: ReconcileResult & { readonly revoked: readonly RevokedAccess[] },
   left: ShardedWaveSummary | null,
   { tookOver, repositoryStatus }: LockedRun,
   files: DesiredFiles,
@@ -129,6 +134,7 @@ function commandResultOf(
     document: {
       ...reconcileJson({ ...result, units }),
       ...referencedFilesJson(result.reports, files),
+      revoked_access: result.revoked.map(revokedAccessJson),
       left_to_jobs: shardedWaveJson(left),
       took_over: tookOver,
     },
