@@ -197,6 +197,8 @@ export interface UnitFact {
    * has been running for two of its times.
    */
   readonly stall?: "unscheduled" | "blocked";
+  /** Set for a repeating timer whose service is active. It has no next time until that service ends. */
+  readonly awaitsJob?: true;
 }
 
 /** Starts the line of a failed unit's log that says how it ended, such as `systemd: exit-code, exited 3/NOTIMPLEMENTED`. */

@@ -117,7 +117,7 @@ const STOPPED_DAEMON: ProbeQuery = {
   probe: {
     name: "stopped-cron",
     script: `systemctl show -p LoadState,ActiveState cron.service crond.service cron.target 2>/dev/null |
-awk '/^LoadState=loaded/ { is_known = 1 } /^ActiveState=(activ|reload)/ { is_running = 1 } END { exit !is_known || is_running }' &&
+awk '/^LoadState=/ && !/=not-found/ { is_known = 1 } /^ActiveState=(activ|reload)/ { is_running = 1 } END { exit !is_known || is_running }' &&
 rc_answer - stopped || true`,
   },
 };

@@ -200,6 +200,7 @@ function factOf(name: string, answer: Answer | undefined, number: number): UnitF
   return {
     reachable: true,
     ...(stall && { stall }),
+    ...(value("SubState") === "running" && isRepeatingTimer(block) && { awaitsJob: true as const }),
     ...(lastExit && { lastExit }),
     ...(value("MainPID") === "" ? {} : { server: answer.servers.get(String(number + 1)) ?? null }),
     ...(stopsWith && { stopsWith }),
@@ -235,10 +236,14 @@ function factOf(name: string, answer: Answer | undefined, number: number): UnitF
 const MAX_MISSED_TIMES = 1;
 
 /** A timer that only follows the boot or its own start is meant to elapse. */
+function isRepeatingTimer(block: Answer["blocks"][number]): boolean {
+  return block.has("TimersCalendar") || (block.get("TimersMonotonic") ?? []).some((timer) => timer.includes("OnUnit"));
+}
+
 function findStall(block: Answer["blocks"][number], missedTimes: number, uptimeMs: number | null): UnitFact["stall"] {
   const [state] = block.get("SubState") ?? [];
   const monotonic = block.get("TimersMonotonic") ?? [];
-  const repeats = block.has("TimersCalendar") || monotonic.some((timer) => timer.includes("OnUnit"));
+  const repeats = isRepeatingTimer(block);
   if (state === "elapsed" && repeats) return "unscheduled";
   if (state !== "running" || !repeats) return undefined;
 

@@ -43,6 +43,8 @@ it("a job that hangs or has no next time fails the audit and ps, and holds no ch
     ...job("hangs", "OnCalendar=*:*:0/2", HANGS),
     ...job("interval", "OnActiveSec=0\nOnUnitActiveSec=1s", HANGS),
     ...job("remains", "OnCalendar=*:*:*", `${ENDS}\nRemainAfterExit=yes`),
+    ...job("idle", "OnActiveSec=0\nOnUnitInactiveSec=1h", `${ENDS}\nRemainAfterExit=yes`),
+    ...job("retries", "OnCalendar=*:*:0/2", "Type=oneshot\nRestart=on-failure\nRestartSec=1h\nExecStart=/bin/false"),
     ...job("never", "OnUnitActiveSec=2s", ENDS),
     ...job("past", "OnCalendar=2020-01-01", ENDS),
   ]);
@@ -54,10 +56,12 @@ until [ $(date +%s) -gt $((started + 5)) ]; do sleep 0.2; done`);
   expect(code).toBe(1);
   expect(JSON.parse(stdout).failed_jobs.map(({ detail }) => detail.split(/[,;]/)[0])).toEqual([
     "hangs.service has not ended",
+    "idle.service has not ended",
     "interval.service has not ended",
     "never.timer has no next time",
     "past.timer has no next time",
     "remains.service has not ended",
+    "the last run of retries.service failed (exit-code)",
   ]);
   expect(await host.rollcall("ps")).toMatchObject({ code: 1, text: expect.stringContaining("has no next time") });
 });
@@ -70,6 +74,9 @@ it("the audit warns while cron is stopped", async () => {
   await host.sh("systemctl disable --now cron");
   const warning = "the job report does not run, because cron is stopped";
   expect(await host.rollcall("audit")).toMatchObject({ code: 0, text: expect.stringContaining(warning) });
+
+  await host.sh("systemctl mask cron");
+  expect((await host.rollcall("audit")).text).toContain(warning);
 });
 
 it("the result of a unit without its environment file quotes systemd's reason", async () => {
