@@ -110,6 +110,8 @@ export class FleetDesk {
   hasHistory = true;
   /** Whether the working tree is merged into main. */
   isMerged = true;
+  /** Replaces parts of the clone's status. */
+  checkout = () => ({});
   /** Names the nth commit. By default, all have the same short id, which keeps expected texts simple. */
   commitOf = (count: number): string => String(count).padStart(40, "c");
   /** Whether commands find the stack `shop` outside its role. Set it before the first one. */
@@ -455,6 +457,7 @@ export class FleetDesk {
         behind: null,
         unpushed: false,
         ...(!this.hasWorkflows && { byHand: { isOnMain: true } }),
+        ...this.checkout(),
       }),
       main: async () => (this.hasHistory ? main : null),
       remote: async () => (this.hasWorkflows ? null : "/srv/git/fleet"),

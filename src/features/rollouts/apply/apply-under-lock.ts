@@ -35,7 +35,8 @@ interface LockedApply {
   /** The fleet as loaded from the working tree. */
   readonly fleet: SelectedFleet;
   readonly selection: Selection;
-  readonly escapes: readonly ShownOverride[];
+  /** Lists the overridden checks. Whether the clone is behind is known only once main has been fetched. */
+  readonly listEscapes: () => Promise<readonly ShownOverride[]>;
   /** True to apply main, or false to apply the unmerged working tree. */
   readonly isMerged: boolean;
   readonly store: (branch: string) => ObservedStore;
@@ -85,7 +86,8 @@ interface Held {
 }
 
 async function run(apply: LockedApply, { fleet, source }: Current, held: Held): Promise<CommandResult> {
-  const { actor, escapes, repository, selection } = apply;
+  const { actor, repository, selection } = apply;
+  const escapes = await apply.listEscapes();
   const { secrets, view } = fleet;
   const locked = { ...fleet.run, lock: held.lock };
   const { files, commit } = source;

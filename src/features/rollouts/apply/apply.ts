@@ -5,6 +5,7 @@ import { withTrail } from "../../../model/combine-advice.ts";
 import { REASON_FLAG, recommendCommand } from "../../../model/next-step.ts";
 import { NO_QUERIES } from "../../../model/node/node-query.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../../../output/result.ts";
+import type { ShownOverride } from "../../../output/text/overrides.ts";
 import type { ObservedStore } from "../../../ports/observed-store.ts";
 import type { SignatureVerifier } from "../../../ports/parcel-signatures.ts";
 import type { Repository, RepositoryStatus } from "../../../ports/repository.ts";
@@ -63,13 +64,14 @@ export async function runApply(
     }
     if (refusal !== null) return refused(refusal, EXIT.refused);
 
-    const escapes = [
-      ...(objection === null ? [] : [{ gate: objection.code, reason: reason ?? "" }]),
-      ...(allowUnrecorded ? [{ gate: "unrecorded", reason: reason ?? "" }] : []),
-    ];
+    const listEscapes = async (): Promise<readonly ShownOverride[]> => {
+      const isBehind = objection !== null && (await repository.status(fleet.files)).behind !== null;
+      const gates = [objection?.code ?? [], isBehind ? "behind-main" : [], allowUnrecorded ? "unrecorded" : []].flat();
+      return [...new Set(gates)].map((gate) => ({ gate, reason: reason ?? "" }));
+    };
     if (options.waitMs) await waitForNodes(fleet, options.waitMs);
 
-    const apply = { repository, open, fleet, selection: options, escapes, isMerged: objection === null, ...record };
+    const apply = { repository, open, fleet, selection: options, listEscapes, isMerged: objection === null, ...record };
     return suggestingUnrecorded(() => applyUnderLock(apply));
   });
 }

@@ -12,6 +12,21 @@ it("an unmerged apply advises the merge, and not the run that would undo it", as
   expect([exit, text.match(/next: .*/g)]).toEqual([0, [expect.stringContaining("merge this change")]]);
 });
 
+it.each([
+  ["has uncommitted changes", { dirty: ["host-roles/web.yaml"] }, "dirty-tree"],
+  ["has a commit of its own", { merged: false }, "unmerged"],
+])("the override of a clone that %s also says that it is behind", async (_what, status, gate) => {
+  const desk = new FleetDesk(["n1"], fleetFiles(["n1"], 1, "first\n"));
+  await desk.reconcile();
+
+  // Main is fetched under the lock, so only a later status knows of the missing commit.
+  const behind = [null, "b".repeat(40)];
+  desk.checkout = () => ({ ...status, behind: behind.length > 1 ? behind.shift() : behind[0] });
+  const { text, document } = await desk.apply({ allowUnmerged: true, reason: "outage" });
+  expect(document.escapes.map((override) => override.gate)).toEqual([gate, "behind-main"]);
+  expect(text).toContain('OVERRIDE behind-main: "outage"');
+});
+
 it.each([[["n1"]], [["n1", "n2"]]])(
   "a merged hotfix of %j is a release, which is rolled back on all nodes",
   async (tried) => {
