@@ -1,4 +1,6 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
+import type { YamlPath } from "../../model/yaml/place.ts";
+import { isList, isMap, type TemplateValue } from "../../templates/jinja/value.ts";
 import type { VariableLayer } from "../expansion/scope.ts";
 import { problemAt } from "../problem-at.ts";
 import { roleNamesOf } from "../roles/roles-of.ts";
@@ -6,11 +8,20 @@ import { isQuotedScalar } from "../schema/variables.ts";
 import type { ValidationRule } from "./rule.ts";
 
 const NUMBER_OR_BOOLEAN = /^(0|-?[1-9]\d*|true|false|yes|no|on|off)$/i;
+const LIST_OR_MAP = /,|^\[.*\]$|^\{.*\}$/;
+const TEMPLATE = /\{[{%]/;
 
-/** Warns where a number or boolean in quotes overrides a real one, since templates then compute with text. */
+/** A text that its author may have meant as one of these types. */
+interface Lookalike {
+  readonly path: YamlPath;
+  readonly text: string;
+  readonly types: readonly string[];
+}
+
+/** Warns where text that looks like a number, a boolean, a list or a map overrides a real one, since templates then compute with text. */
 export const checkQuotedOverrides: ValidationRule = ({ fleet, groups, nodes, roles, names }) => {
   const layers = [fleet, ...groups, ...nodes].filter((layer) => layer !== null);
-  const quoted = new Map<VariableLayer, readonly string[]>(layers.map((layer) => [layer, listQuotedNames(layer)]));
+  const quoted = new Map<VariableLayer, readonly Lookalike[]>(layers.map((layer) => [layer, listLookalikes(layer)]));
   if ([...quoted.values()].every(({ length }) => length === 0)) return [];
 
   const rolesByName = new Map(roles.map((role) => [role.stem, role]));
@@ -25,29 +36,50 @@ export const checkQuotedOverrides: ValidationRule = ({ fleet, groups, nodes, rol
     ];
 
     for (const [index, layer] of own.entries())
-      for (const name of quoted.get(layer) ?? []) {
-        const place = `${layer.source.file} ${name}`;
-        const typed = own.slice(0, index).findLast(({ value }) => /^(number|boolean)$/.test(typeof value.vars[name]));
-        if (typed !== undefined && !warnings.has(place)) warnings.set(place, warnOfOverride(name, layer, typed));
+      for (const lookalike of quoted.get(layer) ?? []) {
+        const { path, types } = lookalike;
+        const place = `${layer.source.file} ${path.join(".")}`;
+        const typed = own.slice(0, index).findLast(({ value }) => types.includes(typeAt(value.vars, path)));
+        if (typed !== undefined && !warnings.has(place)) warnings.set(place, warnOfOverride(lookalike, layer, typed));
       }
   }
   return [...warnings.values()];
 };
 
-function listQuotedNames({ source, value: { vars } }: VariableLayer): readonly string[] {
-  return Object.keys(vars).filter((name) => {
-    const value = vars[name];
-    return typeof value === "string" && NUMBER_OR_BOOLEAN.test(value) && isQuotedScalar(value, source, ["vars", name]);
-  });
+/** Lists the texts in a layer's variables, at any depth, that look like a value of another type. */
+function listLookalikes({ source, value: { vars } }: VariableLayer): readonly Lookalike[] {
+  const search = (value: TemplateValue, path: YamlPath): readonly Lookalike[] => {
+    if (isList(value)) return value.flatMap((item, index) => search(item, [...path, index]));
+    if (isMap(value)) return Object.entries(value).flatMap(([key, item]) => search(item, [...path, key]));
+    if (typeof value !== "string") return [];
+
+    if (NUMBER_OR_BOOLEAN.test(value) && isQuotedScalar(value, source, ["vars", ...path]))
+      return [{ path, text: value, types: ["number", "boolean"] }];
+    return LIST_OR_MAP.test(value) && !TEMPLATE.test(value) ? [{ path, text: value, types: ["list", "map"] }] : [];
+  };
+  return search(vars, []);
 }
 
-function warnOfOverride(name: string, { source, value }: VariableLayer, typed: VariableLayer): Diagnostic {
-  const type = typeof typed.value.vars[name];
-  const wanted = type === "number" ? "the number" : "true or false";
-  return problemAt(source, ["vars", name], "value", {
+function typeAt(value: TemplateValue | undefined, [key, ...rest]: YamlPath): string {
+  if (value === undefined) return "undefined";
+  if (isList(value)) return key === undefined ? "list" : typeAt(value[Number(key)], rest);
+  if (isMap(value)) return key === undefined ? "map" : typeAt(value[key], rest);
+  return key === undefined ? typeof value : "undefined";
+}
+
+const CURES: Readonly<Record<string, string>> = {
+  number: "Write the number without quotes. If you mean text, quote the other value too.",
+  boolean: "Write true or false without quotes. If you mean text, quote the other value too.",
+  list: "Write the list as [a, b], without quotes. If you mean text, write the other value as text too.",
+  map: "Write the map as { key: value }, without quotes. If you mean text, write the other value as text too.",
+};
+
+function warnOfOverride({ path, text }: Lookalike, { source }: VariableLayer, typed: VariableLayer): Diagnostic {
+  const type = typeAt(typed.value.vars, path);
+  return problemAt(source, ["vars", ...path], "value", {
     code: "quoted-override",
     severity: "warning",
-    message: `${name} is the text ${JSON.stringify(value.vars[name])} here, and overrides a ${type} in ${typed.source.file}`,
-    hint: `Write ${wanted} without quotes. If you mean text, quote the other value too.`,
+    message: `${path.join(".")} is the text ${JSON.stringify(text)} here, and overrides a ${type} in ${typed.source.file}`,
+    hint: CURES[type] ?? "",
   });
 }

@@ -77,7 +77,7 @@ export const FILE_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
     "git stores something else than the file (an LFS pointer, an encrypted form), and nodes would get that. Commit the file itself.",
   "parcel-id": "id: differs from the directory's name. They must be the same.",
   "quoted-override":
-    "A variable in quotes is text, and overrides a number or a boolean. Remove the quotes, or quote both values.",
+    "A variable is text, and overrides a number, a boolean, a list or a map. Remove the quotes, write a list as [a, b], or make both values text.",
   "refused-file": "Only regular files, and links within the repository's directories, are read.",
   "repeated-name": "A name appears twice in the list.",
   "requires-cycle": "Roles require each other in a cycle. Remove one of the requirements.",

@@ -77,8 +77,23 @@ describe("quoted text that overrides a variable", () => {
     ["4", "6", 0],
     ["4", '"auto"', 0],
     ['"4"', '"6"', 0],
+    ["{ port: 5432 }", '{ port: "6432" }', 1],
+    ["{ a: [{ tls: true }] }", '{ a: [{ tls: "no" }] }', 1],
+    ["{ port: 5432 }", '{ name: "6432" }', 0],
+    ["[80]", '"80,443"', 1],
+    ["[]", '"[80]"', 1],
+    ["{ a: 1 }", '"{ a: 2 }"', 1],
+    ["[80]", "[80, 443]", 0],
+    ["[80]", "all", 0],
+    ["[80]", '"{{ [1, 2] }}"', 0],
+    ["a", '"a,b"', 0],
   ])("the default %s and the node's %s get %i warnings", (inRole, inNode, count) => {
     expect(warnings(fleet(`v: ${inRole}`, `vars: { v: ${inNode} }\n`))).toHaveLength(count);
+  });
+
+  it("is reported for a list that node set got without brackets", () => {
+    const files = fleet("v: [80]", "vars:\n  v: 80,443\n");
+    expect(warnings(files)).toMatchObject([{ message: expect.stringContaining("overrides a list") }]);
   });
 
   it("stays text, and is reported in the group that has it", () => {
