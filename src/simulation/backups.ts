@@ -236,5 +236,8 @@ export function readRepository(node: MemoryNode, key: string): readonly string[]
   );
   const replaced = textOf(node, dataFilePath(name, "replaced"))?.trim();
   if (replaced !== undefined) snapshots.push(`snapshot ${replaced} 1-00000000 1 replaced 0 0`);
-  return [`repository ${repository ?? repositoryOf(node)}`, ...snapshots, "done"];
+
+  const unreadable = node.values.get("unreadable-snapshots");
+  const listed = unreadable === undefined ? snapshots : ["unreadable", ...(unreadable === "all" ? [] : snapshots)];
+  return [`repository ${repository ?? repositoryOf(node)}`, ...listed, "done"];
 }

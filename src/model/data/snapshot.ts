@@ -17,6 +17,8 @@ export interface SnapshotList {
   readonly repository: string;
   /** The latest ID first, and within an ID the newest first. No clock decides that order. */
   readonly snapshots: readonly Snapshot[];
+  /** Set if restic has skipped a snapshot that it cannot read. It may belong to any data of the repository. */
+  readonly hasUnreadable?: true;
 }
 
 /** The names of the data that has a backup in a node's repository, or why there is no list. */
@@ -43,7 +45,12 @@ export function parseSnapshotList(lines: readonly string[]): SnapshotList | null
     if (id === undefined || state === undefined) return [];
     return { id, dataId, state, at: new Date(Number(seconds) * 1000).toISOString(), bytes: Number(bytes) };
   });
-  return repository === undefined ? null : { repository, snapshots };
+  if (repository === undefined) return null;
+  return { repository, snapshots, ...(lines.includes("unreadable") && { hasUnreadable: true as const }) };
+}
+
+export function describeUnreadableSnapshot({ repository }: SnapshotList): string {
+  return `a snapshot in the repository of ${repository} cannot be read`;
 }
 
 export function shortSnapshotId(id: string): string {

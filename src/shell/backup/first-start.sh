@@ -5,8 +5,7 @@ print_backed_up() {
   trap 'rm -rf -- "$work"' EXIT
   need_restic && open_own_repository && need_repository_disk || return
   run_restic 120 snapshots --json --no-lock --no-cache --tag rollcall,complete || return
-  # restic skips a snapshot that it cannot read, and still succeeds.
-  ! grep -qE '^(Ignoring "|could not load snapshots)' "$work/errors" || fail "a snapshot cannot be read; run restic check on the repository" || return
+  [ -z "$(print_skipped_snapshots)" ] || fail "a snapshot cannot be read; run restic check on the repository" || return
   grep -oE '"data=[^"]+"' "$work/output" | tr -d '"' | sort -u | sed 's/=/ /'
 }
 

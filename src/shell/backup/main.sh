@@ -72,6 +72,7 @@ run_scheduled() {
 print_snapshots() {
   open_for_reading "$@" && list_snapshots_in_turn || return
   echo "repository $host"
+  [ ! -s "$work/unreadable" ] || echo unreadable
   head -n 2000 "$work/snapshots" | cut -d ' ' -f 1,3- | sed 's/^/snapshot /'
 }
 

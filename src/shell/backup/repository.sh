@@ -154,16 +154,17 @@ list_snapshots_in_turn() {
 
   if ! grep -qsxF -- "$RESTIC_REPOSITORY" "$listing/repository"; then
     list_tagged rollcall || return
-    mkdir -p -- "$listing" && cp -- "$work/snapshots" "$listing/snapshots" &&
+    mkdir -p -- "$listing" && cp -- "$work/snapshots" "$work/unreadable" "$listing" &&
       printf '%s\n' "$RESTIC_REPOSITORY" >"$listing/repository" || fail_to_write || return
   fi
-  printf '%s\n' "$data" >>"$listing/used" &&
+  printf '%s\n' "$data" >>"$listing/used" && cp -- "$listing/unreadable" "$work" &&
     data=$data awk '$2 == ENVIRON["data"]' "$listing/snapshots" >"$work/snapshots" || fail_to_write
 }
 
 list_tagged() {
   local tags="$1"
   run_restic 300 snapshots --json --no-lock --tag "$tags" || return
+  print_skipped_snapshots >"$work/unreadable"
   grep -oE '"tags":\[[^]]*\]|"id":"[0-9a-f]{64}"' "$work/output" | tr -d '"]' | awk '
     /^tags:/ {
       split("", tag)
@@ -178,6 +179,9 @@ list_tagged() {
       print substr($0, 4), tag["data"], tag["id"], tag["number"] + 0, tag["state"], tag["time"] + 0, tag["bytes"] + 0
     }' | sort_snapshots >"$work/snapshots"
 }
+
+# restic skips a snapshot that it cannot read, and still succeeds. Nothing tells to which data that one belongs.
+print_skipped_snapshots() { grep -aE '^(Ignoring "|could not load snapshots)' "$work/errors"; }
 
 sort_snapshots() { sort -k3,3nr -k4,4nr -k6,6nr; }
 

@@ -161,6 +161,17 @@ it.each([
 });
 
 it.each([
+  ["skips a snapshot", 'Ignoring "0a1b2c3d", could not load snapshot', ["unreadable", "unreadable"]],
+  ["reads all snapshots", "", []],
+])("the list of each data says so if restic %s", async (_, message, expected) => {
+  const lines = await linesOf(`listing=$PWD/listing RESTIC_REPOSITORY=/vault
+open_for_reading() { work=$(mktemp -d "$home/read.XXXXXX") data=$1; }
+run_restic() { echo '[]' >"$work/output"; echo '${message}' >"$work/errors"; }
+print_snapshots compose:a; print_snapshots compose:b`);
+  expect(lines.filter((line) => line !== "repository n1")).toEqual(expected);
+});
+
+it.each([
   ["it has never had a file", ":", true],
   ["its snapshots are empty too", 'echo "abcd $data $id 1 complete 1 0" >"$work/snapshots"', true],
   ["the controller has not allowed that", 'rm "$own/may-be-empty"', false],

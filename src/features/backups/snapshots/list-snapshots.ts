@@ -1,5 +1,6 @@
 import { nodeTarget } from "../../../engine/node/node-work.ts";
 import { ExpectedError } from "../../../kit/expected-error.ts";
+import { describeUnreadableSnapshot } from "../../../model/data/snapshot.ts";
 import { type CommandResult, EXIT, refused } from "../../../output/result.ts";
 import { comparedAssignmentsOf } from "../../../units/index.ts";
 import { dataOf } from "../../../units/node-data.ts";
@@ -31,11 +32,11 @@ export async function runListSnapshots(
     for (const { set } of dataOf(roles)) {
       const place = { node: node.name, name: set.name };
       try {
-        const { snapshots } = await repository.listSnapshots(set.name);
+        const list = await repository.listSnapshots(set.name);
         listed.push({
           ...place,
-          snapshots: snapshots.filter((snapshot) => snapshot.state !== "unfinished"),
-          error: null,
+          snapshots: list.snapshots.filter((snapshot) => snapshot.state !== "unfinished"),
+          error: list.hasUnreadable ? describeUnreadableSnapshot(list) : null,
         });
       } catch (error) {
         if (!(error instanceof ExpectedError)) throw error;

@@ -31,8 +31,8 @@ export function renderSnapshots(unit: string, listed: readonly ListedData[], pai
     const rows = snapshots.map((snapshot) =>
       `  ${shortSnapshotId(snapshot.id)}  ${formatTimestamp(snapshot.at)}  ${formatSize(snapshot.bytes).padStart(9)}  ${remark(snapshot)}`.trimEnd(),
     );
-    const problem = error === null ? "  no snapshot" : paint.red(`  ${escapeUnprintable(error)}`);
-    return [paint.bold(`${name} on ${node}`), ...(rows.length === 0 ? [problem] : rows)];
+    if (error !== null) rows.push(paint.red(`  ${escapeUnprintable(error)}`));
+    return [paint.bold(`${name} on ${node}`), ...(rows.length === 0 ? ["  no snapshot"] : rows)];
   });
   return `${lines.length === 0 ? `${unit} has no stack or data directory` : lines.join("\n")}\n`;
 }

@@ -19,6 +19,8 @@ export const RUN_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "nothing-to-restore":
     "No role waits for data on that node. To replace existing data, name its role and a --snapshot.",
   "no-backup": "The node has no backup resource, or its repository has no backup of that data. Nothing was restored.",
+  "unreadable-snapshot":
+    "restic cannot read a snapshot's file, which may be the backup that is needed. Find it with restic check, and replace it with a good copy. Nothing was restored.",
   "data-exists":
     "The node has data, which a restore would replace. Name the snapshot with --snapshot; the present data is saved first.",
   "unknown-snapshot":

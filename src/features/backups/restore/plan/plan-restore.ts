@@ -4,7 +4,12 @@ import { isWithin } from "../../../../kit/paths.ts";
 import { abbreviateList } from "../../../../kit/text.ts";
 import { IS_CLOSED, IS_ROLLBACK } from "../../../../model/data/data-status.ts";
 import { parseRestoreRecord, unreportedRestore } from "../../../../model/data/restore-record.ts";
-import { type Snapshot, type SnapshotList, shortSnapshotId } from "../../../../model/data/snapshot.ts";
+import {
+  describeUnreadableSnapshot,
+  type Snapshot,
+  type SnapshotList,
+  shortSnapshotId,
+} from "../../../../model/data/snapshot.ts";
 import { type Advice, type Discarding, discarding, recommendCommand } from "../../../../model/next-step.ts";
 import { describeObjections } from "../../../../plan/record/judge-move.ts";
 import { selectTelling, storageOf, unsavedStorageOf } from "../../../../resources/data/data-set.ts";
@@ -89,9 +94,20 @@ export async function planRestore(
   const unfinished = planned.filter(({ finished }) => finished === undefined);
   await Promise.all(unfinished.map(({ data }) => refuseLaterCommands(order, data, setting)));
 
-  const notes: string[] = [];
+  const notes = [...describeDoubt(listed)];
   for (const entry of planned) notes.push(...(await describeRotatedSecrets(entry, fleet)));
   return { node, planned, notes };
+}
+
+/** The snapshot that restic has skipped may be the newest backup of any data. */
+function describeDoubt({ due, isNamed }: DueData): readonly string[] {
+  const list = due.find((entry) => entry.list.hasUnreadable)?.list;
+  if (list === undefined || isNamed) return [];
+
+  const names = abbreviateList(due.map(({ data }) => data.set.name));
+  return [
+    `${describeUnreadableSnapshot(list)}, and may be a newer backup of ${names}; run restic check on the repository`,
+  ];
 }
 
 async function listDueData(
@@ -109,7 +125,7 @@ async function listDueData(
     ({ data, list }) => source?.isAnswering || needsSnapshot(data, observed) || chooseSnapshot(list.snapshots, null),
   );
   const due = named.length > 0 ? named : holding;
-  if (due.length === 0) throw refuseEmptySelection(order);
+  if (due.length === 0) throw refuseUnreadable(order, listed, []) ?? refuseEmptySelection(order);
   return { due, isNamed: named.length > 0 };
 }
 
@@ -125,7 +141,10 @@ async function planDueData(
   const missing = due.filter((entry) => needsBackups && !hasBackup(entry, observed));
   const unsaved = due.flatMap(({ data }) => listUnsavedStorage(data, observed));
   if (missing.length > 0 && !order.allowsMissing)
-    throw refuseMissing(order, missing, due.length, unsaved, await findOtherRepositories(observed, setting.history));
+    throw (
+      refuseUnreadable(order, missing, due) ??
+      refuseMissing(order, missing, due.length, unsaved, await findOtherRepositories(observed, setting.history))
+    );
   if (unsaved.length > 0 && !order.allowsMissing) throw refuseUnsaved(order, unsaved);
 
   const planned: PlannedRestore[] = [];
@@ -189,7 +208,10 @@ async function planOne(
   const own = { ...order, unit: data.role.unit };
   const takesLastBackup = source?.isAnswering === true && (choice === null || order.snapshot === LATEST);
   if (snapshot === null && !takesLastBackup)
-    throw refuseUnknownSnapshot(order, data, list, await findOtherRepositories(observed, setting.history));
+    throw (
+      refuseUnreadable(order, [{ data, list }], []) ??
+      refuseUnknownSnapshot(order, data, list, await findOtherRepositories(observed, setting.history))
+    );
   if (status["handed-over"] !== undefined && source === null && choice === null) throw refuseOutdated(own, data);
 
   const hasOthers = dataOf([data.role]).length > 1;
@@ -408,6 +430,24 @@ function refuseUnnamed(
   const message = `${name} has a later snapshot than its newest backup, in which some storage had become empty`;
   const emptied = stepOf({ ...order, snapshot: shortSnapshotId(later.id) }, describeSnapshot(later));
   throw refusal("later-snapshot", message, [...offer(1), emptied]);
+}
+
+/** Returns null if restic has read every snapshot. The data may be intact, so no start without it is offered. */
+function refuseUnreadable(
+  order: RestoreOrder,
+  missing: readonly DataWithSnapshots[],
+  due: readonly DataWithSnapshots[],
+): Error | null {
+  const list = missing.find((entry) => entry.list.hasUnreadable)?.list;
+  if (list === undefined) return null;
+
+  const names = abbreviateList(missing.map(({ data }) => data.set.name));
+  const units = new Set(due.map(({ data }) => data.role.unit));
+  const whole = [...units].filter((unit) => !missing.some(({ data }) => data.role.unit === unit));
+  return refusal("unreadable-snapshot", `${describeUnreadableSnapshot(list)}, and may be the backup of ${names}`, [
+    { ...stepOf(order), before: "find its file with restic check, replace that with a good copy, then " },
+    ...whole.slice(0, OFFERED).map((unit) => stepOf({ ...order, unit }, `restores ${unit} meanwhile`)),
+  ]);
 }
 
 /** `--empty` is offered only if it leaves no backup unused. */
