@@ -57,10 +57,37 @@ const CONTEXT_LINES = 4;
 
 export function findSuspectedSecretLines(text: string): readonly number[] {
   const lines = text.split("\n").map((line) => withoutJinja(line.slice(0, 4096)));
+  const members = namedMembers(lines);
   return lines.flatMap((line, index) => {
     const context = lines.slice(Math.max(0, index - CONTEXT_LINES), index + 1);
-    return isSuspectedLine(line, context) ? index + 1 : [];
+    const isSuspected = [line, ...(members[index] ?? [])].some((setting) => isSuspectedLine(setting, context));
+    return isSuspected ? index + 1 : [];
   });
+}
+
+/** Matches a bracket that opens a collection under a name, a quoted text, or any other bracket. */
+const COLLECTION_PART =
+  /(?<![\w.-])(?:\[?["'])?([\w.-]+)["'\]]*\s*(?:=>|[:=])\s*(?:(?:array|dict)\s*)?[([{]|"([^"]*)"|'([^']*)'|[([{}\])]/g;
+
+/**
+ * Returns for each line the random texts in a collection that is named like a secret, such as `$api_keys = array(…)`.
+ * Each is spelled as a setting of that name.
+ */
+function namedMembers(lines: readonly string[]): readonly (readonly string[])[] {
+  const open: (string | undefined)[] = [];
+  return lines.map((line) =>
+    [...line.matchAll(COLLECTION_PART)].flatMap(([part, name, double, single]) => {
+      const outer = open.at(-1);
+      const text = double ?? single;
+      if (text !== undefined)
+        return outer !== undefined && /^\S+$/.test(text) && looksRandom(text) ? `${outer} = "${text}"` : [];
+
+      const isNamed = name !== undefined && (isSecretName(name) || mayNameSecret(name));
+      if (/[([{]$/.test(part)) open.push(isNamed ? name : outer);
+      else open.pop();
+      return [];
+    }),
+  );
 }
 
 const SETTINGS = [
@@ -79,7 +106,7 @@ function isPublicSetting(name: string, value: string, rest: string, context: rea
   const isNameService = name === "passwd" && /^(files|compat)$/.test(value);
   if (isSudoTag || isNameService || /^(ask|prompt)$/.test(value)) return true;
 
-  const texts = [context.at(-1) ?? "", rest.replace(/^(["'])(.*)\1,?\s*$/, "$2")];
+  const texts = [context.at(-1) ?? "", rest.replace(/^(["'])(.*)\1,?\s*$/, "$2"), rest.replace(/;\s*$/, "")];
   return texts.some(isPublicText) || isOpenPgpFingerprint(name, value, context.join("\n"));
 }
 
