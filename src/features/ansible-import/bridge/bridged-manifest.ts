@@ -260,9 +260,21 @@ function variantsOfRun(
   return (play.hosts.length === 0 ? [null] : play.hosts).map((host) => ({
     run,
     filesKey,
-    variables: variablesOn(host, words, sources),
+    variables: withFormattedNotice(variablesOn(host, words, sources), project),
     nodes: host === null ? [] : [fleet.inventory.nodeNames.get(host.name) ?? host.name],
   }));
+}
+
+/**
+ * The bridge makes `ansible_managed` in `vars` a setting, which Ansible formats. From 2.19 on, Ansible prefers any
+ * variable of that name and does not format it, so a parameter supplies the formatted text.
+ */
+function withFormattedNotice(variables: HostVariables, { source, managedNotice }: AnsibleProject): HostVariables {
+  const setting = source.settings.get("ansible_managed") ?? managedNotice;
+  const needsFormatting = variables.vars.ansible_managed === setting && setting !== managedNotice;
+  return needsFormatting
+    ? { ...variables, params: { ...variables.params, ansible_managed: managedNotice } }
+    : variables;
 }
 
 function resourceKeys(

@@ -10,7 +10,7 @@ import { becomesByDefault, type ImportedFleet, logsInAsRoot } from "./outside-va
 import type { RoleOccurrence } from "./role-occurrence.ts";
 
 const WITHOUT_ACCOUNT = /^(set_fact|debug|assert|fail|meta|include_vars)$/;
-const NOTICE_PLACEHOLDER = /\{(file|host|uid)\}|%[A-Za-z]/;
+const NOTICE_PLACEHOLDER = /\{(host|uid)\}|%[A-Za-z]/;
 
 /** Returns the ways in which a bridged role behaves differently than in its play, each at the first task concerned. */
 export function differencesOf(occurrence: RoleOccurrence, context: ImportedFleet): readonly ImportNote[] {

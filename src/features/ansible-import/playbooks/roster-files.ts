@@ -98,6 +98,9 @@ function variablesText(
       );
       if (!(value instanceof Untranslatable)) return [[importedVariableName(name), value]];
 
+      // Each role that reads the notice of ansible.cfg then has its own copy.
+      if (name === "ansible_managed" && written === project.managedNotice) return [];
+
       project.note(
         { file, line: 1 },
         { reason: `the variable ${name} is left out: ${value.reason}`, instead: value.instead },

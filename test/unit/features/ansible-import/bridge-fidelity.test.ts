@@ -202,6 +202,16 @@ it.each([
   expect(names).toContain("./files/a.conf");
 });
 
+it("ansible_managed is also passed as a template, for the versions of Ansible that do not format a variable", () => {
+  const { settings, notes } = bridged([taskReading("templates/a.j2")], {
+    "ansible.cfg": "[defaults]\nansible_managed = {file} of {{{{ role_name }}}}",
+    "roles/app/templates/a.j2": "{{ ansible_managed }}",
+  });
+  expect(settings.vars).toEqual({ ansible_managed: "{file} of {{{{ role_name }}}}" });
+  expect(settings.params).toEqual({ ansible_managed: "{{ template_path }} of {{ role_name }}" });
+  expect(notes).toEqual([]);
+});
+
 it.each([
   ["{ command: x, when: \"'db' in role_names\" }", {}, "role_names"],
   ["{ command: 'x {{ item }}', with_env: [HOME] }", {}, "lookup env"],
@@ -245,7 +255,7 @@ it.each([
   [
     "template: { src: a.j2, dest: /x }",
     {
-      "ansible.cfg": "[defaults]\nansible_managed = from {file}\n",
+      "ansible.cfg": "[defaults]\nansible_managed = from {host}\n",
       "roles/app/templates/a.j2": "{{ ansible_managed }}",
     },
     "ansible_managed with a placeholder",
