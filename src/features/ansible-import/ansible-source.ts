@@ -1,7 +1,10 @@
+/** The kind of value that each variable of an Ansible Vault file has, by its name. A number counts as text. */
+export type VaultNames = ReadonlyMap<string, "text" | "map" | "list" | "boolean">;
+
 /**
  * Returns the variable names in an Ansible Vault file, or null if there is no password or the file holds no variables.
  */
-export type VaultReader = (path: string, text: string) => readonly string[] | null;
+export type VaultReader = (path: string, text: string) => VaultNames | null;
 
 /**
  * Read-only access to an Ansible project by absolute paths. Files outside the project and its role and collection paths appear not to

@@ -1,7 +1,7 @@
 import { createDecipheriv, createHmac, pbkdf2Sync } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { ExpectedError } from "../../../kit/expected-error.ts";
-import type { VaultReader } from "../ansible-source.ts";
+import type { VaultNames, VaultReader } from "../ansible-source.ts";
 
 const ENVELOPE = /^\s*\$ANSIBLE_VAULT;1\.[12];AES256\b[^\n]*\n([\da-f\s]+)$/;
 const PAYLOAD = /^([\da-f]+)\n([\da-f]{64})\n((?:[\da-f]{32})+)$/;
@@ -9,7 +9,7 @@ const PAYLOAD = /^([\da-f]+)\n([\da-f]{64})\n((?:[\da-f]{32})+)$/;
 /** Returns a reader that decrypts Ansible Vault files with any of the passwords. Only `namesIn` sees the plaintext. */
 export function vaultReader(
   passwordFiles: readonly string[],
-  namesIn: (text: string) => readonly string[] | null,
+  namesIn: (text: string) => VaultNames | null,
 ): VaultReader {
   const passwords = passwordFiles.map(readPassword);
   return (path, text) => (passwords.length === 0 ? null : namesIn(decrypt(path, text, passwords)));

@@ -23,6 +23,7 @@ import { type HostVariables, readableNames, unrenderedVariables, variablesOn } f
 import { needsCollections } from "./builtin-modules.ts";
 import { neededCollections } from "./collection-roles.ts";
 import { differencesOf, numberedMaps } from "./differences.ts";
+import { missingInputs } from "./missing-inputs.ts";
 import { type BridgeObstacle, distinctByPlace, isResolvedInManifest, obstacleAt } from "./obstacles.ts";
 import { outsideValues } from "./outside-values.ts";
 import { readCode } from "./read-code.ts";
@@ -72,6 +73,7 @@ interface Variant {
 
 interface ReviewedVariant extends Variant {
   readonly findings: TaskFindings;
+  readonly missing: readonly ImportNote[];
 }
 
 /** Lists all that keeps an imported role off the bridge, and writes it as `ansible_role` resources if entries resolve that. */
@@ -163,6 +165,7 @@ function bridgedManifest(
     inherited: found.flatMap(({ variables }) => variables.inherited),
     reboots,
     differences: [
+      ...new Set(found.flatMap(({ missing }) => missing)),
       ...occurrences.flatMap((occurrence) => differencesOf(occurrence, context)),
       ...found.flatMap(({ variables }) => numberedMaps(name, variables, fleet)),
       ...fileSets.flatMap(([, { files }]) => neededCollections(project, files)),
@@ -202,7 +205,8 @@ function variantsOf(occurrence: RoleOccurrence, context: BridgeContext): readonl
       ...controllerLookups([analyzeRole(run.files).expressions, ...new Set(expressions)].join("\n"), places),
     ];
     const findings = { ...ofTasks, obstacles };
-    return variants.map((variant) => ({ ...variant, findings }));
+    const missing = missingInputs(occurrence.role, run, hosts, places, context.fleet);
+    return variants.map((variant) => ({ ...variant, findings, missing }));
   }
 }
 

@@ -48,6 +48,8 @@ export interface BridgedRun {
   readonly obstacles: readonly BridgeObstacle[];
   /** The paths of the roles' files that nothing reads. */
   readonly unread: readonly string[];
+  /** The references to files that the project does not have. */
+  readonly absent: readonly FileReference[];
 }
 
 /** The keywords of a play or a role entry that change what its tasks do. */
@@ -96,7 +98,7 @@ function collectRun(
   const roles = new UsedRoles({ project, occurrence, earlier, alsoRead, obstacles });
   if (use !== null) roles.add(use.directory, false);
 
-  let beside: ReturnType<typeof playbookFiles> = { files: [], outside: [] };
+  let beside: ReturnType<typeof playbookFiles> = { files: [], outside: [], absent: [] };
   let computed: readonly FileReference[] = [];
   let generated: readonly CopiedFile[] = [generatedFile("tasks", body)];
   const collected = (): readonly CopiedFile[] => [...generated, ...roles.files, ...beside.files];
@@ -164,6 +166,7 @@ function collectRun(
     ),
     obstacles,
     unread: roles.unread,
+    absent: beside.absent,
   };
   return { run, roles, computed };
 }

@@ -26,24 +26,33 @@ const ROLE_DIRECTORY = /^\{\{\s*role_path\s*\}\}\//;
 /**
  * Returns the files outside the shipped roles that these references need, directly or through each other. Each is named
  * by its place relative to the playbook, such as `./files/motd` or `./../keys/ana.pub`. The references that are `outside`
- * name a path of the controller.
+ * name a path of the controller, and those that are `absent` have a fixed name that no file has.
  */
 export function playbookFiles(
   project: AnsibleProject,
   playbookDirectory: string,
   roles: ShippedRoles,
   start: readonly FileReference[],
-): { readonly files: readonly CopiedFile[]; readonly outside: readonly FileReference[] } {
+): {
+  readonly files: readonly CopiedFile[];
+  readonly outside: readonly FileReference[];
+  readonly absent: readonly FileReference[];
+} {
   const found = new Map<string, CopiedFile>();
   const sources = new Map<string, Location>();
   const shipped = new Set(roles.files.map(({ name }) => `./roles/${name}`));
 
   const references = [...start];
+  const absent: FileReference[] = [];
   const isOutside = ({ name }: FileReference): boolean => /^[/~]/.test(name);
   for (const reference of references) {
     if (isOutside(reference)) continue;
     const searched = searchedDirectories(playbookDirectory, roles, reference, sources.get(reference.from));
-    for (const location of locate(project, searched, reference)) {
+    const locations = locate(project, searched, reference);
+    const isFixed = !containsJinja(searchedName(reference.name));
+    if (locations.length === 0 && isFixed && !reference.isOptional) absent.push(reference);
+
+    for (const location of locations) {
       const name = `./${relativePath(playbookDirectory, location.onNode)}`;
       if (shipped.has(name) || found.has(name)) continue;
       const file = copyFile(project, location.path, name, reference.subdirectory);
@@ -52,7 +61,7 @@ export function playbookFiles(
       references.push(...referencesIn([file]));
     }
   }
-  return { files: [...found.values()], outside: references.filter(isOutside) };
+  return { files: [...found.values()], outside: references.filter(isOutside), absent };
 }
 
 function relativePath(directory: string, path: string): string {
@@ -92,13 +101,17 @@ function searchedDirectories(
   ];
 }
 
+function searchedName(written: string): string {
+  return written.replace(PLAYBOOK_DIRECTORY, "").replace(ROLE_DIRECTORY, "").replaceAll("*", "{{ any }}");
+}
+
 function locate(
   project: AnsibleProject,
   directories: readonly Location[],
   { name: written, isOptional }: FileReference,
 ): readonly Location[] {
   const { source } = project;
-  const name = written.replace(PLAYBOOK_DIRECTORY, "").replace(ROLE_DIRECTORY, "").replaceAll("*", "{{ any }}");
+  const name = searchedName(written);
   // A name that is only a variable could match any file.
   if (/^(\{\{[^}]*\}\}\/?)+$/.test(name)) return [];
 

@@ -4,7 +4,7 @@ import { mapValues, type TemplateValue, type TemplateValueMap } from "../../../t
 import type { AnsibleSource } from "../ansible-source.ts";
 import { ansibleYamlValue, parseAnsibleYaml } from "../inventory/ansible-yaml.ts";
 import { type InventoryFile, isEncrypted, VAULTED_VALUE } from "../inventory/inventory.ts";
-import { withVaultNames } from "../inventory/vault-names.ts";
+import { describeStructuredNames, withVaultNames } from "../inventory/vault-names.ts";
 import { type Collection, collectionOf, collectionRolePath } from "./collections.ts";
 import { type ImportNote, type SourcePlace, type TranslationObstacle, untranslatable } from "./findings.ts";
 import { splitAtOutputTags } from "./jinja-tags.ts";
@@ -49,6 +49,20 @@ export class AnsibleProject {
     // An inventory may be outside the project.
     this.#inventory = new Map([...inventory].map(({ path, text }) => [source.resolve(".", path), text]));
     this.suspects = new SecretSearch((path) => this.#searchedText(path), notSecret);
+    for (const [path, text] of this.#inventory) this.#noteStructuredSecrets(this.shown(path), text);
+  }
+
+  #noteStructuredSecrets(file: string, text: string): void {
+    const names = describeStructuredNames(text);
+    if (names.length === 0) return;
+    this.note(
+      { file, line: 1 },
+      {
+        reason: `each variable of this file becomes one secret, which is text, also ${names.join(", ")}`,
+        instead:
+          "Where the import wrote the secret_ref of such a variable, write the value out, with a secret_ref for each secret part.",
+      },
+    );
   }
 
   #searchedText(path: string): string {
@@ -166,6 +180,7 @@ export class AnsibleProject {
         return null;
       }
 
+      this.#noteStructuredSecrets(file, text);
       const parsed = parseAnsibleYaml(text);
       if ("line" in parsed)
         untranslatable(`${file}:${parsed.line} is not valid YAML`, "Fix the file and import again.");
