@@ -157,7 +157,8 @@ async function endOf(world: RealWorld, needsWord: boolean): Promise<readonly str
     if (!needsWord) continue;
     for (const command of adviceOf(world.board)) {
       told.push(command);
-      await world.rollcall(...command.split(" ").slice(1));
+      const withoutRemark = command.replace(/ \(.*\)$/, "");
+      await world.rollcall(...withoutRemark.split(" ").slice(1));
     }
   }
   const { units } = world.board;
