@@ -70,7 +70,7 @@ export async function startBootstrapTrial(environment: Record<string, string> = 
 
   const keyDirectory = join(home, ".config/rollcall/ci/127.0.0.1/acme/fleet");
   const listKeys = (): Record<string, string> => {
-    const names = existsSync(keyDirectory) ? readdirSync(keyDirectory) : [];
+    const names = existsSync(keyDirectory) ? readdirSync(keyDirectory).filter((name) => name !== "ssh.stored") : [];
     return Object.fromEntries(names.map((name) => [name, readFileSync(join(keyDirectory, name), "utf8")]));
   };
   const listWrites = () => github.requests.filter((id) => !/\/(get|list)/.test(id));

@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { link, mkdir, open, readdir, readFile, realpath, rm } from "node:fs/promises";
+import { link, mkdir, open, readdir, readFile, realpath, rm, writeFile } from "node:fs/promises";
 import { basename, dirname, join, sep } from "node:path";
 import { generateIdentity, identityToRecipient } from "age-encryption";
 import { workTreeOf } from "../../../adapters/git/git-directory.ts";
@@ -8,6 +8,9 @@ import { readAgeKeyFile } from "../../../adapters/secrets/age-cipher.ts";
 import { controllerPublicKeys, newKeyPair } from "../../../adapters/ssh/keys/private-keys.ts";
 import { ExpectedError, RefusedError } from "../../../kit/expected-error.ts";
 import type { CiKey, KeyDirectory, KeyKind } from "../bootstrap/bootstrap-ports.ts";
+
+/** Ends the name of a file with the public half of a key that this machine has stored on GitHub. */
+const NOTE = ".stored";
 
 type KeyPair = Pick<CiKey, "private" | "public">;
 
@@ -41,8 +44,20 @@ export async function openKeyDirectory(path: string, fleetDirectory: string): Pr
       await rm(stagingFileOf(file), { force: true });
       await rm(file, { force: true });
     },
-    list: async () => (existsSync(path) ? await readdir(path) : []).sort().map((name) => join(path, name)),
+    noteStoring: (key) => writeFile(noteFileOf(key), key.public, { flush: true }),
+    hasStored: async (key) => existsSync(noteFileOf(key)) && (await readFile(noteFileOf(key), "utf8")) === key.public,
+    async list() {
+      const names = existsSync(path) ? await readdir(path) : [];
+      return names
+        .filter((name) => !name.endsWith(NOTE))
+        .sort()
+        .map((name) => join(path, name));
+    },
   };
+}
+
+function noteFileOf({ file, kind }: CiKey): string {
+  return join(dirname(file), kind + NOTE);
 }
 
 async function resolveLinks(path: string): Promise<string> {

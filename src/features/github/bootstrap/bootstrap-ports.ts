@@ -58,7 +58,10 @@ export interface KeyDirectory {
   read(kind: KeyKind): Promise<CiKey>;
   save(key: CiKey): Promise<void>;
   remove(key: CiKey): Promise<void>;
-  /** Lists the files that are there now. */
+  /** Notes that this machine gives the key to GitHub, which never shows a secret again. */
+  noteStoring(key: CiKey): Promise<void>;
+  hasStored(key: CiKey): Promise<boolean>;
+  /** Lists the files with private keys that are there now. */
   list(): Promise<readonly string[]>;
 }
 

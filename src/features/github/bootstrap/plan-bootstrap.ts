@@ -135,17 +135,21 @@ async function chooseKeys({ directory, files, fleet, access, stored }: Survey, s
   const choose = (key: CiKey, isNeeded: boolean, isTrusted: boolean): CiKey | null =>
     isNeeded && (isTrusted || !stored.has(key.kind)) ? key : null;
 
+  // Nodes may accept the key of an interrupted attempt, although another machine has stored its own since.
+  const isOwnSecret = ssh.isSaved && (await directory.hasStored(ssh));
+
   const recipients = listRecipients(files);
   return {
-    ssh: choose(ssh, fleet.state.fleet.sshSigner === null, ssh.isSaved && access.isTrusted),
+    ssh: choose(ssh, fleet.state.fleet.sshSigner === null, isOwnSecret && access.isTrusted),
     age: choose(age, recipients.length > 0, recipients.includes(age.public)),
     signing: choose(signing, stateSigners(files) !== null, isSigner(files, signing)),
   };
 }
 
-function warnOfOtherKeys({ files, fleet, stored }: Survey, keys: OwnKeys, sshKey: CiKey): readonly string[] {
+function warnOfOtherKeys({ files, fleet, access, stored }: Survey, keys: OwnKeys, sshKey: CiKey): readonly string[] {
   const hasOtherSshKey = keys.ssh === null && fleet.state.fleet.sshSigner === null;
-  const reason = sshKey.isSaved ? `no node accepts ${sshKey.file}` : "this machine does not have that key";
+  const isRevoked = sshKey.isSaved && !access.isTrusted;
+  const reason = isRevoked ? `no node accepts ${sshKey.file}` : "this machine does not have that key";
   const unsigned = keys.signing === null && stateSigners(files) !== null ? stored.lacking("signing") : [];
   return [
     ...(hasOtherSshKey
@@ -212,7 +216,11 @@ async function listSettingSteps(
   approvals: number | null,
 ): Promise<readonly BootstrapStep[]> {
   const { settings, branch, isFree } = target;
-  const secrets = Object.values(keys).flatMap((key) => (key === null ? [] : stored.storeSteps(key)));
+  const withNote = (key: CiKey, step: SetupStep): SetupStep =>
+    key.kind === "ssh" ? { ...step, run: () => directory.noteStoring(key).then(step.run) } : step;
+  const secrets = Object.values(keys).flatMap((key) =>
+    key === null ? [] : stored.storeSteps(key).map((step) => withNote(key, step)),
+  );
   if (isFree) return [...secrets, ...tokenSteps(forge, settings)].map(toBootstrapStep);
 
   const deployKey = await directory.read("deploy");

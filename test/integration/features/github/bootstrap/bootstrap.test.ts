@@ -239,6 +239,19 @@ if (isDeep)
       expect(await trial.bootstrap()).toMatchObject({ code: 0 });
     });
 
+    it("does not take the key of an interrupted attempt for the one that someone else has stored", async () => {
+      const trial = await startEmptyFleet();
+      const { world } = trial;
+      expect((await trial.killAfter(3)).join("\n")).toContain("save a new SSH key");
+      world.environments = [{ name: "rollcall" }];
+      world.environmentSecrets.set("rollcall", ["ROLLCALL_SSH_KEY"]);
+      world.secretValues.set("rollcall", { ROLLCALL_SSH_KEY: "theirs" });
+
+      const result = await trial.bootstrap();
+      expect(result).toMatchObject({ code: 0, public_key: null });
+      expect(result.warnings.join("\n")).toContain("this machine does not have that key");
+    });
+
     it("repeats no write whose answer was lost", async () => {
       const trial = await startEmptyFleet();
       const { github, world } = trial;
