@@ -37,17 +37,21 @@ export interface ResultReaders {
   readonly skipped: ReadonlySet<PlacedTask>;
 }
 
-/** Names the first task or file that reads what a task registers, or returns null. */
-export function findReader(source: PlacedTask, { files, tasks, skipped }: ResultReaders): string | null {
-  const name = source.keywords.register;
-  if (typeof name !== "string") return null;
+/** Returns the variables that a task registers, or sets as facts. */
+export function resultsOf(task: PlacedTask): readonly string[] {
+  const facts = shortModuleName(task) === "set_fact" ? Object.keys(mapOrEmpty(task.args)) : [];
+  const { register } = task.keywords;
+  return [...(typeof register === "string" ? [register] : []), ...facts.filter((name) => name !== "cacheable")];
+}
 
+/** Names the first task or file that reads this result of a task, or returns null. */
+export function findReader(source: PlacedTask, name: string, { files, tasks, skipped }: ResultReaders): string | null {
   // Roles reuse names such as `result`, so a task reads the nearest one above it. Without one, it may read that of any file.
   const nearest = new Map<string, PlacedTask>();
   for (const task of tasks) {
     const origin = nearest.get(task.file) ?? (task.file === source.file ? null : source);
     if (origin === source && !skipped.has(task) && readsEarlierResult(task, name)) return describeTask(task);
-    if (task.keywords.register === name && (task === source || !skipped.has(task))) nearest.set(task.file, task);
+    if (resultsOf(task).includes(name) && (task === source || !skipped.has(task))) nearest.set(task.file, task);
   }
 
   const taskFiles = new Set(tasks.map(({ file }) => file));

@@ -2,7 +2,7 @@ import { abbreviateList } from "../../kit/text.ts";
 import type { ShippedFiles } from "../contract.ts";
 import { describeTask, type PlacedTask } from "./analyze-role.ts";
 import { whyNotOnNode } from "./other-machines.ts";
-import { findReader } from "./registered-results.ts";
+import { findReader, resultsOf } from "./registered-results.ts";
 import { isReplaceable } from "./stand-ins.ts";
 import {
   type EntryKey,
@@ -131,10 +131,10 @@ export function whyNotSkipped(
         hint: "write the task out in the role",
       });
 
-    for (const member of members) {
-      const reader = findReader(member, readers);
+    for (const [member, name] of members.flatMap((one) => resultsOf(one).map((name) => [one, name] as const))) {
+      const reader = findReader(member, name, readers);
       if (reader === null) continue;
-      const message = `${cannot} ${reader} reads its result ${member.keywords.register}`;
+      const message = `${cannot} ${reader} reads its result ${name}`;
       refusals.set(task, { message, hint: "skip every task that reads the result, or change the role" });
     }
   }

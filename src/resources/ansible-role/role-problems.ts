@@ -8,6 +8,7 @@ import { isOversized, readSettings } from "./pack-role.ts";
 import { variablesIn } from "./registered-results.ts";
 import { reviewTasks, type TaskFinding, type TaskReview } from "./review-tasks.ts";
 import { mapOrEmpty } from "./role-tasks.ts";
+import { VERIFY_PLACEHOLDER } from "./task-entries.ts";
 
 export function roleProblems({
   spec,
@@ -50,6 +51,7 @@ export function roleProblems({
           ),
         ]),
     ...taskProblems(review),
+    ...placeholderProblems(spec),
     ...skippedResultProblems(review, expressions),
     ...dependencyProblems(spec, analysis.roles),
     ...lost.map(lostPasswordProblem),
@@ -79,6 +81,19 @@ function taskProblems({ refusedEntries, doubtfulEntries, obstacles, stops }: Tas
       return { code: "ansible-stop", severity: "warning", key: "source", message: stop.reason, hint };
     }),
   ];
+}
+
+function placeholderProblems({ verify = {} }: AnsibleRoleSpec): readonly ResourceProblem[] {
+  return Object.keys(verify)
+    .filter((entry) => verify[entry] === VERIFY_PLACEHOLDER)
+    .map((entry) =>
+      resourceError(
+        "ansible-entry",
+        "verify",
+        `the entry ${JSON.stringify(entry)} of verify still has the placeholder ${VERIFY_PLACEHOLDER}`,
+        "write a command that succeeds only if the task has had its effect, or remove the entry",
+      ),
+    );
 }
 
 function adviceFor({ entry, whyNoEntry }: TaskFinding): string {

@@ -8,6 +8,9 @@ export interface TaskEntries {
   readonly verify?: Readonly<Record<string, unknown>> | undefined;
 }
 
+/** Stands for the command in an entry of `verify` that the import offers. */
+export const VERIFY_PLACEHOLDER = "COMMAND";
+
 export type EntryKey = "skip" | "allow.on_node" | "verify";
 
 /** One entry of such a key. `task` is the name of a task, or its `FILE:LINE`. */

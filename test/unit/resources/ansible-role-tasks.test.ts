@@ -181,6 +181,8 @@ describe("an entry", () => {
     [false, `${REGISTERS}  until: result is success\n`],
     [false, `${REGISTERS}${REUSES}- debug: var=result\n`],
     [false, `${REUSES}- debug: var=result\n${REGISTERS}`],
+    [true, '- { name: Tell, set_fact: { result: abc }, run_once: true }\n- debug: { msg: "{{ result }}" }\n'],
+    [false, '- { name: Tell, set_fact: { other: abc }, run_once: true }\n- debug: { msg: "{{ result }}" }\n'],
     [false, { "tasks/main.yml": REGISTERS, "tasks/more.yml": REUSES, "templates/a.j2": "result {{ a.result }}" }],
   ])("skip is refused (%s) for the result in %j", (isRefused, role) => {
     const expected = isRefused ? [expect.stringContaining("reads its result result")] : [];

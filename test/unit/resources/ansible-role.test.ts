@@ -160,6 +160,11 @@ describe("validation of an Ansible role", () => {
     expect(text).toContain("this cannot be a check");
   });
 
+  it("refuses the placeholder that the import offers as a verify", async () => {
+    const text = await planText({ "tasks/main.yml": UNGUARDED }, { verify: { Migrate: "COMMAND" } });
+    expect(text).toContain("still has the placeholder COMMAND");
+  });
+
   it("takes a secret for verify only through env, and shows it by its name", async () => {
     const planOf = async (command) => {
       const vars = { token: { secret_ref: "env:TOKEN" } };

@@ -1,5 +1,6 @@
 import { groupBy } from "../../../kit/group-by.ts";
 import type { Consents } from "../../../resources/ansible-role/analyze-role.ts";
+import { VERIFY_PLACEHOLDER } from "../../../resources/ansible-role/task-entries.ts";
 import { yamlText } from "../playbooks/manifest-text.ts";
 import { unrenderedText } from "./bridged-variables.ts";
 import type { BridgeObstacle } from "./obstacles.ts";
@@ -43,7 +44,7 @@ export function resourceText({ keys, consents, findings }: BridgedResource, isAc
         {
           key: "verify",
           value: task,
-          ...(check === null ? { check: "COMMAND", offeredFor: `${file}:${line}` } : { check }),
+          ...(check === null ? { check: VERIFY_PLACEHOLDER, offeredFor: `${file}:${line}` } : { check }),
         },
       ];
     }),
