@@ -3,7 +3,7 @@ import { secretInText } from "../../model/secret/secret-in-text.ts";
 import { isSecretName, mayNameSecret, toSnakeCase } from "../../model/secret/secret-names.ts";
 import { isOpenPgpFingerprint, isPublicText } from "./public-texts.ts";
 
-const SWITCH = /^(|true|false|yes|no|on|off|none|null|[01]|[!*]{1,2})$/i;
+const SWITCH = /^(|true|false|yes|no|on|off|none|null|present|absent|[01]|[!*]{1,2})$/i;
 const PUBLIC_KEY = /(^|\s)(ssh|ecdsa|sk)-\S+ AAAA|^-----BEGIN (PGP PUBLIC|PUBLIC|CERTIFICATE)/;
 const SYSTEM_PATH = /^\/(etc|var|run|usr|opt|srv|home|root)\//;
 const WEB_ADDRESS = /^https?:\/\//;

@@ -121,9 +121,11 @@ function bridgedManifest(
     return { keys: { type: "ansible_role", ...place, ...keys }, consents: consentsOf(first), findings: first.findings };
   });
 
-  const needsAll = occurrences.some(({ section }) =>
-    needsCollections(section.steps, fileSets.map(([, { files }]) => analyzeRole(files).expressions).join("\n")),
-  );
+  const expressions = [
+    ...fileSets.map(([, { files }]) => analyzeRole(files).expressions),
+    ...expressionsInValue(found.map(({ variables }) => [variables.vars, variables.params])),
+  ].join("\n");
+  const needsAll = occurrences.some(({ section }) => needsCollections(section.steps, expressions));
   const requires = context.requires.get(name) ?? [];
   const withheld = fileSets.flatMap(([, { files }]) => files.filter(({ isWithheld }) => isWithheld));
 

@@ -1,3 +1,4 @@
+import { lookupsIn } from "../../../resources/ansible-role/analyze-role.ts";
 import type { PlayStep } from "../playbooks/steps.ts";
 
 /** The modules and actions of ansible-core 2.14. */
@@ -12,6 +13,12 @@ const BUILTIN_MODULES: ReadonlySet<string> = new Set(
   ),
 );
 
+/** The lookups of ansible-core 2.14, and `*` for a computed name. */
+const BUILTIN_LOOKUPS: ReadonlySet<string> = new Set(
+  `* config csvfile dict env file fileglob first_found indexed_items ini inventory_hostnames items lines list nested
+  password pipe random_choice sequence subelements template together unvault url varnames vars`.split(/\s+/),
+);
+
 const COLLECTION_FILTER =
   /\b(json_query|ipaddr|ipv4|ipv6|ipwrap|ipmath|ipsubnet|hwaddr|nthhost)\s*(\(|\||\}\})|\b(community|ansible\.(posix|utils|netcommon))\./;
 
@@ -19,6 +26,7 @@ const COLLECTION_FILTER =
 export function needsCollections(steps: readonly PlayStep[], expressions: string): boolean {
   return (
     steps.some(({ task, isForOtherSystems }) => !isForOtherSystems && !BUILTIN_MODULES.has(task.module)) ||
+    lookupsIn(expressions).some((name) => !BUILTIN_LOOKUPS.has(name)) ||
     COLLECTION_FILTER.test(expressions)
   );
 }

@@ -160,6 +160,6 @@ function precedes({ name, assignment }: Repetition, later: Repetition): boolean 
 function refuse(name: string): never {
   return cannotBridge(
     `it reads ${name}, which an earlier task of the play sets`,
-    "Set that variable in the inventory or in the role, and import again.",
+    `Replace that task with a variable of the inventory, or pass --extra-vars ${name}=VALUE, and import again.`,
   );
 }

@@ -1,5 +1,5 @@
 import { isSecretName, mayNameSecret } from "../../../model/secret/secret-names.ts";
-import { textOf } from "../../../resources/ansible-role/analyze-role.ts";
+import { lookupsIn, textOf } from "../../../resources/ansible-role/analyze-role.ts";
 import type { ImportNote } from "../playbooks/findings.ts";
 import type { FleetVariables } from "../playbooks/fleet-variables.ts";
 import type { BridgedRun } from "./bridged-run.ts";
@@ -15,7 +15,7 @@ const TEMPLATE_FILE = /\/templates\/|\.j2$/;
 /** The names of filters, functions and keyword arguments. */
 const NO_VARIABLE = /\|\s*\w+|\b\w+\s*(\(|=(?!=))/g;
 
-/** Returns a note for each file and each secret that a bridged role reads, and that the project does not have. */
+/** Returns a note for each file, secret and library that a bridged role needs, and that the project does not have. */
 export function missingInputs(
   role: string,
   { files, absent }: BridgedRun,
@@ -31,7 +31,10 @@ export function missingInputs(
 
   const absentNames = absent.filter(({ from }) => !VERBATIM_FILE.test(from)).map(({ name }) => name);
   const rendered = files.filter(({ name }) => !VERBATIM_FILE.test(name));
-  const secrets = undefinedSecrets(rendered, hosts).filter((name) => !fleet.assignedNames.has(name));
+  const code = readCode(rendered, hosts)
+    .map((piece) => piece.code)
+    .join("\n");
+  const secrets = undefinedSecrets(code, rendered, hosts).filter((name) => !fleet.assignedNames.has(name));
 
   return [
     ...[...new Set(absentNames)].flatMap((name) =>
@@ -48,14 +51,24 @@ export function missingInputs(
         `Add ${name}: { secret_ref: "age:NAME" } to the vars of its ansible_role, and set that secret.`,
       ),
     ),
+    ...lookupsIn(code)
+      .filter((name) => /^(community\.general\.)?(dig|dnstxt)$/.test(name))
+      .flatMap((name) =>
+        note(
+          name,
+          `DNS with the lookup ${name}, which needs dnspython on the node`,
+          "Declare its package above the ansible_role, such as python3-dnspython on Debian.",
+        ),
+      ),
   ];
 }
 
 /** Returns the variables that are named like secrets, and that have neither a definition nor a fallback. */
-function undefinedSecrets(files: readonly CopiedFile[], hosts: readonly HostVariables[]): readonly string[] {
-  const code = readCode(files, hosts)
-    .map((piece) => piece.code)
-    .join("\n");
+function undefinedSecrets(
+  code: string,
+  files: readonly CopiedFile[],
+  hosts: readonly HostVariables[],
+): readonly string[] {
   const given = new Set(
     hosts.flatMap(({ inherited, vars, params }) => [...inherited, ...Object.keys({ ...vars, ...params })]),
   );

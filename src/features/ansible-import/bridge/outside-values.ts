@@ -75,7 +75,7 @@ function placed(
       .map((place) => ({ ...obstacleAt(place, `it ${reason}`, instead), entry: entry ?? null }));
 
   const place = places.ofVariable(variable, code, files);
-  const advice = entry === undefined ? "Give it a fixed value, with this flag or in the inventory." : instead;
+  const advice = entry === undefined ? `${instead} Or give the whole variable a fixed value with this flag.` : instead;
   const obstacle = obstacleAt(place, `the variable ${variable} ${reason}`, advice);
   return [{ ...obstacle, entry: entry ?? { key: "--extra-vars", value: `${variable}=VALUE` } }];
 }
@@ -166,6 +166,6 @@ function ofOtherHosts(code: string, fleet: FleetVariables): readonly OutsideValu
     .map(({ text, name }) => ({
       text,
       reason: `reads ${name} from hostvars, which has only the addresses and plain variables of other nodes`,
-      instead: "Put the value into the inventory, and import again.",
+      instead: `Set ${name} in the inventory as a plain variable, and import again.`,
     }));
 }

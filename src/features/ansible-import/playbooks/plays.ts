@@ -111,8 +111,10 @@ export function resolveRoleDependencies(
     const [meta] = ["meta", "defaults", "vars", "handlers", "tasks"].map((part) =>
       mainDocument(project, directory, part),
     );
-    if (project.source.list(directory).length === 0)
+    if (project.source.list(directory).length === 0) {
+      project.missingRoles.add(baseName(directory));
       untranslatable(`the role ${baseName(directory)} is empty`, "Check out its submodule and import again.");
+    }
 
     const dependencies = ansibleList(ansibleMap(meta).dependencies);
     return [

@@ -1,4 +1,5 @@
 import { nodeNamesInPaths } from "../../../desired/layout.ts";
+import { groupBy } from "../../../kit/group-by.ts";
 import { plural } from "../../../kit/text.ts";
 import { formatCommand } from "../../../model/next-step.ts";
 import type { Paint } from "../../../output/text/colour.ts";
@@ -32,15 +33,19 @@ export function renderPlaybookImport(report: PlaybookReport, changed: readonly s
 
   const bridged = report.tasks.length - tasks.length;
   const nodes = nodeNamesInPaths(changed).length;
+  const firstSteps = [
+    COPY_HOST_KEYS,
+    "rollcall node facts --write",
+    ...(secrets.length === 0 ? [] : ["rollcall secret keygen  # unless the fleet has a key"]),
+    "rollcall validate",
+    "rollcall check --diff",
+  ];
   const summary = [
     `${paint.green("wrote")} ${plural(roles.length, "role")} in mode: observe, and ${plural(nodes, "node")}`,
     `tasks and handlers: ${having("translated", "command").length} translated, ${having("partial").length} with a difference, ${having("untranslated").length} not translated, ${having("not-needed").length} not needed${bridged === 0 ? "" : `, ${bridged} in bridged roles`}`,
     ...bridgeSummary(report),
     "",
-    ...nextSteps(
-      nodes === 0 ? ["rollcall validate"] : [COPY_HOST_KEYS, "rollcall node facts --write", "rollcall check --diff"],
-      paint,
-    ),
+    ...nextSteps(nodes === 0 ? ["rollcall validate"] : firstSteps, paint),
   ];
 
   return [
@@ -61,7 +66,7 @@ export function renderPlaybookImport(report: PlaybookReport, changed: readonly s
       "Required, but not recorded:",
       requirements.filter(({ into }) => into.length === 0).map(describeUnrecorded),
     ),
-    ...section("Also check:", notes.flatMap(explained)),
+    ...section("Also check:", describeNotes(notes)),
     ...section(
       "Secrets to fill in with rollcall secret set NAME:",
       secrets.map(({ name, source, notSecret }) =>
@@ -77,6 +82,14 @@ export function renderPlaybookImport(report: PlaybookReport, changed: readonly s
     ...(changed.length === 0 ? ["nothing was imported"] : summary),
     "",
   ].join("\n");
+}
+
+/** Notes that differ only in their places are printed once, so that they do not hide the others. */
+function describeNotes(notes: readonly ImportNote[]): readonly string[] {
+  return [...groupBy(notes, ({ reason, instead }) => `${reason}\n${instead}`).values()].flatMap((same) => {
+    const places = same.map(({ file, line }) => `${file}:${line}`).join(", ");
+    return same.slice(0, 1).flatMap(({ reason, instead }) => [`${places}: ${reason}`, `  ${instead}`]);
+  });
 }
 
 function describeRecorded({ name, source, isCopied }: Requirement): string {

@@ -94,7 +94,10 @@ const NEXT = [COPY_HOST_KEYS, "rollcall check"];
 
 /** Lists the inventory files, hosts and connection settings that a playbook import omits. */
 export function inventoryNotes({ unread, leftOut }: ImportedInventory): readonly ImportNote[] {
-  const hosts = leftOut.filter(({ what, host }) => what === host || /^(ansible_|ssh_\w*args \()/.test(what));
+  const hosts = leftOut
+    .filter(({ what, host }) => what === host || /^(ansible_|ssh_\w*args \()/.test(what))
+    // Only `node import` leaves out lists and maps.
+    .filter((omitted) => ![WHY.list, WHY.map].includes(adviceFor(omitted)));
   return [
     ...unread.map((file) => ({
       file: file.path,
