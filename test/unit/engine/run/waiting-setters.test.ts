@@ -474,32 +474,33 @@ describe.each(["env", "age"])("with an %s secret", (kind) => {
       });
     });
 
-  describe.runIf(kind === "age")("a rekey", () => {
-    function rekey({ desk, merge }) {
-      const path = "roster/secrets/PW.age";
-      const old = sha256Hex(desk.files[path]).slice(0, 12);
-      const files = encrypted(desk, "encrypted again", "PW");
-      const revision = sha256Hex(files[path]).slice(0, 12);
-      desk.secrets[`age:PW@${revision}`] = desk.secrets[`age:PW@${old}`];
-      merge(files, { "roster/secrets/rekeyed": `PW ${revision} ${old}\n` });
-    }
+  if (kind === "age")
+    describe("a rekey", () => {
+      function rekey({ desk, merge }) {
+        const path = "roster/secrets/PW.age";
+        const old = sha256Hex(desk.files[path]).slice(0, 12);
+        const files = encrypted(desk, "encrypted again", "PW");
+        const revision = sha256Hex(files[path]).slice(0, 12);
+        desk.secrets[`age:PW@${revision}`] = desk.secrets[`age:PW@${old}`];
+        merge(files, { "roster/secrets/rekeyed": `PW ${revision} ${old}\n` });
+      }
 
-    it("is planned as no rotation", async () => {
-      const team = await start();
-      rekey(team);
-      expect(await team.findings()).toEqual([]);
-    });
+      it("is planned as no rotation", async () => {
+        const team = await start();
+        rekey(team);
+        expect(await team.findings()).toEqual([]);
+      });
 
-    it("does not stand in the way of a rollback", async () => {
-      const team = await start({ app: AFTER });
-      await team.releaseClient();
-      rekey(team);
-      await team.desk.reconcile();
-      const { exit, text } = await team.desk.rollBack("role:app");
-      expect(exit, text).toBe(0);
-      expect(contentText(team.desk.nodes.get("w1").files.get("/etc/login").content)).not.toContain("TAG");
+      it("does not stand in the way of a rollback", async () => {
+        const team = await start({ app: AFTER });
+        await team.releaseClient();
+        rekey(team);
+        await team.desk.reconcile();
+        const { exit, text } = await team.desk.rollBack("role:app");
+        expect(exit, text).toBe(0);
+        expect(contentText(team.desk.nodes.get("w1").files.get("/etc/login").content)).not.toContain("TAG");
+      });
     });
-  });
 
   describe("a rotation is not delayed", () => {
     it("for a client that follows it through a third role", async () => {
