@@ -35,15 +35,14 @@ function isPublicLine(line: string): boolean {
   return commands?.every((command) => SUDO_COMMAND.test(command)) === true;
 }
 
-const OF_OPENPGP = /gpg|pgp|keyserver|keyring|fingerprint|(apt|rpm|pacman)[_-]key/i;
+const OF_OPENPGP = /gpg|pgp|keyserver|keyring|fingerprint|signer|(?<![a-z])(apt|yum|rpm|pacman)[_-](key|repo|source)/i;
 const OF_SECRET = /api|auth|secret|licen[cs]e|hmac|crypt|token|pass|private|access|session/i;
 
 /**
  * Returns whether a setting names an OpenPGP key. A token can have the same form, so `context`, the text or the keys
- * around the setting, must not speak of a secret. GnuPG prints capitals, and any other spelling needs a mention of it.
+ * around the setting, must speak of OpenPGP or of signed packages, and not of a secret.
  */
 export function isOpenPgpFingerprint(name: string, value: string, context: string): boolean {
   if (!/^key(_?id)?$/.test(name) || OF_SECRET.test(context)) return false;
-  if (/^(0x)?[0-9A-F]{40}$/.test(value)) return true;
   return /^(0x)?([0-9a-f]{16}|[0-9a-f]{40})$/i.test(value) && OF_OPENPGP.test(context);
 }
