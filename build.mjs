@@ -138,7 +138,7 @@ async function textFiles(directory, inFleet = directory) {
   return files;
 }
 
-/** What the packages within ask to be passed on with them. */
+/** Returns the license texts of the bundled packages, which must be distributed with them. */
 async function licenses(inputs) {
   const folders = inputs.flatMap((path) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(path)?.[0] ?? []);
   const texts = [...new Set(folders)].sort().map(async (folder) => {
@@ -146,7 +146,9 @@ async function licenses(inputs) {
     const file = (await readdir(join(root, folder))).find((one) => /^(licen[cs]e|copying)/i.test(one));
     const text =
       file === undefined ? await standardLicense(manifest) : await readFile(join(root, folder, file), "utf8");
-    return `${manifest.name} ${manifest.version} (${manifest.license})\n\n${text.trim()}\n`;
+    // ssh2 names its license in npm's deprecated list.
+    const license = manifest.license ?? manifest.licenses?.map(({ type }) => type).join(" OR ");
+    return `${manifest.name} ${manifest.version} (${license})\n\n${text.trim()}\n`;
   });
   return (await Promise.all(texts)).join(`\n${"-".repeat(80)}\n`);
 }
