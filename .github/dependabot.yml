@@ -14,10 +14,10 @@ updates:
       - dependency-name: "@types/node"
         update-types: ["version-update:semver-major"]
 
-  # The fleet's workflows are generated, so their test fails until src/features/github/workflows/templates/parts.ts has
-  # the new pins too. That file also pins the actions of every user's workflows.
+  # Dependabot cannot update the templates of the generated workflows. See "An action's pin" in CONTRIBUTING.md.
   - package-ecosystem: github-actions
-    directory: /
+    # The root covers only .github/workflows, so the composite action is listed too.
+    directories: [/, /.github/actions/rollcall]
     schedule:
       interval: monthly
     cooldown:
