@@ -3,16 +3,7 @@ import { parseUnit } from "./unit.ts";
 
 /** The commands below `rollcall rollout` that act on a rollout. */
 export type RolloutAction =
-  | "retry"
-  | "resume"
-  | "start"
-  | "pause"
-  | "cancel"
-  | "skip"
-  | "force"
-  | "approve-canary"
-  | "rollback"
-  | "promote";
+  "retry" | "resume" | "start" | "pause" | "cancel" | "skip" | "force" | "approve-canary" | "rollback" | "promote";
 
 /** The flags with which `reconcile` passes a refusal. Each needs a reason. */
 export type ReconcileOverride = "take-over-lock" | "main-rewritten" | "state-lost";

@@ -3,8 +3,7 @@ import CONTAINER_LOG from "./compose/container-log.sh";
 
 /** A systemd service, or one container of a stack. Replicas are numbered from 1. */
 export type LogSource =
-  | { readonly unit: UnitName }
-  | { readonly stack: string; readonly service: string; readonly replica: number };
+  { readonly unit: UnitName } | { readonly stack: string; readonly service: string; readonly replica: number };
 
 export interface LogRange {
   /** How many of the last lines to read, or null for all. */

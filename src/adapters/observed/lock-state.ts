@@ -5,8 +5,7 @@ import type { LockRequest, LockResult } from "../../ports/observed-store.ts";
 import { describeLockHolder, type ObservedLock } from "./lock-commit.ts";
 
 export type LockAvailability =
-  | { readonly kind: "free"; readonly tookOver: string | null }
-  | Extract<LockResult, { kind: "refused" }>;
+  { readonly kind: "free"; readonly tookOver: string | null } | Extract<LockResult, { kind: "refused" }>;
 
 /** The allowed clock skew in milliseconds before a distant lock expiry is reported as a wrong clock. */
 const CLOCK_TOLERANCE = 5 * 60_000;

@@ -2,9 +2,7 @@ import { readFile } from "node:fs/promises";
 import { type SourceProblem, secretProblem } from "./contract.ts";
 
 export type AgeKeys =
-  | { readonly kind: "keys"; readonly identities: readonly string[] }
-  | { readonly kind: "none" }
-  | SourceProblem;
+  { readonly kind: "keys"; readonly identities: readonly string[] } | { readonly kind: "none" } | SourceProblem;
 
 export const AGE_KEY_HINT = "`age-keygen` writes such a file: lines that begin with AGE-SECRET-KEY-1, and comments.";
 

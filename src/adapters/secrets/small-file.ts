@@ -4,9 +4,7 @@ import { sep } from "node:path";
 import { type SourceProblem, secretProblem } from "./contract.ts";
 
 export type LocatedFile =
-  | { readonly kind: "found"; readonly path: string }
-  | { readonly kind: "missing" }
-  | SourceProblem;
+  { readonly kind: "found"; readonly path: string } | { readonly kind: "missing" } | SourceProblem;
 
 /** Resolves all symlinks in a path. `what` names the file in error messages. */
 export async function locateSecretFile(path: string, what: string): Promise<LocatedFile> {

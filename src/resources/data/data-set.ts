@@ -42,8 +42,7 @@ export type Filling = (typeof FILLINGS)[number];
 
 /** What a node's `backup` resource declares. */
 export type BackupSettings =
-  | { readonly external: string }
-  | { readonly intervalMs: number; readonly destination: string };
+  { readonly external: string } | { readonly intervalMs: number; readonly destination: string };
 
 /** Every resource has this on a node with a `backup`, and none has it elsewhere. */
 export interface DataContext {

@@ -137,8 +137,7 @@ function writtenPart(part: WordPart): string {
 }
 
 type InnerCommand =
-  | { readonly kind: "words"; readonly words: readonly string[] }
-  | { readonly kind: "text"; readonly text: string };
+  { readonly kind: "words"; readonly words: readonly string[] } | { readonly kind: "text"; readonly text: string };
 
 /**
  * Returns the command that a wrapper such as `sudo`, `timeout` or `sh -c` runs on this node, or undefined if there is

@@ -3,8 +3,7 @@ import type { Advice } from "../world/advice.ts";
 import { findBashOnlySyntax } from "./dialect.ts";
 
 export type ShellParseResult =
-  | { readonly kind: "script"; readonly script: ParsedScript }
-  | { readonly kind: "fault"; readonly fault: Advice };
+  { readonly kind: "script"; readonly script: ParsedScript } | { readonly kind: "fault"; readonly fault: Advice };
 
 /** Parses a shell script and its nested scripts as dash or bash would. */
 export function parseShell(text: string, dialect: "sh" | "bash"): ShellParseResult {

@@ -79,9 +79,7 @@ function valuesIn(said: ParsedInventoryFile): readonly AnsibleValue[] {
 }
 
 type ParsedInventoryFile =
-  | { readonly sections: readonly InventorySection[] }
-  | Pick<VariableFile, "variables">
-  | Omit<UnreadFile, "path">;
+  { readonly sections: readonly InventorySection[] } | Pick<VariableFile, "variables"> | Omit<UnreadFile, "path">;
 
 function readInventoryFile({ path, text, about }: InventoryFile): ParsedInventoryFile {
   if (isEncrypted(text)) return { reason: "encrypted" };
