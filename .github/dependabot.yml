@@ -13,6 +13,11 @@ updates:
       # These types must describe the oldest Node.js that rollcall supports.
       - dependency-name: "@types/node"
         update-types: ["version-update:semver-major"]
+      # Later versions refuse values that a released vars_schema accepts, such as the hostname ab--1.internal.
+      - dependency-name: "@cfworker/json-schema"
+      # The tests parse the source with the API of version 5. typescript-native is the compiler.
+      - dependency-name: typescript
+        update-types: ["version-update:semver-major"]
 
   # Dependabot cannot update the templates of the generated workflows. See "An action's pin" in CONTRIBUTING.md.
   - package-ecosystem: github-actions
