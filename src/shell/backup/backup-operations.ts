@@ -14,7 +14,11 @@ export const TRANSFER_MS = 24 * 3_600_000;
 
 export const RESTORES_DATA = "restores data";
 
-export const INSTALL_SCRIPT = `rc_my_store_for_backup "$rc_state/backup/backup" ${quote(BACKUP_SCRIPT)}`;
+/** Defines `rc_my_install_backup` too. As a function, the long script is sent once for all operations of a request. */
+export const INSTALLING_BACKUP_STEPS: readonly string[] = [
+  stepsScript,
+  `rc_my_install_backup() { rc_my_store_for_backup "$rc_state/backup/backup" ${quote(BACKUP_SCRIPT)}; }`,
+];
 
 export function renderDataFile(name: string, file: DataFile): string {
   return `"$rc_state"${quote(dataFilePath(name, file).slice(STATE_DIRECTORY.length))}`;
@@ -28,8 +32,8 @@ export function renderPutBack(name: string): string {
 /** Opens or creates the repository with new settings, and only then puts them into force. */
 export const activateBackup = defineOperation<simulated.BackupActivation>("activate-backup", {
   shell: ({ file, settings, names, mustExist }) =>
-    `${INSTALL_SCRIPT} &&\nrc_my_backup ${mustExist ? "reopen" : "activate"} ${quoteWords(file, settings, ...names)}`,
-  functions: [stepsScript],
+    `rc_my_install_backup &&\nrc_my_backup ${mustExist ? "reopen" : "activate"} ${quoteWords(file, settings, ...names)}`,
+  functions: INSTALLING_BACKUP_STEPS,
   simulate: simulated.simulateActivation,
   inverse: restoreSettings,
 });
@@ -85,8 +89,8 @@ export const declareEmptiness = defineOperation<{ readonly name: string; readonl
 /** Runs a command of the script for an operator, who also gets this version of the script. */
 export const runBackupCommand = defineOperation<simulated.BackupCommand>("run-backup-command", {
   shell: ({ command, names, units }) =>
-    `${INSTALL_SCRIPT} &&\nrc_my_backup ${quoteWords(command, ...(units ? [units.join(" ")] : []), ...names)}`,
-  functions: [stepsScript],
+    `rc_my_install_backup &&\nrc_my_backup ${quoteWords(command, ...(units ? [units.join(" ")] : []), ...names)}`,
+  functions: INSTALLING_BACKUP_STEPS,
   simulate: simulated.simulateCommand,
   inverse: () => "runs a backup",
 });
@@ -100,19 +104,19 @@ interface SnapshotCopy {
 /** Extracts snapshots to a new directory. It touches no data, and a simulated snapshot has no files. */
 export const copySnapshots = defineOperation<SnapshotCopy>("copy-snapshots", {
   shell: ({ directory, parts }) =>
-    `${INSTALL_SCRIPT} &&\nrc_my_backup copy-out ${quoteWords(directory, ...parts.flatMap(({ name, snapshot, path }) => [name, snapshot, path]))}`,
-  functions: [stepsScript],
+    `rc_my_install_backup &&\nrc_my_backup copy-out ${quoteWords(directory, ...parts.flatMap(({ name, snapshot, path }) => [name, snapshot, path]))}`,
+  functions: INSTALLING_BACKUP_STEPS,
   simulate: () => null,
   inverse: () => "extracts a snapshot",
 });
 
 /** Records an operator's request, which the next visit of the data's role carries out. */
 export const requestRestore = defineOperation<simulated.RestoreRequest>("request-restore", {
-  shell: (request) => `${INSTALL_SCRIPT} &&
+  shell: (request) => `rc_my_install_backup &&
 rm -f -- ${renderDataFile(request.name, "restored")} ${renderDataFile(request.name, "replaced")} ${renderDataFile(request.name, "finished")} &&
 { [ -f ${renderDataFile(request.name, "begun")} ] || rm -f -- ${renderDataFile(request.name, "swapped")}; } &&
 rc_my_store_for_backup ${renderDataFile(request.name, "request")} ${quote(simulated.requestText(request))}`,
-  functions: [stepsScript],
+  functions: INSTALLING_BACKUP_STEPS,
   simulate: simulated.simulateRequest,
   inverse: () => RESTORES_DATA,
 });
@@ -126,8 +130,8 @@ export const acknowledgeRestore = defineOperation<{ readonly name: string }>("ac
 
 /** Keeps a directory's writers from starting, as their package would have them. */
 export const holdWriters = defineOperation<{ readonly name: string }>("hold-writers", {
-  shell: ({ name }) => `${INSTALL_SCRIPT} &&\nrc_my_backup hold ${quote(name)}`,
-  functions: [stepsScript],
+  shell: ({ name }) => `rc_my_install_backup &&\nrc_my_backup hold ${quote(name)}`,
+  functions: INSTALLING_BACKUP_STEPS,
   simulate: () => null,
   inverse: () => RESTORES_DATA,
 });
@@ -138,12 +142,12 @@ export const restoreDirectoryData = defineOperation<{ readonly name: string; rea
   {
     shell: ({ name, together }) =>
       [
-        INSTALL_SCRIPT,
+        "rc_my_install_backup",
         ...(name === together[0] ? [`rc_my_backup prepare-restore ${quoteWords(...together)}`] : []),
         renderPutBack(name),
         ...(name === together.at(-1) ? [`rc_my_backup complete-restore "$rc_run" ${quoteWords(...together)}`] : []),
       ].join(" &&\n"),
-    functions: [stepsScript],
+    functions: INSTALLING_BACKUP_STEPS,
     simulate: (node, { name }) => simulated.simulateRestore(node, name),
     inverse: () => RESTORES_DATA,
     mayStartServices: true,

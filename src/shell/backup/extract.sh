@@ -99,10 +99,11 @@ extract_confined() {
 # COMMAND...: runs it in a mount namespace in which everything but the stage is read-only.
 run_read_only() {
   local mounts place
-  mounts=$(cut -d ' ' -f 2 /proc/self/mounts | sed 's/\\/\\0/g')
+  # The file of a container's network namespace holds no data.
+  mounts=$(awk '$3 != "nsfs" { print $2 }' /proc/self/mounts | sed 's/\\/\\0/g')
   set -f
   for place in $mounts; do
-    place=$(printf %b "$place")
+    case $place in *\\*) place=$(printf %b "$place") ;; esac
     is_within "$place" "$home/stage" || mount -o remount,bind,ro -- "$place" 2>/dev/null
   done
   [ ! -w "$home" ] || fail "the restore cannot be confined" || return

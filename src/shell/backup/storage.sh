@@ -66,21 +66,35 @@ list_skipped_subdirectories() {
 # A file belongs to one stack or directory only, so that no restore reverts it under the writers of another.
 list_other_data() {
   local name
+  set --
   for name in $(list_data); do
     case $name in
       "$data") ;;
       directory:*) echo "${name#directory:}" ;;
-      *) list_shipped "${name#compose:}" && list_own_binds "${name#compose:}" ;;
+      *) set -- "$@" "${name#compose:}" ;;
     esac
   done
+  list_shipped "$@"
+  list_own_binds "$@"
 }
 
-# Prints the paths in a stack's directory to which it writes.
+# STACK...: prints the name and the directory of each, with a tab between them. It starts no process, because a node may have a hundred.
+list_stack_directories() {
+  local name kind value
+  for name; do
+    while read -r kind value; do
+      [ "$kind" = path ] || continue
+      printf '%s\t%s\n' "$name" "$value"
+      break
+    done <"$state/stack-$name"
+  done 2>/dev/null
+}
+
+# STACK...: prints the paths in their directories to which they write.
 list_own_binds() {
-  local name="$1" directory
-  directory=$(values_of path "$state/stack-$name")
-  directory=$directory awk -F "$tab" -v name="$name" '
-    $3 == name && $5 == "bind" && $6 == "true" && index($8 "/", ENVIRON["directory"] "/") == 1 { print $8 }' "$work/mounts"
+  list_stack_directories "$@" | awk -F "$tab" '
+    FILENAME == "-" { directory[$1] = $2; next }
+    ($3 in directory) && $5 == "bind" && $6 == "true" && index($8 "/", directory[$3] "/") == 1 { print $8 }' - "$work/mounts"
 }
 
 # Prints the mount points of file systems that other machines may use too.
@@ -126,11 +140,15 @@ cover() {
   printf '%s\t%s\t%s\t%s\n' "$key" "$mount" "$source" "$path" >>"$work/covered"
 }
 
-# Prints the paths of the files that rollcall has shipped to a stack's directory.
+# STACK...: prints the paths of the files that rollcall has shipped to their directories.
 list_shipped() {
-  local record="$state/stack-$1"
-  echo "$(values_of path "$record")/.env"
-  [ ! -f "$record.shipped" ] || cut -d ' ' -f 2- "$record.shipped"
+  local name
+  list_stack_directories "$@" | awk -F "$tab" '{ print $2 "/.env" }'
+  for name; do
+    shift
+    [ ! -f "$state/stack-$name.shipped" ] || set -- "$@" "$state/stack-$name.shipped"
+  done
+  [ $# = 0 ] || cut -d ' ' -f 2- "$@"
 }
 
 # A key is a volume's name, a path, or SERVICE:TARGET for a volume without a name.

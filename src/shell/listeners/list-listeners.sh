@@ -34,17 +34,18 @@ RC_ALL
       close(file)
     }
     # The kernel lists the listening TCP sockets first. Each read at the end of that list searches the connections of the
-    # whole machine, so this stops at the last socket. Docker has its resolver on 127.0.0.11.
+    # whole machine, so this stops at the last socket. Docker has its resolver on 127.0.0.11, for both UDP and TCP.
     function read_ports(network, table,  file, protocol, left, line, field, local_end) {
       file = "/proc/" member_of[network] "/net/" table
       protocol = substr(table, 1, 3)
       left = protocol == "tcp" && ((network, table) in in_use) ? in_use[network, table] + 0 : -1
-      if (left == 0) return
+      if (left == 0 || (left == 1 && table == "tcp" && (network in has_resolver))) return
       getline line <file
       while (left-- != 0 && (getline line <file) > 0) {
         split(line, field, " ")
         if (protocol == "tcp" && field[4] != "0A") break
-        if ((protocol == "udp" && field[4] != "07") || field[2] ~ /^0B00007F:/) continue
+        if (field[2] ~ /^0B00007F:/) { has_resolver[network]; continue }
+        if (protocol == "udp" && field[4] != "07") continue
         split(field[2], local_end, ":")
         report(network, field[10], (local_end[1] ~ /^(0+FFFF0000)?......7F$|^0+01000000$/ ? "127.0.0.1:" : "") decimal(local_end[2]) "/" protocol)
       }
@@ -68,7 +69,7 @@ RC_ALL
       for (owner in network_of) print "read", owner
       for (network in member_of) {
         count_sockets(network, "sockstat"); count_sockets(network, "sockstat6")
-        read_ports(network, "tcp"); read_ports(network, "tcp6"); read_ports(network, "udp"); read_ports(network, "udp6")
+        read_ports(network, "udp"); read_ports(network, "udp6"); read_ports(network, "tcp"); read_ports(network, "tcp6")
         read_paths(network)
       }
     }' 2>/dev/null

@@ -4,7 +4,7 @@ import { stackRecordHeader } from "../../../model/node/stack-facts.ts";
 import { HAS_OPENED } from "../../../model/observed/failure-messages.ts";
 import { unitOfOwner } from "../../../model/unit.ts";
 import * as simulated from "../../../simulation/stacks/closed-release.ts";
-import { BACKUP_STEPS, INSTALL_SCRIPT } from "../../backup/backup-operations.ts";
+import { INSTALLING_BACKUP_STEPS } from "../../backup/backup-operations.ts";
 import { defineOperation, type OperationRollback, STAYS } from "../../operations/contract.ts";
 import { quote, quoteWords } from "../../text.ts";
 import {
@@ -20,7 +20,7 @@ import { renderStart } from "../release/start-services.ts";
 import { graceOf, inTurn, open } from "../stack-script.ts";
 import closedReleaseScript from "./closed-release.sh";
 
-const FUNCTIONS = [...CHANGE_FUNCTIONS, BACKUP_STEPS, closedReleaseScript];
+const FUNCTIONS = [...CHANGE_FUNCTIONS, ...INSTALLING_BACKUP_STEPS, closedReleaseScript];
 
 const namesOf = (services: readonly ServiceChange[]): string => quoteWords(...services.map(({ name }) => name));
 
@@ -41,7 +41,7 @@ export const closeStack = defineOperation<ClosedRelease>("close-stack", {
       ...checkNeeds(services),
       ...services.flatMap(noteHiddenFiles),
       `rc_st_store .closed ${quote(override)}`,
-      INSTALL_SCRIPT,
+      "rc_my_install_backup",
       `rc_my_backup begin-release ${quoteWords(`compose:${stack.name}`, storage.join("\n"), ...carried.flatMap(({ mount, key }) => [mount, key]))}`,
       `rc_st_begin ${quote(stackRecordHeader({ ...stack, role }))} no`,
       "rc_st_use_closed_files",

@@ -1,6 +1,6 @@
 import type { StackChange } from "../../../model/node/stack-change.ts";
 import { stackRecordHeader } from "../../../model/node/stack-facts.ts";
-import { BACKUP_STEPS, INSTALL_SCRIPT, RESTORES_DATA, renderPutBack } from "../../backup/backup-operations.ts";
+import { INSTALLING_BACKUP_STEPS, RESTORES_DATA, renderPutBack } from "../../backup/backup-operations.ts";
 import { defineOperation } from "../../operations/contract.ts";
 import { quote, quoteWords } from "../../text.ts";
 import { CHANGE_FUNCTIONS, replaceAll } from "../release/change-stack.ts";
@@ -24,7 +24,7 @@ export const restoreStackData = defineOperation<StackRestore>("restore-stack-dat
     return inTurn([
       open(stack),
       `rc_st_begin ${quote(stackRecordHeader({ ...stack, role }))} no`,
-      INSTALL_SCRIPT,
+      "rc_my_install_backup",
       `rc_my_backup prepare-restore ${quote(data)}`,
       ...(externalVolumes.length === 0 ? [] : [`rc_my_backup create-volumes ${quoteWords(data, ...externalVolumes)}`]),
       ...(paths.length === 0 ? [] : [`rc_my_backup create-paths ${quoteWords(data, ...paths)}`]),
@@ -32,7 +32,7 @@ export const restoreStackData = defineOperation<StackRestore>("restore-stack-dat
       renderPutBack(data),
     ]);
   },
-  functions: [...CHANGE_FUNCTIONS, BACKUP_STEPS],
+  functions: [...CHANGE_FUNCTIONS, ...INSTALLING_BACKUP_STEPS],
   simulate: () => null,
   inverse: () => RESTORES_DATA,
   runsProgram: true,
