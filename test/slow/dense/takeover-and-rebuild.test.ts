@@ -1,7 +1,8 @@
 // Counts the calls of Compose and restic with which one server's stacks are taken over, and brought back after its loss.
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { stackNames } from "../../support/desired/many-stacks.ts";
-import { DenseServer } from "./dense-server.ts";
+import { SCRIPT } from "../data/support/data-fleet.ts";
+import { DenseServer, volumeOf } from "./dense-server.ts";
 
 const NAMES = stackNames(3);
 
@@ -45,14 +46,32 @@ it("a rebuild opens the repository four times for each stack, and says when the 
   await server.data.run(0, "backup", "n1");
   await server.replaceMachine();
 
-  const { restic, output } = await measure("restore", "n1", "--reason", "the server was lost");
+  const { restic, bytes, output } = await measure("restore", "n1", "--reason", "the server was lost");
 
   expect(await server.readData(NAMES)).toEqual(NAMES);
   expect(output).toContain("n1 restored 3 of 3, whose services are back; taking new backups");
   expect(restic).toBe(7 + 4 * NAMES.length);
+  expect(bytes).toBeLessThan(3_800_000);
 
   // Each stack has continued its own succession of IDs, and has saved under the new one.
   const listed = await server.sh("sh /var/lib/rollcall/backup/backup restic snapshots --json --tag complete");
   const saved = JSON.parse(listed).map(({ tags }) => tags.join(" ").replace(/.*compose:(\w+).* id=(\d+)-.*/, "$1 $2"));
   expect(saved.toSorted()).toEqual(NAMES.flatMap((name) => [`${name} 1`, `${name} 2`]));
+});
+
+it("a hundred other stacks add few processes to a backup, which leaves their files out", async () => {
+  const save = () => server.measure(() => server.sh(`${SCRIPT} save compose:s001`));
+  const alone = await save();
+
+  await server.sh(`for number in $(seq 100); do
+directory=${volumeOf("s001")}/other$number; record=/var/lib/rollcall/stack-other$number
+mkdir $directory; touch $directory/.env "$directory/shipped file"
+printf 'stack 1 other\\npath %s\\n' $directory >$record; echo "0 $directory/shipped file" >$record.shipped
+done`);
+  const among = await save();
+
+  expect(among.processes - alone.processes).toBeLessThan(400);
+  const listed = await server.sh(`${SCRIPT} restic ls latest --tag data=compose:s001,complete`);
+  expect(listed).toContain("/other100");
+  expect(listed).not.toMatch(/other\d+\/./);
 });
