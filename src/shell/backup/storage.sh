@@ -80,13 +80,13 @@ list_other_data() {
 
 # STACK...: prints the name and the directory of each, with a tab between them. It starts no process, because a node may have a hundred.
 list_stack_directories() {
-  local name kind value
+  local name line directory
   for name; do
-    while read -r kind value; do
-      [ "$kind" = path ] || continue
-      printf '%s\t%s\n' "$name" "$value"
-      break
+    directory=''
+    while IFS= read -r line; do
+      case $line in 'path '*) directory=${line#path } && break ;; esac
     done <"$state/stack-$name"
+    printf '%s\t%s\n' "$name" "$directory"
   done 2>/dev/null
 }
 

@@ -63,15 +63,16 @@ it("a hundred other stacks add few processes to a backup, which leaves their fil
   const save = () => server.measure(() => server.sh(`${SCRIPT} save compose:s001`));
   const alone = await save();
 
+  // A path may end with a space.
   await server.sh(`for number in $(seq 100); do
-directory=${volumeOf("s001")}/other$number; record=/var/lib/rollcall/stack-other$number
-mkdir $directory; touch $directory/.env "$directory/shipped file"
-printf 'stack 1 other\\npath %s\\n' $directory >$record; echo "0 $directory/shipped file" >$record.shipped
+directory="${volumeOf("s001")}/other$number "; record=/var/lib/rollcall/stack-other$number
+mkdir "$directory"; touch "$directory/.env" "$directory/shipped file"
+printf 'stack 1 other\\npath %s\\n' "$directory" >$record; echo "0 $directory/shipped file" >$record.shipped
 done`);
   const among = await save();
 
   expect(among.processes - alone.processes).toBeLessThan(400);
   const listed = await server.sh(`${SCRIPT} restic ls latest --tag data=compose:s001,complete`);
   expect(listed).toContain("/other100");
-  expect(listed).not.toMatch(/other\d+\/./);
+  expect(listed).not.toMatch(/other\d+ \/./);
 });
