@@ -17,10 +17,18 @@ export function undoFunctions(request: ChangeRequest): string {
     return `${ROLL_BACK}\n${rollbackFunction(request)}\n${stackOf(rollBack)}\nrc_prepare_undo() { :; }\nrc_settle_undo() { rc_run_rollback; }`;
   if (rollbacks.length === 0) return "rc_prepare_undo() { :; }\nrc_settle_undo() { return 1; }";
 
+  // A visit may cover a hundred roles, so the start that their scripts have in common is sent once.
+  const scripts = rollbacks.map((rollback) => ({ rollback, ...undoScript(rollback, request) }));
+  const starts = [...new Set(scripts.map(({ start }) => start))];
+  const preparations = scripts.map(({ rollback, start, rest }) =>
+    prepare(rollback, (file) => storeScript(starts.indexOf(start), rest, file)),
+  );
+
   return `${ROLL_BACK}
 ${rollbackFunction(request)}
+${starts.map(defineStart).join("\n")}
 rc_prepare_undo() {
-${rollbacks.map((rollback) => prepare(rollback, request)).join("\n")}
+${preparations.join("\n")}
 ${rollbacks.some(({ onFailure }) => onFailure) ? RESERVE_SPACE : ""}
 }
 rc_settle_undo() {
@@ -29,14 +37,28 @@ return 1
 }`;
 }
 
+function defineStart(start: string, index: number): string {
+  return `rc_print_undo_start_${index}() { printf '%s\\n' ${quote(start)}; }`;
+}
+
+/** Returns shell that writes a script to a file of the attempt, or else leaves no such file and returns 1. */
+function storeScript(startIndex: number, rest: string, file: string): string {
+  const path = `"$rc_attempt/${file}"`;
+  return `{ rc_print_undo_start_${startIndex} && cat; } >${path} <<'RC_UNDO' || { rm -f -- ${path}; return 1; }
+${rest}
+RC_UNDO`;
+}
+
+type ScriptWriter = (file: string) => string;
+
 /**
  * Returns shell that stores one unit's rollback on the node. All units share the list of started steps through hard
  * links.
  */
-function prepare(rollback: UnitRollback, request: ChangeRequest): string {
+function prepare(rollback: UnitRollback, writeScript: ScriptWriter): string {
   const { unit, afresh, guard, alreadyKept } = rollback;
   const keep = rollback.keep.filter((path) => !alreadyKept?.includes(path));
-  if (alreadyKept !== undefined) return extend(rollback, keep, request);
+  if (alreadyKept !== undefined) return extend(rollback, keep, writeScript);
 
   return `${stackOf(unit)}
 ${afresh ? DROP_EARLIER : COUNT_EARLIER}
@@ -51,9 +73,7 @@ printf '%s\\n' "$rc_boot" >"$rc_begun" || return 1
 else ln -f -- "$rc_begun" "$rc_attempt/begun" || return 1
 fi
 ${appendNotes(rollback.notes ?? [])} || return 1
-cat >"$rc_attempt/do" <<'RC_UNDO' || { rm -f -- "$rc_attempt/do"; return 1; }
-${undoScript(rollback, request)}
-RC_UNDO
+${writeScript("do")}
 ${guard === null ? '[ ! -e "$rc_stack/state" ] || rm -f -- "$rc_stack/state"' : armGuard(unit, guard)}`;
 }
 
@@ -61,7 +81,7 @@ ${guard === null ? '[ ! -e "$rc_stack/state" ] || rm -f -- "$rc_stack/state"' : 
  * Returns shell that extends the rollback of an earlier pass. The boot id is cleared while the script is replaced, so
  * that all steps count as started in between.
  */
-function extend(rollback: UnitRollback, keep: readonly string[], request: ChangeRequest): string {
+function extend(rollback: UnitRollback, keep: readonly string[], writeScript: ScriptWriter): string {
   const { unit, guard } = rollback;
   return `${stackOf(unit)}
 for rc_attempt in "$rc_stack"/[0-9]*-"$rc_run"; do :; done
@@ -70,9 +90,7 @@ for rc_path in ${keep.map(quote).join(" ")}; do
 [ ! -e "$rc_path" ] && [ ! -L "$rc_path" ] || cp -a --parents -- "$rc_path" "$rc_attempt/before" || return 1
 done
 ${appendNotes(rollback.notes ?? [])} || return 1
-cat >"$rc_attempt/do.new" <<'RC_UNDO' || return 1
-${undoScript(rollback, request)}
-RC_UNDO
+${writeScript("do.new")}
 rc_begun=$rc_attempt/begun
 printf '' >"$rc_begun" && rc_flush_disks "$rc_attempt" && mv -f -- "$rc_attempt/do.new" "$rc_attempt/do" || return 1
 { read -r rc_boot </proc/sys/kernel/random/boot_id; } 2>/dev/null

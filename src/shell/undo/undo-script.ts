@@ -11,6 +11,13 @@ import readBegunScript from "./read-begun.sh";
 import rollBackScript from "./roll-back.sh";
 import restoreScript from "./undo-script-restore.sh";
 
+/** A script in two parts, which follow each other on separate lines. */
+export interface UndoScript {
+  /** The functions, which are the same for rollbacks with the same kinds of operation. */
+  readonly start: string;
+  readonly rest: string;
+}
+
 /**
  * Returns the self-contained script that rolls back one visit. It is one brace group, so a truncated file runs nothing.
  * Each part is idempotent, and a failure does not stop the others. After a reboot, all steps count as started.
@@ -18,7 +25,7 @@ import restoreScript from "./undo-script-restore.sh";
  * It exits 0 on success, 1 if a part failed, and 3 if it did nothing because an old package version is unavailable or a
  * release has opened.
  */
-export function undoScript(rollback: UnitRollback, request: ChangeRequest): string {
+export function undoScript(rollback: UnitRollback, request: ChangeRequest): UndoScript {
   const { unit, operations } = rollback;
   const all = operations.map(({ operation }) => operation);
   const functions = operationFunctions(all.flatMap((operation) => (isOwn(operation) ? NEEDED : [operation])));
@@ -31,7 +38,7 @@ export function undoScript(rollback: UnitRollback, request: ChangeRequest): stri
       : [],
   );
 
-  return `{ main() {
+  const start = `{ main() {
 exec </dev/null
 PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C
 export PATH LC_ALL
@@ -42,8 +49,8 @@ cd /
 ${portableTools}
 ${operationLibrary(Math.ceil(request.stepTimeoutMs / 1000))}
 ${functions}
-${RESTORE}
-${bodies.join("\n")}
+${RESTORE}`;
+  const rest = `${bodies.join("\n")}
 ${READ_BEGUN}
 ${wanted.join("\n")}
 ${withUndoneRecord(calls.join("\n"), rollback, request)}
@@ -51,6 +58,7 @@ ${restoreOwned(ownerOf(unit), request.fence.authority?.fleet)}
 exit "$rc_bad"
 }
 main "$@"; }`;
+  return { start, rest };
 }
 
 const NEEDED = [{ do: "remove-file", path: "/" } as const, { do: "reload-daemon", user: null } as const];

@@ -33,12 +33,13 @@ docker compose up -d --wait; cp /run/declared compose.yaml`);
   const [first, second, third] = await listStarts();
 
   server.declare(NAMES);
-  const { compose, output } = await measure("reconcile");
+  const { compose, bytes, output } = await measure("reconcile");
 
   expect(await listStarts()).toEqual([first, second, expect.not.stringContaining(third)]);
   expect(output.match(/converged: role:\w+/g)).toEqual(["converged: role:s001", "converged: role:s002"]);
   expect(compose.filter((call) => call.includes(" -p s001 "))).toHaveLength(5);
   expect(compose.filter((call) => call.includes(" up -d "))).toEqual([expect.stringContaining(" -p s003 ")]);
+  expect(bytes).toBeLessThan(1_400_000);
 });
 
 it("a rebuild opens the repository four times for each stack, and says when the services are back", async () => {

@@ -2,10 +2,12 @@ import { readFileSync } from "node:fs";
 import { vi } from "vitest";
 import { parse } from "yaml";
 import { MemoryTransport } from "../../../src/adapters/memory/memory-transport.ts";
+import { quote } from "../../../src/kit/quote.ts";
 import type { ChangeRequest } from "../../../src/model/node/node-operation.ts";
 import { RESOURCE_CATALOGUE } from "../../../src/resources/index.ts";
 import { bootScript } from "../../../src/shell/boot.ts";
 import { changeScript, confirmScript, observeScript } from "../../../src/shell/requests.ts";
+import { undoScript } from "../../../src/shell/undo/undo-script.ts";
 import { putFile } from "../../../src/simulation/files/file-operations.ts";
 import { RecurringDesk } from "../units/recurring-desk.ts";
 import { deskWith } from "../units/upgrade-desk.ts";
@@ -62,14 +64,15 @@ export async function realScripts(): Promise<RealScript[]> {
 
 /** A change writes its rollbacks and their guard to the node, where they run as scripts of their own. */
 function scriptsOf(name: string, request: ChangeRequest): RealScript[] {
-  const written: RealScript[] = [];
-  const change = changeScript(request, SETTING).replace(
-    /(<<'(RC_UNDO|RC_GUARD)'.*\n)([\s\S]*?)^\2$/gm,
-    (_all, start, end, text) => {
-      written.push({ name: `${name} ${end === "RC_UNDO" ? "rollback" : "guard"}`, text });
-      return start + end;
-    },
-  );
+  const rollbacks = (request.rollbacks ?? []).map((rollback) => undoScript(rollback, request));
+  const written = rollbacks.map(({ start, rest }) => ({ name: `${name} rollback`, text: `${start}\n${rest}\n` }));
+
+  let change = changeScript(request, SETTING);
+  for (const { start } of rollbacks) change = change.replace(quote(start), "''");
+  change = change.replace(/(<<'(RC_UNDO|RC_GUARD)'.*\n)([\s\S]*?)^\2$/gm, (_all, start, end, text) => {
+    if (end === "RC_GUARD") written.push({ name: `${name} guard`, text });
+    return start + end;
+  });
   return [
     { name: `${name} check`, text: observeScript(request.queries, SETTING) },
     { name: `${name} change`, text: change },
