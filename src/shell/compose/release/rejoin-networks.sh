@@ -5,6 +5,7 @@
 # after the steps names a container that is still cut off.
 rc_st_rejoin_followers() {
   local owner_stack="$rc_st_name" all id stack service
+  rc_st_may_have_followers || return 0
   all=$(rc_st_inspect) || return 0
   printf '%s\n' "$all" | rc_st_list_followers | while read -r id stack service; do
     case "${rc_st_rejoined-} " in *" $stack/$service "*) continue ;; esac
@@ -14,6 +15,23 @@ rc_st_rejoin_followers() {
     rc_st_rejoin "$id" "$service" "$owner_stack" </dev/null
   done
   return 0
+}
+
+# Fails if no container uses another's network. That is fixed at its creation, so a run asks about each only once.
+rc_st_may_have_followers() {
+  local note="$rc_state/runs/${rc_run:--}/unjoined" ids known id modes
+  ids=$(rc_ct ps -aq --filter label=com.docker.compose.project) || return 0
+  known=$(cat -- "$note" 2>/dev/null)
+  set --
+  for id in $ids; do
+    case $known in *"$id"*) ;; *) set -- "$@" "$id" ;; esac
+  done
+  [ $# != 0 ] || return 1
+
+  modes=$(rc_ct container inspect -f '{{.HostConfig.NetworkMode}}' "$@" 2>/dev/null) || return 0
+  case $modes in *container:*) return 0 ;; esac
+  { printf '%s\n' "$@" >>"$note"; } 2>/dev/null
+  return 1
 }
 
 # A container has an error if the engine or a restore has tried to start it while its network's owner was gone.
