@@ -1,4 +1,3 @@
-import { beginListingProcesses, endListingProcesses } from "../fleet/started-processes.ts";
 // Wall time of the same work with several tools on the same real nodes. docs/benchmarks.md has the method.
 
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
@@ -7,6 +6,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { startFleet } from "../fleet/fleet.ts";
 import { serviceResources } from "../fleet/resources/two-services.ts";
+import { beginListingProcesses, endListingProcesses } from "../fleet/started-processes.ts";
 import { listBuilds } from "./builds.ts";
 import { withLatency } from "./latency.ts";
 import { BENCH_TIMEOUT_MS, LOGIN, median, RUNS } from "./measured-fleet.ts";
