@@ -39,17 +39,6 @@ export function runGitSync(
   return { code: status, out: stdout ?? Buffer.alloc(0), err: String(stderr ?? error?.message), timedOut: false };
 }
 
-/**
- * Disables simple-git's checks on variables that name a program or setting. Editors and runners set many of them, and
- * they come from the user's own environment, never from a repository.
- */
-const CALLERS_SETTINGS = Object.fromEntries(
-  `Alias AskPass CommandBinaries ConfigEnvCount ConfigPaths CredentialHelper DiffExternal DiffTextConv Editor Filter FsMonitor
-  GitProxy GpgProgram HooksPath Include MergeDriver Pager ProtocolOverride SshCommand Submodule TemplateDir UrlRewrite`
-    .split(/\s+/)
-    .map((what) => [`allowUnsafe${what}`, true]),
-);
-
 /** Runs git with extra `name=value` settings, and kills it if it prints nothing for `limitMs`. */
 export async function runGitWithTimeout(
   directory: string,
@@ -63,8 +52,11 @@ export async function runGitWithTimeout(
 
   const git = simpleGit({
     baseDir: directory,
+    // simple-git refuses or warns about variables and settings that it does not know to be harmless. These come from
+    // rollcall or from the user's own environment, never from a repository.
     allowEnvironment: Object.keys(environment),
-    unsafe: CALLERS_SETTINGS,
+    allowConfig: ["*"],
+    unsafe: { allowUnsafeConfigEnvCount: true },
     config: [...settings],
     timeout: { block: limitMs },
     completion: { onClose: true, onExit: false },

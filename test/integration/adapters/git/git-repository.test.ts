@@ -267,6 +267,27 @@ describe("gitRepository.status", () => {
     expect(await gitRepository(fleet.root).main()).toEqual({ branch: "origin/main", commit });
   });
 
+  it.each([
+    { GIT_CONFIG_COUNT: "1", GIT_CONFIG_KEY_0: "http.sslCAInfo", GIT_CONFIG_VALUE_0: "/dev/null" },
+    { GIT_CONFIG_COUNT: "1", GIT_CONFIG_KEY_0: "gpg.ssh.allowedSignersFile", GIT_CONFIG_VALUE_0: "/dev/null" },
+    { GIT_CONFIG_COUNT: "1", GIT_CONFIG_KEY_0: "credential.helper", GIT_CONFIG_VALUE_0: "cache" },
+    { GIT_CONFIG_PARAMETERS: "'http.proxy'=''" },
+    { GIT_CONFIG_SYSTEM: "/dev/null", GIT_SSH: "false", GIT_EDITOR: "true", PAGER: "cat" },
+  ])("main() neither refuses nor warns about the caller's %j", async (given) => {
+    const [fleet, upstream] = [gitFleet(), gitFleet()];
+    const commit = upstream.commit({ "roster/fleet.yaml": "version: 2\n" });
+    fleet.git("remote", "add", "origin", upstream.root);
+    for (const [name, value] of Object.entries(given)) vi.stubEnv(name, value);
+    const warnings = vi.spyOn(process, "emitWarning");
+    onTestFinished(() => {
+      vi.unstubAllEnvs();
+      warnings.mockRestore();
+    });
+
+    expect(await gitRepository(fleet.root).main()).toEqual({ branch: "origin/main", commit });
+    expect(warnings).not.toHaveBeenCalled();
+  });
+
   it("the askpass script of VS Code gets its variables through both filters, and no other variable does", () => {
     const script = `import { isolateEnvironment } from "./src/adapters/system/environment.ts";
 import { gitProcessEnvironment } from "./src/adapters/git/git-environment.ts";
