@@ -2,7 +2,7 @@ import { AS_TERMINALS_USER } from "../../../../src/model/node/terminals.ts";
 import { quote } from "../../../../src/shell/text.ts";
 
 /**
- * Lines of rollcall's scripts that just-bash 3.4.2 mishandles. They can be dropped, because a simulated shell has no
+ * Lines of rollcall's scripts that just-bash mishandles. They can be dropped, because a simulated shell has no
  * stdin or descriptors that a child could inherit.
  */
 const MEANINGLESS: readonly RegExp[] = [
@@ -56,9 +56,20 @@ const IN_HEX = /\bod -An -v -tx1 -N20\b/g;
 /** just-bash cannot run the awk program that finds manual edits, so embedded nodes save no copies. */
 const SAVE_COPIES = /^if rc_save_overwritten && /gm;
 
+/** The start of a rollback script arrives as one quoted word. */
+const QUOTED_SCRIPT = /^(rc_print_undo_start_\d+\(\)) \{ printf '%s\\n' '((?:[^']|'\\'')*)'; \}$/gm;
+
+/** Returns the script with its quoted scripts in here-documents, where a rewritten line may contain quotes. */
+function withUnquotedScripts(script: string): string {
+  return script.replace(
+    QUOTED_SCRIPT,
+    (_all, name: string, text: string) => `${name} { cat <<'RC_START'\n${text.replaceAll("'\\''", "'")}\nRC_START\n}`,
+  );
+}
+
 /** Rewrites the lines of a script that just-bash cannot run, and leaves all others unchanged. */
 export function adaptScript(script: string): string {
-  return MEANINGLESS.reduce((text, line) => text.replace(line, ":"), script)
+  return MEANINGLESS.reduce((text, line) => text.replace(line, ":"), withUnquotedScripts(script))
     .replace(ON_FIVE, (_all, line: string, _end, text: string) => `rc_my_reader=${quote(given(line) + text)}\n${line}`)
     .replace(CASE, adaptCase)
     .replace(FOR_PARAMETERS, 'for $1 in "$@"; do')
