@@ -41,10 +41,13 @@ function defineStart(start: string, index: number): string {
   return `rc_print_undo_start_${index}() { printf '%s\\n' ${quote(start)}; }`;
 }
 
-/** Returns shell that writes a script to a file of the attempt, or else leaves no such file and returns 1. */
+/**
+ * Returns shell that writes a script to a file of the attempt, or else leaves no such file and returns 1. It writes in
+ * a subshell, because a limit on file size kills the process that exceeds it.
+ */
 function storeScript(startIndex: number, rest: string, file: string): string {
   const path = `"$rc_attempt/${file}"`;
-  return `{ rc_print_undo_start_${startIndex} && cat; } >${path} <<'RC_UNDO' || { rm -f -- ${path}; return 1; }
+  return `(rc_print_undo_start_${startIndex} && cat) >${path} <<'RC_UNDO' || { rm -f -- ${path}; return 1; }
 ${rest}
 RC_UNDO`;
 }
