@@ -53,7 +53,9 @@ export function listHoldersWithDown({ secret, plans }: SharedSecret, context: Pl
 
     return cells.flatMap(({ node, state: standing }): Holder | [] => {
       const isManaged = standing === "applied" || standing === "pending";
-      if (!isManaged || !markerOf(unit.id, node, context)?.proved || plan.replaced?.includes(node)) return [];
+      // A machine that was restored from an image has a new identity, but still has the earlier value.
+      const isEmpty = plan.replaced?.includes(node) && !lacksValue({ plan, node }, secret, context);
+      if (!isManaged || !markerOf(unit.id, node, context)?.proved || isEmpty) return [];
 
       const isDown = facts.get(node)?.down === true;
       if (leavingNodes(unit, secret, state)?.has(node))
@@ -75,6 +77,10 @@ function verificationTime({ id }: Unit, node: string, context: PlanContext): num
 }
 
 /** Returns whether the node's last check has found an earlier value of the secret. */
-export function lacksValue({ plan, node }: Holder, secret: string, context: PlanContext): boolean {
+export function lacksValue(
+  { plan, node }: Pick<Holder, "plan" | "node">,
+  secret: string,
+  context: PlanContext,
+): boolean {
   return rotatedOn(node, plan.unit, context).map(withoutRevision).includes(withoutRevision(secret));
 }

@@ -46,7 +46,7 @@ export function findWaitingSetters(plans: readonly UnitPlan[], context: PlanCont
 
     const due = new Map(shared.plans.map((plan) => [plan, new Set(changedNodes(plan, context))]));
     const byStage = groupBy(listHoldersWithDown(shared, context), ({ node }) => context.staging.stageOf.get(node));
-    return [...byStage.values()].flatMap((all) => {
+    return [...byStage.values()].map(withFirstSettersOnly).flatMap((all) => {
       const holders = all.filter(({ isDown }) => !isDown);
       // A visit that a run left unfinished has to be judged, whatever else waits.
       const changing = holders.filter(({ plan, node }) => due.get(plan)?.has(node) && !plan.open.has(node));
@@ -67,6 +67,14 @@ export function findWaitingSetters(plans: readonly UnitPlan[], context: PlanCont
     });
   });
   return { waits: found.flatMap(({ waits }) => waits), unread: found.flatMap(({ unread }) => unread) };
+}
+
+/** A role that comes after a setter is its client, even if it has a command with the secret or clients of its own. */
+function withFirstSettersOnly(holders: readonly Holder[]): readonly Holder[] {
+  const setters = new Set(holders.filter(({ isSetter }) => isSetter).map(({ plan }) => plan.unit.id));
+  return holders.map((holder) =>
+    predecessorsOf(holder.plan.unit).some((id) => setters.has(id)) ? { ...holder, isSetter: false } : holder,
+  );
 }
 
 /** A database whose nodes are all marked down may still serve, with the old value. */
@@ -155,7 +163,9 @@ function findEarlyClients(
 
   const since = findFirstSighting(holders, secret, context);
   const involved = holders.filter(({ plan }) => plan.unit === unit || clients.some((client) => client.plan === plan));
-  if (involved.some((holder) => hasValue(holder, { secret, since }, context))) return [];
+  // A new or rebuilt client gets the new value although the setter does not have it.
+  const witnesses = involved.filter((holder) => holder.plan.unit === unit || hasRotated(holder, secret, context));
+  if (witnesses.some((holder) => hasValue(holder, { secret, since }, context))) return [];
 
   const nodes = own.filter((holder) => needsValue(holder, secret, context)).map(({ node }) => node);
   return nodes.length === 0 ? [] : waitForSetter(clients, unit, nodes);

@@ -365,6 +365,62 @@ describe.each(["env", "age"])("with an %s secret", (kind) => {
     });
   });
 
+  describe("a role that comes after the database is only a client", () => {
+    const rolesOf = { db: ["db"], w1: ["app"], k1: ["worker"] };
+
+    it("and holds nobody while it is marked down", async () => {
+      const app = { rollout: { after: ["role:db", "role:worker"] } };
+      const team = await start({ app, others: { worker: AFTER }, rolesOf });
+      team.markDown("k1");
+      await team.rotate("new");
+      expect(team.values()).toEqual(["new", "new", "old"]);
+    });
+
+    it.each([
+      ["has had another release", (team) => team.edit("db", { resources: [holding({ PW, TAG: "2" })] })],
+      ["is marked down", (team) => team.markDown("db")],
+    ])("and follows a rotated database that %s since", async (_, happen) => {
+      const team = await start({ app: AFTER, others: { worker: { ...SETTING, ...AFTER } }, rolesOf });
+      await team.desk.signal("pause", "role:app");
+      team.cutOff("k1");
+      await team.rotate("new");
+      await team.desk.signal("start", "role:db", { reason: "leaked" });
+      await team.desk.reconcile();
+      happen(team);
+      await team.desk.reconcile();
+      expect(team.values()).toEqual(["new", "old", "old"]);
+
+      team.cutOff();
+      await team.desk.reconcile();
+      expect(team.values()).toEqual(["new", "old", "new"]);
+    });
+  });
+
+  it("a client that joins does not end the others' wait for a database that is marked down", async () => {
+    const team = await start({ app: AFTER });
+    team.markDown("db");
+    await team.rotate("new");
+    team.addClient("w3");
+    await team.desk.reconcile();
+    await team.desk.reconcile();
+    expect(team.values().slice(0, 3)).toEqual(["old", "old", "old"]);
+  });
+
+  it.each(["db", "w1"])(
+    "the database waits for a paused client although %s was restored from an image",
+    async (name) => {
+      const team = await start({ app: AFTER, rolesOf: { db: ["db"], w1: ["app"] } });
+      await team.desk.signal("pause", "role:app");
+      const fresh = debianNode({ name: "another" });
+      const restored = team.desk.nodes.get(name);
+      for (const [key, value] of Object.entries(fresh)) if (typeof value === "string") restored[key] = value;
+      putFile(restored, "/etc/machine-id", contentText(fresh.files.get("/etc/machine-id").content));
+      await team.desk.audit();
+      await team.rotate("new");
+      expect(team.values()).toEqual(["old", "old"]);
+    },
+  );
+
   it.each([
     ["is unreachable", (team) => team.cutOff("db"), (team) => team.cutOff()],
     ["is marked down", (team) => team.markDown("db"), (team) => team.merge(team.node("db"))],
