@@ -35,6 +35,7 @@ export function findJobFault({ name, user }: UnitName, fact: UnitFact, { units }
 function hasLastRunFailed(job: UnitFact): boolean {
   if (job.activeState === "failed") return true;
   if (job.subState.startsWith("auto-restart")) return job.result !== "success";
-  // systemd restarts a oneshot only after a failure.
-  return isOneshotRunning(job) ? job.restarts > 0 : isCrashLooping(job);
+  if (!isOneshotRunning(job)) return isCrashLooping(job);
+  // systemd restarts a oneshot only after a failure, and runs ExecStartPost= only after a success.
+  return job.restarts > 0 && job.subState !== "start-post";
 }

@@ -21,6 +21,7 @@ it.each([
   ["has run for long since its restart", CALENDAR, { ...DAEMON, activeForMs: 3_600_000 }, undefined],
   ["waits for its restart after a success", CALENDAR, { ...WAITS, type: "simple" }, undefined],
   ["has succeeded on a retry", CALENDAR, { activeState: "inactive", subState: "dead", restarts: 2 }, undefined],
+  ["runs ExecStartPost= after a retry", CALENDAR, { ...RUNS, subState: "start-post", restarts: 1 }, undefined],
   ["runs for the first time", AFTER_END, RUNS, undefined],
   ["remains active, while its timer waits for its end", AFTER_END, REMAINS, "job-blocked"],
   ["remains active, and is meant to run once", ONCE, REMAINS, undefined],
