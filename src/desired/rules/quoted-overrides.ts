@@ -55,7 +55,8 @@ function listLookalikes({ source, value: { vars } }: VariableLayer): readonly Lo
 
     if (NUMBER_OR_BOOLEAN.test(value) && isQuotedScalar(value, source, ["vars", ...path]))
       return [{ path, text: value, types: ["number", "boolean"] }];
-    return LIST_OR_MAP.test(value) && !TEMPLATE.test(value) ? [{ path, text: value, types: ["list", "map"] }] : [];
+    const looksLikeCollection = LIST_OR_MAP.test(value.trim()) && !TEMPLATE.test(value);
+    return looksLikeCollection ? [{ path, text: value, types: ["list", "map"] }] : [];
   };
   return search(vars, []);
 }
@@ -63,6 +64,7 @@ function listLookalikes({ source, value: { vars } }: VariableLayer): readonly Lo
 function typeAt(value: TemplateValue | undefined, [key, ...rest]: YamlPath): string {
   if (value === undefined) return "undefined";
   if (isList(value)) return key === undefined ? "list" : typeAt(value[Number(key)], rest);
+  if (isMap(value) && "secret_ref" in value) return "secret";
   if (isMap(value)) return key === undefined ? "map" : typeAt(value[key], rest);
   return key === undefined ? typeof value : "undefined";
 }

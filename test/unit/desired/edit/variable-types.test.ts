@@ -87,6 +87,8 @@ describe("quoted text that overrides a variable", () => {
     ["[80]", "all", 0],
     ["[80]", '"{{ [1, 2] }}"', 0],
     ["a", '"a,b"', 0],
+    ['{ secret_ref: "env:PW" }', '"a,b"', 0],
+    ["[80]", '"[80]\\n"', 1],
   ])("the default %s and the node's %s get %i warnings", (inRole, inNode, count) => {
     expect(warnings(fleet(`v: ${inRole}`, `vars: { v: ${inNode} }\n`))).toHaveLength(count);
   });
