@@ -34,7 +34,8 @@ export async function describeReplacedMachines(
     const own = [...node.aliases, node.name].flatMap((name) => byName.get(name) ?? []);
     for (const [index, next] of own.entries()) {
       const last = own[index - 1];
-      const isNewMachine = last !== undefined && last.machine !== next.machine;
+      // Attempts are ordered by generation, so a new machine's rollback stands among those of the earlier machine.
+      const isNewMachine = last !== undefined && !own.slice(index).some(({ machine }) => machine === last.machine);
       const isAfterTarget = next.generation > target.latest.generation;
       if (!isNewMachine || !isAfterTarget) continue;
 
