@@ -161,13 +161,20 @@ export class StageRecord {
 
   /**
    * A pin covers the commits after its target: all of them during the hold, and those before the merge that ended it. After
-   * `start` it covers what its node had, which is the release `from` or a later commit that changed only peers or `secrets`.
+   * `start` it covers what its node had: the release `from`, a later commit that changed only peers or `secrets`, or the one
+   * of its last visit, with which a rebuilt machine was installed, for example.
    */
-  async #covers({ from, to, secrets }: RollbackPin, commit: string, end: LoggedRollback | undefined): Promise<boolean> {
+  async #covers(pin: RollbackPin, commit: string, end: LoggedRollback | undefined): Promise<boolean> {
+    const { from, to, secrets } = pin;
     if (from === null || !(await this.#isBefore(to.commit, commit))) return false;
     if (end === undefined) return true;
     if (end.endedWith !== null) return this.#isBefore(commit, end.endedWith);
-    return !(await this.#isBefore(secrets, commit)) || !(await this.#isBefore(from.commit, commit));
+
+    const visit = this.#visitOf(pin.node, pin.visit);
+    const isOfLastVisit = this.attemptsAt(commit).some(
+      ({ node, runId, result }) => result === "verified" && this.#visitOf(node, runId) === visit,
+    );
+    return isOfLastVisit || !(await this.#isBefore(secrets, commit)) || !(await this.#isBefore(from.commit, commit));
   }
 
   /** Each pin names the node's last visit before its request, so a later one in the same log has followed `start`. */

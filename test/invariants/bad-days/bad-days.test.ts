@@ -5,7 +5,7 @@ import { People } from "./people.ts";
 const FIRST = Number(process.env.BAD_DAY_SEED ?? SEARCH_SEED);
 const COUNT = Number(process.env.BAD_DAYS ?? (isDeep ? 100 : 8));
 /** These seeds have found a fault, so they always run. */
-const REGRESSIONS = [44, 55, 68, 76, 20_821_038];
+const REGRESSIONS = [44, 55, 68, 76, 20_821_038, 20_823_054, 20_823_055];
 
 async function play(people: People, judge = () => {}): Promise<People> {
   try {
