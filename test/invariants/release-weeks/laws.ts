@@ -30,6 +30,8 @@ interface Fault {
   readonly fixes: number[];
   /** The parts that were never released to the role, and so may be other names of this one. */
   readonly unreleased: readonly string[];
+  /** Set if only another image of the restored code was rolled back. That excuses a review, but does not require one. */
+  readonly isRebuild: boolean;
 }
 
 const zero = () => ({ TAG: 0, WEB: 0 });
@@ -91,19 +93,20 @@ export class ReleaseLaws {
     for (const part of PARTS) if (facts.declared[part] < before[part]) facts.reverted.add(`${part} ${before[part]}`);
   }
 
-  noteRollback(role: string, from: Codes, to: Codes): void {
+  noteRollback(role: string, from: Codes, to: Codes, rebuilt: readonly string[]): void {
     this.rollbacks += 1;
     Object.assign(this.roles[role], { lastRollback: this.rollbacks, isPinned: true });
     const unreleased = PARTS.filter((name) => this.roles[role].highest[name] === 0);
-    for (const part of PARTS.filter((name) => from[name] > to[name]))
+    for (const part of PARTS.filter((name) => from[name] > to[name] || rebuilt.includes(name)))
       this.#faults.push({
         role,
         part,
         from: from[part],
-        to: to[part],
+        to: rebuilt.includes(part) ? to[part] - 1 : to[part],
         rollback: this.rollbacks,
         fixes: [],
         unreleased,
+        isRebuild: rebuilt.includes(part),
       });
   }
 
@@ -133,7 +136,7 @@ export class ReleaseLaws {
 
     this.require(code >= Math.min(deployed[part], replaced[part]), "nothing goes backward unread", detail);
     this.require(!reverted.has(`${part} ${code}`), "a revert holds", detail);
-    for (const fault of faults.filter((found) => found.part === part)) {
+    for (const fault of faults.filter((found) => found.part === part && !found.isRebuild)) {
       const isClear = !mayContain(fault, code);
       if (fault.role !== role) this.require(isClear, "a rollback holds in other roles", detail);
       else this.require(isClear && reviewed[part] >= fault.rollback, "a rollback holds in its role", detail);

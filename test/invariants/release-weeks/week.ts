@@ -52,6 +52,7 @@ type Job = WeekBuild & Commit;
 
 const readCodes = (text: string): Codes =>
   Object.fromEntries(PARTS.map((part) => [part, Number(new RegExp(`${part}\\W+c(\\d+)`).exec(text)[1])]));
+const readTag = (text: string, part: string): string => new RegExp(`${part}\\W+(c[\\d-]+)`).exec(text)[1];
 const nameJob = ({ role, parts, tag }: Job) => `${role} ${parts.join("+")}=${tag}`;
 
 /** A team that releases two images to two roles. Odd seeds keep the application in the fleet's repository. */
@@ -315,7 +316,11 @@ export class Week implements GitHubListener {
       this.log.push(`rollback of ${role}`);
 
       const [{ from, to }] = logged.get(`role:${role}`)[0].request.pins;
-      this.laws.noteRollback(role, ...[from ?? to, to].map(({ commit }) => readCodes(this.#readMain(role, commit))));
+      const texts = [from ?? to, to].map(({ commit }) => this.#readMain(role, commit));
+      const [undone, restored] = texts.map(readCodes);
+      const isRebuilt = (part: string) =>
+        undone[part] === restored[part] && readTag(texts[0], part) !== readTag(texts[1], part);
+      this.laws.noteRollback(role, undone, restored, PARTS.filter(isRebuilt));
     }
   }
 
