@@ -8,7 +8,7 @@ import { assignmentIn } from "../../units/assignment-in.ts";
 import type { Unit } from "../../units/contract.ts";
 import { isRotationReleased } from "../record/overridden-gate.ts";
 import { describeClientObstacle } from "./client-obstacle.ts";
-import { changedNodes, predecessorsOf } from "./companions.ts";
+import { changedNodes } from "./companions.ts";
 import type { FleetPlan, UnitPlan } from "./fleet-plan.ts";
 import { type PlanContext, planContext } from "./plan-context.ts";
 import { type Holder, lacksValue, listHolders, listSharedSecrets, type SharedSecret } from "./shared-secrets.ts";
@@ -57,16 +57,11 @@ function forecastSecret(shared: SharedSecret, input: ForecastInput, context: Pla
   const isNew = (holder: Holder): boolean => hadOtherValue(holder, secret, input);
   const lacking = holders.filter((holder) => holder.isLeaving || isNew(holder) || lacksValue(holder, secret, context));
 
-  // A client can pass the secret to a command too. Of two such roles, the one that goes first sets it.
   const candidates = groupBy(
     lacking.filter(({ isSetter }) => isSetter),
     ({ plan }) => plan,
   );
-  const isFirst = ({ unit }: UnitPlan): boolean =>
-    !holders.some(({ plan, isSetter }) => isSetter && predecessorsOf(unit).includes(plan.unit.id));
-  const setters = [...candidates].filter(
-    ([plan, own]) => isFirst(plan) && (own.some(isNew) || changedNodes(plan, context).length > 0),
-  );
+  const setters = [...candidates].filter(([plan, own]) => own.some(isNew) || changedNodes(plan, context).length > 0);
 
   const stageOf = ({ node }: Holder): string | null =>
     context.state.fleet.stages[context.staging.stageOf.get(node) ?? -1]?.name ?? null;

@@ -47,7 +47,7 @@ export function listHolders(shared: SharedSecret, context: PlanContext): readonl
 
 export function listHoldersWithDown({ secret, plans }: SharedSecret, context: PlanContext): readonly Holder[] {
   const { state, facts } = context;
-  return plans.flatMap((plan) => {
+  const holders = plans.flatMap((plan) => {
     const { unit, cells } = plan;
     const isFollowed = plans.some((other) => predecessorsOf(other.unit).includes(unit.id));
 
@@ -68,6 +68,15 @@ export function listHoldersWithDown({ secret, plans }: SharedSecret, context: Pl
       return { plan, node, isDown, isSetter, verifiedAt: verificationTime(unit, node, context) };
     });
   });
+  return withFirstSettersOnly(holders);
+}
+
+/** A role that comes after a setter is its client, even if it has a command with the secret or clients of its own. */
+function withFirstSettersOnly(holders: readonly Holder[]): readonly Holder[] {
+  const setters = new Set(holders.filter(({ isSetter }) => isSetter).map(({ plan }) => plan.unit.id));
+  return holders.map((holder) =>
+    predecessorsOf(holder.plan.unit).some((id) => setters.has(id)) ? { ...holder, isSetter: false } : holder,
+  );
 }
 
 function verificationTime({ id }: Unit, node: string, context: PlanContext): number | null {

@@ -46,7 +46,7 @@ export function findWaitingSetters(plans: readonly UnitPlan[], context: PlanCont
 
     const due = new Map(shared.plans.map((plan) => [plan, new Set(changedNodes(plan, context))]));
     const byStage = groupBy(listHoldersWithDown(shared, context), ({ node }) => context.staging.stageOf.get(node));
-    return [...byStage.values()].map(withFirstSettersOnly).flatMap((all) => {
+    return [...byStage.values()].flatMap((all) => {
       const holders = all.filter(({ isDown }) => !isDown);
       // A visit that a run left unfinished has to be judged, whatever else waits.
       const changing = holders.filter(({ plan, node }) => due.get(plan)?.has(node) && !plan.open.has(node));
@@ -67,14 +67,6 @@ export function findWaitingSetters(plans: readonly UnitPlan[], context: PlanCont
     });
   });
   return { waits: found.flatMap(({ waits }) => waits), unread: found.flatMap(({ unread }) => unread) };
-}
-
-/** A role that comes after a setter is its client, even if it has a command with the secret or clients of its own. */
-function withFirstSettersOnly(holders: readonly Holder[]): readonly Holder[] {
-  const setters = new Set(holders.filter(({ isSetter }) => isSetter).map(({ plan }) => plan.unit.id));
-  return holders.map((holder) =>
-    predecessorsOf(holder.plan.unit).some((id) => setters.has(id)) ? { ...holder, isSetter: false } : holder,
-  );
 }
 
 /** A database whose nodes are all marked down may still serve, with the old value. */

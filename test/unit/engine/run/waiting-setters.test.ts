@@ -376,6 +376,13 @@ describe.each(["env", "age"])("with an %s secret", (kind) => {
       expect(team.values()).toEqual(["new", "new", "old"]);
     });
 
+    it("so start records no release of a password for it", async () => {
+      const team = await start({ app: AFTER, others: { worker: { ...SETTING, ...AFTER } }, rolesOf });
+      team.store("new");
+      const started = await team.desk.signal("start", "role:worker", { reason: "leaked" });
+      expect(started.document.recorded, started.text).not.toBe(true);
+    });
+
     it.each([
       ["has had another release", (team) => team.edit("db", { resources: [holding({ PW, TAG: "2" })] })],
       ["is marked down", (team) => team.markDown("db")],
@@ -498,6 +505,15 @@ describe.each(["env", "age"])("with an %s secret", (kind) => {
         await team.desk.reconcile();
         team.store("new");
         expect(await team.findings()).toEqual([expect.stringMatching(GAP)]);
+      });
+
+      it("does not take a client with a command for the database while that is marked down", async () => {
+        const rolesOf = { db: ["db"], w1: ["app"], k1: ["worker"] };
+        const team = await start({ app: AFTER, others: { worker: { ...SETTING, ...AFTER } }, rolesOf });
+        team.markDown("db");
+        await team.desk.reconcile();
+        team.store("new");
+        expect(await team.findings()).toEqual([]);
       });
 
       it("predicts the wait for a client that cannot follow", async () => {
