@@ -6,9 +6,9 @@ const COUNT = Number(process.env.RELEASE_WEEKS ?? (isDeep ? 500 : 0));
 /**
  * With the two stories, these break every law in 0.8.0. In week 269, a repeated revert leaves an empty commit. In week
  * 491, main moves just before a plan fails. In week 20821397, a revert ends the conflict of a pull request. In week
- * 20823053, a rebuild of the same code is rolled back.
+ * 20823053, a rebuild of the same code is rolled back. In week 20823332, a job meets the hold of a run in progress.
  */
-const SAMPLE = [1, 6, 22, 32, 44, 269, 491, 20821397, 20823053];
+const SAMPLE = [1, 6, 22, 32, 44, 269, 491, 20821397, 20823053, 20823332];
 const SEEDS = COUNT === 0 ? SAMPLE : Array.from({ length: COUNT }, (_, index) => SEARCH_SEED + index);
 
 it.each(SEEDS)("the laws of releases hold in week %i", async (seed) => {

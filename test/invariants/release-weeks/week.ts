@@ -75,6 +75,8 @@ export class Week implements GitHubListener {
   readonly #watchers = new Set<() => void>();
   /** The roles with a revert that was planned before a rollout had ended, and that has not been deployed. */
   readonly #earlyReverts = new Set<string>();
+  /** The jobs that a hold has stopped during a merge run. The run records a hold at once, but reports it at its end. */
+  readonly #stoppedDuringRun: { role: string; result: string }[] = [];
   #code = 0;
   #isRunning = false;
   #hasDeadRun = false;
@@ -239,8 +241,10 @@ export class Week implements GitHubListener {
     const isExcused = seen.has("doubtful") || (reason === "run-failed" && seen.has("dead run"));
     const mayStop = state === "failed" ? this.#brokenCodes.has(job.code) : isExcused && state !== "timed-out";
     const isTrue = seen.has("declared") && (state !== "applied" || seen.has("deployed"));
+    const awaitsReport = !mayStop && reason === "stopped" && this.#isRunning;
     this.log.push(result);
     if (GREEN.includes(state)) laws.require(isTrue, "green means declared", result);
+    else if (awaitsReport) this.#stoppedDuringRun.push({ role: job.role, result });
     else laws.require(mayStop, "good builds need nobody", result);
   }
 
@@ -334,13 +338,18 @@ export class Week implements GitHubListener {
     this.#isRunning = false;
     this.#hasDeadRun ||= ran === null;
     this.log.push(ran === null ? "a merge run dies" : `a merge run exits ${ran.exitCode}`);
+
+    const findHold = (role: string) => ran?.document.review?.escalations.find(({ unit }) => unit === `role:${role}`);
+    for (const { role, result } of this.#stoppedDuringRun.splice(0))
+      laws.require(findHold(role) !== undefined, "good builds need nobody", result);
+
     if (!ran?.document.review) return;
     this.#hasDeadRun = false;
 
     // Only a rollback or a revert can make a job's verdict wrong. A revert that is planned before its build has
     // been recorded as deployed shows too little, and is held if that rollout continues.
     for (const [role, facts] of Object.entries(laws.roles)) {
-      const [hold] = ran.document.review.escalations.filter(({ unit }) => unit === `role:${role}`);
+      const hold = findHold(role);
       const isRace = laws.rollbacks + laws.reverts > 0 && /a release needs a person/.test(hold?.text);
       const isEarlyRevert =
         this.#earlyReverts.has(role) && /would be restarted|was not in the reviewed plan/.test(hold?.text);
