@@ -8,7 +8,7 @@ import { assignmentIn } from "../../units/assignment-in.ts";
 import type { Unit } from "../../units/contract.ts";
 import { isRotationReleased } from "../record/overridden-gate.ts";
 import { describeClientObstacle } from "./client-obstacle.ts";
-import { changedNodes } from "./companions.ts";
+import { changedNodes, predecessorsOf } from "./companions.ts";
 import type { FleetPlan, UnitPlan } from "./fleet-plan.ts";
 import { type PlanContext, planContext } from "./plan-context.ts";
 import { type Holder, lacksValue, listHolders, listSharedSecrets, type SharedSecret } from "./shared-secrets.ts";
@@ -68,7 +68,8 @@ function forecastSecret(shared: SharedSecret, input: ForecastInput, context: Pla
   return setters.flatMap(([{ unit: setter }, own]) => {
     const ownNodes = new Set(own.map(({ node }) => node));
     const ownStages = holders.filter(({ plan }) => plan.unit === setter).map(stageOf);
-    const clients = lacking.filter(({ plan, node }) => plan.unit !== setter && !ownNodes.has(node));
+    const mayBeClient = ({ unit }: UnitPlan): boolean => unit !== setter && !predecessorsOf(setter).includes(unit.id);
+    const clients = lacking.filter(({ plan, node }) => mayBeClient(plan) && !ownNodes.has(node));
 
     return [...groupBy(clients, stageOf)].flatMap(([stage, inStage]) =>
       [...groupBy(inStage, ({ plan }) => plan)].map(([plan, members]) => {

@@ -1,4 +1,5 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
+import { groupBy } from "../../kit/group-by.ts";
 import { withoutRevision } from "../../model/secret/managed-secret.ts";
 import { followsRotation, maySetSecret } from "../../resources/sets-secret.ts";
 import { assignmentIn } from "../../units/assignment-in.ts";
@@ -68,10 +69,11 @@ export function listHoldersWithDown({ secret, plans }: SharedSecret, context: Pl
       return { plan, node, isDown, isSetter, verifiedAt: verificationTime(unit, node, context) };
     });
   });
-  return withFirstSettersOnly(holders);
+  const byStage = groupBy(holders, ({ node }) => context.staging.stageOf.get(node));
+  return [...byStage.values()].flatMap(withFirstSettersOnly);
 }
 
-/** A role that comes after a setter is its client, even if it has a command with the secret or clients of its own. */
+/** A role that comes after a setter in its stage is its client, even if it has a command with the secret or clients of its own. */
 function withFirstSettersOnly(holders: readonly Holder[]): readonly Holder[] {
   const setters = new Set(holders.filter(({ isSetter }) => isSetter).map(({ plan }) => plan.unit.id));
   return holders.map((holder) =>

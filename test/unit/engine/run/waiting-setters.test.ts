@@ -118,6 +118,19 @@ describe.each(["env", "age"])("with an %s secret", (kind) => {
       expect(team.values()).toEqual(["new", "new", "old", "old", "old"]);
     });
 
+    it("although it follows a role that has the password only in another stage, until start releases it", async () => {
+      const db = { rollout: { after: ["role:seed"] } };
+      const rolesOf = { s1: ["seed"], db: ["db"], w1: ["app"] };
+      const team = await start({ db, app: AFTER, others: { seed: {} }, fleet: { stages: STAGES }, rolesOf });
+      await team.desk.signal("pause", "role:app");
+      await team.rotate("new");
+      expect(team.values()).toEqual(["new", "old", "old"]);
+
+      await team.desk.signal("start", "role:db", { reason: "leaked" });
+      await team.desk.reconcile();
+      expect(team.values()).toEqual(["new", "new", "old"]);
+    });
+
     it("while max_unavailable blocks its client, although that has a node to install", async () => {
       const team = await start();
       team.cutOff("w2");
@@ -514,6 +527,13 @@ describe.each(["env", "age"])("with an %s secret", (kind) => {
         await team.desk.reconcile();
         team.store("new");
         expect(await team.findings()).toEqual([]);
+      });
+
+      it("does not take a client with a command for the database of another stage", async () => {
+        const rolesOf = { db: ["db"], sk: ["worker"] };
+        const team = await start({ others: { worker: { ...SETTING, ...AFTER } }, fleet: { stages: STAGES }, rolesOf });
+        team.store("new");
+        expect(await team.findings()).toEqual([expect.stringContaining("locks-out: role:db sets the new value")]);
       });
 
       it("predicts the wait for a client that cannot follow", async () => {
