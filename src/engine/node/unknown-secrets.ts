@@ -87,12 +87,15 @@ async function whyStillHeld(
 /** Returns whether a secret that is no longer declared for a path has been removed from that path. */
 async function isRemoved(
   { resource, subject }: SecretHistory,
-  { work, entries }: ComparedNode,
+  { work, facts, entries }: ComparedNode,
   run: RunContext,
 ): Promise<boolean> {
   if (subject === null) return false;
   // A subject that is not a path is a command, which had the secret only in its environment.
   if (!subject.startsWith("/")) return true;
+
+  const isGone = ({ paths }: NodeFacts): boolean => paths.get(subject)?.found === null;
+  if (isGone(facts)) return true;
 
   const replacesIt = (declaredResource: DeclaredResource): boolean =>
     historySubjectOf(declaredResource) === subject &&
@@ -105,7 +108,7 @@ async function isRemoved(
 
   const paths = [{ path: subject, hash: false, entries: false }];
   const answer = await run.transport.observe(work.target, { ...NO_QUERIES, paths });
-  return answer.kind === "observed" && answer.facts.paths.get(subject)?.found === null;
+  return answer.kind === "observed" && isGone(answer.facts);
 }
 
 /**

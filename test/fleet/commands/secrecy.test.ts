@@ -139,6 +139,18 @@ describe("previous values of a rotated or removed secret", () => {
     await host.sh("rm /srv/env");
     expect(await reconcile(null, failing("echo $((6 * 7)) errors"))).toMatch(/^1 .*42 errors/);
   });
+
+  it("a new file at the path of a removed secret withholds output only if the earlier file is there", async () => {
+    const resources = (run) => [
+      { type: "command", run: `${run}; false`, creates: "/srv/never" },
+      { type: "file", path: "/srv/env", content: "none\n" },
+    ];
+    expect(await reconcile(null, resources("echo $((6 * 8)) errors"))).toMatch(/^1 .*48 errors/);
+
+    await host.sh("echo pw=zq-env-2 >/srv/env; chmod 600 /srv/env");
+    expect(await reconcile(null, resources("base64 /srv/env"))).toMatch(/^1 .*once it is gone from \/srv\/env/);
+    await host.sh("rm /srv/env");
+  });
 });
 
 describe("unrelated node output during a pending secret rotation", () => {
