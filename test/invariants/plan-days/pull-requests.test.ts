@@ -211,8 +211,11 @@ class Days {
 
 const SEEDS = process.env.PLAN_SEEDS?.split(",").map(Number);
 
-/** These have a node that needs no change beside one that is drained, and an unknown machine in a later stage. */
-const RARE_SEEDS = [18, 25];
+/**
+ * These have a node that needs no change beside one that is drained, an unknown machine in a later stage, and a new
+ * host key on a machine that needs no drain.
+ */
+const RARE_SEEDS = [18, 25, 74];
 
 it.each(SEEDS ?? [...Array.from({ length: isDeep ? 150 : 8 }, (_, index) => index + 1), ...(isDeep ? [] : RARE_SEEDS)])(
   "in history %i, every plan comment is exact and hides nothing",

@@ -8,8 +8,8 @@ export function falseSentences(text: string, events: readonly Event[], hasLaterS
   const headline = /^### (.*)/m.exec(text)[1];
   const nodesWith = (...kinds: string[]) => events.filter(({ kind }) => kinds.includes(kind)).map(({ node }) => node);
   const drained = nodesWith("drains");
-  const [, named = "", undrained = ""] =
-    /(`[^`]*`)\)? (?:is|are) drained[^.]*?(?:, but (.*?) (?:is|are) not)?\./.exec(text) ?? [];
+  const [, named = ""] = /(`[^`]*`)\)? (?:is|are) drained/.exec(text) ?? [];
+  const [, undrained = ""] = / (?:is|are|may be) drained[^.]*?, but ([^.]*?) (?:is|are) not\./.exec(text) ?? [];
 
   const claims = {
     "No node changes":

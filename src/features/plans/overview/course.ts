@@ -201,7 +201,14 @@ function drainSentences(units: readonly ShownUnit[]): readonly Phrase[] {
   const others = interrupted.filter((node) => !nodes.includes(node));
   const are = (those: readonly string[]): string => (those.length === 1 ? "is" : "are");
   const contrast = others.length === 0 ? [] : phrase`, but ${nodeNames(others)} ${are(others)} not`;
-  return [phrase`${nodeNames(nodes)} ${are(nodes)} drained${purpose}${contrast}.`];
+
+  const certain = nodesOf(drains.filter(({ certainty }) => certainty === "certain"));
+  const possible = nodes.filter((node) => !certain.includes(node));
+  const claims = [
+    ...(certain.length === 0 ? [] : [phrase`${nodeNames(certain)} ${are(certain)} drained`]),
+    ...(possible.length === 0 ? [] : [phrase`${nodeNames(possible)} may be drained`]),
+  ];
+  return [phrase`${joinPhrases(claims, " and ")}${purpose}${contrast}.`];
 }
 
 const INTERRUPTIONS: readonly PlanStatement["kind"][] = ["restarts", "stops", "reboots"];
