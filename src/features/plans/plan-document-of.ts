@@ -48,9 +48,11 @@ import {
   type PlanShortcut,
   readStoredState,
 } from "./planned-change.ts";
+import { alternativeItems, withAlternativeRemovals } from "./predict/alternative-items.ts";
 import { indexDesiredState, withoutMachineData } from "./predict/known-state.ts";
 import { expectedVisitsByNode, findOlderAppliedCommits, planItems } from "./predict/plan-items.ts";
 import { isInDoubt, withWorstCaseItems } from "./predict/possible-items.ts";
+import { predictNodes } from "./predict/predict.ts";
 import { predictRepairs } from "./predict/predict-repairs.ts";
 import type { PredictionInput } from "./predict/prediction.ts";
 import { rekeyWarnings, withRekeyedSecrets } from "./predict/rekeyed-state.ts";
@@ -297,7 +299,14 @@ async function planned(
   const live = run === null || secrets === null ? null : { run, secrets };
   const input = { head, commits, sources, observedState: known, simulator, now };
   const { items: expected, asked } = await planItems(visits, input, live);
-  const items = await withWorstCaseItems(expected, new Map([...visits].filter(([node]) => !asked.has(node))), input);
+  const unasked = [...visits].filter(([node]) => !asked.has(node));
+  const onFormerMachines = await predictNodes(new Map(unasked.filter(([node]) => replaced.has(node))), {
+    ...input,
+    observedState: withCurrentNodeNames(started, state.nodes),
+  });
+  const { repairs, afterRepairs } = await predictRepairs(plan, visits, input, commits);
+  const alternatives = alternativeItems(onFormerMachines, afterRepairs);
+  const items = withAlternativeRemovals(await withWorstCaseItems(expected, new Map(unasked), input), alternatives);
 
   // The base gets the same rounds, or every round would look like a part of this change.
   const baseState = base.side === null ? null : withRecordedRounds(base.side.state, started);
@@ -320,11 +329,12 @@ async function planned(
     base: base.told,
     baseState,
     replaced,
+    alternatives,
     predicted,
     isInDoubt: (node, unit) => !asked.has(node) && isInDoubt(node, unit, input),
     earlierStates: sources.map((state) => state.state),
     items,
-    repairs: await predictRepairs(plan, input, commits),
+    repairs,
     asked: live === null ? null : asked,
   });
   return { document: withReturnsBelowData(document, { state, observedState: known }), input, state: withRules };

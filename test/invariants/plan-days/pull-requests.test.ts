@@ -29,21 +29,53 @@ class Days {
   }
 
   async play(): Promise<void> {
-    const model = this.#model;
-    this.#giveSecret();
-    const first = await this.#team.reconcile({ accept: "the first run" });
-    expect(first.exitCode, first.text).toBe(0);
-
-    model.stages = this.#pick(["none", "approval", "approval"]);
-    if (this.#pick([true, false])) this.#edits["marks a node down"]();
-    this.#team.push(model.files);
-    await this.#team.reconcile({ accept: "the test prepares the fleet" });
+    await this.#prepare(() => {
+      this.#model.stages = this.#pick(["none", "approval", "approval"]);
+      if (this.#pick([true, false])) this.#edits["marks a node down"]();
+    });
 
     for (let day = 0; day < 6; day++) {
       await this.#pick([this.#editByHand, this.#waitForLapse, null, null, null, null])?.call(this);
       await this.#mergePullRequest();
     }
     await this.#waitForLapse();
+  }
+
+  /** Merges and promotes one edit together with a new host key, which only the run can tell from a new machine. */
+  async playWithHostKey(edit: string, stages: FleetModel["stages"], isNewMachine: boolean): Promise<void> {
+    await this.#prepare(() => Object.assign(this.#model, { stages }));
+    this.#replaceHostKey("web-01", isNewMachine);
+    await this.#ship(edit);
+  }
+
+  /** Merges and promotes one edit after an audit has found an empty machine under a known host key. */
+  async playAfterReinstallation(edit: string, stages: FleetModel["stages"]): Promise<void> {
+    await this.#prepare(() => Object.assign(this.#model, { stages }));
+    this.#team.nodes.set("web-01", debianNode({ name: "reinstalled" }));
+    await this.#team.audit();
+    await this.#ship(edit);
+  }
+
+  async #ship(edit: string): Promise<void> {
+    this.#edits[edit]();
+    const { number, review } = await this.#merge(edit);
+    await this.#reconcile(review);
+    if (this.#model.stages === "approval") await this.#promote(number, review);
+  }
+
+  async #prepare(edit: () => unknown): Promise<void> {
+    this.#giveSecret();
+    const first = await this.#team.reconcile({ accept: "the first run" });
+    expect(first.exitCode, first.text).toBe(0);
+
+    edit();
+    this.#team.push(this.#model.files);
+    await this.#team.reconcile({ accept: "the test prepares the fleet" });
+  }
+
+  #replaceHostKey(name: string, isNewMachine: boolean): void {
+    this.#model.keys.set(name, ++this.#count);
+    if (isNewMachine) this.#team.nodes.set(name, debianNode({ name: `machine-${this.#count}` }));
   }
 
   #giveSecret(): void {
@@ -77,11 +109,7 @@ class Days {
       this.#model.secret.earlier.unshift(this.#model.revision);
       this.#model.secret.encryption++;
     },
-    "gives a node another host key": () => {
-      const name = this.#pick(WEB);
-      this.#model.keys.set(name, ++this.#count);
-      if (this.#pick([true, false])) this.#team.nodes.set(name, debianNode({ name: `machine-${this.#count}` }));
-    },
+    "gives a node another host key": () => this.#replaceHostKey(this.#pick(WEB), this.#pick([true, false])),
   };
 
   async #editByHand(): Promise<void> {
@@ -127,30 +155,43 @@ class Days {
   }
 
   async #mergePullRequest(): Promise<void> {
-    const team = this.#team;
     const names = Array.from({ length: this.#pick([1, 1, 2]) }, () => this.#pick(Object.keys(this.#edits)));
     const earlier = JSON.stringify(this.#model.files);
     for (const name of names) this.#edits[name]();
     if (JSON.stringify(this.#model.files) === earlier) return;
 
+    const { number, review, canary } = await this.#merge(names.join(" and "));
+    if (canary !== undefined && this.#pick([true, false, false, false, false, false]))
+      return this.#fail(canary, review);
+
+    await this.#reconcile(review);
+    const isWaiting = this.#team.status(number).includes("`/rollcall promote");
+    if (isWaiting && !this.#pick([true, false, false])) await this.#promote(number, review);
+  }
+
+  async #merge(title: string) {
+    const team = this.#team;
     this.#giveSecret();
     const number = await team.open(this.#model.files);
     const { plan } = (await team.check(number)).document;
     const text = team.plan(number).split("<details>")[0];
     const review = { text, statements: plan.statements ?? [], parts: plan.parts ?? [] };
-    this.story.push(`#${number} ${names.join(" and ")}\n${text}`);
+    this.story.push(`#${number} ${title}\n${text}`);
     expect(plan.blocks).toEqual([]);
 
     team.merge(number);
     this.#reviews.push(review);
     const [canary] = plan.units.flatMap(({ waves }) => waves[0]?.nodes ?? []);
-    if (canary !== undefined && this.#pick([true, false, false, false, false, false]))
-      return this.#fail(canary, review);
+    return { number, review, canary };
+  }
 
-    const events = await this.#watch(async () => this.story.push((await team.reconcile()).text));
+  async #reconcile(review): Promise<void> {
+    const events = await this.#watch(async () => this.story.push((await this.#team.reconcile()).text));
     this.#compare(review, "now", events);
-    if (!team.status(number).includes("`/rollcall promote") || this.#pick([true, false, false])) return;
+  }
 
+  async #promote(number: number, review): Promise<void> {
+    const team = this.#team;
     this.story.push(`#${number} is promoted`);
     const command = team.status(number).includes("--partial") ? "/rollcall promote --partial" : "/rollcall promote";
     const promoted = await this.#watch(() => team.command(number, command));
@@ -165,16 +206,19 @@ class Days {
     expect([...overstated(statements, events), ...understated(statements, events)]).toEqual([]);
     expect(hiddenDangers(this.#dangers, [review])).toEqual([]);
     if (when === "now") expect(falseSentences(review.text, events, this.#model.stages === "approval")).toEqual([]);
-    this.#expectClosedPorts(review);
+    this.#expectClosedPorts(review, when);
   }
 
-  /** A port that the comment calls closed is closed on every node whose stack the run has changed. */
-  #expectClosedPorts({ text }): void {
+  /** A port that the comment calls closed is closed on every node whose stack the run has changed to that version. */
+  #expectClosedPorts({ text }, when: "now" | "later"): void {
     const [, port] = /`publishes port (\d+):80`(?: no longer| →)/.exec(text) ?? [];
     if (port === undefined) return;
 
     expect(this.#model.stack.mode, "a role that only observes closes a port").toBe("enforce");
     for (const { node } of this.#team.sent.filter(({ steps }) => steps.some(({ role }) => role === "stack"))) {
+      const getsEarlierVersion = new RegExp(`of role:stack \\(commit \\w+\\) is restored on ${node}:`).test(text);
+      if (getsEarlierVersion && when === "now" && this.#model.stages === "approval") continue;
+
       const { containers, configurations } = this.#team.nodes.get(node).engine;
       const ports = containers.flatMap(({ configuration }) => configurations.get(configuration).ports);
       expect(ports.map(({ published }) => published)).not.toContain(port);
@@ -212,18 +256,46 @@ class Days {
 const SEEDS = process.env.PLAN_SEEDS?.split(",").map(Number);
 
 /**
- * These have a node that needs no change beside one that is drained, an unknown machine in a later stage, and a new
- * host key on a machine that needs no drain.
+ * These have a node that needs no change beside one that is drained, an unknown machine in a later stage, a new host
+ * key on a machine that needs no drain, and the removal of an account that a failed installation never created.
  */
-const RARE_SEEDS = [18, 25, 74];
+const RARE_SEEDS = [18, 25, 74, 111];
+
+async function tell(days: Days, playing: Promise<void>): Promise<void> {
+  await playing.catch((error) => {
+    error.message += `\n${days.story.join("\n")}`;
+    throw error;
+  });
+}
 
 it.each(SEEDS ?? [...Array.from({ length: isDeep ? 150 : 8 }, (_, index) => index + 1), ...(isDeep ? [] : RARE_SEEDS)])(
   "in history %i, every plan comment is exact and hides nothing",
   async (seed) => {
     const days = new Days(seed);
-    await days.play().catch((error) => {
-      error.message += `\n${days.story.join("\n")}`;
-      throw error;
-    });
+    await tell(days, days.play());
+  },
+);
+
+const EDITS = ["adds or drops the worker", "moves a port", "stops declaring a file", "edits the first line"];
+const STAGES = ["none", "approval", ...(isDeep ? (["open"] as const) : [])] as const;
+const CASES = EDITS.flatMap((edit) => STAGES.map((stages) => ({ edit, stages })));
+const HOST_KEY_CASES = CASES.flatMap((keys) => [
+  { ...keys, machine: "the same" },
+  ...(isDeep ? [{ ...keys, machine: "a new" }] : []),
+]);
+
+it.each(HOST_KEY_CASES)(
+  "the plan is exact if a change $edit and gives $machine machine another host key, with stages: $stages",
+  async ({ edit, stages, machine }) => {
+    const days = new Days(1);
+    await tell(days, days.playWithHostKey(edit, stages, machine === "a new"));
+  },
+);
+
+it.each(CASES)(
+  "the plan is exact if a change $edit after a reinstallation, with stages: $stages",
+  async ({ edit, stages }) => {
+    const days = new Days(1);
+    await tell(days, days.playAfterReinstallation(edit, stages));
   },
 );

@@ -64,6 +64,7 @@ export interface PlanSource {
   readonly predicted: PredictedChange;
   /** The nodes that get another machine. */
   readonly replaced: ReadonlySet<string>;
+  readonly alternatives: StatementSource["alternatives"];
   readonly isInDoubt: StatementSource["isInDoubt"];
   /** The time (RFC 3339) at which each node answered a live read, or null if the plan is not live. */
   readonly asked: ReadonlyMap<string, string> | null;

@@ -12,6 +12,7 @@ import type { FleetPlan, UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
 import { resourceProvides } from "../../../resources/index.ts";
 import { nodeIn } from "../../../units/assignment-in.ts";
 import { failureOutcome } from "../document/describe-failure-policy.ts";
+import type { PlanItems } from "../predict/plan-items.ts";
 import { changesNode, isPerformed } from "./performed-work.ts";
 
 type Fact = Pick<PlanStatement, "kind" | "subject" | "certainty">;
@@ -22,6 +23,8 @@ export interface StatementSource {
   readonly observedState: ObservedState;
   /** Returns whether the node may not be in the state from which its items were predicted. */
   readonly isInDoubt: (node: string, unit: string) => boolean;
+  /** What nodes that are predicted as empty machines would do if they had their earlier versions. */
+  readonly alternatives: PlanItems;
 }
 
 /** States what nodes go through in the work of a plan. This is the one place that decides which of that is certain. */
@@ -40,6 +43,7 @@ export function planStatements(works: readonly PlannedWork[], source: StatementS
     return groupVisits(own, (node) => unread.has(node) || isInDoubt(node, unit)).flatMap((visit) =>
       [
         ...visitStatements(visit, unitPlan).map((stated) => unlessRun(lasting, stated)),
+        ...alternativeInterruptions(visit, source),
         ...lockouts(visit, state),
       ].flatMap((statement) => {
         const busy = statement.kind === "untouched" ? touched.get(statement.subject) : undefined;
@@ -119,16 +123,38 @@ function visitStatements({ works, nodes, isInDoubt }: Visit, unitPlan: UnitPlan)
 
   const ofItems = works.flatMap((work) =>
     work.items
-      .flatMap((item) => [...itemFacts(item, items), ...laterRestart(item, work)])
+      .flatMap((item) => itemFacts(item, items))
       .map((fact) =>
         stateOf(work, mayStop || (fact.kind === "drains" && mayBeIdle) ? { ...fact, certainty: "possible" } : fact),
       ),
   );
 
   // A node that waits without any item has a backlog or a change that the plan has not simulated.
-  const main = works.find((work) => work.items.some(changesNode)) ?? works[0];
+  const main = mainWork(works);
   if (main === undefined || (main.when === "held" && items.length === 0)) return ofItems;
   return [...ofItems, ...visitFacts(items, unitPlan, mayStop).map((fact) => stateOf(main, fact))];
+}
+
+/** The items of an empty machine only start its services, which may be running by then. */
+function alternativeInterruptions(
+  { works, nodes }: Visit,
+  { alternatives }: StatementSource,
+): readonly PlanStatement[] {
+  const main = mainWork(works);
+  if (main === undefined) return [];
+
+  const { part, when, unit } = main;
+  return nodes.flatMap((node) => {
+    const items = alternatives.get(unit)?.get(node) ?? [];
+    return items
+      .flatMap((item) => itemFacts(item, items))
+      .filter(({ kind }) => kind === "restarts" || kind === "reloads" || kind === "stops")
+      .map((fact): PlanStatement => ({ ...fact, certainty: "possible", unit, nodes: [node], part, when }));
+  });
+}
+
+function mainWork(works: readonly PlannedWork[]): PlannedWork | undefined {
+  return works.find((work) => work.items.some(changesNode)) ?? works[0];
 }
 
 /** A run confirms the change of any account over a new connection, but only that of its own login is a risk to weigh. */
@@ -162,12 +188,6 @@ function itemFacts(item: PlannedItem, visit: readonly PlannedItem[]): readonly F
     ...removedServices(item).map((name) => fact("removes-service", `${service}/${name}`)),
     ...untouchedServices(item).map((name) => fact("untouched", `${service}/${name}`)),
   ];
-}
-
-/** An unknown node may get the stage's present version first, so that its service runs when the new one arrives. */
-function laterRestart(item: PlannedItem, { when }: PlannedWork): readonly Fact[] {
-  const mayRun = when === "later" && item.verb === "start" && isAssumed(item) && item.kind !== "restart";
-  return mayRun ? [{ kind: "restarts", subject: serviceNameOfItem(item), certainty: "possible" }] : [];
 }
 
 /** A plan never knows the installed version of an upgrade, which is registered because nodes lack it. */

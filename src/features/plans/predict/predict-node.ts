@@ -17,7 +17,7 @@ import type { OwnedResource } from "../../../model/node/owned-resource.ts";
 import type { Marker } from "../../../model/observed/marker.ts";
 import type { NodeProxies } from "../../../model/observed/node-record.ts";
 import { ownerOf } from "../../../model/unit.ts";
-import { isCausedBySecretChange, itemKey, type RecordedItem } from "../../../observed/recorded-items.ts";
+import { hasReason, isCausedBySecretChange, itemKey, type RecordedItem } from "../../../observed/recorded-items.ts";
 import { itemKind, plannedItem } from "../../../plan/document/planned-item.ts";
 import type { DriftEntry } from "../../../plan/drift/drift.ts";
 import { classifyOwnedResources } from "../../../plan/drift/released.ts";
@@ -257,7 +257,10 @@ function itemsOf(
       const hasNewSecret = seen !== undefined && isCausedBySecretChange(seen, found.drift);
       const isManual = seen !== undefined && whyNotManual(seen, found) === null;
       const isOther = entry.role.name !== role;
-      const basis = isManual ? "audit" : baseline === undefined && !isOther ? "unknown" : "desired";
+      // The simulation cannot take away every resource that was found missing, such as an account.
+      const isLikelyGone = entry.finding.verb === "remove" && seen !== undefined && hasReason(seen, "missing");
+      const isAssumed = isLikelyGone || (baseline === undefined && !isOther);
+      const basis = isAssumed ? "unknown" : isManual ? "audit" : "desired";
       const declaredBefore = identitiesOf(entry.resource).some((identity) => known.managed.has(identity));
 
       const content = contents.get(contentKey(entry.role.name, entry.resource.spec.id)) ?? null;

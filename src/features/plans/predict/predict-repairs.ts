@@ -4,22 +4,30 @@ import type { EarlierCommits } from "../../../engine/deployed/earlier-commits.ts
 import { groupBy } from "../../../kit/group-by.ts";
 import { abbreviateList } from "../../../kit/text.ts";
 import { EMPTY_OBSERVED_STATE } from "../../../observed/observed-state.ts";
-import { versionKey } from "../../../plan/deployed/deployed-version.ts";
+import { isReturning, versionKey } from "../../../plan/deployed/deployed-version.ts";
 import type { FleetPlan } from "../../../plan/fleet/fleet-plan.ts";
 import type { PredictedRepair } from "../document/planned-unit.ts";
 import { indexDesiredState } from "./known-state.ts";
 import { predictNodes } from "./predict.ts";
-import type { PredictionInput } from "./prediction.ts";
+import type { ExpectedVisit, NodePrediction, PredictionInput } from "./prediction.ts";
 import { earlierDeclaredState } from "./renamed-nodes.ts";
 
-/** Predicts how the next run restores deployed versions. The result is keyed by the unit that waits. */
+export interface PredictedRepairs {
+  /** Keyed by the unit that waits. */
+  readonly repairs: ReadonlyMap<string, readonly PredictedRepair[]>;
+  /** What the waiting units do on the nodes that lack their deployed versions, once those are restored. */
+  readonly afterRepairs: ReadonlyMap<string, NodePrediction>;
+}
+
+/** Predicts how the next run restores deployed versions. */
 export async function predictRepairs(
   { units }: FleetPlan,
+  expected: ReadonlyMap<string, readonly ExpectedVisit[]>,
   input: PredictionInput,
   commits: EarlierCommits,
-): Promise<ReadonlyMap<string, readonly PredictedRepair[]>> {
+): Promise<PredictedRepairs> {
   const due = new Set(units.flatMap(({ repairs }) => repairs));
-  if (due.size === 0) return new Map();
+  if (due.size === 0) return { repairs: new Map(), afterRepairs: new Map() };
 
   const { state } = input.head;
   const fleet = await loadDeployedFleet(state, units, new Set([...due].map(({ node }) => node)), commits, true);
@@ -65,5 +73,17 @@ export async function predictRepairs(
     const items = new Map([...nodes].map(([node, prediction]) => [node, prediction.get(unit.id) ?? []]));
     predicted.push({ waiting, unit, version, items });
   }
-  return groupBy(predicted, ({ waiting }) => waiting);
+
+  const installed = [...alike.values()].flat().filter((loaded) => !isKnown(loaded) && !isReturning(loaded.version));
+  const laterVisits = [...groupBy(installed, ({ version }) => version.node)].map(([node, own]) => {
+    const visits = expected.get(node)?.filter(({ unit }) => own.some(({ waiting }) => waiting === unit));
+    return [node, visits ?? []] as const;
+  });
+  const afterRepairs = await predictNodes(new Map(laterVisits.filter(([, visits]) => visits.length > 0)), {
+    ...input,
+    sources: [head],
+    assumesFirstSource: true,
+    observedState: EMPTY_OBSERVED_STATE,
+  });
+  return { repairs: groupBy(predicted, ({ waiting }) => waiting), afterRepairs };
 }
