@@ -35,7 +35,8 @@ export function findJobFault({ name, user }: UnitName, fact: UnitFact, { units }
 function hasLastRunFailed(job: UnitFact): boolean {
   if (job.activeState === "failed") return true;
   if (job.subState.startsWith("auto-restart")) return job.result !== "success";
-  if (!isOneshotRunning(job)) return isCrashLooping(job);
+  // A health wait does not follow jobs, and a process that is new to it may be their next run.
+  if (!isOneshotRunning(job)) return isCrashLooping({ ...job, replaced: false });
   // systemd restarts a oneshot only after a failure, and runs ExecStartPost= only after a success.
   return job.restarts > 0 && job.subState !== "start-post";
 }

@@ -19,6 +19,7 @@ it.each([
   ["runs again after a failure", CALENDAR, { ...RUNS, restarts: 7 }, "service-failed"],
   ["is no oneshot, and has just crashed again", CALENDAR, { ...DAEMON, activeForMs: 500 }, "service-failed"],
   ["has run for long since its restart", CALENDAR, { ...DAEMON, activeForMs: 3_600_000 }, undefined],
+  ["runs without a health wait having seen it", CALENDAR, { ...DAEMON, restarts: 0, replaced: true }, undefined],
   ["waits for its restart after a success", CALENDAR, { ...WAITS, type: "simple" }, undefined],
   ["has succeeded on a retry", CALENDAR, { activeState: "inactive", subState: "dead", restarts: 2 }, undefined],
   ["runs ExecStartPost= after a retry", CALENDAR, { ...RUNS, subState: "start-post", restarts: 1 }, undefined],
