@@ -3,6 +3,8 @@ import { utf8Bytes } from "./secret-readings.ts";
 /** The minimum length of a masked secret. Shorter strings would match unrelated text everywhere. */
 const SHORTEST_MASKED = 4;
 
+const HEX_DIGITS = "0123456789ABCDEF";
+
 /**
  * Lists the encodings of a secret to search for, as byte strings. Each line is also listed separately, because tools
  * reformat multi-line output.
@@ -71,10 +73,22 @@ function urlSpellings(text: string): string[] {
   // A lone surrogate cannot be URL-encoded, so it becomes the replacement character, as in any UTF-8 encoder.
   const component = encodeURIComponent(new TextDecoder().decode(new TextEncoder().encode(text)));
   const strict = component.replace(/[!'()*]/g, (character) => `%${hex(character)}`);
-  const whole = utf8Bytes(text).replace(/[\s\S]/g, (byte) => `%${hex(byte)}`);
+  const whole = escapeEveryByte(text);
   const form = strict.replaceAll("%20", "+").replaceAll("%2A", "*").replaceAll("~", "%7E");
-  const capital = [component, strict, form, whole, text.replaceAll(" ", "+")];
-  return [...capital, ...capital.map(smallHex)];
+  const capital = [...new Set([component, strict, form, text.replaceAll(" ", "+")])];
+  return [...capital, ...capital.map(smallHex), whole, whole.toLowerCase()];
+}
+
+/** Fills a buffer, because a replacement for each byte of a large secret leaves many megabytes of garbage. */
+function escapeEveryByte(text: string): string {
+  const bytes = utf8Bytes(text);
+  const escaped = new Uint8Array(3 * bytes.length).fill("%".charCodeAt(0));
+  for (let index = 0; index < bytes.length; index++) {
+    const byte = bytes.charCodeAt(index);
+    escaped[3 * index + 1] = HEX_DIGITS.charCodeAt(byte >> 4);
+    escaped[3 * index + 2] = HEX_DIGITS.charCodeAt(byte & 15);
+  }
+  return new TextDecoder().decode(escaped);
 }
 
 function smallHex(url: string): string {
