@@ -209,7 +209,10 @@ class Days {
     this.#expectClosedPorts(review, when);
   }
 
-  /** A port that the comment calls closed is closed on every node whose stack the run has changed to that version. */
+  /**
+   * A port that the comment calls closed is closed on every node whose stack the run has changed.
+   * A node that gets its earlier version back before the approval must not have the new port instead.
+   */
   #expectClosedPorts({ text }, when: "now" | "later"): void {
     const [, port] = /`publishes port (\d+):80`(?: no longer| →)/.exec(text) ?? [];
     if (port === undefined) return;
@@ -217,11 +220,11 @@ class Days {
     expect(this.#model.stack.mode, "a role that only observes closes a port").toBe("enforce");
     for (const { node } of this.#team.sent.filter(({ steps }) => steps.some(({ role }) => role === "stack"))) {
       const getsEarlierVersion = new RegExp(`of role:stack \\(commit \\w+\\) is restored on ${node}:`).test(text);
-      if (getsEarlierVersion && when === "now" && this.#model.stages === "approval") continue;
+      const isUnapproved = getsEarlierVersion && when === "now" && this.#model.stages === "approval";
 
       const { containers, configurations } = this.#team.nodes.get(node).engine;
       const ports = containers.flatMap(({ configuration }) => configurations.get(configuration).ports);
-      expect(ports.map(({ published }) => published)).not.toContain(port);
+      expect(ports.map(({ published }) => published)).not.toContain(isUnapproved ? `${this.#model.stack.port}` : port);
     }
   }
 
