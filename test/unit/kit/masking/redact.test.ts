@@ -203,3 +203,9 @@ describe("secret redaction", () => {
 it("a secret that is written for a Compose file is also masked as its container gets it", () => {
   expect(redactor(["open$$sesame"])("login with open$sesame failed")).not.toContain("sesame");
 });
+
+it.each(["toUpperCase", "toLowerCase"] as const)("a fully escaped secret is masked in a nested URL: %s", (toCase) => {
+  const secret = "no-Key/ü~9";
+  const encoded = Buffer.from(secret).toString("hex").replace(/../g, "%$&")[toCase]();
+  expect(redactor([secret])(`GET /?key=${encodeURIComponent(encoded)} 401`)).toBe("GET /?key=*** 401");
+});
