@@ -59,6 +59,8 @@ class Days {
   async #ship(edit: string): Promise<void> {
     this.#edits[edit]();
     const { number, review } = await this.#merge(edit);
+    expect(review.text, "no other change waits").not.toMatch(/releases .* too|also releases/);
+
     await this.#reconcile(review);
     if (this.#model.stages === "approval") await this.#promote(number, review);
   }
