@@ -48,7 +48,7 @@ import {
   type PlanShortcut,
   readStoredState,
 } from "./planned-change.ts";
-import { withAlternativeRemovals, withPredictions } from "./predict/alternative-items.ts";
+import { alternativeItems, withAlternativeRemovals } from "./predict/alternative-items.ts";
 import { indexDesiredState, withoutMachineData } from "./predict/known-state.ts";
 import { expectedVisitsByNode, findOlderAppliedCommits, planItems } from "./predict/plan-items.ts";
 import { isInDoubt, withWorstCaseItems } from "./predict/possible-items.ts";
@@ -305,10 +305,8 @@ async function planned(
     observedState: withCurrentNodeNames(started, state.nodes),
   });
   const { repairs, afterRepairs } = await predictRepairs(plan, visits, input, commits);
-  const alternatives = withPredictions(new Map(), onFormerMachines);
-  const worstCase = await withWorstCaseItems(expected, new Map(unasked), input);
-  const items = withAlternativeRemovals(withPredictions(worstCase, afterRepairs), alternatives);
-  const followsRepair = (node: string, unit: string): boolean => afterRepairs.get(node)?.has(unit) === true;
+  const alternatives = alternativeItems(onFormerMachines, afterRepairs);
+  const items = withAlternativeRemovals(await withWorstCaseItems(expected, new Map(unasked), input), alternatives);
 
   // The base gets the same rounds, or every round would look like a part of this change.
   const baseState = base.side === null ? null : withRecordedRounds(base.side.state, started);
@@ -333,7 +331,7 @@ async function planned(
     replaced,
     alternatives,
     predicted,
-    isInDoubt: (node, unit) => followsRepair(node, unit) || (!asked.has(node) && isInDoubt(node, unit, input)),
+    isInDoubt: (node, unit) => !asked.has(node) && isInDoubt(node, unit, input),
     earlierStates: sources.map((state) => state.state),
     items,
     repairs,

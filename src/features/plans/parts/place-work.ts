@@ -62,7 +62,7 @@ function placeOnMain(whole: Items, timing: Timing | undefined): readonly Placeme
 }
 
 function placeOwnWork(
-  { unit, node, whole }: Target,
+  { unit, node, whole, repair }: Target,
   timing: Timing | undefined,
   change: ProposedChange,
   predicted: PredictedChange,
@@ -80,6 +80,8 @@ function placeOwnWork(
 
   const origins = change.originsOf(unit, node);
   const isDue = origins.every((origin) => compareWithTip(origin, node, "now", change, predicted) !== "sooner");
+  // Main holds nothing back from this node, and the repair installs the earlier work. So the promotion releases none.
+  if (isDue && repair !== undefined) return [{ part, when, items: whole }];
 
   return placeSplit(split(whole, proposed), timing === "now" && isDue ? "due-anyway" : "released", when, true);
 }

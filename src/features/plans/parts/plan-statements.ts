@@ -23,7 +23,7 @@ export interface StatementSource {
   readonly observedState: ObservedState;
   /** Returns whether the node may not be in the state from which its items were predicted. */
   readonly isInDoubt: (node: string, unit: string) => boolean;
-  /** What nodes with a new host key would do if their machines were the same. */
+  /** What nodes that are predicted as empty machines would do if they had their earlier versions. */
   readonly alternatives: PlanItems;
 }
 

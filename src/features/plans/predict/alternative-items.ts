@@ -1,20 +1,20 @@
-// The items of a new machine are predicted from an empty one. But a node gets its stage's version back before a later one
-// arrives, and a new host key may belong to the same machine.
+// The items of a new machine are predicted from an empty one. But a new host key may belong to the same machine, and a
+// node gets its stage's version back before a later one arrives. What a change does in those states is possible too.
 import { cached } from "../../../kit/cached.ts";
 import type { PlannedItem } from "../../../model/document/plan-document.ts";
 import { plannedContainers, removedServices } from "../../../model/node/planned-container.ts";
 import type { PlanItems } from "./plan-items.ts";
 import type { NodePrediction } from "./prediction.ts";
 
-/** Replaces the items of the units and nodes for which there is a prediction. */
-export function withPredictions(base: PlanItems, predictions: ReadonlyMap<string, NodePrediction>): PlanItems {
-  const byUnit = new Map([...base].map(([unit, byNode]) => [unit, new Map(byNode)]));
-  for (const [node, prediction] of predictions)
+/** Keys predictions by unit and then by node. For the same unit and node, the later prediction counts. */
+export function alternativeItems(...predictions: readonly ReadonlyMap<string, NodePrediction>[]): PlanItems {
+  const byUnit = new Map<string, Map<string, readonly PlannedItem[]>>();
+  for (const [node, prediction] of predictions.flatMap((byNode) => [...byNode]))
     for (const [unit, items] of prediction) cached(byUnit, unit, () => new Map()).set(node, items);
   return byUnit;
 }
 
-/** Adds what nodes would lose on their former machines to their items, as possible removals. */
+/** Adds what nodes would lose in their other state to their items, as possible removals. */
 export function withAlternativeRemovals(items: PlanItems, alternatives: PlanItems): PlanItems {
   const completed = new Map(items);
   for (const [unit, byNode] of alternatives) {

@@ -13,8 +13,8 @@ function hostKeys(replaced = "") {
 }
 
 /** The version of `cart` is older than `web-03`. That of `api` is older than the stages too, so nobody has promoted it. */
-async function shopWithLateNode() {
-  const team = await shop({ files: hostKeys() });
+async function shopWithLateNode(files = {}) {
+  const team = await shop({ files: all(hostKeys(), files) });
   await team.command(await team.land(role("cart", { limit: "2" })), "/rollcall promote");
   await team.land(node("web-03"));
   return team;
@@ -48,6 +48,18 @@ describe.each([
     expect(valuesOn(team, name, "limit")).toEqual(["1", "2", "1"]);
     await team.command(number, "/rollcall promote");
     expect(valuesOn(team, name, "limit")).toEqual(["3", "3", "1"]);
+  });
+
+  it("a plan does not take a replaced sudo rule for earlier work, although the repair withholds it", async () => {
+    const rule = (user: string) =>
+      role("mail", {
+        more: `  - { type: directory, path: /etc/sudoers.d }
+  - { type: file, path: /etc/sudoers.d/ops, mode: "0440", content: "${user} ALL=(ALL) ALL\\n" }
+`,
+      });
+    const team = await shopWithLateNode(rule("dev1"));
+    const { released } = await proposeAfterRebuild(team, rule("dev2"));
+    expect(released).toEqual([]);
   });
 
   it("a plan names only the change that still waits", async () => {
