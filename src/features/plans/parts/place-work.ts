@@ -16,6 +16,8 @@ export interface Target {
   readonly whole: Items;
   /** What restoring an earlier version does while the newest one waits. */
   readonly repair: Items | undefined;
+  /** The digest of the version that the repair restores. */
+  readonly restored: string | undefined;
 }
 
 /** Some of a target's items, and where they belong. */
@@ -62,7 +64,7 @@ function placeOnMain(whole: Items, timing: Timing | undefined): readonly Placeme
 }
 
 function placeOwnWork(
-  { unit, node, whole, repair }: Target,
+  { unit, node, whole, restored }: Target,
   timing: Timing | undefined,
   change: ProposedChange,
   predicted: PredictedChange,
@@ -78,10 +80,11 @@ function placeOwnWork(
   if (!isRunning(timing)) return [{ part, when, items: proposed ?? NO_WORK }];
   if (proposed === undefined || lacked.length === 0) return [{ part, when, items: whole }];
 
+  // The repair brings the node to main's version, so no earlier change is left for a promotion to release.
+  if (change.isTipVersion(unit, node, restored)) return placeSplit(split(whole, proposed), part, when, true);
+
   const origins = change.originsOf(unit, node);
   const isDue = origins.every((origin) => compareWithTip(origin, node, "now", change, predicted) !== "sooner");
-  // Main holds nothing back from this node, and the repair installs the earlier work. So the promotion releases none.
-  if (isDue && repair !== undefined) return [{ part, when, items: whole }];
 
   return placeSplit(split(whole, proposed), timing === "now" && isDue ? "due-anyway" : "released", when, true);
 }

@@ -62,16 +62,19 @@ function unitWorks({ id, planned, unit }: SplitUnit, source: PartSource): readon
   const placed = [...nodes].flatMap((node) => {
     const repair = repairs.find(({ items }) => items.has(node));
     const whole = source.items.get(id)?.get(node) ?? NO_WORK;
-    return placeWork({ unit: id, node, whole, repair: repair?.items.get(node) }, predicted).map((placement) => {
-      const { part, when, items, isCombined } = placement;
-      // A run drains a node only once it has found something to change there, or to give up.
-      const isVisited = when !== "in-place" && (items.some(changesNode) || (leaving.has(node) && items.length > 0));
-      const drainer = isVisited ? (placement.isRepair ? repair?.unit : unit) : undefined;
-      const drains = drainer === undefined ? [] : availability.drained(drainer, node).map(({ name }) => name);
-      const waits = describeWait(node, placement);
-      const key = JSON.stringify([part, when, isCombined, waits, drainer?.digest, drains, leaving.has(node)]);
-      return { ...placement, node, class: nodeIn(state, node)?.class ?? "", drainer, waits, key };
-    });
+    const restored = repair?.unit.targets.find((target) => target.node === node)?.digest;
+    return placeWork({ unit: id, node, whole, repair: repair?.items.get(node), restored }, predicted).map(
+      (placement) => {
+        const { part, when, items, isCombined } = placement;
+        // A run drains a node only once it has found something to change there, or to give up.
+        const isVisited = when !== "in-place" && (items.some(changesNode) || (leaving.has(node) && items.length > 0));
+        const drainer = isVisited ? (placement.isRepair ? repair?.unit : unit) : undefined;
+        const drains = drainer === undefined ? [] : availability.drained(drainer, node).map(({ name }) => name);
+        const waits = describeWait(node, placement);
+        const key = JSON.stringify([part, when, isCombined, waits, drainer?.digest, drains, leaving.has(node)]);
+        return { ...placement, node, class: nodeIn(state, node)?.class ?? "", drainer, waits, key };
+      },
+    );
   });
 
   return [...groupBy(placed, ({ key }) => key).values()].flatMap((those) =>

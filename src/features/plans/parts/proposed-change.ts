@@ -69,6 +69,11 @@ export class ProposedChange {
     return lacked.includes(unit) ? [unit] : lacked;
   }
 
+  /** Returns whether a digest is that of the tip's version of a unit for this node. */
+  isTipVersion(unit: string, node: string, digest: string | undefined): boolean {
+    return digest !== undefined && digest === this.#tipDigest(unit, node);
+  }
+
   #tipDigest(unit: string, node: string): string | undefined {
     return this.#before.units.get(unit)?.targets.get(node);
   }

@@ -1,7 +1,7 @@
 // A new machine gets its stage's version first, so a promotion brings it only what the whole stage lacks.
 import { describe, expect, it } from "vitest";
 import { debianNode } from "../../../../src/adapters/memory/debian-node.ts";
-import { all, node, PRODUCTION, role, STAGING, shop, valuesOn } from "../../../support/github/team/shop.ts";
+import { all, node, PRODUCTION, ROLES, role, STAGING, shop, valuesOn } from "../../../support/github/team/shop.ts";
 
 const headline = (plan: string): string => /^### .*/m.exec(plan)?.[0] ?? "";
 
@@ -48,6 +48,18 @@ describe.each([
     expect(valuesOn(team, name, "limit")).toEqual(["1", "2", "1"]);
     await team.command(number, "/rollcall promote");
     expect(valuesOn(team, name, "limit")).toEqual(["3", "3", "1"]);
+  });
+
+  it("a plan shows the edited line of a role that only this node has", async () => {
+    const team = await shop({
+      files: all(hostKeys(), role("cron"), node(name, [...ROLES, "cron"])),
+    });
+    const { number, released } = await proposeAfterRebuild(
+      team,
+      all(role("cron", { limit: "3" }), role("api", { limit: "3" })),
+    );
+    expect(team.plan(number).split("<details>")[0]).toMatch(/role `cron`.*\n```diff\n db=db1\n-limit=1\n\+limit=3/);
+    expect(released).toEqual([]);
   });
 
   it("a plan does not take a replaced sudo rule for earlier work, although the repair withholds it", async () => {
