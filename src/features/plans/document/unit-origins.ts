@@ -7,10 +7,12 @@ import type { UnitStage } from "../../../plan/fleet/fleet-plan.ts";
 import { rollbacksByUnit } from "../../../plan/rollback/rollback-log.ts";
 import { carriesChange, isLive, stagesWaitingAt, verifiedProof } from "../../../plan/stages/carried-change.ts";
 import { assignmentIn } from "../../../units/assignment-in.ts";
+import { findNodeRepair } from "../parts/node-repair.ts";
 import type { PredictedChange } from "../parts/predict-change.ts";
 import { changedLinesOf } from "./diff-lines.ts";
+import type { UnitContext } from "./planned-unit.ts";
 
-interface OriginSource {
+interface OriginSource extends Pick<UnitContext, "repairs"> {
   readonly state: DesiredState;
   readonly baseState: DesiredState | null;
   readonly earlierStates?: readonly DesiredState[];
@@ -61,13 +63,17 @@ export function withOwnLines(unit: PlannedUnit, parts: readonly PlannedWork[]): 
 function nodesLackingEarlierChange(
   { unit, stages = [] }: PlannedUnit,
   stage: UnitStage,
-  { state, baseState, earlierStates = [], observedState, now }: OriginSource,
+  { state, baseState, earlierStates = [], observedState, now, repairs, predicted }: OriginSource,
 ): NonNullable<PlannedUnit["carries"]>["nodes"] {
   const due = new Set(stages.flatMap(({ nodes }) => nodes));
   const [last] = rollbacksByUnit(observedState).get(unit) ?? [];
   const rolledBack = new Map(last?.request.pins.map(({ node, from }) => [node, from?.digest]));
   return stage.nodes.flatMap((node) => {
     if (!due.has(node) || !isLive(node, state, observedState, now)) return [];
+
+    // The node gets main's version without a promotion.
+    const repair = findNodeRepair(repairs.get(unit), node);
+    if (predicted.change?.isTipVersion(unit, node, repair?.digest)) return [];
 
     // This change corrects the release that was rolled back, which is no other change that it brings along.
     const digest = baseState && assignmentIn(baseState, unit, node)?.digest;

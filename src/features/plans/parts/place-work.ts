@@ -1,6 +1,7 @@
 import { cached } from "../../../kit/cached.ts";
 import type { PlannedItem } from "../../../model/document/plan-document.ts";
 import type { PlanPart, WorkTime } from "../../../model/document/plan-statement.ts";
+import type { NodeRepair } from "./node-repair.ts";
 import type { PredictedChange } from "./predict-change.ts";
 import type { ProposedChange } from "./proposed-change.ts";
 import { type SplitItems, splitItems, withDiffBase } from "./split-items.ts";
@@ -14,10 +15,7 @@ export interface Target {
   readonly node: string;
   /** All that the node does when it gets the unit, if the plan has that. */
   readonly whole: Items;
-  /** What restoring an earlier version does while the newest one waits. */
-  readonly repair: Items | undefined;
-  /** The digest of the version that the repair restores. */
-  readonly restored: string | undefined;
+  readonly repair: NodeRepair | undefined;
 }
 
 /** Some of a target's items, and where they belong. */
@@ -39,7 +37,7 @@ export function placeWork(target: Target, predicted: PredictedChange): readonly 
   if (timing === "skipped") return [];
 
   const repaired = (part: PlanPart): readonly Placement[] =>
-    repair === undefined ? [] : [{ part, when: "now", items: repair, isRepair: true }];
+    repair === undefined ? [] : [{ part, when: "now", items: repair.items, isRepair: true }];
   if (change === null) return [...repaired("this-change"), ...placeOnMain(whole, timing)];
 
   // A node that joins a waiting stage gets what the stage runs. The newer version is the backlog of the whole stage.
@@ -64,7 +62,7 @@ function placeOnMain(whole: Items, timing: Timing | undefined): readonly Placeme
 }
 
 function placeOwnWork(
-  { unit, node, whole, restored }: Target,
+  { unit, node, whole, repair }: Target,
   timing: Timing | undefined,
   change: ProposedChange,
   predicted: PredictedChange,
@@ -80,13 +78,17 @@ function placeOwnWork(
   if (!isRunning(timing)) return [{ part, when, items: proposed ?? NO_WORK }];
   if (proposed === undefined || lacked.length === 0) return [{ part, when, items: whole }];
 
-  // The repair brings the node to main's version, so no earlier change is left for a promotion to release.
-  if (change.isTipVersion(unit, node, restored)) return placeSplit(split(whole, proposed), part, when, true);
+  // A repair to main's version leaves no earlier change in that version's resources. Others may come from a role that waits.
+  const items = split(whole, proposed);
+  const isRestored =
+    change.isTipVersion(unit, node, repair?.digest) &&
+    items.earlier.every(({ resource }) => change.isDeclaredAtTip(unit, node, resource));
+  if (isRestored) return placeSplit(items, part, when, true);
 
   const origins = change.originsOf(unit, node);
   const isDue = origins.every((origin) => compareWithTip(origin, node, "now", change, predicted) !== "sooner");
 
-  return placeSplit(split(whole, proposed), timing === "now" && isDue ? "due-anyway" : "released", when, true);
+  return placeSplit(items, timing === "now" && isDue ? "due-anyway" : "released", when, true);
 }
 
 /** A change that affects the node has its place there even without items. */

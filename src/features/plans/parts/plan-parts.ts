@@ -13,6 +13,7 @@ import { withDrainItems } from "../document/drain-items.ts";
 import { groupNodes } from "../document/item-groups.ts";
 import type { UnitContext } from "../document/planned-unit.ts";
 import { describeNextAction } from "../overview/plan-words.ts";
+import { findNodeRepair } from "./node-repair.ts";
 import { changesNode } from "./performed-work.ts";
 import { NO_WORK, type Placement, placeWork } from "./place-work.ts";
 import type { PredictedChange } from "./predict-change.ts";
@@ -52,7 +53,6 @@ interface SplitUnit {
 
 function unitWorks({ id, planned, unit }: SplitUnit, source: PartSource): readonly PlannedWork[] {
   const { predicted, state, availability } = source;
-  const repairs = (source.repairs.get(id) ?? []).filter(({ refusal }) => refusal === undefined);
   const { timings, change } = predicted;
   const pending = planned === undefined ? listDownTargets(id, timings) : (timings.get(id)?.keys() ?? []);
   const nodes = new Set([...pending, ...(change?.targets.get(id) ?? [])]);
@@ -60,21 +60,18 @@ function unitWorks({ id, planned, unit }: SplitUnit, source: PartSource): readon
   const describeWait = createWaitDescriber(planned, source);
 
   const placed = [...nodes].flatMap((node) => {
-    const repair = repairs.find(({ items }) => items.has(node));
+    const repair = findNodeRepair(source.repairs.get(id), node);
     const whole = source.items.get(id)?.get(node) ?? NO_WORK;
-    const restored = repair?.unit.targets.find((target) => target.node === node)?.digest;
-    return placeWork({ unit: id, node, whole, repair: repair?.items.get(node), restored }, predicted).map(
-      (placement) => {
-        const { part, when, items, isCombined } = placement;
-        // A run drains a node only once it has found something to change there, or to give up.
-        const isVisited = when !== "in-place" && (items.some(changesNode) || (leaving.has(node) && items.length > 0));
-        const drainer = isVisited ? (placement.isRepair ? repair?.unit : unit) : undefined;
-        const drains = drainer === undefined ? [] : availability.drained(drainer, node).map(({ name }) => name);
-        const waits = describeWait(node, placement);
-        const key = JSON.stringify([part, when, isCombined, waits, drainer?.digest, drains, leaving.has(node)]);
-        return { ...placement, node, class: nodeIn(state, node)?.class ?? "", drainer, waits, key };
-      },
-    );
+    return placeWork({ unit: id, node, whole, repair }, predicted).map((placement) => {
+      const { part, when, items, isCombined } = placement;
+      // A run drains a node only once it has found something to change there, or to give up.
+      const isVisited = when !== "in-place" && (items.some(changesNode) || (leaving.has(node) && items.length > 0));
+      const drainer = isVisited ? (placement.isRepair ? repair?.unit : unit) : undefined;
+      const drains = drainer === undefined ? [] : availability.drained(drainer, node).map(({ name }) => name);
+      const waits = describeWait(node, placement);
+      const key = JSON.stringify([part, when, isCombined, waits, drainer?.digest, drains, leaving.has(node)]);
+      return { ...placement, node, class: nodeIn(state, node)?.class ?? "", drainer, waits, key };
+    });
   });
 
   return [...groupBy(placed, ({ key }) => key).values()].flatMap((those) =>

@@ -1,8 +1,10 @@
 import type { DesiredState } from "../../../desired/desired-state.ts";
 import { formerNames } from "../../../desired/former-names.ts";
 import { cached } from "../../../kit/cached.ts";
+import { resourceName } from "../../../model/node/resource-name.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
 import { NO_UNITS, type UnitDigests, unitDigestsOf, withLaterNames } from "../../../plan/fleet/changed-units.ts";
+import { assignmentIn } from "../../../units/assignment-in.ts";
 import { declarationOf } from "../../../units/index.ts";
 import { isContinuousUnit } from "../../../units/kinds.ts";
 import { validMarkers } from "../predict/known-state.ts";
@@ -13,6 +15,7 @@ export class ProposedChange {
   readonly formerNames: ReadonlyMap<string, string>;
   /** The nodes of which the change requires something else, keyed by unit. */
   readonly targets: ReadonlyMap<string, ReadonlySet<string>>;
+  readonly #tip: DesiredState | null;
   readonly #before: UnitDigests;
   readonly #after: UnitDigests;
   readonly #tipNodes: ReadonlySet<string>;
@@ -23,6 +26,7 @@ export class ProposedChange {
   constructor(tip: DesiredState | null, result: DesiredState, observedState: ObservedState) {
     const known = new Set(tip?.nodes.map(({ name }) => name));
     this.formerNames = formerNames(result.nodes, (name) => known.has(name));
+    this.#tip = tip;
     this.#after = enforcedDigests(result);
     this.#before = tip === null ? NO_UNITS : withLaterNames(enforcedDigests(tip), this.#after);
     this.#tipNodes = new Set(this.#before.nodes);
@@ -72,6 +76,12 @@ export class ProposedChange {
   /** Returns whether a digest is that of the tip's version of a unit for this node. */
   isTipVersion(unit: string, node: string, digest: string | undefined): boolean {
     return digest !== undefined && digest === this.#tipDigest(unit, node);
+  }
+
+  /** Returns whether the tip's version of a unit has a resource on this node. It is named as in a plan's items. */
+  isDeclaredAtTip(unit: string, node: string, resource: string): boolean {
+    const assignment = this.#tip && assignmentIn(this.#tip, unit, this.formerNames.get(node) ?? node);
+    return assignment?.resources.some(({ spec }) => resourceName(spec, spec) === resource) === true;
   }
 
   #tipDigest(unit: string, node: string): string | undefined {

@@ -3,6 +3,8 @@ import { describe, expect, it } from "vitest";
 import { debianNode } from "../../../../src/adapters/memory/debian-node.ts";
 import { all, node, PRODUCTION, ROLES, role, STAGING, shop, valuesOn } from "../../../support/github/team/shop.ts";
 
+const DROP = "  - { type: command, id: drop, run: dropdb old, creates: /var/lib/dropped }\n";
+
 const headline = (plan: string): string => /^### .*/m.exec(plan)?.[0] ?? "";
 
 function hostKeys(replaced = "") {
@@ -83,4 +85,51 @@ describe.each([
     expect(carried).toContainEqual({ node: name, applied: expect.any(String) });
     expect(released.flatMap(({ nodes }) => nodes)).toContain(name);
   });
+
+  it("a plan warns of a waiting command that the change moves from another role", async () => {
+    const team = await shopWithLateNode();
+    await team.land(role("api", { more: DROP }));
+    const moved = all(role("api"), role("cart", { limit: "2", more: DROP }));
+    const { released } = await proposeAfterRebuild(team, moved);
+
+    const own = released.filter(({ unit, nodes }) => unit === "role:cart" && nodes.includes(name));
+    expect(own.flatMap(({ items }) => items).map(({ resource }) => resource)).toContain("command:/var/lib/dropped");
+  });
+
+  it("a plan does not release the waiting change of another role", async () => {
+    const team = await shopWithLateNode();
+    await team.land(role("api", { db: "db2", more: DROP }));
+    const { number, carried, released } = await proposeAfterRebuild(team, role("cart", { limit: "3" }));
+    expect([...carried, ...released]).toEqual([]);
+
+    team.merge(number);
+    await team.reconcile();
+    await team.command(number, "/rollcall promote");
+    expect(valuesOn(team, name, "limit")).toEqual(["1", "3", "1"]);
+    expect(valuesOn(team, name, "db")).toEqual(["db1", "db1", "db1"]);
+  });
 });
+
+it.each(["rebuilt", "edited"])(
+  "a plan does not advise reverting a revert that a node gets without a promotion, once it is %s",
+  async (event) => {
+    const team = await shop({ fleet: { drift: { heal: true }, github: { allow_comments: ["rollback"] } } });
+    const bad = await team.land(role("cart", { db: "db2" }));
+    await team.command(bad, "/rollcall promote");
+
+    const unreachable = { faults: [{ node: "web-01", fault: "unreachable" }] };
+    await team.command(bad, '/rollcall rollback --reason "bad"', unreachable);
+    await team.land(role("cart"), unreachable);
+    if (event === "rebuilt") team.nodes.set("web-01", debianNode({ name: "reinstalled" }));
+    else team.write("web-01", "/etc/cart", "edited\n");
+    await team.audit();
+
+    const number = await team.open(role("cart", { limit: "3" }));
+    await team.check(number);
+    expect(team.plan(number)).not.toMatch(/releases #|\/rollcall revert/);
+
+    team.merge(number);
+    await team.reconcile();
+    expect(team.read("web-01", "/etc/cart")).toBe("db=db1\nlimit=1\n");
+  },
+);
