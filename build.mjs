@@ -23,7 +23,8 @@ const shared = {
   bundle: true,
   format: "esm",
   platform: "node",
-  target: "node20.19",
+  // GitHub runs the action on Node.js 24, the newest that its runners offer.
+  target: "node24",
   legalComments: "none",
   loader: { ".sh": "text", ".py": "text" },
   // Half of what a short verb takes is reading its own code.

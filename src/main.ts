@@ -12,8 +12,14 @@ process.stdout.on("error", () => {
 });
 process.on("uncaughtException", endWithoutTrace);
 
+// The action runs on Node.js 24. An older version lacks functions that rollcall calls, and would fail in the middle of a run.
+const isRuntimeTooOld = Number.parseInt(process.versions.node, 10) < 24;
+
 if (process.argv.length === 3 && process.argv[2] === "--version") {
   console.log(__ROLLCALL_VERSION__);
+} else if (isRuntimeTooOld) {
+  console.error(`error internal-error: rollcall cannot run on Node.js ${process.versions.node}\n  Install Node.js 26.`);
+  process.exitCode = 70;
 } else {
   const { runProgram } = await import("./cli/program.ts");
   await runProgram(process.argv, __ROLLCALL_VERSION__);

@@ -22,7 +22,7 @@ const { selectDeepFiles, selectFiles } = await import("./runner/select-files.ts"
 process.chdir(fileURLToPath(new URL("..", import.meta.url)));
 const isStrict = process.env.ROLLCALL_TEST_STRICT === "1";
 /** The native compiler, which is ten times as fast. The `typescript` package is installed only for its API. */
-const TSC = "node_modules/typescript-native/bin/tsc";
+const TSC = "node_modules/typescript/bin/tsc";
 const STAGES = { quick: ["types", "unit", "integration"], ci: ["types", "lint", ...SUITES], deep: SUITES };
 const [tier, ...words] = process.argv.slice(2);
 const shard = words.filter((word) => word.startsWith("--shard="));

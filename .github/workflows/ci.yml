@@ -24,10 +24,11 @@ jobs:
       fail-fast: false
       matrix:
         part: [ci --core, ci --part=1, ci --part=2, ci --part=3, ci --part=4, ci --part=5, ci --part=6, ci --part=7, ci --part=8, ci --part=9, ci --part=10]
-        # The action runs on this version.
-        node: ["24"]
+        # The command line requires 26. The action runs on 24, the newest version that GitHub's runners offer to actions.
+        node: ["24", "26"]
         include:
-          - { part: quick, node: "20.19" }
+          - { part: quick, node: "24" }
+          - { part: quick, node: "26" }
           - { part: quick, node: latest }
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
@@ -60,7 +61,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
-          node-version: 24
+          node-version: 26
           package-manager-cache: false
       # The program bundles its development dependencies, so they count too.
       - run: npm audit --include=dev

@@ -29,7 +29,7 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
-          node-version: 24
+          node-version: 26
           # Root runs what follows: nothing of it may come from, or go into, a cache that other runs read.
           package-manager-cache: false
       - name: Unload the runner's AppArmor profiles, which would also confine programs on the nodes

@@ -1,5 +1,4 @@
 import type { Diagnostic } from "../kit/diagnostic.ts";
-import { groupBy } from "../kit/group-by.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
 import type { DesiredState } from "./desired-state.ts";
 import { readDraft } from "./draft.ts";
@@ -44,8 +43,10 @@ function moreFrequent(
 ): ReadonlySet<string> {
   const count = (group: readonly Diagnostic[] = []): number =>
     group.reduce((sum, { occurrences = 1 }) => sum + occurrences, 0);
-  const known = groupBy(before, identify);
-  const grown = [...groupBy(now, identify)].filter(([identity, group]) => count(group) > count(known.get(identity)));
+  const known = Map.groupBy(before, identify);
+  const grown = [...Map.groupBy(now, identify)].filter(
+    ([identity, group]) => count(group) > count(known.get(identity)),
+  );
   return new Set(grown.map(([identity]) => identity));
 }
 

@@ -24,7 +24,7 @@ function fits(signs: readonly Sign[], name: string): boolean {
   let sign = 0;
   let star = -1;
   let from = 0;
-  for (let at = 0; at < name.length; ) {
+  for (let at = 0; at < name.length;) {
     const entry = signs[sign];
     if (entry === "*") {
       star = sign++;

@@ -1,4 +1,4 @@
-import { addToGroup } from "./group-by.ts";
+import { addToGroup } from "./add-to-group.ts";
 
 /** Returns the items whose path is a given directory or lies below it, in their original order. */
 export type PathIndex<Item> = (directory: string) => readonly Item[];

@@ -1,4 +1,3 @@
-import { groupBy } from "../kit/group-by.ts";
 import { itemName } from "../model/node/resource-name.ts";
 import { type Marker, markerId, type Proof } from "../model/observed/marker.ts";
 import type { NodeReport } from "../model/observed/node-record.ts";
@@ -93,7 +92,9 @@ export function driftEventWrites(
   const isKnown = createLoggedDriftMatcher(files, now);
   const unlogged = found.filter((drift) => !isKnown(drift));
   const writes = new Map<string, string | null>();
-  for (const own of groupBy(unlogged, ({ unit, proof }) => segmentPath(unit, proof.unit_digest, SEGMENT)).values()) {
+  for (const own of Map.groupBy(unlogged, ({ unit, proof }) =>
+    segmentPath(unit, proof.unit_digest, SEGMENT),
+  ).values()) {
     const [{ unit, proof }] = own as [FoundDrift];
     const events = own.map((drift) => eventOf(drift, finder));
     for (const [path, text] of appendEvents(files, unit, proof.unit_digest, SEGMENT, events))

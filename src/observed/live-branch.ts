@@ -1,4 +1,4 @@
-import { addToGroup } from "../kit/group-by.ts";
+import { addToGroup } from "../kit/add-to-group.ts";
 import type { NodeOutcome } from "../model/node/node-outcome.ts";
 import { type Heartbeat, type NodeProxies, type NodeReport, nodeReportSchema } from "../model/observed/node-record.ts";
 import { HEARTBEATS_FILE, liveReportPath } from "../model/observed/observed-layout.ts";

@@ -1,5 +1,5 @@
+import { addToGroup } from "../kit/add-to-group.ts";
 import { cached } from "../kit/cached.ts";
-import { addToGroup } from "../kit/group-by.ts";
 import { namePattern } from "../kit/name-pattern.ts";
 import type { FileContent } from "../model/file-content.ts";
 

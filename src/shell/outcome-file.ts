@@ -1,4 +1,4 @@
-import { addToGroup } from "../kit/group-by.ts";
+import { addToGroup } from "../kit/add-to-group.ts";
 import {
   NOT_NEEDED,
   type NodeFence,

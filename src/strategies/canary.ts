@@ -1,4 +1,3 @@
-import { groupBy } from "../kit/group-by.ts";
 import type { NodeTraits, WaveCandidate, WaveInput } from "./contract.ts";
 import {
   compareByNodeName,
@@ -91,8 +90,8 @@ function ranked(
   all: readonly NodeTraits[],
   keyOf: (node: NodeTraits) => string,
 ): readonly Group[] {
-  const sizes = groupBy(all, keyOf);
-  return [...groupBy(pool, keyOf)]
+  const sizes = Map.groupBy(all, keyOf);
+  return [...Map.groupBy(pool, keyOf)]
     .map(([key, members]) => {
       const fresh = members.filter((candidate) => unreachableRank(candidate) === 0).length;
       return { key, members, size: sizes.get(key)?.length ?? 0, fresh };

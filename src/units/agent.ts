@@ -3,7 +3,6 @@ import type { Agent, DesiredState, Fleet, Node } from "../desired/desired-state.
 import { nodeNamesInPaths } from "../desired/layout.ts";
 import { loadDesired } from "../desired/load-desired.ts";
 import { sha256Hex } from "../kit/digest.ts";
-import { groupBy } from "../kit/group-by.ts";
 import { stableJson } from "../kit/stable-json.ts";
 import { RESERVED_TMUX_SESSION } from "../model/node/terminals.ts";
 import { ownerOf, unitId } from "../model/unit.ts";
@@ -73,7 +72,7 @@ function groupsOf(state: DesiredState): ReadonlyMap<string, Group> {
 
   const having = state.nodes.filter(({ agents }) => agents.length > 0);
   const placed = having.flatMap((node) => [null, ...node.agents].map((agent) => ({ node, agent })));
-  const byName = groupBy(placed, ({ agent }) => nameOf(agent));
+  const byName = Map.groupBy(placed, ({ agent }) => nameOf(agent));
   const names = [...byName.keys()].filter((name) => name !== RESERVED_TMUX_SESSION).sort();
 
   const groups = new Map(

@@ -4,7 +4,6 @@ import { compareRegistrations } from "../desired/parcels/registration-order.ts";
 import type { UpgradePath } from "../desired/parcels/upgrade-paths.ts";
 import { cached } from "../kit/cached.ts";
 import { compareText } from "../kit/compare-text.ts";
-import { groupBy } from "../kit/group-by.ts";
 import type { Artifact } from "../model/upgrade-operation.ts";
 import { outputHasVersion } from "../resources/upgrade/version-text.ts";
 
@@ -24,7 +23,7 @@ export function upgradesByProfile({ parcels }: DesiredState): ReadonlyMap<string
       (parcel): parcel is UpgradeParcel => parcel.change.kind === "upgrade" && parcel.registration !== null,
     );
     all.sort((a, b) => compareRegistrations(a, b) || compareText(a.id, b.id));
-    return groupBy(all, ({ change }) => change.profile);
+    return Map.groupBy(all, ({ change }) => change.profile);
   });
 }
 

@@ -1,6 +1,6 @@
 import type { DesiredState } from "../desired/desired-state.ts";
+import { addToGroup } from "../kit/add-to-group.ts";
 import { cached } from "../kit/cached.ts";
-import { addToGroup } from "../kit/group-by.ts";
 import { withoutRevision } from "../model/secret/managed-secret.ts";
 import { asCommand } from "../resources/command/command-spec.ts";
 import { modelOf } from "../resources/compose/compose-spec.ts";

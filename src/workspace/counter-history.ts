@@ -105,7 +105,7 @@ export class CounterHistory {
   async #readBack(head: string): Promise<{ readonly start: Tally | null; readonly commits: CommitChanges[] }> {
     const cached = await this.#log.cache.commits();
     let commits: CommitChanges[] = [];
-    for (let next: string | null = head; next !== null; ) {
+    for (let next: string | null = head; next !== null;) {
       const page = await this.#log.firstParents(next, commits.length === 0 ? CACHE_INTERVAL + 1 : PAGE_SIZE);
       if (page.length === 0) {
         if (!(await this.#log.deepen(next))) throw shallowClone(next);

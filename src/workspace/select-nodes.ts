@@ -1,6 +1,5 @@
 import type { DesiredState, Node } from "../desired/desired-state.ts";
 import { type NodeWork, nodeWork } from "../engine/node/node-work.ts";
-import { groupBy } from "../kit/group-by.ts";
 import type { UncheckedScope } from "../model/node/drift-report.ts";
 import type { Refusal } from "../output/result.ts";
 import type { SecretValues } from "../resources/contract.ts";
@@ -45,7 +44,7 @@ export function chooseNodes(
 }
 
 function isChosen(node: Node, criteria: readonly ResolvedSelector[]): boolean {
-  const kinds = groupBy(criteria, ({ kind }) => kind);
+  const kinds = Map.groupBy(criteria, ({ kind }) => kind);
   return [...kinds.values()].every((alternatives) => alternatives.some(({ nodes }) => nodes.has(node.name)));
 }
 

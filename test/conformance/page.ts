@@ -1,4 +1,3 @@
-import { groupBy } from "../../src/kit/group-by.ts";
 import type { Departure } from "./departures.ts";
 import type { MutationResult } from "./mutations/results.ts";
 import type { NamedRow } from "./named-rows.ts";
@@ -31,7 +30,7 @@ export function conformancePage(rows: readonly Row[], { named, departures, mutat
     const [document = ""] = row.id.split("/");
     return { ...row, document, status, how, mutation: mutations[row.id]?.outcome ?? "not checked" };
   });
-  const totals = [...groupBy(rated, ({ document }) => document)].map(([document, members]) => [
+  const totals = [...Map.groupBy(rated, ({ document }) => document)].map(([document, members]) => [
     document,
     members.length,
     ...["as written", "different", "not built"].map(
@@ -39,16 +38,18 @@ export function conformancePage(rows: readonly Row[], { named, departures, mutat
     ),
     members.filter(({ mutation }) => mutation === "caught").length,
   ]);
-  const sections = [...groupBy(rated, ({ document, section }) => `${document} §${section}`)].map(([title, members]) => {
-    const lines = members.map(({ id, requirement, status, how, mutation }) => [
-      `\`${id}\``,
-      requirement,
-      how === undefined ? status : `**${status}.** ${how}`,
-      testLinks(id, named),
-      mutation,
-    ]);
-    return `## ${title}\n\n${table(["Row", "Behaviour", "Status", "Tests", "Mutation"], lines)}`;
-  });
+  const sections = [...Map.groupBy(rated, ({ document, section }) => `${document} §${section}`)].map(
+    ([title, members]) => {
+      const lines = members.map(({ id, requirement, status, how, mutation }) => [
+        `\`${id}\``,
+        requirement,
+        how === undefined ? status : `**${status}.** ${how}`,
+        testLinks(id, named),
+        mutation,
+      ]);
+      return `## ${title}\n\n${table(["Row", "Behaviour", "Status", "Tests", "Mutation"], lines)}`;
+    },
+  );
   const summary = table(["Source", "Rows", "As written", "Different", "Not built", "Mutation caught"], totals);
   return [HEAD, summary, ...sections].join("\n");
 }

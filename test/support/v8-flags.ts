@@ -1,5 +1,2 @@
-/** Tests run most code only a few times, so V8's default eagerness to optimise costs about a quarter of their time. */
-export const V8_FLAGS = [
-  "--single-threaded-gc",
-  ...(process.versions.node.startsWith("20.") ? ["--interrupt-budget=1000000"] : []),
-];
+/** The workers already fill the cores, so further threads for garbage collection only compete with them. */
+export const V8_FLAGS = ["--single-threaded-gc"];

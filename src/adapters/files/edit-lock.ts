@@ -43,7 +43,7 @@ export async function takeEditLock(
   const ticket = `${path}.${own.token}`;
   try {
     await writeFile(ticket, JSON.stringify(own), { flag: "wx" });
-    for (const end = performance.now() + timeoutMs; ; ) {
+    for (const end = performance.now() + timeoutMs; ;) {
       if (await linked(ticket, path)) return { release: () => release(path, own) };
       const holder = await holderOf(path);
       if (holder !== null && isDead(holder)) await takeOver(ticket, path, holder);

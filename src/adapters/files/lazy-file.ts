@@ -82,7 +82,7 @@ const READ_BUFFER = Buffer.allocUnsafeSlow(16 * 1024);
 function readSmall(path: string): Uint8Array | undefined {
   const file = openSync(path, "r");
   try {
-    for (let length = 0; length < READ_BUFFER.length; ) {
+    for (let length = 0; length < READ_BUFFER.length;) {
       const read = readSync(file, READ_BUFFER, length, READ_BUFFER.length - length, null);
       if (read === 0) return Buffer.from(READ_BUFFER.subarray(0, length));
       length += read;

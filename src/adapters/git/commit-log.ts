@@ -55,7 +55,7 @@ export function gitCommitLog(directory: string): CommitLog {
 
 function followParents(head: string, max: number, parents: ReadonlyMap<string, string | null>): LoggedCommit[] {
   const commits: LoggedCommit[] = [];
-  for (let id: string | null = head; id !== null && commits.length < max; ) {
+  for (let id: string | null = head; id !== null && commits.length < max;) {
     const parent = parents.get(id);
     if (parent === undefined) break;
     commits.push({ id, parent });

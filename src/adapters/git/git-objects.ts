@@ -77,7 +77,7 @@ export async function listDirectory(directory: string, commit: string, path: str
 /** Parses a git tree object, a sequence of `<mode> <name>\0<id>`. `digits` is the length of an object ID in hex. */
 function entriesOf(tree: Buffer, digits: number): { mode: string; id: string; name: string }[] {
   const entries = [];
-  for (let at = 0; at < tree.length; ) {
+  for (let at = 0; at < tree.length;) {
     const blank = tree.indexOf(32, at);
     const zero = tree.indexOf(0, at);
     const end = zero + 1 + digits / 2;

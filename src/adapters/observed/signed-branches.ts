@@ -68,7 +68,7 @@ export class SignedBranches {
     if (tip === null || rules.signers === null) return { commit: tip, foreign: [] };
 
     const foreign: ForeignCommit[] = [];
-    for (let commit: string | undefined = tip; commit !== undefined && foreign.length < MAX_FOREIGN; ) {
+    for (let commit: string | undefined = tip; commit !== undefined && foreign.length < MAX_FOREIGN;) {
       const why = await this.#objectionTo(commit, { ...rules, signers: rules.signers });
       if (why === null) return { commit, foreign };
       foreign.push({ commit, why });

@@ -1,4 +1,3 @@
-import { groupBy } from "../../kit/group-by.ts";
 import { inParallel } from "../../kit/in-parallel.ts";
 import { knownHostName } from "../../kit/ssh/host-names.ts";
 import { formatPublicKey } from "../../kit/ssh/public-key.ts";
@@ -18,7 +17,7 @@ export function hostKeyScanner(given: NodeJS.ProcessEnv): HostKeyScanner {
   return async (targets, before) => {
     const results = new Map<string, ScannedKey>();
     let knownHosts = before;
-    for (const [, level] of [...groupBy(targets, jumpCount)].sort(([a], [b]) => a - b)) {
+    for (const [, level] of [...Map.groupBy(targets, jumpCount)].sort(([a], [b]) => a - b)) {
       const opened = await openConnections({ knownHostsFile: "", knownHosts, environment });
       if (opened.kind === "trouble") return new Map(targets.map(({ name }) => [name, { error: opened.message }]));
 

@@ -1,7 +1,7 @@
+import { addToGroup } from "../../kit/add-to-group.ts";
 import { BUILD_VERSION } from "../../kit/build-version.ts";
 import { cached } from "../../kit/cached.ts";
 import { sha256Hex } from "../../kit/digest.ts";
-import { addToGroup } from "../../kit/group-by.ts";
 import { contentText } from "../../model/text-content.ts";
 import { readYaml } from "../../model/yaml/read-yaml.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";

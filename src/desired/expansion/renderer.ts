@@ -1,5 +1,5 @@
+import { addToGroup } from "../../kit/add-to-group.ts";
 import { cached, ObjectIdRegistry } from "../../kit/cached.ts";
-import { addToGroup } from "../../kit/group-by.ts";
 import { sameBytes } from "../../kit/same-bytes.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";

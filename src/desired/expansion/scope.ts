@@ -1,5 +1,4 @@
 import { cached } from "../../kit/cached.ts";
-import { groupBy } from "../../kit/group-by.ts";
 import { formatCommand } from "../../model/next-step.ts";
 import { FACT_NAMES } from "../../model/node/declared-facts.ts";
 import { secretRef, secretRefText } from "../../model/secret/secret-ref.ts";
@@ -158,7 +157,7 @@ export class VariableScope {
   render(compile: () => Template, origin: SourceOrigin, item?: TemplateValue): TemplateValue {
     try {
       const template = compile();
-      const values = [...groupBy(template.reads, ([name = ""]) => name)].map(([name, reads]) => [
+      const values = [...Map.groupBy(template.reads, ([name = ""]) => name)].map(([name, reads]) => [
         name,
         name === "item" ? item : this.#global(name, reads),
       ]);

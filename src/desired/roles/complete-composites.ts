@@ -1,4 +1,3 @@
-import { groupBy } from "../../kit/group-by.ts";
 import { directoryOf, isWithin } from "../../kit/paths.ts";
 import { modelOf } from "../../resources/compose/compose-spec.ts";
 import { isStack } from "../../resources/compose/find-stack.ts";
@@ -24,7 +23,7 @@ export function completeComposites(resources: readonly Part[]): readonly Part[] 
   if (!resources.some(needsCompletion)) return resources;
 
   const completed: Part[] = [];
-  for (const parts of groupBy(resources, ({ index }) => index).values())
+  for (const parts of Map.groupBy(resources, ({ index }) => index).values())
     for (const part of completeEntry(parts, completed)) completed.push(part);
   return completed;
 }

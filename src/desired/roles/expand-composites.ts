@@ -1,5 +1,5 @@
+import { addToGroup } from "../../kit/add-to-group.ts";
 import { cached } from "../../kit/cached.ts";
-import { addToGroup } from "../../kit/group-by.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { ResourceSpec, WrittenResource } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";

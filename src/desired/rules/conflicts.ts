@@ -1,5 +1,4 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
-import { groupBy } from "../../kit/group-by.ts";
 import { stableJson } from "../../kit/stable-json.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { resourceType } from "../../resources/index.ts";
@@ -27,7 +26,7 @@ export const checkResourceConflicts: ValidationRule = (draft) => {
         .map((what): Asset => ({ what, role, resource }));
     }),
   );
-  const disputed = [...groupBy(assets, ({ what }) => what).values()].filter((group) => group.length > 1);
+  const disputed = [...Map.groupBy(assets, ({ what }) => what).values()].filter((group) => group.length > 1);
   return disputed.flatMap((group) => toCompare(group).flatMap(([first, second]) => conflict(first, second, draft)));
 };
 
@@ -92,14 +91,14 @@ function declaration({ declared: { spec, content } }: IndexedResource): string {
  */
 function toCompare(group: readonly Asset[]): readonly (readonly [Asset, Asset])[] {
   const alike = [
-    ...groupBy(group, ({ role, resource }) => stableJson([role.stem, resource.declared.only ?? null])).values(),
+    ...Map.groupBy(group, ({ role, resource }) => stableJson([role.stem, resource.declared.only ?? null])).values(),
   ];
   const within = alike.flatMap(([first, ...later]) =>
     first === undefined ? [] : later.map((second) => [first, second] as const),
   );
 
   const firsts = alike.flatMap(([first]) => first ?? []);
-  const ofOneRole = [...groupBy(firsts, ({ role }) => role.stem).values()].flatMap(pairs);
+  const ofOneRole = [...Map.groupBy(firsts, ({ role }) => role.stem).values()].flatMap(pairs);
   const texts = new Map(firsts.map((asset) => [asset, declaration(asset.resource)]));
   if (new Set(texts.values()).size === 1) return [...within, ...ofOneRole];
 

@@ -1,11 +1,10 @@
-import { groupBy } from "../../kit/group-by.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { diagnosticAtEntry, type ValidationRule } from "./rule.ts";
 
 /** Checks that no two nodes have the same machine id, because their results would be confused with each other. */
 export const checkUniqueMachineIds: ValidationRule = ({ nodes }) => {
   const pinned = nodes.filter(({ value }) => value.machineId !== null);
-  const byMachine = groupBy(pinned, ({ value }) => value.machineId);
+  const byMachine = Map.groupBy(pinned, ({ value }) => value.machineId);
   return [...byMachine.values()]
     .filter((group) => group.length > 1)
     .flatMap((group) =>

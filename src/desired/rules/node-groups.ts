@@ -1,5 +1,4 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
-import { groupBy } from "../../kit/group-by.ts";
 import { stableJson } from "../../kit/stable-json.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import type { DraftEntry } from "../draft.ts";
@@ -13,7 +12,7 @@ import { diagnosticAtEntry, type ValidationRule } from "./rule.ts";
  */
 export const checkGroupConflicts: ValidationRule = ({ groups, nodes }) => {
   const byName = new Map(groups.map((group) => [group.stem, group]));
-  const alike = groupBy(
+  const alike = Map.groupBy(
     nodes.filter(({ value }) => value.groups.length > 1),
     ({ value }) => value.groups.join(" "),
   );
@@ -32,7 +31,7 @@ function disagreements(
   const settings = groups.flatMap((group) =>
     Object.entries(group.value[key]).map(([name, value]) => ({ group, name, value: stableJson(value) })),
   );
-  return [...groupBy(settings, ({ name }) => name)].flatMap(([name, all]) => {
+  return [...Map.groupBy(settings, ({ name }) => name)].flatMap(([name, all]) => {
     const last = all.at(-1);
     const other = all.find(
       ({ group, value }) => group.value.priority === last?.group.value.priority && value !== last?.value,

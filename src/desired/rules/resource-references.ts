@@ -1,5 +1,4 @@
 import { cached } from "../../kit/cached.ts";
-import { groupBy } from "../../kit/group-by.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { declaredService, serviceNames } from "../../resources/declared-services.ts";
@@ -97,7 +96,7 @@ export const checkConflictingEdits: ValidationRule = (draft) => {
     }),
   );
 
-  return [...groupBy(edits, ({ declared }) => declaredPath(declared)).values()].flatMap((ofFile) =>
+  return [...Map.groupBy(edits, ({ declared }) => declaredPath(declared)).values()].flatMap((ofFile) =>
     ofFile.flatMap(({ entry, index, declared, assets, displaces }) => {
       if (displaces === null) return [];
 

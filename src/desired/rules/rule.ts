@@ -1,5 +1,5 @@
+import { addToGroup } from "../../kit/add-to-group.ts";
 import type { Diagnostic } from "../../kit/diagnostic.ts";
-import { addToGroup } from "../../kit/group-by.ts";
 import type { YamlPath } from "../../model/yaml/place.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import type { DraftEntry, FleetDraft } from "../draft.ts";

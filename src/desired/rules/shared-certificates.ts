@@ -1,5 +1,4 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
-import { groupBy } from "../../kit/group-by.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { isCertificate } from "../../resources/certificate/certificate-spec.ts";
 import type { FleetDraft } from "../draft.ts";
@@ -14,9 +13,9 @@ type Declaration = ReturnType<typeof declarationsIn>[number];
 export function checkSharedCertificates(views: readonly FleetDraft[]): readonly Diagnostic[] {
   const declarations = views.flatMap(declarationsIn);
   const uses = declarations.flatMap((declaration) => declaration.domains.map((domain) => ({ ...declaration, domain })));
-  const byDomain = new Map([...groupBy(uses, ({ domain }) => domain)].map(([key, all]) => [key, nodesOf(all)]));
+  const byDomain = new Map([...Map.groupBy(uses, ({ domain }) => domain)].map(([key, all]) => [key, nodesOf(all)]));
 
-  const byOrder = new Map([...groupBy(declarations, orderKey)].map(([key, all]) => [key, nodesOf(all)]));
+  const byOrder = new Map([...Map.groupBy(declarations, orderKey)].map(([key, all]) => [key, nodesOf(all)]));
   const warnings = declarations.flatMap((declaration) => {
     const { entry, index, spec, domains } = declaration;
     const shared =

@@ -1,5 +1,4 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
-import { groupBy } from "../../kit/group-by.ts";
 import { itemName } from "../../model/node/resource-name.ts";
 import type { NodeReport } from "../../model/observed/node-record.ts";
 import { ownerOf } from "../../model/unit.ts";
@@ -72,7 +71,7 @@ export async function auditDeployedVersions(input: DeployedAuditInput, run: RunC
   const secrets = await withDeployedSecrets(input.secrets, fleet.loaded, state, run.secrets);
 
   const compared = fleet.loaded.filter(({ assignment }) => isWithinRecheckPeriod(assignment, null, run.clock.now()));
-  const byNode = groupBy(compared, ({ version }) => version.node);
+  const byNode = Map.groupBy(compared, ({ version }) => version.node);
   const works = state.nodes.flatMap((node) => {
     const markers = observedState.states.get(node.name)?.markers ?? [];
     const own = new Set(byNode.get(node.name)?.map(({ assignment }) => assignment.name));

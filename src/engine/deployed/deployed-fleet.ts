@@ -1,5 +1,4 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
-import { groupBy } from "../../kit/group-by.ts";
 import { parseUnit } from "../../model/unit.ts";
 import { EMPTY_OBSERVED_STATE } from "../../observed/observed-state.ts";
 import { type DeployedVersion, isReturning, versionKey } from "../../plan/deployed/deployed-version.ts";
@@ -62,7 +61,7 @@ export async function loadDeployedFleet(
   const unreadable: DeployedVersion[] = [];
   for (const { unit, deployed } of plans) {
     const wanted = deployed.filter(({ node }) => names.has(node));
-    for (const versions of groupBy(wanted, versionKey).values()) {
+    for (const versions of Map.groupBy(wanted, versionKey).values()) {
       const own = await loadVersions(versions, { waiting: unit, nodes, commits, main });
       const read = new Set(own.map(({ version }) => version));
       found.push(...own);
@@ -70,7 +69,7 @@ export async function loadDeployedFleet(
     }
   }
 
-  const byNode = [...groupBy(found, ({ version }) => version.node)].flatMap(([name, own]) => {
+  const byNode = [...Map.groupBy(found, ({ version }) => version.node)].flatMap(([name, own]) => {
     const node = nodes.get(name);
     return node === undefined ? [] : { name, ...pinVersions(node, own, main, keepsAdopted) };
   });

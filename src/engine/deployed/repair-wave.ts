@@ -1,6 +1,5 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { stageNameOf, stageOf } from "../../desired/stage-of.ts";
-import { groupBy } from "../../kit/group-by.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { OUTCOMES, type OutcomeCode } from "../../model/node/node-outcome.ts";
 import { parseUnit } from "../../model/unit.ts";
@@ -89,7 +88,7 @@ export async function runRepairWaves(
 }
 
 function selectVersions({ repairs }: UnitPlan, context: RolloutRun): readonly DeployedVersion[] {
-  const [versions = []] = groupBy(mostUrgentFirst(repairs, context), versionKey).values();
+  const [versions = []] = Map.groupBy(mostUrgentFirst(repairs, context), versionKey).values();
   return versions;
 }
 

@@ -1,5 +1,5 @@
 import type { Node } from "../../desired/desired-state.ts";
-import { addToGroup } from "../../kit/group-by.ts";
+import { addToGroup } from "../../kit/add-to-group.ts";
 import { inParallel } from "../../kit/in-parallel.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import type { NodeWork } from "./node-work.ts";

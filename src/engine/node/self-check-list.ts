@@ -1,4 +1,3 @@
-import { groupBy } from "../../kit/group-by.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
@@ -19,7 +18,7 @@ export function selfCheckEntries(unit: string, resources: readonly DeclaredResou
 
   return [
     ...new Set(described.flatMap(({ lines }) => lines)),
-    ...[...groupBy(left, ({ resource }) => resource.spec.type)].map(
+    ...[...Map.groupBy(left, ({ resource }) => resource.spec.type)].map(
       ([type, { length }]) => `left ${unit} ${length} - - ${type}`,
     ),
   ];

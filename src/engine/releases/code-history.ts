@@ -1,6 +1,5 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { stageNameOf } from "../../desired/stage-of.ts";
-import { groupBy } from "../../kit/group-by.ts";
 import { type CodeHistory, type CommitCode, placementKey } from "../../model/code-history.ts";
 import type { Code, Writer } from "../../model/node/release-record.ts";
 import { ownerOf, parseUnit } from "../../model/unit.ts";
@@ -29,7 +28,7 @@ export async function withCodeHistories<State extends DesiredState>(
   fleet: FleetHistory & { readonly state: State },
   depth: HistoryDepth,
 ): Promise<State> {
-  const pending = groupBy(listPendingMoves(fleet), ({ unit }) => unit);
+  const pending = Map.groupBy(listPendingMoves(fleet), ({ unit }) => unit);
   const changing = [...pending].filter(([, moves]) => moves.some((move) => mayChangeWriters(move, fleet)));
   if (changing.length === 0) return fleet.state;
 
@@ -86,7 +85,7 @@ export async function readWriters(moves: readonly Move[], fleet: FleetHistory): 
   });
 
   const histories = new Map<string, CodeHistory>();
-  for (const [unit, own] of groupBy(writers, ({ writer }) => writer.unit))
+  for (const [unit, own] of Map.groupBy(writers, ({ writer }) => writer.unit))
     histories.set(unit, await readWritersOf(unit, own, fleet));
   return histories;
 }

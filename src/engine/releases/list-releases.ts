@@ -1,6 +1,5 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { stageOf } from "../../desired/stage-of.ts";
-import { groupBy } from "../../kit/group-by.ts";
 import { ownerOf } from "../../model/unit.ts";
 import { withCurrentNodeNames } from "../../observed/observed-state.ts";
 import { type Attempt, MAX_RELEASES } from "../../plan/releases/attempts.ts";
@@ -52,7 +51,7 @@ export async function listReleases(
   const all = runningVersions(unit, state, withCurrentNodeNames(fleet.observedState, state.nodes));
   const record = await StageRecord.read(unit, all, fleet);
   const members = state.nodes.filter(({ name }) => assignmentIn(state, unit, name) !== undefined);
-  const byStage = groupBy(members, (node) => stageOf(node, state.fleet.stages, state.roles));
+  const byStage = Map.groupBy(members, (node) => stageOf(node, state.fleet.stages, state.roles));
 
   const stages: StageReleases[] = [];
   for (const [index, nodes] of [...byStage].sort(([a], [b]) => a - b)) {
@@ -226,7 +225,7 @@ class ReleaseReader {
     if (first === undefined || latest === undefined || hasLeftNothing) return [];
 
     const { commit, generation, at } = first;
-    const byNode = groupBy(
+    const byNode = Map.groupBy(
       own.filter((attempt) => attempt.result === "verified"),
       ({ node }) => this.#record.nameOf(node),
     );

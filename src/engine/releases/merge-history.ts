@@ -101,7 +101,7 @@ export class MergeHistory {
   /** Yields the commits that changed the fleet, newest first. Every search of main uses it, and it has no limit of its own. */
   async *commits({ head = this.#main.commit, until, paths, units }: Search = {}): AsyncGenerator<FleetCommit> {
     const end = until === undefined ? undefined : await this.fleetCommitAt(until);
-    for (let next: string | null = head; next !== null; ) {
+    for (let next: string | null = head; next !== null;) {
       const commit = await this.fleetCommitAt(next, paths);
       if (commit === undefined || (end !== undefined && (await this.hasReached(commit.id, end.id)))) return;
       if (units === undefined || (await this.#mayChange(units, commit))) yield commit;

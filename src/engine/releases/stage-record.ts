@@ -1,5 +1,4 @@
 import type { Node } from "../../desired/desired-state.ts";
-import { groupBy } from "../../kit/group-by.ts";
 import type { RollbackPin } from "../../model/observed/rollback-events.ts";
 import { type Attempt, attemptsOf } from "../../plan/releases/attempts.ts";
 import type { RunningVersion } from "../../plan/releases/running-versions.ts";
@@ -33,7 +32,7 @@ export class StageRecord {
 
   private constructor(unit: string, fleet: FleetHistory) {
     this.#fleet = fleet;
-    this.#attempts = new Map(groupBy(attemptsOf(fleet.observedState.rollouts, unit), ({ commit }) => commit));
+    this.#attempts = new Map(Map.groupBy(attemptsOf(fleet.observedState.rollouts, unit), ({ commit }) => commit));
     this.#rollbacks = rollbacksByUnit(fleet.observedState).get(unit) ?? [];
     this.#nodes = new Map(
       fleet.state.nodes.flatMap((node) => [...node.aliases, node.name].map((alias) => [alias, node])),
@@ -109,7 +108,7 @@ export class StageRecord {
 
   /** Generations order the commits of main. Only those that share one cost a question to git. */
   async *#newestFirst(): AsyncGenerator<string> {
-    const byGeneration = groupBy([...this.#attempts], ([, [first]]) => first?.generation ?? 0);
+    const byGeneration = Map.groupBy([...this.#attempts], ([, [first]]) => first?.generation ?? 0);
     for (const [, entries] of [...byGeneration].sort(([a], [b]) => b - a)) {
       const ordered: string[] = [];
       for (const [commit] of entries) {

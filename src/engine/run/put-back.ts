@@ -1,5 +1,4 @@
 import type { Node, Role } from "../../desired/desired-state.ts";
-import { groupBy } from "../../kit/group-by.ts";
 import { stableJson } from "../../kit/stable-json.ts";
 import { drainEntries, roleOfDrainEntry } from "../../model/observed/drain-entries.ts";
 import type { Marker } from "../../model/observed/marker.ts";
@@ -135,7 +134,7 @@ export function versionsOfDrainedNodes({ drainedNodes, versions }: Availability)
   const drainingVersion = (role: string, node: string): Role | undefined =>
     [versions.running(role, node), versions.verified(role, node)].find((version) => version?.drain);
 
-  const byNode = [...groupBy(drainedNodes, ({ node }) => node)];
+  const byNode = [...Map.groupBy(drainedNodes, ({ node }) => node)];
   return new Map(
     byNode.map(([node, own]) => [node, new Map(own.map(({ role }) => [role, drainingVersion(role, node)]))]),
   );

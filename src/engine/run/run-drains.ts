@@ -1,4 +1,3 @@
-import { groupBy } from "../../kit/group-by.ts";
 import { unitOfOwner } from "../../model/unit.ts";
 import { isReturning } from "../../plan/deployed/deployed-version.ts";
 import { attemptedWaves } from "../../plan/fleet/attempts.ts";
@@ -75,7 +74,7 @@ export class RunDrains implements DrainOwner {
   async #putBack(isDue: (node: string, drains: readonly DrainedNode[]) => boolean): Promise<boolean> {
     const { stopCheck, checkNode, plans, onNode } = this.#run;
     const attempts: PutBack[] = [];
-    for (const [node, drains] of groupBy(this.#availability().drainedNodes, (node) => node.node)) {
+    for (const [node, drains] of Map.groupBy(this.#availability().drainedNodes, (node) => node.node)) {
       if (!isDue(node, drains) || !(await stopCheck.mayContinue())) continue;
       this.#leftDrained.delete(node);
       if (this.#hasChangedHost(drains)) this.#triedAfterChange.add(node);

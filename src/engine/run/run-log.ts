@@ -1,4 +1,4 @@
-import { addToGroup } from "../../kit/group-by.ts";
+import { addToGroup } from "../../kit/add-to-group.ts";
 import { rolloutId } from "../../model/unit.ts";
 import { ledgerEntriesOf, listDataHolders } from "../../plan/data/data-ledger.ts";
 import type { NextUnitAction, UnitPlan } from "../../plan/fleet/fleet-plan.ts";

@@ -1,4 +1,3 @@
-import { groupBy } from "../../kit/group-by.ts";
 import { inParallelByGroup } from "../../kit/in-parallel-by-group.ts";
 import { plural } from "../../kit/text.ts";
 import type { RolloutTarget } from "../../model/observed/rollout-event.ts";
@@ -31,7 +30,7 @@ export async function runWaves(waves: readonly RunningWave[], context: WaveConte
     for (const target of targets ?? []) parts.push({ wave, target });
   }
 
-  const byNode = [...groupBy(parts, ({ target }) => target.node)].map(([node, own]) => ({ node, own }));
+  const byNode = [...Map.groupBy(parts, ({ target }) => target.node)].map(([node, own]) => ({ node, own }));
   const progress = new WaveProgress(waves, byNode.length, context);
   const begun = new Set<Part>();
   if (await progress.record("starts")) {

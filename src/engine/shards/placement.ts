@@ -1,5 +1,4 @@
 import { sha256Hex } from "../../kit/digest.ts";
-import { groupBy } from "../../kit/group-by.ts";
 import type { UnitTarget } from "../../units/contract.ts";
 
 /** The maximum number of jobs that GitHub starts for one matrix. */
@@ -15,13 +14,13 @@ export function partitionIntoShards(
   { size, parallel, interrupts }: { readonly size: number; readonly parallel: number; readonly interrupts: boolean },
 ): readonly (readonly UnitTarget[])[] {
   const count = Math.min(Math.ceil(targets.length / size), parallel, MAX_SHARDS);
-  const byClass = [...groupBy(targets, (target) => target.class)].flatMap(([ofClass, members]) => {
-    const parts = groupBy(members, ({ node }) => placeOf(node, count));
+  const byClass = [...Map.groupBy(targets, (target) => target.class)].flatMap(([ofClass, members]) => {
+    const parts = Map.groupBy(members, ({ node }) => placeOf(node, count));
     const together = [...parts.values()].reduce((sum, part) => sum + atOnce(part), 0);
     const isKept = !interrupts || together <= atOnce(members);
     return isKept ? [...parts] : [[placeOf(ofClass, count), members] as const];
   });
-  const shards = groupBy(byClass, ([place]) => place);
+  const shards = Map.groupBy(byClass, ([place]) => place);
   return [...shards].sort(([a], [b]) => a - b).map(([, parts]) => parts.flatMap(([, members]) => members));
 }
 

@@ -1,5 +1,4 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
-import { groupBy } from "../../kit/group-by.ts";
 import { collectFileContents } from "../../model/file-content.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { ReadyUnitPlan } from "../../plan/fleet/attempts.ts";
@@ -96,7 +95,7 @@ export async function startShardedWave(
   const targets = unit.targets.filter(({ node }) => names.has(node));
   const parts = partitionIntoShards(targets, { size, parallel, interrupts: unit.pace.interrupts });
   const each = Math.floor(parallel / parts.length);
-  const isSameMachine = groupBy(state.nodes, ({ name }) => machineOf(name, observedState));
+  const isSameMachine = Map.groupBy(state.nodes, ({ name }) => machineOf(name, observedState));
   const othersFollow = recorder.mayAnswer(next.waves.slice(1).flat());
   const all = new Map(state.nodes.map((node) => [node.name, node]));
   const results = stageResults(unit, state, (node, id) => recorder.markerOn(node, id));

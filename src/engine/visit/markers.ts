@@ -1,6 +1,5 @@
 import type { Node } from "../../desired/desired-state.ts";
 import { addressOf } from "../../desired/node-address.ts";
-import { groupBy } from "../../kit/group-by.ts";
 import { plural } from "../../kit/text.ts";
 import type { DriftReport } from "../../model/node/drift-report.ts";
 import { isConverged } from "../../model/node/drift-report.ts";
@@ -206,7 +205,7 @@ function patchResultOf({ work, facts }: ObservedNode): Pick<Proof, "patch"> {
 }
 
 function resourcesOf({ work, facts }: ObservedNode): Proof["resources"] {
-  const ownedByKey = groupBy(facts.owned.resources, ({ role, type, id }) => `${role} ${type} ${id}`);
+  const ownedByKey = Map.groupBy(facts.owned.resources, ({ role, type, id }) => `${role} ${type} ${id}`);
   return work.roles.flatMap((role) =>
     role.resources.flatMap((resource) => {
       const made = ownedResource(resource.shown ?? resource, role);

@@ -1,4 +1,4 @@
-import { addToGroup } from "../../kit/group-by.ts";
+import { addToGroup } from "../../kit/add-to-group.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { runningInvocations } from "../../model/node/watched-processes.ts";
 import { predecessorsOf } from "../../plan/fleet/companions.ts";

@@ -2,7 +2,6 @@ import { readFleet } from "../../desired/draft.ts";
 import { type ImportedNode, importedNodeYaml } from "../../desired/edit/imported-node.ts";
 import { readNodes } from "../../desired/edit/node-edits.ts";
 import { nodeFile } from "../../desired/layout.ts";
-import { groupBy } from "../../kit/group-by.ts";
 import { pickJsonFields } from "../../output/json/fields.ts";
 import { type CommandResult, EXIT } from "../../output/result.ts";
 import type { DesiredEditor } from "../../ports/desired-editor.ts";
@@ -85,7 +84,7 @@ export async function runImportAnsible(editor: DesiredEditor, given: Inventory):
 function ofAll(leftOut: readonly OmittedSetting[]): readonly OmittedSettingGroup[] {
   // Skipped hosts are grouped by reason alone, so that they share one line.
   const own = new Set<LeftOutReason>(["exists", "address", "not-over-ssh"]);
-  const groups = groupBy(leftOut, ({ what, reason }) => (own.has(reason) ? reason : `${reason} ${what}`));
+  const groups = Map.groupBy(leftOut, ({ what, reason }) => (own.has(reason) ? reason : `${reason} ${what}`));
   return [...groups.values()].flatMap((group) => {
     const [first] = group;
     if (first === undefined) return [];

@@ -1,7 +1,6 @@
 import { compareWithFacts, type ObservedNode } from "../../engine/node/observe-node.ts";
 import type { RunContext } from "../../engine/node/run-context.ts";
 import { applySteps } from "../../engine/visit/converge-node.ts";
-import { groupBy } from "../../kit/group-by.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import { unitId } from "../../model/unit.ts";
@@ -117,7 +116,7 @@ function describeUnsaved(names: readonly string[], { facts }: ObservedNode): str
     const uncovered = dataStatusOf(name, facts).uncovered?.filter(Boolean) ?? [];
     return uncovered.length === 0 ? "there is no storage" : `data does not include ${abbreviateList(uncovered)}`;
   };
-  return [...groupBy(names, describeCause)]
+  return [...Map.groupBy(names, describeCause)]
     .map(([cause, alike]) => `${alike.join(", ")} got no snapshot, because ${cause}`)
     .join("; ");
 }

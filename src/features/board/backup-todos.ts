@@ -1,4 +1,3 @@
-import { groupBy } from "../../kit/group-by.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { readAgingLists } from "../../model/aging/aging-facts.ts";
 import { EMPTY_MARK } from "../../model/aging/backups.ts";
@@ -23,7 +22,7 @@ const MAX_LINES = 5;
 /** Lists the data without a current backup, with one item for each remedy. */
 export function listBackupTodos({ units }: Board): readonly BoardTodo[] {
   const undeclared = units.flatMap(({ without_backup = [] }) => without_backup);
-  const gaps = groupBy(units.flatMap(withoutLostData), classifyGap);
+  const gaps = Map.groupBy(units.flatMap(withoutLostData), classifyGap);
   const overdue = gaps.get("overdue") ?? [];
   const first = gaps.get("first") ?? [];
   const partial = gaps.get("partial") ?? [];

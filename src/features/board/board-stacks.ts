@@ -1,5 +1,5 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
-import { addToGroup } from "../../kit/group-by.ts";
+import { addToGroup } from "../../kit/add-to-group.ts";
 import type { Board, BoardStack, BoardUnit } from "../../model/document/board.ts";
 import type { StackReading } from "../../model/observed/stack-reading.ts";
 import { storageOf } from "../../resources/data/data-set.ts";

@@ -1,4 +1,3 @@
-import { groupBy } from "../../kit/group-by.ts";
 import type { Board } from "../../model/document/board.ts";
 import { recommendCommand } from "../../model/next-step.ts";
 import { formatNodeNames } from "../../output/text/node-names.ts";
@@ -6,7 +5,7 @@ import type { FailedJob } from "../../plan/status/failed-jobs.ts";
 import type { BoardTodo } from "./backup-todos.ts";
 
 export function withFailedJobs(board: Board, jobs: readonly FailedJob[]): Board {
-  const byUnit = groupBy(jobs, ({ unit }) => unit);
+  const byUnit = Map.groupBy(jobs, ({ unit }) => unit);
   const units = board.units.map((unit) => {
     const own = byUnit.get(unit.unit)?.map(({ node, detail }) => ({ node, detail }));
     return own === undefined ? unit : { ...unit, failed_jobs: own };
@@ -18,7 +17,7 @@ export function withFailedJobs(board: Board, jobs: readonly FailedJob[]): Board 
 export function listJobTodos({ units }: Board): readonly BoardTodo[] {
   return units.flatMap(({ unit, failed_jobs = [] }) =>
     Array.from(
-      groupBy(failed_jobs, ({ detail }) => detail),
+      Map.groupBy(failed_jobs, ({ detail }) => detail),
       ([detail, own]): BoardTodo => {
         const nodes = own.map(({ node }) => node);
         const advice = [recommendCommand("logs", unit, ...nodes.slice(0, 1))];

@@ -1,4 +1,3 @@
-import { groupBy } from "../../kit/group-by.ts";
 import type { BoardStack, BoardUnit } from "../../model/document/board.ts";
 import { formatImageTag } from "../../model/node/container-state.ts";
 
@@ -30,7 +29,7 @@ export function stackRows({ stacks = [], backups = [], without_backup = [] }: Bo
     };
   });
 
-  const groups = groupBy(rows, ({ name, images, backupNote, backedUpAt }) =>
+  const groups = Map.groupBy(rows, ({ name, images, backupNote, backedUpAt }) =>
     JSON.stringify([name, images, backupNote, backedUpAt === null]),
   );
   return [...groups.values()].map((alike) => ({

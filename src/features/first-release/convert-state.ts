@@ -2,7 +2,6 @@ import type { DesiredState } from "../../desired/desired-state.ts";
 import { readDraft } from "../../desired/draft.ts";
 import { assembleDesiredState } from "../../desired/load-desired.ts";
 import { addressesOf } from "../../desired/node-address.ts";
-import { groupBy } from "../../kit/group-by.ts";
 import { parseJson } from "../../kit/parse-json.ts";
 import { directoryOf } from "../../kit/paths.ts";
 import { type Marker, markerId } from "../../model/observed/marker.ts";
@@ -206,7 +205,7 @@ interface OldLog {
 
 function readLogs(files: ObservedFiles): readonly OldLog[] {
   const segments = files.paths.filter((path) => rolloutOfSegment(path) !== null);
-  return [...groupBy(segments, directoryOf)].map(([directory, paths]) => {
+  return [...Map.groupBy(segments, directoryOf)].map(([directory, paths]) => {
     const lines = paths.flatMap((path) => (files.read(path) ?? "").split("\n").filter(Boolean));
     const parsed = lines.map((line) => looseEventSchema.safeParse(parseJson(line)).data);
     const events = parsed.filter((event) => event !== undefined).sort((a, b) => a.seq - b.seq);
@@ -229,7 +228,7 @@ function convertLogs(oldLogs: readonly OldLog[], context: LogContext): Logs {
   const { digests } = context;
   // A later release may have run on the unconverted state and started the same rollout. Its events then follow the old ones.
   const oldestFirst = oldLogs.toSorted((a, b) => b.rounds.length - a.rounds.length);
-  const byDirectory = groupBy(oldestFirst, ({ directory, rounds: [first] }) =>
+  const byDirectory = Map.groupBy(oldestFirst, ({ directory, rounds: [first] }) =>
     first === undefined ? directory : rolloutDirectory(first.unit, digests.unit(first.digest)),
   );
 
@@ -252,7 +251,7 @@ function logWrites(logs: Logs): ObservedWrites {
   const writes = new Map<string, string | null>();
   for (const [directory, { log, sources }] of logs) {
     for (const path of sources.flatMap(({ paths }) => paths)) writes.set(path, null);
-    for (const [run, events] of groupBy(log.events, ({ run_id }) => run_id.replace(/[^\w.-]/g, "_")))
+    for (const [run, events] of Map.groupBy(log.events, ({ run_id }) => run_id.replace(/[^\w.-]/g, "_")))
       writes.set(`${directory}/${run}.jsonl`, eventLines(events));
     const unreadable = [
       ...sources.flatMap(({ corrupt }) => corrupt),

@@ -1,7 +1,6 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { specForDigest } from "../../desired/roles/digest-form.ts";
 import { sha256Hex } from "../../kit/digest.ts";
-import { groupBy } from "../../kit/group-by.ts";
 import { stableJson } from "../../kit/stable-json.ts";
 import { parseUnit } from "../../model/unit.ts";
 import { EMPTY_OBSERVED_STATE } from "../../observed/observed-state.ts";
@@ -36,7 +35,7 @@ export class DigestMap {
     stateAt: (commit: string) => Promise<DesiredState | null>,
   ): Promise<DigestMap> {
     const map = new DigestMap();
-    for (const [commit, seen] of groupBy(recordedDigests, (digests) => digests.commit)) {
+    for (const [commit, seen] of Map.groupBy(recordedDigests, (digests) => digests.commit)) {
       const state = await stateAt(commit);
       if (state === null) map.missing.push(commit);
       else map.#learn(state, seen);
@@ -65,7 +64,7 @@ export class DigestMap {
   }
 
   #learn(state: DesiredState, recordedDigests: readonly RecordedDigests[]): void {
-    const byUnit = groupBy(recordedDigests, ({ unit }) => unit);
+    const byUnit = Map.groupBy(recordedDigests, ({ unit }) => unit);
     for (const { id, digest, spec, targets } of unitsOf(state, EMPTY_OBSERVED_STATE)) {
       const digests = new Map(targets.map((target) => [target.node, target.digest]));
       for (const sighting of byUnit.get(id) ?? []) {

@@ -1,4 +1,4 @@
-import { addToGroup } from "../../kit/group-by.ts";
+import { addToGroup } from "../../kit/add-to-group.ts";
 import type { ForgeIssue, NewLabel } from "../../model/github/forge.ts";
 import type { Clock } from "../../ports/clock.ts";
 import type { GitHubReporter } from "./github-reporter.ts";

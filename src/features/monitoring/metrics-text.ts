@@ -1,4 +1,3 @@
-import { groupBy } from "../../kit/group-by.ts";
 import { AGING_KEYS, AGING_KINDS, readAgingLists } from "../../model/aging/aging-facts.ts";
 import type { Board } from "../../model/document/board.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
@@ -199,7 +198,7 @@ function secondsBetween(from: string | undefined, to: string): number {
 }
 
 function counter(name: string, help: string, of: readonly Labels[], format: MetricsFormat | undefined): string {
-  const alike = [...groupBy(of, formatLabels)].sort(([a], [b]) => (a < b ? -1 : 1));
+  const alike = [...Map.groupBy(of, formatLabels)].sort(([a], [b]) => (a < b ? -1 : 1));
   const family = format === "openmetrics" ? name.replace(/_total$/, "") : name;
   const type = format === undefined ? "" : `# TYPE ${family} counter\n`;
   return `# HELP ${family} ${help}\n${type}${alike.map(([labels, those]) => `${name}${labels} ${those.length}\n`).join("")}`;
@@ -211,7 +210,7 @@ function gauge(name: string, help: string, samples: readonly Sample[]): string {
 }
 
 function histogram(name: string, help: string, buckets: readonly number[], samples: readonly Sample[]): string {
-  const alike = [...groupBy(samples, ({ labels }) => formatLabels(labels))].sort(([a], [b]) => (a < b ? -1 : 1));
+  const alike = [...Map.groupBy(samples, ({ labels }) => formatLabels(labels))].sort(([a], [b]) => (a < b ? -1 : 1));
   const lines = alike.flatMap(([letters, those]) => {
     const labels = those[0]?.labels ?? {};
     const sum = those.reduce((total, { value }) => total + value, 0);

@@ -1,5 +1,4 @@
 import { formatTimestamp } from "../../kit/format-timestamp.ts";
-import { groupBy } from "../../kit/group-by.ts";
 import { plural } from "../../kit/text.ts";
 import { type Snapshot, shortSnapshotId } from "../../model/data/snapshot.ts";
 import { describeSwap, type SwapResult } from "../../model/data/swap-result.ts";
@@ -92,7 +91,7 @@ function roleLines(
   paint: Paint,
 ): string[] {
   const restored = nodes.filter(({ state }) => state === "restored").length;
-  const groups = groupBy(nodes, (node) => describeNode(node, paint));
+  const groups = Map.groupBy(nodes, (node) => describeNode(node, paint));
   return [
     paint.bold(`${unit}: ${restored} of ${plural(nodes.length, "node")} ${isDryRun ? "would be " : ""}rolled back`),
     ...[...groups].map(([text, own]) => `  ${formatNodeNames(own.map(({ node }) => node))}: ${text}`),

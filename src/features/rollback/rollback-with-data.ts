@@ -1,7 +1,6 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import type { RunContext } from "../../engine/node/run-context.ts";
 import { ExpectedError } from "../../kit/expected-error.ts";
-import { groupBy } from "../../kit/group-by.ts";
 import { shortSnapshotId } from "../../model/data/snapshot.ts";
 import { NO_SWAP } from "../../model/data/swap-result.ts";
 import { withCurrentNodeNames } from "../../observed/observed-state.ts";
@@ -56,7 +55,7 @@ export async function rollBackData(
     await record();
 
     const restores: RestoreResult[] = [];
-    for (const [node, stacks] of groupBy(planned, (stack) => stack.node)) {
+    for (const [node, stacks] of Map.groupBy(planned, (stack) => stack.node)) {
       // One visit of the role restores all that the node has been asked for.
       const result = await restoreNode({ ...orderOf(unit, node), kind: "rollback", reason }, fleet, run);
       restores.push(result);

@@ -1,4 +1,4 @@
-import { addToGroup } from "../../kit/group-by.ts";
+import { addToGroup } from "../../kit/add-to-group.ts";
 import { plural } from "../../kit/text.ts";
 import type { OutcomeCode } from "../../model/node/node-outcome.ts";
 import type { Paint } from "../../output/text/colour.ts";

@@ -1,4 +1,4 @@
-import { addToGroup } from "../group-by.ts";
+import { addToGroup } from "../add-to-group.ts";
 import { isHashOf, knownHostName } from "./host-names.ts";
 import { formatKnownHostsLine, type KnownHostsLine, knownHostsLines } from "./known-hosts-line.ts";
 import type { PublicKey } from "./public-key.ts";

@@ -1,5 +1,4 @@
 import * as z from "zod";
-import { groupBy } from "../../kit/group-by.ts";
 import { backups } from "./backups.ts";
 import { certificates } from "./certificates.ts";
 import type { AgingKind } from "./contract.ts";
@@ -59,6 +58,6 @@ export function writeAgingLists<Fact extends Aging<object>, Common>(
   facts: readonly Fact[],
   entry: (fact: Fact) => Common,
 ): AgingLists<Common> {
-  const lists = [...groupBy(facts, ({ kind }) => kind)].map(([kind, own]) => [kind, own.map(entry)]);
+  const lists = [...Map.groupBy(facts, ({ kind }) => kind)].map(([kind, own]) => [kind, own.map(entry)]);
   return Object.fromEntries(lists);
 }

@@ -1,4 +1,3 @@
-import { groupBy } from "../../kit/group-by.ts";
 import type { ProbeQuery } from "./probe.ts";
 import { probeKey } from "./probe.ts";
 import type { Payload, StepText } from "./step.ts";
@@ -117,7 +116,7 @@ export function mergeQueries(parts: readonly NodeQueries[]): NodeQueries {
   const probes = new Map(parts.flatMap((part) => part.probes ?? []).map((query) => [probeKey(query), query]));
   const stacks = [...new Set(parts.flatMap((part) => part.stacks ?? []))];
   const secretTexts = [
-    ...groupBy(
+    ...Map.groupBy(
       parts.flatMap((part) => part.secretTexts ?? []),
       ({ path }) => path,
     ),

@@ -1,4 +1,3 @@
-import { groupBy } from "../../kit/group-by.ts";
 import { buildHashOf } from "./image-build.ts";
 import type { CallerReload, Switch } from "./stack-change.ts";
 
@@ -170,7 +169,7 @@ function splitImage(image: string): readonly [name: string, version: string] {
 export function groupContainers(
   containers: readonly PlannedContainer[],
 ): readonly (readonly [names: string[], what: string])[] {
-  const groups = [...groupBy(containers, describeContainerChange)];
+  const groups = [...Map.groupBy(containers, describeContainerChange)];
   return groups.map(([what, group]) => [group.map(({ service }) => service), what]);
 }
 

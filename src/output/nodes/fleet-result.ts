@@ -1,4 +1,3 @@
-import { groupBy } from "../../kit/group-by.ts";
 import { plural } from "../../kit/text.ts";
 import type { ContentDiff } from "../../model/node/content-diff.ts";
 import type { DriftItem } from "../../model/node/drift-item.ts";
@@ -32,8 +31,8 @@ export interface FleetView {
 
 /** Renders the result of `check` or `apply --dry-run`: each node's differences, then a summary line. */
 export function renderCheck(result: FleetResult, view: FleetView, paint: Paint): string {
-  const reports = groupBy(result.reports, ({ host }) => host);
-  const diffsOf = groupBy(result.diffs ?? [], ({ node }) => node);
+  const reports = Map.groupBy(result.reports, ({ host }) => host);
+  const diffsOf = Map.groupBy(result.diffs ?? [], ({ node }) => node);
   const blocks = result.outcomes.map((outcome): NodeBlock => {
     const items = reports.get(outcome.node)?.[0]?.items ?? [];
     const diffs = diffsOf.get(outcome.node) ?? [];
@@ -48,7 +47,7 @@ export function renderCheck(result: FleetResult, view: FleetView, paint: Paint):
 
 /** Renders what `apply` changed on each node and what still differs. */
 export function renderApply(result: FleetResult, view: FleetView, paint: Paint): string {
-  const reports = groupBy(result.reports, ({ host }) => host);
+  const reports = Map.groupBy(result.reports, ({ host }) => host);
   const blocks = result.outcomes.map((outcome): NodeBlock => {
     const own = reports.get(outcome.node) ?? [];
     const before = own.find(({ stage }) => stage === "before");
@@ -186,7 +185,7 @@ function summary(result: FleetResult, goodWord: string): string {
 
 /** Lists what a partial run did not select. The scope names a role by itself, and any other unit as `KIND:NAME`. */
 function leftOutLines({ nodes, roles }: UncheckedScope): readonly string[] {
-  const kinds = groupBy(roles, (unit) => (unit.includes(":") ? unit.slice(0, unit.indexOf(":")) : "role"));
+  const kinds = Map.groupBy(roles, (unit) => (unit.includes(":") ? unit.slice(0, unit.indexOf(":")) : "role"));
   const parts = [["node", nodes] as const, ...kinds]
     .filter(([, names]) => names.length > 0)
     .map(([kind, names]) => `${plural(names.length, kind)} (${abbreviateNodes(names)})`);

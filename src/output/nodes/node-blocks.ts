@@ -1,4 +1,3 @@
-import { groupBy } from "../../kit/group-by.ts";
 import type { Paint } from "../text/colour.ts";
 
 /** The output for one node in a run's result. */
@@ -20,7 +19,7 @@ const MAX_NAMES = 12;
 
 /** Renders each node's block in order. Many nodes of one class with identical output share a single block. */
 export function nodeBlockLines(blocks: readonly NodeBlock[], paint: Paint): readonly string[] {
-  const groups = groupBy(blocks, (block) => JSON.stringify({ ...block, node: "" }));
+  const groups = Map.groupBy(blocks, (block) => JSON.stringify({ ...block, node: "" }));
   const ofBlock = new Map([...groups.values()].flatMap((group) => group.map((block) => [block, group] as const)));
   return blocks.flatMap((block) => {
     const group = ofBlock.get(block) ?? [block];

@@ -1,4 +1,3 @@
-import { groupBy } from "../../kit/group-by.ts";
 import { offerFailedLogs } from "../../model/node/failure-logs.ts";
 import { type NodeOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
 import { LINE_SEPARATOR, LOG_INTRODUCTION } from "../../model/node/quoted-output.ts";
@@ -17,7 +16,7 @@ const MAX_FAILURES = 10;
 
 /** Renders each distinct failure: its cause, the lines of its log, and then what has become of the node. */
 export function failureLines(failures: readonly UnitOutcome[], paint: Paint): readonly string[] {
-  const alike = [...groupBy(failures, ({ outcome, message }) => `${outcome} ${message}`).values()];
+  const alike = [...Map.groupBy(failures, ({ outcome, message }) => `${outcome} ${message}`).values()];
   const more = alike.length > MAX_FAILURES ? [`${alike.length - MAX_FAILURES} more failures; --json lists all`] : [];
   return [...alike.slice(0, MAX_FAILURES).flatMap((those) => describeFailure(those, paint)), ...more];
 }

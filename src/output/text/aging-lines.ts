@@ -1,4 +1,3 @@
-import { groupBy } from "../../kit/group-by.ts";
 import { AGING_KEYS, AGING_KINDS, type Aging, type AgingKey } from "../../model/aging/aging-facts.ts";
 import type { AgingKind } from "../../model/aging/contract.ts";
 import { formatNodeNames } from "./node-names.ts";
@@ -13,7 +12,7 @@ export interface AgingLine {
 
 /** Describes each fact once for the nodes on which it is overdue, and once for the others. */
 export function agingLines(facts: readonly Listed[]): readonly AgingLine[] {
-  const groups = groupBy(facts, ({ kind, name, overdue, details }) =>
+  const groups = Map.groupBy(facts, ({ kind, name, overdue, details }) =>
     [kind, overdue, name, AGING_KINDS[kind].variant?.(details)].join(" "),
   );
   return [...groups.values()].flatMap((alike) => {

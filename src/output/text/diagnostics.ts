@@ -1,5 +1,4 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
-import { groupBy } from "../../kit/group-by.ts";
 import { plural } from "../../kit/text.ts";
 import { isInDesiredDirectory } from "../../model/desired-paths.ts";
 import type { Paint } from "./colour.ts";
@@ -17,7 +16,10 @@ export function renderDiagnostics(diagnostics: readonly Diagnostic[], paint: Pai
 export function foldWarnings<Warning extends { code: string; file: string | null; message: string }>(
   warnings: readonly Warning[],
 ): readonly Warning[] {
-  const alike = groupBy(warnings, ({ code, file, message }) => `${code} ${file === null ? message : sourceOf(file)}`);
+  const alike = Map.groupBy(
+    warnings,
+    ({ code, file, message }) => `${code} ${file === null ? message : sourceOf(file)}`,
+  );
   return [...alike.values()].flatMap(([first, ...more]) => {
     if (first === undefined || more.length === 0) return first ?? [];
     return { ...first, message: `${first.message} (and ${more.length} more of this kind, which --verbose lists)` };

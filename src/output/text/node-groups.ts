@@ -1,4 +1,3 @@
-import { groupBy } from "../../kit/group-by.ts";
 import { adviceKey } from "../../model/combine-advice.ts";
 import type { Advice } from "../../model/next-step.ts";
 
@@ -42,7 +41,7 @@ export function groupNodeMessages(words: readonly NodeMessage[], joinsCommands =
     key: adviceKey(one.advice, one.node),
   }));
 
-  const alike = groupBy(all, ({ one, what, key }) => JSON.stringify([one.kind, what, key]));
+  const alike = Map.groupBy(all, ({ one, what, key }) => JSON.stringify([one.kind, what, key]));
   const groups = [...alike.values()].flatMap((group) => {
     const [first] = group as [(typeof group)[number], ...typeof group];
     const { what, key } = first;

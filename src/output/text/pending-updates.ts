@@ -1,5 +1,4 @@
 import { compareText } from "../../kit/compare-text.ts";
-import { groupBy } from "../../kit/group-by.ts";
 import { plural } from "../../kit/text.ts";
 import { MAX_LIST_AGE_DAYS, type PendingUpdates } from "../../model/observed/pending-updates.ts";
 
@@ -26,7 +25,7 @@ export function groupPendingUpdates(nodes: readonly NodePendingUpdates[]): reado
     (node) => node.security > 0 || node.reboot || node.old_code !== undefined || (ageOf(node) ?? Infinity) > STALE_MS,
   );
 
-  return [...groupBy(notable, describePending)]
+  return [...Map.groupBy(notable, describePending)]
     .map(([what, alike]) => ({
       nodes: alike.map(({ node }) => node),
       what,

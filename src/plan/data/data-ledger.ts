@@ -1,7 +1,6 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { stageNameOf } from "../../desired/stage-of.ts";
 import { compareText } from "../../kit/compare-text.ts";
-import { groupBy } from "../../kit/group-by.ts";
 import type { DataLedgerEntry as Entry } from "../../model/observed/data-ledger.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import {
@@ -97,7 +96,7 @@ export function listDataHolders(
 
   // Every other node that declares the data either waits for it, or is new.
   const kept = listed().filter(({ state, isDeclared }) => state === "held" || (state === "succeeded" && !isDeclared));
-  const holders = groupBy(
+  const holders = Map.groupBy(
     kept.filter(({ state }) => state === "held"),
     ({ data }) => data,
   );
@@ -349,7 +348,7 @@ function listVerified({ states }: Known): readonly Pick<Entry, "data" | "node" |
 
 /** Returns the data that each node must not start without, by node and name. It or the other holder must have a `backup`. */
 export function expectedDataOf(holders: readonly DataHolder[]): ReadonlyMap<string, ReadonlyMap<string, ExpectedData>> {
-  const byData = groupBy(holders, ({ data }) => data);
+  const byData = Map.groupBy(holders, ({ data }) => data);
   const renames = holders.filter(({ data }) => data.startsWith(RENAMED));
   const expectation = (holder: DataHolder): readonly [string, ExpectedData] => {
     const others = (byData.get(holder.data) ?? []).filter(
@@ -368,7 +367,7 @@ export function expectedDataOf(holders: readonly DataHolder[]): ReadonlyMap<stri
     return [holder.data, { ...expected, from: { node: formerly[0].node, hasLeft: true }, formerly }];
   };
 
-  const byNode = groupBy(
+  const byNode = Map.groupBy(
     holders.filter(({ state, isDeclared }) => state !== "new" && isDeclared),
     ({ node }) => node,
   );

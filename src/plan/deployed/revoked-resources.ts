@@ -1,5 +1,5 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
-import { addToGroup } from "../../kit/group-by.ts";
+import { addToGroup } from "../../kit/add-to-group.ts";
 import { stableJson } from "../../kit/stable-json.ts";
 import { MAX_TEXT_BYTES } from "../../model/node/node-query.ts";
 import { managedSecret, revisionOf, secretFile } from "../../model/secret/managed-secret.ts";

@@ -1,6 +1,5 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { cached } from "../../kit/cached.ts";
-import { groupBy } from "../../kit/group-by.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import { rolloutId } from "../../model/unit.ts";
@@ -85,7 +84,7 @@ export class StageVersions<Verified extends Version> {
     const log = this.#logs.get(rolloutId(first.unit, first.proof.unit_digest)) ?? [];
     if (!reachedEveryTarget(log, new Set(members.map(({ node }) => node)))) return null;
 
-    const cohorts = groupBy(having, ({ target }) => target.cohort);
+    const cohorts = Map.groupBy(having, ({ target }) => target.cohort);
     const byCohort = new Map(
       [...cohorts].map(([cohort, own]) => [
         cohort,

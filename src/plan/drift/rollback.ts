@@ -1,4 +1,3 @@
-import { groupBy } from "../../kit/group-by.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { Step, UnitRollback } from "../../model/node/node-operation.ts";
 import type { ReleaseRecord } from "../../model/node/release-record.ts";
@@ -46,7 +45,7 @@ function undoOf(steps: readonly Step[], facts: NodeFacts): RollbackPlan {
     // A service may need those declared above it, so services come back in declared order.
     return phase === "service" ? latestFirst.toReversed() : latestFirst;
   });
-  const once = groupBy(ordered, ({ operation }) => JSON.stringify(operation));
+  const once = Map.groupBy(ordered, ({ operation }) => JSON.stringify(operation));
 
   return {
     operations: [...once.values()].flatMap((same) =>

@@ -1,4 +1,3 @@
-import { groupBy } from "../../kit/group-by.ts";
 import { stableJson } from "../../kit/stable-json.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation, Step } from "../../model/node/node-operation.ts";
@@ -104,7 +103,7 @@ function interleaveIndependent(entries: readonly DriftEntry[]): readonly DriftEn
   const length = entries.slice(from).findIndex((entry) => !isIndependent(entry));
   const to = length === -1 ? entries.length : from + length;
 
-  const byTurn = groupBy(entries.slice(from, to), turnOf);
+  const byTurn = Map.groupBy(entries.slice(from, to), turnOf);
   const turns = [...byTurn.keys()].sort((a, b) => a - b).flatMap((turn) => byTurn.get(turn) ?? []);
   return [...entries.slice(0, from), ...turns, ...entries.slice(to)];
 }

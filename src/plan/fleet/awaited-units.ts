@@ -1,4 +1,4 @@
-import { addToGroup } from "../../kit/group-by.ts";
+import { addToGroup } from "../../kit/add-to-group.ts";
 import type { BlockersByNode } from "./blocked-units.ts";
 import { blockerNames } from "./blocker.ts";
 import type { AwaitedUnit } from "./fleet-plan.ts";

@@ -1,4 +1,4 @@
-import { addToGroup } from "../../kit/group-by.ts";
+import { addToGroup } from "../../kit/add-to-group.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
@@ -47,7 +47,7 @@ export function delayRemovals(
   const waiting = new Map<UnitPlan, number>();
 
   // Repeat until stable, because delaying one unit may delay others.
-  for (let hasChanged = true; hasChanged; ) {
+  for (let hasChanged = true; hasChanged;) {
     hasChanged = false;
     for (const [index, plan] of now.entries()) {
       const earlier: BlockersByNode = isLeaving(plan) ? earlierOn(plan, pending, isComing, observedState) : new Map();

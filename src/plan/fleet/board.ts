@@ -1,6 +1,5 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { isLater } from "../../kit/compare-text.ts";
-import { groupBy } from "../../kit/group-by.ts";
 import { writeAgingLists } from "../../model/aging/aging-facts.ts";
 import { isLeftToNextRun } from "../../model/combine-advice.ts";
 import type { Board, BoardUnit } from "../../model/document/board.ts";
@@ -31,7 +30,7 @@ export function boardOf(
   const reports = state.nodes.flatMap(
     ({ name, inactive }) => (inactive === undefined && observedState.reports.get(name)) || [],
   );
-  const aging = groupBy(agingStatuses(reports, now), ({ unit }) => unit);
+  const aging = Map.groupBy(agingStatuses(reports, now), ({ unit }) => unit);
 
   return {
     generation: plan.generation,

@@ -1,4 +1,3 @@
-import { groupBy } from "../../kit/group-by.ts";
 import { type Advice, discarding, type NextStep } from "../../model/next-step.ts";
 import { activeFreeze, exceptionStep } from "../../observed/freeze.ts";
 import type { Unit } from "../../units/contract.ts";
@@ -25,7 +24,7 @@ export function withFreezeAdvice(hold: Hold | null, unit: Unit, context: PlanCon
 function rollbackSteps({ id, targets }: Unit, context: PlanContext): Advice {
   const { stages, stageOf } = context.staging;
   if (context.holds.rollbacks.get(id)?.isHolding) return [];
-  const byStage = [...groupBy(targets, ({ node }) => stageOf.get(node) ?? 0)];
+  const byStage = [...Map.groupBy(targets, ({ node }) => stageOf.get(node) ?? 0)];
   const reverted = byStage.filter(([, own]) => own.every(({ node }) => context.state.reverts?.get(id)?.has(node)));
   if (reverted.length === 0) return [];
 

@@ -1,5 +1,4 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
-import { groupBy } from "../../kit/group-by.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import { NEWEST_REPAIR_LEVEL, REPAIR_LEVELS } from "../../model/observed/repair-level.ts";
 import { unitOfOwner } from "../../model/unit.ts";
@@ -87,7 +86,7 @@ export function planContext(desired: DesiredState, known: ObservedState, now: Da
     current,
     contested: new Set([...current.values()].flatMap(conflictingUnits)),
     brokenBy: nodesBrokenBy(units, current),
-    drained: groupBy(availability.drainedNodes, ({ servedRole }) => unitOfOwner(servedRole)),
+    drained: Map.groupBy(availability.drainedNodes, ({ servedRole }) => unitOfOwner(servedRole)),
     units: new Map(units.map((unit) => [unit.id, unit])),
     ignores: driftIgnoreMatcher(state.fleet.drift.ignore, now, { coversEffects: level >= REPAIR_LEVELS.driftedNodes }),
     heldRotations: new Map(),

@@ -1,4 +1,3 @@
-import { groupBy } from "../../kit/group-by.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import type { Unit } from "../../units/contract.ts";
 import { type Blocker, blocker } from "./blocker.ts";
@@ -24,7 +23,7 @@ export class RoleOrder {
     if (nodes.length > 0)
       this.#unfinished.set(
         unit,
-        groupBy(nodes, (node) => this.#stageOf.get(node)),
+        Map.groupBy(nodes, (node) => this.#stageOf.get(node)),
       );
   }
 

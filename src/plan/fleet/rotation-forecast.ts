@@ -1,5 +1,4 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
-import { groupBy } from "../../kit/group-by.ts";
 import { withoutRevision } from "../../model/secret/managed-secret.ts";
 import { readRekeyedSecrets, rekeyedReference } from "../../model/secret/rekeyed-secrets.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
@@ -57,7 +56,7 @@ function forecastSecret(shared: SharedSecret, input: ForecastInput, context: Pla
   const isNew = (holder: Holder): boolean => hadOtherValue(holder, secret, input);
   const lacking = holders.filter((holder) => holder.isLeaving || isNew(holder) || lacksValue(holder, secret, context));
 
-  const candidates = groupBy(
+  const candidates = Map.groupBy(
     lacking.filter(({ isSetter }) => isSetter),
     ({ plan }) => plan,
   );
@@ -71,8 +70,8 @@ function forecastSecret(shared: SharedSecret, input: ForecastInput, context: Pla
     const mayBeClient = ({ unit }: UnitPlan): boolean => unit !== setter && !predecessorsOf(setter).includes(unit.id);
     const clients = lacking.filter(({ plan, node }) => mayBeClient(plan) && !ownNodes.has(node));
 
-    return [...groupBy(clients, stageOf)].flatMap(([stage, inStage]) =>
-      [...groupBy(inStage, ({ plan }) => plan)].map(([plan, members]) => {
+    return [...Map.groupBy(clients, stageOf)].flatMap(([stage, inStage]) =>
+      [...Map.groupBy(inStage, ({ plan }) => plan)].map(([plan, members]) => {
         const nodes = members.map(({ node }) => node);
         const isApart = !ownStages.includes(stage);
         const mayWait = own.some(

@@ -1,5 +1,4 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
-import { groupBy } from "../../kit/group-by.ts";
 import { withoutRevision } from "../../model/secret/managed-secret.ts";
 import { followsRotation, maySetSecret } from "../../resources/sets-secret.ts";
 import { assignmentIn } from "../../units/assignment-in.ts";
@@ -69,7 +68,7 @@ export function listHoldersWithDown({ secret, plans }: SharedSecret, context: Pl
       return { plan, node, isDown, isSetter, verifiedAt: verificationTime(unit, node, context) };
     });
   });
-  const byStage = groupBy(holders, ({ node }) => context.staging.stageOf.get(node));
+  const byStage = Map.groupBy(holders, ({ node }) => context.staging.stageOf.get(node));
   return [...byStage.values()].flatMap(withFirstSettersOnly);
 }
 

@@ -1,5 +1,4 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
-import { groupBy } from "../../kit/group-by.ts";
 import type { Advice } from "../../model/next-step.ts";
 import type { Heartbeat } from "../../model/observed/node-record.ts";
 import { unreachableAdvice } from "../status/authority.ts";
@@ -73,7 +72,7 @@ function withoutThoseBehind(
     unreachable.filter(({ node }) => heartbeats.get(node)?.failing_since).map(({ node }) => node),
   );
   const named = new Map(nodes.map((node) => [node.name, node]));
-  const groups = groupBy(unreachable, ({ node }) => unreachableCause(node, named, (name) => failing.has(name)));
+  const groups = Map.groupBy(unreachable, ({ node }) => unreachableCause(node, named, (name) => failing.has(name)));
 
   return unreachable.flatMap((unreachableNode) => {
     const group = groups.get(unreachableNode.node);

@@ -1,4 +1,3 @@
-import { groupBy } from "../../kit/group-by.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { managedSecret, withoutRevision } from "../../model/secret/managed-secret.ts";
 import { rolloutId } from "../../model/unit.ts";
@@ -45,7 +44,7 @@ export function findWaitingSetters(plans: readonly UnitPlan[], context: PlanCont
     if (!shared.plans.some(({ cells }) => cells.some(({ state }) => state === "pending"))) return [];
 
     const due = new Map(shared.plans.map((plan) => [plan, new Set(changedNodes(plan, context))]));
-    const byStage = groupBy(listHoldersWithDown(shared, context), ({ node }) => context.staging.stageOf.get(node));
+    const byStage = Map.groupBy(listHoldersWithDown(shared, context), ({ node }) => context.staging.stageOf.get(node));
     return [...byStage.values()].flatMap((all) => {
       const holders = all.filter(({ isDown }) => !isDown);
       // A visit that a run left unfinished has to be judged, whatever else waits.
@@ -93,7 +92,7 @@ function judgeSetter(
 ): readonly RotationWait[] {
   const query = { setter: unit, plans, assumesRelease: false, context };
   const clients = holders.filter(({ plan }) => plan.unit !== unit);
-  const stuck = [...groupBy(clients, ({ plan }) => plan)].flatMap(([plan, members]) => {
+  const stuck = [...Map.groupBy(clients, ({ plan }) => plan)].flatMap(([plan, members]) => {
     const nodes = members.map(({ node }) => node);
     const why = describeClientObstacle(plan, nodes, query);
     return why === null ? [] : { plan, members, why };

@@ -6,7 +6,6 @@ import { roleFilesDirectory, roleManifestPath } from "../../desired/layout.ts";
 import { loadDesired } from "../../desired/load-desired.ts";
 import { cached } from "../../kit/cached.ts";
 import type { Diagnostic } from "../../kit/diagnostic.ts";
-import { groupBy } from "../../kit/group-by.ts";
 import { stableJson } from "../../kit/stable-json.ts";
 import { decodeUtf8 } from "../../kit/text.ts";
 import type { DriftItem } from "../../model/node/drift-item.ts";
@@ -201,7 +200,7 @@ export function findResource(
   { role, resource }: Pick<DriftItem, "role" | "resource">,
 ): DeclaredResource | undefined {
   const byId = (resources: readonly DeclaredResource[]) =>
-    cached(resourceIndexes, resources, () => groupBy(resources, ({ spec }) => spec.id));
+    cached(resourceIndexes, resources, () => Map.groupBy(resources, ({ spec }) => spec.id));
   return assignmentsOn(state, node)
     .flatMap(({ resources }) => byId(resources).get(resource.id) ?? [])
     .find((resource) => resource.role === role);

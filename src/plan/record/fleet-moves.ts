@@ -1,5 +1,4 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
-import { groupBy } from "../../kit/group-by.ts";
 import { parseUnit } from "../../model/unit.ts";
 import type { Assignment } from "../../units/contract.ts";
 import { assignmentsOf } from "../../units/index.ts";
@@ -47,7 +46,7 @@ export function listReturnsBelowData(fleet: RecordedFleet): readonly ReturnBelow
     }));
   });
 
-  const groups = groupBy(found, ({ unit, reason, waits }) => `${unit} ${waits} ${reason}`);
+  const groups = Map.groupBy(found, ({ unit, reason, waits }) => `${unit} ${waits} ${reason}`);
   return [...groups.values()].flatMap((alike) => {
     const nodes = [...new Set(alike.map(({ node }) => node))];
     return alike.slice(0, 1).map(({ unit, reason, waits }) => ({ unit, nodes, reason, waits }));

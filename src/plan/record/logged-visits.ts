@@ -1,4 +1,3 @@
-import { groupBy } from "../../kit/group-by.ts";
 import { isFinalOutcome } from "../../model/node/node-outcome.ts";
 import type { PresentRelease } from "../../model/node/release-record.ts";
 import type { Marker } from "../../model/observed/marker.ts";
@@ -39,7 +38,7 @@ function visitsByNode(events: readonly RolloutEvent[]): VisitsByNode {
   const known = cache.get(events);
   if (known?.length === events.length) return known.visits;
 
-  const visits = groupBy(readVisits(events), ({ node }) => node);
+  const visits = Map.groupBy(readVisits(events), ({ node }) => node);
   cache.set(events, { length: events.length, visits });
   return visits;
 }

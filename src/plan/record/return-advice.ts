@@ -1,5 +1,4 @@
 import { stageNameOf, stageOf } from "../../desired/stage-of.ts";
-import { groupBy } from "../../kit/group-by.ts";
 import {
   type Advice,
   DISCARDS_WRITES,
@@ -185,7 +184,7 @@ function hasOnlyFailedBefore(unit: string, { state, observedState }: RecordedFle
   if (!hasOnlyFailed) return false;
 
   const nodes = state.nodes.filter(({ name }) => assignmentIn(state, unit, name) !== undefined);
-  const byStage = groupBy(nodes, (node) => stageOf(node, state.fleet.stages, state.roles));
+  const byStage = Map.groupBy(nodes, (node) => stageOf(node, state.fleet.stages, state.roles));
   const lastStage = byStage.get(Math.max(...byStage.keys())) ?? [];
   const names = new Set(lastStage.flatMap(({ name, aliases }) => [name, ...aliases]));
   return !earlier.some(({ node, result }) => result === "verified" && names.has(node));

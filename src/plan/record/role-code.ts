@@ -1,5 +1,4 @@
 import { cached } from "../../kit/cached.ts";
-import { groupBy } from "../../kit/group-by.ts";
 import type { Code, CodePart } from "../../model/node/release-record.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
@@ -12,7 +11,7 @@ export function codeOfRole(role: { readonly resources: readonly DeclaredResource
 
   return cached(codeByResources, role.resources, () => {
     const declared = role.resources.map(codeOfResource).filter((code) => code !== null);
-    const byData = groupBy(declared, ({ data }) => data);
+    const byData = Map.groupBy(declared, ({ data }) => data);
     return Array.from(byData, ([data, all]) => ({ data, parts: all.flatMap(({ parts }) => parts) }));
   });
 }

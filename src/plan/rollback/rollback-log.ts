@@ -1,5 +1,4 @@
 import { cached } from "../../kit/cached.ts";
-import { groupBy } from "../../kit/group-by.ts";
 import type { Proof } from "../../model/observed/marker.ts";
 import type { RollbackSpan } from "../../model/observed/rollback-events.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
@@ -32,7 +31,7 @@ export function rollbacksByUnit({
     return cached(byLength, events.length, () => readLog(id, events));
   });
   all.sort((a, b) => b.request.number - a.request.number || b.request.seq - a.request.seq);
-  return groupBy(all, ({ unit }) => unit);
+  return Map.groupBy(all, ({ unit }) => unit);
 }
 
 function readLog(id: string, events: readonly RolloutEvent[]): readonly LoggedRollback[] {

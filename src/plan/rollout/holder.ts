@@ -1,4 +1,3 @@
-import { groupBy } from "../../kit/group-by.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { foldRollout } from "./fold-rollout.ts";
 import type { Rollout } from "./rollout.ts";
@@ -43,5 +42,5 @@ export function rolloutsByUnit(
     return rollout?.id === id ? [rollout] : [];
   });
   folded.sort((a, b) => (a.id < b.id ? -1 : 1));
-  return groupBy(folded, ({ unit }) => unit);
+  return Map.groupBy(folded, ({ unit }) => unit);
 }

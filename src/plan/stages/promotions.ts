@@ -1,5 +1,5 @@
+import { addToGroup } from "../../kit/add-to-group.ts";
 import { sha256Hex } from "../../kit/digest.ts";
-import { addToGroup } from "../../kit/group-by.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import { rolloutId } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";

@@ -1,6 +1,6 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { stageOf } from "../../desired/stage-of.ts";
-import { addToGroup } from "../../kit/group-by.ts";
+import { addToGroup } from "../../kit/add-to-group.ts";
 import { abbreviateList, plural } from "../../kit/text.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import type { PatchResult } from "../../model/observed/patch-result.ts";

@@ -1,5 +1,4 @@
 import type { DesiredState, IgnoredDrift, Node } from "../../desired/desired-state.ts";
-import { groupBy } from "../../kit/group-by.ts";
 import { stableJson } from "../../kit/stable-json.ts";
 import type { NodeReport } from "../../model/observed/node-record.ts";
 import type { UnitId } from "../../model/unit.ts";
@@ -65,7 +64,7 @@ export function auditFindings(
   const corrective: NodeFinding[] = [];
   const intentional: NodeFinding[] = [];
   const aside: ExcludedFinding[] = [];
-  const driftByNode = groupBy(deployed.drift, ({ node }) => node);
+  const driftByNode = Map.groupBy(deployed.drift, ({ node }) => node);
 
   let compared = 0;
   for (const node of state.nodes) {

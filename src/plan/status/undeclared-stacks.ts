@@ -1,7 +1,7 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { roleNamesOf } from "../../desired/roles/roles-of.ts";
+import { addToGroup } from "../../kit/add-to-group.ts";
 import { cached } from "../../kit/cached.ts";
-import { addToGroup } from "../../kit/group-by.ts";
 import { asStack, findStack } from "../../resources/compose/find-stack.ts";
 import type { Assignment } from "../../units/contract.ts";
 import { assignmentsOf, comparedAssignmentsOf } from "../../units/index.ts";

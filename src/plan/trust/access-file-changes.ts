@@ -1,7 +1,7 @@
 import { diffArrays } from "diff";
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
+import { addToGroup } from "../../kit/add-to-group.ts";
 import { anonymize } from "../../kit/anonymize.ts";
-import { addToGroup, groupBy } from "../../kit/group-by.ts";
 import type { FileTrustCode, TrustChange } from "../../model/document/trust-change.ts";
 import { resourceType } from "../../resources/index.ts";
 import type { Assignment } from "../../units/contract.ts";
@@ -45,7 +45,7 @@ export function accessFileChanges(
   });
 
   const filesOf = cachedAccessFiles();
-  const cohorts = [...groupBy(sides, ({ before, after }) => `${before.key}\n${after.key}`).values()].flatMap(
+  const cohorts = [...Map.groupBy(sides, ({ before, after }) => `${before.key}\n${after.key}`).values()].flatMap(
     (alike): Cohort[] => {
       const [first] = alike;
       if (first === undefined || first.before.key === first.after.key) return [];
@@ -67,7 +67,7 @@ export function accessFileChanges(
   const changes = cohorts.flatMap((cohort) => changesOf(cohort, holderOf));
 
   const exposed = [...(base?.exposedSecrets ?? []), ...head.exposedSecrets];
-  return [...groupBy(changes, ({ code, path }) => `${code} ${path}`).values()].flatMap((alike) =>
+  return [...Map.groupBy(changes, ({ code, path }) => `${code} ${path}`).values()].flatMap((alike) =>
     mergeFileChanges(alike, exposed),
   );
 }
@@ -159,14 +159,14 @@ function mergeFileChanges(changes: readonly FileChange[], exposed: readonly stri
 
   const namesOf = (those: readonly FileChange[]): string[] =>
     those.flatMap(({ nodes }) => nodes.map(({ name }) => name)).sort();
-  return [...groupBy([...byLine], ([, those]) => namesOf(those).join(" ")).values()].map((entries) => {
+  return [...Map.groupBy([...byLine], ([, those]) => namesOf(those).join(" ")).values()].map((entries) => {
     const those = entries[0]?.[1] ?? [];
     const lines = entries.map(([key]) => key.slice(key.indexOf(" ") + 1));
     const side = (sign: string): string | null =>
       lines.flatMap((line) => (line[0] === sign ? maskPasswords(line.slice(1), exposed, first.code) : [])).join("\n") ||
       null;
 
-    const versions = [...groupBy(those, ({ before, after }) => `${before} ${after}`).values()].map((alike) => ({
+    const versions = [...Map.groupBy(those, ({ before, after }) => `${before} ${after}`).values()].map((alike) => ({
       nodes: namesOf(alike),
       from: alike[0]?.before ?? null,
       to: alike[0]?.after ?? null,
@@ -182,12 +182,12 @@ function withNodePlaceholders(changes: readonly FileChange[]): readonly FileChan
       ? line
       : anonymize(line, node).replaceAll("\u0001", "<node address>").replaceAll("\u0002", "<node name>");
 
-  const literal = groupBy(
+  const literal = Map.groupBy(
     changes.flatMap(({ lines }) => [...new Set(lines)]),
     (line) => line,
   );
 
-  const shared = groupBy(
+  const shared = Map.groupBy(
     changes.flatMap((change) => [...new Set(change.lines.map((line) => general(line, change)))]),
     (line) => line,
   );

@@ -1,6 +1,5 @@
 import type { Node } from "../../desired/desired-state.ts";
 import { sha256Hex } from "../../kit/digest.ts";
-import { groupBy } from "../../kit/group-by.ts";
 import { isWithin } from "../../kit/paths.ts";
 import type { FileTrustCode } from "../../model/document/trust-change.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
@@ -46,12 +45,12 @@ export function findAccessFiles(node: Node, units: readonly Assignment[]): Reado
       ),
     ),
   );
-  const byPath = groupBy(declared, resolverOf(declared));
+  const byPath = Map.groupBy(declared, resolverOf(declared));
   const files = new Map<string, AccessFile>();
   const references: Reference[] = [];
 
   // Each file that is found may refer to others, such as the target of a link, so the search repeats until none does.
-  for (let known = -1; known < references.length; ) {
+  for (let known = -1; known < references.length;) {
     known = references.length;
     for (const [path, writes] of byPath) {
       const code = files.has(path) ? null : codeOf(path, writes, references);

@@ -1,5 +1,4 @@
 import type { Node } from "../../desired/desired-state.ts";
-import { groupBy } from "../../kit/group-by.ts";
 import { type KnownHostsLine, knownHostsLines } from "../../kit/ssh/known-hosts-line.ts";
 import { fingerprint } from "../../kit/ssh/public-key.ts";
 import type { TrustChange } from "../../model/document/trust-change.ts";
@@ -41,7 +40,7 @@ export function nodesWithReplacedHostKey(before: string, after: string, nodes: I
 
   const hosts = nodesByHost(nodes);
   const keysIn = (text: string) =>
-    groupBy(hostKeyFacts(text, hosts), ({ node, subject }) => (node === null ? "" : `${node} ${subject}`));
+    Map.groupBy(hostKeyFacts(text, hosts), ({ node, subject }) => (node === null ? "" : `${node} ${subject}`));
   const old = keysIn(before);
 
   const now = keysIn(after);

@@ -3,7 +3,6 @@ import { formerNames } from "../../desired/former-names.ts";
 import { ALLOWED_SIGNERS, KNOWN_HOSTS } from "../../desired/layout.ts";
 import { fleetSchema } from "../../desired/schema/fleet.ts";
 import { compareText } from "../../kit/compare-text.ts";
-import { groupBy } from "../../kit/group-by.ts";
 import { isIdentified, lookUpHostIdentity, parseKnownHosts } from "../../kit/ssh/known-hosts.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import type { PlanFinding } from "../../model/document/plan-document.ts";
@@ -151,7 +150,7 @@ function textOf(files: DesiredFiles, path: string): string {
 
 /** Merges identical changes on several nodes into one entry, in a deterministic order. */
 function mergeAcrossNodes(changes: readonly Changed[]): TrustChange[] {
-  const alike = groupBy(changes, ({ code, node, subject, from, to }) =>
+  const alike = Map.groupBy(changes, ({ code, node, subject, from, to }) =>
     JSON.stringify([code, node === null, subject, from, to]),
   );
   return [...alike]

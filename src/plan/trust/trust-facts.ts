@@ -1,5 +1,4 @@
 import type { DesiredState, Fleet, Node } from "../../desired/desired-state.ts";
-import { groupBy } from "../../kit/group-by.ts";
 import type { TrustChange, TrustCode } from "../../model/document/trust-change.ts";
 import { resourceName } from "../../model/node/resource-name.ts";
 import { RECIPIENTS_FILE, recipientsIn } from "../../model/secret/managed-secret.ts";
@@ -178,7 +177,7 @@ export function backupFacts(state: DesiredState): readonly TrustFact[] {
 /** Returns the grants that `head` no longer declares and does not revoke, which stay in force on the nodes. */
 export function unrevokedGrantFacts(base: DesiredState, head: DesiredState): readonly TrustFact[] {
   const specs = [...declarationsOf(head).values()].flatMap(({ resources }) => resources.map(({ spec }) => spec));
-  const declared = groupBy(specs, (spec) => resourceName(spec, spec));
+  const declared = Map.groupBy(specs, (spec) => resourceName(spec, spec));
   return [...declarationsOf(base).values()].flatMap(({ name, resources, onRelease }) =>
     resources.flatMap(({ spec }) => {
       const type = resourceType(spec.type);

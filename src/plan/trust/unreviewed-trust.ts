@@ -1,4 +1,4 @@
-import { addToGroup } from "../../kit/group-by.ts";
+import { addToGroup } from "../../kit/add-to-group.ts";
 import type { TrustChange } from "../../model/document/trust-change.ts";
 
 type Version = NonNullable<TrustChange["versions"]>[number];

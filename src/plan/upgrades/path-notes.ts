@@ -1,4 +1,3 @@
-import { groupBy } from "../../kit/group-by.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { parseUnit } from "../../model/unit.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
@@ -35,7 +34,7 @@ export function withPathNotes(unit: Unit, cells: readonly BoardCell[], context: 
   const pending = unit.targets.filter(
     ({ action }, index) => cells[index]?.state === "pending" && (action === "release") === isRollback,
   );
-  const lines = [...groupBy(pending, describe)].map(
+  const lines = [...Map.groupBy(pending, describe)].map(
     ([versions, targets]) => `${abbreviateList(targets.map(({ node }) => node))}: ${versions}`,
   );
 

@@ -2,7 +2,7 @@ import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import type { UpgradePath, UpgradePaths } from "../../desired/parcels/upgrade-paths.ts";
 import type { Profile } from "../../desired/schema/profile.ts";
 import { stageOf } from "../../desired/stage-of.ts";
-import { addToGroup, groupBy } from "../../kit/group-by.ts";
+import { addToGroup } from "../../kit/add-to-group.ts";
 import { type ObservedState, withCurrentNodeNames } from "../../observed/observed-state.ts";
 import { newestUpgrade, upgradesByProfile } from "../../units/earlier-upgrades.ts";
 import { summarizeObservedNode } from "../status/proof-status.ts";
@@ -58,7 +58,7 @@ function pathsOfProfile(
 
   const isMember = ({ profiles, inactive }: Node): boolean =>
     profiles.includes(profile.profile) && inactive === undefined;
-  const stages = groupBy(state.nodes.filter(isMember), (node) => stageOf(node, state.fleet.stages, state.roles));
+  const stages = Map.groupBy(state.nodes.filter(isMember), (node) => stageOf(node, state.fleet.stages, state.roles));
   const members = [...stages.values()].flatMap((nodes) => {
     const read = nodes.map((node) => {
       const seen = summarizeObservedNode(node, observedState);

@@ -1,4 +1,3 @@
-import { groupBy } from "../../kit/group-by.ts";
 import type { NodeTraits } from "../../strategies/contract.ts";
 import type { Unit } from "../../units/contract.ts";
 
@@ -33,7 +32,7 @@ export function withCohortCanaries(
   let postponed = new Set<string>();
   const result = [...waves, []].map((wave) => {
     const nodes = [...postponed, ...wave];
-    const untried = groupBy(
+    const untried = Map.groupBy(
       nodes.filter((node) => !tried.has(cohorts.get(node))),
       (node) => cohorts.get(node),
     );

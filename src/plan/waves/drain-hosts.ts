@@ -1,7 +1,6 @@
 import type { DesiredState, Drain, Node, Role } from "../../desired/desired-state.ts";
 import { selectorMatchesNode } from "../../desired/selectors.ts";
 import { stageOf } from "../../desired/stage-of.ts";
-import { groupBy } from "../../kit/group-by.ts";
 import { unitOfOwner } from "../../model/unit.ts";
 
 export function drainsNode(drain: Drain | undefined, node: Node, { roles }: DesiredState): boolean {
@@ -37,7 +36,7 @@ export function listCrossingDrains(state: DesiredState): readonly CrossingDrain[
     const drained = nodes.filter(
       (node) => selectorMatchesNode(unitOfOwner(name), node, roles) && drainsNode(drain, node, state),
     );
-    return [...groupBy(drained, stageOfNode)].flatMap(([nodeStage, own]) =>
+    return [...Map.groupBy(drained, stageOfNode)].flatMap(([nodeStage, own]) =>
       preferStage(hosts, nodeStage, state)
         .map((host) => ({
           role,

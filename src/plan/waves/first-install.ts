@@ -1,5 +1,4 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
-import { groupBy } from "../../kit/group-by.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { ownerOf, unitOfOwner } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
@@ -40,7 +39,7 @@ export function findFirstInstalls({ unit, cells, due }: UnitState, fleet: FleetS
     .filter(({ candidate }) => candidate.action === "converge")
     .map(({ candidate }) => candidate.node)
     .filter((node) => !running.has(stageOf(node)) && fleet.facts.get(node)?.down !== true);
-  return [...groupBy(members, stageOf).values()];
+  return [...Map.groupBy(members, stageOf).values()];
 }
 
 /** An attempt that failed or was interrupted does not count, and neither does a machine that has been replaced. */

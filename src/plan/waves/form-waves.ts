@@ -1,6 +1,5 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { stageOf } from "../../desired/stage-of.ts";
-import { groupBy } from "../../kit/group-by.ts";
 import type { StrategyName } from "../../model/observed/rollout-event.ts";
 import { OPERATOR_ACTIONS } from "../../model/operator-action.ts";
 import type { HoldReason, NodeTraits, WaveList } from "../../strategies/contract.ts";
@@ -68,7 +67,7 @@ export function formWavesByStage(request: WaveRequest, fleet: WaveFleet): NextUn
     (a, b) =>
       Number(b.candidate.halfway) - Number(a.candidate.halfway) || direction * (stageOfTarget(a) - stageOfTarget(b)),
   );
-  const actions = [...groupBy(due, stageOfTarget)].map(([stage, dueInStage]) => {
+  const actions = [...Map.groupBy(due, stageOfTarget)].map(([stage, dueInStage]) => {
     const proved = request.proved.filter(({ node }) => stages.get(node) === stage);
     return formWaves({ ...request, due: dueInStage, proved }, fleet);
   });

@@ -127,7 +127,7 @@ function suggestEntries(
 ): (task: PlacedTask) => Pick<TaskFinding, "entry" | "whyNoEntry"> {
   const candidates = new Set([...skipped, ...tasks.filter((task) => whyNotOnNode(task) !== null)]);
   const refused = new Map<PlacedTask, string>();
-  for (let known = 0; known !== candidates.size; ) {
+  for (let known = 0; known !== candidates.size;) {
     known = candidates.size;
     for (const [task, { message }] of whyNotSkipped([...candidates], files, written)) {
       candidates.delete(task);

@@ -1,4 +1,3 @@
-import { groupBy } from "../../kit/group-by.ts";
 import { baseName } from "../../kit/paths.ts";
 import type { ShippedFiles } from "../contract.ts";
 import {
@@ -82,7 +81,7 @@ export function traceRoutes(files: ShippedFiles, tasks: readonly PlacedTask[]): 
 
   const routes = [...written, ...computed];
   const reaches = spread(roots, routes);
-  const routesTo = groupBy(routes, ({ to }) => to);
+  const routesTo = Map.groupBy(routes, ({ to }) => to);
   return {
     reachOf: (task) => {
       // Outside the directories for tasks, a list may be data, so nothing there is taken for an unused task.
@@ -114,7 +113,7 @@ function follow(outer: Reach, inner: Reach): Reach {
 }
 
 function spread(roots: ReadonlyMap<string, Reach>, routes: readonly Route[]): ReadonlyMap<string, ReadonlySet<Reach>> {
-  const routesFrom = groupBy(routes, ({ from }) => from);
+  const routesFrom = Map.groupBy(routes, ({ from }) => from);
   const reaches = new Map<string, Set<Reach>>();
   const pending = [...roots];
   for (const [file, reach] of pending) {

@@ -1,4 +1,3 @@
-import { groupBy } from "../../kit/group-by.ts";
 import { plural } from "../../kit/text.ts";
 
 const EXPLANATIONS = {
@@ -31,7 +30,7 @@ export function explainUnverifiable({ kind, task }: Unverifiable): string {
 /** Names these of `count` tasks by kind, and says how to guard them. */
 export function describeUnverifiable(tasks: readonly Unverifiable[], count: number): string {
   if (tasks.length === 0) return "check mode cannot verify it";
-  const parts = [...groupBy(tasks, ({ kind }) => kind)].map(([kind, those]) => {
+  const parts = [...Map.groupBy(tasks, ({ kind }) => kind)].map(([kind, those]) => {
     const [what, guard] = EXPLANATIONS[kind];
     const names = those.map(({ task }) => task).join(", ");
     return `${what} ${those.length === 1 ? "the task" : "the tasks"} ${names}; ${guard}`;

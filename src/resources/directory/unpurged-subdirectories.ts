@@ -1,5 +1,4 @@
 import { cached } from "../../kit/cached.ts";
-import { groupBy } from "../../kit/group-by.ts";
 import { directoryOf } from "../../kit/paths.ts";
 import type { DeclaredResource, ResourceProblem } from "../contract.ts";
 import { declaredPath, isDeclaredPresent } from "../paths/declared-path.ts";
@@ -33,6 +32,6 @@ function impliedDirectories(resources: readonly DeclaredResource[]): ReadonlyMap
   return cached(impliedCache, resources, () => {
     const declared = new Set(resources.filter(isDeclaredPresent).flatMap((resource) => declaredPath(resource) ?? []));
     const implied = new Set([...declared].flatMap(directoriesAbove).filter((parent) => !declared.has(parent)));
-    return groupBy([...implied], directoryOf);
+    return Map.groupBy([...implied], directoryOf);
   });
 }

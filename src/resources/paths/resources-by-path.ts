@@ -1,5 +1,4 @@
 import { cached } from "../../kit/cached.ts";
-import { groupBy } from "../../kit/group-by.ts";
 import { indexByPath, type PathIndex } from "../../kit/path-index.ts";
 import type { CompareContext, DeclaredResource, ResourceDependency } from "../contract.ts";
 import { canonicalPath } from "./canonical-path.ts";
@@ -13,7 +12,7 @@ const byPath = new WeakMap<readonly DeclaredResource[], ReadonlyMap<string | nul
 
 /** Returns the resources of the node that declare exactly this path. */
 export function resourcesAt(path: string, { everyResource = NONE }: Resources): readonly DeclaredResource[] {
-  return cached(byPath, everyResource, () => groupBy(everyResource, declaredPath)).get(path) ?? NONE;
+  return cached(byPath, everyResource, () => Map.groupBy(everyResource, declaredPath)).get(path) ?? NONE;
 }
 
 const byDirectory = new WeakMap<readonly DeclaredResource[], PathIndex<DeclaredResource>>();

@@ -1,4 +1,3 @@
-import { groupBy } from "../../kit/group-by.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation, UnitValidation } from "../../model/node/node-operation.ts";
 import { type UnitName, unitKey } from "../../model/node/node-query.ts";
@@ -68,7 +67,7 @@ export function validationsOfOtherRoles(
   facts: NodeFacts,
 ): readonly UnitValidation[] {
   if (!facts.units.get(unitKey(unit))?.server) return [];
-  return [...groupBy(resources, ({ role }) => role)].flatMap(([role, ofRole]) => {
+  return [...Map.groupBy(resources, ({ role }) => role)].flatMap(([role, ofRole]) => {
     const [declared] = declaredValidations(unit, ofRole);
     const isDue = declared === undefined ? hasKeptValidation(unit, facts, role) : declared !== own.validate;
     return role !== own.role && isDue ? { unit: unit.name, run: ":", role } : [];

@@ -1,4 +1,4 @@
-import { addToGroup } from "../../kit/group-by.ts";
+import { addToGroup } from "../../kit/add-to-group.ts";
 import { parseJson } from "../../kit/parse-json.ts";
 import type { ExitVerdict } from "../../model/node/crash-watch.ts";
 import type { NodeQueries } from "../../model/node/node-query.ts";

@@ -1,5 +1,4 @@
 import { sha256Hex } from "../../kit/digest.ts";
-import { groupBy } from "../../kit/group-by.ts";
 import type { SecretTextQuery } from "../../model/node/node-query.ts";
 import { latin1ToText, quote } from "../text.ts";
 import FUNCTIONS from "./hashed-lines.sh";
@@ -24,7 +23,7 @@ interface Line {
  * secret. If the hash matches a declared line, that line is used, and otherwise a placeholder.
  */
 export function parseHashedLines(section: string, queries: readonly SecretTextQuery[]): [string, Uint8Array | null][] {
-  const byFile = groupBy(
+  const byFile = Map.groupBy(
     latin1ToText(section)
       .split("\n")
       .map((line) => line.split(" ")),

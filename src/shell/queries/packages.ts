@@ -1,4 +1,4 @@
-import { addToGroup } from "../../kit/group-by.ts";
+import { addToGroup } from "../../kit/add-to-group.ts";
 import type { PackageFact, PackageInstance } from "../../model/node/node-facts.ts";
 import type { QueryBlock } from "../block.ts";
 import { quote } from "../text.ts";

@@ -1,4 +1,4 @@
-import { addToGroup, groupBy } from "../../kit/group-by.ts";
+import { addToGroup } from "../../kit/add-to-group.ts";
 import type { ProbeAnswers } from "../../model/node/probe.ts";
 import { type ProbeQuery, probeKey } from "../../model/node/probe.ts";
 import { latin1ToText, quote } from "../text.ts";
@@ -13,7 +13,7 @@ rc_also=''`;
 
 /** Renders shell that runs each probe once, with all of its keys as arguments. */
 export function renderProbes(queries: readonly ProbeQuery[]): string {
-  const calls = [...groupBy(queries, ({ probe }) => probe)].map(([{ name, script }, asked]) => {
+  const calls = [...Map.groupBy(queries, ({ probe }) => probe)].map(([{ name, script }, asked]) => {
     const keys = asked.map(({ key }) => quote(key)).join(" ");
     return `rc_run_probe() {\n${script}\n}\nrc_probe=${name}\nrc_run_probe ${keys} 2>/dev/null`;
   });

@@ -1,4 +1,4 @@
-import { addToGroup } from "../../kit/group-by.ts";
+import { addToGroup } from "../../kit/add-to-group.ts";
 import type { ExitVerdict } from "../../model/node/crash-watch.ts";
 import { UNKNOWN_UNIT, type UnitFact } from "../../model/node/node-facts.ts";
 import { type UnitName, unitKey } from "../../model/node/node-query.ts";

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { it } from "vitest";
 import { isDeep } from "../../tiers.ts";
 import type { Change, PowerCuts } from "./power-cuts.ts";
@@ -16,7 +16,7 @@ export function testPowerCuts(cuts: () => PowerCuts, cycle: () => readonly Chang
     "after a cut within a visit, the next run ends with the old or the new state and says which (seed %i)",
     async (seed) => {
       const point = fc.noBias(fc.tuple(fc.integer({ min: 1, max: 100 }), fc.boolean()));
-      const points = fc.sample(point, { seed, numRuns: cycle().length });
+      const points = await fc.sample(point, { seed, numRuns: cycle().length });
       for (const [index, change] of cycle().entries()) {
         const [percent, afterCommit] = points[index];
         await cuts().cutWithin(change, percent / 100, afterCommit);

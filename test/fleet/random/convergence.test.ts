@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { DriftItem } from "../../../src/model/node/drift-item.ts";
 import type { Transport } from "../../../src/ports/transport.ts";
@@ -35,7 +35,7 @@ test(
   () =>
     Promise.all(
       fleet.nodes.map(async (node, index) => {
-        const rounds = fc.sample(fc.tuple(manifest, drifts), { seed: SEED + index, numRuns: ROUNDS });
+        const rounds = await fc.sample(fc.tuple(manifest, drifts), { seed: SEED + index, numRuns: ROUNDS });
         const trail: string[] = [];
         for (const [roles, happened] of rounds) await round(node, roles, happened, trail);
       }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
 import { MemoryTransport } from "../../../src/adapters/memory/memory-transport.ts";
@@ -249,7 +249,7 @@ describe("a simulated in-memory node and a real node", () => {
     const seed = { name: node.name, repository: REPOSITORY, users: ["ops"] };
     const memory = new MemoryTransport(new Map([[node.name, debianNode(seed)]]));
     const trail: string[] = [];
-    for (const one of fc.sample(operation, { numRuns: RUNS, seed: SEED })) {
+    for (const one of await fc.sample(operation, { numRuns: RUNS, seed: SEED })) {
       trail.push(JSON.stringify(one, (key, value) => (key === "content" ? contentText(value) : value)));
       const [left, right] = await both([one], memory);
       if (left.kind !== "changed" || right.kind !== "changed") throw new Error(`${left.kind} ${right.kind}`);

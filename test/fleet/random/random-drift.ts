@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 /** A manual change to a node, as a line of shell, with the errors that it may cause. */
 export interface Drift {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 /** Roles as YAML, by name. They can be satisfied on a test node from any earlier state. */
 export type Manifest = Readonly<Record<string, string>>;

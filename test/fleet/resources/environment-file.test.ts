@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { parseEnvironmentFile } from "../../../src/kit/environment-file/environment-file.ts";
 import { formatEnvironmentFile } from "../../../src/kit/environment-file/environment-file-format.ts";
@@ -72,7 +72,7 @@ test("systemd reads each EnvironmentFile example as rollcall's parser expects", 
 // host-state/2.env-vars
 test("a systemd unit receives random values unchanged from a generated EnvironmentFile", async () => {
   const seed = Date.now() >>> 0;
-  const values = fc.sample(environmentValue, { numRuns: 600, seed });
+  const values = await fc.sample(environmentValue, { numRuns: 600, seed });
   const vars = new Map(values.map((value, index) => [`V${index}`, value]));
   const [environment] = await environmentsOf([formatted(vars)]);
   expect(environment, `seed ${seed}`).toEqual(Object.fromEntries(vars));
@@ -103,7 +103,7 @@ test("parseEnvironmentFile agrees with systemd on random malformed files", async
     maxLength: 40,
   });
   // The files have no comments, because systemd versions treat a backslash in a comment differently.
-  const files = fc.sample(odd, { numRuns: 200, seed }).map((text) => text.replaceAll(";", ":"));
+  const files = (await fc.sample(odd, { numRuns: 200, seed })).map((text) => text.replaceAll(";", ":"));
   const environments = await environmentsOf(files.map((text) => new TextEncoder().encode(text)));
   for (const [index, text] of files.entries()) {
     const reading = parseEnvironmentFile(text);

@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { NO_QUERIES, type NodeQueries } from "../../../src/model/node/node-query.ts";
 import { compareDebianVersions } from "../../../src/resources/package/debian-version.ts";
@@ -98,7 +98,7 @@ test("compareDebianVersions agrees with dpkg --compare-versions on random versio
     .tuple(fc.constantFrom("", "0:", "1:", "2:"), fc.nat(20), part, fc.option(part))
     .map(([epoch, number, rest, revision]) => `${epoch}${number}${rest}${revision ? `-${revision}` : ""}`);
   const seed = Date.now() & 0x7fffffff;
-  const pairs = fc.sample(fc.tuple(version, version), { numRuns: 400, seed });
+  const pairs = await fc.sample(fc.tuple(version, version), { numRuns: 400, seed });
   const commands = pairs.map(
     ([a, b]) =>
       `dpkg --compare-versions '${a}' lt '${b}' && echo -1 || { dpkg --compare-versions '${a}' eq '${b}' && echo 0 || echo 1; }`,

@@ -68,3 +68,15 @@ it("a half-installed rollcall exits 70 and reports that it cannot be loaded", ()
   rmSync(directory, { recursive: true });
   expect([status, stderr]).toEqual([70, expect.stringContaining("rollcall cannot be loaded")]);
 });
+
+it.each([
+  ["20.19.0", 70, "error internal-error: rollcall cannot run on Node.js 20.19.0\n  Install Node.js 26.\n"],
+  ["23.11.1", 70, "error internal-error: rollcall cannot run on Node.js 23.11.1\n  Install Node.js 26.\n"],
+  ["24.0.0", 0, ""],
+  ["100.0.0", 0, ""],
+])("on Node.js %s, a command exits %i", (version, code, message) => {
+  const pretend = `data:text/javascript,Object.defineProperty(process.versions, "node", { value: "${version}" })`;
+  const words = ["--import", pretend, `${ROOT}dist/main.js`, "--help"];
+  const { status, stderr } = spawnSync(process.execPath, words, { encoding: "utf8", timeout: 60_000 });
+  expect([status, stderr]).toEqual([code, message]);
+});

@@ -55,7 +55,7 @@ async function type(fleet: GitFleet, line: string): Promise<{ readonly exitCode:
 /** Runs only the commands that rollcall suggests, until the goal command succeeds. */
 async function followed(fleet: GitFleet, goal: string): Promise<readonly string[]> {
   const typed: string[] = [];
-  for (let line = goal; typed.length < 12; ) {
+  for (let line = goal; typed.length < 12;) {
     const { exitCode, text } = await type(fleet, line);
     typed.push(line);
     if (line === goal && exitCode === 0 && !text.includes("next: ")) return typed;

@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, describe, expect, it } from "vitest";
 import { analyzeShellStep, type StepVerdict } from "../../../src/shell-analysis/analyze-shell-step.ts";
 import { parseShell } from "../../../src/shell-analysis/syntax/parse-shell.ts";
@@ -59,8 +59,8 @@ const STEPS = 150;
  */
 it.each(["sh", "bash"] as const)(
   "judgeStep predicts whether random verify steps always, never or sometimes pass in %s",
-  (shell) => {
-    const steps = fc.sample(randomStep, STEPS);
+  async (shell) => {
+    const steps = await fc.sample(randomStep, { numRuns: STEPS });
     const courses = coursesIn(shell, steps);
     expect(courses).toHaveLength(STEPS);
     const wrong = steps.flatMap((text, at) => {

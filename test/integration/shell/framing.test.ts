@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type Frame, frameReader, LOGIN_SHELL_MARKER } from "../../../src/shell/framing.ts";
 import { expectLinearGrowth } from "../../support/linear-growth.ts";
@@ -44,8 +44,8 @@ const hostile = fc
   .filter((text) => !text.includes(`\n${BOUNDARY} `));
 
 describe("frameReader", () => {
-  it("returns every section byte for byte, however the output is split into chunks", () => {
-    fc.assert(
+  it("returns every section byte for byte, however the output is split into chunks", async () => {
+    await fc.assert(
       fc.property(
         hostile,
         fc.uniqueArray(fc.tuple(fc.stringMatching(/^[a-z-]{1,8}$/), hostile), {
@@ -78,8 +78,8 @@ describe("frameReader", () => {
     expect(read(answer).status).toBe(0);
   });
 
-  it("ignores a frame with a different boundary", () => {
-    fc.assert(
+  it("ignores a frame with a different boundary", async () => {
+    await fc.assert(
       fc.property(hostile, (noise) => {
         const frame = read(noise + printed(newBoundary(), [["a", noise]], 0));
         expect(frame.begun).toBe(false);

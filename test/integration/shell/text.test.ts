@@ -1,12 +1,12 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { quote } from "../../../src/shell/text.ts";
 import { pipeInto, SHELLS } from "../../support/shell/real-shells.ts";
 
 describe.each(SHELLS)("shell quoting (%s %s)", (...shell) => {
-  it("passes random text through unchanged", () =>
-    fc.assert(
-      fc.asyncProperty(
+  it("passes random text through unchanged", async () =>
+    await fc.assert(
+      fc.property(
         fc.array(
           fc.string({
             unit: fc.oneof(

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { openFleetRepository } from "../../../src/cli/fleet-repository.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
@@ -95,7 +95,7 @@ function expectedNumbers(root: string, commits: readonly string[]) {
 }
 
 it("counters rise with every change and agree in all clones, whichever way changes reach main", async () => {
-  const property = fc.asyncProperty(fc.array(step, { minLength: 4, maxLength: 7 }), async (steps) => {
+  const property = fc.property(fc.array(step, { minLength: 4, maxLength: 7 }), async (steps) => {
     const fleet = gitFleet();
     fleet.commit({
       "roster/fleet.yaml": fleetFile(1),

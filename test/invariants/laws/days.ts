@@ -48,7 +48,7 @@ function chosen(operations: readonly Operation[], random: () => number): Operati
 async function shrunk(finding: Finding, fleet: Declared, judge: Judge): Promise<Finding> {
   let best = finding;
   for (let size = Math.ceil(best.path.length / 2); size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {
-    for (let at = 0; at < best.path.length; ) {
+    for (let at = 0; at < best.path.length;) {
       const fewer = [...best.path.slice(0, at), ...best.path.slice(at + size)];
       const again = (await played(fleet, fewer, judge)).find((one) => kindOf(one) === kindOf(finding));
       if (again === undefined) at += size;

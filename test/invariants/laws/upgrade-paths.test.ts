@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { BREAKING, UpgradeStory } from "../../support/units/upgrade-story.ts";
 
@@ -162,7 +162,7 @@ const EXAMPLES: readonly Event[][] = [
 it("no history of upgrades crosses a migration unapproved, revives what was rolled back, or splits the fleet", async () => {
   const numRuns = Number(process.env.UPGRADE_HISTORIES ?? 12);
   await fc.assert(
-    fc.asyncProperty(fc.array(event, { minLength: 3, maxLength: 9, size: "max" }), async (events) => {
+    fc.property(fc.array(event, { minLength: 3, maxLength: 9, size: "max" }), async (events) => {
       const history = new History();
       await history.start();
       for (const one of events) await history.play(one);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { Day, type Id, NAMES, type Name, PARCELS, SORTS, type Sort } from "./parcel-day.ts";
 
@@ -61,7 +61,7 @@ it("after random parcel events, the board is accurate and its suggested commands
   const onFailure = fc.constantFrom("print" as const, "rollback" as const);
   const events = fc.array(event, { minLength: 2, maxLength: 10 });
   await fc.assert(
-    fc.asyncProperty(sort, onFailure, events, async (...[kind, how, happened]) => {
+    fc.property(sort, onFailure, events, async (...[kind, how, happened]) => {
       const day = new Day(kind, how);
       for (const [what, node, id] of happened) await EVENTS[what](day, node, id);
       await day.run(() => day.desk.audit());

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import type { PlanDocument } from "../../../src/model/document/plan-document.ts";
 import { PLAIN } from "../../../src/output/text/colour.ts";
@@ -98,7 +98,7 @@ it("the short plan names every removal, trust change, overwritten edit, command 
 }, async () => {
   const seen = new Set<string>();
   await fc.assert(
-    fc.asyncProperty(change, async (chosen) => {
+    fc.property(change, async (chosen) => {
       const { text, document } = await planBriefly(chosen);
       expect(document.blocks).toEqual([]);
 

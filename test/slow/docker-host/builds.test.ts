@@ -1,5 +1,5 @@
 import { chmodSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { parseDockerIgnore, selectEntries } from "../../../src/resources/compose/build/docker-ignore.ts";
 import { isDeep } from "../../tiers.ts";
@@ -96,7 +96,7 @@ it("Docker and rollcall ignore the same files of generated trees", async () => {
       .map((paths) => paths.filter((path) => !paths.some((other) => other.startsWith(`${path}/`))).sort()),
   });
   const oddities = { list: "a/b\n!a\n**.c", files: ["a/a", "a/b", "b/a.c"] };
-  const contexts = [oddities, ...fc.sample(context, { seed: 1, numRuns: isDeep ? 59 : 4 })];
+  const contexts = [oddities, ...(await fc.sample(context, { seed: 1, numRuns: isDeep ? 59 : 4 }))];
   for (let start = 0; start < contexts.length; start += 10) {
     const batch = contexts.slice(start, start + 10);
     const sent = await filesSentByDocker(batch);

@@ -8,19 +8,18 @@ export function isBundled(path) {
   return path.startsWith("src/") && path.endsWith(".ts") && !LOADED_SINGLY.test(path);
 }
 
-let bundle;
+/** Returns the hooks that replace each bundled file with a module that repeats its exports from the bundle. */
+export function createBundleHooks(bundle) {
+  function load(url, context, next) {
+    const loaded = next(url, context);
+    const path = url.startsWith(ROOT.href) ? url.slice(ROOT.href.length) : "";
+    if (!isBundled(path)) return loaded;
 
-export function initialize(url) {
-  bundle = url;
-}
-
-export async function load(url, context, next) {
-  const loaded = await next(url, context);
-  const path = url.startsWith(ROOT.href) ? url.slice(ROOT.href.length) : "";
-  if (!isBundled(path)) return loaded;
-
-  const names = listExports(loaded.source).join(", ");
-  return { ...loaded, source: `import { "${path}" as $ } from "${bundle}";\nexport const { ${names} } = $;` };
+    const names = listExports(String(loaded.source)).join(", ");
+    const source = `import { "${path}" as $ } from "${bundle}";\nexport const { ${names} } = $;`;
+    return { format: "module", source };
+  }
+  return { load };
 }
 
 function listExports(source) {

@@ -1,6 +1,8 @@
-import { register } from "node:module";
+import { registerHooks } from "node:module";
+import { createBundleHooks } from "./bundle-hooks.mjs";
+import { load, resolve } from "./import-hooks.mjs";
 
-register("./typescript.mjs", import.meta.url);
+registerHooks({ load, resolve });
 
 const bundle = new URL(import.meta.url).searchParams.get("bundle");
-if (bundle !== null) register("./bundle-hooks.mjs", import.meta.url, { data: bundle });
+if (bundle !== null) registerHooks(createBundleHooks(bundle));

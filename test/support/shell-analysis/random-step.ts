@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 /** The simple commands of a random step. They can test for the file a, and for the file b with the content x. */
 const ATOMS = [

@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from "node:fs";
-import ts from "typescript";
+import ts from "@typescript/typescript6";
 
 /** Stands for a value that TypeScript inserts into a string. */
 const INSERTED = "INSERTED";

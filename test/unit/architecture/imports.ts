@@ -1,5 +1,5 @@
 import path from "node:path/posix";
-import ts from "typescript";
+import ts from "@typescript/typescript6";
 
 export interface SourceFile {
   /** The path relative to the repository, with `/` as the separator. */

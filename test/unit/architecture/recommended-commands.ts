@@ -1,4 +1,4 @@
-import ts from "typescript";
+import ts from "@typescript/typescript6";
 import type { SourceFile } from "./imports.ts";
 
 /** A call of `recommendCommand` or `formatCommand`. */

@@ -1,4 +1,4 @@
-import ts from "typescript";
+import ts from "@typescript/typescript6";
 import { RESOURCE_TYPES } from "../../../src/model/node/resource-types.ts";
 
 /** These are also kinds of file system entries, so they count only when compared with the type of a resource. */

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import ts from "@typescript/typescript6";
 import { type Command, CommanderError } from "commander";
-import ts from "typescript";
 import { commandLine } from "../../../src/cli/program.ts";
 
 /** A rollcall command shown to users, and where it appears. */

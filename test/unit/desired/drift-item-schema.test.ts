@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { Ajv } from "ajv";
 import addFormats from "ajv-formats";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { DRIFT_ACTIONS, driftItemSchema, SEVERITIES } from "../../../src/model/node/drift-item.ts";
 
@@ -89,8 +89,8 @@ describe("the published drift-item.v1.json and rollcall's own drift item schema"
     ).toBe("3d67c6f0992eee55a716f8ba3646165595ab60bdf3e0dffe6622fbf3004a80c0");
   });
 
-  it("both accept generated valid items", () => {
-    fc.assert(
+  it("both accept generated valid items", async () => {
+    await fc.assert(
       fc.property(good, (item) => {
         expect([source(item), driftItemSchema.safeParse(item).success]).toEqual([true, true]);
       }),
@@ -98,9 +98,9 @@ describe("the published drift-item.v1.json and rollcall's own drift item schema"
   });
 
   // host-state/4.required-fields, host-state/4.verbs-closed
-  it("agree on items with one field changed or removed", () => {
+  it("agree on items with one field changed or removed", async () => {
     let refused = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(changed, (item) => {
         const verdict = source(item);
         if (!verdict) refused++;
@@ -112,8 +112,8 @@ describe("the published drift-item.v1.json and rollcall's own drift item schema"
     expect(refused).toBeGreaterThan(500);
   });
 
-  it("agree on arbitrary JSON values", () => {
-    fc.assert(
+  it("agree on arbitrary JSON values", async () => {
+    await fc.assert(
       fc.property(json, (value) => {
         expect(driftItemSchema.safeParse(value).success).toBe(source(value));
       }),

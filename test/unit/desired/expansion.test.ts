@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { runVars } from "../../../src/features/roster/nodes/node-variables.ts";
@@ -165,7 +165,7 @@ it("the group with the higher priority sets a variable, and vars shows where the
   ]);
 });
 
-it("a role's digest for a node changes exactly when its rendered resources, health or on_release change", () => {
+it("a role's digest for a node changes exactly when its rendered resources, health or on_release change", async () => {
   const word = fc.constantFrom("x", "y");
   const fields = {
     tls: fc.boolean(),
@@ -188,7 +188,7 @@ resources: [{ type: file, for_each: "{{ sites }}", path: "/{{ item }}", template
   };
   const result = ({ tls, cert, probe, sites, release }) =>
     JSON.stringify([sites.map((site) => [site, tls && cert]), probe, release]);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.record(fields), fc.record(fields), fc.constantFrom(...Object.keys(fields)), (before, other, key) => {
       const after = { ...before, [key]: other[key] };
       expect(digestOf(before) === digestOf(after)).toBe(result(before) === result(after));

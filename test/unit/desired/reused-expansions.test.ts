@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, expect, it, vi } from "vitest";
 import { TemplateRenderer } from "../../../src/desired/expansion/renderer.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
@@ -55,8 +55,8 @@ function load(texts: Readonly<Record<string, string>>, contents = new Map()) {
   return { diagnostics, rendered };
 }
 
-it("a fleet loads the same after other versions of it as on its own", () => {
-  fc.assert(
+it("a fleet loads the same after other versions of it as on its own", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.subarray(EDITS, { maxLength: 2 }), { minLength: 2, maxLength: 4 }), (versions) => {
       const contents = new Map();
       for (const edits of versions) {

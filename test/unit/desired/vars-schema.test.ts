@@ -1,5 +1,5 @@
 import { Ajv } from "ajv";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { findViolations } from "../../../src/desired/vars-schema/find-violations.ts";
@@ -126,7 +126,7 @@ it("adding a schema changes no node's digest, and neither cohorts nor required f
   expect(summarize(PORTS)).toEqual(summarize(null));
 });
 
-it("a generated value has a violation exactly if Ajv refuses it", () => {
+it("a generated value has a violation exactly if Ajv refuses it", async () => {
   const key = fc.constantFrom("a", "b", "ab");
   const { schema, value } = fc.letrec((tie) => ({
     value: fc.oneof(
@@ -155,7 +155,7 @@ it("a generated value has a violation exactly if Ajv refuses it", () => {
     schema: fc.array(tie("keyword"), { minLength: 1, maxLength: 3 }).map(Object.fromEntries),
   }));
   const ajv = new Ajv({ strict: false, validateSchema: false });
-  fc.assert(
+  await fc.assert(
     fc.property(schema, fc.array(value, { minLength: 10 }), (one, values) => {
       const accepts = ajv.compile(one);
       expect(values.filter((item) => findViolations(item, one).length === 0)).toEqual(

@@ -6,7 +6,6 @@ import { commandLine } from "../../../src/cli/program.ts";
 import type { ValueSchema } from "../../../src/desired/vars-schema/value-schema.ts";
 import { CODE_GROUPS } from "../../../src/features/manual/codes/explain.ts";
 import { inlineCode, markdownTable } from "../../../src/features/manual/reference/docs-table.ts";
-import { groupBy } from "../../../src/kit/group-by.ts";
 import { HOLDS, SCOPES } from "../../../src/plan/waves/hold-table.ts";
 import { PURPOSES } from "../../../src/plan/waves/purpose.ts";
 
@@ -39,7 +38,7 @@ function commonOptionRows(program: Command): string[][] {
     ...optionRows(command),
     ...childrenOf(command).flatMap(rowsBelow),
   ];
-  const groups = [...groupBy(rowsBelow(program), String).values()];
+  const groups = [...Map.groupBy(rowsBelow(program), String).values()];
   return groups.filter((uses) => uses.length >= MIN_USES).map(([row]) => row);
 }
 

@@ -1,10 +1,9 @@
 import { createHash } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type Diagnostic, hasErrors, sortDiagnostics } from "../../../src/kit/diagnostic.ts";
 import { sha256Hex } from "../../../src/kit/digest.ts";
 import { parseDuration } from "../../../src/kit/duration.ts";
-import { groupBy } from "../../../src/kit/group-by.ts";
 import { stableJson } from "../../../src/kit/stable-json.ts";
 import { sha256Hex as native } from "../../../src/native-digest.ts";
 
@@ -12,10 +11,10 @@ describe.each([
   ["as it is written", sha256Hex],
   ["as it is built", native],
 ])("sha256Hex %s", (_, sha256Hex) => {
-  it("matches OpenSSL for bytes and for UTF-8 text", () => {
+  it("matches OpenSSL for bytes and for UTF-8 text", async () => {
     const openssl = (data: Uint8Array | string) => createHash("sha256").update(data).digest("hex");
-    fc.assert(fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) => sha256Hex(bytes) === openssl(bytes)));
-    fc.assert(fc.property(fc.string({ unit: "grapheme" }), (text) => sha256Hex(text) === openssl(text)));
+    await fc.assert(fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) => sha256Hex(bytes) === openssl(bytes)));
+    await fc.assert(fc.property(fc.string({ unit: "grapheme" }), (text) => sha256Hex(text) === openssl(text)));
   });
 });
 
@@ -36,7 +35,7 @@ describe("parseDuration", () => {
 });
 
 describe("stableJson", () => {
-  it("gives the same output whatever the order of the keys", () => {
+  it("gives the same output whatever the order of the keys", async () => {
     const shuffled = (value: unknown): unknown => {
       if (Array.isArray(value)) return value.map(shuffled);
       if (typeof value !== "object" || value === null) return value;
@@ -46,16 +45,16 @@ describe("stableJson", () => {
           .map(([key, inner]) => [key, shuffled(inner)]),
       );
     };
-    fc.assert(
+    await fc.assert(
       fc.property(fc.jsonValue(), (value) => {
         expect(stableJson(shuffled(value))).toBe(stableJson(value));
       }),
     );
   });
 
-  it("round-trips any JSON value", () => {
+  it("round-trips any JSON value", async () => {
     const plain = fc.jsonValue().map((value) => JSON.parse(JSON.stringify(value)) as unknown);
-    fc.assert(
+    await fc.assert(
       fc.property(plain, (value) => {
         expect(JSON.parse(stableJson(value, 2))).toEqual(value);
       }),
@@ -67,23 +66,14 @@ describe("stableJson", () => {
   });
 });
 
-describe("groupBy", () => {
-  it("keeps groups and their items in input order", () => {
-    expect([...groupBy(["b1", "a1", "b2"], (item) => item[0])]).toEqual([
-      ["b", ["b1", "b2"]],
-      ["a", ["a1"]],
-    ]);
-  });
-});
-
 describe("diagnostics", () => {
   const one = (file: string, line: number, code: string, severity: Diagnostic["severity"] = "error"): Diagnostic => {
     return { code, severity, file, line, column: 1, key: "", message: "", hint: "" };
   };
 
-  it("sort by file, line and code, whatever the input order", () => {
+  it("sort by file, line and code, whatever the input order", async () => {
     const sorted = [one("a", 1, "x"), one("a", 2, "w"), one("a", 2, "x"), one("a", 10, "x"), one("b", 1, "x")];
-    fc.assert(
+    await fc.assert(
       fc.property(fc.shuffledSubarray(sorted, { minLength: sorted.length }), (shuffled) => {
         expect(sortDiagnostics(shuffled)).toEqual(sorted);
       }),

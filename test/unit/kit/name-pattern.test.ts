@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { namePattern } from "../../../src/kit/name-pattern.ts";
 
@@ -21,10 +21,10 @@ describe("namePattern", () => {
     expect([fitting.filter(fits), others.filter(fits)]).toEqual([fitting, []]);
   });
 
-  it("agrees with the equivalent regular expression", () => {
+  it("agrees with the equivalent regular expression", async () => {
     const letters = fc.string({ unit: fc.constantFrom("a", "b", "-", "*", "?"), maxLength: 8 });
     const names = fc.string({ unit: fc.constantFrom("a", "b", "-"), maxLength: 10 });
-    fc.assert(
+    await fc.assert(
       fc.property(letters, names, (pattern, name) => {
         const expression = new RegExp(`^${pattern.replaceAll("*", ".*").replaceAll("?", ".")}$`);
         expect(namePattern(pattern)(name)).toBe(expression.test(name));

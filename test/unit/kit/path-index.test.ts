@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { indexByPath } from "../../../src/kit/path-index.ts";
 import { isWithin } from "../../../src/kit/paths.ts";
@@ -8,8 +8,8 @@ const path = fc
   .array(fc.constantFrom("a", "ab", "a b", "b"), { minLength: 1, maxLength: 4 })
   .map((parts) => `/${parts.join("/")}`);
 
-it("an index of paths finds the same items, in the same order, as a search of the list", () => {
-  fc.assert(
+it("an index of paths finds the same items, in the same order, as a search of the list", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.option(path)), path, (paths, directory) => {
       const items = paths.map((one, index) => ({ one, index }));
       const searched = items.filter(({ one }) => one !== null && isWithin(one, directory));
@@ -18,9 +18,9 @@ it("an index of paths finds the same items, in the same order, as a search of th
   );
 });
 
-it("a simulated directory lists the same names as a search of all entries, whenever it was first listed", () => {
+it("a simulated directory lists the same names as a search of all entries, whenever it was first listed", async () => {
   const entry = { type: "directory", mode: "0755", owner: "root", group: "root", immutable: false } as const;
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(fc.tuple(fc.constantFrom("put", "put", "remove", "list"), path), { minLength: 20 }),
       (steps) => {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { nextTimes, parseSchedule } from "../../../src/kit/schedule.ts";
 
@@ -30,7 +30,7 @@ it.each([
   expect(parseSchedule(text).problem).toContain(problem);
 });
 
-it("a daily schedule is due once on each local day around a change of daylight saving time, whenever runs happen", () => {
+it("a daily schedule is due once on each local day around a change of daylight saving time, whenever runs happen", async () => {
   const changes = fc.constantFrom(
     ["Europe/Berlin", "2026-03-29"],
     ["Europe/Berlin", "2026-10-25"],
@@ -39,7 +39,7 @@ it("a daily schedule is due once on each local day around a change of daylight s
     ["Australia/Lord_Howe", "2026-04-05"],
     ["America/Santiago", "2026-09-06"],
   );
-  fc.assert(
+  await fc.assert(
     fc.property(
       changes,
       fc.nat(3),
@@ -49,7 +49,7 @@ it("a daily schedule is due once on each local day around a change of daylight s
         const schedule = parseSchedule(`${minute} ${hour} * * * ${zone}`);
         const localDay = new Intl.DateTimeFormat("en-CA", { timeZone: zone });
         const days = [];
-        for (let now = Date.parse(date) - 2 * 86_400_000; days.length < 4; ) {
+        for (let now = Date.parse(date) - 2 * 86_400_000; days.length < 4;) {
           const [due] = nextTimes(schedule, new Date(now), 1);
           expect(due.getTime()).toBeGreaterThan(now);
           days.push(Date.parse(localDay.format(due)) / 86_400_000);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type DriftItem, driftItemSchema, SEVERITIES } from "../../../src/model/node/drift-item.ts";
 import { driftStats, isConverged } from "../../../src/model/node/drift-report.ts";
@@ -18,8 +18,8 @@ const item = (severity: DriftItem["severity"]): DriftItem => ({
 
 describe("a drift report", () => {
   // host-state/4.stats
-  it("counts each item once by severity, by action and by resource type", () => {
-    fc.assert(
+  it("counts each item once by severity, by action and by resource type", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.constantFrom(...SEVERITIES).map(item)), (items) => {
         for (const counts of Object.values(driftStats(items))) {
           expect(Object.values(counts as Record<string, number>).reduce((sum, count) => sum + count, 0)).toBe(
@@ -79,8 +79,8 @@ describe("node queries", () => {
     terminals: fc.boolean(),
   });
 
-  it("mergeQueries returns the union of its inputs without duplicates", () => {
-    fc.assert(
+  it("mergeQueries returns the union of its inputs without duplicates", async () => {
+    await fc.assert(
       fc.property(fc.array(queries), (parts) => {
         const merged = mergeQueries(parts);
         const all = parts.flatMap((part) => part.paths);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { NEWEST_FORMAT } from "../../../src/model/observed/newest-format.ts";
 import {
@@ -174,8 +174,8 @@ describe("readObservedState", () => {
     expect(again.rollouts.get(`role:edge@${DIGEST.slice(0, 12)}`)).toHaveLength(1);
   });
 
-  it("merges the logs of all runs by sequence number, whatever the order of the files", () => {
-    fc.assert(
+  it("merges the logs of all runs by sequence number, whatever the order of the files", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(3), { minLength: 1, maxLength: 30 }), fc.gen(), (runs, gen) => {
         const all = runs.map((run, index) => event(index + 1, { event: "completed", run_id: `run-${run}` }));
         const segments = [0, 1, 2, 3].map((run): [string, string] => [
@@ -209,8 +209,8 @@ function created(digest: string): RolloutEvent {
 }
 
 describe("the encoding of observed state", () => {
-  it("yields the same bytes whatever the order of keys, markers, items and nodes", () => {
-    fc.assert(
+  it("yields the same bytes whatever the order of keys, markers, items and nodes", async () => {
+    await fc.assert(
       fc.property(fc.gen(), (gen) => {
         const units = ["role:a", "role:b", "role:c"].map((unit) => marker({ unit }));
         const items = ["x", "y", "z"].map((id) => item({ resource: { type: "file", id } }));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { parseJson } from "../../../src/kit/parse-json.ts";
 import { nodeStateSchema } from "../../../src/model/observed/node-record.ts";
@@ -23,8 +23,8 @@ const texts = fc.array(fc.option(fc.array(resource, { maxLength: 2 })), { maxLen
 
 const plainly = (text: string) => nodeStateSchema.safeParse(parseJson(text)).data;
 
-it("a state that rollcall wrote is read like plain JSON, and a second node shares its lists", () => {
-  fc.assert(
+it("a state that rollcall wrote is read like plain JSON, and a second node shares its lists", async () => {
+  await fc.assert(
     fc.property(texts, (text) => {
       const shared = new Map();
       const [first, second] = [text, text].map((one) => readStateWithSharedResources(one, shared));
@@ -35,7 +35,7 @@ it("a state that rollcall wrote is read like plain JSON, and a second node share
   );
 });
 
-it("an edited state is either read like plain JSON or left to the plain reader", () => {
+it("an edited state is either read like plain JSON or left to the plain reader", async () => {
   const edits = fc.constantFrom(
     () => [],
     (line) => [line, line],
@@ -43,7 +43,7 @@ it("an edited state is either read like plain JSON or left to the plain reader",
     (line) => [line, '    "resources": [],'],
     (line) => [line.replace("[", "[1")],
   );
-  fc.assert(
+  await fc.assert(
     fc.property(texts, fc.nat(), edits, (text, place, edit) => {
       const lines = text.split("\n");
       const edited = lines.flatMap((line, index) => (index === place % lines.length ? edit(line) : line)).join("\n");

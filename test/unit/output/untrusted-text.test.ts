@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { readFleet } from "../../../src/desired/draft.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
@@ -103,7 +103,7 @@ it.each(["/srv/NUMBER", "/srv/same"])(
 
 /** A long run (see test/README.md) uses new inputs and gets more time. */
 const milliseconds = process.env.ROLLCALL_PROPERTY_RUNS === undefined ? 100 : 3000;
-const FOR_A_WHILE = { numRuns: 100_000, interruptAfterTimeLimit: milliseconds, markInterruptAsFailure: false };
+const FOR_A_WHILE = { numRuns: 100_000, plugins: [fc.interruptAfterTimeLimit(milliseconds)] };
 
 describe("parsers of untrusted text take linear time on long repetitive input", () => {
   const readInTime = (read: (text: string) => unknown, before: string, piece: string, after: string): void => {
@@ -130,8 +130,8 @@ describe("parsers of untrusted text take linear time on long repetitive input", 
   );
 
   const some = (maxLength: number) => fc.array(fc.constantFrom(...PIECES), { maxLength }).map((all) => all.join(""));
-  it.each(Object.entries(READERS))("for %s", (_what, read) => {
-    fc.assert(
+  it.each(Object.entries(READERS))("for %s", async (_what, read) => {
+    await fc.assert(
       fc.property(some(3), fc.constantFrom(...PIECES), some(2), some(2), (before, piece, more, after) =>
         readInTime(read, before, piece + more, after),
       ),
@@ -142,9 +142,9 @@ describe("parsers of untrusted text take linear time on long repetitive input", 
 
 describe("parsers of untrusted text do not throw on random input", () => {
   const piece = fc.oneof(fc.constantFrom(...PIECES), fc.string({ unit: "binary", maxLength: 20 }));
-  it.each(Object.entries(READERS))("for %s", (_what, read) => {
+  it.each(Object.entries(READERS))("for %s", async (_what, read) => {
     // A failure prints its seed and path.
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(piece, { maxLength: 30 }), (pieces) => void read(pieces.join(""))),
       FOR_A_WHILE,
     );

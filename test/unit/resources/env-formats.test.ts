@@ -1,11 +1,11 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { ENV_FORMAT_NAMES, envFormatOf } from "../../../src/resources/env/env-formats.ts";
 import { environmentValue } from "../../support/kit/environment-file/environment-values.ts";
 
-it.each(ENV_FORMAT_NAMES)("the format %s reads back every value that it writes", (format) => {
+it.each(ENV_FORMAT_NAMES)("the format %s reads back every value that it writes", async (format) => {
   const { read, write } = envFormatOf({ format });
-  fc.assert(
+  await fc.assert(
     fc.property(environmentValue, environmentValue, (first, second) => {
       fc.pre(format !== "raw" || ![first, second].some((value) => /\n|\r$/.test(value)));
       const vars = new Map(Object.entries({ A: first, B: second }));

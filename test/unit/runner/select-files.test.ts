@@ -52,11 +52,12 @@ describe("the core and the parts", () => {
       expect(totalCost([...quick, ...core, ...part]), "increment PART_COUNT").toBeLessThan(3600);
   });
 
-  it("are all run by the workflow, on the action's version of Node.js", () => {
+  it("are all run by the workflow, on the action's version of Node.js and on the required one", () => {
     const { matrix } = parse(readFileSync(".github/workflows/ci.yml", "utf8")).jobs.test.strategy;
     const action = parse(readFileSync(".github/action/action.yml", "utf8"));
     expect(matrix.part).toEqual(["ci --core", ...parts.map((_, index) => `ci --part=${index + 1}`)]);
-    expect(`node${matrix.node}`).toBe(action.runs.using);
+    const { engines } = JSON.parse(readFileSync("package.json", "utf8"));
+    expect(matrix.node).toEqual([action.runs.using.replace("node", ""), engines.node.replace(">=", "")]);
   });
 });
 

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { type AnalysedStep, analyzeShellStep } from "../../../src/shell-analysis/analyze-shell-step.ts";
 import { judgeShell } from "../../../src/shell-analysis/judge-shell.ts";
@@ -20,8 +20,8 @@ const noise = fc.string({
   maxLength: 40,
 });
 
-it("shell analysis never throws on mutated or random input", () => {
-  fc.assert(
+it("shell analysis never throws on mutated or random input", async () => {
+  await fc.assert(
     fc.property(fc.oneof(damaged, noise, randomStep), field, shell, (text, where, by) => {
       const step = { text, field: where, shell: by };
       expect(analyzeShellStep(step).reason).not.toBe("");

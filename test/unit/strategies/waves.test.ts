@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { HoldReason, NodeTraits, WaveCandidate, WaveInput, WavePolicy } from "../../../src/strategies/contract.ts";
 import { STRATEGIES, strategy } from "../../../src/strategies/index.ts";
@@ -209,8 +209,8 @@ const policy = fc.record({
 const proved = fc.constantFrom<readonly NodeTraits[]>([], [node("1")], [node("1"), db("2")]);
 
 // rollout-model/4.wave-other-mandatory
-it("under any policy, the bulk of the nodes follows only after a canary of a second class or OS", () => {
-  fc.assert(
+it("under any policy, the bulk of the nodes follows only after a canary of a second class or OS", async () => {
+  await fc.assert(
     fc.property(fleet, policy, (all, wanted) => {
       const candidates = all.map((one) => ({ ...one, unavailable: false, missedLastContact: false, unfit: false }));
       const kinds = (names: readonly string[]) =>
@@ -237,8 +237,8 @@ it("the rolling strategy continues while failures stay within failure_threshold"
 
 describe.each(STRATEGIES.map((one) => [one.name, one] as const))("the %s strategy on random fleets", (_name, one) => {
   // rollout-model/4.wave-rest
-  it("puts each available node in exactly one wave, whatever the input order", () => {
-    fc.assert(
+  it("puts each available node in exactly one wave, whatever the input order", async () => {
+    await fc.assert(
       fc.property(fleet, policy, proved, fc.gen(), (candidates, wanted, done, gen) => {
         const input = { policy: wanted, proved: done, others: [] };
         const planned = one.waves({ ...input, candidates });

@@ -17,6 +17,14 @@ it("Jinja templates render the same bytes as in the golden file", async () => {
   await expect(lines.join("")).toMatchFileSnapshot("jinja.golden");
 });
 
+// MiniJinja 3 renders these as Jinja2 does, which would change files that released versions have written.
+it.each([
+  ["{{ ['b', 'C'] | max }}", "b"],
+  ["{{ ['b', 'A', 'a'] | sort(reverse=true) | join }}", "baA"],
+])("%s keeps the result of the released versions", (text, rendered) => {
+  expect(render(text)).toBe(rendered);
+});
+
 it.each([
   "{{ typo }}",
   "{{ typo == 'prod' }}",

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { nodeTemplateScope } from "../../../src/templates/node-scope.ts";
 import { renderTemplate } from "../../../src/templates/render-template.ts";
@@ -129,9 +129,9 @@ describe("renderTemplate", () => {
     });
   });
 
-  it("reproduces any text whose opening braces are quoted", () => {
+  it("reproduces any text whose opening braces are quoted", async () => {
     const piece = fc.string({ unit: fc.constantFrom("{", "}", '"', "a", ".", "\n", "\r", "é", "\u{1f600}", " ") });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(piece), (pieces) => {
         const text = pieces.join("|");
         const escaped = text.replaceAll("{", `{{ "{" }}`);
@@ -141,9 +141,9 @@ describe("renderTemplate", () => {
     );
   });
 
-  it("substitutes arbitrary variable values unchanged", () => {
+  it("substitutes arbitrary variable values unchanged", async () => {
     const value = fc.string({ unit: "binary" });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.dictionary(fc.stringMatching(/^[A-Za-z_][A-Za-z0-9_]{0,8}$/), value), (vars) => {
         const own = nodeTemplateScope({ name: "n", address: "a", class: "c", os: "linux", labels: {}, vars });
         const names = Object.keys(vars);

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../kit/group-by.ts";
 import type { PublishedPort } from "../../../model/node/stack-facts.ts";
 import type { NodeDeclarations, PlacedService, StackProblem } from "./placed-service.ts";
 
@@ -85,7 +84,7 @@ function findShared(
   namesOf: (service: PlacedService) => readonly string[],
 ): readonly SharedName[] {
   const uses = services.flatMap((service) => namesOf(service).map((name) => ({ name, service })));
-  return [...groupBy(uses, ({ name }) => name)].flatMap(([name, [first, ...others]]) =>
+  return [...Map.groupBy(uses, ({ name }) => name)].flatMap(([name, [first, ...others]]) =>
     others.flatMap(({ service: later }) =>
       first === undefined || first.service.label === later.label ? [] : { name, earlier: first.service, later },
     ),

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../kit/group-by.ts";
 import { ownerOf } from "../../../model/unit.ts";
 import { modelOf } from "../../../resources/compose/compose-spec.ts";
 import { BASE_ROLE } from "../../roles/roles-of.ts";
@@ -70,7 +69,7 @@ export function findAmbiguousNames({ services }: NodeDeclarations): readonly Sta
   const members = services.flatMap((service) =>
     service.claims.networks.map(({ name: network, aliases }) => ({ service, network, aliases })),
   );
-  return [...groupBy(members, ({ network }) => network).values()].flatMap((own) => [
+  return [...Map.groupBy(members, ({ network }) => network).values()].flatMap((own) => [
     ...findRepeatedNames(own),
     ...own.flatMap((caller) => findShadowedDependencies(caller, own)),
   ]);
@@ -89,7 +88,7 @@ function namesOf({ service, aliases }: Member): readonly string[] {
 /** Many stacks call their service `app`. That is harmless if each also has a name of its own on the network. */
 function findRepeatedNames(members: readonly Member[]): readonly StackProblem[] {
   const uses = members.flatMap((member) => namesOf(member).map((name) => ({ name, member })));
-  const byName = groupBy(uses, ({ name }) => name);
+  const byName = Map.groupBy(uses, ({ name }) => name);
   const hasOwnName = (member: Member): boolean => namesOf(member).some((name) => byName.get(name)?.length === 1);
   return [...byName].flatMap(([name, [first, ...others]]) =>
     others.flatMap(({ member: later }) => {

@@ -57,7 +57,7 @@ export function writeRoles(input: BridgeInput): {
   const rosterWrites = new Map<string, FileWrite>();
   let writes: readonly FileWrite[] = [];
   // A translation can depend on a role that is now bridged, and then gets a TODO of its own.
-  for (let known = -1; known !== bridged().length; ) {
+  for (let known = -1; known !== bridged().length;) {
     known = bridged().length;
     for (const name of bridged().flatMap(({ inherited }) => inherited)) input.fleet.used.add(name);
 

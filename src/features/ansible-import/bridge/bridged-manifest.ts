@@ -1,6 +1,5 @@
 import { roleFilesDirectory, roleManifestPath } from "../../../desired/layout.ts";
 import { sha256Hex } from "../../../kit/digest.ts";
-import { groupBy } from "../../../kit/group-by.ts";
 import type { FileWrite } from "../../../ports/desired-editor.ts";
 import {
   analyzeRole,
@@ -102,7 +101,9 @@ function bridgedManifest(
   context: BridgeContext,
 ): BridgedManifest {
   const variants = [
-    ...groupBy(found, ({ filesKey, variables: { vars, params } }) => JSON.stringify([filesKey, vars, params])).values(),
+    ...Map.groupBy(found, ({ filesKey, variables: { vars, params } }) =>
+      JSON.stringify([filesKey, vars, params]),
+    ).values(),
   ];
 
   const fileSets = [...new Map(found.map(({ filesKey, run }) => [filesKey, run]))];

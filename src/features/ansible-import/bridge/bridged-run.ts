@@ -103,7 +103,7 @@ function collectRun(
   let generated: readonly CopiedFile[] = [generatedFile("tasks", body)];
   const collected = (): readonly CopiedFile[] => [...generated, ...roles.files, ...beside.files];
   // Handlers and included files may use further roles, and those further handlers and files.
-  for (let known = -1; known < collected().length; ) {
+  for (let known = -1; known < collected().length;) {
     known = collected().length;
     const handlers = foreignHandlers(occurrence, fleet, collected(), roles.files, obstacles);
     if (handlers.length > 0) generated = [generatedFile("tasks", body), generatedFile("handlers", handlers)];

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../kit/group-by.ts";
 import type { Consents } from "../../../resources/ansible-role/analyze-role.ts";
 import { VERIFY_PLACEHOLDER } from "../../../resources/ansible-role/task-entries.ts";
 import { yamlText } from "../playbooks/manifest-text.ts";
@@ -30,7 +29,7 @@ interface ManifestEntry {
  */
 export function resourceText({ keys, consents, findings }: BridgedResource, isAccepted: boolean): string {
   const resolving = [...findings.obstacles, ...findings.stops].flatMap(entryOf);
-  const distinct = [...groupBy(resolving, ({ key, value }) => `${key} ${value}`).values()].flatMap(
+  const distinct = [...Map.groupBy(resolving, ({ key, value }) => `${key} ${value}`).values()].flatMap(
     ([first]) => first ?? [],
   );
   const entries = [
@@ -73,7 +72,7 @@ function onOneLine(text: string): string {
 
 /** Removing the first `# ` of an offered entry's line, and of the keys above it, accepts the entry. */
 function linesBelow(entries: readonly ManifestEntry[], depth: number, isInComment: boolean): readonly string[] {
-  return [...groupBy(entries, ({ key }) => key.split(".")[depth])].flatMap(([key, group]) => {
+  return [...Map.groupBy(entries, ({ key }) => key.split(".")[depth])].flatMap(([key, group]) => {
     if (key === undefined)
       return group.map((entry) => (isInComment || entry.offeredFor === undefined ? "" : "# ") + entryLine(entry));
 

@@ -1,5 +1,4 @@
 import { nodeNamesInPaths } from "../../../desired/layout.ts";
-import { groupBy } from "../../../kit/group-by.ts";
 import { plural } from "../../../kit/text.ts";
 import { formatCommand } from "../../../model/next-step.ts";
 import type { Paint } from "../../../output/text/colour.ts";
@@ -86,7 +85,7 @@ export function renderPlaybookImport(report: PlaybookReport, changed: readonly s
 
 /** Notes that differ only in their places are printed once, so that they do not hide the others. */
 function describeNotes(notes: readonly ImportNote[]): readonly string[] {
-  return [...groupBy(notes, ({ reason, instead }) => `${reason}\n${instead}`).values()].flatMap((same) => {
+  return [...Map.groupBy(notes, ({ reason, instead }) => `${reason}\n${instead}`).values()].flatMap((same) => {
     const places = same.map(({ file, line }) => `${file}:${line}`).join(", ");
     return same.slice(0, 1).flatMap(({ reason, instead }) => [`${places}: ${reason}`, `  ${instead}`]);
   });

@@ -1,5 +1,4 @@
 import type { ImportedNode } from "../../../desired/edit/imported-node.ts";
-import { groupBy } from "../../../kit/group-by.ts";
 import { abbreviateList, plural } from "../../../kit/text.ts";
 import type { Paint } from "../../../output/text/colour.ts";
 import { nextSteps } from "../../../output/text/next-steps.ts";
@@ -58,7 +57,7 @@ export function renderInventory(
   { generation, nodes, leftOut, unread, emptyGroups, differing, unlisted }: InventoryAnswer,
   paint: Paint,
 ): string {
-  const classes = [...groupBy(nodes, (node) => node.class)].map(([name, of]) => `${of.length} ${name}`);
+  const classes = [...Map.groupBy(nodes, (node) => node.class)].map(([name, of]) => `${of.length} ${name}`);
   const made = nodes.length === 0 ? "no new nodes" : `${plural(nodes.length, "node")}: ${classes.join(", ")}`;
   const rows = [
     ...leftOut.map(({ what, reason, hosts }) => [
@@ -105,7 +104,7 @@ export function inventoryNotes({ unread, leftOut }: ImportedInventory): readonly
       reason: "this file was not read",
       instead: describeUnread(file),
     })),
-    ...[...groupBy(hosts, adviceFor)].map(([instead, all]) => ({
+    ...[...Map.groupBy(hosts, adviceFor)].map(([instead, all]) => ({
       file: "inventory",
       line: 1,
       reason: `left out: ${[...new Set(all.map(({ what }) => what))].join(", ")}`,

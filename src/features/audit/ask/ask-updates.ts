@@ -1,6 +1,5 @@
 import { redactSecretsDeep } from "../../../engine/node/masked.ts";
 import { compareText } from "../../../kit/compare-text.ts";
-import { groupBy } from "../../../kit/group-by.ts";
 import { outcomeJson } from "../../../output/json/checks.ts";
 import type { JsonObject } from "../../../output/json/fields.ts";
 import { type CommandResult, EXIT } from "../../../output/result.ts";
@@ -19,7 +18,7 @@ export function runUpdatesQuery(ports: NodePorts, selection: Selection): Promise
       updates: redactSecretsDeep(readUpdates(facts, ""), run.secrets.redact),
     }));
 
-    const groups = groupBy(nodes, ({ updates }) =>
+    const groups = Map.groupBy(nodes, ({ updates }) =>
       JSON.stringify([
         summarizeUpdates(updates),
         updates?.updates,

@@ -1,6 +1,5 @@
 import { isActive, type NodeWork } from "../../../engine/node/node-work.ts";
 import type { RunContext } from "../../../engine/node/run-context.ts";
-import { groupBy } from "../../../kit/group-by.ts";
 import { inParallel } from "../../../kit/in-parallel.ts";
 import type { NodeFacts } from "../../../model/node/node-facts.ts";
 import type { NodeOutcome } from "../../../model/node/node-outcome.ts";
@@ -21,7 +20,7 @@ export async function queryFleetFact(
   run: RunContext,
 ): Promise<FleetFactAnswers> {
   const { answered, outcomes } = await readFleetFacts(selected, queries, run);
-  const groups = [...groupBy(answered, ({ facts }) => run.secrets.redact(read(facts)))].map(([answer, nodes]) => ({
+  const groups = [...Map.groupBy(answered, ({ facts }) => run.secrets.redact(read(facts)))].map(([answer, nodes]) => ({
     answer,
     nodes: nodes.map(({ node }) => node),
   }));

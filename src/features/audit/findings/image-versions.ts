@@ -1,4 +1,3 @@
-import { groupBy } from "../../../kit/group-by.ts";
 import { buildHashOf } from "../../../model/node/image-build.ts";
 import type { DeployedService, StackFacts } from "../../../model/node/stack-facts.ts";
 import type { NodeWarning } from "./node-warnings.ts";
@@ -15,7 +14,7 @@ export function differingImages(nodes: readonly NodeStacks[]): readonly NodeWarn
       Array.from(services, ([service, own]) => ({ node, stack, service, ...own })),
     ),
   );
-  const byTag = groupBy(deployed, ({ stack, service, image }) => `${stack} ${service} ${image}`);
+  const byTag = Map.groupBy(deployed, ({ stack, service, image }) => `${stack} ${service} ${image}`);
 
   return [...byTag.values()].flatMap(([first, ...others]) =>
     others.flatMap((other) => {

@@ -1,5 +1,4 @@
 import { formatTimestamp } from "../../../kit/format-timestamp.ts";
-import { groupBy } from "../../../kit/group-by.ts";
 import { plural } from "../../../kit/text.ts";
 import { AGING_KINDS } from "../../../model/aging/aging-facts.ts";
 import { adviceForNodes, adviceKey, firstAdvice } from "../../../model/combine-advice.ts";
@@ -41,7 +40,7 @@ export function auditSections(view: AuditView, suspects: readonly Suspect[] = []
   return sections
     .filter(({ causes }) => causes.length > 0)
     .map((section) => {
-      const byStep = groupBy(
+      const byStep = Map.groupBy(
         section.causes,
         ({ advice, pullRequest }) => `${formatAdvice(advice)} ${pullRequest ?? ""}`,
       );
@@ -90,7 +89,7 @@ function problemSections(view: AuditView, suspects: readonly Suspect[], adviceOn
 function changeSections(view: AuditView): readonly AuditSection[] {
   const { plans, intentional, hadObservedState, behind = [] } = view;
   const troubled = new Set([...view.corrective, ...view.drained, ...behind].map(({ unit }) => unit));
-  const pending = groupBy(intentional, ({ unit }) => unit);
+  const pending = Map.groupBy(intentional, ({ unit }) => unit);
   const lineOf = (plan: UnitPlan): AuditCause | readonly AuditCause[] => {
     const { standing, advice } = rolloutStatus(plan);
     const findings = pending.get(plan.unit.id) ?? [];
@@ -114,7 +113,7 @@ function changeSections(view: AuditView): readonly AuditSection[] {
     return { words: phrase`${unit} differs on ${nodeNames(nodes)}: ${list([...names.values()])}`, nodes, advice };
   };
 
-  const byTitle = groupBy(plans, (plan) => {
+  const byTitle = Map.groupBy(plans, (plan) => {
     const { standing, isUnknown } = rolloutStatus(plan);
     if (!hadObservedState) return "differs from the repository (no earlier run to compare with)";
     if (isUnknown) return UNKNOWN_RESULT;
@@ -245,7 +244,7 @@ function grouped<Row extends { readonly node: string }>(
   rows: readonly Row[],
   wordsOf: (row: Row) => Phrase,
 ): readonly AuditCause[] {
-  return [...groupBy(rows, (row) => phraseText(wordsOf(row))).values()].flatMap((those) => {
+  return [...Map.groupBy(rows, (row) => phraseText(wordsOf(row))).values()].flatMap((those) => {
     const [first] = those;
     const nodes = nodesOf(those);
     return first === undefined ? [] : remark(phrase`${nodeNames(nodes)}: ${wordsOf(first)}`, nodes);
@@ -256,7 +255,7 @@ function unitCauses<Row extends { readonly node: string; readonly unit: string; 
   rows: readonly Row[],
   adviceOf: (row: Row) => Advice,
 ): readonly AuditCause[] {
-  return [...groupBy(rows, ({ unit, detail }) => `${unit} ${detail}`).values()].flatMap((those) => {
+  return [...Map.groupBy(rows, ({ unit, detail }) => `${unit} ${detail}`).values()].flatMap((those) => {
     const [first] = those;
     const nodes = nodesOf(those);
     if (first === undefined) return [];
@@ -278,7 +277,7 @@ function unreachableCauses({ unreachable, plans, outcomes }: AuditView, adviceOn
       : firstAdvice(advice, ...plans.map(({ unit }) => adviceOn(unit.id, node)), auditAdvice(node));
 
   const codes = new Map(outcomes.map(({ node, outcome }) => [node, outcome]));
-  const groups = groupBy(unreachable, (node) =>
+  const groups = Map.groupBy(unreachable, (node) =>
     node.behind.length > 0
       ? node.node
       : `${node.reason} ${codes.get(node.node)} ${adviceKey(adviceOf(node), node.node)}`,

@@ -1,5 +1,4 @@
 import { formatTimestamp } from "../../../kit/format-timestamp.ts";
-import { groupBy } from "../../../kit/group-by.ts";
 import { adviceForNodes, adviceKey, firstAdvice } from "../../../model/combine-advice.ts";
 import { type Advice, recommendCommand } from "../../../model/next-step.ts";
 import { nodeDataWarning } from "../../../model/node/planned-container.ts";
@@ -52,7 +51,7 @@ export function nodeAdviceOf(plans: readonly UnitPlan[]): NodeAdvice {
 
 /** Groups the nodes that have the same difference and need the same step. A restart that a repair will cause is no cause. */
 export function driftCauses(findings: readonly NodeFinding[], adviceOn: NodeAdvice): readonly AuditCause[] {
-  const described = [...groupBy(findings, ({ node }) => node).values()].flatMap((onNode) => {
+  const described = [...Map.groupBy(findings, ({ node }) => node).values()].flatMap((onNode) => {
     const isShared = onNode.some(({ unit }) => unit !== onNode[0]?.unit);
     const followers = onNode.filter((one) => onNode.some((other) => follows(one, other)));
     return onNode
@@ -77,7 +76,7 @@ export function driftCauses(findings: readonly NodeFinding[], adviceOn: NodeAdvi
         };
       });
   });
-  const alike = groupBy(described, ({ unit, node, what, effect, advice }) =>
+  const alike = Map.groupBy(described, ({ unit, node, what, effect, advice }) =>
     JSON.stringify([unit, phraseText(what), phraseText(effect), adviceKey(advice, node)]),
   );
 
@@ -134,7 +133,7 @@ export function unhealthyCauses(
   adviceOn: NodeAdvice,
 ): readonly AuditCause[] {
   const suspected = suspects.map(({ nodes }) => new Set(nodes));
-  const groups = groupBy(findings.filter(isUnhealthy), ({ unit, node }) => {
+  const groups = Map.groupBy(findings.filter(isUnhealthy), ({ unit, node }) => {
     const index = suspects.findIndex((suspect, at) => suspect.unit === unit && suspected[at]?.has(node));
     return index < 0 ? unit : index;
   });

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../kit/group-by.ts";
 import { itemName } from "../../../model/node/resource-name.ts";
 import { unitOfItem } from "../../../observed/recorded-items.ts";
 import { formatNodeNames } from "../../../output/text/node-names.ts";
@@ -23,7 +22,9 @@ export function differencesSection({ nodes, asideReason }: PageView): Html {
   );
   if (items.length === 0) return EMPTY_HTML;
 
-  const groups = [...groupBy(items, ({ unit, name, verb, why }) => JSON.stringify([unit, name, verb, why])).values()];
+  const groups = [
+    ...Map.groupBy(items, ({ unit, name, verb, why }) => JSON.stringify([unit, name, verb, why])).values(),
+  ];
   const rows = groups
     .sort((a, b) => b.length - a.length)
     .slice(0, MAX_ROWS)

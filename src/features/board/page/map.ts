@@ -1,4 +1,3 @@
-import { groupBy } from "../../../kit/group-by.ts";
 import type { BoardUnit } from "../../../model/document/board.ts";
 import type { NodeStatus } from "../../../plan/status/node-status.ts";
 import { pendingReasonLabel } from "../board-view.ts";
@@ -20,7 +19,9 @@ const MAP_WIDTH = 680;
 export function mapSection({ board, nodes }: PageView): Html {
   const few = nodes.length <= MAX_COLUMNS;
   const columns = few ? nodes.map(({ node }) => ({ name: node, nodes: [node], width: 0 })) : classes(nodes);
-  const kinds = groupBy(board.units, ({ enforced, kind }) => (enforced ? KINDS[kind] : "Only observed, never changed"));
+  const kinds = Map.groupBy(board.units, ({ enforced, kind }) =>
+    enforced ? KINDS[kind] : "Only observed, never changed",
+  );
   return html`<section id=where><h2>What is where</h2>
 ${symbolLegend()}
 <div class=scroll tabindex=0 role=region aria-label="Units and nodes"><table class="map ${few ? "few" : "many"}"><thead><tr><th scope=col>unit<th scope=col class=n>applied<th scope=col class=n>claimed<th scope=col class=n>pending<th scope=col class=n>declined${columns.map(
@@ -40,7 +41,7 @@ const KINDS = { role: "Roles", parcel: "Parcels and upgrades", agent: "Agents" }
 >;
 
 function classes(nodes: readonly NodeStatus[]): readonly Column[] {
-  const all = [...groupBy(nodes, (node) => node.class)]
+  const all = [...Map.groupBy(nodes, (node) => node.class)]
     .map(([name, own]) => ({ name, nodes: own.map(({ node }) => node).sort() }))
     .sort((a, b) => b.nodes.length - a.nodes.length);
   const rest = all.length > MAX_CLASSES ? all.splice(MAX_CLASSES - 1) : [];

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../kit/group-by.ts";
 import { plural } from "../../../kit/text.ts";
 import type { NodeStatus, UnitOnNodeStatus } from "../../../plan/status/node-status.ts";
 import { describePending } from "../board-view.ts";
@@ -58,7 +57,7 @@ const STATES = {
 } as const satisfies Record<UnitOnNodeStatus["state"], string>;
 
 function alike(all: readonly NodeStatus[]): Html {
-  const groups = groupBy(all, ({ class: kind, contact, units }) =>
+  const groups = Map.groupBy(all, ({ class: kind, contact, units }) =>
     JSON.stringify([kind, contact, ...units.map(({ unit, state }) => `${unit} ${state}`)]),
   );
   return html`${[...groups.values()]

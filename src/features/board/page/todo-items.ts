@@ -1,4 +1,3 @@
-import { groupBy } from "../../../kit/group-by.ts";
 import { plural } from "../../../kit/text.ts";
 import { adviceForNodes, isLeftToNextRun, isSameAdvice, MAX_NAMED_NODES } from "../../../model/combine-advice.ts";
 import type { Board, BoardUnit, PendingNode } from "../../../model/document/board.ts";
@@ -44,7 +43,7 @@ export function pendingSymbolOf({ reason, advice }: Pick<PendingNode, "reason" |
 /** Builds the to-do list, with units before unreachable nodes. Items that need the same command are merged. */
 export function todoItemsOf({ board, silent }: Pick<PageView, "board" | "silent">): readonly TodoItem[] {
   const units = board.units.filter(({ enforced }) => enforced).flatMap(causesOfUnit);
-  const byCommand = groupBy(units, (cause) => formatAdvice(cause.advice) || cause);
+  const byCommand = Map.groupBy(units, (cause) => formatAdvice(cause.advice) || cause);
   const others = [...listJobTodos(board), ...listBackupTodos(board)].map((todo) => ({
     ...todo,
     units: [],

@@ -1,5 +1,4 @@
 import { formatTimestamp } from "../../../kit/format-timestamp.ts";
-import { groupBy } from "../../../kit/group-by.ts";
 import { plural } from "../../../kit/text.ts";
 import { adviceOf } from "../../../model/next-step.ts";
 import { itemName } from "../../../model/node/resource-name.ts";
@@ -213,7 +212,7 @@ function keepLines({ keepOffers }: AuditIssueContext, detail: Detail): readonly 
   const check =
     readable && `To read the edits on a node, comment ${markdownCode(`/rollcall check ${readable[0].node}`)}.`;
 
-  const alike = groupBy(offers, ([{ node, item }, offer]) =>
+  const alike = Map.groupBy(offers, ([{ node, item }, offer]) =>
     JSON.stringify([itemName(item), offer.kind === "offered" ? node : offer]),
   );
   const lines = limited([...alike.values()], detail, (those) => {

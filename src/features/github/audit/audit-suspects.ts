@@ -7,7 +7,6 @@ import {
   type StageReleases,
 } from "../../../engine/releases/list-releases.ts";
 import { changesOf, type MergedFleet } from "../../../engine/releases/release-changes.ts";
-import { groupBy } from "../../../kit/group-by.ts";
 import { parseUnit } from "../../../model/unit.ts";
 import type { NodeFinding } from "../../../plan/status/excluded-findings.ts";
 import { isUnhealthy, type Suspect } from "../../audit/report/suspects.ts";
@@ -17,7 +16,7 @@ import { prepareRequest } from "../../rollback/request/prepare-request.ts";
 export async function findSuspects(fleet: MergedFleet, findings: readonly NodeFinding[]): Promise<readonly Suspect[]> {
   const unhealthy = findings.filter((finding) => isUnhealthy(finding) && parseUnit(finding.unit)?.kind === "role");
   const suspects = new Map<string, Suspect>();
-  for (const [unit, own] of groupBy(unhealthy, (finding) => finding.unit)) {
+  for (const [unit, own] of Map.groupBy(unhealthy, (finding) => finding.unit)) {
     const names = new Set(own.map(({ node }) => node));
     const stages = await listReleases(unit, fleet, 2);
     for (const stage of stages)

@@ -1,5 +1,4 @@
 import type { DesiredState } from "../../../desired/desired-state.ts";
-import { groupBy } from "../../../kit/group-by.ts";
 import { abbreviateList } from "../../../kit/text.ts";
 import type { RepoFinding } from "./repo-finding.ts";
 import { ruleFinding } from "./repo-findings.ts";
@@ -30,7 +29,7 @@ export function reachFindings({ nodes }: DesiredState, workflow: string): readon
     advice: true,
   };
 
-  return [...groupBy(direct, ({ address }) => obstacleOf(address))].flatMap(([obstacle, those]) => {
+  return [...Map.groupBy(direct, ({ address }) => obstacleOf(address))].flatMap(([obstacle, those]) => {
     const names = abbreviateList(those.map(({ name }) => name));
     return obstacle === "" ? [] : ruleFinding(rule, false, `GitHub's runners cannot reach ${names} at ${obstacle}`);
   });

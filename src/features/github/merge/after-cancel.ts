@@ -1,4 +1,4 @@
-import { addToGroup } from "../../../kit/group-by.ts";
+import { addToGroup } from "../../../kit/add-to-group.ts";
 import { type CommandResult, EXIT } from "../../../output/result.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
 import { isRecurring } from "../../../units/unit-predicates.ts";

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../kit/group-by.ts";
 import { abbreviateList } from "../../../kit/text.ts";
 import { rolloutId } from "../../../model/unit.ts";
 import { allowedSignals } from "../../../plan/fleet/allowed-signals.ts";
@@ -24,7 +23,7 @@ export function mergeSummaryRow(plan: UnitPlan): MergeRow {
     .filter(({ node, reason }) => reason === "secret-changed" && !quotedNodes.includes(node))
     .map((cell) => cell.detail);
 
-  const stopped = [...groupBy([...(plan.rollout?.stopped ?? [])], ([, text]) => text)].map(
+  const stopped = [...Map.groupBy([...(plan.rollout?.stopped ?? [])], ([, text]) => text)].map(
     ([text, own]) => `on ${abbreviateList(own.map(([node]) => node))}, ${text}`,
   );
   const detail = [status, ...new Set(causes), ...stopped].filter(Boolean).join("; ");

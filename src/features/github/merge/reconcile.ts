@@ -1,5 +1,4 @@
 import { redactSecretsDeep } from "../../../engine/node/masked.ts";
-import { groupBy } from "../../../kit/group-by.ts";
 import { abbreviateList } from "../../../kit/text.ts";
 import { adviceOf, RECONCILE } from "../../../model/next-step.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../../../output/result.ts";
@@ -201,7 +200,7 @@ function summarizeOutcome(
   const isAway = ({ standing }: (typeof units)[number]): boolean => standing === "silent" || standing === "down";
 
   const parts = [
-    ...groupBy(others, ({ standing, isUnknown }) =>
+    ...Map.groupBy(others, ({ standing, isUnknown }) =>
       standing === "staged" ? "waiting for the next stage" : labelStatus({ standing, isUnknown }),
     ),
   ].map(([words, those]) => `${words}: ${those.map(({ unit }) => unit).join(", ")}`);

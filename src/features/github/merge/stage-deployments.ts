@@ -1,7 +1,6 @@
 import { stageOf } from "../../../desired/stage-of.ts";
 import { MergeHistory, type MergeHistoryPorts, type Replacement } from "../../../engine/releases/merge-history.ts";
 import { ExpectedError } from "../../../kit/expected-error.ts";
-import { groupBy } from "../../../kit/group-by.ts";
 import { abbreviateList } from "../../../kit/text.ts";
 import { FLEET_ENVIRONMENT } from "../../../model/github/forge.ts";
 import type { Marker } from "../../../model/observed/marker.ts";
@@ -82,7 +81,7 @@ function findArrivals(
   return plans
     .filter(({ unit }) => !isRecurring(unit))
     .flatMap((plan) =>
-      [...groupBy(plan.cells, ({ node }) => environments.get(node) ?? FLEET_ENVIRONMENT)].flatMap(
+      [...Map.groupBy(plan.cells, ({ node }) => environments.get(node) ?? FLEET_ENVIRONMENT)].flatMap(
         ([environment, cells]) => {
           const arrival = arrivalIn({ ...plan, cells }, main, before, observedState.states);
           // That environment already has each rollout.
@@ -159,7 +158,7 @@ async function groupByChange(merges: MergeHistory, arrivals: readonly Arrival[])
 
   const rankOf = ({ arrival, change }: (typeof traced)[number]): number =>
     arrival.isRollback ? -1 : newestFirst.indexOf(change.commit);
-  const groups = groupBy(
+  const groups = Map.groupBy(
     traced.toSorted((a, b) => rankOf(a) - rankOf(b)),
     ({ arrival, change }) => `${arrival.environment} ${arrival.isRollback} ${change.pullRequest ?? change.commit}`,
   );

@@ -1,7 +1,6 @@
 import { parse } from "yaml";
 import { FLEET_FILE } from "../../../desired/layout.ts";
 import { type Merge, MergeHistory, WITHOUT_GITHUB } from "../../../engine/releases/merge-history.ts";
-import { groupBy } from "../../../kit/group-by.ts";
 import { stableJson } from "../../../kit/stable-json.ts";
 import type { UnreviewedHold } from "../../../model/observed/node-record.ts";
 import type { Escalation } from "../../../plan/document/escalation.ts";
@@ -30,7 +29,7 @@ export async function findUnreviewedHold(
 
   const history = new MergeHistory({ ...ports, forge: WITHOUT_GITHUB }, main);
   const changes = [];
-  for (const own of groupBy(commits, ({ commit, pullRequest }) => pullRequest ?? commit).values()) {
+  for (const own of Map.groupBy(commits, ({ commit, pullRequest }) => pullRequest ?? commit).values()) {
     const newest = own[0];
     const oldest = own.at(-1);
     if (newest === undefined || oldest === undefined) continue;

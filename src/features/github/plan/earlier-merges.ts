@@ -1,6 +1,5 @@
 import { MergeHistory, type MergeHistoryPorts } from "../../../engine/releases/merge-history.ts";
 import { ExpectedError } from "../../../kit/expected-error.ts";
-import { groupBy } from "../../../kit/group-by.ts";
 import type { PlanDocument, PlannedUnit, PlannedWork } from "../../../model/document/plan-document.ts";
 import type { PlanPart } from "../../../model/document/plan-statement.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
@@ -77,7 +76,7 @@ function listCohorts(
         .map((node) => ({ part, node, applied: verifiedProof(observedState, unit, node)?.commit ?? null })),
     );
 
-  const alike = [...groupBy(others, ({ part, applied }) => `${part} ${applied}`).values()];
+  const alike = [...Map.groupBy(others, ({ part, applied }) => `${part} ${applied}`).values()];
   return [
     ...(carries === undefined ? [] : [{ part: "released", nodes: carries.nodes, isCarried: true } as const]),
     ...alike.flatMap((nodes) => nodes.slice(0, 1).map(({ part }) => ({ part, nodes, isCarried: false }))),

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../kit/group-by.ts";
 import { isWithin } from "../../../kit/paths.ts";
 import { abbreviateList, plural } from "../../../kit/text.ts";
 import type { ServiceModel } from "../../../resources/compose/project/stack-model.ts";
@@ -127,7 +126,7 @@ export function stackNotes(
       tracked.filter((name) => writable.some((mount) => isWithin(name, mount))),
       "A container can write to %. Its edits count as drift, and the next change of the role replaces them.",
     ),
-    ...[...groupBy(staying, ([, { reason }]) => reason)].flatMap(([reason, mounts]): WorkloadNote[] => {
+    ...[...Map.groupBy(staying, ([, { reason }]) => reason)].flatMap(([reason, mounts]): WorkloadNote[] => {
       const names = mounts.map(([path, uncopied]) => shown(path) + nameCause(uncopied, path));
       const isLost = (path: string): boolean =>
         !included.includes(path) && reason !== "missing" && (reason !== "writable" || stack.unsaved.has(path));

@@ -1,5 +1,4 @@
 import { compareText } from "../../../kit/compare-text.ts";
-import { groupBy } from "../../../kit/group-by.ts";
 import type { ComposeOrigin, FoundContainer } from "../../../model/node/workloads.ts";
 
 /** A Compose project with a running container. It was last started with these files. */
@@ -10,7 +9,7 @@ export interface RunningProject extends Omit<ComposeOrigin, "project" | "service
 
 /** Groups containers, of which the newest come first, by their projects. */
 export function findRunningProjects(containers: readonly FoundContainer[]): readonly RunningProject[] {
-  const projects = [...groupBy(containers, ({ origin }) => origin?.project).values()].flatMap((own) => {
+  const projects = [...Map.groupBy(containers, ({ origin }) => origin?.project).values()].flatMap((own) => {
     const origin = own.find(isRunning)?.origin ?? null;
     if (origin === null) return [];
     const { project: name, directory, files, variableFile } = origin;

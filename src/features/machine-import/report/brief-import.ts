@@ -1,4 +1,3 @@
-import { groupBy } from "../../../kit/group-by.ts";
 import { abbreviateList, plural } from "../../../kit/text.ts";
 import { formatCommand } from "../../../model/next-step.ts";
 import type { Paint } from "../../../output/text/colour.ts";
@@ -56,7 +55,7 @@ function listSharedNotes(projects: readonly ReportedWorkload[]): readonly string
   const notes = projects.flatMap(({ name, notes: own }) =>
     own.flatMap((note) => (typeof note === "string" || note.shared === null ? [] : { name, sentence: note.shared })),
   );
-  return [...groupBy(notes, ({ sentence }) => sentence)].map(([sentence, those]) =>
+  return [...Map.groupBy(notes, ({ sentence }) => sentence)].map(([sentence, those]) =>
     sentence.replace("%", () => those.map(({ name }) => name).join(", ")),
   );
 }
@@ -94,7 +93,7 @@ function describeOtherWorkloads(workloads: readonly ReportedWorkload[]): readonl
   const left = workloads.filter(
     ({ kind, status }) => status === "left" && !["project", "updater", "account"].includes(kind),
   );
-  return [...groupBy(left, ({ kind }) => kind)].map(
+  return [...Map.groupBy(left, ({ kind }) => kind)].map(
     ([kind, those]) =>
       `${HEADINGS[kind]}, left as they are: ${abbreviateList(
         those.map(({ name }) => name),
@@ -124,7 +123,7 @@ const GAP_NOUNS: Readonly<Record<RebuildGap["kind"], string | null>> = {
 };
 
 function describeGaps(gaps: readonly RebuildGap[]): readonly string[] {
-  const counts = [...groupBy(gaps, ({ kind }) => GAP_NOUNS[kind])]
+  const counts = [...Map.groupBy(gaps, ({ kind }) => GAP_NOUNS[kind])]
     .filter(([noun]) => noun !== null)
     .map(([noun, those]) => `${noun} (${those.length})`);
   if (counts.length === 0) return [];

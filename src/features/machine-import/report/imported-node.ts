@@ -1,5 +1,4 @@
 import { roleManifestPath } from "../../../desired/layout.ts";
-import { groupBy } from "../../../kit/group-by.ts";
 import { plural } from "../../../kit/text.ts";
 import { formatStep } from "../../../model/next-step.ts";
 import { SECRETS_DIRECTORY } from "../../../model/secret/managed-secret.ts";
@@ -83,7 +82,7 @@ export function describeEngineRole(role: string): string {
 function writtenLines(changed: readonly string[], paint: Paint): readonly string[] {
   const directoryOf = (path: string): string =>
     path.startsWith(SECRETS_DIRECTORY) ? SECRETS_DIRECTORY : (/^host-roles\/[^/]+\/files\//.exec(path)?.[0] ?? path);
-  return [...groupBy(changed, directoryOf)].map(([directory, paths]) => {
+  return [...Map.groupBy(changed, directoryOf)].map(([directory, paths]) => {
     const what = paths.length === 1 ? paths.join() : `${directory} (${plural(paths.length, "file")})`;
     return `  ${paint.green("wrote")} ${escapeUnprintable(what)}`;
   });
@@ -101,7 +100,7 @@ function sharedRoleLines({ name, missed }: MachineRole): readonly string[] {
 }
 
 function ownRoleLines({ name, resources, missed }: MachineRole): readonly string[] {
-  const types = groupBy(resources, ({ id }) => id.slice(0, id.indexOf(":")));
+  const types = Map.groupBy(resources, ({ id }) => id.slice(0, id.indexOf(":")));
   const counted = [...types].map(([type, of]) => `${NAMES[type] ?? type}: ${of.length}`).join(" · ");
   const failed = missed.filter(({ reason }) => reason === "failing");
   return [

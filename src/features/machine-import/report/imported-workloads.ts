@@ -1,4 +1,3 @@
-import { groupBy } from "../../../kit/group-by.ts";
 import type { Paint } from "../../../output/text/colour.ts";
 import { escapeUnprintable } from "../../../output/text/printable.ts";
 import { fittedColumns, PAGE_WIDTH, wrapWords } from "../../../output/text/wrap.ts";
@@ -26,7 +25,7 @@ const MAX_ROWS = 20;
 
 /** Renders one section for each kind of workload that the machine has. */
 export function workloadSections(workloads: readonly ReportedWorkload[], paint: Paint): readonly (readonly string[])[] {
-  return [...groupBy(workloads, ({ kind }) => kind)].map(([kind, own]) => [
+  return [...Map.groupBy(workloads, ({ kind }) => kind)].map(([kind, own]) => [
     paint.bold(HEADINGS[kind]),
     ...(kind === "project" ? own.flatMap(projectLines) : tableLines(own)),
   ]);

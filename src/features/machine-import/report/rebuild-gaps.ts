@@ -1,4 +1,3 @@
-import { groupBy } from "../../../kit/group-by.ts";
 import { abbreviateList } from "../../../kit/text.ts";
 import type { Paint } from "../../../output/text/colour.ts";
 import type { RebuildGap } from "../machine/rebuild-gaps.ts";
@@ -31,7 +30,7 @@ const MAX_NAMES = 40;
 /** Renders a numbered list with one entry for each kind of gap. Data is never abbreviated. */
 export function rebuildGapLines(gaps: readonly RebuildGap[], paint: Paint): readonly string[] {
   if (gaps.length === 0) return [];
-  const entries = [...groupBy(gaps, ({ kind }) => kind)].flatMap(([kind, own], index) => [
+  const entries = [...Map.groupBy(gaps, ({ kind }) => kind)].flatMap(([kind, own], index) => [
     ...paragraph(`${index + 1}. ${HEADINGS[kind]}`, "  "),
     ...itemsOf(kind, own).flatMap((item) => paragraph(item, "     ")),
   ]);

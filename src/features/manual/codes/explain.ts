@@ -1,4 +1,3 @@
-import { groupBy } from "../../../kit/group-by.ts";
 import { recommendCommand } from "../../../model/next-step.ts";
 import { type CommandResult, didYouMeanHint, EXIT, refused } from "../../../output/result.ts";
 import { RESOURCE_CATALOGUE } from "../../../resources/index.ts";
@@ -17,8 +16,8 @@ const REASONS = RESOURCE_CATALOGUE.flatMap(({ type, docs }) =>
 
 /** Explains the codes for why a resource differs. Resource types share codes, so each meaning names its types. */
 const REASON_MEANINGS = Object.fromEntries(
-  [...groupBy(REASONS, ({ code }) => code)].map(([code, reasons]) => {
-    const sentences = [...groupBy(reasons, ({ means }) => means)].map(
+  [...Map.groupBy(REASONS, ({ code }) => code)].map(([code, reasons]) => {
+    const sentences = [...Map.groupBy(reasons, ({ means }) => means)].map(
       ([means, same]) => `For ${same.map(({ type }) => type).join(", ")}: ${means}.`,
     );
     return [code, sentences.join(" ")];

@@ -1,5 +1,4 @@
 import { resourceFields } from "../../../desired/schema/resource-fields.ts";
-import { groupBy } from "../../../kit/group-by.ts";
 import { SEVERITIES, type Severity } from "../../../model/node/drift-item.ts";
 import { RESOURCE_CATALOGUE, resourceType } from "../../../resources/index.ts";
 import type { ReasonDoc, ResourceVerbDoc } from "../../../resources/resource-docs.ts";
@@ -25,7 +24,7 @@ export function resourcePages(): ReadonlyMap<string, string> {
 const MIN_SHARING_TYPES = 6;
 
 function listCommonReasons(types: readonly ResourceType[]): readonly ReasonDoc[] {
-  const alike = groupBy(
+  const alike = Map.groupBy(
     types.flatMap(({ docs }) => docs.reasons),
     reasonKey,
   );

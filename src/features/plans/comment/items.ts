@@ -1,4 +1,3 @@
-import { groupBy } from "../../../kit/group-by.ts";
 import { plural } from "../../../kit/text.ts";
 import type { PlannedContent, PlannedGroup, PlannedItem, PlannedWork } from "../../../model/document/plan-document.ts";
 import { codeBlock, markdownCode } from "../../../output/markdown/markdown-text.ts";
@@ -20,7 +19,7 @@ export function groupBlocks({ works }: ShownUnit, nodes: NodesByName, detail: Re
   const keyOf = (work: PlannedWork): string =>
     `${describeWork(work)} ${detail.merged ? keyWithoutContent(work) : work.same}`;
   const alike = [
-    ...groupBy(
+    ...Map.groupBy(
       works.filter(({ items }) => items.length > 0),
       keyOf,
     ).values(),
@@ -83,7 +82,7 @@ function groupBlock(those: readonly PlannedWork[], nodes: NodesByName, detail: R
 
 /** Merges groups of the same class, so that each class is named once in a block's heading. */
 function mergedGroups(those: readonly PlannedGroup[]): readonly PlannedGroup[] {
-  return [...groupBy(those, (group) => group.class).values()].flatMap((groups) => {
+  return [...Map.groupBy(those, (group) => group.class).values()].flatMap((groups) => {
     const [first] = groups;
     return first === undefined ? [] : [{ ...first, nodes: groups.flatMap(({ nodes }) => nodes).sort() }];
   });
@@ -177,6 +176,6 @@ function contentWords(content: Exclude<PlannedContent, { status: "text" }>): str
 }
 
 function kindCounts(items: readonly PlannedItem[]): string {
-  const kinds = groupBy(items, (item) => `${itemKindWord(item)} ${item.type}`);
+  const kinds = Map.groupBy(items, (item) => `${itemKindWord(item)} ${item.type}`);
   return [...kinds].map(([words, those]) => `${those.length} × ${htmlText(words)}`).join(", ");
 }

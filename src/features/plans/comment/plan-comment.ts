@@ -1,5 +1,4 @@
 import { formatTimestamp } from "../../../kit/format-timestamp.ts";
-import { groupBy } from "../../../kit/group-by.ts";
 import { plural } from "../../../kit/text.ts";
 import type { PlanDocument, PlannedNode } from "../../../model/document/plan-document.ts";
 import type { PlanPart } from "../../../model/document/plan-statement.ts";
@@ -47,7 +46,7 @@ function mostDetailedWithin(
 
   // A binary search is used because each level is shorter than the one before, and rendering a large plan is slow.
   let fitting: typeof whole;
-  for (let [from, to] = [0, less.length - 1]; from <= to; ) {
+  for (let [from, to] = [0, less.length - 1]; from <= to;) {
     const middle = Math.floor((from + to) / 2);
     const rendered = less[middle]?.();
     if (rendered === undefined || rendered.text.length > limit) from = middle + 1;
@@ -197,7 +196,7 @@ function factLines({ nodes, observed, live }: PlanDocument, detail: DetailLevel)
       ? "nothing is recorded yet"
       : `observed state ${markdownCode(observed.commit.slice(0, 7))}`;
 
-  const stories = [...groupBy(nodes, describeBasis)].sort(([, a], [, b]) => b.length - a.length);
+  const stories = [...Map.groupBy(nodes, describeBasis)].sort(([, a], [, b]) => b.length - a.length);
   const parts = stories.slice(0, 8).map(([story, those]) => {
     const names = those.map(({ node }) => node);
     return `${those.length > 3 ? `${those.length} nodes` : nodeNamesCode(names, detail)} ${truncatedMarkdown(story, detail)}`;
@@ -275,7 +274,7 @@ interface MovedOn extends Omit<PlanDifference, "node"> {
 }
 
 function movedTogether(moved: readonly PlanDifference[]): readonly MovedOn[] {
-  const alike = groupBy(moved, ({ code, unit, subject, text }) => JSON.stringify([code, unit, subject, text]));
+  const alike = Map.groupBy(moved, ({ code, unit, subject, text }) => JSON.stringify([code, unit, subject, text]));
   return [...alike.values()].flatMap((those) => {
     const [first] = those;
     return first === undefined ? [] : [{ ...first, nodes: those.map(({ node }) => node) }];

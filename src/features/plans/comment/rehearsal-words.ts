@@ -1,4 +1,3 @@
-import { groupBy } from "../../../kit/group-by.ts";
 import { abbreviateList } from "../../../kit/text.ts";
 import type {
   PhaseReport,
@@ -38,7 +37,7 @@ export function describeRehearsal(
 
 /** Returns one line for each problem, with the nodes that share it. */
 export function problemLines(problems: readonly RehearsalProblem[]): readonly string[] {
-  return [...groupBy(problems, ({ unit, message }) => `${unit} ${message}`).values()].flatMap((same) =>
+  return [...Map.groupBy(problems, ({ unit, message }) => `${unit} ${message}`).values()].flatMap((same) =>
     same.slice(0, 1).map(({ unit, message }) => {
       const nodes = abbreviateList([...new Set(same.flatMap(({ node }) => node ?? []))]);
       const place = [unit ?? "", nodes].filter((part) => part !== "").join(" on ");

@@ -1,5 +1,5 @@
 import type { DesiredState } from "../../../desired/desired-state.ts";
-import { addToGroup } from "../../../kit/group-by.ts";
+import { addToGroup } from "../../../kit/add-to-group.ts";
 import { abbreviateList } from "../../../kit/text.ts";
 import { itemName } from "../../../model/node/resource-name.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";

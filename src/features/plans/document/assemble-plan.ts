@@ -1,6 +1,6 @@
 import type { DesiredState, Node } from "../../../desired/desired-state.ts";
 import { formerNames } from "../../../desired/former-names.ts";
-import { addToGroup } from "../../../kit/group-by.ts";
+import { addToGroup } from "../../../kit/add-to-group.ts";
 import { abbreviateList } from "../../../kit/text.ts";
 import { affectedNodes } from "../../../model/document/affected-nodes.ts";
 import type {

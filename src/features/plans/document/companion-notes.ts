@@ -1,5 +1,4 @@
 import type { DesiredState } from "../../../desired/desired-state.ts";
-import { groupBy } from "../../../kit/group-by.ts";
 import { abbreviateList } from "../../../kit/text.ts";
 import type { PlannedItem } from "../../../model/document/plan-document.ts";
 import { ownerOf } from "../../../model/unit.ts";
@@ -17,7 +16,7 @@ export function companionNotes(first: UnitPlan, companions: readonly Companion[]
   const notes = companions.flatMap((companion) =>
     notesOn(first, companion, context).map((note) => ({ ...note, unit: companion.plan.unit.id })),
   );
-  return [...groupBy(notes, ({ before, after }) => `${before}\n${after}`)].map(([words, same]) => {
+  return [...Map.groupBy(notes, ({ before, after }) => `${before}\n${after}`)].map(([words, same]) => {
     const units = same.map(({ unit }) => unit);
     const names = units.length > MAX_NAMES ? `one of ${abbreviateList(units, MAX_NAMES)}` : units.join(" or ");
     return words.replace("\n", ` ${names} `);

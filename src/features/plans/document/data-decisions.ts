@@ -1,5 +1,4 @@
 import type { DesiredState, Node } from "../../../desired/desired-state.ts";
-import { groupBy } from "../../../kit/group-by.ts";
 import { abbreviateList } from "../../../kit/text.ts";
 import { affectedNodes } from "../../../model/document/affected-nodes.ts";
 import type { PlanDecision, PlannedUnit } from "../../../model/document/plan-document.ts";
@@ -36,7 +35,7 @@ export function dataDecisions(units: readonly PlannedUnit[], change: DataChange)
       return decisionsOn(node, before, change);
     });
 
-  const alike = groupBy(found, ({ code, unit, subject, text }) => JSON.stringify([code, unit, subject, text]));
+  const alike = Map.groupBy(found, ({ code, unit, subject, text }) => JSON.stringify([code, unit, subject, text]));
   return [...alike.values()].flatMap((those) =>
     those.slice(0, 1).map((first) => ({ ...first, nodes: those.flatMap(({ nodes }) => nodes).sort() })),
   );

@@ -1,6 +1,5 @@
 import type { DesiredState } from "../../../desired/desired-state.ts";
 import { sha256Hex } from "../../../kit/digest.ts";
-import { groupBy } from "../../../kit/group-by.ts";
 import { stableJson } from "../../../kit/stable-json.ts";
 import { abbreviateList } from "../../../kit/text.ts";
 import type { PlannedGroup, PlannedItem } from "../../../model/document/plan-document.ts";
@@ -11,7 +10,7 @@ import type { Unit } from "../../../units/contract.ts";
 
 /** Adds the commands that take a group's nodes out of service and put them back. */
 export function withDrainItems(group: PlannedGroup, unit: Unit, availability: Availability): PlannedGroup {
-  const drains = groupBy(
+  const drains = Map.groupBy(
     group.nodes.flatMap((node) => availability.drained(unit, node).map((role) => ({ role, node }))),
     ({ role }) => role,
   );

@@ -1,5 +1,4 @@
 import type { DesiredState } from "../../../desired/desired-state.ts";
-import { groupBy } from "../../../kit/group-by.ts";
 import type { PlannedGroup } from "../../../model/document/plan-document.ts";
 import { guessServer, provesItsReload } from "../../../model/node/servers.ts";
 import type { RolloutEvent } from "../../../model/observed/rollout-event.ts";
@@ -53,7 +52,7 @@ export function expectedDuration(
   const turns = waves.map((wave) =>
     Math.max(
       wave.length / limit,
-      ...[...groupBy(wave, (node) => groupOf({ node }))].map(
+      ...[...Map.groupBy(wave, (node) => groupOf({ node }))].map(
         ([group, nodes]) => nodes.length / Math.max(1, max(group)),
       ),
     ),

@@ -2,7 +2,6 @@ import { anonymize } from "../../../kit/anonymize.ts";
 import { cached } from "../../../kit/cached.ts";
 import { compareText } from "../../../kit/compare-text.ts";
 import { sha256Hex } from "../../../kit/digest.ts";
-import { groupBy } from "../../../kit/group-by.ts";
 import { stableJson } from "../../../kit/stable-json.ts";
 import type { PlannedGroup, PlannedItem } from "../../../model/document/plan-document.ts";
 import type { Unit } from "../../../units/contract.ts";
@@ -30,7 +29,7 @@ export function groupsOf(
 /** Groups nodes of the same class that have identical items, largest group first. */
 export function groupNodes(nodes: readonly NodeItems[]): PlannedGroup[] {
   const firsts = new Map<string, readonly PlannedItem[]>();
-  const alike = groupBy(nodes, (node) => `${digestOf(node.items)} ${node.class}`);
+  const alike = Map.groupBy(nodes, (node) => `${digestOf(node.items)} ${node.class}`);
 
   const groups = [...alike.values()].flatMap((those) =>
     those.slice(0, 1).map(

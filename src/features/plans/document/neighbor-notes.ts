@@ -1,5 +1,5 @@
 import type { DesiredState } from "../../../desired/desired-state.ts";
-import { addToGroup } from "../../../kit/group-by.ts";
+import { addToGroup } from "../../../kit/add-to-group.ts";
 import { abbreviateList } from "../../../kit/text.ts";
 import type { PlanFinding } from "../../../model/document/plan-document.ts";
 import { ownerOf } from "../../../model/unit.ts";

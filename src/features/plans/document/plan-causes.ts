@@ -2,7 +2,6 @@ import type { DesiredState, Role } from "../../../desired/desired-state.ts";
 import { type FleetDraft, readDraft } from "../../../desired/draft.ts";
 import { findPlaintextSecrets } from "../../../desired/exposed-secrets.ts";
 import { formerNames } from "../../../desired/former-names.ts";
-import { groupBy } from "../../../kit/group-by.ts";
 import type { PlanCause } from "../../../model/document/plan-document.ts";
 import { resourceName } from "../../../model/node/resource-name.ts";
 import { managedSecret, withoutRevision } from "../../../model/secret/managed-secret.ts";
@@ -33,7 +32,7 @@ export function planCauses(base: TrustSource | null, head: TrustSource): readonl
     ...changedFields(base.state, head.state),
     ...newUpgrades(base.state, head.state),
   ];
-  const alike = groupBy(found, ({ kind, name, from, to }) => JSON.stringify([kind, name, from, to]));
+  const alike = Map.groupBy(found, ({ kind, name, from, to }) => JSON.stringify([kind, name, from, to]));
 
   return [...alike.values()].flatMap((those) =>
     those.slice(0, 1).map(({ kind, name, from, to }) => ({
@@ -194,7 +193,7 @@ function resourcesOf(state: DesiredState): readonly DeclaredResource[] {
 function resourcesByName(state: DesiredState): ReadonlyMap<string, readonly DeclaredResource[]> {
   // An order repeats the keys of the resource that generates it.
   const declared = resourcesOf(state).filter(({ spec }) => resourceType(spec.type).order === undefined);
-  return groupBy(declared, ({ role, spec }) => `${role} ${resourceName(spec, spec)}`);
+  return Map.groupBy(declared, ({ role, spec }) => `${role} ${resourceName(spec, spec)}`);
 }
 
 function valuesOf(resources: readonly DeclaredResource[], key: string): readonly (string | null)[] {

@@ -1,4 +1,4 @@
-import { addToGroup } from "../../../kit/group-by.ts";
+import { addToGroup } from "../../../kit/add-to-group.ts";
 import { baseName, directoryOf } from "../../../kit/paths.ts";
 import { type UnitName, unitKey } from "../../../model/node/node-query.ts";
 import type { SimulatedPackage, SimulatedPrerequisites } from "../../../model/node/simulated-machine.ts";

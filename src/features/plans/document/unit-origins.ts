@@ -1,5 +1,4 @@
 import type { DesiredState } from "../../../desired/desired-state.ts";
-import { groupBy } from "../../../kit/group-by.ts";
 import type { PlannedUnit, PlannedWork } from "../../../model/document/plan-document.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
 import { changedUnits, unitDigestsOf } from "../../../plan/fleet/changed-units.ts";
@@ -53,7 +52,7 @@ export function withOwnLines(unit: PlannedUnit, parts: readonly PlannedWork[]): 
   const own = new Set(linesOf(proposed).map((line) => JSON.stringify(line)));
   const shown = linesOf(unit.groups).filter((line) => own.has(JSON.stringify(line)));
 
-  const lines = [...groupBy(shown, ({ resource }) => resource)].map(([resource, those]) => ({
+  const lines = [...Map.groupBy(shown, ({ resource }) => resource)].map(([resource, those]) => ({
     resource,
     lines: [...new Set(those.map(({ line }) => line))],
   }));

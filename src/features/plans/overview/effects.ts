@@ -1,4 +1,3 @@
-import { groupBy } from "../../../kit/group-by.ts";
 import type { PlannedItem, PlannedUnit, PlannedWork } from "../../../model/document/plan-document.ts";
 import { parseUnit } from "../../../model/unit.ts";
 import { code, list, type Phrase, phrase } from "../../../output/text/phrase.ts";
@@ -36,7 +35,7 @@ export function groupAlike<Member>(
   members: readonly Member[],
   keyOf: (member: Member) => unknown,
 ): readonly (readonly [Member, ...Member[]])[] {
-  return [...groupBy(members, (member) => JSON.stringify(keyOf(member))).values()] as [Member, ...Member[]][];
+  return [...Map.groupBy(members, (member) => JSON.stringify(keyOf(member))).values()] as [Member, ...Member[]][];
 }
 
 /** Names a command by its id, and any other resource by what it manages. */

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../kit/group-by.ts";
 import type { PlanDocument, PlannedUnit, PlannedWork } from "../../../model/document/plan-document.ts";
 import type { PlanPart, PlanStatement } from "../../../model/document/plan-statement.ts";
 import { changesNode, isPerformed, isUnderway } from "../parts/performed-work.ts";
@@ -17,8 +16,8 @@ export interface ShownUnit extends PlannedUnit {
  * A round of a recurring parcel was reviewed with its schedule.
  */
 export function shownUnits(document: PlanDocument): readonly ShownUnit[] {
-  const works = groupBy(document.parts ?? [], ({ unit }) => unit);
-  const statements = groupBy(document.statements ?? [], ({ unit }) => unit);
+  const works = Map.groupBy(document.parts ?? [], ({ unit }) => unit);
+  const statements = Map.groupBy(document.statements ?? [], ({ unit }) => unit);
   const showsAll = document.base?.source !== "asked" && document.units.every(({ unrelated }) => unrelated);
 
   return document.units.flatMap((unit) => {

@@ -1,6 +1,5 @@
 import type { DesiredState } from "../../../desired/desired-state.ts";
 import { formatTimestamp } from "../../../kit/format-timestamp.ts";
-import { groupBy } from "../../../kit/group-by.ts";
 import type { PlannedUnit, PlannedWork } from "../../../model/document/plan-document.ts";
 import { PLAN_PARTS, type PlanPart } from "../../../model/document/plan-statement.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
@@ -74,7 +73,7 @@ function unitWorks({ id, planned, unit }: SplitUnit, source: PartSource): readon
     });
   });
 
-  return [...groupBy(placed, ({ key }) => key).values()].flatMap((those) =>
+  return [...Map.groupBy(placed, ({ key }) => key).values()].flatMap((those) =>
     those.slice(0, 1).flatMap(({ part, when, waits, isCombined, drainer }) =>
       groupNodes(those).map(
         (group): PlannedWork => ({

@@ -1,5 +1,5 @@
 import type { DesiredState } from "../../../desired/desired-state.ts";
-import { addToGroup, groupBy } from "../../../kit/group-by.ts";
+import { addToGroup } from "../../../kit/add-to-group.ts";
 import type { PlannedItem, PlannedWork } from "../../../model/document/plan-document.ts";
 import type { PlanStatement } from "../../../model/document/plan-statement.ts";
 import { plannedContainers, removedServices, untouchedServices } from "../../../model/node/planned-container.ts";
@@ -34,7 +34,7 @@ export function planStatements(works: readonly PlannedWork[], source: StatementS
   const plans = new Map(plan.units.map((unitPlan) => [unitPlan.unit.id, unitPlan]));
   const touched = touchedServices(performed);
 
-  const stated = [...groupBy(performed, ({ unit }) => unit)].flatMap(([unit, own]) => {
+  const stated = [...Map.groupBy(performed, ({ unit }) => unit)].flatMap(([unit, own]) => {
     const unitPlan = plans.get(unit);
     if (unitPlan === undefined) return [];
 
@@ -53,7 +53,7 @@ export function planStatements(works: readonly PlannedWork[], source: StatementS
     );
   });
 
-  const alike = groupBy(stated, ({ nodes: _nodes, ...rest }) => JSON.stringify(rest));
+  const alike = Map.groupBy(stated, ({ nodes: _nodes, ...rest }) => JSON.stringify(rest));
   return [...alike.values()].flatMap((those) =>
     those.slice(0, 1).map((first) => ({ ...first, nodes: [...new Set(those.flatMap(({ nodes }) => nodes))].sort() })),
   );
@@ -93,11 +93,11 @@ interface Visit {
 
 function groupVisits(works: readonly PlannedWork[], isInDoubt: (node: string) => boolean): readonly Visit[] {
   // A repair and the version that waits are two visits of one node.
-  return [...groupBy(works, ({ when }) => when).values()].flatMap((simultaneous) => {
+  return [...Map.groupBy(works, ({ when }) => when).values()].flatMap((simultaneous) => {
     const indexes = new Map<string, number[]>();
     for (const [index, { nodes }] of simultaneous.entries()) for (const node of nodes) addToGroup(indexes, node, index);
 
-    const alike = groupBy([...indexes], ([node, own]) => `${own} ${isInDoubt(node)}`);
+    const alike = Map.groupBy([...indexes], ([node, own]) => `${own} ${isInDoubt(node)}`);
     return [...alike.values()].flatMap((those) =>
       those.slice(0, 1).map(([first, own]) => ({
         works: own.flatMap((index) => simultaneous[index] ?? []),

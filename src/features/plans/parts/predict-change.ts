@@ -1,6 +1,6 @@
 import type { DesiredState } from "../../../desired/desired-state.ts";
 import type { EarlierCommits } from "../../../engine/deployed/earlier-commits.ts";
-import { addToGroup } from "../../../kit/group-by.ts";
+import { addToGroup } from "../../../kit/add-to-group.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
 import type { FleetPlan } from "../../../plan/fleet/fleet-plan.ts";
 import { assignmentIn } from "../../../units/assignment-in.ts";

@@ -2,7 +2,7 @@ import { redactSecretsDeep } from "../../../engine/node/masked.ts";
 import { nodeWork } from "../../../engine/node/node-work.ts";
 import { compareWithFacts, type ObservedNode, observeNode } from "../../../engine/node/observe-node.ts";
 import type { RunContext } from "../../../engine/node/run-context.ts";
-import { addToGroup } from "../../../kit/group-by.ts";
+import { addToGroup } from "../../../kit/add-to-group.ts";
 import { inParallel } from "../../../kit/in-parallel.ts";
 import { stableJson } from "../../../kit/stable-json.ts";
 import type { PlannedItem } from "../../../model/document/plan-document.ts";

@@ -1,7 +1,6 @@
 import { formerNames } from "../../../desired/former-names.ts";
 import { type LoadedVersion, loadDeployedFleet } from "../../../engine/deployed/deployed-fleet.ts";
 import type { EarlierCommits } from "../../../engine/deployed/earlier-commits.ts";
-import { groupBy } from "../../../kit/group-by.ts";
 import { abbreviateList } from "../../../kit/text.ts";
 import { EMPTY_OBSERVED_STATE } from "../../../observed/observed-state.ts";
 import { isReturning, versionKey } from "../../../plan/deployed/deployed-version.ts";
@@ -42,7 +41,7 @@ export async function predictRepairs(
 
   // What is on a new machine, or on one whose repair did not finish, is unknown.
   const isKnown = ({ version }: LoadedVersion): boolean => version.condition === "drifted";
-  const alike = groupBy(
+  const alike = Map.groupBy(
     fleet.loaded.filter(({ version, lacks }) => due.has(version) && lacks.length === 0),
     (version) => `${versionKey(version.version)} ${isKnown(version)}`,
   );
@@ -75,7 +74,7 @@ export async function predictRepairs(
   }
 
   const installed = [...alike.values()].flat().filter((loaded) => !isKnown(loaded) && !isReturning(loaded.version));
-  const laterVisits = [...groupBy(installed, ({ version }) => version.node)].map(([node, own]) => {
+  const laterVisits = [...Map.groupBy(installed, ({ version }) => version.node)].map(([node, own]) => {
     const visits = expected.get(node)?.filter(({ unit }) => own.some(({ waiting }) => waiting === unit));
     return [node, visits ?? []] as const;
   });
@@ -85,5 +84,5 @@ export async function predictRepairs(
     assumesFirstSource: true,
     observedState: EMPTY_OBSERVED_STATE,
   });
-  return { repairs: groupBy(predicted, ({ waiting }) => waiting), afterRepairs };
+  return { repairs: Map.groupBy(predicted, ({ waiting }) => waiting), afterRepairs };
 }

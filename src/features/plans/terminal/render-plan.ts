@@ -1,5 +1,4 @@
 import { formatTimestamp } from "../../../kit/format-timestamp.ts";
-import { groupBy } from "../../../kit/group-by.ts";
 import { plural } from "../../../kit/text.ts";
 import { affectedNodes } from "../../../model/document/affected-nodes.ts";
 import type {
@@ -110,7 +109,7 @@ function headline(document: PlanDocument, { headline, units }: PlanOverview, pai
 /** Describes what the plan is based on, grouping nodes by when they were last checked. */
 function factsLine({ nodes, observed, live }: PlanDocument): string[] {
   if (nodes.length === 0) return [];
-  const stories = groupBy(nodes, describeBasis);
+  const stories = Map.groupBy(nodes, describeBasis);
   const told = [...stories].map(([story, those]) =>
     those.length === 1 ? `${those[0]?.node} ${story}` : `${those.length} nodes ${story}`,
   );
@@ -177,7 +176,7 @@ function unitLines(unit: ShownUnit, view: PlanView, paint: Paint): string[] {
     ...(unit.title === "" ? [] : [paint.dim(`  ${clipToWidth(escapeUnprintable(unit.title), PAGE_WIDTH - 2)}`)]),
     ...fittedColumns(facts, "  ").flat(),
     ...[
-      ...groupBy(
+      ...Map.groupBy(
         unit.works.filter(({ items }) => items.length > 0),
         (work) => `${describeWork(work)} ${work.same}`,
       ).values(),
@@ -292,7 +291,7 @@ function runLines({ step, text, as }: PlannedSchedule["runs"][number], paint: Pa
 
 /** Returns the explanation that more than half of the items share, or null. */
 function sharedExplanation(items: readonly PlannedItem[]): string | null {
-  const grounds = [...groupBy(items.map(explanationOf), (explanation) => explanation).values()];
+  const grounds = [...Map.groupBy(items.map(explanationOf), (explanation) => explanation).values()];
   return grounds.find((those) => those.length * 2 > items.length)?.[0] ?? null;
 }
 

@@ -89,6 +89,7 @@ export class SwitchLink {
       said = lastLines(`${said}\n${piece}`);
     });
 
+    // @ts-expect-error Node.js accepts a pair of its own streams, but its types list only a pair of web streams.
     const sock = Duplex.from({ readable: stdout, writable: stdin }).on("error", () => {});
     return new Promise((resolve, reject) => {
       this.#process.on("error", reject).on("close", () => reject(new Error(said || "its sshd has ended")));

@@ -1,8 +1,8 @@
 import type { DesiredState } from "../../../desired/desired-state.ts";
 import { selectorMatchesNode } from "../../../desired/selectors.ts";
 import { stageOf } from "../../../desired/stage-of.ts";
+import { addToGroup } from "../../../kit/add-to-group.ts";
 import { cached } from "../../../kit/cached.ts";
-import { addToGroup } from "../../../kit/group-by.ts";
 import type { DeclaredResource } from "../../../resources/contract.ts";
 import { isLocalHost } from "./machine-layout.ts";
 import {

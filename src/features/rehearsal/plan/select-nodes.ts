@@ -1,4 +1,3 @@
-import { groupBy } from "../../../kit/group-by.ts";
 import { NodePeers } from "./node-peers.ts";
 import { isChangedNode, type NodeVersion, type NodeVersions } from "./node-versions.ts";
 
@@ -32,7 +31,7 @@ export function selectBootedNodes(nodes: readonly NodeVersions[], rules: Selecti
   const bootable = nodes.filter((node) => imageOf(node) !== null);
   const selector = new Selector(bootable, kinds);
   const current = bootable.filter(({ after }) => after !== null);
-  const models = [...groupBy(current, (node) => kinds.get(node)).values()].flatMap((kind) => kind.slice(0, 1));
+  const models = [...Map.groupBy(current, (node) => kinds.get(node)).values()].flatMap((kind) => kind.slice(0, 1));
 
   for (const node of bootable) if (named.has(node.name)) selector.add(node, maxMachines);
   const changed = changedFirst(models.filter(isChangedNode));
@@ -65,7 +64,7 @@ function kindOf({ before, after }: NodeVersions, image: string | null): string {
 
 /** Puts one node of each set of roles first, so that the limit is not used up by variants of one role. */
 function changedFirst(nodes: readonly NodeVersions[]): readonly NodeVersions[] {
-  const byRoles = [...groupBy(nodes, ({ after }) => after?.units.map(({ unit }) => unit).join()).values()];
+  const byRoles = [...Map.groupBy(nodes, ({ after }) => after?.units.map(({ unit }) => unit).join()).values()];
   return [...byRoles.flatMap((group) => group.slice(0, 1)), ...byRoles.flatMap((group) => group.slice(1))];
 }
 
@@ -106,7 +105,7 @@ class Selector {
       for (const peer of this.peers.required(next)) enqueue(peer);
       // A load balancer names many nodes of one kind, and needs only one of them.
       const used = this.peers.used(next).filter((peer) => peer !== next);
-      for (const [first, ...others] of groupBy(used, (peer) => this.#kinds.get(peer)).values())
+      for (const [first, ...others] of Map.groupBy(used, (peer) => this.#kinds.get(peer)).values())
         if (first !== undefined && !others.some((peer) => all.has(peer))) enqueue(first);
     }
     return [...all];

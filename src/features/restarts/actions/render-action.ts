@@ -1,4 +1,3 @@
-import { groupBy } from "../../../kit/group-by.ts";
 import { plural } from "../../../kit/text.ts";
 import type { Advice } from "../../../model/next-step.ts";
 import { type ActionName, OPERATOR_ACTIONS } from "../../../model/operator-action.ts";
@@ -55,7 +54,7 @@ function groupedLines<Item extends { readonly node: string }>(
   items: readonly Item[],
   describe: (item: Item) => string,
 ): readonly string[] {
-  return [...groupBy(items, describe)].map(
+  return [...Map.groupBy(items, describe)].map(
     ([text, own]) => `  ${formatNodeNames(own.map(({ node }) => node))}: ${text}`,
   );
 }

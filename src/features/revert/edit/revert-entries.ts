@@ -7,7 +7,6 @@ import {
   parseYamlRoot,
   removeItem,
 } from "../../../desired/edit/yaml-text.ts";
-import { groupBy } from "../../../kit/group-by.ts";
 import { stableJson } from "../../../kit/stable-json.ts";
 import type { RevertedValues } from "./revert-values.ts";
 
@@ -110,5 +109,5 @@ function entriesOf(manifest: string): Entries {
   if (!isSeq(list)) return { list: null, byIdentity: new Map() };
   const identityOf = (entry: YAMLMap): string =>
     ["type", "id", "name", "path"].flatMap((key) => entry.get(key) ?? []).join(" ");
-  return { list, byIdentity: groupBy(list.items.filter(isMap), identityOf) };
+  return { list, byIdentity: Map.groupBy(list.items.filter(isMap), identityOf) };
 }

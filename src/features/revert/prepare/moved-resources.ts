@@ -1,5 +1,5 @@
 import type { DesiredState, Node } from "../../../desired/desired-state.ts";
-import { addToGroup, groupBy } from "../../../kit/group-by.ts";
+import { addToGroup } from "../../../kit/add-to-group.ts";
 import { unitOfOwner } from "../../../model/unit.ts";
 import { type Rendering, renderingOf } from "../../../plan/releases/rendering.ts";
 import { assetsOf } from "../../../resources/assets.ts";
@@ -32,7 +32,9 @@ export function findTakenAssets(states: States, role: string): ReadonlyMap<strin
   const [, later] = states;
   const kept = new Set(later.nodes.flatMap((node) => assetsOn(later, role, node)));
   const taken = findMoves(states).filter(({ from, asset }) => from === role && !kept.has(asset));
-  return new Map([...groupBy(taken, ({ to }) => to)].map(([to, all]) => [to, new Set(all.map(({ asset }) => asset))]));
+  return new Map(
+    [...Map.groupBy(taken, ({ to }) => to)].map(([to, all]) => [to, new Set(all.map(({ asset }) => asset))]),
+  );
 }
 
 /** Returns the roles that declare each asset of a node. */

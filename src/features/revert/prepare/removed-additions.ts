@@ -1,7 +1,6 @@
 import type { DesiredState } from "../../../desired/desired-state.ts";
 import { overlayWrites } from "../../../desired/edit/overlay.ts";
 import { loadDesired } from "../../../desired/load-desired.ts";
-import { groupBy } from "../../../kit/group-by.ts";
 import { NO_FACTS } from "../../../model/node/no-facts.ts";
 import type { ResourceOnNode } from "../../../model/node/owned-resource.ts";
 import { ownerOf, unitId } from "../../../model/unit.ts";
@@ -59,7 +58,7 @@ export function withRemovedAdditions(
   );
 
   // All roles that leave their nodes share one new role of removals.
-  const byRole = groupBy(removable, (addition) => (keepsRole(addition, states) ? addition.unit : ""));
+  const byRole = Map.groupBy(removable, (addition) => (keepsRole(addition, states) ? addition.unit : ""));
 
   let writes = given;
   for (const group of byRole.values()) {
@@ -160,7 +159,7 @@ function removalEntries(additions: readonly Addition[], targets: number, states:
     .toSorted((a, b) => b.position - a.position)
     .map((addition) => ({ node: addition.node, entry: removalEntry(addition, states) }));
 
-  const byContent = groupBy(entries, ({ entry }) => JSON.stringify(entry));
+  const byContent = Map.groupBy(entries, ({ entry }) => JSON.stringify(entry));
   return [...byContent.values()].map((alike) => {
     const nodes = [...new Set(alike.map(({ node }) => node))].sort();
     return { ...alike[0]?.entry, only: nodes.length === targets ? [] : nodes };

@@ -1,7 +1,6 @@
 import type { DesiredState } from "../../../desired/desired-state.ts";
 import { TODAY } from "../../../engine/deployed/earlier-commits.ts";
 import type { FleetHistory } from "../../../engine/releases/fleet-history.ts";
-import { groupBy } from "../../../kit/group-by.ts";
 import { describeUnrecordedCode } from "../../../plan/data/unrecorded-code.ts";
 import { releaseOn } from "../../../plan/record/release-on.ts";
 import { assignmentIn } from "../../../units/assignment-in.ts";
@@ -34,7 +33,7 @@ export async function listUnrecordedReturns(
       if (data !== undefined) found.push({ unit, nodes: [node.name], reason: `it keeps ${data}` });
     }
 
-  const alike = groupBy(found, ({ unit, reason }) => `${unit} ${reason}`);
+  const alike = Map.groupBy(found, ({ unit, reason }) => `${unit} ${reason}`);
   return [...alike.values()].flatMap((those) =>
     those.slice(0, 1).map((first) => ({ ...first, nodes: those.flatMap(({ nodes }) => nodes) })),
   );

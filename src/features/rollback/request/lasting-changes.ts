@@ -2,7 +2,6 @@ import type { Node } from "../../../desired/desired-state.ts";
 import { TODAY } from "../../../engine/deployed/earlier-commits.ts";
 import type { FleetHistory } from "../../../engine/releases/fleet-history.ts";
 import { declareAlike, type Release } from "../../../engine/releases/list-releases.ts";
-import { groupBy } from "../../../kit/group-by.ts";
 import { stableJson } from "../../../kit/stable-json.ts";
 import { withoutRevision } from "../../../model/secret/managed-secret.ts";
 import { readRekeyedSecrets, rekeyedReference } from "../../../model/secret/rekeyed-secrets.ts";
@@ -27,7 +26,7 @@ export async function describeReplacedMachines(
   fleet: FleetHistory,
 ): Promise<readonly string[]> {
   const attempts = attemptsOf(fleet.observedState.rollouts, unit).filter(({ machine }) => machine !== undefined);
-  const byName = groupBy(attempts, ({ node }) => node);
+  const byName = Map.groupBy(attempts, ({ node }) => node);
 
   const found: string[] = [];
   for (const { node, target } of returning) {

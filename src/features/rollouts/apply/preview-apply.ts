@@ -7,7 +7,6 @@ import type { CheckResult } from "../../../engine/run/check.ts";
 import { checkOutcome } from "../../../engine/run/check.ts";
 import { describeStoppedChanges } from "../../../engine/visit/describe-stop.ts";
 import { uncontactedNodeCheck } from "../../../engine/visit/node-check.ts";
-import { groupBy } from "../../../kit/group-by.ts";
 import type { NodeOutcome } from "../../../model/node/node-outcome.ts";
 import { itemName } from "../../../model/node/resource-name.ts";
 import { filesWithWrites } from "../../../observed/overlaid-files.ts";
@@ -52,8 +51,8 @@ export async function previewApply(
   const result = await applyRecorded(request, { ...run, progress: NO_PROGRESS }, visits);
   const isRefused = result.kind === "refused";
   const applied = new Map((result.kind === "applied" ? result.outcomes : []).map((outcome) => [outcome.node, outcome]));
-  const visited = groupBy(log.visits, ({ observed }) => observed.work.node.name);
-  const waiting = groupBy(result.held, ({ node }) => node);
+  const visited = Map.groupBy(log.visits, ({ observed }) => observed.work.node.name);
+  const waiting = Map.groupBy(result.held, ({ node }) => node);
   const read = nodes.filter((node) => applied.get(node)?.outcome !== "skipped");
   const checks = new Map((await visits.checks.check(read, run)).map((check) => [check.node, check]));
 

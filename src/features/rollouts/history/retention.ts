@@ -1,4 +1,3 @@
-import { groupBy } from "../../../kit/group-by.ts";
 import type { RolloutEvent } from "../../../model/observed/rollout-event.ts";
 import { parseUnit } from "../../../model/unit.ts";
 import { attemptsOf, MAX_RELEASES } from "../../../plan/releases/attempts.ts";
@@ -46,7 +45,7 @@ function keptOf(unit: string, aged: readonly Aged[], logs: Logs): readonly strin
   const newest = [...byGeneration.slice(-1), ...byClock.slice(-1)];
 
   const verified = attemptsOf(logs, unit).filter(({ result }) => result === "verified");
-  const releases = [...groupBy(verified.toReversed(), ({ node }) => node).values()].flatMap((attempts) =>
+  const releases = [...Map.groupBy(verified.toReversed(), ({ node }) => node).values()].flatMap((attempts) =>
     // Only a role can return to more than the version before.
     [...new Set(attempts.map(({ unitDigest }) => unitDigest))].slice(
       0,

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../kit/group-by.ts";
 import type { Paint } from "../../../output/text/colour.ts";
 import { codePointLength } from "../../../output/text/columns.ts";
 import { formatNodeNames } from "../../../output/text/node-names.ts";
@@ -39,7 +38,7 @@ interface Piece {
 /** Groups a wave's nodes by result: applied first, then problems, then those not started. */
 function groupsOf(wave: readonly RolloutSummaryNode[], paint: Paint): Piece[] {
   const weight = (fate: string): number => (fate === APPLIED ? 0 : fate === LATER ? 2 : 1);
-  return [...groupBy(wave, fateOf)]
+  return [...Map.groupBy(wave, fateOf)]
     .sort(([a], [b]) => weight(a) - weight(b))
     .map(([fate, nodes]) => {
       const names = escapeUnprintable(formatNodeNames(nodes.map(({ node }) => node)));

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../kit/group-by.ts";
 import { abbreviateList, plural } from "../../../kit/text.ts";
 import { isSameAdvice } from "../../../model/combine-advice.ts";
 import { type Advice, RECONCILE } from "../../../model/next-step.ts";
@@ -71,7 +70,7 @@ export function renderBriefReconcile(view: RunView, local: LocalChanges, paint: 
 
 /** Units with the same nodes and no remarks share a line. */
 function successLines({ cells, outcomes }: RunView, paint: Paint): readonly string[] {
-  const visits = groupBy(outcomes, ({ unit, node }) => `${unit} ${node}`);
+  const visits = Map.groupBy(outcomes, ({ unit, node }) => `${unit} ${node}`);
   const lasting = [...visits.values()].filter((own) => own.every(({ outcome }) => OUTCOMES[outcome].good)).flat();
 
   const states = new Map(cells.map(({ unit, node, state }) => [`${unit} ${node}`, state]));
@@ -79,7 +78,7 @@ function successLines({ cells, outcomes }: RunView, paint: Paint): readonly stri
 
   const results = groupAlike(lasting, (outcome) => [outcome.unit, wordOf(outcome)]).map((own) => {
     const nodes = [...new Set(own.map(({ node }) => node))];
-    const remarks = groupBy(
+    const remarks = Map.groupBy(
       own.flatMap((outcome) => remarksOf(outcome).map((text) => ({ node: outcome.node, text }))),
       ({ text }) => text,
     );
@@ -92,7 +91,7 @@ function successLines({ cells, outcomes }: RunView, paint: Paint): readonly stri
     };
   });
 
-  return [...groupBy(results, ({ text }) => text)].map(
+  return [...Map.groupBy(results, ({ text }) => text)].map(
     ([text, those]) => `${paint.green("✓")} ${paint.bold(those.map(({ name }) => name).join(", "))} ${text}`,
   );
 }
@@ -132,7 +131,7 @@ function openLines(
     return { name: shortUnitName(unit), text, steps };
   });
 
-  return [...groupBy(described, ({ text }) => text)].flatMap(([text, those]) => [
+  return [...Map.groupBy(described, ({ text }) => text)].flatMap(([text, those]) => [
     `• ${paint.bold(those.map(({ name }) => name).join(", "))}: ${text}`,
     ...new Set(those.flatMap(({ steps }) => steps.map((line) => `  ${line}`))),
   ]);

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../kit/group-by.ts";
 import { plural } from "../../../kit/text.ts";
 import { firstAdvice, isSameAdvice } from "../../../model/combine-advice.ts";
 import type { UnitStatusCode } from "../../../model/document/unit-status-code.ts";
@@ -106,7 +105,7 @@ export function renderReconcile(view: ReconcileView, paint: Paint): string {
 /** Lists roles that this run took off their last nodes, since they no longer appear as units. */
 function unmanagedLines({ units, outcomes }: ReconcileView, paint: Paint): readonly string[] {
   const known = new Set(units.map(({ unit }) => unit));
-  const gone = groupBy(
+  const gone = Map.groupBy(
     outcomes.filter(({ unit }) => !known.has(unit)),
     ({ unit }) => unit,
   );
@@ -124,7 +123,7 @@ function unmanagedLines({ units, outcomes }: ReconcileView, paint: Paint): reado
 /** Renders what successful visits had to say, such as where they saved a manual edit. */
 function remarkLines(outcomes: ReconcileView["outcomes"], paint: Paint): readonly string[] {
   const remarked = outcomes.filter(({ outcome, message }) => OUTCOMES[outcome].good && message !== "");
-  return [...groupBy(remarked, ({ message }) => message)].flatMap(([words, nodes]) =>
+  return [...Map.groupBy(remarked, ({ message }) => message)].flatMap(([words, nodes]) =>
     wrapAndIndent(`${formatNodeNames(nodes.map(({ node }) => node).sort())}: ${words}`, "    ", paint.yellow),
   );
 }
@@ -154,7 +153,7 @@ function unitLines(
 ): readonly string[] {
   const own = outcomes.filter((outcome) => outcome.unit === unit.unit);
   const failed = own.filter(({ outcome }) => !OUTCOMES[outcome].good);
-  const alike = [...groupBy(failed, outcomeWords)];
+  const alike = [...Map.groupBy(failed, outcomeWords)];
   const shown = alike.slice(0, MAX_FAILED);
   const more = alike.length - shown.length;
   const printed = failed.map((outcome) => `${outcome.node} ${outcomeWords(outcome)}`);
@@ -267,7 +266,7 @@ function summary({ generation, commit, units, courses, outcomes, silent, left }:
   const isDue = left !== null || units.some(({ standing }) => standing === "due");
 
   const unfinished = units.filter(({ standing }) => !IDLE.has(standing));
-  const open = [...groupBy(unfinished, labelStatus)].map(
+  const open = [...Map.groupBy(unfinished, labelStatus)].map(
     ([label, those]) => `${plural(those.length, "unit")} ${label}`,
   );
   const idle = isDue ? "no node changed here" : open.length > 0 ? `no node changed; ${open.join(", ")}` : nothing;
@@ -295,7 +294,7 @@ export function stoppedLines({ stopped, unrecorded, unpublished }: ReconcileView
 
 /** Each name may be someone who still has access, so none is left out. */
 export function revokedLines(revoked: readonly RevokedAccess[] | undefined, paint: Paint): readonly string[] {
-  return [...groupBy(revoked ?? [], ({ unit, detail }) => `${unit}: ${detail}`)].map(([text, those]) =>
+  return [...Map.groupBy(revoked ?? [], ({ unit, detail }) => `${unit}: ${detail}`)].map(([text, those]) =>
     paint.red(`${escapeUnprintable(text)} on ${formatNodeNames(those.map(({ node }) => node))}`),
   );
 }

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../kit/group-by.ts";
 import { plural } from "../../../kit/text.ts";
 import { type NodeOutcome, OUTCOMES } from "../../../model/node/node-outcome.ts";
 import type { Paint } from "../../../output/text/colour.ts";
@@ -14,7 +13,7 @@ export interface ShardView {
 
 /** Renders a shard job's result: nodes grouped by outcome, followed by the failure messages. */
 export function renderShard({ unit, nodes, outcomes }: ShardView, paint: Paint): string {
-  const groups = [...groupBy(outcomes, ({ outcome }) => outcome)].map(([outcome, members]) => {
+  const groups = [...Map.groupBy(outcomes, ({ outcome }) => outcome)].map(([outcome, members]) => {
     const colour = OUTCOMES[outcome].good ? paint.green : paint.red;
     return `  ${colour(outcome)}  ${members.length}: ${formatNodeNames(members.map(({ node }) => node))}`;
   });

@@ -1,6 +1,5 @@
 import type { DesiredState } from "../../../desired/desired-state.ts";
 import type { MergeHistory } from "../../../engine/releases/merge-history.ts";
-import { groupBy } from "../../../kit/group-by.ts";
 import type { RoleChange } from "../../../model/observed/rollback-events.ts";
 import { isPlainRevert } from "../../../plan/releases/compare-release.ts";
 import { renderingOf } from "../../../plan/releases/rendering.ts";
@@ -119,7 +118,7 @@ async function goesBackPast(merges: MergeHistory, unit: string, cohort: Cohort, 
 
 async function cohortsOf(merges: MergeHistory, { nodes, state }: Release): Promise<readonly Cohort[]> {
   const cohorts: Cohort[] = [];
-  for (const [applied, own] of groupBy(nodes, (node) => node.applied))
+  for (const [applied, own] of Map.groupBy(nodes, (node) => node.applied))
     cohorts.push({
       nodes: own.map(({ node }) => node),
       release: { before: applied === null ? null : await merges.stateAt(applied), after: state },

@@ -8,7 +8,6 @@ import { knownHostsText } from "../../../desired/key-fingerprints.ts";
 import { fileKind, KNOWN_HOSTS, nodeFile } from "../../../desired/layout.ts";
 import { withFleetDefaults } from "../../../desired/schema/node.ts";
 import type { Diagnostic } from "../../../kit/diagnostic.ts";
-import { groupBy } from "../../../kit/group-by.ts";
 import { knownHostName, replaceHostKeys } from "../../../kit/ssh/host-names.ts";
 import { type KnownHosts, lookUpHostIdentity, parseKnownHosts } from "../../../kit/ssh/known-hosts.ts";
 import { formatPublicKey, type PublicKey } from "../../../kit/ssh/public-key.ts";
@@ -64,7 +63,7 @@ export function planSync(
   if (conflicts.length > 0) return { diagnostics: conflicts };
 
   const knownBefore = knownHostsText(files);
-  const hosts = { known: parseKnownHosts(knownBefore), owners: groupBy(roster, hostOf) };
+  const hosts = { known: parseKnownHosts(knownBefore), owners: Map.groupBy(roster, hostOf) };
   const edits = matched.map((node) => editNode(node, keyChangeOf(node, hosts), { source, files, defaults }));
   const diagnostics = edits.flatMap(({ request }) => ("diagnostics" in request ? request.diagnostics : []));
   if (diagnostics.length > 0) return { diagnostics };

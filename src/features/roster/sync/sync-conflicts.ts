@@ -2,7 +2,6 @@ import type { Node } from "../../../desired/desired-state.ts";
 import { nodeFile } from "../../../desired/layout.ts";
 import { fileDiagnostic } from "../../../desired/problem-at.ts";
 import type { Diagnostic } from "../../../kit/diagnostic.ts";
-import { groupBy } from "../../../kit/group-by.ts";
 import { knownHostName } from "../../../kit/ssh/host-names.ts";
 import { formatCommand } from "../../../model/next-step.ts";
 import type { MatchedNode } from "./listed-node.ts";
@@ -17,7 +16,7 @@ export function findSyncConflicts(
   staying: readonly Node[],
 ): readonly Diagnostic[] {
   const holders = new Map(staying.map((node) => [knownHostName(node.address, node.port), node]));
-  const repeated = [...groupBy(matched, ({ host }) => host), ...groupBy(matched, ({ name }) => name)];
+  const repeated = [...Map.groupBy(matched, ({ host }) => host), ...Map.groupBy(matched, ({ name }) => name)];
   return [
     ...repeated.flatMap(([what, nodes]) => (nodes.length > 1 ? listedTwice(what, nodes) : [])),
     ...matched.flatMap((node) => foreignName(source, node) ?? takenAddress(source, node, holders.get(node.host)) ?? []),

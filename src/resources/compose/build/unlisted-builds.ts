@@ -1,4 +1,3 @@
-import { groupBy } from "../../../kit/group-by.ts";
 import { abbreviateList } from "../../../kit/text.ts";
 import type { ResourceProblem } from "../../contract.ts";
 import type { ComposeSpec } from "../compose-spec.ts";
@@ -18,7 +17,7 @@ export function unlistedBuildProblems(
   const whole = [...listed, ...unlisted.map(({ name }) => name)].join(", ");
   const hint = `Build and push the image in CI, name it with image:, and remove build; or declare the stack with build: [${whole}].`;
 
-  return [...groupBy(unlisted, imageSourceOf)].map(([source, alike]) => {
+  return [...Map.groupBy(unlisted, imageSourceOf)].map(([source, alike]) => {
     const problem = { code: "compose-unsupported", message: describeUnlisted(source, alike), hint };
     const path = ["services", alike[0]?.name ?? "", "build"];
     return loader.place(path, source === "nowhere" ? problem : { ...problem, severity: "warning" });

@@ -1,5 +1,4 @@
 import { sha256Hex } from "../../../kit/digest.ts";
-import { groupBy } from "../../../kit/group-by.ts";
 import type { NodeFacts } from "../../../model/node/node-facts.ts";
 import { type ProbeQuery, probeAnswerLines } from "../../../model/node/probe.ts";
 import type { MountFact } from "../../../model/node/stack-facts.ts";
@@ -82,7 +81,7 @@ export function describeLeftData(
   if (unwaived.length === 0) return null;
 
   // Only the user knows which of several former stacks this one continues.
-  const candidates = [...groupBy(unwaived, ({ stack }) => stack.name).values()].flatMap((own) => own.slice(0, 1));
+  const candidates = [...Map.groupBy(unwaived, ({ stack }) => stack.name).values()].flatMap((own) => own.slice(0, 1));
   return [
     ...(candidates.length > 1 ? [`${candidates.length} former stacks fit, so choose one`] : []),
     ...candidates.flatMap(({ stack, service, source, target }) => [
@@ -143,7 +142,7 @@ function startsEmpty(
 function parseLeftStacks(lines: readonly string[]): readonly LeftStack[] {
   const rows = lines.slice(0, 2000).map((line) => line.slice(0, 1000).split(" "));
   return Array.from(
-    groupBy(rows, ([stack = ""]) => stack),
+    Map.groupBy(rows, ([stack = ""]) => stack),
     ([name, own]): LeftStack => {
       const rowsOf = (wanted: string): readonly string[][] =>
         own.filter(([, kind]) => kind === wanted).map((row) => row.slice(2));

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../kit/group-by.ts";
 import { stableJson } from "../../../kit/stable-json.ts";
 import { asText, type ComposeMap, type ComposeValue, composeMap, isComposeMap } from "./compose-value.ts";
 import { withoutKey } from "./merge-services.ts";
@@ -29,13 +28,13 @@ interface NamedEntries {
 function namedEntriesOf(service: ComposeMap): readonly NamedEntries[] {
   return Object.entries(NAMES).flatMap(([key, nameOf]) => {
     const list = service[key];
-    return Array.isArray(list) ? [...groupBy(list, nameOf)].map(([name, entries]) => ({ key, name, entries })) : [];
+    return Array.isArray(list) ? [...Map.groupBy(list, nameOf)].map(([name, entries]) => ({ key, name, entries })) : [];
   });
 }
 
 /** Keeps one entry of each name, as Compose does after each file. */
 export function withoutReplacedEntries(service: ComposeMap): ComposeMap {
-  const lists = [...groupBy(namedEntriesOf(service), ({ key }) => key)].map(([key, names]) => [
+  const lists = [...Map.groupBy(namedEntriesOf(service), ({ key }) => key)].map(([key, names]) => [
     key,
     names.map(({ entries }) => effectiveEntry(entries)),
   ]);
@@ -44,7 +43,7 @@ export function withoutReplacedEntries(service: ComposeMap): ComposeMap {
 
 /** The last entry counts. Compose first merges those with the same spelling, and keeps the place of the first. */
 function effectiveEntry(entries: readonly ComposeValue[]): ComposeValue {
-  const spellings = [...groupBy(entries, (entry) => composeMap(entry)[SPELLING]).values()];
+  const spellings = [...Map.groupBy(entries, (entry) => composeMap(entry)[SPELLING]).values()];
   const last = spellings.at(-1)?.at(-1) ?? null;
   return isComposeMap(last) ? withoutKey(last, [SPELLING]) : last;
 }

@@ -1,7 +1,6 @@
 // A stack with `state: stopped` keeps its containers, files and storage as they are. Its edits wait until it starts again.
 
 import { cached } from "../../../kit/cached.ts";
-import { groupBy } from "../../../kit/group-by.ts";
 import { isWithin } from "../../../kit/paths.ts";
 import { abbreviateList } from "../../../kit/text.ts";
 import type { NodeFacts } from "../../../model/node/node-facts.ts";
@@ -94,7 +93,7 @@ export function planStop(spec: ComposeSpec): StackStop {
     (late.has(name) ? services.length : 0) - dependenciesOf([name], services).size;
 
   const ordered = services.map(({ name }) => name).sort((a, b) => rankOf(a) - rankOf(b));
-  return { name: spec.name, groups: [...groupBy(ordered, rankOf).values()] };
+  return { name: spec.name, groups: [...Map.groupBy(ordered, rankOf).values()] };
 }
 
 const waitingParts = new WeakMap<readonly DeclaredResource[], ReadonlySet<DeclaredResource>>();

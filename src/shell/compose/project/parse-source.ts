@@ -1,4 +1,3 @@
-import { groupBy } from "../../../kit/group-by.ts";
 import type { ProjectOrigin, ShippedList } from "../../../model/node/stack-facts.ts";
 import { latin1ToText } from "../../text.ts";
 
@@ -7,7 +6,7 @@ export function parseOrigins(lines: readonly string[]): ReadonlyMap<string, Proj
   const all = lines.filter((line) => line.startsWith("origin "));
   return new Map(
     Array.from(
-      groupBy(all, (line) => line.split(" ")[1] ?? ""),
+      Map.groupBy(all, (line) => line.split(" ")[1] ?? ""),
       ([stack, own]) => {
         const images = own.flatMap((line) => {
           const [, service, image] = /^origin \S+ image (\S+) (\w[\w./:@-]*)$/.exec(line) ?? [];

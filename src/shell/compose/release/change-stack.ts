@@ -1,4 +1,3 @@
-import { groupBy } from "../../../kit/group-by.ts";
 import { buildHashOf } from "../../../model/node/image-build.ts";
 import type { NodeFacts } from "../../../model/node/node-facts.ts";
 import type { Reload } from "../../../model/node/reloads.ts";
@@ -408,5 +407,5 @@ function roundsOf(services: readonly ServiceChange[]): readonly (readonly Servic
     const imageIds = new Set(withSameTag.map((service) => service.foundImageId));
     return [...imageIds].indexOf(foundImageId);
   };
-  return [...groupBy(services, roundOf).values()];
+  return [...Map.groupBy(services, roundOf).values()];
 }

@@ -1,9 +1,10 @@
 // Prepares a process in which the source runs as the built program does, but reaches only nodes in memory.
 import { readFileSync } from "node:fs";
-import { register } from "node:module";
+import { registerHooks } from "node:module";
 import { resolve } from "node:path";
+import { replaceAdapters } from "./replace-adapters.mjs";
 
-register("./replace-adapters.mjs", import.meta.url);
+registerHooks({ resolve: replaceAdapters });
 
 Object.assign(globalThis, {
   __dirname: resolve("dist"),

@@ -1,5 +1,5 @@
 import { mkdirSync, writeFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parseOutcome, READ_PROGRESS, runProgress, runRecord } from "../../../../src/shell/outcome-file.ts";
 import { answerOf, inDirectory, SHELLS } from "../../../support/shell/real-shells.ts";
@@ -59,14 +59,14 @@ describe("parseOutcome", () => {
     expect(step?.detail.endsWith("\ufffd[2J")).toBe(true);
   });
 
-  it("never throws on random content", () => {
+  it("never throws on random content", async () => {
     const line = fc.oneof(
       fc
         .constantFrom("run", "start", "end", "log", "ended", "fenced")
         .chain((word) => fc.string().map((rest) => `${word} ${rest}`)),
       fc.string(),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(line), (lines) => {
         const outcome = parseOutcome(lines.join("\n"));
         runProgress(runRecord(outcome));

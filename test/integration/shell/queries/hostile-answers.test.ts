@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, it } from "vitest";
 import { NO_QUERIES, type NodeQueries } from "../../../../src/model/node/node-query.ts";
 import { parseVerdict } from "../../../../src/shell/change-script.ts";
@@ -125,15 +125,15 @@ describe("2 MB of output from a hostile node is parsed in linear time", () => {
   });
 });
 
-it("parsing a node's output never throws on a random mixture of sections and lines", () => {
+it("parsing a node's output never throws on a random mixture of sections and lines", async () => {
   const section = fc.constantFrom(...Object.keys(LINES));
   const line = fc.oneof(fc.constantFrom(...Object.values(LINES).flat()), fc.string({ unit: "binary", maxLength: 40 }));
   const body = fc.tuple(section, fc.array(line, { maxLength: 12 }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(body, { maxLength: 8 }), fc.integer({ min: 1, max: 99 }), (bodies, piece) => {
       const sections = bodies.map(([name, lines]) => `${mark(`section ${name}`)}${lines.join("\n")}`);
       reading(`${mark("begin")}${sections.join("")}${mark("end 0")}`, piece)();
     }),
-    { numRuns: 100_000, interruptAfterTimeLimit: 1500, markInterruptAsFailure: false },
+    { numRuns: 100_000, plugins: [fc.interruptAfterTimeLimit(1500)] },
   );
 });

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { PackageFact } from "../../../../src/model/node/node-facts.ts";
 import { NO_QUERIES } from "../../../../src/model/node/node-query.ts";
@@ -100,12 +100,12 @@ describe.each(SHELLS)("the package query on a node (%s %s)", (...shell) => {
     }));
 });
 
-it("parsing the package query's output never throws on random input", () => {
+it("parsing the package query's output never throws on random input", async () => {
   const piece = fc.oneof(
     fc.constantFrom("dpkg|install ok installed|amd64|1\n", "curl|", "=", "|", "\n", ",", "("),
     fc.string(),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece, { maxLength: 20 }), (pieces) => {
       const { packages } = parseQueries(new Map([["packages", pieces.join("")]]), {
         ...NO_QUERIES,

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { chmodSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { PathFact } from "../../../../src/model/node/node-facts.ts";
 import { NO_QUERIES } from "../../../../src/model/node/node-query.ts";
@@ -183,7 +183,7 @@ describe("parsing the path query's output", () => {
     expect([...facts.values()].map((fact) => fact.found?.type)).toEqual(["other", "other", "other", "other"]);
   });
 
-  it("never throws or returns a malformed hash on random input", () => {
+  it("never throws or returns a malformed hash on random input", async () => {
     const piece = fc.oneof(
       fc.constantFrom(
         "stat\n",
@@ -198,7 +198,7 @@ describe("parsing the path query's output", () => {
       ),
       fc.string(),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(piece, { maxLength: 20 }), (pieces) => {
         for (const { found } of parse(pieces.join(""), "/f").values()) {
           expect(found?.sha256 ?? "").toMatch(/^([0-9a-f]{64})?$/);

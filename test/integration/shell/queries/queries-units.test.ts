@@ -1,5 +1,5 @@
 import { readFileSync, writeFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { UnitFact } from "../../../../src/model/node/node-facts.ts";
 import { NO_QUERIES, type UnitName } from "../../../../src/model/node/node-query.ts";
@@ -160,7 +160,7 @@ describe.each(SHELLS)("the systemd unit query on a node (%s %s)", (...shell) => 
       "young.service": properties("young.service", "running", "d", "NRestarts=0", "FragmentPath=/bin/sh"),
     };
     const orders = Object.values(shown).map((lines) => fc.shuffledSubarray(lines, { minLength: lines.length }));
-    for (const blocks of fc.sample(fc.tuple(...orders), { seed: 1, numRuns: 12 })) {
+    for (const blocks of await fc.sample(fc.tuple(...orders), { seed: 1, numRuns: 12 })) {
       const systemctl = `read -r now rest </proc/uptime; echo "${blocks.map((lines) => lines.join("\n")).join("\n\n")}"`;
       const { facts } = await ask(shell, system(...Object.keys(shown)), { systemctl, journalctl: "echo logged" });
       expect([...facts.values()].map(({ id, said, unitFileState }) => [id, said, unitFileState])).toEqual([
@@ -233,12 +233,12 @@ it("units after the one at which is-enabled stopped keep the state from systemct
   expect([...units.values()].map(({ unitFileState }) => unitFileState)).toEqual(["disabled", "enabled", "disabled"]);
 });
 
-it("parsing the unit query's output never throws or invents a unit on random input", () => {
+it("parsing the unit query's output never throws or invents a unit on random input", async () => {
   const piece = fc.oneof(
     fc.constantFrom("manager 0 1 1\n", "Id=a.service\n", "=", "\n\n", "shown\n", "enabled 1\n", "enabled 9 x\n"),
     fc.string(),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece, { maxLength: 20 }), (pieces) => {
       const section = pieces.join("");
       const { units } = parseQueries(new Map([["units", section]]), { ...NO_QUERIES, units: system("a.service") });

@@ -9,8 +9,8 @@ export const SUBSTITUTES = [
 ];
 const instead = new Map(SUBSTITUTES.map((pair) => pair.map((path) => new URL(path, root).href)));
 
-export async function resolve(specifier, context, next) {
-  const found = await next(specifier, context);
+export function resolve(specifier, context, next) {
+  const found = next(specifier, context);
   const other = instead.get(found.url);
   // It asks for the module itself.
   return other === undefined || other === context.parentURL ? found : { ...found, url: other };

@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, describe, expect, it } from "vitest";
 import { findMisreadVariables } from "../../../../src/features/machine-import/projects/misread-variables.ts";
 import type { ReadProject } from "../../../../src/features/machine-import/projects/read-project.ts";
@@ -49,7 +49,7 @@ it("an import reads the values of .env that Compose reads", async () => {
     expect(Object.fromEntries(printed)).toEqual(JSON.parse(stdout).services.app.environment);
     compared++;
   });
-  fc.assert(property, { numRuns });
+  await fc.assert(property, { numRuns });
   expect(compared).toBeGreaterThan(numRuns / 2);
 });
 

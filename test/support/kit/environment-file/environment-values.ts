@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 /** Random variable values, weighted towards those that parsers have mishandled. */
 export const environmentValue: fc.Arbitrary<string> = fc

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { z } from "zod";
@@ -37,7 +37,7 @@ describe("editing a node's YAML with node set", () => {
     expect(edited(before, words)).toEqual(refused === undefined ? after : [refused]);
   });
 
-  it("leaves all other lines and comments unchanged, however the file is formatted", () => {
+  it("leaves all other lines and comments unchanged, however the file is formatted", async () => {
     const comment = fc.constantFrom("", " # note", "   # ä: [x, {y}] 'z'");
     const line = fc.constantFrom("", "# a comment", "   # indented", "#", "\t# after a tab");
     const key = fc.constantFrom("class", "address", "user", "jump", "os", "machine_id");
@@ -50,7 +50,7 @@ describe("editing a node's YAML with node set", () => {
         minLength: 1,
       }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(file, key, value, ([top, pairs], changed, wanted) => {
         const lines = pairs.flatMap(([name, old, q, end, below]) => [`${name}: ${q}${old}${q}${end}`, ...below]);
         const before = [...top, "name: a", ...lines, ""].join("\n");
@@ -102,8 +102,8 @@ describe("node add", () => {
     );
   });
 
-  it("writes arbitrary labels and quoted variables so that they load unchanged", () => {
-    fc.assert(
+  it("writes arbitrary labels and quoted variables so that they load unchanged", async () => {
+    await fc.assert(
       fc.property(fc.string({ minLength: 1, unit: "grapheme" }), fc.string({ minLength: 1 }), (label, value) => {
         const text = newNodeText(
           "a",

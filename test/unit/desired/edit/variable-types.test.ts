@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { readDraft } from "../../../../src/desired/draft.ts";
 import { parseNodeChanges } from "../../../../src/desired/edit/node-change.ts";
@@ -48,9 +48,9 @@ describe.each(["", 'vars: { v: "4", w: 1 }\n', "vars:\n  v: '4' # note\n"])("nod
     },
   );
 
-  it("writes any value into a file that loads", () => {
+  it("writes any value into a file that loads", async () => {
     const typed = fc.string({ minLength: 1, unit: fc.constantFrom(..."[]{}\"',:#&*!-? a1") });
-    fc.assert(fc.property(typed, (value) => afterSet(lines, "v", value) !== undefined));
+    await fc.assert(fc.property(typed, (value) => afterSet(lines, "v", value) !== undefined));
   });
 });
 

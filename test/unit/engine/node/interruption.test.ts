@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   ControllerKilled,
@@ -145,7 +145,7 @@ describe("a second apply after an interrupted one", () => {
   it("reaches the same state as an uninterrupted apply, for random node histories", async () => {
     const fault = fc.constantFrom("link-lost" as const, "controller-killed" as const);
     await fc.assert(
-      fc.asyncProperty(history, fault, fc.nat(), fc.constantFrom(...ORPHANS), async (past, kind, place, orphan) => {
+      fc.property(history, fault, fc.nat(), fc.constantFrom(...ORPHANS), async (past, kind, place, orphan) => {
         const boundaries = await boundariesIn(past);
         const at = boundaries[place % Math.max(1, boundaries.length)];
         if (at !== undefined) await interruptAt(past, kind, at, orphan);

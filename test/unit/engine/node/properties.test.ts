@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { portrait } from "../../../support/adapters/memory/fixture.ts";
 import { desired, NODES } from "../generated-fleet.ts";
@@ -9,7 +9,7 @@ import { PROPERTY_RUNS, run } from "../run-in-memory.ts";
 describe("apply on random node histories", () => {
   it("converges, loses no restart, and leaves no drift for check", async () => {
     await fc.assert(
-      fc.asyncProperty(history, async (past) => {
+      fc.property(history, async (past) => {
         const fleet = await fleetWith(past);
         const state = desired(past.after);
         await applyUntilKnown(state, fleet);
@@ -25,7 +25,7 @@ describe("apply on random node histories", () => {
 
   it("changes nothing the second time, in one round trip per node", async () => {
     await fc.assert(
-      fc.asyncProperty(history, async (past) => {
+      fc.property(history, async (past) => {
         const fleet = await fleetWith(past);
         const state = desired(past.after);
         await applyUntilKnown(state, fleet);
@@ -42,7 +42,7 @@ describe("apply on random node histories", () => {
 
   it("reads each node once and changes it once, plus once per package or command", async () => {
     await fc.assert(
-      fc.asyncProperty(history, async (past) => {
+      fc.property(history, async (past) => {
         const fleet = await fleetWith(past);
         const state = desired(past.after);
         const before = [...fleet.values()].map(portrait);

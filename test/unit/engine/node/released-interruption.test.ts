@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { debianNode } from "../../../../src/adapters/memory/debian-node.ts";
 import {
@@ -123,7 +123,7 @@ describe("releasing random subsets of a role", () => {
 
   it("removes resources only with on_release: remove, and never one that is still declared", async () => {
     await fc.assert(
-      fc.asyncProperty(fc.constantFrom<OnRelease>("keep", "remove"), leaving, async (onRelease, left) => {
+      fc.property(fc.constantFrom<OnRelease>("keep", "remove"), leaving, async (onRelease, left) => {
         // A role is invalid if it keeps the systemd unit but drops the unit's file.
         fc.pre(left === "role" || !left.includes(5) || left.includes(7));
         const web = await appNode(onRelease);

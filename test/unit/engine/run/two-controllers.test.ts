@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Fault } from "../../../../src/adapters/memory/faults.ts";
 import type { MemoryNode } from "../../../../src/simulation/memory-node.ts";
@@ -24,7 +24,7 @@ const done = (node: MemoryNode): string[] => (node.journal ?? []).map(({ operati
 describe("two controllers that apply concurrently", () => {
   it("perform each operation only once when they have the same desired state", async () => {
     await fc.assert(
-      fc.asyncProperty(history, lateness, lateness, async (past, late, later) => {
+      fc.property(history, lateness, lateness, async (past, late, later) => {
         const state = desired(past.after);
         const alone = await fleetWith(past);
         const fleet = await fleetWith(past);
@@ -45,7 +45,7 @@ describe("two controllers that apply concurrently", () => {
 
   it("leave each node entirely in one of the two desired states when those differ", async () => {
     await fc.assert(
-      fc.asyncProperty(history, fleetSpec, lateness, lateness, async (past, rival, late, later) => {
+      fc.property(history, fleetSpec, lateness, lateness, async (past, rival, late, later) => {
         const wishes = [past.after, rival];
         const fleet = await fleetWith(past);
         for (const wish of wishes) await applyUntilKnown(desired(wish), fleet);

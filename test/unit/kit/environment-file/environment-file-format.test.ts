@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parseEnvironmentFile } from "../../../../src/kit/environment-file/environment-file.ts";
 import { formatEnvironmentFile } from "../../../../src/kit/environment-file/environment-file-format.ts";
@@ -31,8 +31,8 @@ describe("formatEnvironmentFile", () => {
     );
   });
 
-  it("round-trips through parseEnvironmentFile without warnings", () => {
-    fc.assert(
+  it("round-trips through parseEnvironmentFile without warnings", async () => {
+    await fc.assert(
       fc.property(fc.uniqueArray(fc.tuple(name, environmentValue), { selector: ([key]) => key }), (vars) => {
         const reading = parseEnvironmentFile(formatted(vars));
         expect(reading.kind === "read" && reading.entries.map((entry) => [entry.name, entry.value])).toEqual(vars);
@@ -45,7 +45,7 @@ describe("formatEnvironmentFile", () => {
   it.each(SHELLS)("yields the original values when sourced by %s %s", (...shell) =>
     inDirectory((directory) =>
       fc.assert(
-        fc.asyncProperty(fc.array(environmentValue, { minLength: 1, maxLength: 40 }), async (values) => {
+        fc.property(fc.array(environmentValue, { minLength: 1, maxLength: 40 }), async (values) => {
           const path = join(directory, "vars.env");
           writeFileSync(path, formatted(values.map((value, index) => [`V${index}`, value])));
           const names = values.map((_value, index) => `"$V${index}"`).join(" ");

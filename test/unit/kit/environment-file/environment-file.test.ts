@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parseEnvironmentFile } from "../../../../src/kit/environment-file/environment-file.ts";
 import { ENVIRONMENT_CASES } from "../../../support/kit/environment-file/environment-file-cases.ts";
@@ -45,12 +45,12 @@ describe("parseEnvironmentFile", () => {
     expect(JSON.stringify(parseEnvironmentFile("A=S3CR3T\ufdd0"))).not.toContain("S3CR3T");
   });
 
-  it("returns only unique, valid names for arbitrary input, and never throws", () => {
+  it("returns only unique, valid names for arbitrary input, and never throws", async () => {
     const hostile = fc.string({
       unit: fc.constantFrom("A", "B", "1", "=", "'", '"', "\\", "#", ";", " ", "\t", "\n", "\r", "$", "é"),
       maxLength: 40,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(hostile, fc.string({ unit: "binary" })), (text) => {
         const reading = parseEnvironmentFile(text);
         if (reading.kind === "refused") return;

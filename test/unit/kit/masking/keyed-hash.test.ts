@@ -1,12 +1,12 @@
 import { createHmac } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { HASH_KEY_SIZE, keyedHash } from "../../../../src/kit/masking/keyed-hash.ts";
 
 const key = fc.uint8Array({ minLength: HASH_KEY_SIZE, maxLength: HASH_KEY_SIZE });
 
-it("keyedHash equals the first half of Node's HMAC-SHA-256", () => {
-  fc.assert(
+it("keyedHash equals the first half of Node's HMAC-SHA-256", async () => {
+  await fc.assert(
     fc.property(key, fc.string({ unit: "grapheme" }), (secret, value) => {
       const expected = createHmac("sha256", secret).update(value).digest("hex").slice(0, 32);
       expect(keyedHash(secret, value)).toBe(`hmac:${expected}`);

@@ -1,11 +1,11 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { multiSearch } from "../../../../src/kit/masking/multi-search.ts";
 import { expectLinearGrowth } from "../../../support/linear-growth.ts";
 
-it("multiSearch covers the same characters as searching for each pattern separately", () => {
+it("multiSearch covers the same characters as searching for each pattern separately", async () => {
   const word = (size: number) => fc.string({ unit: fc.constantFrom("a", "b", "c"), minLength: 1, maxLength: size });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(word(5), { maxLength: 6 }), word(60), (patterns, text) => {
       const expected = new Set<number>();
       for (const pattern of patterns) {

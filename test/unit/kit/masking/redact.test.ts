@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { formatEnvironmentFile } from "../../../../src/kit/environment-file/environment-file-format.ts";
 import { redactor } from "../../../../src/kit/masking/redact.ts";
@@ -140,13 +140,13 @@ describe("secret redaction", () => {
     )
     .filter((text) => [...text].length >= 4 && !/\0|\p{Noncharacter_Code_Point}/u.test(text));
 
-  it("leaves no random secret visible, in any encoding or position", () => {
+  it("leaves no random secret visible, in any encoding or position", async () => {
     const form = fc.constantFrom(...Object.keys(FORMS));
     const around = fc.string({
       unit: fc.constantFrom("a", " ", "'", '"', "\\", "%", "2", "\n", "=", "é", "*"),
       maxLength: 6,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(secret, { minLength: 1, maxLength: 3 }),
         fc.array(fc.tuple(around, fc.nat(2), form), { minLength: 1, maxLength: 5 }),
@@ -169,16 +169,16 @@ describe("secret redaction", () => {
     );
   });
 
-  it("is idempotent, and does not change text without secrets", () => {
+  it("is idempotent, and does not change text without secrets", async () => {
     const text = fc.string({ unit: "binary" });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(secret, { maxLength: 3 }), text, (secrets, other) => {
         const mask = redactor(secrets);
         const once = mask(secrets.join(other) + other);
         expect(mask(once)).toBe(once);
       }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(secret),
         fc.string({ unit: fc.constantFrom("<", "~", "^", "|", "ß", "\n", "'", "\\") }),

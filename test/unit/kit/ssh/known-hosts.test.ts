@@ -1,5 +1,5 @@
 import { createHmac } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { lookUpHostIdentity, parseKnownHosts, verifyHostKey } from "../../../../src/kit/ssh/known-hosts.ts";
 import { fingerprint, type PublicKey, parseWirePublicKey } from "../../../../src/kit/ssh/public-key.ts";
@@ -119,10 +119,10 @@ describe("known_hosts parsing", () => {
     expect(parseWirePublicKey(Buffer.from([0, 0]))).toBeUndefined();
   });
 
-  it("matches wildcards like the equivalent regular expression, without exponential backtracking", () => {
+  it("matches wildcards like the equivalent regular expression, without exponential backtracking", async () => {
     const pattern = fc.string({ unit: fc.constantFrom("a", "b", "*", "?"), minLength: 1, maxLength: 8 });
     const name = fc.string({ unit: fc.constantFrom("a", "b"), minLength: 1, maxLength: 8 });
-    fc.assert(
+    await fc.assert(
       fc.property(pattern, name, (written, host) => {
         const expected = new RegExp(`^${written.replaceAll("*", ".*").replaceAll("?", ".")}$`).test(host);
         expect(keysOf(line(written, A), host).length > 0).toBe(expected);

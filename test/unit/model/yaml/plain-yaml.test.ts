@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { Composer } from "yaml";
 import { COMPOSE_OPTIONS } from "../../../../src/model/yaml/compose.ts";
@@ -106,7 +106,7 @@ const damaged = fc
     }, part);
   });
 
-it("the fast YAML parser agrees with the yaml package on mutated input, or falls back to it", () => {
+it("the fast YAML parser agrees with the yaml package on mutated input, or falls back to it", async () => {
   const runs = Number(process.env.ROLLCALL_PROPERTY_RUNS ?? 0) * 1000 || 5000;
   let plain = 0;
   const same = (text: string) => {
@@ -116,6 +116,6 @@ it("the fast YAML parser agrees with the yaml package on mutated input, or falls
     expect(value).toEqual(readByPackage(text));
   };
   for (const text of FLEET) same(text);
-  fc.assert(fc.property(damaged, same), { numRuns: runs });
+  await fc.assert(fc.property(damaged, same), { numRuns: runs });
   expect(plain).toBeGreaterThan(runs / 20);
 });

@@ -1,9 +1,9 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { fitLines } from "../../../../src/output/text/fit-lines.ts";
 
-it("prose keeps its words, and fits every width", () => {
-  fc.assert(
+it("prose keeps its words, and fits every width", async () => {
+  await fc.assert(
     fc.property(fc.lorem({ maxCount: 60 }), fc.integer({ min: 40, max: 120 }), (text, width) => {
       const lines = fitLines([`  rollcall will ${text}`], { width });
       expect(lines.map((line) => line.trim()).join(" ")).toBe(`rollcall will ${text}`);

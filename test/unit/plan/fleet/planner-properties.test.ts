@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import type { ObservedState } from "../../../../src/observed/observed-state.ts";
 import { planFleet } from "../../../../src/plan/fleet/planner.ts";
@@ -48,8 +48,8 @@ function stateFrom({ nodes, risk, content }: FleetSpec) {
 
 const failing = fc.array(fc.integer({ min: 0, max: 8 }), { maxLength: 3 });
 
-it("the planner puts each target in exactly one wave, and no excluded node in any", () => {
-  fc.assert(
+it("the planner puts each target in exactly one wave, and no excluded node in any", async () => {
+  await fc.assert(
     fc.property(fleetSpec, fleetSpec, failing, (first, second, bad) => {
       const fleet = new SimulatedFleet(stateFrom(first));
       fleet.run({ fails: (_, node) => bad.includes(Number(node.slice(2))) });
@@ -67,8 +67,8 @@ it("the planner puts each target in exactly one wave, and no excluded node in an
   );
 });
 
-it("the planner's result does not depend on the order of nodes, roles or observed state", () => {
-  fc.assert(
+it("the planner's result does not depend on the order of nodes, roles or observed state", async () => {
+  await fc.assert(
     fc.property(fleetSpec, fleetSpec, failing, fc.nat({ max: 8 }), (first, second, bad, budget) => {
       const fleet = new SimulatedFleet(stateFrom(first));
       fleet.run({ fails: (_, node) => bad.includes(Number(node.slice(2))), budget });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { overlayWrites } from "../../../../src/desired/edit/overlay.ts";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
@@ -123,7 +123,7 @@ describe("the edit that keeps a manual change", () => {
     expect(keep(manifest, found, source).why).toMatch(why);
   });
 
-  it("gives every node exactly the kept text, whatever it contains and however the entry is written", () => {
+  it("gives every node exactly the kept text, whatever it contains and however the entry is written", async () => {
     const piece = fc.constantFrom(
       "a",
       " ",
@@ -149,7 +149,7 @@ describe("the edit that keeps a manual change", () => {
       "  - type: file\n    content: |\n      old\n    path: /etc/a\n",
       "  - type: file\n    path: /etc/a\n    content: >-\n      old",
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(piece, { maxLength: 8 }), entry, fc.constantFrom(HEAD, JINJA), (pieces, written, head) => {
         const content = pieces.join("");
         expect(keep(`${head}resources:\n${written}`, { content })).toMatchObject({ a: content, b: content });

@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { z } from "zod";
@@ -117,8 +117,8 @@ const anything: fc.Arbitrary<StatusCase> = fc.record({
 
 describe("the status of a unit on a node", () => {
   // rollout-model/1.four-states
-  it("is always exactly one of applied, claimed, not-for-me and pending, with that state's fields", () => {
-    fc.assert(
+  it("is always exactly one of applied, claimed, not-for-me and pending, with that state's fields", async () => {
+    await fc.assert(
       fc.property(anything, (given) => {
         const { node: _node, unit: _unit, ...cell } = cellOf(given);
         const keys = {
@@ -137,9 +137,9 @@ describe("the status of a unit on a node", () => {
   });
 
   // rollout-model/1.applied
-  it("is applied only with an uncontradicted marker for this digest and machine", () => {
+  it("is applied only with an uncontradicted marker for this digest and machine", async () => {
     let applied = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(anything, (given) => {
         const { marker, report, node } = given;
         const nodeReport = report?.against === markerId({ result: "converged", run_id: "run-1" }) ? report : null;
@@ -163,8 +163,8 @@ describe("the status of a unit on a node", () => {
     expect(applied, "random cases that are applied").toBeGreaterThan(10);
   });
 
-  it("does not depend on the order of nodes, or on other nodes", () => {
-    fc.assert(
+  it("does not depend on the order of nodes, or on other nodes", async () => {
+    await fc.assert(
       fc.property(fc.array(anything, { minLength: 1, maxLength: 5 }), fc.gen(), (all, gen) => {
         const named = all.map((given, index) => ({ given, name: `n${index}` }));
         const order = gen(fc.shuffledSubarray, named, { minLength: named.length });

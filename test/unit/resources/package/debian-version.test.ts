@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { compareDebianVersions } from "../../../../src/resources/package/debian-version.ts";
 
@@ -28,9 +28,9 @@ describe("compareDebianVersions", () => {
     ["1.01", "1.1"],
   ])("%s equals %s", (one, other) => expect(compareDebianVersions(one, other)).toBe(0));
 
-  it("is antisymmetric and transitive", () => {
+  it("is antisymmetric and transitive", async () => {
     const version = fc.stringMatching(/^([0-9]:)?[0-9][0-9a-z.+~-]{0,6}$/);
-    fc.assert(
+    await fc.assert(
       fc.property(version, version, version, (a, b, c) => {
         expect(Math.sign(compareDebianVersions(a, b))).toBe(-Math.sign(compareDebianVersions(b, a)) + 0);
         if (compareDebianVersions(a, b) <= 0 && compareDebianVersions(b, c) <= 0) {

@@ -133,7 +133,7 @@ const BUILT = [
   "    persist-credentials: false",
   `- uses: ${SETUP_NODE}`,
   "  with:",
-  "    node-version: 24",
+  "    node-version: 26",
   "    package-manager-cache: false",
   "- name: Build the action",
   "  working-directory: controller",

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { COMMAND_ROWS, parseCommentCommand } from "../../../../../src/features/github/comments/comment-command.ts";
 
@@ -74,7 +74,7 @@ describe("parsing a /rollcall comment", () => {
     expect(parseCommentCommand(body)).toMatchObject({ kind: "unclear", hint: expect.stringContaining(hint) });
   });
 
-  it("never throws on random input, and accepts only plain words as unit and node names", () => {
+  it("never throws on random input, and accepts only plain words as unit and node names", async () => {
     const piece = fc.oneof(
       fc.string({ unit: "binary", maxLength: 30 }),
       fc.constantFrom(
@@ -92,7 +92,7 @@ describe("parsing a /rollcall comment", () => {
         "--",
       ),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(piece, { maxLength: 12 }), (pieces) => {
         const command = parseCommentCommand(`/rollcall ${pieces.join(" ")}`);
         if (command?.kind === "unclear") {
@@ -107,9 +107,9 @@ describe("parsing a /rollcall comment", () => {
     );
   });
 
-  it("preserves any correctly quoted --reason", () => {
+  it("preserves any correctly quoted --reason", async () => {
     const reason = fc.string({ unit: "grapheme", minLength: 1, maxLength: 200 }).filter((text) => !/[\r\n]/.test(text));
-    fc.assert(
+    await fc.assert(
       fc.property(reason, (text) => {
         const quoted = text.replace(/[\\"]/g, "\\$&");
         expect(parseCommentCommand(`/rollcall pause role:edge --reason "${quoted}"`)).toEqual(

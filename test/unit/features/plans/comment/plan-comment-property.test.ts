@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { planAnnotations } from "../../../../../src/features/github/plan/plan-annotations.ts";
 import { planSummary } from "../../../../../src/features/github/plan/plan-summary.ts";
@@ -221,13 +221,13 @@ const document = fc.tuple(unsplit, fc.array(work, { minLength: 1 })).map(([plan,
 const RUNS = { numRuns: Number(process.env.ROLLCALL_RUNS ?? 8), endOnFailure: true };
 
 describe("the pull request comment for a random plan", () => {
-  it("is tested with generated plans that satisfy the plan schema", () => {
-    for (const one of fc.sample(document, { numRuns: 5, seed: 1 }))
+  it("is tested with generated plans that satisfy the plan schema", async () => {
+    for (const one of await fc.sample(document, { numRuns: 5, seed: 1 }))
       expect(planDocumentSchema.safeParse(one).error).toBeUndefined();
   });
 
-  it("fits the limit, accounts for every decision, and lets no user text inject HTML or mentions", () => {
-    fc.assert(
+  it("fits the limit, accounts for every decision, and lets no user text inject HTML or mentions", async () => {
+    await fc.assert(
       fc.property(document, (plan) => {
         const body = planComment(plan, FRAME, FORGE_BODY_LIMIT);
         expect(body.length).toBeLessThanOrEqual(FORGE_BODY_LIMIT);
@@ -252,8 +252,8 @@ describe("the pull request comment for a random plan", () => {
     );
   });
 
-  it("has a job summary and annotations within GitHub's limits", () => {
-    fc.assert(
+  it("has a job summary and annotations within GitHub's limits", async () => {
+    await fc.assert(
       fc.property(document, fc.array(text, { maxLength: 3 }), (plan, trouble) => {
         expect(new TextEncoder().encode(planSummary(plan, FRAME, trouble)).length).toBeLessThanOrEqual(SUMMARY_LIMIT);
         for (const level of ["error", "warning"]) {

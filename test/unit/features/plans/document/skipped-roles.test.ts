@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, expect, it, vi } from "vitest";
 import { VariableScopeFactory } from "../../../../../src/desired/expansion/scopes.ts";
 import { RENDERED_ROLES_FILE } from "../../../../../src/model/observed/observed-layout.ts";
@@ -141,20 +141,15 @@ it("a plan that skips roles equals the plan that renders all", async () => {
   const skips = new Set();
   const anyOf = (list) => fc.constantFrom(...list);
   await fc.assert(
-    fc.asyncProperty(
-      anyOf(STARTS),
-      anyOf(EVENTS),
-      fc.subarray(CHANGES, { maxLength: 2 }),
-      async (start, event, changes) => {
-        const desk = await applied(start);
-        await event(desk);
-        desk.merge(Object.assign(fleet(3), ...changes));
-        const whole = withStoredText(desk, null);
-        const short = await planned(desk);
-        skips.add(short.rendered.length);
-        expect(short.answer).toEqual((await planned(whole)).answer);
-      },
-    ),
+    fc.property(anyOf(STARTS), anyOf(EVENTS), fc.subarray(CHANGES, { maxLength: 2 }), async (start, event, changes) => {
+      const desk = await applied(start);
+      await event(desk);
+      desk.merge(Object.assign(fleet(3), ...changes));
+      const whole = withStoredText(desk, null);
+      const short = await planned(desk);
+      skips.add(short.rendered.length);
+      expect(short.answer).toEqual((await planned(whole)).answer);
+    }),
     { numRuns: Number(process.env.ROLLCALL_PROPERTY_RUNS ?? 30), examples: FLEET_WIDE },
   );
   expect(skips.size).toBeGreaterThan(3);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type MemoryFleet, MemoryTransport } from "../../../../../src/adapters/memory/memory-transport.ts";
 import { memorySimulator } from "../../../../../src/adapters/memory/simulator.ts";
@@ -60,7 +60,7 @@ function overwritten(items: PlanItems): readonly string[] {
 
 describe("plan --live", () => {
   it("names a manual edit that it would overwrite, whether or not the change edits that file too", async () => {
-    const [base, head] = fc.sample(fleetSpec, { seed: 1, numRuns: 2 });
+    const [base, head] = await fc.sample(fleetSpec, { seed: 1, numRuns: 2 });
     const path = APP_FILES.find((one) => one.startsWith("/etc/app/"));
     for (const text of [base.app.config.text, "changed in git\n"]) {
       const after = desired({ ...head, app: { ...base.app, config: { ...base.app.config, text } } });
@@ -72,7 +72,7 @@ describe("plan --live", () => {
 
   it("matches the offline prediction on a node without drift, and changes nothing", async () => {
     await fc.assert(
-      fc.asyncProperty(fleetSpec, fleetSpec, async (base, head) => {
+      fc.property(fleetSpec, fleetSpec, async (base, head) => {
         // The installed version of an unpinned package is unknown without contacting the node.
         fc.pre(base.tool !== "present" || !head.tool.startsWith("1."));
         const alone = (state: DesiredState) => ({

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { MemoryTransport } from "../../../../../src/adapters/memory/memory-transport.ts";
 import { memorySimulator } from "../../../../../src/adapters/memory/simulator.ts";
@@ -64,7 +64,7 @@ function told(prediction: NodePrediction) {
 describe("the offline prediction for a node that has the base version applied", () => {
   it("matches what a real run finds there", async () => {
     await fc.assert(
-      fc.asyncProperty(fleetSpec, fleetSpec, async (base, head) => {
+      fc.property(fleetSpec, fleetSpec, async (base, head) => {
         // The installed version of an unpinned package cannot be predicted.
         fc.pre(base.tool !== "present" || !head.tool.startsWith("1."));
         const [before, after] = [desired(base), desired(head)];
@@ -84,7 +84,7 @@ describe("the offline prediction for a node that has the base version applied", 
 
   it("is empty when nothing changes, and is deterministic", async () => {
     await fc.assert(
-      fc.asyncProperty(fleetSpec, fleetSpec, async (base, head) => {
+      fc.property(fleetSpec, fleetSpec, async (base, head) => {
         const [before, after] = [desired(base), desired(head)];
         const none = await predicted(before, before, provedRecord(before));
         expect([...none.values()].flat()).toEqual([]);
@@ -100,7 +100,7 @@ describe("the offline prediction for a node that has the base version applied", 
 describe("the offline prediction after an audit found drift", () => {
   it("includes the drifted files and packages that a real run finds", async () => {
     await fc.assert(
-      fc.asyncProperty(fleetSpec, fleetSpec, tampering, async (base, head, operations) => {
+      fc.property(fleetSpec, fleetSpec, tampering, async (base, head, operations) => {
         const [before, after] = [desired(base), desired(head)];
         const node = newNode("web-01");
         const fleet = new Map([["web-01", node]]);

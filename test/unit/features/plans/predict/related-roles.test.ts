@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it, vi } from "vitest";
 import { memorySimulator } from "../../../../../src/adapters/memory/simulator.ts";
 import { loadDesired } from "../../../../../src/desired/load-desired.ts";
@@ -165,7 +165,7 @@ it("the themes use every resource type that runs in a simulation", () => {
 it("a simulation of the related roles predicts the same as one of the whole node", async () => {
   const counts = { compared: 0, narrowed: 0 };
   await fc.assert(
-    fc.asyncProperty(fleets, role, async (parts, changed) => {
+    fc.property(fleets, role, async (parts, changed) => {
       const [base, head] = [rolesOf(parts, false, changed), rolesOf(parts, true, changed)];
       const visits = visitsOf(ROLES.filter((name) => JSON.stringify(base[name]) !== JSON.stringify(head[name])));
       const [before, after] = [load(base), load(head)];
