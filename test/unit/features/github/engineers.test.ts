@@ -273,11 +273,9 @@ function hasNewFailure({ document }: Ran, node: string | null): boolean {
 
 const STORIES = Number(process.env.ENGINEER_STORIES ?? 6);
 
-it.each(
-  fc
-    .sample(fc.array(STEP, { minLength: 10, maxLength: 10 }), { seed: 64, numRuns: STORIES })
-    .map((steps, story) => ({ steps, story })),
-)(
+const stories = await fc.sample(fc.array(STEP, { minLength: 10, maxLength: 10 }), { seed: 64, numRuns: STORIES });
+
+it.each(stories.map((steps, story) => ({ steps, story })))(
   "GitHub tells the truth to engineers who work in any order, in story $story",
   async ({ steps }) => {
     const engineers = new Engineers(await shop({ fleet: { github: { allow_comments: ["rollback"] } } }));
