@@ -18,7 +18,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import type { NodeOperation } from "../../../src/model/node/node-operation.ts";
 import { textContent } from "../../../src/model/text-content.ts";
-import { needs, ROOT } from "../../support/needs.ts";
+import { installed, needs, ROOT } from "../../support/needs.ts";
 import { fakeTools } from "./fake-tools.ts";
 import { perform } from "./perform.ts";
 
@@ -182,10 +182,12 @@ describe("a service upgrade on a node", () => {
   const NO_CURL = `command() { [ "$*" != "-v curl" ] && type "$2" >/dev/null 2>&1; }\n`;
   // upgrade-rollout/3.target-checksum upgrade-rollout/8.verify
   describe.each([
-    ["curl", () => ""],
-    ["wget", () => NO_CURL],
-    ["busybox's wget", () => fakeTools(directory, { wget: 'exec busybox wget "$@"' }) + NO_CURL],
-  ])("downloading with %s", (_name, setup) => {
+    ["curl", "curl", () => ""],
+    ["wget", "wget", () => NO_CURL],
+    ["busybox's wget", "busybox", () => fakeTools(directory, { wget: 'exec busybox wget "$@"' }) + NO_CURL],
+  ])("downloading with %s", (_name, program, setup) => {
+    needs(installed(program));
+
     it.each([
       ["/login", "content-mismatch", /got a web page.* its sha256 is [0-9a-f]{64}, not [0-9a-f]{64}/],
       ["/gone", "fetch-failed", /404/],
