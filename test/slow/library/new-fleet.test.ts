@@ -182,7 +182,7 @@ it("machines from OpenTofu get a firewall, a mesh, a database and an application
 
   expect(await merge()).toEqual([]);
   await sql("create table orders (id serial); alter table orders owner to shop; insert into orders default values");
-  await expect.poll(page, { timeout: 60_000 }).toMatch(/^version=1\.0 .* rows=1$/);
+  await expect.poll(() => page(), { timeout: 60_000 }).toMatch(/^version=1\.0 .* rows=1$/);
   expect(await connects(outsider, privateAddresses.get(app), 443)).toBe(true);
   expect(await connects(outsider, privateAddresses.get(db), 5432)).toBe(false);
   expect(await sh(db, "sshd -T | grep -i -e ^x11forwarding -e ^kbdinteractive | sort")).toBe(
@@ -201,7 +201,7 @@ it("a rotation gives the database its new password, and the old one stops workin
   expect(await merge()).toEqual([]);
   expect((await connect(old)).stderr).toContain("password authentication failed");
   expect(await connect(await password())).toMatchObject({ code: 0 });
-  await expect.poll(page, { timeout: 60_000 }).toContain("rows=1");
+  await expect.poll(() => page(), { timeout: 60_000 }).toContain("rows=1");
 });
 
 it("the guide's backup role saves the database to S3, from where deleted rows come back", async () => {
@@ -217,7 +217,7 @@ it("the guide's backup role saves the database to S3, from where deleted rows co
   expect(await sh(outsider, "ls /srv/s3/backups/db-1/snapshots")).toMatch(/^\w{64}/);
   await sql("delete from orders");
   await succeed("restore", "role:postgresql", "db-1", "--snapshot", "latest", "--reason", "deleted orders");
-  await expect.poll(page, { timeout: 60_000 }).toContain("rows=1");
+  await expect.poll(() => page(), { timeout: 60_000 }).toContain("rows=1");
 });
 
 it("the README's role serves the stack of the release guide behind HTTPS", async () => {
@@ -303,7 +303,7 @@ if (isDeep) {
     await succeed("apply", "db-1");
     const login = await db.exec("PGPASSWORD='by hand' psql -h 10.99.0.1 -U shop -c '' postgres");
     expect(login.stderr).toContain("password authentication failed");
-    await expect.poll(page, { timeout: 60_000 }).toContain("rows=1");
+    await expect.poll(() => page(), { timeout: 60_000 }).toContain("rows=1");
   });
 
   it("a bad value for each role of the library is rolled back", async () => {
@@ -346,6 +346,6 @@ if (isDeep) {
     await expect.poll(states, { timeout: 60_000 }).toEqual(before);
     expect(await sql(passwordAndOwner)).toBe(database);
     expect(await sql("select datname from pg_database where datname in ('shop', 'new') order by 1")).toBe("new\nshop");
-    await expect.poll(page, { timeout: 60_000 }).toContain("rows=1");
+    await expect.poll(() => page(), { timeout: 60_000 }).toContain("rows=1");
   });
 }
