@@ -4,6 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { BACKUP_SCRIPT } from "../../../src/shell/backup/backup-script.ts";
 import { type Fleet, startFleet } from "../../fleet/fleet.ts";
 import type { FleetNode } from "../../fleet/fleet-node.ts";
+import { installNodejs } from "../../fleet/install-nodejs.ts";
 import { sh } from "../compose/support/docker-node.ts";
 import { SCRIPT } from "./support/data-fleet.ts";
 import { S3_KEY, serveS3 } from "./support/s3.ts";
@@ -47,7 +48,7 @@ describe.each(["trixie", "bookworm"] as const)("on %s", (suite) => {
     mkdirSync(`${node.root}${STATE}/backup`, { recursive: true });
     writeFileSync(`${node.root}${STATE}/backup/backup`, BACKUP_SCRIPT);
     writeFileSync(`${node.root}/usr/local/sbin/restic`, WRAPPER, { mode: 0o755 });
-    copyFileSync(process.execPath, `${node.root}/usr/local/bin/node`);
+    installNodejs(node);
     copyFileSync(new URL("support/repository-server.mjs", import.meta.url), `${node.root}/root/server.mjs`);
     copyFileSync(fleet.keyFile, `${node.root}/root/.ssh/id_ed25519`);
     await sh(

@@ -1,5 +1,5 @@
-import { copyFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { installNodejs } from "../../fleet/install-nodejs.ts";
 import { withRepository } from "../../fleet/parcels/apt-repository.ts";
 import { isDeep } from "../../tiers.ts";
 import { FailingHost, SITE, shop } from "./failing-host.ts";
@@ -129,7 +129,7 @@ if (isDeep) {
     });
 
     test("of Node.js quotes the error, and not the last frames", async () => {
-      copyFileSync(process.execPath, `${host.node.root}/usr/local/bin/node`);
+      installNodejs(host.node);
       await host.sh(`echo 'require("payments")' >/srv/shop.js`);
       const result = await release(1, shop("good", { program: "/usr/local/bin/node /srv/shop.js" }));
       expect(result).toContain("ends with: Error: Cannot find module 'payments'");
