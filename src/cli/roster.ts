@@ -190,12 +190,8 @@ function addStatements(node: Command, run: ActionWrapper): void {
       run(async (fleet, name: string, options: Guard & { reason: string; recheck: string; by?: string }) => {
         const { runNodeDown } = await import("../features/roster/nodes/node-statements.ts");
         const { generation = null } = options;
-        return runNodeDown(fleet.editor, {
-          name,
-          ...options,
-          generation,
-          ...(await currentAuthorAndTime(fleet, options.by)),
-        });
+        const { by } = await currentAuthorAndTime(fleet, options.by);
+        return runNodeDown(fleet.editor, { name, ...options, generation, by, now: fleet.clock.now() });
       }),
     );
 

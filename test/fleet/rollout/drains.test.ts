@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, expect, it } from "vitest";
+import { parse } from "yaml";
 import { ParcelFleet } from "../parcels/parcel-fleet.ts";
 
 let fleet: ParcelFleet;
@@ -35,7 +36,10 @@ it("a node that a failed drain left out returns to service, even if the load bal
   merge(2);
   expect((await fleet.run("reconcile")).text).toContain("n1 may still be drained on n2");
   const up = fleet.repository.read(LB);
+  const beforeMark = Date.now();
   expect(await fleet.run("node", "down", "n2", "--reason", "repair")).toMatchObject({ code: 0 });
+  // With an earlier time in the mark, the answer to the run above would count as a recovery.
+  expect(Date.parse(parse(fleet.repository.read(LB)).down.since)).toBeGreaterThanOrEqual(beforeMark);
   merge(3);
   await fleet.run("reconcile");
   expect((await fleet.canary.exec("cat /etc/app")).stdout).toBe("3\n");

@@ -130,7 +130,7 @@ export class MemorySite implements Site {
       "vendor add": () => runVendorAdd(ports, { source: "library", roles: [values.role] }, request),
       "parcel register": () => runRegister(ports, registrationOptions(name, {}, author)),
       "node claim": () => runUnitStatement(ports, "claim", { ...request, unit: other, remove: false }),
-      "node down": () => runNodeDown(editor, request),
+      "node down": () => runNodeDown(editor, { ...request, now: new Date(this.team.world.now) }),
       "node up": () => runNodeUp(editor, request),
       "node remove": () => runNodeRemove(editor, request),
       "node rename": () => runNodeRename(editor, { ...request, from: name, to: other }),

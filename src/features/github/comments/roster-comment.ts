@@ -18,7 +18,7 @@ export async function prepareNodeDown(
     'A stage that waits for this node stays closed until someone comments `/rollcall promote --reason "…"` on the waiting change.',
   ];
   const change = { name: `down-${node}`, title: `Mark ${node} as down`, notes, author: event.author, origin: event };
-  const edit = { name: node, reason, recheck: "reachable", generation: null, ...authorshipOf(event, ports.clock) };
+  const edit = { name: node, reason, recheck: "reachable", generation: null, by: event.author, now: ports.clock.now() };
   return prepareChange(ports, main, change, (editor) => runNodeDown(editor, edit));
 }
 

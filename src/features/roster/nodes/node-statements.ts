@@ -50,7 +50,8 @@ export async function runUnitStatement(
 
 const digestOf = (unit: string, state: DesiredState) => declarationOf(unit, state)?.digest;
 
-interface DownEdit extends Authorship {
+interface DownEdit extends Pick<Authorship, "by"> {
+  readonly now: Date;
   readonly name: string;
   readonly reason: string;
   readonly recheck: string;
@@ -59,7 +60,9 @@ interface DownEdit extends Authorship {
 
 /** Runs `node down`, which marks a node as down. Repeating it resets the timestamp. */
 export async function runNodeDown(editor: DesiredEditor, edit: DownEdit): Promise<CommandResult> {
-  const { name, by, at, generation } = edit;
+  const { name, by, now, generation } = edit;
+  // The mark keeps its milliseconds, or an earlier answer in the same second would count as the node's recovery.
+  const at = now.toISOString().replace(".000Z", "Z");
   const reason = edit.reason.trim();
   const recheck = edit.recheck.trim();
   if (reason === "") return refused(DOWN_REASON, EXIT.usage);
