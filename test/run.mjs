@@ -21,7 +21,6 @@ const { selectDeepFiles, selectFiles } = await import("./runner/select-files.ts"
 
 process.chdir(fileURLToPath(new URL("..", import.meta.url)));
 const isStrict = process.env.ROLLCALL_TEST_STRICT === "1";
-/** The native compiler, which is ten times as fast. The `typescript` package is installed only for its API. */
 const TSC = "node_modules/typescript/bin/tsc";
 const STAGES = { quick: ["types", "unit", "integration"], ci: ["types", "lint", ...SUITES], deep: SUITES };
 const [tier, ...words] = process.argv.slice(2);

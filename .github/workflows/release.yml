@@ -1,6 +1,6 @@
 name: release
 # What fleets run: the JavaScript action on its own branch, `action`, with the tags vX.Y.Z and vX, and the package of the command
-# line, which knows the commit of that action. To release: raise `version` in package.json, merge that, start this by hand.
+# line, which knows the commit of that action. The steps of a release are in .github/PUBLISHING.md.
 on:
   workflow_dispatch:
 
