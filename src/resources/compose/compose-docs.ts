@@ -76,7 +76,7 @@ export const COMPOSE_DOCS: ResourceDocs = {
     {
       codes: ["ignore-rules"],
       severity: "drift",
-      means: "version 0.6.0 built the image from other files than Docker would; a commit or `apply` builds it again",
+      means: "the image was built from other files than Docker would send; a commit or `apply` builds it again",
     },
     {
       codes: ["same-tag"],

@@ -103,7 +103,7 @@ export const sysctl: ResourceType<SysctlSpec> = {
         codes: ["boot-order"],
         severity: "drift",
         means:
-          "an earlier version of rollcall gave it a file that is loaded after a parameter which it resets or limits. A role that is already applied only gets a warning until it changes",
+          "its file is loaded after a parameter which it resets or limits. A role that is already applied only gets a warning until it changes",
       },
       { codes: ["overridden"], severity: "warn", means: "`/etc/sysctl.conf` has another value for it" },
       {
