@@ -36,11 +36,16 @@ const wanted = new RegExp(process.argv[2] ?? "");
 const faults = readFaults().filter(({ name }) => wanted.test(`faults/${name}`));
 const baselines = new Map<string, readonly TestResult[]>();
 
+/** A title may begin in its suite. Vitest reports a space between the two, but matches a pattern against ` > `. */
+function titlePattern(title: string): string {
+  return title.replace(/%\w|\$\w+|[^\w ]/g, ".*").replaceAll(" ", " (?:> )?");
+}
+
 function runTests({ file, title, isCore }: Test, titles = [title]): readonly TestResult[] {
   const runner = Object.entries(CASE_RUNNERS).find(([directory]) => file.startsWith(directory))?.[1] ?? file;
   // Vitest shortens the names of data cases.
   const names = runner === file ? titles : titles.map((text) => text.slice(0, 34));
-  const pattern = names.map((name) => name.replace(/%\w|\$\w+|[^\w ]/g, ".*")).join("|");
+  const pattern = names.map(titlePattern).join("|");
 
   const report = join(copy, "report.json");
   writeFileSync(report, '{"testResults":[]}');
