@@ -75,12 +75,22 @@ export async function runProgram(argv: readonly string[], version: string): Prom
     if (error.exitCode === 0) return;
     const known = error.code === "commander.unknownCommand" ? suggestCommand(program.args) : undefined;
     // Commander's spelling suggestion is dropped when there is a specific hint for the unknown command.
-    const message = error.message.replace(known === undefined ? /^error: / : /^error: |\n\(Did you mean .*/g, "");
+    const message = withoutValues(error).replace(
+      known === undefined ? /^error: / : /^error: |\n\(Did you mean .*/g,
+      "",
+    );
     const shown = error.code === "commander.help" ? "a command is missing" : message;
     const help = ["rollcall", ...commandPath(program, argv.slice(2)), "--help"].join(" ");
     const hint: Hint = known ?? [{ do: "run", command: help, after: " shows how" }];
     printResult(refused({ code: "usage", message: shown, hint }, EXIT.usage), json);
   }
+}
+
+/** Returns Commander's message without the values that no argument or option takes, because one may be a secret. */
+function withoutValues({ code, message }: CommanderError): string {
+  if (code === "commander.excessArguments") return message.replace(/(but got \d+):.*/s, "$1.");
+  if (code === "commander.unknownOption") return message.replace(/=.*'/s, "=…'");
+  return message;
 }
 
 /**

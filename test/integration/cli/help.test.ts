@@ -60,6 +60,20 @@ it.each(["metrics", "node", "node add"])("help %s prints the same as that comman
   expect(help).toEqual(rollcall(...command.split(" "), "--help"));
 });
 
+it.each([
+  [["set", "db", "hunter2"], "too many arguments for 'set'. Expected 1 argument but got 2."],
+  [["set", "db", "a'b: c\nhunter2.", "d"], "too many arguments for 'set'. Expected 1 argument but got 3."],
+  [["import", "--prefix", "app", "KEY=hunter2"], "too many arguments for 'import'. Expected 0 arguments but got 1."],
+  [["set", "db", "--value=hunter2"], "unknown option '--value=…'"],
+  [["set", "db", "--value=a='b\nhunter2"], "unknown option '--value=…'"],
+  [["set", "db", "--generaton=1"], "unknown option '--generaton=…'\n(Did you mean --generation?)"],
+  [["set", "db", "--value", "hunter2"], "unknown option '--value'"],
+])("the usage error of secret %j repeats no value", (words, message) => {
+  const json = rollcall("--json", "secret", ...words);
+  expect([json.status, JSON.parse(json.text).error.message]).toEqual([64, message]);
+  expect(rollcall("secret", ...words)).toEqual({ status: 64, text: expect.not.stringContaining("hunter2") });
+});
+
 it("help for an unknown command is a usage error", () => {
   expect(rollcall("help", "nope")).toEqual({ status: 64, text: expect.stringContaining("unknown command 'nope'") });
 });
