@@ -18,7 +18,7 @@ const isRuntimeTooOld = Number.parseInt(process.versions.node, 10) < 24;
 if (process.argv.length === 3 && process.argv[2] === "--version") {
   console.log(__ROLLCALL_VERSION__);
 } else if (isRuntimeTooOld) {
-  console.error(`error internal-error: rollcall cannot run on Node.js ${process.versions.node}\n  Install Node.js 26.`);
+  printStartFailure(`rollcall cannot run on Node.js ${process.versions.node}`, "Install Node.js 26.");
   process.exitCode = 70;
 } else {
   const { runProgram } = await import("./cli/program.ts");
@@ -34,6 +34,13 @@ async function endWithoutTrace(error: unknown): Promise<void> {
 
 /** Reports that the program bundle is missing or incomplete, as during an installation. */
 function unloadable(error: unknown): never {
-  console.error(`error internal-error: rollcall cannot be loaded: ${error}\n  Install it again: npm ci`);
+  printStartFailure(`rollcall cannot be loaded: ${error}`, "Install it again: npm ci");
   process.exit(70);
+}
+
+/** Prints an error in the usual form, without the program, which cannot run. */
+function printStartFailure(message: string, hint: string): void {
+  const code = "internal-error";
+  if (process.argv.includes("--json")) console.log(JSON.stringify({ ok: false, error: { code, message, hint } }));
+  else console.error(`error ${code}: ${message}\n  ${hint}`);
 }

@@ -58,14 +58,25 @@ describe("the command line with an unwritable output stream", () => {
   });
 });
 
-it("a half-installed rollcall exits 70 and reports that it cannot be loaded", () => {
+function runHalfInstalled(...words: string[]) {
   const directory = mkdtempSync(join(tmpdir(), "rollcall-half-"));
   copyFileSync(`${ROOT}dist/main.js`, join(directory, "main.mjs"));
-  const { status, stderr } = spawnSync(process.execPath, [join(directory, "main.mjs"), "validate"], {
+  const result = spawnSync(process.execPath, [join(directory, "main.mjs"), ...words], {
     encoding: "utf8",
     timeout: 60_000,
   });
   rmSync(directory, { recursive: true });
+  return result;
+}
+
+function runOnVersion(version: string, ...words: string[]) {
+  const pretend = `data:text/javascript,Object.defineProperty(process.versions, "node", { value: "${version}" })`;
+  const all = ["--import", pretend, `${ROOT}dist/main.js`, ...words];
+  return spawnSync(process.execPath, all, { encoding: "utf8", timeout: 60_000 });
+}
+
+it("a half-installed rollcall exits 70 and reports that it cannot be loaded", () => {
+  const { status, stderr } = runHalfInstalled("validate");
   expect([status, stderr]).toEqual([70, expect.stringContaining("rollcall cannot be loaded")]);
 });
 
@@ -75,8 +86,15 @@ it.each([
   ["24.0.0", 0, ""],
   ["100.0.0", 0, ""],
 ])("on Node.js %s, a command exits %i", (version, code, message) => {
-  const pretend = `data:text/javascript,Object.defineProperty(process.versions, "node", { value: "${version}" })`;
-  const words = ["--import", pretend, `${ROOT}dist/main.js`, "--help"];
-  const { status, stderr } = spawnSync(process.execPath, words, { encoding: "utf8", timeout: 60_000 });
+  const { status, stderr } = runOnVersion(version, "--help");
   expect([status, stderr]).toEqual([code, message]);
+});
+
+it.each([
+  ["cannot be loaded", "Install it again: npm ci", () => runHalfInstalled("validate", "--json")],
+  ["cannot run on Node.js 20.19.0", "Install Node.js 26.", () => runOnVersion("20.19.0", "--json", "plan")],
+])("with --json, a rollcall that %s prints one error document", (message, hint, start) => {
+  const { status, stdout } = start();
+  const error = { code: "internal-error", message: expect.stringContaining(message), hint };
+  expect([status, JSON.parse(stdout)]).toEqual([70, { ok: false, error }]);
 });
