@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import type { Download } from "../../ports/download.ts";
+import { sendRequest } from "./send-request.ts";
 
 /** The maximum size of a download, which is held in memory until the run ends. */
 const MAX_BYTES = 150 * 1024 * 1024;
@@ -19,7 +20,7 @@ export function createDownloader(): Download {
 
 async function fetchFile({ url, sha256 }: Parameters<Download>[0]): ReturnType<Download> {
   try {
-    const response = await fetch(url, { signal: AbortSignal.timeout(WITHIN_MS) });
+    const response = await sendRequest(url, { signal: AbortSignal.timeout(WITHIN_MS) });
     const type = response.headers.get("content-type") ?? "";
     const what = /^text\/html/.test(type) ? "got a web page " : "";
     if (!response.ok) return `${url}: ${what}(status ${response.status})`;

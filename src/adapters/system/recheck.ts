@@ -1,5 +1,6 @@
 import { connect } from "node:net";
 import type { Recheck } from "../../ports/recheck.ts";
+import { sendRequest } from "./send-request.ts";
 
 type Answer = Awaited<ReturnType<Recheck["run"]>>;
 
@@ -27,7 +28,7 @@ function connects(host: string, port: number, timeout: number): Promise<Answer> 
 /** Probes a URL. Any status below 400 passes, and redirects are not followed. */
 async function responds(url: string, timeLimit: number): Promise<Answer> {
   try {
-    const response = await fetch(url, { redirect: "manual", signal: AbortSignal.timeout(timeLimit) });
+    const response = await sendRequest(url, { redirect: "manual", signal: AbortSignal.timeout(timeLimit) });
     await response.body?.cancel();
     return { passed: response.status < 400, message: `HTTP ${response.status}` };
   } catch (error) {

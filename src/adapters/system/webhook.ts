@@ -1,5 +1,6 @@
 import { setTimeout } from "node:timers/promises";
 import type { Webhook } from "../../ports/webhook.ts";
+import { sendRequest } from "./send-request.ts";
 
 const WAIT_MS = 10_000;
 const MAX_RETRIES = 2;
@@ -11,7 +12,7 @@ const MAX_RETRIES = 2;
 export const postEvent: Webhook = async (url, body, mediaType) => {
   try {
     for (let retries = 0; ; retries++) {
-      const { ok, status, headers } = await fetch(url, {
+      const { ok, status, headers } = await sendRequest(url, {
         method: "POST",
         headers: { "content-type": `${mediaType}; charset=utf-8`, "user-agent": "rollcall" },
         body: JSON.stringify(body),

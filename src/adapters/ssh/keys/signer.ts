@@ -1,5 +1,6 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { parseWirePublicKey } from "../../../kit/ssh/public-key.ts";
+import { sendRequest } from "../../system/send-request.ts";
 
 /**
  * An SSH certificate authority that signs a run's key in exchange for the job's identity token (see
@@ -65,7 +66,7 @@ function post(address: URL, body: () => Promise<object>, token?: string): Promis
 /** Sends a request, retrying on network and server errors. Signing a key twice is harmless. */
 async function ask(address: URL, request: () => Promise<RequestInit>): Promise<unknown> {
   for (let attempt = 1; ; attempt++) {
-    const answer = await fetch(address, {
+    const answer = await sendRequest(address, {
       ...(await request()),
       redirect: "error",
       signal: AbortSignal.timeout(WAIT_MS),
