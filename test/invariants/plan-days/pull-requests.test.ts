@@ -7,7 +7,7 @@ import { isDeep } from "../../tiers.ts";
 import { randomNumbers } from "../laws/days.ts";
 import { type Event, eventsOf, overstated, readMachines, understated } from "../laws/exactness.ts";
 import { FleetModel, NODES, WEB } from "./fleet-model.ts";
-import { falseSentences, hiddenDangers } from "./sentences.ts";
+import { falseSentences, hiddenDangers, idleDrains } from "./sentences.ts";
 
 const PATHS = ["a", "b", "c"].map((name) => `/etc/${name}`);
 
@@ -180,6 +180,7 @@ class Days {
     const review = { text, statements: plan.statements ?? [], parts: plan.parts ?? [] };
     this.story.push(`#${number} ${title}\n${text}`);
     expect(plan.blocks).toEqual([]);
+    expect(idleDrains(review)).toEqual([]);
 
     team.merge(number);
     this.#reviews.push(review);

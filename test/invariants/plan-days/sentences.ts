@@ -23,6 +23,22 @@ export function falseSentences(text: string, events: readonly Event[], hasLaterS
   return Object.entries(claims).flatMap(([sentence, isFalse]) => (isFalse ? `"${sentence}" is false` : []));
 }
 
+/** Returns the drains that a plan announces, even as possible, for a role that has nothing else to do on the node. */
+export function idleDrains({ statements, parts }): string[] {
+  const hasWork = (unit: string, node: string): boolean =>
+    parts
+      .filter((part) => part.unit === unit && part.nodes.includes(node))
+      .some(({ items }) => items.some(({ resource }) => !resource.startsWith("drain:")));
+
+  return statements
+    .filter(({ kind }) => kind === "drains")
+    .flatMap(({ unit, nodes }) =>
+      nodes
+        .filter((node) => !hasWork(unit, node))
+        .map((node) => `${unit} is said to drain ${node}, but has no work there`),
+    );
+}
+
 /** Returns the removals, irreversible steps and overwritten edits that none of these plans has shown for their node. */
 export function hiddenDangers(dangers: readonly { subject: string; node: string }[], reviews): string[] {
   return dangers.flatMap(({ subject, node }) => {
