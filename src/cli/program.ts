@@ -89,8 +89,13 @@ export async function runProgram(argv: readonly string[], version: string): Prom
 /** Returns Commander's message without the values that no argument or option takes, because one may be a secret. */
 function withoutValues({ code, message }: CommanderError): string {
   if (code === "commander.excessArguments") return message.replace(/(but got \d+):.*/s, "$1.");
-  if (code === "commander.unknownOption") return message.replace(/=.*'/s, "=…'");
-  return message;
+  if (code !== "commander.unknownOption") return message;
+
+  // Commander takes every word that begins with a dash for an option, including a key in the PEM format.
+  const looksLikeOption = /^error: unknown option '(--[a-z][\w-]*|-\w)(=|'$|'\n\(Did you mean)/i.test(message);
+  return looksLikeOption
+    ? message.replace(/=.*'/s, "=…'")
+    : "unknown option, which is not shown in case it is a secret";
 }
 
 /**

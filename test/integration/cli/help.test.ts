@@ -68,6 +68,12 @@ it.each([
   [["set", "db", "--value=a='b\nhunter2"], "unknown option '--value=…'"],
   [["set", "db", "--generaton=1"], "unknown option '--generaton=…'\n(Did you mean --generation?)"],
   [["set", "db", "--value", "hunter2"], "unknown option '--value'"],
+  [["set", "db", "-p", "hunter2"], "unknown option '-p'"],
+  [["set", "db", "--generaton", "1"], "unknown option '--generaton'\n(Did you mean --generation?)"],
+  ...["-phunter2", "--a'hunter2", "-----BEGIN KEY-----\nhunter2==\n-----END KEY-----"].map((value) => [
+    ["set", "db", value],
+    "unknown option, which is not shown in case it is a secret",
+  ]),
 ])("the usage error of secret %j repeats no value", (words, message) => {
   const json = rollcall("--json", "secret", ...words);
   expect([json.status, JSON.parse(json.text).error.message]).toEqual([64, message]);
