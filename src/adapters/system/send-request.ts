@@ -20,3 +20,11 @@ export function sendRequest(url: string | URL, request: RequestInit): Promise<Re
   // biome-ignore lint/style/noRestrictedGlobals: This is the one call that all others go through.
   return fetch(url, { ...request, dispatcher: HTTP_1 as Dispatcher });
 }
+
+/** Returns the code of a failed request, such as `ECONNREFUSED`. A proxy's refusal has it below a numeric code. */
+export function findFailureCode(error: unknown): string | undefined {
+  if (!(error instanceof Error) || !(error.cause instanceof Error)) return undefined;
+
+  const { code } = error.cause as NodeJS.ErrnoException;
+  return typeof code === "string" ? code : findFailureCode(error.cause);
+}

@@ -1,6 +1,6 @@
 import { setTimeout } from "node:timers/promises";
 import type { Webhook } from "../../ports/webhook.ts";
-import { sendRequest } from "./send-request.ts";
+import { findFailureCode, sendRequest } from "./send-request.ts";
 
 const WAIT_MS = 10_000;
 const MAX_RETRIES = 2;
@@ -28,9 +28,8 @@ export const postEvent: Webhook = async (url, body, mediaType) => {
       await setTimeout(pauseMs);
     }
   } catch (error) {
-    const { name, cause } = error as Error & { cause?: { code?: string } };
-    return name === "TimeoutError"
+    return (error as Error).name === "TimeoutError"
       ? `no answer within ${WAIT_MS / 1000} s`
-      : (cause?.code ?? "its address is not valid");
+      : (findFailureCode(error) ?? "its address is not valid");
   }
 };

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { parseWirePublicKey } from "../../../kit/ssh/public-key.ts";
-import { sendRequest } from "../../system/send-request.ts";
+import { findFailureCode, sendRequest } from "../../system/send-request.ts";
 
 /**
  * An SSH certificate authority that signs a run's key in exchange for the job's identity token (see
@@ -70,7 +70,7 @@ async function ask(address: URL, request: () => Promise<RequestInit>): Promise<u
       ...(await request()),
       redirect: "error",
       signal: AbortSignal.timeout(WAIT_MS),
-    }).catch((error: Error & { cause?: { code?: string } }) => error.cause?.code ?? error.name);
+    }).catch((error: Error) => findFailureCode(error) ?? error.name);
     if (typeof answer !== "string" && answer.ok) return answer.json().catch(() => null);
 
     const isFinal = typeof answer !== "string" && answer.status < 500;

@@ -1,8 +1,10 @@
-import { execFileSync } from "node:child_process";
+import { execFile, execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { once } from "node:events";
+import { createServer } from "node:http";
 import { createSecureServer, type Http2SecureServer } from "node:http2";
 import { getCACertificates, setDefaultCACertificates } from "node:tls";
+import { promisify } from "node:util";
 import { afterAll, beforeAll, beforeEach, expect, it } from "vitest";
 import { createDownloader } from "../../../../src/adapters/system/download.ts";
 import { networkRecheck } from "../../../../src/adapters/system/recheck.ts";
@@ -51,4 +53,18 @@ it.each([
 
   expect(results).toEqual(Array(5).fill(result));
   expect(versions).toEqual(Array(5).fill("1.1"));
+});
+
+it("a webhook that a proxy refuses fails with a readable code", async ({ onTestFinished }) => {
+  const proxy = createServer().on("connect", (_request, socket) => socket.end("HTTP/1.1 502 Bad Gateway\r\n\r\n"));
+  await once(proxy.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void proxy.close());
+
+  // Node.js reads its proxy settings only when it starts.
+  const env = { NODE_USE_ENV_PROXY: "1", HTTPS_PROXY: `http://127.0.0.1:${proxy.address().port}` };
+  const script = `import { postEvent } from "./src/adapters/system/webhook.ts";
+    console.log(await postEvent("${url}", {}, "application/json"));`;
+  const { stdout } = await promisify(execFile)(process.execPath, ["--input-type=module", "-e", script], { env });
+
+  expect(stdout).toBe("UND_ERR_ABORTED\n");
 });
