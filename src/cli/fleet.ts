@@ -21,7 +21,7 @@ import { readFleetIdFromFile } from "../desired/fleet-id.ts";
 import { ALLOWED_SIGNERS, FLEET_FILE } from "../desired/layout.ts";
 import { stateSigners } from "../desired/state-signers.ts";
 import { redactSecretsDeep, withMaskedFailures } from "../engine/node/masked.ts";
-import { withConvertedCommits, withMigrationGuard } from "../features/first-release/adapters/guards.ts";
+import { withConvertedCommits, withMigrationGuard } from "../features/migration/adapters/guards.ts";
 import { ExpectedError, RefusedError } from "../kit/expected-error.ts";
 import type { FileContent } from "../model/file-content.ts";
 import type { CommandResult } from "../output/result.ts";
@@ -166,7 +166,7 @@ export function createFleetContext(
     /** Returns ports that work without the remote. They use the last fetched state and record nothing. */
     async unrecorded() {
       const { offlinePorts } = await import("../adapters/observed/without-remote.ts");
-      const { memorySimulator: simulator } = await import("../adapters/memory/simulator.ts");
+      const { memorySimulator: simulator } = await import("../simulation/adapters/simulator.ts");
       const local = offlinePorts(directory, { repository, simulator, clock: systemClock });
       return { ...local, store: (branch: string) => withMigrationGuard(local.store(branch), repository, directory) };
     },

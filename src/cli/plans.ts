@@ -25,7 +25,7 @@ export function addPlanCommand(program: Command, run: ActionWrapper): void {
     .action(
       run(async (fleet, options: PlanFlags) => {
         const { runPlan, runSimulation } = await import("../features/plans/plan.ts");
-        const { memorySimulator: simulator } = await import("../adapters/memory/simulator.ts");
+        const { memorySimulator: simulator } = await import("../simulation/adapters/simulator.ts");
         const ports = { ...fleet, simulator, open: null };
         const request = { base: options.base ?? null, scheduleMs: null };
         if (options.simulate !== undefined) return runSimulation(ports, request, options.simulate);

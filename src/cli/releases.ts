@@ -59,7 +59,7 @@ async function openPorts(fleet: FleetContext): Promise<ReleasePorts> {
   const { branchWriter } = await import("../adapters/git/branch-editor.ts");
   const { trustWorkspace } = await import("../adapters/git/trust-workspace.ts");
   const { forgeFromEnvironment } = await import("../features/github/adapters/forge.ts");
-  const { memorySimulator } = await import("../adapters/memory/simulator.ts");
+  const { memorySimulator } = await import("../simulation/adapters/simulator.ts");
 
   for (const directory of [process.cwd(), fleet.directory]) trustWorkspace(directory, process.env);
   const application = await openApplication(process.cwd(), fleet.directory, readTrigger());

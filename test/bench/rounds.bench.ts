@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { expect, test } from "vitest";
-import type { MemoryBranch } from "../../src/adapters/memory/observed/memory-refs.ts";
+import type { MemoryBranch } from "../../src/simulation/adapters/observed/memory-refs.ts";
 import { MAIN } from "../fleet/command-line.ts";
 import { gitFleet } from "../support/desired/git-fleet.ts";
 import { pushedCommits } from "../support/git-remote/pushed-commits.ts";

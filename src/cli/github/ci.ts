@@ -211,7 +211,7 @@ const MAX_BYTES_PER_NODE = 256 * 1024;
  */
 async function inWorkflow(fleet: FleetContext, command: Command) {
   const { createFleetContext } = await import("../fleet.ts");
-  const { memorySimulator } = await import("../../adapters/memory/simulator.ts");
+  const { memorySimulator } = await import("../../simulation/adapters/simulator.ts");
   const { eventDefaultBranch, workflowEvent, workflowRun } = await import(
     "../../features/github/adapters/workflow-run.ts"
   );

@@ -1,7 +1,6 @@
 import { realpathSync } from "node:fs";
 import { machine as hostProcessor } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
-import { memorySimulator } from "../../adapters/memory/simulator.ts";
 import { newKeyPair } from "../../adapters/ssh/keys/private-keys.ts";
 import { originalEnvironment } from "../../adapters/system/environment.ts";
 import { writeText } from "../../adapters/system/streams.ts";
@@ -25,6 +24,7 @@ import { type RehearsalCommandResult, runRehearse } from "../../features/rehears
 import { plural } from "../../kit/text.ts";
 import { recommendCommand } from "../../model/next-step.ts";
 import { type CommandResult, EXIT, refused } from "../../output/result.ts";
+import { memorySimulator } from "../../simulation/adapters/simulator.ts";
 import type { FleetContext } from "../fleet.ts";
 
 export interface RehearseFlags {

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { deserialize, serialize } from "node:v8";
-import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
-import { MemoryTransport } from "../../../src/adapters/memory/memory-transport.ts";
+import { debianNode } from "../../../src/simulation/adapters/debian-node.ts";
+import { MemoryTransport } from "../../../src/simulation/adapters/memory-transport.ts";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 
 const DIRECTORY = ".git/simulated-nodes";

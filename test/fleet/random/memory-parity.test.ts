@@ -1,12 +1,12 @@
 import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
-import { MemoryTransport } from "../../../src/adapters/memory/memory-transport.ts";
 import type { NodeFacts } from "../../../src/model/node/node-facts.ts";
 import type { NodeOperation } from "../../../src/model/node/node-operation.ts";
 import { NO_QUERIES, type NodeQueries } from "../../../src/model/node/node-query.ts";
 import { contentText, textContent } from "../../../src/model/text-content.ts";
 import type { ChangeResult, Transport } from "../../../src/ports/transport.ts";
+import { debianNode } from "../../../src/simulation/adapters/debian-node.ts";
+import { MemoryTransport } from "../../../src/simulation/adapters/memory-transport.ts";
 import { repositoryPackage } from "../../../src/simulation/packages/package-repository.ts";
 import { type Fleet, startFleet } from "../fleet.ts";
 import type { FleetNode } from "../fleet-node.ts";

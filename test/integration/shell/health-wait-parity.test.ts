@@ -1,13 +1,13 @@
 // Nodes in memory have their own copy of the health wait. Here the real script watches the same services, on their clock.
 import { execFileSync } from "node:child_process";
 import { expect, it } from "vitest";
-import { answerQueries } from "../../../src/adapters/memory/answers.ts";
-import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
-import { factsAfterWait } from "../../../src/adapters/memory/health-wait.ts";
 import { NO_QUERIES } from "../../../src/model/node/node-query.ts";
 import { runningInvocations } from "../../../src/model/node/watched-processes.ts";
 import { parseChecks, renderChecks } from "../../../src/shell/queries/checks.ts";
 import { renderHealthWait } from "../../../src/shell/services/health-wait.ts";
+import { answerQueries } from "../../../src/simulation/adapters/answers.ts";
+import { debianNode } from "../../../src/simulation/adapters/debian-node.ts";
+import { factsAfterWait } from "../../../src/simulation/adapters/health-wait.ts";
 import { putFile } from "../../../src/simulation/files/file-operations.ts";
 import { advanceTime } from "../../../src/simulation/passing-time.ts";
 import { reloadDaemon, startUnit } from "../../../src/simulation/units/unit-operations.ts";

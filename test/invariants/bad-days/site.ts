@@ -1,5 +1,5 @@
-import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
 import { sha256Hex } from "../../../src/kit/digest.ts";
+import { debianNode } from "../../../src/simulation/adapters/debian-node.ts";
 import type { Edits } from "../../support/github/team/memory-git.ts";
 import { all, node, PRODUCTION, role, STAGING, settings } from "../../support/github/team/shop.ts";
 import { Team } from "../../support/github/team/team.ts";

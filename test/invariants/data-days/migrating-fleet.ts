@@ -1,5 +1,5 @@
-import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
 import { dataFilePath } from "../../../src/model/data/data-status.ts";
+import { debianNode } from "../../../src/simulation/adapters/debian-node.ts";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { simulatedImageId } from "../../../src/simulation/stacks/memory-engine.ts";
 import { FleetDesk } from "../../support/workspace/fleet-desk.ts";

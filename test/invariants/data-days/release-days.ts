@@ -1,9 +1,9 @@
 import { expect } from "vitest";
-import { ControllerKilled, type Fault } from "../../../src/adapters/memory/faults.ts";
-import { runAutomaticRollback } from "../../../src/adapters/memory/undo.ts";
 import { sha256Hex } from "../../../src/kit/digest.ts";
 import { dataFilePath } from "../../../src/model/data/data-status.ts";
 import { contentText } from "../../../src/model/text-content.ts";
+import { ControllerKilled, type Fault } from "../../../src/simulation/adapters/faults.ts";
+import { runAutomaticRollback } from "../../../src/simulation/adapters/undo.ts";
 import { putFile, removeFile } from "../../../src/simulation/files/file-operations.ts";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { simulatedImageId } from "../../../src/simulation/stacks/memory-engine.ts";

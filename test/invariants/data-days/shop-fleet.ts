@@ -1,7 +1,7 @@
-import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
-import { MemoryRefs } from "../../../src/adapters/memory/observed/memory-refs.ts";
 import { dataFilePath } from "../../../src/model/data/data-status.ts";
 import { contentText } from "../../../src/model/text-content.ts";
+import { debianNode } from "../../../src/simulation/adapters/debian-node.ts";
+import { MemoryRefs } from "../../../src/simulation/adapters/observed/memory-refs.ts";
 import { putFile } from "../../../src/simulation/files/file-operations.ts";
 import { type Answer, FleetDesk } from "../../support/workspace/fleet-desk.ts";
 

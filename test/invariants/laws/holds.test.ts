@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished } from "vitest";
-import { withCommit } from "../../../src/adapters/memory/observed/memory-refs.ts";
 import { HOLDS as TABLE } from "../../../src/plan/waves/hold-table.ts";
+import { withCommit } from "../../../src/simulation/adapters/observed/memory-refs.ts";
 import { freeze, unfreeze } from "./freezes.ts";
 import { operationsOf } from "./operations.ts";
 import { runRestart } from "./restarts.ts";

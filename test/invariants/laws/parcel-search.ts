@@ -1,5 +1,5 @@
-import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
 import { contentText } from "../../../src/model/text-content.ts";
+import { debianNode } from "../../../src/simulation/adapters/debian-node.ts";
 import { parcelFiles } from "../../support/units/parcel-files.ts";
 import { fleetFile, nodeFile } from "../../support/units/upgrade-desk.ts";
 import { installed, runs, upgradeFiles } from "../../support/units/upgrade-files.ts";

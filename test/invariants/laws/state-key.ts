@@ -1,4 +1,3 @@
-import { snapshotBranch } from "../../../src/adapters/memory/observed/memory-refs.ts";
 import { markerId } from "../../../src/model/observed/marker.ts";
 import type { ObservedState } from "../../../src/observed/observed-state.ts";
 import { readObservedState } from "../../../src/observed/read-observed-state.ts";
@@ -6,6 +5,7 @@ import { foldRollout } from "../../../src/plan/rollout/fold-rollout.ts";
 import { FINAL_ROLLOUT_STATES } from "../../../src/plan/rollout/rollout.ts";
 import { downStatus } from "../../../src/plan/status/down-verdict.ts";
 import { unreachabilityOf } from "../../../src/plan/status/reachability.ts";
+import { snapshotBranch } from "../../../src/simulation/adapters/observed/memory-refs.ts";
 import { declarationsOf } from "../../../src/units/index.ts";
 import { rollbackKey } from "./rollbacks.ts";
 import { roundsKey } from "./rounds.ts";

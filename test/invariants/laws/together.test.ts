@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { faultBoundariesOf } from "../../../src/adapters/memory/faults.ts";
+import { faultBoundariesOf } from "../../../src/simulation/adapters/faults.ts";
 import { sampled } from "../../tiers.ts";
 import { findingText, Judge } from "./search.ts";
 import { fleetOf } from "./world/declared.ts";

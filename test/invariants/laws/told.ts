@@ -1,6 +1,6 @@
-import type { MemoryStore } from "../../../src/adapters/memory/observed/memory-store.ts";
 import type { ProgressEvent } from "../../../src/model/progress-event.ts";
 import type { CommandResult } from "../../../src/output/result.ts";
+import type { MemoryStore } from "../../../src/simulation/adapters/observed/memory-store.ts";
 import type { Controller } from "./world/controller.ts";
 
 /** What the last command did and returned. */

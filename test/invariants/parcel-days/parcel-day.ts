@@ -1,6 +1,6 @@
-import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
 import type { OperatorSignal } from "../../../src/features/rollouts/signals/rollout-signal.ts";
 import { sha256Hex } from "../../../src/kit/digest.ts";
+import { debianNode } from "../../../src/simulation/adapters/debian-node.ts";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { type Answer, FleetDesk, fleetFiles } from "../../support/workspace/fleet-desk.ts";
 

@@ -1,6 +1,6 @@
 // Random pull requests in a fleet that is not at rest. Each comment is compared with what then happens on the machines.
 import { expect, it } from "vitest";
-import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
+import { debianNode } from "../../../src/simulation/adapters/debian-node.ts";
 import { failsOn } from "../../support/github/team/shop.ts";
 import { HOUR, Team } from "../../support/github/team/team.ts";
 import { isDeep } from "../../tiers.ts";

@@ -1,6 +1,6 @@
 import { expect } from "vitest";
-import { ControllerKilled } from "../../../src/adapters/memory/faults.ts";
 import { sha256Hex } from "../../../src/kit/digest.ts";
+import { ControllerKilled } from "../../../src/simulation/adapters/faults.ts";
 import { putFile } from "../../../src/simulation/files/file-operations.ts";
 import { simulatedImageId } from "../../../src/simulation/stacks/memory-engine.ts";
 import { type Answer, FleetDesk } from "../../support/workspace/fleet-desk.ts";

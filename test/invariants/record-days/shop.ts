@@ -1,5 +1,5 @@
-import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
 import { contentText } from "../../../src/model/text-content.ts";
+import { debianNode } from "../../../src/simulation/adapters/debian-node.ts";
 import { putFile } from "../../../src/simulation/files/file-operations.ts";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { simulatedImageId } from "../../../src/simulation/stacks/memory-engine.ts";

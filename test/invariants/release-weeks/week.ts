@@ -1,9 +1,9 @@
-import { snapshotBranch } from "../../../src/adapters/memory/observed/memory-refs.ts";
 import { runRelease } from "../../../src/features/releases/release.ts";
 import { releaseFailure } from "../../../src/features/releases/release-result.ts";
 import { readObservedState } from "../../../src/observed/read-observed-state.ts";
 import { rollbacksByUnit } from "../../../src/plan/rollback/rollback-log.ts";
 import { NO_FILES } from "../../../src/ports/no-files.ts";
+import { snapshotBranch } from "../../../src/simulation/adapters/observed/memory-refs.ts";
 import { applicationAt, applicationInFleet, fleetSettings } from "../../support/github/team/application-ci.ts";
 import type { Turns } from "../../support/github/team/interleaving.ts";
 import { MONTH_WORKFLOWS } from "../../support/github/team/month.ts";

@@ -1,10 +1,10 @@
-import { MemoryRefs } from "../../../src/adapters/memory/observed/memory-refs.ts";
-import { memorySimulator } from "../../../src/adapters/memory/simulator.ts";
 import { runCheck } from "../../../src/features/audit/check.ts";
 import { runBoard } from "../../../src/features/board/board.ts";
 import { runPlan } from "../../../src/features/plans/plan.ts";
 import { runApply } from "../../../src/features/rollouts/apply/apply.ts";
 import { runRolloutStatus } from "../../../src/features/rollouts/status/rollout-read.ts";
+import { MemoryRefs } from "../../../src/simulation/adapters/observed/memory-refs.ts";
+import { memorySimulator } from "../../../src/simulation/adapters/simulator.ts";
 import { advanceTime } from "../../../src/simulation/passing-time.ts";
 import { WHOLE_FLEET } from "../../../src/workspace/selectors.ts";
 import type { Operation } from "../laws/operations.ts";

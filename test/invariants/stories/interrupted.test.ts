@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { faultBoundariesOf, type OrphanedRunFate } from "../../../src/adapters/memory/faults.ts";
-import type { StoreCall } from "../../../src/adapters/memory/observed/store-faults.ts";
 import type { Step } from "../../../src/model/node/node-operation.ts";
-import { portrait } from "../../support/adapters/memory/fixture.ts";
+import { faultBoundariesOf, type OrphanedRunFate } from "../../../src/simulation/adapters/faults.ts";
+import type { StoreCall } from "../../../src/simulation/adapters/observed/store-faults.ts";
+import { portrait } from "../../support/simulation/fixture.ts";
 import { settled } from "../laws/search.ts";
 import { keyOf } from "../laws/state-key.ts";
 import type { Death } from "../laws/world/controller.ts";

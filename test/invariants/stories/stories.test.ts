@@ -1,11 +1,11 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { snapshotBranch } from "../../../src/adapters/memory/observed/memory-refs.ts";
 import type { BoardDocument } from "../../../src/model/document/board.ts";
 import { readObservedState } from "../../../src/observed/read-observed-state.ts";
 import { boardOf } from "../../../src/plan/fleet/board.ts";
 import { NO_FILES } from "../../../src/ports/no-files.ts";
+import { snapshotBranch } from "../../../src/simulation/adapters/observed/memory-refs.ts";
 import { findingText, Judge, settled } from "../laws/search.ts";
 import { fleetOf } from "../laws/world/declared.ts";
 import { KINDS, kindNamed } from "../laws/world/kind.ts";

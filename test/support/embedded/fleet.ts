@@ -1,4 +1,4 @@
-import type { NodeSeed } from "../../../src/adapters/memory/debian-node.ts";
+import type { NodeSeed } from "../../../src/simulation/adapters/debian-node.ts";
 import { Machine, type Ran } from "./machine/machine.ts";
 import { type KeyPair, newKeyPair } from "./ssh-keys.ts";
 import { type SshServer, startSshServer } from "./ssh-server.ts";

@@ -2,7 +2,7 @@ export const ROOT = new URL("../../../", import.meta.url);
 
 /** These need large packages, or have effects when they load. Bundled files never import them. */
 const LOADED_SINGLY =
-  /^src\/(cli\/|features\/(\w+-import|rehearsal|first-release|[^/]+\/adapters)\/|adapters\/(?!memory\/)|kit\/digest\.ts$|[^/]+$)/;
+  /^src\/(cli\/|features\/(\w+-import|rehearsal|migration\/first-layout|[^/]+\/adapters)\/|adapters\/|kit\/digest\.ts$|[^/]+$)/;
 
 export function isBundled(path) {
   return path.startsWith("src/") && path.endsWith(".ts") && !LOADED_SINGLY.test(path);

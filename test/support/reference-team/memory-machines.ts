@@ -1,5 +1,5 @@
-import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
 import { contentText } from "../../../src/model/text-content.ts";
+import { debianNode } from "../../../src/simulation/adapters/debian-node.ts";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { repositoryPackage } from "../../../src/simulation/packages/package-repository.ts";
 import { conffile, unit } from "../embedded/example-packages.ts";

@@ -1,13 +1,13 @@
 import { readFileSync } from "node:fs";
 import { vi } from "vitest";
 import { parse } from "yaml";
-import { MemoryTransport } from "../../../src/adapters/memory/memory-transport.ts";
 import { quote } from "../../../src/kit/quote.ts";
 import type { ChangeRequest } from "../../../src/model/node/node-operation.ts";
 import { RESOURCE_CATALOGUE } from "../../../src/resources/index.ts";
 import { bootScript } from "../../../src/shell/boot.ts";
 import { changeScript, confirmScript, observeScript } from "../../../src/shell/requests.ts";
 import { undoScript } from "../../../src/shell/undo/undo-script.ts";
+import { MemoryTransport } from "../../../src/simulation/adapters/memory-transport.ts";
 import { putFile } from "../../../src/simulation/files/file-operations.ts";
 import { RecurringDesk } from "../units/recurring-desk.ts";
 import { deskWith } from "../units/upgrade-desk.ts";

@@ -1,4 +1,4 @@
-import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
+import { debianNode } from "../../../src/simulation/adapters/debian-node.ts";
 import { FleetDesk, fleetFiles } from "../workspace/fleet-desk.ts";
 
 export const BACKUP = "parcel:backup";

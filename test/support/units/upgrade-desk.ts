@@ -1,6 +1,6 @@
-import type { Fault } from "../../../src/adapters/memory/faults.ts";
 import { unitKey } from "../../../src/model/node/node-query.ts";
 import { contentText } from "../../../src/model/text-content.ts";
+import type { Fault } from "../../../src/simulation/adapters/faults.ts";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { FleetDesk } from "../workspace/fleet-desk.ts";
 import { installed, runs, type UpgradeCase, upgradeFiles } from "./upgrade-files.ts";

@@ -1,6 +1,6 @@
-import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
 import { unitKey } from "../../../src/model/node/node-query.ts";
 import { contentText } from "../../../src/model/text-content.ts";
+import { debianNode } from "../../../src/simulation/adapters/debian-node.ts";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { FleetDesk } from "../workspace/fleet-desk.ts";
 import { fleetFile, nodeFile } from "./upgrade-desk.ts";

@@ -1,11 +1,4 @@
 import { expect } from "vitest";
-import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
-import type { Fault } from "../../../src/adapters/memory/faults.ts";
-import { MemoryTransport } from "../../../src/adapters/memory/memory-transport.ts";
-import { type MemoryBranch, MemoryRefs, snapshotBranch } from "../../../src/adapters/memory/observed/memory-refs.ts";
-import { MemoryStore } from "../../../src/adapters/memory/observed/memory-store.ts";
-import type { StoreFault } from "../../../src/adapters/memory/observed/store-faults.ts";
-import { memorySimulator } from "../../../src/adapters/memory/simulator.ts";
 import { parcelVerifier } from "../../../src/adapters/signatures/verify-signature.ts";
 import { runFactQuery } from "../../../src/features/audit/ask/ask.ts";
 import { runAudit } from "../../../src/features/audit/audit.ts";
@@ -49,6 +42,17 @@ import type { DesiredFiles } from "../../../src/ports/desired-files.ts";
 import type { Download } from "../../../src/ports/download.ts";
 import { NO_FILES } from "../../../src/ports/no-files.ts";
 import type { Repository } from "../../../src/ports/repository.ts";
+import { debianNode } from "../../../src/simulation/adapters/debian-node.ts";
+import type { Fault } from "../../../src/simulation/adapters/faults.ts";
+import { MemoryTransport } from "../../../src/simulation/adapters/memory-transport.ts";
+import {
+  type MemoryBranch,
+  MemoryRefs,
+  snapshotBranch,
+} from "../../../src/simulation/adapters/observed/memory-refs.ts";
+import { MemoryStore } from "../../../src/simulation/adapters/observed/memory-store.ts";
+import type { StoreFault } from "../../../src/simulation/adapters/observed/store-faults.ts";
+import { memorySimulator } from "../../../src/simulation/adapters/simulator.ts";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { WHOLE_FLEET } from "../../../src/workspace/selectors.ts";
 import type { SentSteps } from "../../invariants/laws/foresight.ts";

@@ -55,7 +55,7 @@ const PURE_PACKAGES: Readonly<Record<string, readonly string[]>> = {
 };
 
 function isAdapter(file: string): boolean {
-  return /^src\/(features\/[^/]+\/)?adapters\//.test(file);
+  return /^src\/(features\/[^/]+\/|simulation\/)?adapters\//.test(file);
 }
 
 /** Pure files compile without Node's types (tsconfig.pure.json), so the compiler rejects timers, process and console there. */
@@ -174,8 +174,9 @@ function cycleProblems(edges: readonly Pick<Edge, "from" | "to">[]): string[] {
   return problems;
 }
 
-/** Returns `plan` for files in src/plan/, and `main` for files directly in src/. */
+/** Returns `plan` for files in src/plan/, and `main` for files directly in src/. The simulation's adapters count as adapters. */
 function layerOf(file: string): string {
+  if (file.startsWith("src/simulation/adapters/")) return "adapters";
   return path.dirname(file).split("/")[1] ?? "main";
 }
 

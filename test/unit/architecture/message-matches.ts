@@ -17,6 +17,7 @@ const ADVISING_LAYERS =
 /** These read the messages of other programs and libraries, which have no codes. */
 const FOREIGN = [
   "src/adapters/",
+  "src/simulation/adapters/",
   "src/features/github/adapters/",
   "src/features/rehearsal/adapters/",
   "src/features/roster/adapters/",

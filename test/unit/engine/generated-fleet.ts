@@ -1,13 +1,13 @@
 import * as fc from "fast-check";
-import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
 import type { DesiredState } from "../../../src/desired/desired-state.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
 import type { NodeOperation } from "../../../src/model/node/node-operation.ts";
 import { textContent } from "../../../src/model/text-content.ts";
 import { simulateOperation } from "../../../src/shell/operations/index.ts";
+import { debianNode } from "../../../src/simulation/adapters/debian-node.ts";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
-import { REPOSITORY } from "../../support/adapters/memory/fixture.ts";
 import { FLEET_WITH_SECRETS, textFiles } from "../../support/desired/text-files.ts";
+import { REPOSITORY } from "../../support/simulation/fixture.ts";
 
 /**
  * A fleet with a base role and a role that requires it. It covers the hard cases: package upgrades and downgrades,

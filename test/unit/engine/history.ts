@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
-import type { MemoryFleet } from "../../../src/adapters/memory/memory-transport.ts";
 import type { DesiredState } from "../../../src/desired/desired-state.ts";
 import type { NodeOperation } from "../../../src/model/node/node-operation.ts";
+import type { MemoryFleet } from "../../../src/simulation/adapters/memory-transport.ts";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { desired, type FleetSpec, fleetSpec, NODES, newNode, tamper, tampering } from "./generated-fleet.ts";
 import { run } from "./run-in-memory.ts";

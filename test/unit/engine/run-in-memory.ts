@@ -1,10 +1,10 @@
-import type { Fault } from "../../../src/adapters/memory/faults.ts";
-import { type MemoryFleet, MemoryTransport } from "../../../src/adapters/memory/memory-transport.ts";
 import type { DesiredState } from "../../../src/desired/desired-state.ts";
 import { nodeWork } from "../../../src/engine/node/node-work.ts";
 import type { RunContext } from "../../../src/engine/node/run-context.ts";
 import { type CheckResult, checkNodes } from "../../../src/engine/run/check.ts";
 import type { Transport } from "../../../src/ports/transport.ts";
+import type { Fault } from "../../../src/simulation/adapters/faults.ts";
+import { type MemoryFleet, MemoryTransport } from "../../../src/simulation/adapters/memory-transport.ts";
 import { givenSecrets } from "../../support/engine/given-secrets.ts";
 import { applyWorks } from "../../support/engine/run/apply-works.ts";
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
 import { type FleetView, renderApply, renderCheck } from "../../../src/output/nodes/fleet-result.ts";
 import { PLAIN } from "../../../src/output/text/colour.ts";
+import { debianNode } from "../../../src/simulation/adapters/debian-node.ts";
 import { run } from "../engine/run-in-memory.ts";
 import { NODE, smallFleet } from "../engine/small-fleet.ts";
 

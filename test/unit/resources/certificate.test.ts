@@ -1,7 +1,4 @@
 import { describe, expect, it } from "vitest";
-import { answerQueries } from "../../../src/adapters/memory/answers.ts";
-import { MemoryTransport } from "../../../src/adapters/memory/memory-transport.ts";
-import { MemoryStore } from "../../../src/adapters/memory/observed/memory-store.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { nodeWork } from "../../../src/engine/node/node-work.ts";
 import { auditJson } from "../../../src/features/audit/audit-json.ts";
@@ -16,6 +13,9 @@ import { contentText } from "../../../src/model/text-content.ts";
 import { certificateOrder } from "../../../src/resources/certificate/certificate-order.ts";
 import { orderOf } from "../../../src/resources/certificate/certificate-spec.ts";
 import { deployHook } from "../../../src/resources/certificate/deploy-hook.ts";
+import { answerQueries } from "../../../src/simulation/adapters/answers.ts";
+import { MemoryTransport } from "../../../src/simulation/adapters/memory-transport.ts";
+import { MemoryStore } from "../../../src/simulation/adapters/observed/memory-store.ts";
 import { reviewed, SETTLED } from "../../invariants/promises/planned.ts";
 import { textFiles } from "../../support/desired/text-files.ts";
 import { declare } from "../../support/resources/resource-case.ts";

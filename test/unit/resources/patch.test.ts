@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { ControllerKilled } from "../../../src/adapters/memory/faults.ts";
 import { keptOrDeclared } from "../../../src/shell/services/kept-validations.ts";
+import { ControllerKilled } from "../../../src/simulation/adapters/faults.ts";
 import { putFile } from "../../../src/simulation/files/file-operations.ts";
 import { RecurringDesk } from "../../support/units/recurring-desk.ts";
 import { FleetDesk, fleetFiles } from "../../support/workspace/fleet-desk.ts";

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { unitKey } from "../../../src/model/node/node-query.ts";
+import { debianNode } from "../../../src/simulation/adapters/debian-node.ts";
 import { repositoryPackage } from "../../../src/simulation/packages/package-repository.ts";
 import { textFiles } from "../../support/desired/text-files.ts";
 import { fleetFile, nodeFile } from "../../support/units/upgrade-desk.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
+import { debianNode } from "../../../src/simulation/adapters/debian-node.ts";
 import { machineOf } from "../../invariants/laws/world/machines.ts";
 import { type ParcelCase, parcelFiles } from "../../support/units/parcel-files.ts";
 import { FleetDesk, fleetFiles } from "../../support/workspace/fleet-desk.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from "vitest";
-import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
-import { MemoryTransport } from "../../../src/adapters/memory/memory-transport.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
+import { debianNode } from "../../../src/simulation/adapters/debian-node.ts";
+import { MemoryTransport } from "../../../src/simulation/adapters/memory-transport.ts";
 import { PARCEL_KIND } from "../../../src/units/parcel.ts";
 import { textFiles } from "../../support/desired/text-files.ts";
 import { type ParcelCase, parcelFiles } from "../../support/units/parcel-files.ts";

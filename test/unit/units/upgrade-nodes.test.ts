@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
+import { debianNode } from "../../../src/simulation/adapters/debian-node.ts";
 import { putFile } from "../../../src/simulation/files/file-operations.ts";
 import { deskWith, flat, fleetFile, NEW, nodeFile, OLD, UNIT, versions } from "../../support/units/upgrade-desk.ts";
 import { runs, upgradeFiles } from "../../support/units/upgrade-files.ts";

@@ -4,8 +4,6 @@ import { join, relative } from "node:path";
 import { describe, expect, it } from "vitest";
 import { branchEditor } from "../../../../src/adapters/git/branch-editor.ts";
 import { gitHistory } from "../../../../src/adapters/git/git-history.ts";
-import { MemoryRefs } from "../../../../src/adapters/memory/observed/memory-refs.ts";
-import { MemoryStore } from "../../../../src/adapters/memory/observed/memory-store.ts";
 import { ageCipher } from "../../../../src/adapters/secrets/age-cipher.ts";
 import { openFleetRepository } from "../../../../src/cli/fleet-repository.ts";
 import { pathFilterFindings } from "../../../../src/features/github/workflows/workflow-findings.ts";
@@ -14,6 +12,8 @@ import { withReleasesUndone } from "../../../../src/features/revert/prepare/undo
 import { runRevert } from "../../../../src/features/revert/revert.ts";
 import { DESIRED_DIRECTORIES } from "../../../../src/model/desired-paths.ts";
 import { realPathOf } from "../../../../src/ports/desired-files.ts";
+import { MemoryRefs } from "../../../../src/simulation/adapters/observed/memory-refs.ts";
+import { MemoryStore } from "../../../../src/simulation/adapters/observed/memory-store.ts";
 import { commitCommand } from "../../../../src/workspace/next-step-to-main.ts";
 import { gitFleet, temporaryDirectory } from "../../../support/desired/git-fleet.ts";
 import { node } from "../../../support/desired/text-files.ts";

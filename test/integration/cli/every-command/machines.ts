@@ -1,8 +1,9 @@
 // Takes the place of the adapters that reach other machines, so that the command line works on nodes in memory.
-import type { Fault } from "../../../../src/adapters/memory/faults.ts";
-import { MemoryTransport } from "../../../../src/adapters/memory/memory-transport.ts";
+
 import type { Download } from "../../../../src/ports/download.ts";
 import type { Terminal } from "../../../../src/ports/terminal.ts";
+import type { Fault } from "../../../../src/simulation/adapters/faults.ts";
+import { MemoryTransport } from "../../../../src/simulation/adapters/memory-transport.ts";
 import type { MemoryNode } from "../../../../src/simulation/memory-node.ts";
 
 export const machines: { nodes: Map<string, MemoryNode>; faults: readonly Fault[] } = { nodes: new Map(), faults: [] };

@@ -1,11 +1,11 @@
 import { execFileSync } from "node:child_process";
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { simulatedNode } from "../../../../src/adapters/memory/simulated-node.ts";
 import { findFleetContext } from "../../../../src/cli/fleet.ts";
 import type { DesiredState } from "../../../../src/desired/desired-state.ts";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
 import { seedSimulation, simulatedPrerequisites } from "../../../../src/features/plans/document/simulated-needs.ts";
+import { simulatedNode } from "../../../../src/simulation/adapters/simulated-node.ts";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
 import { assignmentsOf } from "../../../../src/units/index.ts";
 import { fixturePath, RELEASE_COMMITS, SECRETS } from "../../../compatibility/releases/fixture.ts";

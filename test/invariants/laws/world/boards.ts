@@ -1,4 +1,3 @@
-import type { MemoryBranch } from "../../../../src/adapters/memory/observed/memory-refs.ts";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
 import { withHistory } from "../../../../src/engine/releases/with-history.ts";
 import { boardJson } from "../../../../src/features/board/board-json.ts";
@@ -6,6 +5,7 @@ import type { Board, BoardDocument } from "../../../../src/model/document/board.
 import { boardOf } from "../../../../src/plan/fleet/board.ts";
 import { rollbacksByUnit } from "../../../../src/plan/rollback/rollback-log.ts";
 import { haveSameRules } from "../../../../src/plan/waves/role-versions.ts";
+import type { MemoryBranch } from "../../../../src/simulation/adapters/observed/memory-refs.ts";
 import { createAncestorReader } from "../../../../src/workspace/earlier-commits.ts";
 import { filesOf } from "./declared.ts";
 import { checkoutOf, commitOf } from "./repository.ts";

@@ -1,13 +1,13 @@
-import type { Fault, FaultBoundary, OrphanedRunFate } from "../../../../src/adapters/memory/faults.ts";
-import { BETWEEN_CONTACTS_MS, MemoryTransport } from "../../../../src/adapters/memory/memory-transport.ts";
-import { MemoryStore } from "../../../../src/adapters/memory/observed/memory-store.ts";
-import type { StoreFault } from "../../../../src/adapters/memory/observed/store-faults.ts";
 import type { FileContent } from "../../../../src/model/file-content.ts";
 import type { ChangeRequest, Step } from "../../../../src/model/node/node-operation.ts";
 import type { NodeQueries } from "../../../../src/model/node/node-query.ts";
 import type { ChangeResult, Transport } from "../../../../src/ports/transport.ts";
+import type { Fault, FaultBoundary, OrphanedRunFate } from "../../../../src/simulation/adapters/faults.ts";
+import { BETWEEN_CONTACTS_MS, MemoryTransport } from "../../../../src/simulation/adapters/memory-transport.ts";
+import { MemoryStore } from "../../../../src/simulation/adapters/observed/memory-store.ts";
+import type { StoreFault } from "../../../../src/simulation/adapters/observed/store-faults.ts";
 import type { MemoryNode } from "../../../../src/simulation/memory-node.ts";
-import { inOneProcess } from "../../../support/adapters/memory/one-process.ts";
+import { inOneProcess } from "../../../support/simulation/one-process.ts";
 import { Promptness } from "../promptness.ts";
 import { effectOf } from "./declared.ts";
 import { nameOf } from "./kind.ts";

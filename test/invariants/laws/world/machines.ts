@@ -1,4 +1,4 @@
-import { debianNode } from "../../../../src/adapters/memory/debian-node.ts";
+import { debianNode } from "../../../../src/simulation/adapters/debian-node.ts";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
 import { MemoryNode } from "../../../../src/simulation/memory-node.ts";
 import { repositoryPackage } from "../../../../src/simulation/packages/package-repository.ts";

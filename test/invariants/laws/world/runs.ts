@@ -1,6 +1,6 @@
-import { memorySimulator } from "../../../../src/adapters/memory/simulator.ts";
 import { planDocumentOf } from "../../../../src/features/plans/plan-document-of.ts";
 import type { PlanDocument } from "../../../../src/model/document/plan-document.ts";
+import { memorySimulator } from "../../../../src/simulation/adapters/simulator.ts";
 import { eventsOf, overstated, readMachines, removedPaths } from "../exactness.ts";
 import { unplanned } from "../foresight.ts";
 import type { World } from "./world.ts";

@@ -1,6 +1,3 @@
-import { ControllerKilled } from "../../../../src/adapters/memory/faults.ts";
-import { MemoryRefs, snapshotBranch } from "../../../../src/adapters/memory/observed/memory-refs.ts";
-import { MemoryStore } from "../../../../src/adapters/memory/observed/memory-store.ts";
 import { parcelVerifier } from "../../../../src/adapters/signatures/verify-signature.ts";
 import type { DesiredState } from "../../../../src/desired/desired-state.ts";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
@@ -16,6 +13,9 @@ import type { ObservedState } from "../../../../src/observed/observed-state.ts";
 import type { ParseCache } from "../../../../src/observed/read-cache.ts";
 import { readObservedState } from "../../../../src/observed/read-observed-state.ts";
 import type { CommandResult } from "../../../../src/output/result.ts";
+import { ControllerKilled } from "../../../../src/simulation/adapters/faults.ts";
+import { MemoryRefs, snapshotBranch } from "../../../../src/simulation/adapters/observed/memory-refs.ts";
+import { MemoryStore } from "../../../../src/simulation/adapters/observed/memory-store.ts";
 import type { MemoryNode } from "../../../../src/simulation/memory-node.ts";
 import { declarationOf } from "../../../../src/units/index.ts";
 import type { Ports } from "../../../../src/workspace/ports.ts";

@@ -1,6 +1,6 @@
 import type { ExecResult } from "just-bash";
-import { answerQueries } from "../../../../src/adapters/memory/answers.ts";
 import { NO_QUERIES, type UnitName, unitKey } from "../../../../src/model/node/node-query.ts";
+import { answerQueries } from "../../../../src/simulation/adapters/answers.ts";
 import type { MemoryNode, OperationResult } from "../../../../src/simulation/memory-node.ts";
 import { findUnit } from "../../../../src/simulation/units/unit-lookup.ts";
 import * as units from "../../../../src/simulation/units/unit-operations.ts";

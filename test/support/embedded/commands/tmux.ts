@@ -1,4 +1,4 @@
-import { listTerminalSessions } from "../../../../src/adapters/memory/terminals.ts";
+import { listTerminalSessions } from "../../../../src/simulation/adapters/terminals.ts";
 import { type NodeCommand, printed } from "./command.ts";
 import { MAIN_PID } from "./systemctl.ts";
 

@@ -1,12 +1,12 @@
 import { cpSync } from "node:fs";
-import { debianNode } from "../../../../src/adapters/memory/debian-node.ts";
-import { MemoryTransport } from "../../../../src/adapters/memory/memory-transport.ts";
 import { resetCommandState } from "../../../../src/adapters/system/command-state.ts";
 import { createFleetContext } from "../../../../src/cli/fleet.ts";
 import { terminalPaint } from "../../../../src/cli/output.ts";
 import { runReconcile } from "../../../../src/features/rollouts/reconcile/reconcile.ts";
 import type { CommandResult } from "../../../../src/output/result.ts";
 import { PLAIN } from "../../../../src/output/text/colour.ts";
+import { debianNode } from "../../../../src/simulation/adapters/debian-node.ts";
+import { MemoryTransport } from "../../../../src/simulation/adapters/memory-transport.ts";
 import type { MemoryNode } from "../../../../src/simulation/memory-node.ts";
 import { simulatedImageId } from "../../../../src/simulation/stacks/memory-engine.ts";
 import type { RunFactory } from "../../../../src/workspace/ports.ts";

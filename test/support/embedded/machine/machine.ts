@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { Bash, type Command, type CommandName, defineCommand } from "just-bash";
-import { debianNode, type NodeSeed } from "../../../../src/adapters/memory/debian-node.ts";
+import { debianNode, type NodeSeed } from "../../../../src/simulation/adapters/debian-node.ts";
 import type { MemoryNode } from "../../../../src/simulation/memory-node.ts";
 import { repositoryPackage } from "../../../../src/simulation/packages/package-repository.ts";
 import { unpackSimulatedPackage } from "../../../../src/simulation/packages/packages.ts";

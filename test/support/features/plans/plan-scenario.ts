@@ -1,4 +1,3 @@
-import { memorySimulator } from "../../../../src/adapters/memory/simulator.ts";
 import { parcelVerifier } from "../../../../src/adapters/signatures/verify-signature.ts";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
 import type { PlanPorts } from "../../../../src/features/plans/plan-document-of.ts";
@@ -12,6 +11,7 @@ import type { ObservedState } from "../../../../src/observed/observed-state.ts";
 import type { DesiredFiles } from "../../../../src/ports/desired-files.ts";
 import type { ObservedFiles } from "../../../../src/ports/observed-store.ts";
 import type { Repository } from "../../../../src/ports/repository.ts";
+import { memorySimulator } from "../../../../src/simulation/adapters/simulator.ts";
 import { textFiles } from "../../desired/text-files.ts";
 import { COMMIT, NOTHING_OBSERVED, provedRecord } from "./proved-record.ts";
 

@@ -1,10 +1,10 @@
-import { debianNode } from "../../../../src/adapters/memory/debian-node.ts";
-import { MemoryTransport } from "../../../../src/adapters/memory/memory-transport.ts";
-import { memorySimulator } from "../../../../src/adapters/memory/simulator.ts";
 import { loadRehearsalSources } from "../../../../src/features/rehearsal/load-rehearsal.ts";
 import { runRehearse } from "../../../../src/features/rehearsal/rehearse.ts";
 import type { MachineProvider, NetworkProblem } from "../../../../src/features/rehearsal/run/machine-provider.ts";
 import { PLAIN } from "../../../../src/output/text/colour.ts";
+import { debianNode } from "../../../../src/simulation/adapters/debian-node.ts";
+import { MemoryTransport } from "../../../../src/simulation/adapters/memory-transport.ts";
+import { memorySimulator } from "../../../../src/simulation/adapters/simulator.ts";
 import { MemoryNode } from "../../../../src/simulation/memory-node.ts";
 import { repositoryFiles } from "../../desired/repository-files.ts";
 import { FLEET } from "../../desired/text-files.ts";

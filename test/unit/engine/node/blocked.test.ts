@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { debianNode } from "../../../../src/adapters/memory/debian-node.ts";
+import { debianNode } from "../../../../src/simulation/adapters/debian-node.ts";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
 import type { MemoryNode } from "../../../../src/simulation/memory-node.ts";
-import { portrait } from "../../../support/adapters/memory/fixture.ts";
+import { portrait } from "../../../support/simulation/fixture.ts";
 import { run } from "../run-in-memory.ts";
 import { NODE, type RoleText, smallFleet } from "../small-fleet.ts";
 

@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { debianNode } from "../../../../src/adapters/memory/debian-node.ts";
-import { MemoryTransport } from "../../../../src/adapters/memory/memory-transport.ts";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
 import { nodeWork } from "../../../../src/engine/node/node-work.ts";
 import { checkNodes } from "../../../../src/engine/run/check.ts";
 import type { NodeTarget } from "../../../../src/model/node/node.ts";
 import { MAX_TEXT_BYTES, NO_QUERIES, type NodeQueries } from "../../../../src/model/node/node-query.ts";
 import type { Observation } from "../../../../src/ports/transport.ts";
+import { debianNode } from "../../../../src/simulation/adapters/debian-node.ts";
+import { MemoryTransport } from "../../../../src/simulation/adapters/memory-transport.ts";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
 import type { MemoryNode } from "../../../../src/simulation/memory-node.ts";
 import { FLEET_WITH_SECRETS, node as nodeFile, textFiles } from "../../../support/desired/text-files.ts";

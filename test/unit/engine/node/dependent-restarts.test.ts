@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { debianNode } from "../../../../src/adapters/memory/debian-node.ts";
-import { MemoryTransport } from "../../../../src/adapters/memory/memory-transport.ts";
 import { nodeWork } from "../../../../src/engine/node/node-work.ts";
-import { REPOSITORY } from "../../../support/adapters/memory/fixture.ts";
+import { debianNode } from "../../../../src/simulation/adapters/debian-node.ts";
+import { MemoryTransport } from "../../../../src/simulation/adapters/memory-transport.ts";
 import { givenSecrets } from "../../../support/engine/given-secrets.ts";
 import { applyWorks } from "../../../support/engine/run/apply-works.ts";
+import { REPOSITORY } from "../../../support/simulation/fixture.ts";
 import { runContext } from "../run-in-memory.ts";
 import { NODE, smallFleet } from "../small-fleet.ts";
 

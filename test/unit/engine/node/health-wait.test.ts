@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { debianNode } from "../../../../src/adapters/memory/debian-node.ts";
+import { debianNode } from "../../../../src/simulation/adapters/debian-node.ts";
 import { run } from "../run-in-memory.ts";
 import { NODE, smallFleet } from "../small-fleet.ts";
 

@@ -1,17 +1,17 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import type { DesiredState } from "../../../../src/desired/desired-state.ts";
+import type { Step } from "../../../../src/model/node/node-operation.ts";
 import {
   ControllerKilled,
   type Fault,
   type FaultBoundary,
   faultBoundariesOf,
   type OrphanedRunFate,
-} from "../../../../src/adapters/memory/faults.ts";
-import { type MemoryFleet, MemoryTransport } from "../../../../src/adapters/memory/memory-transport.ts";
-import type { DesiredState } from "../../../../src/desired/desired-state.ts";
-import type { Step } from "../../../../src/model/node/node-operation.ts";
+} from "../../../../src/simulation/adapters/faults.ts";
+import { type MemoryFleet, MemoryTransport } from "../../../../src/simulation/adapters/memory-transport.ts";
 import { copyOf } from "../../../invariants/laws/world/machines.ts";
-import { portrait } from "../../../support/adapters/memory/fixture.ts";
+import { portrait } from "../../../support/simulation/fixture.ts";
 import { desired, type FleetSpec, NODES } from "../generated-fleet.ts";
 import { applyUntilKnown, fleetWith, type History, history } from "../history.ts";
 import { expectNoRestartLost } from "../restarts.ts";

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { debianNode } from "../../../../src/adapters/memory/debian-node.ts";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
 import { textContent } from "../../../../src/model/text-content.ts";
 import { simulateOperation } from "../../../../src/shell/operations/index.ts";
+import { debianNode } from "../../../../src/simulation/adapters/debian-node.ts";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
 import type { MemoryNode } from "../../../../src/simulation/memory-node.ts";
 import { repositoryPackage } from "../../../../src/simulation/packages/package-repository.ts";

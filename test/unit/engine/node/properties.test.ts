@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { portrait } from "../../../support/adapters/memory/fixture.ts";
+import { portrait } from "../../../support/simulation/fixture.ts";
 import { desired, NODES } from "../generated-fleet.ts";
 import { applyUntilKnown, fleetWith, history } from "../history.ts";
 import { expectNoRestartLost } from "../restarts.ts";

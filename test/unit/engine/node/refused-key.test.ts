@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
-import { MemoryTransport } from "../../../../src/adapters/memory/memory-transport.ts";
 import { runAudit } from "../../../../src/features/audit/audit.ts";
 import { runApply } from "../../../../src/features/rollouts/apply/apply.ts";
 import { runReconcile } from "../../../../src/features/rollouts/reconcile/reconcile.ts";
 import type { CommandResult } from "../../../../src/output/result.ts";
+import { MemoryTransport } from "../../../../src/simulation/adapters/memory-transport.ts";
 import { WHOLE_FLEET } from "../../../../src/workspace/selectors.ts";
 import { settled } from "../../../invariants/laws/search.ts";
 import { fleetOf } from "../../../invariants/laws/world/declared.ts";

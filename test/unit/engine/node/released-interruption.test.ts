@@ -1,18 +1,18 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { debianNode } from "../../../../src/adapters/memory/debian-node.ts";
+import type { DesiredState } from "../../../../src/desired/desired-state.ts";
+import type { NodeOperation, Step } from "../../../../src/model/node/node-operation.ts";
+import { debianNode } from "../../../../src/simulation/adapters/debian-node.ts";
 import {
   ControllerKilled,
   type Fault,
   faultBoundariesOf,
   type OrphanedRunFate,
-} from "../../../../src/adapters/memory/faults.ts";
-import { MemoryTransport } from "../../../../src/adapters/memory/memory-transport.ts";
-import type { DesiredState } from "../../../../src/desired/desired-state.ts";
-import type { NodeOperation, Step } from "../../../../src/model/node/node-operation.ts";
+} from "../../../../src/simulation/adapters/faults.ts";
+import { MemoryTransport } from "../../../../src/simulation/adapters/memory-transport.ts";
 import type { MemoryNode } from "../../../../src/simulation/memory-node.ts";
 import { copyOf } from "../../../invariants/laws/world/machines.ts";
-import { portrait, REPOSITORY } from "../../../support/adapters/memory/fixture.ts";
+import { portrait, REPOSITORY } from "../../../support/simulation/fixture.ts";
 import { PROPERTY_RUNS, run, runOver } from "../run-in-memory.ts";
 import { APP, NODE, smallFleet } from "../small-fleet.ts";
 

@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
-import { debianNode } from "../../../../src/adapters/memory/debian-node.ts";
-import { MemoryTransport } from "../../../../src/adapters/memory/memory-transport.ts";
 import type { DesiredState } from "../../../../src/desired/desired-state.ts";
 import { nodeWork } from "../../../../src/engine/node/node-work.ts";
 import type { DriftItem } from "../../../../src/model/node/drift-item.ts";
+import { debianNode } from "../../../../src/simulation/adapters/debian-node.ts";
+import { MemoryTransport } from "../../../../src/simulation/adapters/memory-transport.ts";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
 import type { MemoryNode } from "../../../../src/simulation/memory-node.ts";
-import { portrait, REPOSITORY } from "../../../support/adapters/memory/fixture.ts";
 import { givenSecrets } from "../../../support/engine/given-secrets.ts";
 import { applyWorks } from "../../../support/engine/run/apply-works.ts";
+import { portrait, REPOSITORY } from "../../../support/simulation/fixture.ts";
 import { type Ran, run, runContext } from "../run-in-memory.ts";
 import { APP, NODE, smallFleet, UNIT_FILE } from "../small-fleet.ts";
 

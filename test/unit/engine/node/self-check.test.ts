@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from "vitest";
-import { MemoryTransport } from "../../../../src/adapters/memory/memory-transport.ts";
+import { MemoryTransport } from "../../../../src/simulation/adapters/memory-transport.ts";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
 import { fleetFile, nodeFile } from "../../../support/units/upgrade-desk.ts";
 import { FleetDesk } from "../../../support/workspace/fleet-desk.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { ControllerKilled } from "../../../../src/adapters/memory/faults.ts";
 import { contentText } from "../../../../src/model/text-content.ts";
+import { ControllerKilled } from "../../../../src/simulation/adapters/faults.ts";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
 import { flat } from "../../../support/units/upgrade-desk.ts";
 import { FleetDesk } from "../../../support/workspace/fleet-desk.ts";

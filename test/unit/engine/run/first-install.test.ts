@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import { debianNode } from "../../../../src/adapters/memory/debian-node.ts";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
 import { contentText } from "../../../../src/model/text-content.ts";
 import { currentPlan, unitStatus } from "../../../../src/plan/fleet/unit-status.ts";
+import { debianNode } from "../../../../src/simulation/adapters/debian-node.ts";
 import { textFiles } from "../../../support/desired/text-files.ts";
 import { FleetDesk, fleetFiles } from "../../../support/workspace/fleet-desk.ts";
 import { desiredFleet, file, killed, World } from "./reconcile-world.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { Fault } from "../../../../src/adapters/memory/faults.ts";
+import type { Fault } from "../../../../src/simulation/adapters/faults.ts";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
 import type { MemoryNode } from "../../../../src/simulation/memory-node.ts";
 import { desiredFleet, file, World } from "./reconcile-world.ts";

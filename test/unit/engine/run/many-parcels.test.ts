@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { ControllerKilled } from "../../../../src/adapters/memory/faults.ts";
+import { ControllerKilled } from "../../../../src/simulation/adapters/faults.ts";
 import { FleetDesk } from "../../../support/workspace/fleet-desk.ts";
 
 const NODES = ["n1", "n2"];

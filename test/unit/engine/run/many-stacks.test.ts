@@ -1,6 +1,6 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: Compose has the same syntax for its variables
 import { describe, expect, it } from "vitest";
-import { debianNode } from "../../../../src/adapters/memory/debian-node.ts";
+import { debianNode } from "../../../../src/simulation/adapters/debian-node.ts";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
 import { disownStack } from "../../../../src/simulation/stacks/disown-stack.ts";
 import { simulatedImageId } from "../../../../src/simulation/stacks/memory-engine.ts";

@@ -1,9 +1,3 @@
-import { debianNode } from "../../../../src/adapters/memory/debian-node.ts";
-import { ControllerKilled, type Fault } from "../../../../src/adapters/memory/faults.ts";
-import { MemoryTransport } from "../../../../src/adapters/memory/memory-transport.ts";
-import { MemoryRefs, withCommit } from "../../../../src/adapters/memory/observed/memory-refs.ts";
-import { MemoryStore } from "../../../../src/adapters/memory/observed/memory-store.ts";
-import type { StoreFault } from "../../../../src/adapters/memory/observed/store-faults.ts";
 import type { DesiredState } from "../../../../src/desired/desired-state.ts";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
 import type { RunContext } from "../../../../src/engine/node/run-context.ts";
@@ -24,11 +18,17 @@ import { foldRollout } from "../../../../src/plan/rollout/fold-rollout.ts";
 import type { Rollout } from "../../../../src/plan/rollout/rollout.ts";
 import type { HeldLock } from "../../../../src/ports/observed-store.ts";
 import type { Transport } from "../../../../src/ports/transport.ts";
+import { debianNode } from "../../../../src/simulation/adapters/debian-node.ts";
+import { ControllerKilled, type Fault } from "../../../../src/simulation/adapters/faults.ts";
+import { MemoryTransport } from "../../../../src/simulation/adapters/memory-transport.ts";
+import { MemoryRefs, withCommit } from "../../../../src/simulation/adapters/observed/memory-refs.ts";
+import { MemoryStore } from "../../../../src/simulation/adapters/observed/memory-store.ts";
+import type { StoreFault } from "../../../../src/simulation/adapters/observed/store-faults.ts";
 import type { MemoryNode } from "../../../../src/simulation/memory-node.ts";
-import { REPOSITORY } from "../../../support/adapters/memory/fixture.ts";
-import { inOneProcess } from "../../../support/adapters/memory/one-process.ts";
 import { textFiles } from "../../../support/desired/text-files.ts";
 import { givenSecrets } from "../../../support/engine/given-secrets.ts";
+import { REPOSITORY } from "../../../support/simulation/fixture.ts";
+import { inOneProcess } from "../../../support/simulation/one-process.ts";
 
 export interface FleetText {
   /** Further files of the repository. */

@@ -1,6 +1,6 @@
 import { expect } from "vitest";
-import { debianNode } from "../../../../src/adapters/memory/debian-node.ts";
 import { contentText } from "../../../../src/model/text-content.ts";
+import { debianNode } from "../../../../src/simulation/adapters/debian-node.ts";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
 import { repositoryPackage } from "../../../../src/simulation/packages/package-repository.ts";
 import { unplanned } from "../../../invariants/laws/foresight.ts";

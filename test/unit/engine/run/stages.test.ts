@@ -1,11 +1,11 @@
 import { expect, it } from "vitest";
-import { MemoryStore } from "../../../../src/adapters/memory/observed/memory-store.ts";
 import { renderSimulation } from "../../../../src/features/plans/terminal/render-simulation.ts";
 import { promoteStage } from "../../../../src/features/rollouts/signals/promote.ts";
 import { PLAIN } from "../../../../src/output/text/colour.ts";
 import { findEscalations } from "../../../../src/plan/document/escalation.ts";
 import { boardOf } from "../../../../src/plan/fleet/board.ts";
 import { currentPlan, unitStatus } from "../../../../src/plan/fleet/unit-status.ts";
+import { MemoryStore } from "../../../../src/simulation/adapters/observed/memory-store.ts";
 import { NEXT, reviewed, SETTLED } from "../../../invariants/promises/planned.ts";
 import { withHints } from "../../../support/with-hints.ts";
 import { desiredFleet, file, World } from "./reconcile-world.ts";

@@ -1,8 +1,8 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { Fault } from "../../../../src/adapters/memory/faults.ts";
+import type { Fault } from "../../../../src/simulation/adapters/faults.ts";
 import type { MemoryNode } from "../../../../src/simulation/memory-node.ts";
-import { portrait } from "../../../support/adapters/memory/fixture.ts";
+import { portrait } from "../../../support/simulation/fixture.ts";
 import { desired, fleetSpec, NODES } from "../generated-fleet.ts";
 import { applyUntilKnown, fleetWith, history } from "../history.ts";
 import { expectNoRestartLost } from "../restarts.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { debianNode } from "../../../../src/adapters/memory/debian-node.ts";
 import { sha256Hex } from "../../../../src/kit/digest.ts";
 import { contentText } from "../../../../src/model/text-content.ts";
+import { debianNode } from "../../../../src/simulation/adapters/debian-node.ts";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
 import { encrypted } from "../../../invariants/bad-days/site.ts";
 import { failsOn } from "../../../support/github/team/shop.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { snapshotBranch } from "../../../../src/adapters/memory/observed/memory-refs.ts";
 import { readObservedState } from "../../../../src/observed/read-observed-state.ts";
 import { NO_FILES } from "../../../../src/ports/no-files.ts";
+import { snapshotBranch } from "../../../../src/simulation/adapters/observed/memory-refs.ts";
 import { file, Staged } from "./staged-fleet.ts";
 
 const MINUTE = 60_000;

@@ -1,10 +1,10 @@
 import { expect, it } from "vitest";
-import { MemoryTransport } from "../../../../src/adapters/memory/memory-transport.ts";
 import type { WaveShardSet } from "../../../../src/engine/shards/sharded-wave.ts";
 import { packAsJson, unpackFromJson } from "../../../../src/features/github/plan/packed.ts";
 import { runShard } from "../../../../src/features/github/shards/shard.ts";
 import { writeShardInputs } from "../../../../src/features/github/shards/shard-files.ts";
 import { NO_FILES } from "../../../../src/ports/no-files.ts";
+import { MemoryTransport } from "../../../../src/simulation/adapters/memory-transport.ts";
 import { desiredFleet, file, World } from "../run/reconcile-world.ts";
 
 const NAMES = ["n1", "n2", "n3", "n4"];

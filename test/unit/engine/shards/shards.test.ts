@@ -1,7 +1,5 @@
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { gitRepository } from "../../../../src/adapters/git/git-repository.ts";
-import { MemoryTransport } from "../../../../src/adapters/memory/memory-transport.ts";
-import { MemoryStore } from "../../../../src/adapters/memory/observed/memory-store.ts";
 import type { DesiredState } from "../../../../src/desired/desired-state.ts";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
 import { reconcile } from "../../../../src/engine/run/reconcile.ts";
@@ -20,10 +18,12 @@ import { applyShard } from "../../../../src/features/github/shards/apply-shard.t
 import { sha256Hex } from "../../../../src/kit/digest.ts";
 import { type ShardSubmission, shardSubmissionSchema } from "../../../../src/model/observed/shard-submission.ts";
 import { EMPTY_OBSERVED_STATE } from "../../../../src/observed/observed-state.ts";
+import { MemoryTransport } from "../../../../src/simulation/adapters/memory-transport.ts";
+import { MemoryStore } from "../../../../src/simulation/adapters/observed/memory-store.ts";
 import type { UnitTarget } from "../../../../src/units/contract.ts";
 import { assignmentsOf, unitsOf } from "../../../../src/units/index.ts";
-import { portrait } from "../../../support/adapters/memory/fixture.ts";
 import { node, textFiles } from "../../../support/desired/text-files.ts";
+import { portrait } from "../../../support/simulation/fixture.ts";
 import { parcelFiles } from "../../../support/units/parcel-files.ts";
 import { desiredFleet, file, type RunSettings, World } from "../run/reconcile-world.ts";
 

@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { ControllerKilled } from "../../../../src/adapters/memory/faults.ts";
-import { MemoryTransport } from "../../../../src/adapters/memory/memory-transport.ts";
+import { ControllerKilled } from "../../../../src/simulation/adapters/faults.ts";
+import { MemoryTransport } from "../../../../src/simulation/adapters/memory-transport.ts";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
 import { advanceTime } from "../../../../src/simulation/passing-time.ts";
 import { restartUnit, startUnit, stopUnit } from "../../../../src/simulation/units/unit-operations.ts";

@@ -1,11 +1,11 @@
 import { expect, it } from "vitest";
-import { faultBoundariesOf, type OrphanedRunFate } from "../../../../src/adapters/memory/faults.ts";
 import { PLAIN } from "../../../../src/output/text/colour.ts";
+import { faultBoundariesOf, type OrphanedRunFate } from "../../../../src/simulation/adapters/faults.ts";
 import { settled } from "../../../invariants/laws/search.ts";
 import { fleetOf } from "../../../invariants/laws/world/declared.ts";
 import { editRole } from "../../../invariants/laws/world/merges.ts";
 import type { World } from "../../../invariants/laws/world/world.ts";
-import { portrait } from "../../../support/adapters/memory/fixture.ts";
+import { portrait } from "../../../support/simulation/fixture.ts";
 
 /** Counts the rollback snapshots on a node while the next node is changed, and after the run. */
 async function leftOf(fleet: string): Promise<readonly (number | undefined)[]> {

@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { snapshotBranch } from "../../../../src/adapters/memory/observed/memory-refs.ts";
-import { MemoryStore } from "../../../../src/adapters/memory/observed/memory-store.ts";
-import type { StoreFault } from "../../../../src/adapters/memory/observed/store-faults.ts";
 import { runAudit } from "../../../../src/features/audit/audit.ts";
 import { HEARTBEATS_FILE, liveReportPath, nodeStatePath } from "../../../../src/model/observed/observed-layout.ts";
 import { readObservedState } from "../../../../src/observed/read-observed-state.ts";
 import { PLAIN } from "../../../../src/output/text/colour.ts";
 import { NO_FILES } from "../../../../src/ports/no-files.ts";
+import { snapshotBranch } from "../../../../src/simulation/adapters/observed/memory-refs.ts";
+import { MemoryStore } from "../../../../src/simulation/adapters/observed/memory-store.ts";
+import type { StoreFault } from "../../../../src/simulation/adapters/observed/store-faults.ts";
 import { WHOLE_FLEET } from "../../../../src/workspace/selectors.ts";
 import { BY_HAND } from "../../../invariants/laws/honesty.ts";
 import { settled } from "../../../invariants/laws/search.ts";

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from "vitest";
-import { MemoryTransport } from "../../../../src/adapters/memory/memory-transport.ts";
+import { MemoryTransport } from "../../../../src/simulation/adapters/memory-transport.ts";
 import { MigratingFleet } from "../../../invariants/data-days/migrating-fleet.ts";
 
 it("checks a node with 20 backed-up stacks in one request", async () => {

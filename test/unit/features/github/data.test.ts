@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { debianNode } from "../../../../src/adapters/memory/debian-node.ts";
+import { debianNode } from "../../../../src/simulation/adapters/debian-node.ts";
 import { all, PRODUCTION, shop } from "../../../support/github/team/shop.ts";
 import type { Team } from "../../../support/github/team/team.ts";
 

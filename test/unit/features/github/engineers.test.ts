@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
-import { ControllerKilled } from "../../../../src/adapters/memory/faults.ts";
+import { ControllerKilled } from "../../../../src/simulation/adapters/faults.ts";
 import {
   all,
   failsOn,

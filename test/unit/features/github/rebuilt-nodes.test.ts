@@ -1,6 +1,6 @@
 // A new machine gets its stage's version first, so a promotion brings it only what the whole stage lacks.
 import { describe, expect, it } from "vitest";
-import { debianNode } from "../../../../src/adapters/memory/debian-node.ts";
+import { debianNode } from "../../../../src/simulation/adapters/debian-node.ts";
 import { all, node, PRODUCTION, ROLES, role, STAGING, shop, valuesOn } from "../../../support/github/team/shop.ts";
 
 const DROP = "  - { type: command, id: drop, run: dropdb old, creates: /var/lib/dropped }\n";

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { ControllerKilled } from "../../../../src/adapters/memory/faults.ts";
 import { REBOOT_ACTION } from "../../../../src/features/restarts/reboot-action.ts";
 import { restartAction } from "../../../../src/features/restarts/restart-action.ts";
 import { branchFormat } from "../../../../src/model/observed/format-guard.ts";
 import { contentText } from "../../../../src/model/text-content.ts";
+import { ControllerKilled } from "../../../../src/simulation/adapters/faults.ts";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
 import { FleetDesk } from "../../../support/workspace/fleet-desk.ts";
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { MemoryStore } from "../../../../src/adapters/memory/observed/memory-store.ts";
+import { MemoryStore } from "../../../../src/simulation/adapters/observed/memory-store.ts";
 import { file, Staged } from "../../engine/run/staged-fleet.ts";
 
 const WEB = "role:web";

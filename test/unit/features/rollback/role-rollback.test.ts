@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { ControllerKilled } from "../../../../src/adapters/memory/faults.ts";
-import { snapshotBranch } from "../../../../src/adapters/memory/observed/memory-refs.ts";
 import { expiredRollouts } from "../../../../src/features/rollouts/history/retention.ts";
 import { sha256Hex } from "../../../../src/kit/digest.ts";
 import { readObservedState } from "../../../../src/observed/read-observed-state.ts";
 import { NO_FILES } from "../../../../src/ports/no-files.ts";
+import { ControllerKilled } from "../../../../src/simulation/adapters/faults.ts";
+import { snapshotBranch } from "../../../../src/simulation/adapters/observed/memory-refs.ts";
 import { failsOn } from "../../../support/github/team/shop.ts";
 import { file, Staged } from "../../engine/run/staged-fleet.ts";
 

@@ -1,9 +1,9 @@
 // An unmerged release has migrated the data, and main then changes only a setting.
 import { expect, it } from "vitest";
-import { MemoryTransport } from "../../../../src/adapters/memory/memory-transport.ts";
 import { packAsJson, unpackFromJson } from "../../../../src/features/github/plan/packed.ts";
 import { applyShard } from "../../../../src/features/github/shards/apply-shard.ts";
 import { parseShardResult } from "../../../../src/features/github/shards/shard-files.ts";
+import { MemoryTransport } from "../../../../src/simulation/adapters/memory-transport.ts";
 import { newMachine } from "../../../invariants/record-days/shop.ts";
 import { givenSecrets } from "../../../support/engine/given-secrets.ts";
 import type { FleetDesk } from "../../../support/workspace/fleet-desk.ts";

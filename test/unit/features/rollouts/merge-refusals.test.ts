@@ -1,6 +1,4 @@
 import { describe, expect, it } from "vitest";
-import { withCommit } from "../../../../src/adapters/memory/observed/memory-refs.ts";
-import { MemoryStore } from "../../../../src/adapters/memory/observed/memory-store.ts";
 import { runApply } from "../../../../src/features/rollouts/apply/apply.ts";
 import { runReconcile } from "../../../../src/features/rollouts/reconcile/reconcile.ts";
 import type { ReconcileOptions } from "../../../../src/features/rollouts/reconcile/reconcile-options.ts";
@@ -8,6 +6,8 @@ import { FLEET_STATE_FILE, nodeStatePath } from "../../../../src/model/observed/
 import type { CommandResult } from "../../../../src/output/result.ts";
 import { PLAIN } from "../../../../src/output/text/colour.ts";
 import type { Repository } from "../../../../src/ports/repository.ts";
+import { withCommit } from "../../../../src/simulation/adapters/observed/memory-refs.ts";
+import { MemoryStore } from "../../../../src/simulation/adapters/observed/memory-store.ts";
 import { WHOLE_FLEET } from "../../../../src/workspace/selectors.ts";
 import { settled } from "../../../invariants/laws/search.ts";
 import { fleetOf, textsOf } from "../../../invariants/laws/world/declared.ts";

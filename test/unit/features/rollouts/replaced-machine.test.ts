@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { debianNode } from "../../../../src/adapters/memory/debian-node.ts";
+import { debianNode } from "../../../../src/simulation/adapters/debian-node.ts";
 import { ShopFleet } from "../../../invariants/data-days/shop-fleet.ts";
 import { FleetDesk } from "../../../support/workspace/fleet-desk.ts";
 

@@ -1,6 +1,3 @@
-import { MemoryRefs } from "../../../../src/adapters/memory/observed/memory-refs.ts";
-import { MemoryStore } from "../../../../src/adapters/memory/observed/memory-store.ts";
-import type { StoreFault } from "../../../../src/adapters/memory/observed/store-faults.ts";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
 import type { OperatorSignal } from "../../../../src/features/rollouts/signals/rollout-signal.ts";
 import type { RolloutPorts } from "../../../../src/features/rollouts/status/rollout-view.ts";
@@ -10,6 +7,9 @@ import { readSegments } from "../../../../src/observed/read-segments.ts";
 import type { CommandResult } from "../../../../src/output/result.ts";
 import { PLAIN } from "../../../../src/output/text/colour.ts";
 import type { ObservedFiles } from "../../../../src/ports/observed-store.ts";
+import { MemoryRefs } from "../../../../src/simulation/adapters/observed/memory-refs.ts";
+import { MemoryStore } from "../../../../src/simulation/adapters/observed/memory-store.ts";
+import type { StoreFault } from "../../../../src/simulation/adapters/observed/store-faults.ts";
 import { roleNodeDigest } from "../../../../src/units/node-digest.ts";
 import { textFiles } from "../../../support/desired/text-files.ts";
 import { begin, created, fail, unplaced, wave } from "../../../support/plan/rollout/rollout-log.ts";

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import type { StoreFault } from "../../../../src/adapters/memory/observed/store-faults.ts";
 import { type OperatorSignal, runRolloutSignal } from "../../../../src/features/rollouts/signals/rollout-signal.ts";
 import { runRolloutStatus } from "../../../../src/features/rollouts/status/rollout-read.ts";
 import type { NewRolloutEvent, RolloutEventBody } from "../../../../src/model/observed/rollout-event.ts";
 import { appendEvents } from "../../../../src/observed/append-events.ts";
+import type { StoreFault } from "../../../../src/simulation/adapters/observed/store-faults.ts";
 import { begin, signal, succeed, unplaced, wave } from "../../../support/plan/rollout/rollout-log.ts";
 import {
   CURRENT,

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { debianNode } from "../../../../src/adapters/memory/debian-node.ts";
 import { runImportAnsible } from "../../../../src/features/ansible-import/import-ansible.ts";
 import { readAnsibleList } from "../../../../src/features/ansible-import/inventory/ansible-list.ts";
 import { runNodeAdd } from "../../../../src/features/roster/nodes/node-edit.ts";
 import { runNodeSync } from "../../../../src/features/roster/sync/sync-nodes.ts";
 import { readPublicKey } from "../../../../src/kit/ssh/public-key.ts";
+import { debianNode } from "../../../../src/simulation/adapters/debian-node.ts";
 import { role } from "../../../support/desired/text-files.ts";
 import { FleetDesk } from "../../../support/workspace/fleet-desk.ts";
 import { MemoryTree, shown } from "../../../support/workspace/memory-editor.ts";

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { debianNode } from "../../../../src/adapters/memory/debian-node.ts";
 import { backupAction } from "../../../../src/features/backups/backup-action.ts";
 import { PLAIN } from "../../../../src/output/text/colour.ts";
+import { debianNode } from "../../../../src/simulation/adapters/debian-node.ts";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
 import { simulatedImageId } from "../../../../src/simulation/stacks/memory-engine.ts";
 import { REGISTRY } from "../../../slow/compose/support/registry.ts";

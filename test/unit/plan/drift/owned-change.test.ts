@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { debianNode } from "../../../../src/adapters/memory/debian-node.ts";
+import { debianNode } from "../../../../src/simulation/adapters/debian-node.ts";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
 import type { MemoryNode } from "../../../../src/simulation/memory-node.ts";
 import { unpackSimulatedPackage } from "../../../../src/simulation/packages/packages.ts";
-import { REPOSITORY } from "../../../support/adapters/memory/fixture.ts";
+import { REPOSITORY } from "../../../support/simulation/fixture.ts";
 import { run } from "../../engine/run-in-memory.ts";
 import { NODE, smallFleet } from "../../engine/small-fleet.ts";
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { debianNode } from "../../../../src/adapters/memory/debian-node.ts";
+import { debianNode } from "../../../../src/simulation/adapters/debian-node.ts";
 import { putDirectories, putFile } from "../../../../src/simulation/files/file-operations.ts";
 import { run } from "../../engine/run-in-memory.ts";
 import { NODE, smallFleet } from "../../engine/small-fleet.ts";

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { debianNode } from "../../../../src/adapters/memory/debian-node.ts";
-import { snapshotBranch } from "../../../../src/adapters/memory/observed/memory-refs.ts";
 import { expiredRollouts } from "../../../../src/features/rollouts/history/retention.ts";
 import { readObservedState } from "../../../../src/observed/read-observed-state.ts";
 import { KEPT_ROUNDS } from "../../../../src/plan/rounds/due-rounds.ts";
+import { debianNode } from "../../../../src/simulation/adapters/debian-node.ts";
+import { snapshotBranch } from "../../../../src/simulation/adapters/observed/memory-refs.ts";
 import { APPLY, BACKUP, RecurringDesk, recurringFiles } from "../../../support/units/recurring-desk.ts";
 
 const ALL = ["n1", "n2", "n3"];

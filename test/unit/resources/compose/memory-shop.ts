@@ -1,10 +1,10 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: Compose has the same syntax for its variables
 import { expect } from "vitest";
-import { memorySimulator } from "../../../../src/adapters/memory/simulator.ts";
 import type { DesiredState } from "../../../../src/desired/desired-state.ts";
 import { indexDesiredState } from "../../../../src/features/plans/predict/known-state.ts";
 import { predictNodes } from "../../../../src/features/plans/predict/predict.ts";
 import type { ObservedState } from "../../../../src/observed/observed-state.ts";
+import { memorySimulator } from "../../../../src/simulation/adapters/simulator.ts";
 import { simulatedImageId } from "../../../../src/simulation/stacks/memory-engine.ts";
 import { World } from "../../engine/run/reconcile-world.ts";
 import { PASSWORD, type StackText, service, stackFleet } from "./stack-fleet.ts";

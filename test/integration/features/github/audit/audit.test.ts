@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { MemoryStore } from "../../../../../src/adapters/memory/observed/memory-store.ts";
-import type { StoreFault } from "../../../../../src/adapters/memory/observed/store-faults.ts";
 import { runCiAudit } from "../../../../../src/features/github/audit/audit.ts";
 import { AUDIT_ISSUE_MARKER } from "../../../../../src/features/github/audit/audit-issue.ts";
 import { PLAIN } from "../../../../../src/output/text/colour.ts";
 import type { Forge } from "../../../../../src/ports/forge.ts";
+import { MemoryStore } from "../../../../../src/simulation/adapters/observed/memory-store.ts";
+import type { StoreFault } from "../../../../../src/simulation/adapters/observed/store-faults.ts";
 import { settled } from "../../../../invariants/laws/search.ts";
 import { fleetOf } from "../../../../invariants/laws/world/declared.ts";
 import { editRole, revertRole } from "../../../../invariants/laws/world/merges.ts";

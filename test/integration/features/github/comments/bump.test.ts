@@ -1,12 +1,12 @@
 import { expect, it } from "vitest";
 import { branchEditor } from "../../../../../src/adapters/git/branch-editor.ts";
 import { gitHistory } from "../../../../../src/adapters/git/git-history.ts";
-import { MemoryRefs } from "../../../../../src/adapters/memory/observed/memory-refs.ts";
-import { MemoryStore } from "../../../../../src/adapters/memory/observed/memory-store.ts";
 import { remoteCommits } from "../../../../../src/adapters/observed/remote-commits.ts";
 import { UNSIGNED } from "../../../../../src/adapters/observed/signed-branches.ts";
 import { openFleetRepository } from "../../../../../src/cli/fleet-repository.ts";
 import { bumpPullRequest } from "../../../../../src/features/github/comments/bump.ts";
+import { MemoryRefs } from "../../../../../src/simulation/adapters/observed/memory-refs.ts";
+import { MemoryStore } from "../../../../../src/simulation/adapters/observed/memory-store.ts";
 import { clone } from "../../../../support/git-remote/bare-remote.ts";
 import { closeServers } from "../../../../support/github/forge-fixture.ts";
 import { WrittenRun } from "../../../../support/github/written-run.ts";

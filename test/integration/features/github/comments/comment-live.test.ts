@@ -1,7 +1,4 @@
 import { describe, expect, it } from "vitest";
-import { MemoryRefs } from "../../../../../src/adapters/memory/observed/memory-refs.ts";
-import { MemoryStore } from "../../../../../src/adapters/memory/observed/memory-store.ts";
-import { memorySimulator } from "../../../../../src/adapters/memory/simulator.ts";
 import { parcelVerifier } from "../../../../../src/adapters/signatures/verify-signature.ts";
 import { runCiLiveComment } from "../../../../../src/features/github/comments/comment-live.ts";
 import { planMarkLines } from "../../../../../src/features/plans/comment/plan-mark.ts";
@@ -9,6 +6,9 @@ import { readWorkflowEvent } from "../../../../../src/model/github/workflow-even
 import type { NodeTarget } from "../../../../../src/model/node/node.ts";
 import type { NodeQueries } from "../../../../../src/model/node/node-query.ts";
 import type { Transport } from "../../../../../src/ports/transport.ts";
+import { MemoryRefs } from "../../../../../src/simulation/adapters/observed/memory-refs.ts";
+import { MemoryStore } from "../../../../../src/simulation/adapters/observed/memory-store.ts";
+import { memorySimulator } from "../../../../../src/simulation/adapters/simulator.ts";
 import { textFiles } from "../../../../support/desired/text-files.ts";
 import { closeServers, trial } from "../../../../support/github/forge-fixture.ts";
 import { WrittenRun } from "../../../../support/github/written-run.ts";

@@ -1,7 +1,4 @@
 import { describe, expect, it } from "vitest";
-import { MemoryRefs } from "../../../../../src/adapters/memory/observed/memory-refs.ts";
-import { MemoryStore } from "../../../../../src/adapters/memory/observed/memory-store.ts";
-import { memorySimulator } from "../../../../../src/adapters/memory/simulator.ts";
 import { parcelVerifier } from "../../../../../src/adapters/signatures/verify-signature.ts";
 import { loadDesired } from "../../../../../src/desired/load-desired.ts";
 import { runCiComment } from "../../../../../src/features/github/comments/comment.ts";
@@ -13,6 +10,9 @@ import { contentText } from "../../../../../src/model/text-content.ts";
 import { appendEvents } from "../../../../../src/observed/append-events.ts";
 import { PLAIN } from "../../../../../src/output/text/colour.ts";
 import type { ObservedFiles } from "../../../../../src/ports/observed-store.ts";
+import { MemoryRefs } from "../../../../../src/simulation/adapters/observed/memory-refs.ts";
+import { MemoryStore } from "../../../../../src/simulation/adapters/observed/memory-store.ts";
+import { memorySimulator } from "../../../../../src/simulation/adapters/simulator.ts";
 import { textFiles } from "../../../../support/desired/text-files.ts";
 import { closeServers, trial } from "../../../../support/github/forge-fixture.ts";
 import { WrittenRun } from "../../../../support/github/written-run.ts";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { debianNode } from "../../../../../src/adapters/memory/debian-node.ts";
+import { debianNode } from "../../../../../src/simulation/adapters/debian-node.ts";
 import { closeServers } from "../../../../support/github/forge-fixture.ts";
 import { APPLY, BACKUP, recurringFiles } from "../../../../support/units/recurring-desk.ts";
 import { fleet, MergeTrial, node, role, site } from "./merge-trial.ts";

@@ -1,5 +1,4 @@
 import { gitHistory } from "../../../../../src/adapters/git/git-history.ts";
-import { memorySimulator } from "../../../../../src/adapters/memory/simulator.ts";
 import { gitObservedStore } from "../../../../../src/adapters/observed/git-store.ts";
 import { remoteCommits } from "../../../../../src/adapters/observed/remote-commits.ts";
 import { UNSIGNED } from "../../../../../src/adapters/observed/signed-branches.ts";
@@ -12,6 +11,7 @@ import {
 } from "../../../../../src/features/github/plan/pull-request.ts";
 import { readWorkflowEvent } from "../../../../../src/model/github/workflow-event.ts";
 import { PLAIN } from "../../../../../src/output/text/colour.ts";
+import { memorySimulator } from "../../../../../src/simulation/adapters/simulator.ts";
 import { type BareRemote, bareRemote, emptyDirectory } from "../../../../support/git-remote/bare-remote.ts";
 import { gitEach } from "../../../../support/git-remote/git-in.ts";
 import { type Files, pushedCommits } from "../../../../support/git-remote/pushed-commits.ts";

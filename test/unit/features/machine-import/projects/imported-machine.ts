@@ -1,6 +1,4 @@
 import { parse } from "yaml";
-import { debianNode } from "../../../../../src/adapters/memory/debian-node.ts";
-import { MemoryTransport } from "../../../../../src/adapters/memory/memory-transport.ts";
 import type { RunContext } from "../../../../../src/engine/node/run-context.ts";
 import {
   type ImportedMachine,
@@ -14,6 +12,8 @@ import { type ProbeQuery, probeKey } from "../../../../../src/model/node/probe.t
 import { managedSecret, secretFile } from "../../../../../src/model/secret/managed-secret.ts";
 import { PLAIN } from "../../../../../src/output/text/colour.ts";
 import { type Dotenv, evaluateDotenv, parseDotenv } from "../../../../../src/resources/compose/project/dotenv.ts";
+import { debianNode } from "../../../../../src/simulation/adapters/debian-node.ts";
+import { MemoryTransport } from "../../../../../src/simulation/adapters/memory-transport.ts";
 import { putLink } from "../../../../../src/simulation/files/file-operations.ts";
 import { repositoryPackage } from "../../../../../src/simulation/packages/package-repository.ts";
 import { repositoryFiles } from "../../../../support/desired/repository-files.ts";

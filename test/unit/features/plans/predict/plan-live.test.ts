@@ -1,13 +1,13 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { type MemoryFleet, MemoryTransport } from "../../../../../src/adapters/memory/memory-transport.ts";
-import { memorySimulator } from "../../../../../src/adapters/memory/simulator.ts";
 import { parcelVerifier } from "../../../../../src/adapters/signatures/verify-signature.ts";
 import type { DesiredState } from "../../../../../src/desired/desired-state.ts";
 import { indexDesiredState } from "../../../../../src/features/plans/predict/known-state.ts";
 import { type PlanItems, planItems } from "../../../../../src/features/plans/predict/plan-items.ts";
 import { SIMULATED_SECRETS } from "../../../../../src/features/plans/predict/simulated-run.ts";
 import { isOverwriting } from "../../../../../src/plan/document/planned-item.ts";
+import { type MemoryFleet, MemoryTransport } from "../../../../../src/simulation/adapters/memory-transport.ts";
+import { memorySimulator } from "../../../../../src/simulation/adapters/simulator.ts";
 import { putFile } from "../../../../../src/simulation/files/file-operations.ts";
 import { provedRecord } from "../../../../support/features/plans/proved-record.ts";
 import { APP_FILES, desired, fleetSpec, newNode } from "../../../engine/generated-fleet.ts";

@@ -1,7 +1,5 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { MemoryTransport } from "../../../../../src/adapters/memory/memory-transport.ts";
-import { memorySimulator } from "../../../../../src/adapters/memory/simulator.ts";
 import type { DesiredState } from "../../../../../src/desired/desired-state.ts";
 import { nodeWork } from "../../../../../src/engine/node/node-work.ts";
 import { observeNode } from "../../../../../src/engine/node/observe-node.ts";
@@ -11,6 +9,8 @@ import { predictNodes } from "../../../../../src/features/plans/predict/predict.
 import type { NodePrediction } from "../../../../../src/features/plans/predict/prediction.ts";
 import { SIMULATED_SECRETS } from "../../../../../src/features/plans/predict/simulated-run.ts";
 import type { ObservedState } from "../../../../../src/observed/observed-state.ts";
+import { MemoryTransport } from "../../../../../src/simulation/adapters/memory-transport.ts";
+import { memorySimulator } from "../../../../../src/simulation/adapters/simulator.ts";
 import type { MemoryNode } from "../../../../../src/simulation/memory-node.ts";
 import { provedRecord } from "../../../../support/features/plans/proved-record.ts";
 import { desired, fleetSpec, newNode, tamper, tampering } from "../../../engine/generated-fleet.ts";

@@ -1,11 +1,11 @@
 import * as fc from "fast-check";
 import { expect, it, vi } from "vitest";
-import { memorySimulator } from "../../../../../src/adapters/memory/simulator.ts";
 import { loadDesired } from "../../../../../src/desired/load-desired.ts";
 import { indexDesiredState } from "../../../../../src/features/plans/predict/known-state.ts";
 import { predictNodes, wholeNodeInput } from "../../../../../src/features/plans/predict/predict.ts";
 import { predictNode } from "../../../../../src/features/plans/predict/predict-node.ts";
 import { RESOURCE_CATALOGUE } from "../../../../../src/resources/index.ts";
+import { memorySimulator } from "../../../../../src/simulation/adapters/simulator.ts";
 import { FLEET_WITH_SECRETS, textFiles } from "../../../../support/desired/text-files.ts";
 import { provedRecord } from "../../../../support/features/plans/proved-record.ts";
 import { examplesExcept } from "../../../../support/resources/documented-examples.ts";

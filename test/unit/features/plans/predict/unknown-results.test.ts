@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { memorySimulator } from "../../../../../src/adapters/memory/simulator.ts";
 import { loadDesired } from "../../../../../src/desired/load-desired.ts";
 import { indexDesiredState } from "../../../../../src/features/plans/predict/known-state.ts";
 import { predictNodes } from "../../../../../src/features/plans/predict/predict.ts";
+import { memorySimulator } from "../../../../../src/simulation/adapters/simulator.ts";
 import { textFiles } from "../../../../support/desired/text-files.ts";
 import { provedRecord } from "../../../../support/features/plans/proved-record.ts";
 

@@ -1,10 +1,10 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: Compose has the same syntax for its variables
 import { expect, it } from "vitest";
-import { MemoryTransport } from "../../../../../src/adapters/memory/memory-transport.ts";
 import { loadDesired } from "../../../../../src/desired/load-desired.ts";
 import { nodeWork } from "../../../../../src/engine/node/node-work.ts";
 import { observeNode } from "../../../../../src/engine/node/observe-node.ts";
 import { stackRecordPath } from "../../../../../src/model/node/stack-facts.ts";
+import { MemoryTransport } from "../../../../../src/simulation/adapters/memory-transport.ts";
 import { putFile } from "../../../../../src/simulation/files/file-operations.ts";
 import { recordLines } from "../../../../../src/simulation/stacks/read-stacks.ts";
 import { runContext } from "../../../engine/run-in-memory.ts";

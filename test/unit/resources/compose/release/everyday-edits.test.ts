@@ -1,9 +1,9 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: Compose has the same syntax for its variables
 import { describe, expect, it } from "vitest";
-import { MemoryTransport } from "../../../../../src/adapters/memory/memory-transport.ts";
 import { nodeWork } from "../../../../../src/engine/node/node-work.ts";
 import { observeNode } from "../../../../../src/engine/node/observe-node.ts";
 import { stackRecordPath } from "../../../../../src/model/node/stack-facts.ts";
+import { MemoryTransport } from "../../../../../src/simulation/adapters/memory-transport.ts";
 import { putFile } from "../../../../../src/simulation/files/file-operations.ts";
 import { simulatedImageId } from "../../../../../src/simulation/stacks/memory-engine.ts";
 import { recordLines } from "../../../../../src/simulation/stacks/read-stacks.ts";
