@@ -1,8 +1,8 @@
 import { parseJson } from "../kit/parse-json.ts";
 import { stableJson } from "../kit/stable-json.ts";
-import { FREEZE_FORMAT, type FreezeEvent, freezeEventSchema } from "../model/observed/freeze-event.ts";
+import { type FreezeEvent, freezeEventSchema } from "../model/observed/freeze-event.ts";
 import { FREEZES_FILE } from "../model/observed/observed-layout.ts";
-import { newerFormatReason } from "../model/observed/stored-format.ts";
+import { newerFormatReason, STORED_FORMAT } from "../model/observed/stored-format.ts";
 import type { ObservedFiles, ObservedWrites } from "../ports/observed-store.ts";
 import type { ObservedState } from "./observed-state.ts";
 import { describeSchemaError } from "./schema-fault.ts";
@@ -44,5 +44,5 @@ function readLine(line: string, number: number): FreezeEvent | Damage {
 export function appendFreezeEvent(files: ObservedFiles, event: FreezeEvent): ObservedWrites {
   const before = files.paths.includes(FREEZES_FILE) ? (files.read(FREEZES_FILE) ?? "") : "";
   const separator = before === "" || before.endsWith("\n") ? "" : "\n";
-  return new Map([[FREEZES_FILE, `${before}${separator}${stableJson({ ...event, v: FREEZE_FORMAT })}\n`]]);
+  return new Map([[FREEZES_FILE, `${before}${separator}${stableJson({ ...event, v: STORED_FORMAT })}\n`]]);
 }

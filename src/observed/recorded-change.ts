@@ -22,6 +22,7 @@ import {
 import { formatRepairLevel } from "../model/observed/repair-level.ts";
 import type { RolloutEvent } from "../model/observed/rollout-event.ts";
 import type { RunCommits } from "../model/observed/run-commits.ts";
+import { STORED_FORMAT } from "../model/observed/stored-format.ts";
 import { isActionUnit } from "../model/operator-action.ts";
 import type { ObservedFiles } from "../ports/observed-store.ts";
 import { mergedReport, type NewReport } from "./merge-report.ts";
@@ -195,7 +196,7 @@ function stateAfter(before: NodeState | undefined, change: Extract<RecordedChang
   const others = markers.filter(({ unit }) => unit !== marker.unit);
   return {
     ...before,
-    v: 1,
+    v: STORED_FORMAT,
     node,
     machine_id: machineId,
     markers: (isOver ? others : [...others, marker]).sort((a, b) => (a.unit < b.unit ? -1 : 1)),

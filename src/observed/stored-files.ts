@@ -3,7 +3,7 @@ import type { DataLedgerEntry } from "../model/observed/data-ledger.ts";
 import type { Heartbeat, NodeReport, NodeState, ReconciledRevision } from "../model/observed/node-record.ts";
 import { nodeOfFile } from "../model/observed/observed-layout.ts";
 import type { RolloutEvent } from "../model/observed/rollout-event.ts";
-import { formatNeededBy } from "../model/observed/stored-format.ts";
+import { STORED_FORMAT } from "../model/observed/stored-format.ts";
 import type { ObservedFiles } from "../ports/observed-store.ts";
 import { withoutCause } from "./failure-causes.ts";
 import { withoutRecordCopies } from "./record-copies.ts";
@@ -16,28 +16,26 @@ import { recordedItems } from "./recorded-items.ts";
 export function nodeStateText(known: NodeState): string {
   const state = withoutRecordCopies(known);
   const markers = [...state.markers].sort((a, b) => (a.unit < b.unit ? -1 : a.unit > b.unit ? 1 : 0));
-  return `${stableJson({ ...state, markers, v: formatNeededBy("state", state) }, 1)}\n`;
+  return `${stableJson({ ...state, markers, v: STORED_FORMAT }, 1)}\n`;
 }
 
 export function nodeReportText(report: NodeReport): string {
-  return `${stableJson({ ...report, items: recordedItems(report.items), v: formatNeededBy("report", report) }, 1)}\n`;
+  return `${stableJson({ ...report, items: recordedItems(report.items), v: STORED_FORMAT }, 1)}\n`;
 }
 
 /** Serializes the heartbeats with one line per node. */
 export function heartbeatsText(heartbeats: ReadonlyMap<string, Heartbeat>): string {
   const nodes = [...heartbeats].sort(([a], [b]) => (a < b ? -1 : 1));
   const lines = nodes.map(([node, heartbeat]) => `${JSON.stringify(node)}:${stableJson(heartbeat)}`);
-  const format = nodes.reduce((highest, [, heartbeat]) => Math.max(highest, formatNeededBy("heartbeat", heartbeat)), 1);
-  return `{"nodes":{\n${lines.join(",\n")}\n},"v":${format}}\n`;
+  return `{"nodes":{\n${lines.join(",\n")}\n},"v":${STORED_FORMAT}}\n`;
 }
 
 export function reconciledText(reconciled: ReconciledRevision): string {
-  return `${stableJson({ ...reconciled, v: formatNeededBy("fleet", reconciled) }, 1)}\n`;
+  return `${stableJson({ ...reconciled, v: STORED_FORMAT }, 1)}\n`;
 }
 
-/** No earlier format has this file. */
 export function dataLedgerText(entries: readonly DataLedgerEntry[]): string {
-  return `{"entries":[\n${entries.map((entry) => stableJson(entry)).join(",\n")}\n],"v":7}\n`;
+  return `{"entries":[\n${entries.map((entry) => stableJson(entry)).join(",\n")}\n],"v":${STORED_FORMAT}}\n`;
 }
 
 /** Serializes events as JSON lines, which can be appended to an existing log segment. */
@@ -46,8 +44,7 @@ export function eventLines(events: readonly RolloutEvent[]): string {
 }
 
 function eventLine(event: RolloutEvent): string {
-  const format = formatNeededBy("event", event);
-  return `${stableJson(format === 1 ? event : { ...event, v: format })}\n`;
+  return `${stableJson({ ...event, v: STORED_FORMAT })}\n`;
 }
 
 /** Returns the paths of stored files that belong to nodes that are no longer in the roster. */

@@ -7,7 +7,6 @@ import {
   ownedResourceSchema,
 } from "../model/node/owned-resource.ts";
 import { newerFormatReason } from "../model/observed/stored-format.ts";
-import { raiseNodeFormatScript } from "./node-format.ts";
 import { asciiJson, quote } from "./text.ts";
 
 /**
@@ -99,7 +98,7 @@ rc_replace_record owned "$1" && rc_owned=$1
 umask 022
 }
 rc_own_before() {
-${raiseNodeFormatScript(change)}${change.hasUnreadable ? SAVE_UNREADABLE : ""}rc_own ${quote(change.before.map(ownedLine).join("\n"))}
+${change.hasUnreadable ? SAVE_UNREADABLE : ""}rc_own ${quote(change.before.map(ownedLine).join("\n"))}
 }
 rc_own_after() {
 rc_own "$(

@@ -6,6 +6,7 @@ import { saveLogsFunctions } from "./failures/save-logs.ts";
 import { SWEEP_STAGING_FUNCTION } from "./functions/directories.ts";
 import { overwriteFunctions } from "./functions/saved-copies.ts";
 import { KILL_AFTER_SECONDS, MAX_LOG_BYTES } from "./library.ts";
+import { STORE_FORMAT_FUNCTION } from "./node-format.ts";
 import { overwritesOf, renderOperation } from "./operations/index.ts";
 import { ownedFunctions } from "./owned-record.ts";
 import { releaseRecordFunctions, renderWriterRecords } from "./release-record.ts";
@@ -51,6 +52,7 @@ ${words(request.confidential === true)}
 ${STEP}
 ${runDirectoryScript}
 ${SWEEP_STAGING_FUNCTION}
+${STORE_FORMAT_FUNCTION}
 ${ownedFunctions(request.owned, request.fence.authority?.fleet)}
 ${undoFunctions(request)}
 ${releaseRecordFunctions(request, roles)}
@@ -66,6 +68,7 @@ rc_perform() {
 trap : HUP PIPE
 rc_leave_login_service
 rc_begin_run
+rc_store_format
 rc_prune ${MAX_RUNS} ${RUNS_KEPT}
 rc_sweep
 ${listStaging}

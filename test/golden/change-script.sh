@@ -455,6 +455,11 @@ esac
 done <"$rc_state/staged"
 }
 rc_sweep() { [ ! -s "$rc_state/staged" ] || { rc_remove_staged; printf '' >"$rc_state/staged"; }; }
+rc_store_format() {
+rc_line=''
+{ read -r rc_line <"$rc_state/format"; } 2>/dev/null
+[ "$rc_line" = 8 ] || rc_store format 8
+}
 rc_own_before() { :; }
 rc_own_after() { :; }
 rc_prepare_undo() { :; }
@@ -649,6 +654,7 @@ rc_perform() {
 trap : HUP PIPE
 rc_leave_login_service
 rc_begin_run
+rc_store_format
 rc_prune 12 4
 rc_sweep
 

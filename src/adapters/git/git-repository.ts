@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
-import { basename, join, resolve } from "node:path";
+import { join, resolve } from "node:path";
 import { once } from "../../kit/cached.ts";
 import { parseJson } from "../../kit/parse-json.ts";
 import type { FileContent } from "../../model/file-content.ts";
@@ -233,22 +233,4 @@ async function otherDefaultBranch(root: string, isRemote: boolean): Promise<stri
   if ((await gitLine(root, "for-each-ref", "--count=1", `refs/remotes/${REMOTE}`)) === "") return null;
   await runGit(root, ["remote", "set-head", REMOTE, "--auto"]);
   return (await tryGit(root, "symbolic-ref", "--quiet", `refs/remotes/${REMOTE}/HEAD`)) ?? null;
-}
-
-/** Reads the files in .github/workflows on main, as last fetched. */
-export async function mergedWorkflowFiles(
-  directory: string,
-): Promise<readonly { readonly file: string; readonly text: string }[]> {
-  const main = inGit(directory) ? await mainBranchOf(directory) : null;
-  const entries = main === null ? [] : await listTree(directory, main.commit, [".github/workflows"], "top");
-  const files = entries.filter(({ mode, path }) => mode.startsWith("100") && /\.ya?ml$/.test(path));
-  const blobs = await readBlobs(
-    directory,
-    files.map(({ id }) => id),
-  );
-
-  return files.map(({ id, path }) => ({
-    file: basename(path),
-    text: new TextDecoder().decode(blobs.get(id)?.bytes()),
-  }));
 }

@@ -1,5 +1,5 @@
 import { ExpectedError } from "../../kit/expected-error.ts";
-import { branchFormat, describeNewerFormatFile, withBranchFormat } from "../../model/observed/format-guard.ts";
+import { describeNewerFormatFile } from "../../model/observed/format-guard.ts";
 import type { LockRecord } from "../../model/observed/lock-record.ts";
 import { UPDATE_HINT } from "../../model/observed/stored-format.ts";
 import type { Clock } from "../../ports/clock.ts";
@@ -188,12 +188,12 @@ async function tryToWrite(
   const change = await prepareChange(ports, branchWrite, tips);
   if (change.kind === "failed") return change;
 
-  const { files, writes } = change;
+  const { files } = change;
   // Without a push, nothing would reveal that the cached tips are stale, so the attempt is repeated with a fetch.
   if (change.kind === "unchanged")
     return known === null ? { kind: "unchanged", files } : tryToWrite(ports, branchWrite, null);
 
-  const lock = isLost ? null : withFormat(own, branchFormat(files, writes));
+  const lock = isLost ? null : own;
   const { ending } = branchWrite;
   const canEndRun = ending?.after === files.commit;
   const live = canEndRun ? await prepareChange(ports, liveWrite(ending.edit, branchWrite.lock), tips) : null;
@@ -224,7 +224,7 @@ async function prepareChange(
   tips: RefTips,
 ): Promise<BranchChange | Extract<WriteResult, { kind: "failed" }>> {
   const files = await readTrustedFiles(ports, branchWrite.target, tips);
-  const writes = writesOf(branchWrite, files);
+  const writes = dropNoOpWrites(files, branchWrite.edit(files));
 
   // A run rewrites the nodes' states with every wave, and need not validate its own again.
   const unknown = [...writes.keys()].filter(
@@ -281,21 +281,9 @@ async function pushChanges(
   return { kind: "recorded", files, ...(live && { live }) };
 }
 
-function writesOf({ target, edit }: BranchWrite, files: ObservedFiles): ObservedWrites {
-  return dropNoOpWrites(files, target === "live" ? edit(files) : withBranchFormat(files, edit(files)));
-}
-
 interface Renewal {
   readonly held: GitHeldLock;
   readonly record: LockRecord;
-}
-
-/**
- * Copies the state format version into the lock, because older builds check only the lock before `apply
- * --allow-unmerged`.
- */
-function withFormat(renewal: Renewal | null, format: number): Renewal | null {
-  return renewal === null ? null : { ...renewal, record: { ...renewal.record, v: Math.max(renewal.record.v, format) } };
 }
 
 async function renewalOf(lock: HeldLock, tip: string | null): Promise<Renewal | { readonly lost: string }> {
@@ -369,8 +357,7 @@ async function lockFrom(ports: StorePorts, request: LockRequest, tips: RefTips, 
   const availability = checkLockAvailability(seen, request, now, isHolderDead);
   if (availability.kind === "refused") return availability;
 
-  const v = seen.kind === "record" ? seen.record.v : 1;
-  const record = { ...newLock(request, epochOf(seen) + 1, now, availability.tookOver), v };
+  const record = newLock(request, epochOf(seen) + 1, now, availability.tookOver);
   const built = await buildCommits(directory, [lockCommit(record, now)]);
   if (built.kind === "failed") return built;
 

@@ -1,6 +1,7 @@
 import { randomBytes } from "node:crypto";
 import * as z from "zod";
 import { type LockHolder, type LockRecord, lockRecordSchema } from "../../model/observed/lock-record.ts";
+import { STORED_FORMAT } from "../../model/observed/stored-format.ts";
 import type { LockRequest } from "../../ports/observed-store.ts";
 import { commitText } from "../git/git-objects.ts";
 import type { NewCommit } from "./build-commits.ts";
@@ -38,7 +39,7 @@ export function lockCommit(record: LockRecord, at: Date): NewCommit {
 
 export function newLock(request: LockRequest, epoch: number, now: Date, takenOver: string | null): LockRecord {
   return {
-    v: 1,
+    v: STORED_FORMAT,
     epoch,
     holder: request.holder.slice(0, 200),
     run_id: request.runId,

@@ -24,8 +24,6 @@ export function addFreezeCommands(program: Command, run: ActionWrapper): void {
     .action(
       run(async (fleet, { reason, until, except = [], by }: FreezeFlags) => {
         const { runFreeze } = await import("../../features/rollouts/freeze/freeze.ts");
-        const { mergedWorkflowFiles } = await import("../../adapters/git/git-repository.ts");
-        const workflows = () => mergedWorkflowFiles(fleet.directory);
 
         const request = {
           reason: reason ?? null,
@@ -33,7 +31,7 @@ export function addFreezeCommands(program: Command, run: ActionWrapper): void {
           except,
           by: by ?? (await fleet.caller()).actor,
         };
-        return fleet.overNodes((open) => runFreeze({ ...fleet, open, workflows }, request));
+        return fleet.overNodes((open) => runFreeze({ ...fleet, open }, request));
       }),
     );
   program

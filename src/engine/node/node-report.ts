@@ -2,6 +2,7 @@ import { addressOf } from "../../desired/node-address.ts";
 import { writeAgingLists } from "../../model/aging/aging-facts.ts";
 import { markerId } from "../../model/observed/marker.ts";
 import type { NodeReport } from "../../model/observed/node-record.ts";
+import { STORED_FORMAT } from "../../model/observed/stored-format.ts";
 import { ownerOf, type UnitId } from "../../model/unit.ts";
 import { driftFromProof } from "../../observed/found-drift.ts";
 import type { NewReport } from "../../observed/merge-report.ts";
@@ -73,7 +74,7 @@ export function buildNodeReport(observed: ObservedNode, secrets: Pick<Secrets, "
   );
 
   const report: NodeReport = {
-    v: 1,
+    v: STORED_FORMAT,
     node: node.name,
     machine_id: facts.identity.machineId,
     address: addressOf(node),

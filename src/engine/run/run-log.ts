@@ -1,4 +1,5 @@
 import { addToGroup } from "../../kit/add-to-group.ts";
+import { STORED_FORMAT } from "../../model/observed/stored-format.ts";
 import { rolloutId } from "../../model/unit.ts";
 import { ledgerEntriesOf, listDataHolders } from "../../plan/data/data-ledger.ts";
 import type { NextUnitAction, UnitPlan } from "../../plan/fleet/fleet-plan.ts";
@@ -129,7 +130,7 @@ function markReconciled(
 
   const missing = [...missingSecrets].sort();
   recorder.reconciled({
-    v: 1,
+    v: STORED_FORMAT,
     generation,
     commit,
     missing_secrets: missing,

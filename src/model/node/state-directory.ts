@@ -2,7 +2,7 @@
  * The directory for rollcall's state on a node, owned by root with mode 0700. Scripts refer to it as `$rc_state`, so that
  * tests can run them elsewhere.
  *
- *     format            the version of all these files; absent in format 1 (node-format.ts)
+ *     format            the format of all these files (node-format.ts)
  *     fence             `<epoch> <run_id>` of the newest run that claimed the node, and the managing fleet (fence.ts)
  *     fence-lock        held while the fence is compared and swapped
  *     lock              held by the active run

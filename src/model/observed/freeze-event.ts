@@ -3,9 +3,6 @@ import { label, storedMessage, storedTime } from "../recorded-scalar.ts";
 import { loggedUnitIdSchema } from "../scalar.ts";
 import { formatVersion } from "./stored-format.ts";
 
-/** The oldest stored format that has freezes. A build that ignored them would change a frozen fleet. */
-export const FREEZE_FORMAT = 4;
-
 const shared = {
   v: formatVersion.optional(),
   /** The time by the recording machine's clock. Events are ordered by their position in the log. */

@@ -50,9 +50,6 @@ it("three rounds of patches pass through staging and production, and a node that
   fleet.merge("weekly", { kind: "patch", repeat: "manual", only_tested: true, reboot: "never", nodes: [staging.name] });
   await succeeds("reconcile");
 
-  // Earlier releases refuse this format, even in a checkout that does not have the parcel.
-  expect(JSON.parse(repository.git("show", "observed:fleet.json")).v).toBe(3);
-
   await throughStaging(2);
   expect(await versions()).toEqual(["app=2", "app=1", "app=1"]);
   await throughProduction();

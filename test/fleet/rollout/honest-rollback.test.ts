@@ -91,7 +91,7 @@ it("a freeze during a run lets the node in progress finish, and no rollback data
   expect((await fleet.everywhere(INSTALLED)).toSorted()).toEqual(["first\n", "second\n"]);
   await fleet.run("unfreeze");
   expect(await fleet.run("reconcile")).toMatchObject({ code: 0 });
-  const left = "find /var/lib/rollcall/undo -name do; cat /var/lib/rollcall/format";
+  const left = "find /var/lib/rollcall/undo -name do";
   expect(await fleet.everywhere(`${INSTALLED}; ${left}`)).toEqual(["second\n", "second\n"]);
 });
 

@@ -17,15 +17,12 @@ function rollcall(directory: string, line: string, environment: NodeJS.ProcessEn
   return { status, ...JSON.parse(stdout.toString()) };
 }
 
-it("only a freeze sets format 4, and it survives compaction and the move to a remote", () => {
+it("a freeze survives compaction and the move to a remote", () => {
   const directory = fleetCheckout(null, FLEET);
-  const format = (): number => JSON.parse(gitIn(directory, "show", "observed:fleet.json")).v;
   rollcall(directory, "reconcile");
   expect(rollcall(directory, "unfreeze")).toMatchObject({ status: 0, recorded: false });
   expect(rollcall(directory, "freeze --reason move --until soon")).toMatchObject({ status: 64 });
-  expect(format()).toBe(1);
   expect(rollcall(directory, "freeze --reason move --by alice")).toMatchObject({ status: 0, warnings: [] });
-  expect(format()).toBe(4);
   expect(rollcall(directory, "observed compact --keep 1s")).toMatchObject({ status: 0, compacted: true });
 
   const remote = bareRemote();
@@ -54,11 +51,4 @@ it("with signed observed state, freeze and unfreeze need the key", () => {
   expect(rollcall(directory, "board").freeze).toMatchObject({ reason: "signed" });
   expect(rollcall(directory, "unfreeze", signing)).toMatchObject({ status: 0, recorded: true });
   expect(rollcall(directory, "board")).not.toHaveProperty("freeze");
-});
-
-it("warns if a workflow on main pins a build that refuses the new format", () => {
-  const step = `      - uses: acme/rollcall@${"a".repeat(40)} # v0.3.0\n        with:\n          command: reconcile\n`;
-  const directory = fleetCheckout(bareRemote(), { ...FLEET, ".github/workflows/reconcile.yml": step });
-  const warning = { code: "workflow-outdated", message: expect.stringContaining("reconcile.yml (0.3.0)") };
-  expect(rollcall(directory, "freeze --reason x")).toMatchObject({ status: 0, recorded: true, warnings: [warning] });
 });

@@ -53,7 +53,7 @@ it.each(["restart role:web", "reboot web-01 web-02"])(
       path.endsWith(".jsonl") ? text.split("\n") : [],
     );
     const request = JSON.parse(events.find((line) => line.includes("restart-requested")));
-    expect(request).toMatchObject({ actor: "octocat", reason: 'a "leak" in C:\\', v: 3 });
+    expect(request).toMatchObject({ actor: "octocat", reason: 'a "leak" in C:\\', v: 8 });
     expect(await trial.runRequested(lastInputs())).toBe(0);
     expect(instances()).toEqual(after);
   },

@@ -61,7 +61,7 @@ export function report(over: Partial<NodeReport> = {}): NodeReport {
   const digests = { "role:edge": digestOf("1") };
   const against = { "role:edge": markerId(marker()) };
   const address = "192.0.2.1:22";
-  return { v: 1, node: "web-01", machine_id: MACHINE, address, digests, against, items: [], ...over };
+  return { v: 8, node: "web-01", machine_id: MACHINE, address, digests, against, items: [], ...over };
 }
 
 export function heartbeat(over: Partial<Heartbeat> = {}): Heartbeat {

@@ -1,7 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { withBranchFormat } from "../../../src/model/observed/format-guard.ts";
 import type { FreezeEvent } from "../../../src/model/observed/freeze-event.ts";
-import { FLEET_STATE_FILE, FREEZES_FILE } from "../../../src/model/observed/observed-layout.ts";
+import { FREEZES_FILE } from "../../../src/model/observed/observed-layout.ts";
 import { activeFreeze, describeFreeze, isExceptedFromFreeze } from "../../../src/observed/freeze.ts";
 import { appendFreezeEvent } from "../../../src/observed/freeze-log.ts";
 import type { ObservedState } from "../../../src/observed/observed-state.ts";
@@ -61,11 +60,6 @@ describe("the freeze log", () => {
 
   it("marks a line of a newer format as newer", () => {
     expect(stateAfter('{"v":99}\n').damaged).toMatchObject([{ newer: true }]);
-  });
-
-  it("sets format 4 in fleet.json, which older builds check before a run", () => {
-    const writes = withBranchFormat(NO_FILES, appendFreezeEvent(NO_FILES, FREEZE));
-    expect(JSON.parse(writes.get(FLEET_STATE_FILE) ?? "")).toEqual({ v: 4 });
   });
 });
 

@@ -1,6 +1,5 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { NEWEST_FORMAT } from "../../../src/model/observed/newest-format.ts";
 import {
   HEARTBEATS_FILE,
   liveReportPath,
@@ -9,6 +8,7 @@ import {
   segmentPath,
 } from "../../../src/model/observed/observed-layout.ts";
 import type { RolloutEvent } from "../../../src/model/observed/rollout-event.ts";
+import { STORED_FORMAT } from "../../../src/model/observed/stored-format.ts";
 import type { ParseCache } from "../../../src/observed/read-cache.ts";
 import { readObservedState } from "../../../src/observed/read-observed-state.ts";
 import {
@@ -21,7 +21,7 @@ import {
 import { digestOf, heartbeat, item, MACHINE, marker, observedFiles, report } from "../../support/plan/recorded.ts";
 
 const NONE = observedFiles({});
-const STATE = { v: 1 as const, node: "web-01", machine_id: MACHINE, markers: [marker()] };
+const STATE = { v: 8 as const, node: "web-01", machine_id: MACHINE, markers: [marker()] };
 const DIGEST = digestOf("1");
 
 function event(seq: number, body: Partial<RolloutEvent> = { event: "completed" }): RolloutEvent {
@@ -35,7 +35,7 @@ describe("readObservedState", () => {
       ["db-02", heartbeat({ observed_at: null })],
     ]);
     const older = report({ node: "db-02", items: [item({ host: "db-02" })] });
-    const reconciled = { v: 1 as const, generation: 42, commit: "e".repeat(40), missing_secrets: [] };
+    const reconciled = { v: 8 as const, generation: 42, commit: "e".repeat(40), missing_secrets: [] };
     const observed = observedFiles({
       "fleet.json": reconciledText(reconciled),
       [nodeStatePath("web-01")]: nodeStateText(STATE),
@@ -89,7 +89,7 @@ describe("readObservedState", () => {
     [
       "a generation of 0",
       "fleet.json",
-      reconciledText({ v: 1, generation: 0, commit: "e".repeat(40), missing_secrets: [] }),
+      reconciledText({ v: 8, generation: 0, commit: "e".repeat(40), missing_secrets: [] }),
       "generation",
     ],
     [
@@ -114,7 +114,7 @@ describe("readObservedState", () => {
   it("distinguishes a file from a newer rollcall from a corrupt one", () => {
     const path = nodeStatePath("web-01");
     const newer = JSON.stringify({ ...STATE, v: 99, proofs: [] });
-    const message = `it is of version 99, this rollcall reads up to version ${NEWEST_FORMAT}`;
+    const message = `it is of version 99, this rollcall reads up to version ${STORED_FORMAT}`;
     expect(readObservedState(observedFiles({ [path]: newer }), NONE).damaged).toEqual([{ path, message, newer: true }]);
   });
 
@@ -127,11 +127,11 @@ describe("readObservedState", () => {
 
   it("keeps the valid heartbeats when other entries are damaged", () => {
     const nodes = { "web-01": heartbeat(), "db-02": { ...heartbeat(), outcome: "fine" }, "../x": heartbeat() };
-    const text = JSON.stringify({ v: 1, nodes });
+    const text = JSON.stringify({ v: 8, nodes });
     const observedState = readObservedState(NONE, observedFiles({ [HEARTBEATS_FILE]: text }));
     expect([...observedState.heartbeats.keys()]).toEqual(["web-01"]);
     expect(observedState.damaged.map(({ message }) => message.slice(0, 5))).toEqual(["../x ", "db-02"]);
-    const older = readObservedState(NONE, observedFiles({ [HEARTBEATS_FILE]: text.replace('"v":1', '"v":99') }));
+    const older = readObservedState(NONE, observedFiles({ [HEARTBEATS_FILE]: text.replace('"v":8', '"v":99') }));
     expect([older.heartbeats.size, older.damaged.length]).toEqual([0, 1]);
   });
 
@@ -149,7 +149,7 @@ describe("readObservedState", () => {
       [nodeStatePath("web-01")]: nodeStateText(STATE),
       [nodeReportPath("web-01")]: nodeReportText(report()),
       [nodeStatePath("db-02")]: "{",
-      "fleet.json": reconciledText({ v: 1, generation: 42, commit: "e".repeat(40), missing_secrets: [] }),
+      "fleet.json": reconciledText({ v: 8, generation: 42, commit: "e".repeat(40), missing_secrets: [] }),
       [log]: eventLines([created(DIGEST)]),
     };
     const live = observedFiles({
@@ -236,7 +236,7 @@ describe("the encoding of observed state", () => {
       nodeStateText(STATE),
       nodeReportText(report()),
       heartbeatsText(new Map()),
-      reconciledText({ v: 1, generation: 1, commit: "e".repeat(40), missing_secrets: [] }),
+      reconciledText({ v: 8, generation: 1, commit: "e".repeat(40), missing_secrets: [] }),
       eventLines([event(1)]),
     ];
     for (const text of texts) expect(text).toMatch(/[^\n]\n$/);

@@ -18,7 +18,7 @@ const texts = fc.array(fc.option(fc.array(resource, { maxLength: 2 })), { maxLen
   const markers = lists.map((resources, index) =>
     marker({ unit: `role:r${index}`, proved: resources && { ...marker().proved, resources } }),
   );
-  return nodeStateText({ v: 1, node: "web-01", machine_id: MACHINE, markers });
+  return nodeStateText({ v: 8, node: "web-01", machine_id: MACHINE, markers });
 });
 
 const plainly = (text: string) => nodeStateSchema.safeParse(parseJson(text)).data;

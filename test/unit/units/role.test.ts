@@ -8,7 +8,7 @@ import { digestOf, item, MACHINE, marker, NO_RECORD, report, stateOf } from "../
 function recordOf(markers: Readonly<Record<string, readonly string[]>>) {
   const states = Object.entries(markers).map(([node, units]) => {
     const own = units.map((unit) => marker({ unit }));
-    return [node, { v: 1 as const, node, machine_id: MACHINE, markers: own }] as const;
+    return [node, { v: 8 as const, node, machine_id: MACHINE, markers: own }] as const;
   });
   return { ...NO_RECORD, states: new Map(states) };
 }
@@ -89,7 +89,7 @@ describe("the rollout units derived from roles", () => {
     ["is unknown here, and the machine says that it has something of it", null, { items: [leftover] }, ["a"]],
   ])("release a node only if something may be left there, given a role that %s", (_what, over, seen, expected) => {
     const markers = over === null ? [] : [marker(over)];
-    const states = new Map([["a", { v: 1 as const, node: "a", machine_id: MACHINE, markers }]]);
+    const states = new Map([["a", { v: 8 as const, node: "a", machine_id: MACHINE, markers }]]);
     const reports = new Map([["a", report({ node: "a", ...seen })]]);
     const [edge] = unitsOf(stateOf({ a: {} }, { edge: {} }), { states, reports });
     expect(edge?.targets.map(({ node }) => node)).toEqual(expected);

@@ -110,8 +110,6 @@ export const RUN_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
     "The fleet lock was written by a newer rollcall, or by hand. Use the newest one everywhere, or take it over with a reason.",
   "until-invalid":
     "The end of a freeze must be in the future: a duration such as 3d, a date, or a time with Z or an offset. Nothing was changed.",
-  "workflow-outdated":
-    "A workflow pins a rollcall that refuses a fleet once it has been frozen. Run rollcall workflows --write, and merge the result.",
   "notify-failed":
     "The webhook of notify: in roster/fleet.yaml did not take an event. Nothing else was touched by that; check its address and the secret that holds it.",
   "lock-lost": "Another run took over the fleet lock. What was done is recorded; wait for that run.",

@@ -22,13 +22,11 @@ import type { SignedBranches } from "../../../adapters/observed/signed-branches.
 import { ExpectedError, RefusedError } from "../../../kit/expected-error.ts";
 import { stableJson } from "../../../kit/stable-json.ts";
 import { formatCommand } from "../../../model/next-step.ts";
-import { withBranchFormat } from "../../../model/observed/format-guard.ts";
+import { STORED_FORMAT } from "../../../model/observed/stored-format.ts";
 import type { ObservedFiles, ObservedWrites } from "../../../ports/observed-store.ts";
 import type { ObservedBranches } from "../first-layout/convert-state.ts";
 import { BACKUP_PREFIX, MIGRATION_RECORD } from "../first-layout/legacy-format.ts";
 
-/** The state format version that migration produces. Both 0.1.0 builds refuse to read it. */
-const FORMAT = 2;
 const BACKUP: RefNames = {
   observed: `${BACKUP_PREFIX}/observed`,
   live: `${BACKUP_PREFIX}/observed-live`,
@@ -83,14 +81,11 @@ export async function storeConverted(
   now: Date,
 ): Promise<void> {
   const { directory, current, legacy } = stored;
-  const message = `chore(observed): migrate to format ${FORMAT}\n${await signed.trailers(null)}`;
+  const message = `chore(observed): migrate to format ${STORED_FORMAT}\n${await signed.trailers(null)}`;
   // The old audit takes no lock, so it can publish reports after the migration. Converting those must not replace the backup.
   const earlier = stored.observed.read(MIGRATION_RECORD);
-  const record = { v: FORMAT, observed: current.tips.observed, live: current.tips.live };
-  const observedWrites = withBranchFormat(
-    stored.observed,
-    new Map([...writes.observed, [MIGRATION_RECORD, earlier ?? `${stableJson(record, 1)}\n`]]),
-  );
+  const record = { v: STORED_FORMAT, observed: current.tips.observed, live: current.tips.live };
+  const observedWrites = new Map([...writes.observed, [MIGRATION_RECORD, earlier ?? `${stableJson(record, 1)}\n`]]);
   const liveTree =
     current.tips.live === null
       ? undefined
@@ -110,7 +105,8 @@ export async function storeConverted(
   };
   const converted = { observed: await sign(observed), live: await sign(live), lock };
 
-  const isClosed = legacy.lock.kind === "record" && legacy.lock.record.v === FORMAT;
+  // The first release refuses a lock of any later format.
+  const isClosed = legacy.lock.kind === "record" && legacy.lock.record.v > 1;
   if (earlier === undefined)
     await move(await fetchSet(directory, BACKUP), { ...current.tips, lock: isClosed ? null : legacy.tips.lock });
   if (!isClosed) await move(legacy, { observed: null, live: null, lock });
@@ -120,7 +116,7 @@ export async function storeConverted(
 function freeLock(epoch: number, now: Date): NewCommit {
   const at = now.toISOString();
   return lockCommit(
-    { v: FORMAT, epoch, holder: null, run_id: "migrate", taken_at: at, expires_at: at, taken_over: null },
+    { v: STORED_FORMAT, epoch, holder: null, run_id: "migrate", taken_at: at, expires_at: at, taken_over: null },
     now,
   );
 }

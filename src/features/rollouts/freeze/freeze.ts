@@ -1,4 +1,3 @@
-import type { WorkflowFile } from "../../../model/github/workflow-file.ts";
 import { RECONCILE } from "../../../model/next-step.ts";
 import type { FreezeEvent } from "../../../model/observed/freeze-event.ts";
 import { ACTION_NAMES, actionUnitId, isOnRole } from "../../../model/operator-action.ts";
@@ -18,14 +17,11 @@ import { unknownUnitRefusal } from "../../../workspace/unknown-unit.ts";
 import { renderBoardAndMetricsFiles } from "../observed-pages.ts";
 import { isRefusal, knownUnits, type RolloutPorts, type RolloutView, readRollouts } from "../status/rollout-view.ts";
 import { notifyFreezes } from "./notify-freezes.ts";
-import { describeOutdatedPins } from "./outdated-pins.ts";
 import { parseUntil } from "./parse-until.ts";
 
 export interface FreezePorts extends RolloutPorts {
   /** Gives access to the webhook. Without it, the next run sends the notification. */
   readonly open?: RunFactory;
-  /** Reads the workflows on main. */
-  readonly workflows?: () => Promise<readonly WorkflowFile[]>;
 }
 
 export interface UnfreezeRequest {
@@ -63,13 +59,9 @@ export async function runFreeze(ports: FreezePorts, request: FreezeRequest): Pro
   const except = resolveExceptions(request.except, view);
   if (isRefusal(except)) return refused(except, EXIT.refused);
 
-  const pins = describeOutdatedPins((await ports.workflows?.()) ?? []);
   const terms = { reason, until: until?.toISOString() ?? null, except };
   const change = await recordEvent(ports, view, { event: "freeze", ...originOf(request, now), ...terms });
-  if ("exitCode" in change) return change;
-
-  const warnings = [...(pins === null ? [] : [{ code: "workflow-outdated", message: pins }]), ...change.warnings];
-  return resultOf({ ...change, warnings });
+  return "exitCode" in change ? change : resultOf(change);
 }
 
 /** Runs `unfreeze`, which writes nothing unless a freeze is in force. */

@@ -1,4 +1,5 @@
 import type { LockRecord } from "../../../model/observed/lock-record.ts";
+import { STORED_FORMAT } from "../../../model/observed/stored-format.ts";
 import type { Clock } from "../../../ports/clock.ts";
 import type { HeldLock, LockRequest } from "../../../ports/observed-store.ts";
 import type { MemoryRefs } from "./memory-refs.ts";
@@ -69,7 +70,7 @@ export class MemoryLock implements HeldLock {
 
 export function lockRecord(request: LockOptions, epoch: number, now: Date, takenOver: string | null): LockRecord {
   return {
-    v: 1,
+    v: STORED_FORMAT,
     epoch,
     holder: request.holder,
     run_id: request.runId,

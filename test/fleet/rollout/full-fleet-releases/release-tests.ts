@@ -370,9 +370,9 @@ ls -d base/release/bin base/checkout base/current base/sites/a /etc/cron.d/rollc
     expect(left.stdout).toBe("first\nlevel=debug\n");
   });
 
-  test("keeps its observed state in the same format", () => {
+  test("stores its observed state in the current format", () => {
     const stored = fleet.repository.git("grep", "-hoE", '"v": ?[0-9]+', "observed", "observed-live");
-    expect(Math.max(...(stored.match(/\d+/g) ?? []).map(Number))).toBe(STORED_FORMATS[version]);
+    expect(Math.max(...(stored.match(/\d+/g) ?? []).map(Number))).toBe(8);
   });
 
   if (STORED_FORMATS[version] >= 5) describe("its rollbacks", testStoredRollbacks);

@@ -1,4 +1,3 @@
-import { FORMAT_7 } from "../../../../src/model/observed/format-7.ts";
 import { type CommandGroups, JSON_COMMANDS } from "../../../compatibility/full-fleet/json-commands.ts";
 import { examplesExcept } from "../../../support/resources/documented-examples.ts";
 import { isDeep } from "../../../tiers.ts";
@@ -36,8 +35,13 @@ export function callsIn(state: FleetState): CommandGroups {
   return isDeep || state === "upgraded" ? [...BROAD_CALLS, ...NEWER_CALLS, ...JSON_COMMANDS[VERSION]] : BROAD_CALLS;
 }
 
+const RELEASED_TYPES =
+  `package file directory systemd_unit env command user procedure upgrade upgrade_config session block
+cron download git group line link package_repository sysctl health facts patch ansible_role certificate certificate_order
+compose self_check assert backup`.split(/\s/);
+
 /** The types that the released fleet lacks. Every node gets these in a role, except in the fleet that was only upgraded. */
 export const NEWER_RESOURCES: readonly object[] = [
   { type: "backup", external: "another tool" },
-  ...examplesExcept(FORMAT_7.owned.shape.type.options),
+  ...examplesExcept(RELEASED_TYPES),
 ];

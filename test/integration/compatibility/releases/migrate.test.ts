@@ -53,7 +53,7 @@ it("migrate keeps the old refs, history and defaults, and does nothing when run 
   const results = (ref: string): readonly string[] =>
     fleet.remote
       .git("grep", "-hE", '"node-(succeeded|failed)"|"signal":"(pause|cancel)"', ref)
-      .replace(/"seq":\d+/g, "")
+      .replace(/"seq":\d+|,"v":\d+|"cause":\{.*?\},/g, "")
       .split("\n")
       .sort();
   expect(results("observed")).toEqual(results("observed^"));

@@ -1,10 +1,8 @@
 import { expect, it } from "vitest";
 import type { Board } from "../../../../src/model/document/board.ts";
-import { readObservedState } from "../../../../src/observed/read-observed-state.ts";
-import { eventLines, reconciledText } from "../../../../src/observed/stored-files.ts";
 import { ClonedFleet } from "../../../compatibility/releases/cloned-fleet.ts";
 import { bareRemote, fleetCheckout } from "../../../support/git-remote/bare-remote.ts";
-import { held, put, record, storeIn } from "../../adapters/observed/stores.ts";
+import { held, put, storeIn } from "../../adapters/observed/stores.ts";
 
 it.each([
   ["a field in a node's state", "observed", /state\.json/, /"failures"/, '"later": 1, $&'],
@@ -35,47 +33,13 @@ it("a pause event with an unknown field still blocks its unit's next version, an
   expect(Object.fromEntries(next)).toMatchObject({ "role:paused": "stopped", "role:extra": "start" });
 });
 
-it("the first event that format 1 cannot hold moves fleet.json and the lock to format 2 permanently", async () => {
-  const remote = bareRemote();
-  const store = storeIn(fleetCheckout(remote));
-  const formats = (): readonly unknown[] =>
-    [remote.file("observed", "fleet.json"), remote.git("log", "--format=%B", "observed-lock")].map(
-      (text) => JSON.parse(text ?? "{}").v,
-    );
-  const created = (reason: "claimed" | "disabled"): string =>
-    eventLines([
-      {
-        event: "created",
-        seq: 1,
-        at: "2026-01-01T00:00:00Z",
-        run_id: "r1",
-        actor: "t",
-        unit: "role:web",
-        digest: "a".repeat(64),
-        round: 1,
-        generation: 1,
-        commit: null,
-        created_by: "t",
-        strategy: "safe",
-        targets: [],
-        waves: [],
-        reasons: { canary: "", second_canary: { missing: false, why: "" }, warnings: [] },
-        left_out: [{ node: "n1", reason, detail: "" }],
-      },
-    ]);
-  const path = "rollouts/role/web/aaaaaaaaaaaa/r1.jsonl";
-  const lock = await held(store, "r1");
-  await record(store, put({ [path]: created("claimed") }), lock);
-  expect(formats()).toEqual([undefined, 1]);
-  await record(store, put({ [path]: created("disabled") }), lock);
-  expect(formats()).toEqual([2, 2]);
-  const { observed, live } = await store.read();
-  expect(readObservedState(observed, live)).toMatchObject({ damaged: [], reconciled: null });
+it("the lock is taken in the current format, whichever format it had", async () => {
+  const fleet = new ClonedFleet("c8a4ab4a");
+  const format = (): unknown => JSON.parse(fleet.remote.git("log", "--format=%B", "observed-lock")).v;
+  expect(format()).toBe(1);
 
-  await lock.release();
-  const fleet = reconciledText({ v: 1, generation: 1, commit: "e".repeat(40), missing_secrets: [] });
-  await record(store, put({ [path]: null, "fleet.json": fleet }), await held(store, "r2"));
-  expect(formats()).toEqual([2, 2]);
+  await held(storeIn(fleet.directory), "r1");
+  expect(format()).toBe(8);
 });
 
 it("the observed state store neither replaces nor deletes a file from a newer rollcall", async () => {

@@ -245,7 +245,7 @@ describe("revert UNIT", () => {
     const brings = { "roster/nodes/a.yaml": node("a", `aliases: [was-a]\n${having}`), "host-roles/new.yaml": manifest };
     fleet.commit({ ...brings, "roster/fleet.yaml": fleetText(3) });
     const markers = [marker({ unit: "role:web" }), marker({ unit: "role:host" }), marker({ unit: "role:gone" })];
-    const state = { v: 1 as const, node: "was-a", machine_id: null, markers };
+    const state = { v: 8 as const, node: "was-a", machine_id: null, markers };
     const record = { [nodeStatePath("was-a")]: nodeStateText(state) };
     expect(await revert(fleet, unit, 3, record)).toMatchObject({ exitCode: 0 });
     expect(fleet.read("roster/nodes/a.yaml")).toBe(node("a", "aliases: [was-a]\nroles: [web]\n"));

@@ -43,7 +43,7 @@ const logged = ({ digest, generation, at = OLD, bodies = DONE }: Logged, files: 
   return appendEvents(files, "role:edge", digest, `run-${digest[0]}`, events);
 };
 
-const state = (node: string) => nodeStateText({ v: 1, node, machine_id: null, markers: [] });
+const state = (node: string) => nodeStateText({ v: 8, node, machine_id: null, markers: [] });
 const directoryOf = (digest: string) => rolloutDirectory("role:edge", digest);
 
 /**

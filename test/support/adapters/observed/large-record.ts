@@ -46,7 +46,7 @@ export function stateText(node: string, at: string): string {
       ],
     },
   };
-  return nodeStateText({ v: 1, node, machine_id: machine, markers: [marker] });
+  return nodeStateText({ v: 8, node, machine_id: machine, markers: [marker] });
 }
 
 export function reportText(node: string, note = ""): string {
@@ -64,7 +64,7 @@ export function reportText(node: string, note = ""): string {
   const digests = { "role:host": roleDigest(node) };
   const against = { "role:host": markerId({ result: "converged", run_id: RUN }) };
   const seen = { machine_id: sha256Hex(node), address: "192.0.2.1:22" };
-  return nodeReportText({ v: 1, node, ...seen, digests, against, items: [item] });
+  return nodeReportText({ v: 8, node, ...seen, digests, against, items: [item] });
 }
 
 /** Nodes share ten digests, because a real fleet has only a few kinds of nodes. */

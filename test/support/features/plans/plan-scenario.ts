@@ -111,7 +111,7 @@ export function observedFiles({ commit, reconciled, states, reports, heartbeats 
       ...[...states].map(([node, state]) => [nodeStatePath(node), state] as const),
     ]),
     live: json([
-      [HEARTBEATS_FILE, { v: 1, nodes: Object.fromEntries(heartbeats) }],
+      [HEARTBEATS_FILE, { v: 8, nodes: Object.fromEntries(heartbeats) }],
       ...[...reports].map(([node, report]) => [liveReportPath(node), report] as const),
     ]),
   };

@@ -71,11 +71,11 @@ export function provedRecord(
           },
         }),
       );
-    states.set(node.name, { v: 1, node: node.name, machine_id: machine, markers });
+    states.set(node.name, { v: 8, node: node.name, machine_id: machine, markers });
     const digests = Object.fromEntries(roles.map((role) => [`role:${role.name}`, roleNodeDigest(role, node)]));
     const against = Object.fromEntries(markers.map((marker) => [marker.unit, markerId(marker)]));
     const seen = { machine_id: machine, address: addressOf(node) };
-    reports.set(node.name, { v: 1, node: node.name, ...seen, digests, against, items: [] });
+    reports.set(node.name, { v: 8, node: node.name, ...seen, digests, against, items: [] });
     heartbeats.set(node.name, {
       observed_at: at,
       attempted_at: at,
@@ -85,6 +85,6 @@ export function provedRecord(
       recheck: null,
     });
   }
-  const reconciled = { v: 1 as const, generation: state.fleet.generation, commit, missing_secrets: [] };
+  const reconciled = { v: 8 as const, generation: state.fleet.generation, commit, missing_secrets: [] };
   return { ...NOTHING_OBSERVED, commit: COMMIT, reconciled, states, reports, heartbeats } satisfies ObservedState;
 }

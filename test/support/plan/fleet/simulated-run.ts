@@ -162,7 +162,7 @@ export class SimulatedFleet {
   prove(node: string, proved: Marker): void {
     const others = (this.observedState.states.get(node)?.markers ?? []).filter((one) => one.unit !== proved.unit);
     const markers = [...others, proved];
-    const states = new Map(this.observedState.states).set(node, { v: 1, node, machine_id: MACHINE, markers });
+    const states = new Map(this.observedState.states).set(node, { v: 8, node, machine_id: MACHINE, markers });
     this.observedState = { ...this.observedState, states };
   }
 

@@ -1,7 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { REBOOT_ACTION } from "../../../../src/features/restarts/reboot-action.ts";
 import { restartAction } from "../../../../src/features/restarts/restart-action.ts";
-import { branchFormat } from "../../../../src/model/observed/format-guard.ts";
 import { contentText } from "../../../../src/model/text-content.ts";
 import { ControllerKilled } from "../../../../src/simulation/adapters/faults.ts";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
@@ -308,15 +307,6 @@ describe.each(COMMANDS)("%s", (action, run) => {
   });
 });
 
-it("the first restart moves observed state to format 3, which older builds refuse", async () => {
-  const shop = await Shop.applied({ role: { rollout: { first_install: "together" } } });
-  // The git store copies the highest format of any file into fleet.json and the lock.
-  const format = () => branchFormat({ read: () => undefined }, shop.desk.refs.observed.files);
-  expect(format()).toBeLessThan(3);
-  await shop.desk.restart("role:web");
-  expect(format()).toBe(3);
-});
-
 it("a restart repairs no drift, and a failed validator leaves the service running", async () => {
   const shop = await Shop.applied();
   putFile(shop.node("w1"), "/etc/app", "typo");
@@ -455,7 +445,6 @@ describe("restart --service", () => {
     expect(result.document.nodes[0]).toMatchObject({ services: ["queue.service"], stops: ["queue.service"] });
     expect(invocation(shop, "app.service")).toBe(before[0]);
     expect(invocation(shop, "queue.service")).not.toBe(before[1]);
-    expect(branchFormat({ read: () => undefined }, shop.desk.refs.observed.files)).toBe(6);
   });
 
   it("is continued only by a request for the same services, which the plan prints", async () => {

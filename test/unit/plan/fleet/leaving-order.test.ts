@@ -10,7 +10,7 @@ function leaving(roles: Readonly<Record<string, readonly string[]>>) {
   );
   const observedState = {
     ...NO_RECORD,
-    states: new Map([["web-01", { v: 1 as const, node: "web-01", machine_id: MACHINE, markers }]]),
+    states: new Map([["web-01", { v: 8 as const, node: "web-01", machine_id: MACHINE, markers }]]),
     heartbeats: new Map([["web-01", heartbeat()]]),
   };
   const { units } = planFleet(stateOf({ "web-01": {} }, {}), observedState, new Date("2026-11-30T12:00:00Z"));

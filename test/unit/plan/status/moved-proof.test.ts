@@ -12,7 +12,7 @@ it.each([
     const markers = [marker({ unit, address: "192.0.2.9:22" })];
     const observedState = {
       ...NO_RECORD,
-      states: new Map([["web-01", { v: 1 as const, node: "web-01", machine_id: MACHINE, markers }]]),
+      states: new Map([["web-01", { v: 8 as const, node: "web-01", machine_id: MACHINE, markers }]]),
       reports: new Map([["web-01", report({ address, digests: {}, against: {} })]]),
     };
     const [node] = stateOf({ "web-01": {} }, {}).nodes;

@@ -139,7 +139,7 @@ export function contextOf(given: StatusCase): StatusContext {
   const nodes = new Map([["web-01", { ...NODE, ...digits } as Node]]);
   const observedState = {
     ...NO_RECORD,
-    states: new Map([["web-01", { v: 1 as const, node: "web-01", machine_id: MACHINE, markers }]]),
+    states: new Map([["web-01", { v: 8 as const, node: "web-01", machine_id: MACHINE, markers }]]),
     reports: new Map(seen === null ? [] : [["web-01", seen]]),
     heartbeats: new Map(beat),
   };

@@ -182,7 +182,7 @@ describe("ci comment", () => {
   it("/rollcall bump exceeds the last applied generation and revisions even if main has lower ones", async () => {
     const { say, refs, doors, pushed } = await scene("/rollcall bump");
     const commit = "d".repeat(40);
-    const reconciled = JSON.stringify({ v: 1, generation: 9, commit, missing_secrets: [] });
+    const reconciled = JSON.stringify({ v: 8, generation: 9, commit, missing_secrets: [] });
     refs.observed = { ...refs.observed, files: new Map([...refs.observed.files, [FLEET_STATE_FILE, reconciled]]) };
     const last = textFiles({
       "roster/fleet.yaml": "version: 2\ngeneration: 9\n",
