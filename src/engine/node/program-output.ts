@@ -83,7 +83,7 @@ export function withShowableOutput(work: NodeWork, facts: NodeFacts): NodeFacts 
   return { ...facts, checks, undone: new Map(undone) };
 }
 
-/** Drops the last word of truncated output, because a partial secret would escape redaction. */
+/** Drops the last word of truncated output, because the first few characters of a secret would escape redaction. */
 function withoutCutWord(output: string, maxBytes = MAX_CHECK_OUTPUT_BYTES): string {
   const mayBeCut = new TextEncoder().encode(output).length >= maxBytes - TRIMMED_BYTES;
   return mayBeCut ? output.replace(/\S+$/, "…") : output;

@@ -33,14 +33,14 @@ export function multiSearch(patterns: Iterable<string>): (text: string) => reado
 
 interface PatternIndex {
   /** The long hash of each pattern. */
-  readonly patterns: ReadonlySet<number>;
+  readonly patterns: HashSet;
   /** Each pattern and its prefixes of 1, 2, 4… units, which let the search leave a position early. */
   readonly prefixes: HashFilter;
   readonly classes: readonly LengthClass[];
 }
 
 function indexPatterns(all: Iterable<string>): PatternIndex {
-  const patterns = new Set<number>();
+  const patterns = new HashSet();
   const prefixes = new HashFilter();
   const lengths = new Set<number>();
   for (const pattern of all) {
@@ -91,6 +91,37 @@ function hashPattern(pattern: string, prefixes: HashFilter): number {
     if ((length & (length - 1)) === 0 || length === pattern.length) prefixes.add(first);
   }
   return longHash(first, second);
+}
+
+/** A set of long hashes. A `Set` takes several times the memory, and holds too few for the pieces of large secrets. */
+class HashSet {
+  /** Each slot holds a hash plus one, or zero if it is free. */
+  #slots = new Float64Array(1024);
+  #size = 0;
+
+  add(hash: number): void {
+    const slot = this.#findSlot(hash);
+    if (this.#slots[slot] !== 0) return;
+    this.#slots[slot] = hash + 1;
+    if (4 * ++this.#size > 3 * this.#slots.length) this.#grow();
+  }
+
+  has(hash: number): boolean {
+    return this.#slots[this.#findSlot(hash)] !== 0;
+  }
+
+  #findSlot(hash: number): number {
+    const last = this.#slots.length - 1;
+    let slot = Math.imul(hash / 2 ** 21, 0x9e3779b1) >>> Math.clz32(last);
+    while (this.#slots[slot] !== 0 && this.#slots[slot] !== hash + 1) slot = (slot + 1) & last;
+    return slot;
+  }
+
+  #grow(): void {
+    const stored = this.#slots;
+    this.#slots = new Float64Array(2 * stored.length);
+    for (const value of stored) if (value !== 0) this.#slots[this.#findSlot(value - 1)] = value;
+  }
 }
 
 const FILTER_BITS = 22;

@@ -1,21 +1,14 @@
 import { multiSearch, type Span } from "./multi-search.ts";
 import { secretForms, withoutNoise } from "./secret-forms.ts";
-import { type Decoding, ESCAPES, spansBeforeDecoding, UTF8, utf8Bytes } from "./secret-readings.ts";
+import { listWholeValues, secretPieces } from "./secret-pieces.ts";
+import { DECODINGS, NOISES, spansBeforeDecoding, UTF8, utf8Bytes } from "./secret-readings.ts";
 
 /** Masks secrets in a text in linear time. Words in `names` are left intact even if they contain a secret. */
 export type Redactor = (text: string, names?: ReadonlySet<string>) => string;
 
 /**
- * Match the characters that quoting, wrapping and indenting can insert into a secret. The second pattern also
- * matches escaped line ends and tabs.
- */
-const NOISES = [/[ \t\r\n'"\\]/g, /\\[nrt]|[ \t\r\n'"\\]/g] as const;
-
-const DECODINGS: readonly Decoding[] = [...ESCAPES, ...NOISES.map((pattern) => ({ pattern, replacement: () => "" }))];
-
-/**
- * Builds a redactor that masks each secret of four or more characters, and each line of a multi-line secret. It also
- * finds base64, URL-encoded, escaped, quoted and wrapped forms, and errs towards masking too much.
+ * Builds a redactor that masks each secret, and each piece of one that is not ordinary text, wherever it was cut. It
+ * also finds encoded, escaped, quoted and wrapped forms.
  */
 export function redactor(secrets: Iterable<string>): Redactor {
   const known = [...secrets];
@@ -38,7 +31,10 @@ export function redactor(secrets: Iterable<string>): Redactor {
 /** Yields one form at a time, because all forms of a large secret together are a hundred times its size. */
 function* searchedForms(secrets: readonly string[]): Generator<string> {
   for (const secret of secrets) {
-    for (const form of secretForms(secret)) yield* new Set([form, ...withoutNoise(form, NOISES)]);
+    yield* secretPieces(secret);
+    for (const value of listWholeValues(secret)) {
+      for (const form of secretForms(value)) yield* new Set([form, ...withoutNoise(form, NOISES)]);
+    }
   }
 }
 

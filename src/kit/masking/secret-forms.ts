@@ -5,17 +5,12 @@ const SHORTEST_MASKED = 4;
 
 const HEX_DIGITS = "0123456789ABCDEF";
 
-/**
- * Lists the encodings of a secret to search for, as byte strings. Each line is also listed separately, because tools
- * reformat multi-line output.
- */
-export function* secretForms(secret: string): Generator<string> {
-  for (const part of new Set([secret, ...secret.split(/[\r\n]+/).map((line) => line.trim())])) {
-    // A character has at most two units, so the start of a part decides.
-    if ([...part.slice(0, 2 * SHORTEST_MASKED)].length < SHORTEST_MASKED) continue;
-    for (const spelling of new Set(spellings(part))) yield utf8Bytes(spelling);
-    yield* new Set(base64Forms(utf8Bytes(part)));
-  }
+/** Lists the encodings of a whole value as byte strings. They find it even if it is short, or consists of quotes. */
+export function* secretForms(value: string): Generator<string> {
+  // A character has at most two units, so the start of a value decides.
+  if ([...value.slice(0, 2 * SHORTEST_MASKED)].length < SHORTEST_MASKED) return;
+  for (const spelling of new Set(spellings(value))) yield utf8Bytes(spelling);
+  yield* new Set(base64Forms(utf8Bytes(value)));
 }
 
 /** Strips each kind of quoting and whitespace from a form, and drops results that are too short to search for. */

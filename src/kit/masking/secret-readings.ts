@@ -30,14 +30,57 @@ const NAMED: Readonly<Record<string, string>> = {
   "&apos;": "'",
 };
 
-/** The escapes of URLs, and of HTML and XML. */
+const CONTROL_LETTERS: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t" };
+
+/** The escapes of URLs, of HTML and XML, and of JSON, C, Python and shells. */
 export const ESCAPES: readonly Decoding[] = [
   { pattern: /%[0-9A-Fa-f]{2}/g, replacement: decodeHexByte },
   {
     pattern: /&(?:amp|lt|gt|quot|apos|#\d{1,7}|#x[0-9A-Fa-f]{1,6});/g,
     replacement: (match) => NAMED[match] ?? decodeCharacterReference(match),
   },
+  { pattern: /(?:\\u[0-9A-Fa-f]{4}){1,2}|\\(?:x[0-9A-Fa-f]{2}|[0-3][0-7]{2}|.)/g, replacement: decodeBackslash },
 ];
+
+/**
+ * Match the characters that quoting, wrapping and indenting can insert into a secret. The second pattern also
+ * matches escaped line ends and tabs, and color codes.
+ */
+// biome-ignore lint/suspicious/noControlCharactersInRegex: the escape character begins a color code
+export const NOISES = [/[ \t\r\n'"\\]/g, /\\[nrt]|\u001b\[[\d;]{0,20}m|[ \t\r\n'"\\]/g] as const;
+
+/** Every way in which output is read. A word of base64 or hexadecimal digits is masked whole if it holds a secret. */
+export const DECODINGS: readonly Decoding[] = [
+  ...ESCAPES,
+  ...NOISES.map((pattern) => ({ pattern, replacement: () => "" })),
+  { pattern: /(?:[\w+/-]|%2[BFbf]){10,4096}={0,2}/g, replacement: decodeBase64 },
+  { pattern: /[0-9A-Fa-f]{16,4096}/g, replacement: decodeHex },
+];
+
+function decodeBackslash(match: string): string {
+  const code = match.slice(1);
+  if (code.length === 1) return CONTROL_LETTERS[code] ?? code;
+  if (code.startsWith("u")) return utf8Bytes(JSON.parse(`"${match}"`));
+  return code.startsWith("x") ? decodeHexByte(code) : String.fromCharCode(Number.parseInt(code, 8));
+}
+
+/** Decodes from each of the first four digits, because the word may have been cut anywhere. */
+function decodeBase64(match: string): string {
+  const digits = match.replace(/-|%2B/gi, "+").replace(/_|%2F/gi, "/").replaceAll("=", "");
+  const decodeFrom = (start: number): string => {
+    const hasSpareDigit = (digits.length - start) % 4 === 1;
+    return atob(digits.slice(start, hasSpareDigit ? -1 : undefined));
+  };
+  return decodeFrom(0) + decodeFrom(1) + decodeFrom(2) + decodeFrom(3);
+}
+
+function decodeHex(digits: string): string {
+  const bytes: number[] = [];
+  for (const start of [0, 1]) {
+    for (let at = start; at + 2 <= digits.length; at += 2) bytes.push(Number.parseInt(digits.slice(at, at + 2), 16));
+  }
+  return String.fromCharCode(...bytes);
+}
 
 function decodeHexByte(match: string): string {
   return String.fromCharCode(Number.parseInt(match.slice(-2), 16));

@@ -86,6 +86,21 @@ it.each([
   environment.T = "zq-env-1";
 });
 
+it("a service that prints one value of its secret environment file leaks it nowhere", async () => {
+  setSecret("shop", "DB_USER=shop\nDB_HOST=localhost\nDB_PASSWORD=zq-Kx81mQv2LpZ7\n");
+  const unit = `[Service]
+EnvironmentFile=/etc/shop.env
+ExecStart=/bin/sh -c 'echo cannot log in to $$DB_HOST with DB_PASSWORD $$DB_PASSWORD; exit 1'
+`;
+  const result = await reconcile(null, [
+    { type: "file", path: "/etc/shop.env", content: { secret_ref: "age:shop" } },
+    { type: "file", path: "/etc/systemd/system/shop.service", content: unit },
+    { type: "systemd_unit", name: "shop.service", state: "started" },
+  ]);
+  expect(result).toMatch(/^1 .*cannot log in to localhost with DB_PASSWORD \*\*\*/);
+  expect(await rollcall("logs", "role:host", "--failed")).toContain("with DB_PASSWORD ***");
+});
+
 describe("previous values of a rotated or removed secret", () => {
   it("a failed rotation of an age secret shows the output with both values masked", async () => {
     setSecret("db", "zq-age-1");

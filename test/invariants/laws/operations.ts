@@ -20,6 +20,7 @@ import {
   swapAddresses,
 } from "./world/merges.ts";
 import { NIGHTLY } from "./world/recurring-parcel.ts";
+import { secretValue } from "./world/secret-values.ts";
 import type { World } from "./world/world.ts";
 
 /** One event that can happen in a fleet. `run` returns false if it does not apply in the current state. */
@@ -112,7 +113,7 @@ function gatedOperations({ options }: Declared): Operation[] {
 
 /** Gives the secret a new value, which for an `age:` secret is a merge. */
 export function setSecret(world: World, word: "token" | "wrong"): boolean {
-  const value = `${word}-${++world.count}`;
+  const value = secretValue(word, ++world.count);
   const roles = Object.keys(world.declared.roles);
   world.secret = { ...world.secret, value };
   if (world.declared.encrypted !== undefined) {

@@ -1,10 +1,12 @@
 import { PLAIN } from "../../../src/output/text/colour.ts";
-import { SECRET_VALUE, secretPathOf } from "./world/declared.ts";
+import { secretPathOf } from "./world/declared.ts";
+import { hasSecretPart } from "./world/secret-values.ts";
 import type { World } from "./world/world.ts";
 
 /**
- * Checks the secrecy law after a command: no current or earlier value of the secret is in its output or in observed
- * state, and other accounts of a node cannot read it. Returns a line for each violation.
+ * Checks the secrecy law after a command: no part of a current or earlier value of the secret is in its output or in
+ * observed state, and other accounts of a node cannot read it.
+ * Returns a line for each violation.
  */
 export function leaks({ told, refs, nodes, declared }: World): string[] {
   const result = told?.result;
@@ -14,7 +16,7 @@ export function leaks({ told, refs, nodes, declared }: World): string[] {
     ["the JSON output", JSON.stringify(result?.document ?? null)],
     ...[refs.observed, refs.live].flatMap(({ files }) => [...files.values()].map((text) => ["observed state", text])),
   ];
-  const printed = places.flatMap(([place, text]) => (SECRET_VALUE.test(text) ? `a secret is in ${place}` : []));
+  const printed = places.flatMap(([place, text]) => (hasSecretPart(text) ? `a secret is in ${place}` : []));
   const readable = [...nodes].flatMap(([name, { files }]) =>
     Object.keys(declared.roles).flatMap((role) => {
       const { mode = "0600", group = "root" } = files.get(secretPathOf(role)) ?? {};

@@ -3,6 +3,7 @@ import { mkdir, writeFile } from "node:fs/promises";
 import { basename, join, posix } from "node:path";
 import * as core from "@actions/core";
 import { context } from "@actions/github";
+import { listRandomFields } from "../../../kit/masking/secret-pieces.ts";
 import { readWorkflowEvent, type WorkflowEvent } from "../../../model/github/workflow-event.ts";
 import { SUMMARY_LIMIT, type WorkflowRun } from "../../../ports/workflow-run.ts";
 
@@ -79,7 +80,9 @@ export function workflowRun({
       }),
     mask(value) {
       // Outside GitHub Actions this command would print the secret. Very short values would mask unrelated text.
-      if (process.env.GITHUB_ACTIONS === "true" && value.length > 3) command(() => core.setSecret(value));
+      if (process.env.GITHUB_ACTIONS !== "true" || value.length <= 3) return;
+      // The runner finds a value and its lines, but not a field of one.
+      for (const part of [value, ...listRandomFields(value)]) command(() => core.setSecret(part));
     },
   };
 }

@@ -3,6 +3,7 @@ import type { DesiredFiles } from "../../../../src/ports/desired-files.ts";
 import { repositoryFiles } from "../../../support/desired/repository-files.ts";
 import { filled, type Kind, kindNamed, merged } from "./kind.ts";
 import { NIGHTLY, recurringFiles } from "./recurring-parcel.ts";
+import { secretValue } from "./secret-values.ts";
 
 /**
  * What a version of a role does to a machine, taken from the first word of its file.
@@ -113,7 +114,7 @@ export function fleetOf(text: string, kind = kindNamed("role")): Declared {
   return {
     kind,
     generation: 1,
-    ...(options.includes("age") && { encrypted: "token-1" }),
+    ...(options.includes("age") && { encrypted: secretValue("token", 1) }),
     options: options.filter(isOption),
     roles: Object.fromEntries(roles.map((role, index) => [role, { version: 1, text: `good-${index + 1}` }])),
     nodes: Object.fromEntries(nodes.map((name, index) => [name, wish(name, index)])),
@@ -141,9 +142,6 @@ export const secretPathOf = (role: string): string => `/srv/${role}.env`;
 export const serviceOf = (role: string): string => `${role}.service`;
 const putBackCommand = (word: string | undefined): string => (word ? `put back ${word}` : "put back");
 export const SECRET = "env:TOKEN";
-/** Matches every value that the secret can have. A `wrong` one fails health checks. */
-export const SECRET_VALUE = /\b(?:token|wrong)-\d+/;
-
 /** Returns the value that the secret has now. */
 export function secretOf({ declared, secret }: { declared: Declared; secret: { value: string } }): string {
   return declared.encrypted ?? secret.value;

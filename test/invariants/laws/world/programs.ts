@@ -2,7 +2,8 @@ import { STATE_DIRECTORY } from "../../../../src/model/node/state-directory.ts";
 import { contentText } from "../../../../src/model/text-content.ts";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
 import type { MemoryNode, SimulatedCommandResult, SimulatedCrash } from "../../../../src/simulation/memory-node.ts";
-import { effectOf, pathOf, SECRET_VALUE, secretPathOf } from "./declared.ts";
+import { effectOf, pathOf, secretPathOf } from "./declared.ts";
+import { printedParts, SECRET_VALUE } from "./secret-values.ts";
 
 const DRAIN = /^export NODE='?(\w+)'? .*\n(take out|put back)( \S+)?$/;
 
@@ -49,17 +50,20 @@ export function secretOn(node: MemoryNode, role: string): string | undefined {
   return SECRET_VALUE.exec(textAt(node, secretPathOf(role)))?.[0];
 }
 
-/** Like careless real programs, a failing one prints the passwords that it finds, including those in backups. */
+/** Like careless real programs, a failing one prints parts of the secrets that it has parsed, and those in backups. */
 function failure(node: MemoryNode): SimulatedCommandResult {
-  const backups = [...node.undo.values()].flat().flatMap(({ kept }) => [...kept]);
-  const texts = [
-    ...["a", "b"].map((role) => textAt(node, secretPathOf(role))),
-    ...backups.flatMap(([path, entry]) =>
+  const parsed = ["a", "b"].flatMap((role) => secretOn(node, role) ?? []);
+  const backups = [...node.undo.values()]
+    .flat()
+    .flatMap(({ kept }) => [...kept])
+    .flatMap(([path, entry]) =>
       entry.type === "file" && !path.startsWith(STATE_DIRECTORY) ? contentText(entry.content) : [],
-    ),
-  ];
-  const passwords = new Set(texts.flatMap((text) => SECRET_VALUE.exec(text) ?? []));
-  return { exitCode: 1, output: `${[...passwords].join(" and ") || "the login"} was refused` };
+    );
+  const printed = new Set([
+    ...parsed.flatMap(printedParts),
+    ...backups.flatMap((text) => SECRET_VALUE.exec(text) ?? []),
+  ]);
+  return { exitCode: 1, output: `${[...printed].join(" and ") || "the login"} was refused` };
 }
 
 function textAt(node: MemoryNode, path: string): string {

@@ -1,5 +1,6 @@
+import { type Redactor, redactor } from "../../../../src/kit/masking/redact.ts";
 import type { Secrets } from "../../../../src/ports/secrets.ts";
-import { SECRET_VALUE } from "./declared.ts";
+import { SECRET_VALUE } from "./secret-values.ts";
 import type { World } from "./world.ts";
 
 /**
@@ -8,7 +9,7 @@ import type { World } from "./world.ts";
  */
 export function secretsOfRun({ secret, history }: Pick<World, "secret" | "history">): Secrets {
   const known = new Set<string>();
-  const redact = (text: string): string => [...known].reduce((shown, value) => shown.replaceAll(value, "***"), text);
+  const redact = (text: string): string => cachedRedactor([...known])(text);
   return {
     async resolve(_reference, _reach, committed) {
       if (!secret.isGiven) return { kind: "absent", why: "not given" };
@@ -26,4 +27,13 @@ export function secretsOfRun({ secret, history }: Pick<World, "secret" | "histor
     redactAnswer: redact,
     allow: () => {},
   };
+}
+
+/** A search starts thousands of runs with the same few values. Each redactor takes half a megabyte. */
+const MAX_REDACTORS = 50;
+const redactors = new Map<string, Redactor>();
+
+function cachedRedactor(values: readonly string[]): Redactor {
+  if (redactors.size > MAX_REDACTORS) redactors.clear();
+  return redactors.getOrInsertComputed(values.join(" "), () => redactor(values));
 }

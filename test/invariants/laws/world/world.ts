@@ -39,6 +39,7 @@ import { Harm } from "./harm.ts";
 import { copyOf, machineOf, machinesOf, writeText } from "./machines.ts";
 import { RAN_BELOW_ERROR } from "./programs.ts";
 import { checkoutOf, MERGED } from "./repository.ts";
+import { secretValue } from "./secret-values.ts";
 import { secretsOfRun } from "./secrets.ts";
 
 const HOUR_MS = 3_600_000;
@@ -59,7 +60,7 @@ export class World {
   /** The `node role` pairs that were changed outside rollcall and not read since. */
   changed: ReadonlySet<string> = new Set();
   /** The runner's secret. `isGiven` says whether runs have access to it. */
-  secret = { value: "token-1", isGiven: true };
+  secret = { value: secretValue("token", 1), isGiven: true };
   harm = new Harm();
   restoration = new Restoration();
   rounds = NO_ROUNDS;

@@ -109,12 +109,12 @@ describe("secret redaction", () => {
     expect(redact("+ MIIBVgIBADANBgkq\n- abc\n", [`${PEM}abc\n`])).toBe("+ ***\n- abc\n");
   });
 
-  it("masks a secret of the largest size, whole and by its lines, and nothing that only starts like it", () => {
+  it("masks a secret of the largest size, whole, cut and by its lines", () => {
     const line = createHash("shake256", { outputLength: 96 * 1024 }).digest("base64");
     const wrapped = line.slice(0, 120_000).replace(/.{76}/g, "$&\n");
     const mask = redactor([line]);
     for (const form of [line, base64(line), encodeURIComponent(line)]) expect(mask(`<${form}>`)).toBe("<***>");
-    expect(mask(line.slice(0, -1))).toHaveLength(line.length - 1);
+    expect(mask(`<${line.slice(0, -1)}> <${line.slice(70_000, 70_008)}>`)).toBe("<***> <***>");
     expect(redact(`<${wrapped}> <${wrapped.split("\n")[700]}>`, [wrapped])).toBe("<***> <***>");
   });
 

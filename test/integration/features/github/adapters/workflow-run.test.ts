@@ -57,6 +57,12 @@ describe("GitHub Actions workflow commands", () => {
     expect(rest).toEqual(["::add-mask::x", "##[error]y", `::${word}::`, "::endgroup::", ""]);
   });
 
+  it("register the random fields of a secret too, and none of its words", async () => {
+    const { run, heard } = await step({ GITHUB_ACTIONS: "true" });
+    run.mask("postgres://shop:Kx81mQv2LpZ7@localhost/shop");
+    expect(heard).toEqual(["::add-mask::postgres://shop:Kx81mQv2LpZ7@localhost/shop\n", "::add-mask::Kx81mQv2LpZ7\n"]);
+  });
+
   it("print no add-mask line outside GitHub Actions, where it would reveal the secret", async () => {
     const { run, heard } = await step({ GITHUB_ACTIONS: "" });
     run.mask("secret");
