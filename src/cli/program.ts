@@ -3,7 +3,7 @@ import { Command, CommanderError } from "commander";
 import { resetCommandState } from "../adapters/system/command-state.ts";
 import { isolateEnvironment } from "../adapters/system/environment.ts";
 import type { Hint } from "../model/next-step.ts";
-import { type CommandResult, EXIT, refused } from "../output/result.ts";
+import { type CommandResult, EXIT, type Refusal, refused } from "../output/result.ts";
 import { addAgentCommands } from "./agents.ts";
 import { addImportCommands } from "./ansible-import.ts";
 import { addAuditCommands } from "./audit.ts";
@@ -27,7 +27,7 @@ import { addRevertCommand } from "./revert.ts";
 import { addRollbackCommand } from "./rollback.ts";
 import { addRolloutCommands } from "./rollouts.ts";
 import { addRosterCommands } from "./roster.ts";
-import { addSecretCommands } from "./secrets.ts";
+import { addSecretCommands, describeSecretUsageError } from "./secrets.ts";
 import { addSessionCommands } from "./sessions.ts";
 import { suggestCommand } from "./suggest-command.ts";
 
@@ -73,29 +73,21 @@ export async function runProgram(argv: readonly string[], version: string): Prom
   } catch (error) {
     if (!(error instanceof CommanderError)) return printFailure(error, json);
     if (error.exitCode === 0) return;
-    const known = error.code === "commander.unknownCommand" ? suggestCommand(program.args) : undefined;
-    // Commander's spelling suggestion is dropped when there is a specific hint for the unknown command.
-    const message = withoutValues(error).replace(
-      known === undefined ? /^error: / : /^error: |\n\(Did you mean .*/g,
-      "",
-    );
-    const shown = error.code === "commander.help" ? "a command is missing" : message;
-    const help = ["rollcall", ...commandPath(program, argv.slice(2)), "--help"].join(" ");
-    const hint: Hint = known ?? [{ do: "run", command: help, after: " shows how" }];
-    printResult(refused({ code: "usage", message: shown, hint }, EXIT.usage), json);
+    printResult(refused(describeUsageError(error, program, argv.slice(2)), EXIT.usage), json);
   }
 }
 
-/** Returns Commander's message without the values that no argument or option takes, because one may be a secret. */
-function withoutValues({ code, message }: CommanderError): string {
-  if (code === "commander.excessArguments") return message.replace(/(but got \d+):.*/s, "$1.");
-  if (code !== "commander.unknownOption") return message;
+function describeUsageError(error: CommanderError, program: Command, words: readonly string[]): Refusal {
+  const path = commandPath(program, words);
+  const known = error.code === "commander.unknownCommand" ? suggestCommand(program.args) : undefined;
+  const help = ["rollcall", ...path, "--help"].join(" ");
+  const hint: Hint = known ?? [{ do: "run", command: help, after: " shows how" }];
+  if (error.code === "commander.help") return { code: "usage", message: "a command is missing", hint };
 
-  // Commander takes every word that begins with a dash for an option, including a key in the PEM format.
-  const looksLikeOption = /^error: unknown option '(--[a-z][\w-]*|-\w)(=|'$|'\n\(Did you mean)/i.test(message);
-  return looksLikeOption
-    ? message.replace(/=.*'/s, "=…'")
-    : "unknown option, which is not shown in case it is a secret";
+  const unquoted = path[0] === "secret" ? describeSecretUsageError(error) : null;
+  // Commander's spelling suggestion is dropped when there is a specific hint for the unknown command.
+  const message = error.message.replace(known === undefined ? /^error: / : /^error: |\n\(Did you mean .*/g, "");
+  return { code: "usage", message: unquoted ?? message, hint };
 }
 
 /**

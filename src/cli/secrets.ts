@@ -1,4 +1,4 @@
-import { type Command, Option } from "commander";
+import { type Command, type CommanderError, Option } from "commander";
 import type { SecretType } from "../model/secret/secret-type.ts";
 import { SECRET_TYPES } from "../model/secret/secret-type.ts";
 import { GENERATION_OPTION } from "./options.ts";
@@ -13,6 +13,26 @@ interface GenerateFlags extends Flags {
   readonly type: SecretType;
   readonly perNode?: string | null;
   readonly rotate: boolean;
+}
+
+/** These messages of Commander name only what the command declares. */
+const QUOTES_NO_ARGUMENT: ReadonlySet<string> = new Set([
+  "commander.missingArgument",
+  "commander.missingMandatoryOptionValue",
+  "commander.optionMissingArgument",
+]);
+
+const USAGE_PROBLEMS: Readonly<Record<string, string>> = {
+  "commander.excessArguments": "too many arguments",
+  "commander.invalidArgument": "an option has an invalid value",
+  "commander.unknownCommand": "unknown command",
+  "commander.unknownOption": "unknown option",
+};
+
+/** Words a usage error of `secret` without its arguments, which may be secrets. Returns null if it quotes none. */
+export function describeSecretUsageError({ code }: CommanderError): string | null {
+  if (QUOTES_NO_ARGUMENT.has(code)) return null;
+  return `${USAGE_PROBLEMS[code] ?? "invalid arguments"}; arguments are not shown, in case one is a secret`;
 }
 
 export function addSecretCommands(program: Command, run: ActionWrapper): void {

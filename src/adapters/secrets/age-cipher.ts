@@ -17,26 +17,26 @@ export function ageCipher(options: AgeSourceOptions): SecretCipher {
       const identity = await generateIdentity();
       const recipient = await identityToRecipient(identity);
       const file = resolve(named ?? join(homedir(), ".config", "rollcall", `${basename(options.root)}.agekey`));
-      await mkdir(dirname(file), { recursive: true, mode: 0o700 });
-      const hint = "name a new file outside the repository with --output";
+      // Errors repeat no argument, because a misplaced secret could be one.
+      const refuse = (problem: string): never => {
+        const message = `${named === null ? file : "the file of --output"} ${problem}`;
+        throw new RefusedError({
+          code: "no-key",
+          message,
+          hint: "name a new file outside the repository with --output",
+        });
+      };
+      const refuseWrite = ({ code }: NodeJS.ErrnoException): never =>
+        refuse(code === "EEXIST" ? "exists already" : `cannot be written: ${code}`);
+      await mkdir(dirname(file), { recursive: true, mode: 0o700 }).catch(refuseWrite);
 
       // A home directory can be a repository too, and the default must still work there.
       const repository = named === null ? options.root : workTreeOf(options.root);
       if (`${await realpath(dirname(file))}${sep}`.startsWith(`${await realpath(repository)}${sep}`))
-        throw new RefusedError({
-          code: "no-key",
-          message: `${file} is in the repository, where it could be committed`,
-          hint,
-        });
+        refuse("is in the repository, where it could be committed");
 
       await writeFile(file, `# public key: ${recipient}\n${identity}\n`, { mode: 0o600, flag: "wx" }).catch(
-        ({ code }: NodeJS.ErrnoException) => {
-          throw new RefusedError({
-            code: "no-key",
-            message: code === "EEXIST" ? `${file} exists already` : `${file} cannot be written: ${code}`,
-            hint,
-          });
-        },
+        refuseWrite,
       );
       return { file, recipient };
     },

@@ -13,6 +13,7 @@ import { resolveNodeSelector } from "../../desired/parcels/targets.ts";
 import { fileDiagnostic } from "../../desired/problem-at.ts";
 import { stableJson } from "../../kit/stable-json.ts";
 import { abbreviateList } from "../../kit/text.ts";
+import { formatCommand } from "../../model/next-step.ts";
 import { SECRET_NAME } from "../../model/secret/managed-secret.ts";
 import type { SecretType } from "../../model/secret/secret-type.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../../output/result.ts";
@@ -81,7 +82,7 @@ function findSlots(files: DesiredFiles, { name, type, perNode }: GenerateOptions
   if (!(isVariable ? VARIABLE_NAME : SECRET_NAME).test(name))
     return {
       code: "invalid-value",
-      message: `${JSON.stringify(name)} cannot be the name of ${isVariable ? "a variable" : "a secret"}`,
+      message: `the argument cannot be the name of ${isVariable ? "a variable" : "a secret"}`,
       hint: isVariable ? "Use at most 40 letters, digits and _, with a letter first." : "Use letters, digits, _ and -.",
     };
 
@@ -90,16 +91,18 @@ function findSlots(files: DesiredFiles, { name, type, perNode }: GenerateOptions
 
   return {
     code: "invalid-value",
-    message: `${name} must be generated as a key pair, because ${publicVariable(name)} holds its public key`,
+    message: "this secret must be generated as a key pair, because a variable holds its public key",
     hint: "Add --type ssh or --type wireguard.",
   };
 }
 
 function selectSlots(files: DesiredFiles, name: string, selector: string): readonly SecretSlot[] | Refusal {
   const { fits, problem } = resolveNodeSelector(selector, readDraft(files));
-  if (problem !== null) return { code: "unknown-target", message: problem.message, hint: problem.hint };
-  if (fits.length > 0) return nodeSlots(files, name, fits);
-  return { code: "unknown-target", message: `no node fits ${selector}`, hint: "Add the nodes first." };
+  if (problem === null && fits.length > 0) return nodeSlots(files, name, fits);
+
+  // The selector's own problem would quote it.
+  const hint = `Check the selector, or add the nodes first. ${formatCommand("node list")} shows them.`;
+  return { code: "unknown-target", message: "--per-node selects no node", hint };
 }
 
 function notes(

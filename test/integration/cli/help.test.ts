@@ -61,23 +61,31 @@ it.each(["metrics", "node", "node add"])("help %s prints the same as that comman
 });
 
 it.each([
-  [["set", "db", "hunter2"], "too many arguments for 'set'. Expected 1 argument but got 2."],
-  [["set", "db", "a'b: c\nhunter2.", "d"], "too many arguments for 'set'. Expected 1 argument but got 3."],
-  [["import", "--prefix", "app", "KEY=hunter2"], "too many arguments for 'import'. Expected 0 arguments but got 1."],
-  [["set", "db", "--value=hunter2"], "unknown option '--value=…'"],
-  [["set", "db", "--value=a='b\nhunter2"], "unknown option '--value=…'"],
-  [["set", "db", "--generaton=1"], "unknown option '--generaton=…'\n(Did you mean --generation?)"],
-  [["set", "db", "--value", "hunter2"], "unknown option '--value'"],
-  [["set", "db", "-p", "hunter2"], "unknown option '-p'"],
-  [["set", "db", "--generaton", "1"], "unknown option '--generaton'\n(Did you mean --generation?)"],
-  ...["-phunter2", "--a'hunter2", "-----BEGIN KEY-----\nhunter2==\n-----END KEY-----"].map((value) => [
+  [["set", "db", "hunter2"], "too many arguments"],
+  [["set", "db", "a'b: c\nhunter2.", "d"], "too many arguments"],
+  [["import", "--prefix", "app", "KEY=hunter2"], "too many arguments"],
+  [["db=hunter2"], "unknown command"],
+  [["generate", "db", "--type", "hunter2"], "an option has an invalid value"],
+  [["set", "db", "--generation=hunter2"], "an option has an invalid value"],
+  [["set", "db", "--value", "hunter2"], "unknown option"],
+  ...["--hunter2", "--value=hunter2", "-phunter2", "-----BEGIN KEY-----\nhunter2==\n-----END KEY-----"].map((value) => [
     ["set", "db", value],
-    "unknown option, which is not shown in case it is a secret",
+    "unknown option",
   ]),
-])("the usage error of secret %j repeats no value", (words, message) => {
+])("the usage error of secret %j repeats no argument", (words, problem) => {
   const json = rollcall("--json", "secret", ...words);
+  const message = `${problem}; arguments are not shown, in case one is a secret`;
   expect([json.status, JSON.parse(json.text).error.message]).toEqual([64, message]);
   expect(rollcall("secret", ...words)).toEqual({ status: 64, text: expect.not.stringContaining("hunter2") });
+});
+
+it.each([
+  [["secret", "set"], "missing required argument 'name'"],
+  [["secret", "import"], "required option '--prefix <name>' not specified"],
+  [["validate", "--strikt=yes"], "unknown option '--strikt=yes'"],
+  [["node", "show", "a", "secret"], "but got 2: a, secret."],
+])("%j gets Commander's own message", (words, message) => {
+  expect(rollcall(...words)).toEqual({ status: 64, text: expect.stringContaining(message) });
 });
 
 it("help for an unknown command is a usage error", () => {

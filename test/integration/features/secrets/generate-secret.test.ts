@@ -115,10 +115,14 @@ it("lets a node be added before its key exists, and never gives it that of a rem
 
 it.each([
   ["../x", {}, "cannot be the name of a secret"],
+  ["db=hunter2", {}, "cannot be the name of a secret"],
+  ["db", { perNode: "hunter2" }, "--per-node selects no node"],
   ["a-b", MESH, "cannot be the name of a variable"],
-  ["wg", { ...MESH, perNode: "role:mesh" }, "there is no role mesh"],
+  ["wg", { ...MESH, perNode: "role:mesh" }, "--per-node selects no node"],
 ])("refuses %s with %j", async (name, options, cause) => {
   const tree = new MemoryTree(FILES);
-  expect(await generate(tree, name, options)).toMatchObject({ exitCode: 1, text: expect.stringContaining(cause) });
+  const result = await generate(tree, name, options);
+  expect(result).toMatchObject({ exitCode: 1, text: expect.stringContaining(cause) });
+  expect(JSON.stringify(result)).not.toContain("hunter2");
   expect(tree.all).toEqual(FILES);
 });
