@@ -22,6 +22,7 @@ import { ALLOWED_SIGNERS, FLEET_FILE } from "../desired/layout.ts";
 import { stateSigners } from "../desired/state-signers.ts";
 import { redactSecretsDeep, withMaskedFailures } from "../engine/node/masked.ts";
 import { withConvertedCommits, withMigrationGuard } from "../features/migration/adapters/guards.ts";
+import { observedConverter } from "../features/migration/observed/observed-converter.ts";
 import { ExpectedError, RefusedError } from "../kit/expected-error.ts";
 import type { FileContent } from "../model/file-content.ts";
 import type { CommandResult } from "../output/result.ts";
@@ -61,6 +62,7 @@ export function createFleetContext(
 
   const opened = openFleetRepository(directory);
   const repository = withConvertedCommits(opened.repository, directory);
+  const convert = observedConverter(repository);
   const history = gitHistory(directory);
   /** The main branch as the command last fetched it, or null if it has not done so. */
   let main: Awaited<ReturnType<Repository["main"]>> = null;
@@ -151,10 +153,11 @@ export function createFleetContext(
         ? `your local commits are not on ${main.branch} yet, and do not count before: git push`
         : null;
     },
-    commits: remoteCommits(directory, signing),
+    convertObserved: convert,
+    commits: remoteCommits(directory, signing, convert),
     store: (branch: string) =>
       withMigrationGuard(
-        gitObservedStore(directory, { branch, clock: systemClock, signing, protectedHint }),
+        gitObservedStore(directory, { branch, clock: systemClock, signing, convert, protectedHint }),
         repository,
         directory,
       ),
@@ -162,12 +165,12 @@ export function createFleetContext(
     isLockHeld: (branch: string, own: { readonly runId: string; readonly epoch: number }) =>
       checkLockStatus(directory, branch, own),
     readObserved: async (branch: string) =>
-      (await gitObservedStore(directory, { branch, clock: systemClock, signing }).read()).observed,
+      (await gitObservedStore(directory, { branch, clock: systemClock, signing, convert }).read()).observed,
     /** Returns ports that work without the remote. They use the last fetched state and record nothing. */
     async unrecorded() {
       const { offlinePorts } = await import("../adapters/observed/without-remote.ts");
       const { memorySimulator: simulator } = await import("../simulation/adapters/simulator.ts");
-      const local = offlinePorts(directory, { repository, simulator, clock: systemClock });
+      const local = offlinePorts(directory, { repository, simulator, clock: systemClock, convert });
       return { ...local, store: (branch: string) => withMigrationGuard(local.store(branch), repository, directory) };
     },
     editor: opened.editor,

@@ -1,7 +1,6 @@
 import { rolloutDirectory, segmentPath } from "../model/observed/observed-layout.ts";
 import type { NewRolloutEvent, RolloutEvent } from "../model/observed/rollout-event.ts";
 import type { ObservedFiles, ObservedWrites } from "../ports/observed-store.ts";
-import { appendCauses } from "./failure-causes.ts";
 import { eventLines } from "./stored-files.ts";
 
 /**
@@ -21,7 +20,7 @@ export function appendEvents(
   const placed = events.map((event, index): RolloutEvent => ({ ...event, seq: first + index }));
   const before = files.paths.includes(path) ? (files.read(path) ?? "") : "";
   const ended = before === "" || before.endsWith("\n") ? before : `${before}\n`;
-  return new Map([[path, ended + eventLines(placed)], ...appendCauses(files, path, placed)]);
+  return new Map([[path, ended + eventLines(placed)]]);
 }
 
 /**

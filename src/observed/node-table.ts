@@ -1,6 +1,8 @@
 import { compareText } from "../kit/compare-text.ts";
 import { parseJson } from "../kit/parse-json.ts";
 import { stableJson } from "../kit/stable-json.ts";
+import { nodeTableSchema } from "../model/observed/node-record.ts";
+import { STORED_FORMAT } from "../model/observed/stored-format.ts";
 import type { ObservedFiles } from "../ports/observed-store.ts";
 
 interface EntrySchema<Entry> {
@@ -15,7 +17,7 @@ export function readNodeTable<Entry>(
 ): Map<string, Entry> {
   const stored = files.paths.includes(path) ? parseJson(files.read(path)) : undefined;
   const table = new Map<string, Entry>();
-  for (const [node, entry] of Object.entries(stored ?? {})) {
+  for (const [node, entry] of Object.entries(nodeTableSchema.safeParse(stored).data?.nodes ?? {})) {
     const { data } = schema.safeParse(entry);
     if (data !== undefined) table.set(node, data);
   }
@@ -28,5 +30,5 @@ export function formatNodeTable(table: ReadonlyMap<string, object>, known: Pick<
     .filter(([node]) => known.has(node))
     .sort(([a], [b]) => compareText(a, b))
     .map(([node, entry]) => `${JSON.stringify(node)}:${stableJson(entry)}`);
-  return `{\n${lines.join(",\n")}\n}\n`;
+  return `{"nodes":{\n${lines.join(",\n")}\n},"v":${STORED_FORMAT}}\n`;
 }

@@ -1,6 +1,6 @@
 import { laterOf } from "../kit/compare-text.ts";
 import type { DataLedgerEntry } from "../model/observed/data-ledger.ts";
-import { withFormerName } from "../model/observed/drain-entries.ts";
+import { withFormerName } from "../model/observed/drain.ts";
 import type { FreezeEvent } from "../model/observed/freeze-event.ts";
 import type {
   Heartbeat,
@@ -10,7 +10,6 @@ import type {
   ReconciledRevision,
 } from "../model/observed/node-record.ts";
 import type { RolloutEvent } from "../model/observed/rollout-event.ts";
-import type { RunCommits } from "../model/observed/run-commits.ts";
 import type { StackReading } from "../model/observed/stack-reading.ts";
 
 /** The parsed and validated content of the observed branches. */
@@ -18,20 +17,6 @@ export interface ObservedState {
   /** The commit of the observed branch, or null if the branch does not exist yet. */
   readonly commit: string | null;
   readonly reconciled: ReconciledRevision | null;
-  /** The highest of `REPAIR_LEVELS` with which a new generation was reconciled. */
-  readonly repairLevel?: number;
-  /**
-   * The last commit that a release up to 0.3.0 reconciled, or an empty string if there is none. Those releases used the
-   * `drain` of main for every node at once. Absent until a later one has reconciled a new commit of a fleet that drains.
-   */
-  readonly rulesBaseline?: string;
-  /**
-   * The last generation that a release without upgrade paths may have reconciled. Absent until a later one has
-   * reconciled a new commit of a fleet with upgrades.
-   */
-  readonly upgradeBaseline?: number;
-  /** Absent until `apply` or `restore` has run from a commit that was not reconciled yet. */
-  readonly runCommits?: RunCommits;
   /** Which nodes have held which data. Absent until the fleet has a backup. */
   readonly dataLedger?: readonly DataLedgerEntry[];
   readonly states: ReadonlyMap<string, NodeState>;
@@ -128,7 +113,9 @@ export function moveRenamedNodeData(
       ...state,
       node,
       markers: state.markers.map((marker) =>
-        marker.drained === undefined ? marker : { ...marker, drained: withFormerName(marker.drained, state.node) },
+        marker.drained === undefined
+          ? marker
+          : { ...marker, drained: marker.drained.map((drain) => withFormerName(drain, state.node)) },
       ),
       formerly: [...new Set([...(state.formerly ?? []), state.node])].filter((name) => name !== node),
     };

@@ -1,9 +1,7 @@
-import { compareText } from "../kit/compare-text.ts";
-import { parseJson } from "../kit/parse-json.ts";
-import { stableJson } from "../kit/stable-json.ts";
 import { UPDATES_FILE } from "../model/observed/observed-layout.ts";
 import { type PendingUpdates, pendingUpdatesSchema } from "../model/observed/pending-updates.ts";
 import type { ObservedFiles } from "../ports/observed-store.ts";
+import { formatNodeTable, readNodeTable } from "./node-table.ts";
 
 export type PendingUpdatesByNode = ReadonlyMap<string, PendingUpdates>;
 
@@ -12,17 +10,15 @@ export function readPendingUpdates(
   live: ObservedFiles,
   nodes: readonly { readonly name: string }[],
 ): PendingUpdatesByNode {
-  const stored = live.paths.includes(UPDATES_FILE) ? parseJson(live.read(UPDATES_FILE)) : undefined;
-  const entries = new Map(typeof stored === "object" && stored !== null ? Object.entries(stored) : []);
+  const stored = readNodeTable(live, UPDATES_FILE, pendingUpdatesSchema);
   return new Map(
     nodes.flatMap(({ name }) => {
-      const { data } = pendingUpdatesSchema.safeParse(entries.get(name));
-      return data === undefined ? [] : [[name, data] as const];
+      const updates = stored.get(name);
+      return updates === undefined ? [] : [[name, updates] as const];
     }),
   );
 }
 
 export function pendingUpdatesText(updates: PendingUpdatesByNode): string {
-  const nodes = [...updates].sort(([a], [b]) => compareText(a, b));
-  return `{\n${nodes.map(([node, pending]) => `${JSON.stringify(node)}:${stableJson(pending)}`).join(",\n")}\n}\n`;
+  return formatNodeTable(updates, updates);
 }

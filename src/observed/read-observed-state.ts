@@ -4,14 +4,13 @@ import { parseJson } from "../kit/parse-json.ts";
 import { type DataLedgerEntry, dataLedgerSchema } from "../model/observed/data-ledger.ts";
 import { markerId } from "../model/observed/marker.ts";
 import {
-  formatOnlySchema,
   type Heartbeat,
   heartbeatSchema,
-  heartbeatsEnvelopeSchema,
   type NodeReport,
   type NodeState,
   nodeReportSchema,
   nodeStateSchema,
+  nodeTableSchema,
   type ReconciledRevision,
   reconciledSchema,
 } from "../model/observed/node-record.ts";
@@ -20,28 +19,18 @@ import {
   FLEET_STATE_FILE,
   HEARTBEATS_FILE,
   liveReportPath,
-  nodeOfFile,
-  nodeReleasesPath,
   nodeReportPath,
   nodeStatePath,
   PROXIES_FILE,
-  REPAIRS_FILE,
-  RULES_BASELINE_FILE,
-  RUN_COMMITS_FILE,
   STACKS_FILE,
-  UPGRADE_BASELINE_FILE,
 } from "../model/observed/observed-layout.ts";
-import { parseRepairLevel } from "../model/observed/repair-level.ts";
-import { runCommitsSchema } from "../model/observed/run-commits.ts";
 import { newerFormatReason } from "../model/observed/stored-format.ts";
-import { commitId } from "../model/recorded-scalar.ts";
 import { name as nodeName } from "../model/scalar.ts";
 import type { ObservedFiles } from "../ports/observed-store.ts";
 import { readFreezeLog } from "./freeze-log.ts";
 import type { ObservedState } from "./observed-state.ts";
 import { type ParseCache, parseCached } from "./read-cache.ts";
 import { readSegments } from "./read-segments.ts";
-import { parseRecordCopies, withRecordCopies } from "./record-copies.ts";
 import { readProxies } from "./reported-proxies.ts";
 import { describeSchemaError, type Schema } from "./schema-fault.ts";
 import { readStateWithSharedResources, type SharedResources } from "./shared-resources.ts";
@@ -63,7 +52,7 @@ export function readObservedState(
     ...foreignCommits(HEARTBEATS_FILE, live),
   ];
   const reading = { damaged, before, shared: new Map() };
-  const states = readStates(observed, reading);
+  const states = readEach(observed, STATE, reading);
   const newest = readEach(live, LIVE_REPORT, reading);
 
   const isOfNow = ([node, report]: [string, NodeReport]) => matches(report, states.get(node)) === null;
@@ -81,19 +70,9 @@ export function readObservedState(
   const freezeLog = readFreezeLog(observed);
   damaged.push(...freezeLog.damaged);
 
-  const hasBaseline = observed.paths.includes(UPGRADE_BASELINE_FILE);
-  const upgradeBaseline = hasBaseline ? (observed.read(UPGRADE_BASELINE_FILE)?.trim() ?? "") : "";
   return {
     commit: observed.commit,
     reconciled,
-    ...(observed.paths.includes(REPAIRS_FILE) && { repairLevel: parseRepairLevel(observed.read(REPAIRS_FILE) ?? "") }),
-    ...(observed.paths.includes(RULES_BASELINE_FILE) && {
-      rulesBaseline: commitId.safeParse(observed.read(RULES_BASELINE_FILE)?.trim()).data ?? "",
-    }),
-    ...(/^\d{1,15}$/.test(upgradeBaseline) && { upgradeBaseline: Number(upgradeBaseline) }),
-    ...(observed.paths.includes(RUN_COMMITS_FILE) && {
-      runCommits: runCommitsSchema.safeParse(parseJson(observed.read(RUN_COMMITS_FILE))).data ?? {},
-    }),
     ...(dataLedger && { dataLedger }),
     states,
     reports,
@@ -175,20 +154,6 @@ const LIVE_REPORT: NodeFileKind<NodeReport> = {
   pathOf: liveReportPath,
 };
 
-function readStates(observed: ObservedFiles, reading: Reading): Map<string, NodeState> {
-  const states = readEach(observed, STATE, reading);
-
-  for (const path of observed.paths.filter((other) => other.endsWith("/releases.json"))) {
-    const state = states.get(nodeOfFile(path) ?? "");
-    if (state === undefined || path !== nodeReleasesPath(state.node)) continue;
-    states.set(
-      state.node,
-      withRecordCopies(state, parseCached(reading.before, path, observed.read(path), parseRecordCopies)),
-    );
-  }
-  return states;
-}
-
 /** Reads all files of one kind, skipping the nodes in `known`. */
 function readEach<Value extends { readonly node: string }>(
   files: ObservedFiles,
@@ -236,7 +201,7 @@ function heartbeatsOf(text: string | undefined): {
   readonly damaged: readonly Damage[];
 } {
   const heartbeats = new Map<string, Heartbeat>();
-  const file = readBy(text, heartbeatsEnvelopeSchema);
+  const file = readBy(text, nodeTableSchema);
   if ("message" in file) return { heartbeats, damaged: [{ path: HEARTBEATS_FILE, ...file }] };
 
   const damaged: Damage[] = [];
@@ -256,7 +221,6 @@ function readReconciled(observed: ObservedFiles, { damaged, before }: Reading): 
     readBy(text, reconciledSchema),
   );
   if ("value" in read) return read.value;
-  if ("value" in readBy(observed.read(FLEET_STATE_FILE), formatOnlySchema)) return null;
   damaged.push({ path: FLEET_STATE_FILE, ...read });
   return null;
 }

@@ -4,7 +4,6 @@ import { newerFormatReason } from "../model/observed/stored-format.ts";
 import { loggedUnitIdSchema } from "../model/scalar.ts";
 import { rolloutId } from "../model/unit.ts";
 import type { ObservedFiles } from "../ports/observed-store.ts";
-import { causesPath, parseCauses, withStoredCause } from "./failure-causes.ts";
 import type { ObservedState } from "./observed-state.ts";
 import { type ParseCache, parseCached } from "./read-cache.ts";
 import { describeSchemaError } from "./schema-fault.ts";
@@ -21,7 +20,6 @@ export function readSegments(
   before: ParseCache | null = null,
 ): Map<string, readonly RolloutEvent[]> {
   const logs = new Map<string, RolloutEvent[]>();
-  const paths = new Set(observed.paths);
   // Sort the paths, so that events with the same sequence number always end up in the same order.
   for (const path of [...observed.paths].sort()) {
     const id = rolloutOfSegment(path);
@@ -29,9 +27,7 @@ export function readSegments(
     const log = logs.get(id) ?? [];
     logs.set(id, log);
     const segment = parseCached(before, path, observed.read(path), (text) => segmentOf(text, id));
-    const beside = causesPath(path);
-    const causes = paths.has(beside) ? parseCached(before, beside, observed.read(beside), parseCauses) : {};
-    for (const event of segment.events) log.push(withStoredCause(event, causes));
+    for (const event of segment.events) log.push(event);
     for (const fault of segment.faults) damaged.push({ path, ...fault });
   }
 

@@ -11,23 +11,15 @@ import {
 import {
   DATA_LEDGER_FILE,
   FLEET_STATE_FILE,
-  nodeReleasesPath,
   nodeReportPath,
   nodeStatePath,
-  REPAIRS_FILE,
-  RULES_BASELINE_FILE,
-  RUN_COMMITS_FILE,
-  UPGRADE_BASELINE_FILE,
 } from "../model/observed/observed-layout.ts";
-import { formatRepairLevel } from "../model/observed/repair-level.ts";
 import type { RolloutEvent } from "../model/observed/rollout-event.ts";
-import type { RunCommits } from "../model/observed/run-commits.ts";
 import { STORED_FORMAT } from "../model/observed/stored-format.ts";
 import { isActionUnit } from "../model/operator-action.ts";
 import type { ObservedFiles } from "../ports/observed-store.ts";
 import { mergedReport, type NewReport } from "./merge-report.ts";
 import { moveRenamedNodeData, type ObservedState, type RenamedNode } from "./observed-state.ts";
-import { parseRecordCopies, recordCopiesText, withRecordCopies } from "./record-copies.ts";
 import { dataLedgerText, nodeReportText, nodeStateText, reconciledText } from "./stored-files.ts";
 
 /** A pending change to observed state, other than a rollout event. It is replayed on top of concurrent writes. */
@@ -37,10 +29,6 @@ export type RecordedChange =
   | { readonly kind: "looked"; readonly node: string; readonly newReport: NewReport }
   /** Moves a renamed node's data to its new name. */
   | (RenamedNode & { readonly kind: "renamed" })
-  | { readonly kind: "repair-level"; readonly level: number }
-  | { readonly kind: "rules-baseline"; readonly commit: string }
-  | { readonly kind: "upgrade-baseline"; readonly generation: number }
-  | { readonly kind: "run-commits"; readonly commits: RunCommits }
   | { readonly kind: "data-ledger"; readonly entries: readonly DataLedgerEntry[] }
   | { readonly kind: "reconciled"; readonly reconciled: ReconciledRevision };
 
@@ -49,10 +37,6 @@ export interface MutableObservedParts {
   readonly states: Map<string, NodeState>;
   readonly reports: Map<string, NodeReport>;
   reconciled: ReconciledRevision | null;
-  repairLevel?: number;
-  rulesBaseline?: string;
-  upgradeBaseline?: number;
-  runCommits?: RunCommits;
   dataLedger?: readonly DataLedgerEntry[];
   /** An optional index of the nodes that have a marker for each address. */
   readonly visitedAt?: Map<string, Set<string>>;
@@ -105,18 +89,6 @@ export function applyChange(observedState: MutableObservedParts, change: Recorde
       for (const marker of observedState.states.get(change.node)?.markers ?? [])
         addVisit(observedState.visitedAt, change.node, marker);
       return;
-    case "repair-level":
-      observedState.repairLevel = change.level;
-      return;
-    case "rules-baseline":
-      observedState.rulesBaseline = change.commit;
-      return;
-    case "upgrade-baseline":
-      observedState.upgradeBaseline = change.generation;
-      return;
-    case "run-commits":
-      observedState.runCommits = change.commits;
-      return;
     case "data-ledger":
       observedState.dataLedger = change.entries;
       return;
@@ -154,37 +126,17 @@ export function readStoredReport(files: ObservedFiles, node: string): NodeReport
 }
 
 export function readStoredNodeState(files: ObservedFiles, node: string): NodeState | undefined {
-  const state = nodeStateSchema.safeParse(jsonIn(files, nodeStatePath(node))).data;
-  return state && withRecordCopies(state, parseRecordCopies(files.read(nodeReleasesPath(node))));
+  return nodeStateSchema.safeParse(jsonIn(files, nodeStatePath(node))).data;
 }
 
 /** Serializes the changed state to file contents, keyed by path. */
-export function changedFiles({
-  states,
-  reports,
-  reconciled,
-  repairLevel,
-  rulesBaseline,
-  upgradeBaseline,
-  runCommits,
-  dataLedger,
-}: MutableObservedParts): Map<string, string> {
+export function changedFiles({ states, reports, reconciled, dataLedger }: MutableObservedParts): Map<string, string> {
   return new Map([
-    ...[...states].flatMap(([node, state]) => filesOfState(node, state)),
+    ...[...states].map(([node, state]) => [nodeStatePath(node), nodeStateText(state)] as const),
     ...[...reports].map(([node, report]) => [nodeReportPath(node), nodeReportText(report)] as const),
     ...(reconciled === null ? [] : [[FLEET_STATE_FILE, reconciledText(reconciled)] as const]),
-    ...(repairLevel === undefined ? [] : [[REPAIRS_FILE, formatRepairLevel(repairLevel)] as const]),
-    ...(rulesBaseline === undefined ? [] : [[RULES_BASELINE_FILE, `${rulesBaseline}\n`] as const]),
-    ...(upgradeBaseline === undefined ? [] : [[UPGRADE_BASELINE_FILE, `${upgradeBaseline}\n`] as const]),
-    ...(runCommits === undefined ? [] : [[RUN_COMMITS_FILE, `${JSON.stringify(runCommits, null, 2)}\n`] as const]),
     ...(dataLedger === undefined ? [] : [[DATA_LEDGER_FILE, dataLedgerText(dataLedger)] as const]),
   ]);
-}
-
-function filesOfState(node: string, state: NodeState): readonly (readonly [string, string])[] {
-  const markers = [nodeStatePath(node), nodeStateText(state)] as const;
-  const copies = recordCopiesText(state);
-  return copies === null ? [markers] : [markers, [nodeReleasesPath(node), copies]];
 }
 
 function stateAfter(before: NodeState | undefined, change: Extract<RecordedChange, { kind: "marker" }>): NodeState {

@@ -82,15 +82,9 @@ export function hasReason({ action_to_apply: { params } }: DriftItem | RecordedI
   return Array.isArray(params?.reasons) && params.reasons.includes(reason);
 }
 
-/**
- * Describes a changed secret. The text also appears in `drift-found` events, where it cannot be confused with a
- * resource name.
- */
 export function describeSecretChange(reference: string): string {
-  return `${SECRET_CHANGE_PREFIX}${reference}`;
+  return `new value of the secret ${reference}`;
 }
-
-export const SECRET_CHANGE_PREFIX = "new value of the secret ";
 
 function withoutHashes(item: DriftItem | RecordedItem): RecordedItem {
   if (!isRecord(item.observed) || !isRecord(item.observed.vars)) return { ...item };

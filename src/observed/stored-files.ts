@@ -5,16 +5,14 @@ import { nodeOfFile } from "../model/observed/observed-layout.ts";
 import type { RolloutEvent } from "../model/observed/rollout-event.ts";
 import { STORED_FORMAT } from "../model/observed/stored-format.ts";
 import type { ObservedFiles } from "../ports/observed-store.ts";
-import { withoutCause } from "./failure-causes.ts";
-import { withoutRecordCopies } from "./record-copies.ts";
+import { formatNodeTable } from "./node-table.ts";
 import { recordedItems } from "./recorded-items.ts";
 
 /**
  * Serializes a node's state. Like all stored files, it is deterministic, so that unchanged data causes no commit, and
  * ends with a newline.
  */
-export function nodeStateText(known: NodeState): string {
-  const state = withoutRecordCopies(known);
+export function nodeStateText(state: NodeState): string {
   const markers = [...state.markers].sort((a, b) => (a.unit < b.unit ? -1 : a.unit > b.unit ? 1 : 0));
   return `${stableJson({ ...state, markers, v: STORED_FORMAT }, 1)}\n`;
 }
@@ -23,11 +21,8 @@ export function nodeReportText(report: NodeReport): string {
   return `${stableJson({ ...report, items: recordedItems(report.items), v: STORED_FORMAT }, 1)}\n`;
 }
 
-/** Serializes the heartbeats with one line per node. */
 export function heartbeatsText(heartbeats: ReadonlyMap<string, Heartbeat>): string {
-  const nodes = [...heartbeats].sort(([a], [b]) => (a < b ? -1 : 1));
-  const lines = nodes.map(([node, heartbeat]) => `${JSON.stringify(node)}:${stableJson(heartbeat)}`);
-  return `{"nodes":{\n${lines.join(",\n")}\n},"v":${STORED_FORMAT}}\n`;
+  return formatNodeTable(heartbeats, heartbeats);
 }
 
 export function reconciledText(reconciled: ReconciledRevision): string {
@@ -40,7 +35,7 @@ export function dataLedgerText(entries: readonly DataLedgerEntry[]): string {
 
 /** Serializes events as JSON lines, which can be appended to an existing log segment. */
 export function eventLines(events: readonly RolloutEvent[]): string {
-  return events.map(withoutCause).map(eventLine).join("");
+  return events.map(eventLine).join("");
 }
 
 function eventLine(event: RolloutEvent): string {

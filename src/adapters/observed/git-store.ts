@@ -5,6 +5,7 @@ import { UPDATE_HINT } from "../../model/observed/stored-format.ts";
 import type { Clock } from "../../ports/clock.ts";
 import { NO_FILES } from "../../ports/no-files.ts";
 import type { ObservedCompaction } from "../../ports/observed-compaction.ts";
+import type { ObservedConverter } from "../../ports/observed-converter.ts";
 import type {
   HeldLock,
   LockRequest,
@@ -20,7 +21,7 @@ import { parentsOf } from "../git/git-objects.ts";
 import type { GitRefusal } from "../git/git-remote.ts";
 import { objectReaderFor } from "../git/object-reader.ts";
 import { buildCommits, type NewCommit } from "./build-commits.ts";
-import { CommitFiles, dropNoOpWrites } from "./commit-files.ts";
+import { CommitFiles, type ConvertedFiles, dropNoOpWrites } from "./commit-files.ts";
 import { GitHeldLock, type LockPorts, releasedLockRecord } from "./held-lock.ts";
 import { isKnownDead } from "./holder-process.ts";
 import { epochOf, lockCommit, lockHolder, newLock, type ObservedLock, readLock } from "./lock-commit.ts";
@@ -37,6 +38,8 @@ export interface GitStoreOptions {
   readonly clock: Clock;
   /** Signs and verifies commits. If omitted, commits are neither signed nor verified. */
   readonly signing?: StateSigning;
+  /** Converts what is read. The next commit on a branch stores its conversion, but that alone causes no commit. */
+  readonly convert?: ObservedConverter;
   /** Returns the next step after a rule on GitHub has refused a push. It depends on the command. */
   readonly protectedHint?: (() => Promise<string>) | undefined;
 }
@@ -58,7 +61,7 @@ interface BranchWrite {
  */
 export function gitObservedStore(
   directory: string,
-  { branch, clock, signing = UNSIGNED, protectedHint }: GitStoreOptions,
+  { branch, clock, signing = UNSIGNED, convert, protectedHint }: GitStoreOptions,
 ): ObservedStore & ObservedCompaction {
   const names = refNames(branch);
   const plain = observedRefs(directory, names);
@@ -73,7 +76,7 @@ export function gitObservedStore(
     },
   };
 
-  const parts = { observed: new CommitFiles(directory), live: new CommitFiles(directory) };
+  const parts = { observed: new CommitFiles(directory, convert), live: new CommitFiles(directory, convert) };
   const signed = new SignedBranches(directory, signing);
   const ports: StorePorts = { directory, refs, clock, parts, names, signed, alone: createMutex() };
   const write = (branchWrite: BranchWrite) => ports.alone(() => writeBranch(ports, branchWrite));
@@ -153,7 +156,7 @@ async function readTrustedFiles(
   { parts, names, signed }: StorePorts,
   branch: Branch,
   tips: RefTips,
-): Promise<ObservedFiles> {
+): Promise<ConvertedFiles> {
   const { commit, foreign } = await signed.believed(tips[branch], names[branch]);
   const files = await parts[branch].at(commit);
   return foreign.length === 0 ? files : { ...files, foreign };
@@ -238,7 +241,8 @@ async function prepareChange(
     (await ports.signed.wantsSignature(files.commit)) ||
     writes.size > 0 ||
     (await losesHistory(ports.directory, branchWrite, files.commit));
-  return { kind: isDue ? "changed" : "unchanged", branchWrite, files, writes };
+  const withConversion = new Map([...(files.conversion ?? []), ...writes]);
+  return { kind: isDue ? "changed" : "unchanged", branchWrite, files, writes: withConversion };
 }
 
 function hasUntrustedCommits({ foreign = [] }: ObservedFiles): boolean {

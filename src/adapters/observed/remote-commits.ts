@@ -1,3 +1,4 @@
+import type { ObservedConverter } from "../../ports/observed-converter.ts";
 import type { RemoteCommits } from "../../ports/remote-commits.ts";
 import { gitHistory } from "../git/git-history.ts";
 import { hasCommit } from "../git/git-objects.ts";
@@ -9,9 +10,9 @@ import { SignedBranches, type StateSigning } from "./signed-branches.ts";
 const FULL_ID = /^[0-9a-f]{40}([0-9a-f]{24})?$/;
 
 /** Fetches individual commits from the remote without creating local branches, tags or FETCH_HEAD. */
-export function remoteCommits(directory: string, signing: StateSigning): RemoteCommits {
+export function remoteCommits(directory: string, signing: StateSigning, convert?: ObservedConverter): RemoteCommits {
   const record = new SignedBranches(directory, signing);
-  const files = new CommitFiles(directory);
+  const files = new CommitFiles(directory, convert);
 
   async function fetched(commit: string, fetch: () => Promise<unknown>): Promise<boolean> {
     if (!FULL_ID.test(commit)) return false;

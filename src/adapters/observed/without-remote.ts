@@ -1,5 +1,6 @@
 import type { Clock } from "../../ports/clock.ts";
 import { NO_FILES } from "../../ports/no-files.ts";
+import type { ObservedConverter } from "../../ports/observed-converter.ts";
 import type { ObservedFiles, ObservedStore } from "../../ports/observed-store.ts";
 import type { Repository } from "../../ports/repository.ts";
 import type { Simulator } from "../../ports/simulator.ts";
@@ -11,14 +12,15 @@ interface Here {
   readonly repository: Repository;
   readonly simulator: Pick<Simulator, "store">;
   readonly clock: Clock;
+  readonly convert: ObservedConverter;
 }
 
 /**
  * Provides main and the observed state as last fetched, for use while the remote is unreachable. Writes are discarded,
  * so the next run checks the nodes again.
  */
-export function offlinePorts(directory: string, { repository, simulator, clock }: Here) {
-  const files = new CommitFiles(directory);
+export function offlinePorts(directory: string, { repository, simulator, clock, convert }: Here) {
+  const files = new CommitFiles(directory, convert);
   const last = async (branch: string): Promise<ObservedFiles> => {
     const commit = await resolveCommit(directory, `refs/remotes/${REMOTE}/${branch}`);
     return commit === undefined ? NO_FILES : files.at(commit);

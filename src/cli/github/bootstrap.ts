@@ -50,7 +50,7 @@ export async function bootstrapGitHub(
       clock,
       signatures,
       forge: setup.forge,
-      clone: gitClone(directory, repository, clock),
+      clone: gitClone(directory, repository, clock, fleet.convertObserved),
       cipher: await fleet.openCipher(),
       openKeys: (name) => openKeyDirectory(keysOf(name), directory),
       connect: (keyFile, work) => connect(fleet, keyFile, work),

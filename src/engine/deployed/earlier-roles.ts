@@ -28,18 +28,18 @@ export async function withEarlierRoles<State extends DesiredState>(
   known: ObservedState,
   commits: EarlierCommits,
 ): Promise<State> {
-  if (known.rulesBaseline === undefined && ![...state.roles.values()].some(hasRules)) return state;
+  if (known.reconciled?.has_had_rules !== true && ![...state.roles.values()].some(hasRules)) return state;
 
-  const baseline = known.rulesBaseline ?? known.reconciled?.commit ?? "";
   const versions = [
     ...rollbackTargets(state, known),
     ...versionsInUse(state, withCurrentNodeNames(known, state.nodes)),
   ];
 
+  const rulesCommits = listRulesCommits(known);
   const earlierRoles = new Map<string, Role | null>();
   for (const version of versions) {
     const main = state.roles.get(version.role);
-    const commit = await commitOfRules(version, baseline, commits);
+    const commit = rulesCommits.get(version.digest) ?? version.commit;
     const rules = await commits.rulesOf(commit, version.role);
     if (rules !== null && haveSameRules(rules, main)) continue;
 
@@ -89,20 +89,12 @@ function versionsInUse({ nodes, roles }: DesiredState, observedState: ObservedSt
   return [...versions.values()];
 }
 
-/**
- * Releases up to 0.3.0 visited no node for a change of the rules alone, and used them at once. So a version that they left
- * as it was at `baseline` has the rules of that commit, or upgrading rollcall would bring back a corrected command.
- */
-async function commitOfRules(version: VersionInUse, baseline: string, commits: EarlierCommits): Promise<string> {
-  const { role, commit } = version;
-  if (baseline === "" || baseline === commit) return commit;
-
-  const own = await commits.rulesOf(commit, role);
-  const later = await commits.rulesOf(baseline, role);
-  if (own === null || later === null || haveSameRules(own, later)) return commit;
-
-  const then = (await commits.isAncestor(commit, baseline)) ? await commits.load(baseline, unitOfOwner(role)) : null;
-  return then !== null && isVerifiedAnywhere(version, then) ? baseline : commit;
+/** Returns the commits that replace their own as the source of some versions' rules, by the digest of the version. */
+function listRulesCommits({ states }: ObservedState): ReadonlyMap<string, string> {
+  const proofs = [...states.values()].flatMap(({ markers }) => markers.flatMap(({ proved }) => proved ?? []));
+  return new Map(
+    proofs.flatMap(({ unit_digest, rules_commit }) => (rules_commit ? [[unit_digest, rules_commit]] : [])),
+  );
 }
 
 /** Returns whether some node has exactly the resources that a desired state declares for it. */

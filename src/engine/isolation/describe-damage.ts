@@ -1,7 +1,7 @@
 import { abbreviateList } from "../../kit/text.ts";
 import { formatStep } from "../../model/next-step.ts";
+import { describeUnitConflict, ENGINE_RESTARTED } from "../../model/node/failure-messages.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
-import { describeUnitConflict, ENGINE_RESTARTED } from "../../model/observed/failure-messages.ts";
 import { unitOfOwner } from "../../model/unit.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
 import { WITHHELD } from "../../plan/drift/withheld.ts";

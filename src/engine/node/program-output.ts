@@ -1,8 +1,8 @@
 import { failedLogsCommand, LOGGED_FAILURES } from "../../model/node/failure-logs.ts";
+import { HAS_OPENED } from "../../model/node/failure-messages.ts";
 import { MAX_CHECK_OUTPUT_BYTES, maxOutputBytes, type NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import type { RollbackOutcome } from "../../model/node/rollback-state.ts";
-import { HAS_OPENED } from "../../model/observed/failure-messages.ts";
 import type { UnknownValues } from "../../model/secret/earlier-secrets.ts";
 import { historyHash } from "../../plan/drift/secret-history.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";

@@ -26,7 +26,7 @@ interface Compared {
  * Whatever cannot be compared keeps the hold.
  */
 export async function checkHold(history: readonly LoggedRollback[], fleet: FleetHistory): Promise<HoldCheck | null> {
-  const { state, observedState, commits } = fleet;
+  const { state, commits } = fleet;
   const [last, ...before] = history;
   if (last === undefined || last.endedBy !== null || state.roles.get(ownerOf(last.unit))?.nodeDigests) return null;
 
@@ -46,21 +46,18 @@ export async function checkHold(history: readonly LoggedRollback[], fleet: Fleet
   const unseen = compared === null || nodes.length === 0 ? [] : withoutTrace(request.changed, compared);
   if (unseen.length > 0) {
     // Today's nodes cannot show whether these are corrected, so the nodes of the request have to.
-    const roster = { peers: request.span?.main ?? span.releases.at(-1) ?? span.target };
+    const roster = { peers: span.main };
     const main = await commits.load(TODAY.peers, unit, roster);
     const then = main && (await compareWith(main, roster, [last, ...before], commits));
 
-    // An earlier version of rollcall may have rolled back what no longer counts as a release, such as a peer's variable.
+    // The request may have rolled back what does not count as a release, such as a peer's variable.
     const isVisible = then?.compared.some(({ versions }) =>
       versions.releases.some(({ key }) => key !== versions.earlier.key),
     );
     remains.push(...unseen.filter((id) => !remains.includes(id) && (!isVisible || then?.remains.includes(id))));
   }
 
-  // Upgrading rollcall alone must not end a hold that the earlier version has kept.
-  const isReconciled = state.fleet.generation <= (observedState.reconciled?.generation ?? 0);
-  const wasKeptByOlderVersion = request.span === undefined && isReconciled;
-  const isCorrected = compared !== null && remains.length === 0 && heirs.length === 0 && !wasKeptByOlderVersion;
+  const isCorrected = compared !== null && remains.length === 0 && heirs.length === 0;
   const editedSince = remains.filter((id) => compared?.some((one) => isEditedSince(id, one)));
   return { number: request.number, isCorrected, remains, editedSince, heirs, isUncompared: compared === null };
 }
@@ -81,7 +78,7 @@ function nodesWith(unit: string, state: DesiredState): readonly Node[] {
 async function compareWith(
   main: DesiredState,
   roster: LoadOptions,
-  [{ unit, span, request }, ...before]: readonly [LoggedRollback, ...LoggedRollback[]],
+  [{ unit, span }, ...before]: readonly [LoggedRollback, ...LoggedRollback[]],
   commits: EarlierCommits,
 ): Promise<{ readonly compared: readonly Compared[]; readonly remains: readonly string[] } | null> {
   const loadAll = (all: readonly string[]) => Promise.all(all.map((commit) => commits.load(commit, unit, roster)));
@@ -91,7 +88,7 @@ async function compareWith(
   if (remainsOn(compared, undefined).length === 0) return { compared, remains: [] };
 
   // What main had at the request was merged before anybody knew of the fault, and is no answer to it.
-  const older = [request.span?.main ?? [], ...before.map((rollback) => rollback.span.releases)].flat();
+  const older = [span.main, ...before.map((rollback) => rollback.span.releases)].flat();
   const rejected = await loadAll([...new Set(older)].slice(0, MAX_RELEASES));
   const rejectedOn = (node: Node) => rejected.flatMap((state) => (state && renderingOf(state, unit, node)) ?? []);
   return { compared, remains: remainsOn(compared, rejectedOn) };

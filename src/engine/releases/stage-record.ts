@@ -184,7 +184,7 @@ export class StageRecord {
     return last !== -1 && attempts.slice(last + 1).some(({ runId }) => runId !== attempts[last]?.runId);
   }
 
-  /** Up to format 6, a rollback did not record that its node had come from this stage. */
+  /** Returns whether only rollbacks reached the commit, on nodes that may have come from another stage without a note in the log. */
   async #isDoubtful(stage: string | null, commit: string, attempts: readonly Attempt[]): Promise<boolean> {
     const pins = this.#rollbacks.flatMap(({ request }) => request.pins.filter((pin) => pin.to.commit === commit));
     const known = new Set(

@@ -1,7 +1,7 @@
 import type { Node, Role } from "../../desired/desired-state.ts";
 import type { FailureCause } from "../../model/node/failure-cause.ts";
-import { drainEntries } from "../../model/observed/drain-entries.ts";
-import { describeDrainFailure } from "../../model/observed/failure-messages.ts";
+import { describeDrainFailure } from "../../model/node/failure-messages.ts";
+import { type Drain, mergeDrains } from "../../model/observed/drain.ts";
 import type { Availability } from "../../plan/waves/availability.ts";
 import { quote } from "../../shell/text.ts";
 import type { Unit } from "../../units/contract.ts";
@@ -29,9 +29,15 @@ export function drainCommands(unit: Unit, node: Node, availability: Availability
 }
 
 /** Returns what a marker must record before these commands run. */
-export function drainMarkerEntries(commands: readonly DrainCommand[]): readonly string[] {
-  return commands.flatMap(({ role, host, node }) =>
-    drainEntries({ role: role.name, isOut: true, hosts: host === node.name ? [] : [host], hasFailed: false }),
+export function drainsOfCommands(commands: readonly DrainCommand[]): Drain[] {
+  return mergeDrains(
+    commands.map(({ role, host, node }) => ({
+      role: role.name,
+      is_out: true,
+      hosts: host === node.name ? [] : [host],
+      has_failed: false,
+      former_names: [],
+    })),
   );
 }
 

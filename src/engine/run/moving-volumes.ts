@@ -10,7 +10,7 @@ import type { RunContext } from "../node/run-context.ts";
 
 /**
  * Asks the nodes that have run a stack whether its images declare volumes. The ledger lacks those if the run that started the
- * stack was killed, or was of version 0.7.0. Returns the completed ledger, or null if nothing was missing.
+ * stack was killed. Returns the completed ledger, or null if nothing was missing.
  */
 export async function findMovingVolumes(
   state: DesiredState,

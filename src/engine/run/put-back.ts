@@ -1,6 +1,6 @@
 import type { Node, Role } from "../../desired/desired-state.ts";
 import { stableJson } from "../../kit/stable-json.ts";
-import { drainEntries, roleOfDrainEntry } from "../../model/observed/drain-entries.ts";
+import type { Drain } from "../../model/observed/drain.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import { ownerOf, unitOfOwner } from "../../model/unit.ts";
 import type { DrainedNode } from "../../plan/waves/availability.ts";
@@ -36,7 +36,7 @@ export async function putBackNode(name: string, context: DrainContext): Promise<
 
   const availability = new Availability(state, recorder.observedState, run.clock.now());
   const attempts: PutBack[] = [];
-  const remaining = new Map<string, readonly string[]>();
+  const remaining = new Map<string, readonly Drain[]>();
   for (const drained of availability.drainsOf(node)) {
     const { role } = drained;
     const hasLeft = hasLeftRole(drained, availability.versions);
@@ -60,32 +60,35 @@ export async function putBackNode(name: string, context: DrainContext): Promise<
     const isLast = !canBeCorrected(drained, availability.versions);
     if (hasRun) attempts.push({ drained, failure, ignored, isLast });
 
-    remaining.set(role, isLast ? [] : remainingEntries(drained, { failed, failure }));
+    remaining.set(role, isLast ? [] : remainingDrains(drained, { failed, failure }));
   }
 
   recordRemainingDrains(name, remaining, context);
   return attempts;
 }
 
-function remainingEntries(
+function remainingDrains(
   { node, role, idleHosts, formerNames }: DrainedNode,
   { failed, failure }: Pick<Attempt, "failed" | "failure">,
-): readonly string[] {
+): readonly Drain[] {
   const hosts = [...failed, ...idleHosts].filter((host) => host !== node);
   const hasFailed = failure !== null;
   const isOver = !hasFailed && hosts.length === 0;
-  return isOver ? [] : drainEntries({ role, hosts, isOut: hasFailed, hasFailed, formerNames });
+  return isOver
+    ? []
+    : [{ role, is_out: hasFailed, hosts: [...new Set(hosts)], has_failed: hasFailed, former_names: [...formerNames] }];
 }
 
-/** Replaces the drain entries of these roles in all markers of a node. */
+/** Replaces the drains of these roles in all markers of a node. */
 function recordRemainingDrains(
   name: string,
-  remaining: ReadonlyMap<string, readonly string[]>,
+  remaining: ReadonlyMap<string, readonly Drain[]>,
   { recorder }: DrainContext,
 ): void {
   for (const { drained = [], ...marker } of recorder.observedState.states.get(name)?.markers ?? []) {
-    const left = [...new Set(drained.flatMap((entry) => remaining.get(roleOfDrainEntry(entry)) ?? entry))];
-    if (left.join() !== drained.join()) recorder.mark(name, left.length === 0 ? marker : { ...marker, drained: left });
+    const left = drained.flatMap((drain) => remaining.get(drain.role) ?? drain);
+    if (stableJson(left) !== stableJson(drained))
+      recorder.mark(name, left.length === 0 ? marker : { ...marker, drained: left });
   }
 }
 
@@ -168,7 +171,7 @@ async function runFirstThatWorks(
       Promise.all(hosts.map((host) => runDrainCommand({ role, host, node: { ...node, name } }, "in", context)));
 
     // A load balancer may have forgotten a former name, so only the present one decides.
-    for (const name of drained.formerNames ?? []) await runIn(name);
+    for (const name of drained.formerNames) await runIn(name);
     const results = await runIn(node.name);
 
     // A host that `drain.on` no longer selects is still told, but it must not keep the node out for good.

@@ -7,7 +7,6 @@ import { roleRollbacks } from "../../plan/rollback/role-rollback.ts";
 import { isRoundOver } from "../../plan/rounds/next-round.ts";
 import { hasRules } from "../../plan/waves/role-versions.ts";
 import { resourceType } from "../../resources/index.ts";
-import { upgradesByProfile } from "../../units/earlier-upgrades.ts";
 import { comparedAssignmentsOf } from "../../units/index.ts";
 import { dataOf } from "../../units/node-data.ts";
 import { isRecurring } from "../../units/unit-predicates.ts";
@@ -22,18 +21,10 @@ const YET_TO_BEGIN: ReadonlySet<NextUnitAction["kind"]> = new Set(["start", "wai
 
 /** Notes in observed state what a run begins with: the reconciled commit, and the end of rollouts that main has replaced. */
 export function logRunStart(request: ReconcileRequest, plans: RunPlans): void {
-  const { recorder, state, commit, marksReconciled, reviews = [] } = request;
+  const { recorder, commit, marksReconciled, reviews = [] } = request;
   if (commit === null) return;
 
-  if (marksReconciled) {
-    const { reconciled, rulesBaseline, upgradeBaseline } = recorder.observedState;
-    if (rulesBaseline === undefined && reconciled?.commit !== commit && [...state.roles.values()].some(hasRules))
-      recorder.setRulesBaseline(reconciled?.commit ?? "");
-    if (upgradeBaseline === undefined && plans.isNewGeneration && upgradesByProfile(state).size > 0)
-      recorder.setUpgradeBaseline(reconciled?.generation ?? 0);
-    markReconciled(request, reviews);
-    if (plans.isNewGeneration) recorder.raiseRepairLevel();
-  }
+  if (marksReconciled) markReconciled(request, reviews);
 
   logDataHolders(request);
   logRollbackHolds(request, commit);
@@ -126,7 +117,12 @@ function markReconciled(
 
   const { generation } = state.fleet;
   const merged = reviews.length === 0 ? {} : { pull_requests: [...reviews] };
-  const unreviewed = recorder.observedState.reconciled?.unreviewed;
+  const before = recorder.observedState.reconciled;
+  const unreviewed = before?.unreviewed;
+
+  // A run with nothing to do pushes nothing, so only a new commit notes its rules.
+  const hasNewRules = before?.commit !== commit && [...state.roles.values()].some(hasRules);
+  const hasHadRules = before?.has_had_rules === true || hasNewRules;
 
   const missing = [...missingSecrets].sort();
   recorder.reconciled({
@@ -136,5 +132,6 @@ function markReconciled(
     missing_secrets: missing,
     ...merged,
     ...(unreviewed && { unreviewed }),
+    ...(hasHadRules && { has_had_rules: true }),
   });
 }

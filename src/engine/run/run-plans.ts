@@ -11,8 +11,6 @@ export class RunPlans {
    */
   readonly visited = new Set<string>();
   readonly startedAt: Date;
-  /** Whether this is the first run of its generation. */
-  readonly isNewGeneration: boolean;
   readonly #request: ReconcileRequest;
   readonly #options: PlanOptions;
   readonly #clock: Clock;
@@ -21,12 +19,11 @@ export class RunPlans {
   #cached: { readonly key: string; readonly plan: FleetPlan } | null = null;
 
   constructor(request: ReconcileRequest, clock: Clock) {
-    const { state, recorder, missingSecrets, options = { heal: state.fleet.drift.heal } } = request;
+    const { state, missingSecrets, options = { heal: state.fleet.drift.heal } } = request;
     this.#request = request;
     this.#clock = clock;
     this.startedAt = clock.now();
     this.#options = { startedAt: this.startedAt, ...options, missingSecrets };
-    this.isNewGeneration = recorder.observedState.reconciled?.generation !== state.fleet.generation;
   }
 
   /** Leaves the parcels that are finished now, and steps that come up later, to the next run, since the reviewed plan did not show them. */
@@ -78,7 +75,6 @@ export class RunPlans {
         visited,
         finished: this.#finishedParcels,
         knownSteps: this.#knownSteps,
-        isNewGeneration: this.isNewGeneration,
       };
       this.#cached = { key, plan: this.#plan({ ...this.#options, ...own }) };
     }

@@ -7,7 +7,6 @@ import type { DataLedgerEntry } from "../../model/observed/data-ledger.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import type { NodeReport, ReconciledRevision, UnreviewedHold } from "../../model/observed/node-record.ts";
 import { rolloutDirectory, segmentPath } from "../../model/observed/observed-layout.ts";
-import { NEWEST_REPAIR_LEVEL } from "../../model/observed/repair-level.ts";
 import type { NewRolloutEvent, RolloutEventBody } from "../../model/observed/rollout-event.ts";
 import { rolloutId } from "../../model/unit.ts";
 import { appendEvents } from "../../observed/append-events.ts";
@@ -44,9 +43,6 @@ import type { Secrets } from "../../ports/secrets.ts";
 import { withRedactedText } from "../node/masked.ts";
 import { withMarkerIds, withRecordedDrift } from "../node/node-report.ts";
 import type { NodeCheckResult } from "../visit/node-check.ts";
-
-/** A run's commit matters only until the next `reconcile`. */
-const MAX_RUN_COMMITS = 50;
 
 /** The identity and settings of the run that a recorder writes for. */
 export interface RecorderContext {
@@ -288,36 +284,20 @@ export class RunRecorder {
     else if (before !== undefined) this.reconciled(reconciled);
   }
 
-  /** Records that runs may do all that this build can from now on. */
-  raiseRepairLevel(): void {
-    if ((this.#known.repairLevel ?? 0) < NEWEST_REPAIR_LEVEL)
-      this.#change({ kind: "repair-level", level: NEWEST_REPAIR_LEVEL });
-  }
-
-  /** Records the last commit whose `drain` and `max_unavailable` took effect without a rollout. */
-  setRulesBaseline(commit: string): void {
-    this.#change({ kind: "rules-baseline", commit });
-  }
-
   /**
    * Records the commit from which this run has verified something, unless it is the reconciled one. A plan compares host keys
    * with that, and must know that this run has met later ones.
    */
   noteRunCommit(commit: string): void {
     const { runId } = this.#context;
-    const { reconciled, states, runCommits } = this.observedState;
-    if (reconciled === null || commit === reconciled.commit || runCommits?.[runId] === commit) return;
+    const { reconciled, states } = this.observedState;
+    if (reconciled === null || commit === reconciled.commit) return;
 
-    const isVerified = ({ result, run_id }: Marker): boolean => result === "converged" && run_id === runId;
-    if (![...states.values()].some(({ markers }) => markers.some(isVerified))) return;
-
-    const runs = Object.entries({ ...runCommits, [runId]: commit });
-    this.#change({ kind: "run-commits", commits: Object.fromEntries(runs.slice(-MAX_RUN_COMMITS)) });
-  }
-
-  /** Records the last generation whose upgrades were rolled out without paths. */
-  setUpgradeBaseline(generation: number): void {
-    this.#change({ kind: "upgrade-baseline", generation });
+    const lacksCommit = ({ result, run_id, run_commit }: Marker): boolean =>
+      result === "converged" && run_id === runId && run_commit !== commit;
+    for (const { node, markers } of [...states.values()])
+      for (const marker of markers.filter(lacksCommit))
+        this.#change({ kind: "marker", node, marker: { ...marker, run_commit: commit } });
   }
 
   /** Records which nodes have held which data. A fleet that never had any gets no ledger. */

@@ -1,3 +1,4 @@
+import { mergeDrains } from "../../model/observed/drain.ts";
 import type { RolloutTarget } from "../../model/observed/rollout-event.ts";
 import { rolloutId } from "../../model/unit.ts";
 import { findAwaitingItem } from "../../plan/data/awaiting-cause.ts";
@@ -66,7 +67,7 @@ export class RunningWave {
   }
 
   drains(node: string): boolean {
-    return (this.#drains?.markerEntries(node).length ?? 0) > 0;
+    return (this.#drains?.plannedDrains(node).length ?? 0) > 0;
   }
 
   /**
@@ -208,8 +209,8 @@ export class RunningWave {
         ...(record && { record }),
       };
 
-      const plannedDrains = this.#drains?.markerEntries(target.node) ?? [];
-      const drained = [...new Set([...(marker.drained ?? []), ...plannedDrains])];
+      const plannedDrains = this.#drains?.plannedDrains(target.node) ?? [];
+      const drained = mergeDrains([...(marker.drained ?? []), ...plannedDrains]);
       recorder.mark(target.node, drained.length === 0 ? marker : { ...marker, drained });
       this.#results.append(nodeStartedEvent(target.node, marker));
     }

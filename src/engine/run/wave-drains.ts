@@ -1,4 +1,5 @@
 import type { Node } from "../../desired/desired-state.ts";
+import type { Drain } from "../../model/observed/drain.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import { unitOfOwner } from "../../model/unit.ts";
 import { Availability } from "../../plan/waves/availability.ts";
@@ -8,8 +9,8 @@ import {
   commandsOfNodesThatStayOut,
   type DrainCommand,
   drainCommands,
-  drainMarkerEntries,
   drainNode,
+  drainsOfCommands,
   runDrainCommand,
 } from "./drains.ts";
 import { putBackNode, putBackReturnedNode, putBackVisit } from "./put-back.ts";
@@ -47,8 +48,8 @@ export class WaveDrains {
   }
 
   /** Returns what the node's marker must record before its drain, which is nothing if it needs none. */
-  markerEntries(node: string): readonly string[] {
-    return drainMarkerEntries(this.#commands.get(node) ?? []);
+  plannedDrains(node: string): readonly Drain[] {
+    return drainsOfCommands(this.#commands.get(node) ?? []);
   }
 
   takeOut(node: string): ReturnType<typeof drainNode> {
@@ -71,7 +72,7 @@ export class WaveDrains {
     for (const result of reported) this.#onNode(putBackVisit(result, () => id));
 
     const records = readDrainRecords(recorder.observedState.states.get(node)?.markers ?? []);
-    this.#hasNodeLeftOut ||= this.markerEntries(node).length > 0 && records.some(({ isOut }) => isOut);
+    this.#hasNodeLeftOut ||= this.plannedDrains(node).length > 0 && records.some(({ isOut }) => isOut);
   }
 
   async #repeatDrainsOn(host: string): Promise<void> {

@@ -3,9 +3,8 @@ import { OTHER_CAUSE } from "../../model/node/failure-cause.ts";
 import { isFinalOutcome, type NodeOutcome, OUTCOMES, type OutcomeCode } from "../../model/node/node-outcome.ts";
 import { describeCopies } from "../../model/node/saved-copy.ts";
 import type { Marker } from "../../model/observed/marker.ts";
-import { remarkEvent } from "../../model/observed/remark-event.ts";
 import type { RolloutEventBody } from "../../model/observed/rollout-event.ts";
-import { describeSecretChange, rotatedSecrets } from "../../observed/recorded-items.ts";
+import { rotatedSecrets } from "../../observed/recorded-items.ts";
 import { stopsAction } from "../../plan/actions/plan-action.ts";
 import { hasOtherRelease } from "../../plan/record/release-on.ts";
 import { describePatchExceptions } from "../../plan/stages/tested-patches.ts";
@@ -86,10 +85,10 @@ export class WaveResults {
     if (isApplied) this.#logRotatedSecrets(node, drift);
 
     const copies = redactSecretsDeep(saved, (text) => run.secrets.redact(text));
-    if (copies.length > 0) this.append(remarkEvent(node, describeCopies(copies)));
+    if (copies.length > 0) this.append({ event: "remark", node, kind: "saved", message: describeCopies(copies) });
 
     const stopped = names.map((name) => run.secrets.redact(name));
-    if (stopped.length > 0) this.append(remarkEvent(node, describeStopped(stopped)));
+    if (stopped.length > 0) this.append({ event: "remark", node, kind: "stopped", message: describeStopped(stopped) });
 
     if (isApplied) this.append({ event: "node-succeeded", node, grade: marker.proved?.grade ?? "already-true" });
     else this.append(nodeFailedEvent(outcome));
@@ -106,12 +105,8 @@ export class WaveResults {
   }
 
   #logRotatedSecrets(node: string, drift: VisitResult["drift"]): void {
-    const rotated = rotatedSecrets(drift.flatMap(({ items }) => items)).slice(0, 5);
-    if (rotated.length === 0) return;
-
-    // A new kind of event would increase the stored format on fleets that use no new feature.
-    const items = rotated.map((secret) => describeSecretChange(secret).slice(0, 200));
-    this.append({ event: "drift-found", node, items, more: 0 });
+    const secrets = [...rotatedSecrets(drift.flatMap(({ items }) => items))];
+    if (secrets.length > 0) this.append({ event: "secrets-rotated", node, secrets });
   }
 
   /** Restores the marker of a node that was marked as `begun` and that no step has reached. */
@@ -176,7 +171,7 @@ export class WaveResults {
     if (newReport !== null) recorder.report(node, newReport);
 
     const copies = redactSecretsDeep(saved, (text) => run.secrets.redact(text));
-    if (copies.length > 0) this.append(remarkEvent(node, describeCopies(copies)));
+    if (copies.length > 0) this.append({ event: "remark", node, kind: "saved", message: describeCopies(copies) });
     this.append({ event: "node-postponed", node });
   }
 

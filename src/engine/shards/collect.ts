@@ -1,6 +1,5 @@
 import { abbreviateList } from "../../kit/text.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
-import { readRemark } from "../../model/observed/remark-event.ts";
 import type { NodeSubmission, ShardSubmission } from "../../model/observed/shard-submission.ts";
 import type { FinishedVisit } from "../run/rollout-run.ts";
 import type { RunRecorder } from "../run/run-recorder.ts";
@@ -57,7 +56,7 @@ export function collectShards(
 }
 
 function withRemarks(outcome: NodeOutcome, { ends }: NodeSubmission): NodeOutcome {
-  const remarks = ends.flatMap((end) => (end.event === "drift-found" ? (readRemark(end.items)?.text ?? []) : []));
+  const remarks = ends.flatMap((end) => (end.event === "remark" ? end.message : []));
   return { ...outcome, message: [outcome.message, ...remarks].filter(Boolean).join("; ") };
 }
 

@@ -3,7 +3,6 @@ import { collectFileContents } from "../../model/file-content.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { ReadyUnitPlan } from "../../plan/fleet/attempts.ts";
 import { IRREVERSIBLE_GATE, isGateOverridden } from "../../plan/record/overridden-gate.ts";
-import { withRecordsFromLogs } from "../../plan/record/release-on.ts";
 import { stageResults } from "../../plan/stages/tested-patches.ts";
 import { Availability } from "../../plan/waves/availability.ts";
 import { type Purpose, purposeOf } from "../../plan/waves/purpose.ts";
@@ -85,7 +84,7 @@ export async function startShardedWave(
   if (announced === null) return null;
   // Copy the state before the wave is marked as begun, because visits compare their findings with the earlier markers.
   const observedState = {
-    states: withRecordsFromLogs(plan.unit.id, recorder.observedState),
+    states: new Map(recorder.observedState.states),
     reports: new Map(recorder.observedState.reports),
   };
   if (!(await new RunningWave(plan, announced, context).openForOthers())) return null;

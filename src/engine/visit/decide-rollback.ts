@@ -1,7 +1,7 @@
 import { withCause } from "../../model/node/failure-cause.ts";
+import { HAS_OPENED } from "../../model/node/failure-messages.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import { hasRunCommand, OPENED_NOTE } from "../../model/node/rollback-notes.ts";
-import { HAS_OPENED } from "../../model/observed/failure-messages.ts";
 import type { UndoPolicy } from "../../plan/drift/rollback.ts";
 import { type AttemptNotes, changeNote, storedAttempts } from "../../plan/drift/stored-attempts.ts";
 import { resourceType } from "../../resources/index.ts";

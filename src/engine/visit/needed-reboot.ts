@@ -1,9 +1,9 @@
 import { formatCommand } from "../../model/next-step.ts";
+import { describeRebootRefusal } from "../../model/node/failure-messages.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import { mergeQueries, NO_QUERIES } from "../../model/node/node-query.ts";
 import { describeUnbootedKernel } from "../../model/node/running-code.ts";
-import { describeRebootRefusal } from "../../model/observed/failure-messages.ts";
 import { RUNNING_CODE_QUERY, readRunningCode } from "../../shell/queries/running-code.ts";
 import type { Unit } from "../../units/contract.ts";
 import { healthCheckIds, healthCheckPasses } from "../node/health-expectation.ts";

@@ -108,7 +108,7 @@ export class Visits {
   }
 
   /** Returns what a `begun` marker must hold, so that a later run can judge the visit. */
-  noteBeforeVisit(target: RolloutTarget, earlier: Marker | undefined): Pick<Marker, "instances"> {
+  noteBeforeVisit(target: RolloutTarget, earlier: Marker | undefined): Pick<Marker, "instances" | "lost"> {
     return noteLostResources([], earlier, target.digest);
   }
 

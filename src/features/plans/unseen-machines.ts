@@ -20,13 +20,13 @@ export async function findUnseenMachines(
   { at }: Pick<Repository, "at">,
   { trust, state, files, observedState }: MachineSource,
 ): Promise<ReadonlySet<string>> {
-  const { states, runCommits = {} } = observedState;
+  const { states } = observedState;
   const unseen = new Set(replacedMachines(trust));
 
   for (const node of [...unseen]) {
     const commits = states
       .get(node)
-      ?.markers.flatMap(({ result, run_id }) => (result === "converged" ? (runCommits[run_id] ?? []) : []));
+      ?.markers.flatMap(({ result, run_commit }) => (result === "converged" ? (run_commit ?? []) : []));
     for (const commit of new Set(commits)) {
       const then = knownHostsOf(await at(commit));
       const isSameKey = then !== "" && !nodesWithReplacedHostKey(then, knownHostsOf(files), state.nodes).includes(node);

@@ -1,4 +1,5 @@
 import { BOARD_FILE, METRICS_FILE, RENDERED_ROLES_FILE } from "../../model/observed/observed-layout.ts";
+import { STORED_FORMAT } from "../../model/observed/stored-format.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { boardOf } from "../../plan/fleet/board.ts";
 import { describeRenderedRoles } from "../../plan/fleet/rendered-roles.ts";
@@ -23,5 +24,7 @@ export function renderBoardAndMetricsFiles(
 /** Returns the file from which plans learn what main renders to, or no file if they could not use it. */
 export function renderedRolesFile({ state, files, warnings }: MergedState): ReadonlyMap<string, string> {
   const rendered = describeRenderedRoles(state, files, warnings);
-  return new Map(rendered === null ? [] : [[RENDERED_ROLES_FILE, `${JSON.stringify(rendered, null, 1)}\n`]]);
+  return new Map(
+    rendered === null ? [] : [[RENDERED_ROLES_FILE, `${JSON.stringify({ v: STORED_FORMAT, ...rendered }, null, 1)}\n`]],
+  );
 }

@@ -40,10 +40,7 @@ export interface ClosedAddress {
   readonly isAssigned: boolean;
 }
 
-/** Starts the description of what a visit has stopped. It identifies that text in a log, so it is part of the stored format. */
-export const STOPPED_MESSAGE_PREFIX = "no longer running after this change: ";
-
 /** Describes the undeclared services, containers and addresses that a visit has stopped, or returns an empty string. */
 export function describeStopped(names: readonly string[] = []): string {
-  return names.length === 0 ? "" : `${STOPPED_MESSAGE_PREFIX}${abbreviateList(names)}`;
+  return names.length === 0 ? "" : `no longer running after this change: ${abbreviateList(names)}`;
 }

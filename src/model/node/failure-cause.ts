@@ -6,7 +6,7 @@ const circumstances = z.object({
   nodeFault: z.enum(["disk-full", "engine-restarted"]).optional(),
   /** The reason of the error at which a role stopped, if its cure is on the node. */
   nodeError: label.optional(),
-  /** Set if the earlier version has already failed after its rollback. In older logs, it may also meet converted data. */
+  /** Set if the earlier version is no way out, such as when it has already failed after its rollback. */
   isForwardOnly: z.literal(true).optional(),
   /** Set if a release whose data goes back has failed after it opened. */
   hasOpened: z.literal(true).optional(),
@@ -40,7 +40,3 @@ export function withCause<Failure extends { readonly message: string; readonly c
 ): Failure {
   return { ...failure, cause: { ...(failure.cause ?? OTHER_CAUSE), ...more } };
 }
-
-/** The causes of the failures in one segment of a log, by the sequence numbers of their events. */
-export const causesSchema = z.record(z.string(), failureCauseSchema);
-export type StoredCauses = z.output<typeof causesSchema>;

@@ -34,7 +34,7 @@ const writerSchema = z.object({
   commit: commitId.nullable(),
   /** Orders that commit among others. For unmerged code, it is the generation that main had. */
   generation: count,
-  /** Null for a release that is known only from the logs. It stands for all code that its commit declares. */
+  /** Null if only the release is known. It then stands for all code that its commit declares. */
   code: codeSchema.nullable(),
 });
 /** Code that has run on its data, or may have. */
@@ -85,7 +85,3 @@ export interface RecordChange {
 }
 
 export const PARTLY_UNDONE: RecordLine = { extent: "partial" };
-
-/** A node's `releases.json`. Each copy is keyed by its marker, so it ends when an older rollcall replaces that. */
-export const copiesSchema = z.record(z.string(), recordCopySchema);
-export type RecordCopies = z.output<typeof copiesSchema>;

@@ -23,11 +23,6 @@ export interface SavedCopy {
 
 export const COPY_LIMITS = { fileMiB: 10, runFiles: 200, runMiB: 50, runs: 20, totalMiB: 200 } as const;
 
-/**
- * The prefix of every description of backups. It identifies them in the log, since no resource name starts this way.
- */
-export const SAVED_COPIES_MESSAGE_PREFIX = "before overwriting, ";
-
 const MAX_NAMED = 5;
 
 /** Describes backup copies in one line, with manual edits first. Returns an empty string if there are none. */
@@ -43,7 +38,7 @@ export function describeCopies(copies: readonly SavedCopy[]): string {
     ...skipped.slice(0, MAX_NAMED).map((copy) => `did not save ${contentName(copy)} (${whySkipped(copy)})`),
     ...(skipped.length > MAX_NAMED ? [`did not save ${skipped.length - MAX_NAMED} more`] : []),
   ];
-  return parts.length === 0 ? "" : `${SAVED_COPIES_MESSAGE_PREFIX}${parts.join(", ")}`;
+  return parts.length === 0 ? "" : `before overwriting, ${parts.join(", ")}`;
 }
 
 /** Returns the directory with all copies of the same run. */

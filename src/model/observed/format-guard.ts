@@ -1,7 +1,22 @@
 import type * as z from "zod";
 import { parseJson } from "../../kit/parse-json.ts";
-import { heartbeatsSchema, nodeReportSchema, nodeStateSchema, reconciledSchema } from "./node-record.ts";
-import { FLEET_STATE_FILE, HEARTBEATS_FILE, nodeOfFile, nodeReleasesPath } from "./observed-layout.ts";
+import { dataLedgerSchema } from "./data-ledger.ts";
+import {
+  heartbeatsSchema,
+  nodeReportSchema,
+  nodeStateSchema,
+  nodeTableSchema,
+  reconciledSchema,
+} from "./node-record.ts";
+import {
+  DATA_LEDGER_FILE,
+  FLEET_STATE_FILE,
+  HEARTBEATS_FILE,
+  nodeOfFile,
+  PROXIES_FILE,
+  STACKS_FILE,
+  UPDATES_FILE,
+} from "./observed-layout.ts";
 import { newerFormatReason } from "./stored-format.ts";
 
 interface Files {
@@ -20,11 +35,16 @@ export function describeNewerFormatFile(files: Files, paths: Iterable<string>): 
   return null;
 }
 
-function schemaOf(path: string): z.ZodType | null {
-  if (path === FLEET_STATE_FILE) return reconciledSchema;
-  if (path === HEARTBEATS_FILE) return heartbeatsSchema;
+const SCHEMAS: ReadonlyMap<string, z.ZodType> = new Map<string, z.ZodType>([
+  [FLEET_STATE_FILE, reconciledSchema],
+  [DATA_LEDGER_FILE, dataLedgerSchema],
+  [HEARTBEATS_FILE, heartbeatsSchema],
+  [UPDATES_FILE, nodeTableSchema],
+  [PROXIES_FILE, nodeTableSchema],
+  [STACKS_FILE, nodeTableSchema],
+]);
 
-  const node = nodeOfFile(path);
-  if (node === undefined || path === nodeReleasesPath(node)) return null;
+function schemaOf(path: string): z.ZodType | null {
+  if (nodeOfFile(path) === undefined) return SCHEMAS.get(path) ?? null;
   return path.startsWith("nodes/") && path.endsWith("/state.json") ? nodeStateSchema : nodeReportSchema;
 }

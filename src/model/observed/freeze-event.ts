@@ -10,6 +10,8 @@ const shared = {
   actor: label,
   /** The id of the comment that asked for it. Absent on the command line. */
   comment: label.optional(),
+  /** Set on the last event of each delivery to the webhook. It covers all earlier events. */
+  notified: z.literal(true).optional(),
 };
 
 /** One line of the freeze log. */

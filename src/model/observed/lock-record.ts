@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { count, label, storedMessage, storedTime } from "../recorded-scalar.ts";
-import { formatVersion } from "./stored-format.ts";
+import { STORED_FORMAT } from "./stored-format.ts";
 
 /**
  * Identifies the process that holds the lock, for use on its own machine. A pid is unique only within one boot and pid
@@ -20,7 +20,8 @@ export type LockProcess = z.output<typeof lockProcessSchema>;
  * token on nodes. Times come from the holder's clock. A holder detects a takeover from the ref itself.
  */
 export const lockRecordSchema = z.strictObject({
-  v: formatVersion,
+  /** The lock has the same fields in every format, so it needs no conversion. */
+  v: z.int().min(1).max(STORED_FORMAT),
   epoch: z.int().min(1),
   /** The holder of the lock, or null if it is free. */
   holder: label.nullable(),

@@ -4,6 +4,7 @@ import { ON_RELEASE } from "../node/owned-resource.ts";
 import { recordCopySchema } from "../node/release-record.ts";
 import { commitId, count, digest, label, storedMessage, storedTime } from "../recorded-scalar.ts";
 import { loggedUnitIdSchema, unitIdSchema } from "../scalar.ts";
+import { drainSchema } from "./drain.ts";
 import { patchResultSchema } from "./patch-result.ts";
 
 /**
@@ -49,6 +50,8 @@ const proofSchema = z.strictObject({
   run_id: label,
   /** The commit that was applied, or null for unmerged changes. */
   commit: commitId.nullable(),
+  /** A later commit whose `drain` and `max_unavailable` have taken effect for this version without a visit. */
+  rules_commit: commitId.optional(),
   grade: z.enum(VERIFICATION_GRADES),
   /** A short summary of what was verified, with secrets masked. */
   evidence: storedMessage,
@@ -83,25 +86,27 @@ export const markerSchema = z.strictObject({
   /** The units that this one may depend on, which must be released after it. Absent if there are none. */
   requires: z.array(unitIdSchema).optional(),
   /**
-   * The roles for which this change took the node out of service, and `ROLE@HOST` for each load balancer involved.
-   * Entries are recorded before `drain.out`, and removed after `drain.in`.
+   * The commit of main from which the run was started, if that was not reconciled yet. The proof cannot tell, because a
+   * restore verifies older releases.
    */
-  drained: z.array(label).optional(),
+  run_commit: commitId.optional(),
+  /** The roles for which this change took the node out of service, from before `drain.out` until after `drain.in`. */
+  drained: z.array(drainSchema).optional(),
   /**
    * For a restart or reboot that has begun, the invocation id of each service or the boot id from before it. If the run
-   * is killed, they show what has happened. After a failed visit, it notes the resources that stayed broken. Version
-   * 0.7.0 also noted which release of a stack had stayed.
+   * is killed, they show what has happened.
    */
   instances: z.record(z.string().max(400), z.string().max(200)).optional(),
+  /** The resources that failed attempts at this digest have left broken, as hashes of their role and id. */
+  lost: z.array(label).optional(),
+  /** What a role has left on the node. Other units have no record. */
+  record: recordCopySchema.optional(),
   /** The number of consecutive distinct changes that failed on this node. */
   failures: count,
   /** The last verified state, or null if the unit was never verified on this node. */
   proved: proofSchema.nullable(),
 });
-
-/** A marker with the copy of its role's record, which is stored in another file because older versions would refuse it. */
-export const markerWithRecordSchema = markerSchema.extend({ record: recordCopySchema.optional() });
-export type Marker = z.output<typeof markerWithRecordSchema>;
+export type Marker = z.output<typeof markerSchema>;
 
 /**
  * Returns an id that distinguishes a marker from its predecessors. Reports use it to say which marker they were

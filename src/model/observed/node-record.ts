@@ -4,7 +4,7 @@ import { driftItemSchema } from "../node/drift-item.ts";
 import { OUTCOMES, type OutcomeCode } from "../node/node-outcome.ts";
 import { commitId, digest, label, storedMessage, storedTime } from "../recorded-scalar.ts";
 import { name, unitIdSchema } from "../scalar.ts";
-import { type Marker, markerSchema, nodeAddress } from "./marker.ts";
+import { markerSchema, nodeAddress } from "./marker.ts";
 import { mergedPullRequestSchema } from "./rollout-event.ts";
 import { formatVersion } from "./stored-format.ts";
 
@@ -18,7 +18,7 @@ export const nodeStateSchema = z.strictObject({
   /** One marker for each unit, sorted by unit. */
   markers: z.array(markerSchema),
 });
-export type NodeState = Omit<z.output<typeof nodeStateSchema>, "markers"> & { markers: Marker[] };
+export type NodeState = z.output<typeof nodeStateSchema>;
 
 /**
  * A node's drift when it was last read, stored as `nodes/<ab>/<name>/report.json` on `observed` and
@@ -70,11 +70,8 @@ export type Heartbeat = z.output<typeof heartbeatSchema>;
 
 export const heartbeatsSchema = z.strictObject({ v: formatVersion, nodes: z.record(z.string(), heartbeatSchema) });
 
-/** The same file with unchecked entries, so that one corrupt heartbeat does not hide the others. */
-export const heartbeatsEnvelopeSchema = heartbeatsSchema.extend({ nodes: z.record(z.string(), z.unknown()) });
-
-/** `fleet.json` before the first reconcile, when it only declares the format of the branch. */
-export const formatOnlySchema = z.strictObject({ v: formatVersion.min(2) });
+/** A file with one entry for each node. The entries are unchecked, so that a corrupt one does not hide the others. */
+export const nodeTableSchema = z.strictObject({ v: formatVersion, nodes: z.record(z.string(), z.unknown()) });
 
 /** The units that runs hold because they would exceed their reviewed plans. */
 const unreviewedSchema = z.strictObject({
@@ -102,5 +99,7 @@ export const reconciledSchema = z.strictObject({
    */
   pull_requests: z.array(mergedPullRequestSchema).optional(),
   unreviewed: unreviewedSchema.optional(),
+  /** Set once a role has had `drain` or `max_unavailable`, which may apply to a node after main has removed them. */
+  has_had_rules: z.literal(true).optional(),
 });
 export type ReconciledRevision = z.output<typeof reconciledSchema>;

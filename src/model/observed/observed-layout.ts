@@ -4,13 +4,7 @@ import { parseUnit } from "../unit.ts";
 
 /** The paths of files on the observed branches, always with `/` as the separator. */
 export const FLEET_STATE_FILE = "fleet.json";
-export const REPAIRS_FILE = "repairs-allowed";
 export const FREEZES_FILE = "freezes.jsonl";
-/** Holds the number of events in the freeze log that the webhook has received. */
-export const FREEZES_NOTIFIED_FILE = "freezes-notified";
-export const RULES_BASELINE_FILE = "drain-baseline";
-export const UPGRADE_BASELINE_FILE = "upgrade-baseline";
-export const RUN_COMMITS_FILE = "run-commits.json";
 export const DATA_LEDGER_FILE = "data.json";
 export const RENDERED_ROLES_FILE = "rendered-roles.json";
 export const BOARD_FILE = "board.md";
@@ -27,10 +21,6 @@ function shard(node: string): string {
 
 export function nodeStatePath(node: string): string {
   return `nodes/${shard(node)}/${node}/state.json`;
-}
-
-export function nodeReleasesPath(node: string): string {
-  return `nodes/${shard(node)}/${node}/releases.json`;
 }
 
 export function nodeReportPath(node: string): string {
@@ -52,7 +42,7 @@ export function segmentPath(unit: string, digest: string, runId: string): string
   return `${rolloutDirectory(unit, digest)}/${runId}.jsonl`;
 }
 
-const OF_NODE = /^(?:nodes\/[^/]+\/([^/]+)\/(?:state|report|releases)\.json|reports\/[^/]+\/([^/]+)\.json)$/;
+const OF_NODE = /^(?:nodes\/[^/]+\/([^/]+)\/(?:state|report)\.json|reports\/[^/]+\/([^/]+)\.json)$/;
 
 /** Returns the node that a file on either observed branch belongs to, if any. */
 export function nodeOfFile(path: string): string | undefined {

@@ -8,8 +8,8 @@ export const MAX_STORED_NAMES = 10;
 export const MAX_LIST_AGE_DAYS = 7;
 
 /**
- * What the last audit found on one node, stored in `updates.json` on the `observed-live` branch. The file has no format
- * version: older builds ignore it, and an entry that cannot be read is replaced by the next audit.
+ * What the last audit found on one node, stored in `updates.json` on the `observed-live` branch. The next audit
+ * replaces an entry that cannot be read.
  */
 export const pendingUpdatesSchema = z.object({
   read_at: storedTime,

@@ -6,7 +6,7 @@ import { name } from "../scalar.ts";
 const versionSchema = z.strictObject({ commit: commitId, version: count.nullable(), unit_digest: digest, digest });
 
 /** The version at which a rollback holds one node. */
-const pinSchema = z.strictObject({
+export const pinSchema = z.strictObject({
   node: name,
   /** Null if the node never got the release, and stays as it is. */
   from: versionSchema.nullable(),
@@ -45,9 +45,6 @@ const spanSchema = z.strictObject({
 });
 export type RollbackSpan = z.output<typeof spanSchema>;
 
-/** Format 5 ended a hold by these hashes. They are no longer read. */
-const declaredSchema = z.array(z.strictObject({ node: name, resources: label, inputs: label }));
-
 /** The events of `rollcall rollback`. They are in the log of the version that is rolled back. */
 export const ROLLBACK_EVENTS = [
   z.strictObject({
@@ -63,20 +60,16 @@ export const ROLLBACK_EVENTS = [
     without: z.array(name),
     /** The ids of the resources that the release changed, or `RULES` if it changed none. */
     changed: z.array(z.string().max(4200)),
-    declared: declaredSchema.optional(),
-    /** Absent in format 5. */
-    span: spanSchema.optional(),
+    span: spanSchema,
     /** One sentence for each thing that does not go back. */
     stays: z.array(storedMessage),
-    /** One sentence for each stage or role that does not go back. Format 5 has them in `stays`. */
+    /** One sentence for each stage or role that does not go back. */
     left: z.array(storedMessage).optional(),
     /** The paths that the release added to directories with `purge`, and that must not be purged during the rollback. */
     kept: z.array(z.string().max(4200)),
     /** The steps without rollback that the operator has overridden. */
     irreversible: z.array(storedMessage),
   }),
-  /** Only format 5 has it. */
-  z.strictObject({ event: z.literal("rollback-continued"), declared: declaredSchema }),
   /** The hold has ended with this commit, or with `rollout start` if that is null. */
   z.strictObject({ event: z.literal("rollback-ended"), commit: commitId.nullable(), reason: storedMessage.nullable() }),
 ] as const;

@@ -58,7 +58,7 @@ export const mergedPullRequestSchema = z.strictObject({
 });
 
 const shared = {
-  /** The stored format. It is omitted in format 1. */
+  /** The stored format, which only the lines of a log have. */
   v: formatVersion.optional(),
   /**
    * The event's position in the rollout's log across all runs, starting at 1. It is assigned when the event is stored.
@@ -70,31 +70,36 @@ const shared = {
   actor: label,
 };
 
-const NODE_FAILED = z.strictObject({
-  event: z.literal("node-failed"),
-  node: name,
-  outcome: z.enum(outcomes),
-  message: storedMessage,
-});
-
-/** The cause is stored in a file beside the log, because older versions would refuse the event. Their own failures have none. */
-const FAILURE_WITH_CAUSE = NODE_FAILED.extend({ cause: failureCauseSchema.optional() });
-
-/** The other events that end a node's part in a wave. */
-const ENDS = [
+/** The events that a visit can add to the log. */
+const NODE_RESULTS = [
   /** The run ended before it reached the node, which was not changed. */
   z.strictObject({ event: z.literal("node-postponed"), node: name }),
   z.strictObject({ event: z.literal("node-succeeded"), node: name, grade: z.enum(VERIFICATION_GRADES) }),
+  z.strictObject({
+    event: z.literal("node-failed"),
+    node: name,
+    outcome: z.enum(outcomes),
+    message: storedMessage,
+    /** Absent if the outcome is not final, as when the node did not answer. */
+    cause: failureCauseSchema.optional(),
+  }),
+  /**
+   * A check found that a node's drift has changed. `items` lists all current drift from this rollout's version, and is
+   * empty if the drift is gone. The event is informational only.
+   */
+  z.strictObject({ event: z.literal("drift-found"), node: name, items: z.array(label), more: count }),
+  /** A visit has `saved` copies of files before it overwrote them, or has `stopped` something that no role declares. */
+  z.strictObject({
+    event: z.literal("remark"),
+    node: name,
+    kind: z.enum(["saved", "stopped"]),
+    message: storedMessage,
+  }),
+  /** A visit has given the node new values of these secrets. */
+  z.strictObject({ event: z.literal("secrets-rotated"), node: name, secrets: z.array(storedMessage) }),
 ] as const;
 
-/**
- * A check found that a node's drift has changed. `items` lists all current drift from this rollout's version, and is
- * empty if the drift is gone. The event is informational only.
- */
-const DRIFT_FOUND = z.strictObject({ event: z.literal("drift-found"), node: name, items: z.array(label), more: count });
-
-/** The events that a visit can add to the log. */
-export const nodeResultEventSchema = z.discriminatedUnion("event", [...ENDS, FAILURE_WITH_CAUSE, DRIFT_FOUND]);
+export const nodeResultEventSchema = z.discriminatedUnion("event", NODE_RESULTS);
 
 /** The body of every kind of event, without the shared fields. */
 const BODIES = [
@@ -119,6 +124,11 @@ const BODIES = [
     left_out: z.array(z.strictObject({ node: name, reason: z.enum(SKIP_REASONS), detail: storedMessage })),
     /** The targets that get an earlier commit, at which they were in another stage. They verify nothing for that stage. */
     moved: z.array(name).optional(),
+    /**
+     * Set if an upgrade was rolled out without regard to skipped ones. It then keeps the configs of rolled-back upgrades,
+     * and needs no approval for their migrations.
+     */
+    ignores_skipped: z.literal(true).optional(),
   }),
   /** An operator bypassed a gate before the rollout, which may therefore do more than was reviewed. */
   z.strictObject({ event: z.literal("escape"), gate: label, reason: storedMessage }),
@@ -137,9 +147,7 @@ const BODIES = [
       .regex(/^[0-9a-f]{12}$/)
       .nullable(),
   }),
-  ...ENDS,
-  NODE_FAILED,
-  DRIFT_FOUND,
+  ...NODE_RESULTS,
   /** The unit is applied on every target. `revert` goes back to a version that has this event. */
   z.strictObject({ event: z.literal("completed") }),
   /** An operator opened a stage for the results with this digest, and for the nodes that release the unit. */
@@ -199,7 +207,7 @@ export const rolloutEventSchema = z.discriminatedUnion(
   BODIES.map((body) => body.extend(shared)) as unknown as typeof BODIES,
 );
 
-type Body = Exclude<z.output<(typeof BODIES)[number]>, { event: "node-failed" }> | z.output<typeof FAILURE_WITH_CAUSE>;
+type Body = z.output<(typeof BODIES)[number]>;
 export type RolloutEventBody = Body;
 export type RolloutEvent = Body & {
   readonly seq: number;

@@ -3,7 +3,7 @@ import { failureCauseSchema } from "../node/failure-cause.ts";
 import { OUTCOMES, type OutcomeCode } from "../node/node-outcome.ts";
 import { digest, label, storedMessage } from "../recorded-scalar.ts";
 import { name, unitIdSchema } from "../scalar.ts";
-import { markerWithRecordSchema } from "./marker.ts";
+import { markerSchema } from "./marker.ts";
 import { nodeReportSchema } from "./node-record.ts";
 import { nodeResultEventSchema } from "./rollout-event.ts";
 
@@ -12,7 +12,7 @@ const outcomes = Object.keys(OUTCOMES) as [OutcomeCode, ...OutcomeCode[]];
 const nodeSubmissionSchema = z.strictObject({
   node: name,
   /** The node's marker after the wave, or null if it has none and nothing was started. */
-  marker: markerWithRecordSchema.nullable(),
+  marker: markerSchema.nullable(),
   /** The node's latest report and the units that it did not compare, or null if the node was not read. */
   look: z.strictObject({ report: nodeReportSchema, not_compared: z.array(unitIdSchema) }).nullable(),
   /** The node's outcome, or null if it was not attempted. */

@@ -4,7 +4,7 @@ import * as z from "zod";
 export const STORED_FORMAT = 8;
 
 /** The `v` field of a stored document. */
-export const formatVersion = z.int().min(1).max(STORED_FORMAT);
+export const formatVersion = z.literal(STORED_FORMAT);
 
 export const UPDATE_HINT = "update rollcall everywhere it writes this record";
 

@@ -23,8 +23,6 @@ export interface RepairRules {
   readonly holds: Holds;
   readonly options: PlanOptions;
   readonly trigger: Trigger;
-  /** Whether runs may repair without being asked. See `REPAIR_LEVELS`. */
-  readonly isAutomatic: boolean;
   /** Whether the run lacks a secret of the unit. */
   readonly lacksSecret: boolean;
   /** Whether a run may repair this drift from an earlier parcel that the operator has not selected. */
@@ -33,15 +31,15 @@ export interface RepairRules {
 
 /** Selects the deployed versions that a run restores or installs. */
 export function dueRepairs(candidates: readonly DeployedVersion[], rules: RepairRules): readonly DeployedVersion[] {
-  const { unit, deployed, options, isAutomatic } = rules;
+  const { unit, deployed, options } = rules;
   const failures = deployed.filter(({ condition }) => condition === "failed").length;
-  const isUnasked = isAutomatic && failures <= unit.policy.failureThreshold;
+  const isUnasked = failures <= unit.policy.failureThreshold;
   const isExplicit = options.isExplicit === true;
 
   const isDue = (version: DeployedVersion): boolean => {
     const { condition, drift, isInstall, ignored = [] } = version;
     if (condition === "newer") return failures <= unit.policy.failureThreshold || isExplicit;
-    if (condition === "interrupted") return isAutomatic || isExplicit;
+    if (condition === "interrupted") return true;
     if (condition === "missing") return isUnasked || isExplicit;
 
     // Like the newest parcel, an earlier one is repeated only if the operator selects it.

@@ -1,8 +1,8 @@
+import { HAS_OPENED } from "../../model/node/failure-messages.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { Step, UnitRollback } from "../../model/node/node-operation.ts";
 import type { ReleaseRecord } from "../../model/node/release-record.ts";
 import { hasRunCommand, OPENED_NOTE, rollbackNote } from "../../model/node/rollback-notes.ts";
-import { HAS_OPENED } from "../../model/observed/failure-messages.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import type { Action } from "../../resources/contract.ts";
 import type { RollbackStep } from "../../shell/operations/contract.ts";

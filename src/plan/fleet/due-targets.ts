@@ -188,7 +188,7 @@ function dueTarget(
 }
 
 /** The statuses that are acted on only if drift is repaired. */
-const NOT_DUE: ReadonlySet<ProofStatus["kind"]> = new Set(["lost", "elsewhere", "merged-earlier", "missed-round"]);
+const NOT_DUE: ReadonlySet<ProofStatus["kind"]> = new Set(["lost", "elsewhere", "missed-round"]);
 
 function mayRepair(proof: ProofStatus, { heal, isExplicit }: Pick<DueOptions, "heal" | "isExplicit">): boolean {
   return heal && (isExplicit || proof.kind !== "lost" || mayHeal(proof));

@@ -49,11 +49,6 @@ export interface PlanOptions {
   readonly finished?: ReadonlySet<string>;
   /** The `visitKey` of each earlier upgrade that was on a path when the run began. */
   readonly knownSteps?: ReadonlySet<string> | undefined;
-  /**
-   * Whether this is the first run of its generation, even if observed state already records that generation as
-   * reconciled.
-   */
-  readonly isNewGeneration?: boolean;
   /** The secrets that this run lacks. Defaults to those that the last run lacked. */
   readonly missingSecrets?: ReadonlySet<string>;
   /** Whether to skip waves and gates, as when an operator applies unmerged changes. */

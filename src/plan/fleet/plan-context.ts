@@ -1,6 +1,5 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import type { Marker } from "../../model/observed/marker.ts";
-import { NEWEST_REPAIR_LEVEL, REPAIR_LEVELS } from "../../model/observed/repair-level.ts";
 import { unitOfOwner } from "../../model/unit.ts";
 import { type ObservedState, withCurrentNodeNames } from "../../observed/observed-state.ts";
 import type { Unit } from "../../units/contract.ts";
@@ -47,10 +46,6 @@ export interface PlanContext
   /** The ids of the units that other units require. */
   readonly required: ReadonlySet<string>;
   readonly missingSecrets: ReadonlySet<string>;
-  /** Whether runs may restore what was released to a node without an explicit `apply`. */
-  readonly repairsByItself: boolean;
-  /** Whether runs look for new values of secrets on nodes that are not applied too. */
-  readonly readsAllForSecrets: boolean;
 }
 
 /** The board cell and verification status of each target, in target order. */
@@ -69,9 +64,6 @@ export function planContext(desired: DesiredState, known: ObservedState, now: Da
   const nodes = new Map(state.nodes.map((node) => [node.name, node]));
   const current = currentRollouts(units, holds.rollouts, nodes, state);
   const staging = stageContext(state, units, observedState, options.startedAt ?? now);
-  const isNewGeneration =
-    options.isNewGeneration === true || observedState.reconciled?.generation !== state.fleet.generation;
-  const level = isNewGeneration ? NEWEST_REPAIR_LEVEL : (observedState.repairLevel ?? 0);
 
   return {
     state,
@@ -88,13 +80,11 @@ export function planContext(desired: DesiredState, known: ObservedState, now: Da
     brokenBy: nodesBrokenBy(units, current),
     drained: Map.groupBy(availability.drainedNodes, ({ servedRole }) => unitOfOwner(servedRole)),
     units: new Map(units.map((unit) => [unit.id, unit])),
-    ignores: driftIgnoreMatcher(state.fleet.drift.ignore, now, { coversEffects: level >= REPAIR_LEVELS.driftedNodes }),
+    ignores: driftIgnoreMatcher(state.fleet.drift.ignore, now),
     heldRotations: new Map(),
     required: new Set(units.flatMap(({ requires }) => requires)),
     staging,
     availability,
-    repairsByItself: level >= REPAIR_LEVELS.waitingNodes,
-    readsAllForSecrets: level >= REPAIR_LEVELS.driftedNodes,
     missingSecrets: options.missingSecrets ?? new Set(observedState.reconciled?.missing_secrets),
   };
 }

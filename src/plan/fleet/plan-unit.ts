@@ -17,7 +17,7 @@ import { boardCellsOf } from "../status/status.ts";
 import { findDamagingUpgrade } from "../upgrades/damaged-service.ts";
 import { findStrandedNodes } from "../upgrades/nodes-behind.ts";
 import { withPathNotes } from "../upgrades/path-notes.ts";
-import { afterUpgradeOfRollcall, isHealable } from "../upgrades/upgrade-steps.ts";
+import { isHealable } from "../upgrades/upgrade-steps.ts";
 import type { DrainedNode } from "../waves/availability.ts";
 import { unverifiedNodes } from "../waves/claimed-canary.ts";
 import { findFirstInstalls, withFirstInstallNote } from "../waves/first-install.ts";
@@ -102,16 +102,11 @@ export function planUnit(declared: Unit, context: UnitPlanContext, earlier: Bloc
     leftOut: cells.flatMap((cell) => excludedTarget(cell) ?? []),
     visited: new Set(due.flatMap(({ candidate: { node } }) => (isVisited(unit, node, context) ? [node] : []))),
     atOnce: options.atOnce === true,
-    restoresParcels: context.repairsByItself || options.isExplicit === true,
     remedies: (failed) => suggestRemedies(unit, failed, rollout, { ...context, isSomewhere: proved.length > 0 }),
   };
 
   const { next: alone, stages, witnesses } = planStages(change, all, context);
-  const next = applyGroupOrder(
-    unit,
-    afterWaiting(unit, blockers, afterUpgradeOfRollcall(unit, alone, context)),
-    context,
-  );
+  const next = applyGroupOrder(unit, afterWaiting(unit, blockers, alone), context);
 
   const isRunFutile =
     hold?.kind === "freeze" ||
@@ -234,7 +229,6 @@ function repairsOf(
     unit,
     holds,
     deployed,
-    isAutomatic: context.repairsByItself || holds.rollbacks.has(unit.id),
     isHealable: (drift: DeployedVersion["drift"]) => isHealable(unit, drift, context),
   };
 

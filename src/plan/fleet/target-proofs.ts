@@ -13,7 +13,7 @@ import { markerOf } from "./plan-context.ts";
 
 /** Returns the verification status of each target, as far as runs may act on it. */
 export function targetProofs(unit: Unit, rollout: Rollout | null, context: PlanContext): readonly ProofStatus[] {
-  const proofs = withSkippedMacs(unit, proofStatusesOf(unit, { ...context, rollout }, context.seen), rollout, context);
+  const proofs = proofStatusesOf(unit, { ...context, rollout }, context.seen);
   if (unit.kind === "upgrade")
     return unit.targets.map((target, index) => proofOnPath(unit, target, proofs[index] ?? { kind: "none" }, context));
   if (isRecurring(unit)) return withMissedRound(unit, proofs, context);
@@ -39,32 +39,6 @@ function withMissedRound(
   return proofs.map((proof) =>
     proof.kind === "none" || proof.kind === "other-digest" ? { kind: "missed-round" } : proof,
   );
-}
-
-/**
- * Holds back parcels on macOS nodes that earlier releases skipped. Upgrading rollcall alone must not start them; that
- * takes a commit or an `apply`.
- */
-function withSkippedMacs(
-  unit: Unit,
-  proofs: readonly ProofStatus[],
-  rollout: Rollout | null,
-  { options, observedState, state }: PlanContext,
-): readonly ProofStatus[] {
-  if (
-    unit.kind !== "command" ||
-    options.isNewGeneration === true ||
-    observedState.reconciled?.generation !== state.fleet.generation
-  )
-    return proofs;
-
-  const [first] = (observedState.rollouts.get(rollout?.id ?? "") ?? []).filter((event) => event.event === "created");
-  const skipped = new Set(first?.left_out.filter(({ reason }) => reason === "unsupported-os").map(({ node }) => node));
-  return unit.targets.map(({ node, os }, index) => {
-    const proof = proofs[index] ?? { kind: "none" };
-    const isLeftOut = rollout === null || (skipped.has(node) && !rollout.nodes.has(node));
-    return os === "macos" && proof.kind === "none" && isLeftOut ? { kind: "merged-earlier" } : proof;
-  });
 }
 
 export function provedOn({ targets, spec }: Unit, { cells, proofs }: TargetStates): readonly NodeTraits[] {

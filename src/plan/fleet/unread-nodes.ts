@@ -68,7 +68,7 @@ function unreadOn(unit: Unit, cells: readonly BoardCell[], context: PlanContext)
 
 /** A secret can get or lose a new value at any time, so every selected node that has received this version is read. */
 function holdersOfOutsideSecrets(unit: Unit, { cells, proofs }: TargetStates, context: PlanContext): readonly string[] {
-  if (!context.readsAllForSecrets || isParcel(unit) || !unit.enforced || outsideSecretsOf(unit).length === 0) return [];
+  if (isParcel(unit) || !unit.enforced || outsideSecretsOf(unit).length === 0) return [];
   return unit.targets.flatMap(({ node, digest }, index) => {
     if (context.options.nodes?.has(node) === false) return [];
     const state = cells[index]?.state;

@@ -1,7 +1,7 @@
 import { abbreviateList } from "../../kit/text.ts";
 import { managedSecret, withoutRevision } from "../../model/secret/managed-secret.ts";
 import { rolloutId } from "../../model/unit.ts";
-import { describeSecretChange, rotatedSecrets } from "../../observed/recorded-items.ts";
+import { rotatedSecrets } from "../../observed/recorded-items.ts";
 import type { Unit } from "../../units/contract.ts";
 import { isRotationReleased } from "../record/overridden-gate.ts";
 import { type Blocker, blocker } from "./blocker.ts";
@@ -195,13 +195,13 @@ function hasValue(
 function hasRotated({ plan, node }: Holder, secret: string, { observedState }: PlanContext): boolean {
   const log = observedState.rollouts.get(rolloutId(plan.unit.id, plan.unit.digest)) ?? [];
   const last = log.findLast((event) => event.event === "node-succeeded" && event.node === node);
-  const item = describeSecretChange(withoutRevision(secret));
+  const reference = withoutRevision(secret);
   return log.some(
     (event) =>
-      event.event === "drift-found" &&
+      event.event === "secrets-rotated" &&
       event.node === node &&
       event.run_id === last?.run_id &&
-      event.items.includes(item),
+      event.secrets.includes(reference),
   );
 }
 

@@ -5,7 +5,6 @@ import type { Unit } from "../../units/contract.ts";
 import { unitBlocker } from "../fleet/blocker.ts";
 import type { NextUnitAction, UnitPlan } from "../fleet/fleet-plan.ts";
 import type { Rollout } from "../rollout/rollout.ts";
-import { followsUpgradePaths } from "../upgrades/upgrade-history.ts";
 
 interface Surroundings {
   /** The rollout of each unit's declared version. */
@@ -31,11 +30,7 @@ export function applyGroupOrder(unit: Unit, next: NextUnitAction, context: Surro
         .find((component) => isBack(component.unit) && isThere(component.unit, context.observedState))?.unit
     : context.unfinished.get(group.id);
 
-  // Earlier releases waited for a component that was skipped everywhere, so going on needs a commit.
-  const isSkipped =
-    next.kind === "no-node" &&
-    (context.current.get(id)?.skipped.size ?? 0) > 0 &&
-    followsUpgradePaths(context.state, context.observedState);
+  const isSkipped = next.kind === "no-node" && (context.current.get(id)?.skipped.size ?? 0) > 0;
   if (first === undefined && next.kind !== "nothing" && !isSkipped) context.unfinished.set(group.id, id);
   if (next.kind !== "start") return next;
   if (first !== undefined)

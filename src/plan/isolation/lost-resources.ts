@@ -7,9 +7,9 @@ import type { DriftEntry } from "../drift/drift.ts";
 
 const LOST = "lost";
 
-/** Returns the key of a resource in a marker's notes. Its id can be longer than a marker allows. */
+/** Returns the key of a resource in a marker's `lost`. Its id can be longer than a marker allows. */
 function resourceNoteKey({ role, resource }: DriftEntry): string {
-  return `differs ${sha256Hex(`${role.name} ${(resource.shown ?? resource).spec.id}`).slice(0, 12)}`;
+  return sha256Hex(`${role.name} ${(resource.shown ?? resource).spec.id}`).slice(0, 12);
 }
 
 /** A resource that differs before a visit. */
@@ -27,15 +27,15 @@ export function withoutLostResources(
   { earlier, digest }: { readonly earlier: Marker | undefined; readonly digest: string },
   nodeNotes: readonly string[],
 ): { readonly faults: readonly string[]; readonly keptNotes: readonly string[] } {
-  const { instances = {} } = noteLostResources([], earlier, digest);
+  const { lost = [] } = noteLostResources([], earlier, digest);
   const keptNotes = nodeNotes.filter((note) => note.startsWith(`${LOST}:`));
-  const faults = found.flatMap((resource) => (resourceNoteKey(resource.entry) in instances ? [] : resource.faults));
+  const faults = found.flatMap((resource) => (lost.includes(resourceNoteKey(resource.entry)) ? [] : resource.faults));
   return { faults: faults.filter((fault) => !keptNotes.includes(`${LOST}:${fault}`)), keptNotes };
 }
 
 /** Returns whether a failed visit has broken a resource of a role. Only an `apply` repairs that, and a retry does not. */
 export function hasLostResources(marker: Marker | undefined): boolean {
-  return Object.values(marker?.instances ?? {}).includes(LOST);
+  return marker?.lost !== undefined;
 }
 
 /** Returns the marker's field that notes these resources, and those that earlier attempts at the same digest lost. */
@@ -43,8 +43,8 @@ export function noteLostResources(
   lost: readonly DriftEntry[],
   earlier: Marker | undefined,
   digest: string,
-): Pick<Marker, "instances"> {
-  const known = Object.entries(earlier?.digest === digest ? (earlier.instances ?? {}) : {});
-  const notes = [...known.filter(([, note]) => note === LOST), ...lost.map((entry) => [resourceNoteKey(entry), LOST])];
-  return notes.length === 0 ? {} : { instances: Object.fromEntries(notes) };
+): Pick<Marker, "lost"> {
+  const known = earlier?.digest === digest ? (earlier.lost ?? []) : [];
+  const keys = new Set([...known, ...lost.map(resourceNoteKey)]);
+  return keys.size === 0 ? {} : { lost: [...keys] };
 }

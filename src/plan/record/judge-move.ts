@@ -84,8 +84,8 @@ const ALLOWED: Judgment = { verdict: "allowed", objections: [] };
 const OTHER_RELEASE: Objection = { data: null, text: "another release has stayed there" };
 
 /**
- * An unrecorded `apply` by an older rollcall shows only in a stack's own record. Built images are left out, because their names
- * have changed between versions.
+ * A stack's own record may show an image that its role's record lacks. Built images are left out, because one build can have
+ * several names.
  */
 function findOtherImages({ code }: Move, facts: NodeFacts | undefined): readonly Objection[] {
   return [...(facts?.stacks?.records ?? [])].flatMap(([stack, { services }]) => {

@@ -23,6 +23,18 @@ export function listLoggedVisits(names: readonly string[], unit: string, { rollo
   return visits.sort((a, b) => Date.parse(a.at) - Date.parse(b.at) || a.generation - b.generation);
 }
 
+/** Lists the visits with other releases since the last verified one, except those that were rolled back. */
+export function listUnverifiedVisits(names: readonly string[], marker: Marker, logs: Logs): readonly LoggedVisit[] {
+  if (marker.result === "converged" || marker.result === "released") return [];
+
+  const visits = listLoggedVisits(names, marker.unit, logs);
+  const lastVerified = visits.findLastIndex(({ end }) => end === "verified");
+  // The marker's own visit is the last one, whatever the clocks of the controllers say.
+  return visits
+    .filter(({ runId }, index) => index > lastVerified || runId === marker.run_id)
+    .filter(({ end, release }) => end !== "rolled-back" && release.digest !== marker.proved?.digest);
+}
+
 /** Returns whether a marker's failed visit was rolled back completely. That need not have led to the verified release. */
 export function wasRolledBack(names: readonly string[], { unit, result, run_id }: Marker, logs: Logs): boolean {
   if (result !== "differs") return false;

@@ -1,13 +1,12 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { probeAnswerLines } from "../../model/node/probe.ts";
 import type { PresentRelease, RecordCopy, ReleaseRecord, Writer } from "../../model/node/release-record.ts";
-import type { Marker } from "../../model/observed/marker.ts";
-import { ownerOf, parseUnit } from "../../model/unit.ts";
+import type { Marker, Proof } from "../../model/observed/marker.ts";
+import { ownerOf } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { parseStoredRecord, RELEASE_RECORDS } from "../../shell/release-record.ts";
 import { proofGeneration } from "../releases/proof-generation.ts";
 import { wasRolledBack } from "./logged-visits.ts";
-import { recordFromLogs, releaseOfProof } from "./record-from-logs.ts";
 
 export type RecordedState = Pick<ObservedState, "states" | "rollouts">;
 
@@ -19,7 +18,7 @@ const NO_RELEASE: ReleaseRecord = { present: null, extent: "whole", writers: [] 
  */
 export function releaseOn(node: string, unit: string, recorded: RecordedState, facts?: NodeFacts): RecordCopy {
   const marker = recorded.states.get(node)?.markers.find((other) => other.unit === unit);
-  const copy = marker === undefined ? { ...NO_RELEASE, seen: null } : copyOf(node, marker, recorded);
+  const copy = marker === undefined ? { ...NO_RELEASE, seen: null } : copyOf(marker);
   if (facts === undefined) return withBegunVisit(copy);
 
   const { machineId } = facts.identity;
@@ -32,7 +31,7 @@ export function updateCopy(copy: RecordCopy, unit: string, facts: NodeFacts): Re
   const stored = parseStoredRecord(ownerOf(unit), probeAnswerLines(RELEASE_RECORDS, facts));
   const seen = stored?.hash ?? null;
 
-  // Without `seen`, an older rollcall may have visited the node since its record was written.
+  // Without `seen`, nothing shows that the node's own record is the newer one.
   if (stored === null || copy.seen === undefined) return { ...withBegunVisit(copy), seen };
   return seen === copy.seen ? withoutBegunVisit(copy) : { ...stored.record, seen };
 }
@@ -52,8 +51,13 @@ function withBegunVisit({ begun, ...copy }: RecordCopy): RecordCopy {
   return { ...copy, present: begun.present, extent: "unknown", writers: [...copy.writers, ...begun.writers] };
 }
 
-function copyOf(node: string, marker: Marker, recorded: RecordedState): RecordCopy {
-  const copy = marker.record ?? recordFromLogs(namesOf(node, recorded), marker, recorded);
+export function releaseOfProof({ digest, unit_digest, commit }: Proof): PresentRelease {
+  return { digest, unit_digest, commit };
+}
+
+function copyOf(marker: Marker): RecordCopy {
+  // Only roles have a record, so of another unit only the verified release is known.
+  const copy = marker.record ?? { ...NO_RELEASE, present: marker.proved && releaseOfProof(marker.proved) };
   if (marker.result === "begun" || marker.result === "differs") return copy;
 
   const present = marker.result === "converged" && marker.proved !== null ? releaseOfProof(marker.proved) : null;
@@ -84,11 +88,7 @@ export function isBackAtVerified(node: string, marker: Marker, recorded: Recorde
 
 /** Returns whether code has reached the data after a marker's verified release, and before its own change. */
 export function hasWriterInBetween(node: string, marker: Marker, recorded: RecordedState): boolean {
-  const { unit, record, instances } = marker;
-  // Version 0.7.0 noted this for stacks.
-  if (record === undefined) return instances?.data === "converted";
-
-  const { present } = releaseOn(node, unit, recorded);
+  const { present } = releaseOn(node, marker.unit, recorded);
   const ownCommit = present?.digest === marker.digest ? present.commit : null;
   return listUnverifiedWriters(node, marker, recorded).some(({ commit }) => commit === null || commit !== ownCommit);
 }
@@ -109,7 +109,7 @@ export function hasLeftUnverified(marker: Marker | undefined, digest: string | u
   return digest !== undefined && marker?.record?.present?.digest === digest && marker.proved?.digest !== digest;
 }
 
-/** Returns whether a writer from the logs stands for the verified release, and that has this digest. */
+/** Returns whether a writer without code stands for the verified release, and that has this digest. */
 export function isVerifiedWriter(node: string, writer: Writer, digest: string, recorded: RecordedState): boolean {
   const { unit, commit, generation } = writer;
   const proof = recorded.states.get(node)?.markers.find((marker) => marker.unit === unit)?.proved;
@@ -123,18 +123,4 @@ export function isVerifiedWriter(node: string, writer: Writer, digest: string, r
 /** Returns the names under which logs may have a node. */
 export function namesOf(node: string, { states }: RecordedState): readonly string[] {
   return [node, ...(states.get(node)?.formerly ?? [])];
-}
-
-/** Gives every marker of a role its record, for a job that has no logs. */
-export function withRecordsFromLogs(unit: string, recorded: RecordedState): RecordedState["states"] {
-  const states = new Map(recorded.states);
-  if (parseUnit(unit)?.kind !== "role") return states;
-
-  for (const [node, state] of states) {
-    const markers = state.markers.map((marker) =>
-      marker.unit === unit ? { ...marker, record: copyOf(node, marker, recorded) } : marker,
-    );
-    states.set(node, { ...state, markers });
-  }
-  return states;
 }

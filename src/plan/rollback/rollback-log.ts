@@ -13,7 +13,7 @@ export interface LoggedRollback {
   /** The digest that names the log which holds the request. */
   readonly log: string;
   readonly request: RollbackRequest;
-  readonly span: Omit<RollbackSpan, "main">;
+  readonly span: RollbackSpan;
   readonly endedBy: "merge" | "operator" | null;
   /** The commit whose merge ended it. */
   readonly endedWith: string | null;
@@ -39,24 +39,12 @@ function readLog(id: string, events: readonly RolloutEvent[]): readonly LoggedRo
   const found: LoggedRollback[] = [];
   for (const event of events) {
     if (event.event === "rollback-requested")
-      found.push({ unit, log, request: event, span: event.span ?? spanOfPins(event), endedBy: null, endedWith: null });
+      found.push({ unit, log, request: event, span: event.span, endedBy: null, endedWith: null });
     if (event.event !== "rollback-ended") continue;
     const last = found.pop();
     if (last) found.push({ ...last, endedBy: event.commit === null ? "operator" : "merge", endedWith: event.commit });
   }
   return found;
-}
-
-/** A request of format 5 names its commits only in its pins. */
-function spanOfPins({ pins, pull_request }: RollbackRequest): LoggedRollback["span"] {
-  const moving = pins.flatMap(({ from, to }) => (from === null ? [] : { from, to }));
-  moving.sort((a, b) => (a.to.version ?? 0) - (b.to.version ?? 0));
-  const releases = [...new Set(moving.map(({ from }) => from.commit))];
-  return {
-    target: moving[0]?.to.commit ?? "",
-    releases,
-    changes: releases.map((commit) => ({ commit, pull_request })),
-  };
 }
 
 /** Returns what a proof was rendered with, if a rollback has made that differ from its own commit. */

@@ -1,6 +1,5 @@
+import { OTHER_CAUSE } from "../../model/node/failure-cause.ts";
 import { isFinalOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
-import { decodeFailureCause } from "../../model/observed/failure-messages.ts";
-import { readRemark } from "../../model/observed/remark-event.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import { rolloutId } from "../../model/unit.ts";
 import { isContinuousUnit } from "../../units/kinds.ts";
@@ -38,15 +37,19 @@ function fold(events: readonly RolloutEvent[]): Rollout | null {
   return { ...rollout, ...rolloutState(draft, supersededBy) };
 }
 
+type InformationalEvent = Extract<RolloutEvent, { event: "drift-found" | "remark" | "secrets-rotated" }>;
+
+function isInformational(event: RolloutEvent): event is InformationalEvent {
+  return event.event === "drift-found" || event.event === "remark" || event.event === "secrets-rotated";
+}
+
 /** Applies one event to a rollout draft, modifying the draft in place. */
 export function applyEventToDraft(before: RolloutDraft | null, event: RolloutEvent): RolloutDraft | null {
   const draft = event.event === "created" ? withWaves(event, before) : before;
   if (draft === null) return null;
-  if (event.event === "drift-found") {
-    const remark = readRemark(event.items);
-    if (remark?.kind === "stopped") draft.stopped.set(event.node, remark.text);
-    return draft;
-  }
+  if (event.event === "remark" && event.kind === "stopped") draft.stopped.set(event.node, event.message);
+  if (isInformational(event)) return draft;
+
   if (event.event !== "created") advance(draft, event);
   return Object.assign(draft, { lastSeq: Math.max(draft.lastSeq, event.seq), lastAt: event.at });
 }
@@ -136,7 +139,7 @@ function untouched(node: string, wave: number): RolloutNode {
   return { node, state: "pending", wave, attempts: 0, grade: null, outcome: null, message: "", at: null };
 }
 
-function advance(draft: RolloutDraft, event: Exclude<RolloutEvent, Created | { event: "drift-found" }>): void {
+function advance(draft: RolloutDraft, event: Exclude<RolloutEvent, Created | InformationalEvent>): void {
   switch (event.event) {
     case "signal": {
       // The log does not say whether a unit is verifiable. The command checked that before it wrote the signal.
@@ -177,7 +180,6 @@ function advance(draft: RolloutDraft, event: Exclude<RolloutEvent, Created | { e
     case "promoted":
     case "restart-requested":
     case "rollback-requested":
-    case "rollback-continued":
     case "rollback-ended":
     case "round-started":
     case "round-requested":
@@ -199,8 +201,7 @@ function moveNode(draft: RolloutDraft, event: NodeEvent): void {
   if (event.event === "node-succeeded") markSucceeded(draft, event.node, address);
 
   if (event.event === "node-failed" && isFinalOutcome(event.outcome)) {
-    const { outcome, message, at } = event;
-    const cause = event.cause ?? decodeFailureCause(outcome, message);
+    const { outcome, message, at, cause = OTHER_CAUSE } = event;
     draft.failures.set(event.node, { node: event.node, address, digest, outcome, message, cause, at });
   }
   if (node !== undefined) draft.nodes.set(event.node, nodeAfterEvent(node, event));

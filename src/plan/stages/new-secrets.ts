@@ -1,6 +1,6 @@
 import { managedSecret } from "../../model/secret/managed-secret.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
-import { describeSecretChange, isSecretChange, rotatedSecrets, unitOfItem } from "../../observed/recorded-items.ts";
+import { isSecretChange, rotatedSecrets, unitOfItem } from "../../observed/recorded-items.ts";
 import type { Unit } from "../../units/contract.ts";
 
 /** A secret from outside the repository, of which a stage would get a value that it does not have. */
@@ -30,9 +30,9 @@ export function findNewSecrets(
   const appliedAt = (node: string): number =>
     Date.parse(states.get(node)?.markers.find((marker) => marker.unit === unit.id)?.proved?.at ?? "") || 0;
   const since = waiting.reduce((oldest, node) => Math.min(oldest, appliedAt(node)), Infinity);
-  const findings = [...rollouts]
+  const rotations = [...rollouts]
     .flatMap(([id, log]) => (id.startsWith(`${unit.id}@`) ? log : []))
-    .flatMap((event) => (event.event === "drift-found" && Date.parse(event.at) > since ? event : []));
+    .flatMap((event) => (event.event === "secrets-rotated" && Date.parse(event.at) > since ? event : []));
 
   const items = waiting
     .flatMap((node) => reports.get(node)?.items ?? [])
@@ -40,7 +40,7 @@ export function findNewSecrets(
   const inOrder = (times: readonly string[]): string[] => times.toSorted((a, b) => Date.parse(a) - Date.parse(b));
 
   return references.flatMap((reference) => {
-    const deliveries = findings.filter((finding) => finding.items.includes(describeSecretChange(reference)));
+    const deliveries = rotations.filter(({ secrets }) => secrets.includes(reference));
     const earlier = deliveries.filter(({ node }) => (stageOf.get(node) ?? index) < index);
     const sightings = items.flatMap((item) => (rotatedSecrets([item]).includes(reference) && item.discovered_at) || []);
     // A node that was unreachable is only late if the rest of its stage has the value already.

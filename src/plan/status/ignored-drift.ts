@@ -13,18 +13,14 @@ export type DriftIgnoreMatcher = (
   item: RecordedItem | Pick<RecordedItem, "resource">,
 ) => IgnoredDrift | undefined;
 
-/** Builds a matcher for the unexpired entries. With `coversEffects`, it also matches the restarts and commands that they cause. */
-export function driftIgnoreMatcher(
-  entries: readonly IgnoredDrift[],
-  now: Date,
-  { coversEffects = true }: { readonly coversEffects?: boolean } = {},
-): DriftIgnoreMatcher {
+/** Builds a matcher for the unexpired entries. */
+export function driftIgnoreMatcher(entries: readonly IgnoredDrift[], now: Date): DriftIgnoreMatcher {
   const live = entries.filter((entry) => !isExpiredIgnore(entry, now));
   return (node, item) => {
     if ("action_to_apply" in item && isSecretChange(item)) return undefined;
     const entryOf = (id: string): IgnoredDrift | undefined =>
       live.find((drift) => drift.host === node && drift.resource === id);
-    const causes = coversEffects && "action_to_apply" in item ? ignoredCausesOf(item).map(entryOf) : [];
+    const causes = "action_to_apply" in item ? ignoredCausesOf(item).map(entryOf) : [];
     // An entry may have expired or been removed since the item was stored.
     return entryOf(item.resource.id) ?? (causes.includes(undefined) ? undefined : causes[0]);
   };

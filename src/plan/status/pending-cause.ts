@@ -220,15 +220,6 @@ function unproved(pendingTarget: PendingTargetContext): PendingCause | null {
       return lost(pendingTarget, proof, next.advice, of);
     case "other-machine":
       return otherMachine(pendingTarget, proof.known, of);
-    case "merged-earlier": {
-      const detail = "the run of this commit did not include macOS; apply it by name, or wait for the next commit";
-      return {
-        reason: "not-repeated",
-        since: null,
-        detail,
-        advice: applyByName(unit, pendingTarget.node),
-      };
-    }
     case "missed-round": {
       const apply = formatAdvice(applyByName(unit, pendingTarget.node));
       const detail = `missed round ${roundOf(unit)?.number}, and waits for the next; to run it now: ${apply}`;

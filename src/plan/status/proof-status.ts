@@ -37,8 +37,6 @@ export type ProofStatus =
    * same machine.
    */
   | { readonly kind: "elsewhere"; readonly why: string; readonly isUnread: boolean }
-  /** A parcel for a macOS node that the run of the current commit left out, as releases before 0.2 did. */
-  | { readonly kind: "merged-earlier" }
   /** The round of a recurring parcel ended while the node was down or unreachable. */
   | { readonly kind: "missed-round" }
   /** The upgrade was applied, but a later one for the same service replaced it. */

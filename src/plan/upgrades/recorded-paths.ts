@@ -42,7 +42,7 @@ function recordedPaths(state: DesiredState, observedState: ObservedState): Upgra
   const crossings = new Map(all.flatMap(({ parcel, crosses }) => (crosses ? [[parcel.id, crosses.id] as const] : [])));
   if (nodes.size + rolledBack.length + crossings.size === 0) return undefined;
 
-  const inheritingAll = all.flatMap(({ parcel, isLegacy }) => (isLegacy ? parcel.id : []));
+  const inheritingAll = all.flatMap(({ parcel, ignoresSkipped }) => (ignoresSkipped ? parcel.id : []));
   return { rolledBack, inheritingAll, crossings, nodes };
 }
 

@@ -18,8 +18,8 @@ export interface RecordedUpgrade {
   readonly isRolledBack: boolean;
   /** Whether paths leave it out, because it is withdrawn, superseded or rolled back. */
   readonly isSkipped: boolean;
-  /** Whether a release without upgrade paths has reconciled it. */
-  readonly isLegacy: boolean;
+  /** Whether its log says that it was rolled out without regard to skipped upgrades. */
+  readonly ignoresSkipped: boolean;
   /** The skipped upgrade whose breaking migration this one crosses. */
   readonly crosses: UpgradeParcel | undefined;
   readonly isBreaking: boolean;
@@ -29,27 +29,27 @@ export interface RecordedUpgrade {
 export function upgradeHistory(
   profile: string,
   state: DesiredState,
-  { rollouts, reconciled, upgradeBaseline = reconciled?.generation ?? 0 }: ObservedState,
+  { rollouts }: ObservedState,
 ): readonly RecordedUpgrade[] {
   const declared = new Set(declaredUpgrades(profile, state));
   let uncrossed: readonly UpgradeParcel[] = [];
   return (upgradesByProfile(state).get(profile) ?? []).map((parcel, index) => {
     const unit = unitId("parcel", parcel.id);
-    const rollout = foldRollout(rollouts.get(rolloutId(unit, parcel.digest)) ?? []);
+    const log = rollouts.get(rolloutId(unit, parcel.digest)) ?? [];
+    const rollout = foldRollout(log);
     const isRolledBack = (rollout?.rolledBack ?? null) !== null;
     const isSkipped = isRolledBack || !declared.has(parcel);
 
-    const { arrival = 0, generation = 0 } = parcel.registration ?? {};
-    const isLegacy = Math.max(arrival, generation) <= upgradeBaseline;
+    const ignoresSkipped = log.some((event) => event.event === "created" && event.ignores_skipped === true);
     const isDeclaredBreaking = parcel.change.migration === "breaking";
     const crossed = uncrossed.filter((other) => includesMigration(parcel, other));
     if (!isSkipped) uncrossed = uncrossed.filter((parcel) => !crossed.includes(parcel));
     // A rollback revokes an approval.
     else if (isDeclaredBreaking && (isRolledBack || rollout?.approved !== true)) uncrossed = [...uncrossed, parcel];
 
-    const crosses = isLegacy || isDeclaredBreaking ? undefined : crossed.at(-1);
+    const crosses = ignoresSkipped || isDeclaredBreaking ? undefined : crossed.at(-1);
     const isBreaking = isDeclaredBreaking || crosses !== undefined;
-    return { parcel, unit, index, rollout, isRolledBack, isSkipped, isLegacy, crosses, isBreaking };
+    return { parcel, unit, index, rollout, isRolledBack, isSkipped, ignoresSkipped, crosses, isBreaking };
   });
 }
 
@@ -104,9 +104,4 @@ function settledNodes(event: RolloutEvent): readonly string[] {
   const isSettled =
     event.event === "node-succeeded" || (event.event === "node-failed" && !isFinalOutcome(event.outcome));
   return isSettled ? [event.node] : [];
-}
-
-/** Returns whether runs may follow upgrade paths unasked. Upgrading rollcall alone must not move a node. */
-export function followsUpgradePaths({ fleet }: DesiredState, { upgradeBaseline, reconciled }: ObservedState): boolean {
-  return upgradeBaseline !== undefined || reconciled?.generation !== fleet.generation;
 }

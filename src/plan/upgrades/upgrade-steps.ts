@@ -1,15 +1,10 @@
 import type { RecordedItem } from "../../observed/recorded-items.ts";
 import type { Unit, UnitTarget, UpgradeUnit } from "../../units/contract.ts";
 import { isUpgradeStep } from "../../units/unit-predicates.ts";
-import type { FleetPlan, NextUnitAction } from "../fleet/fleet-plan.ts";
+import type { FleetPlan } from "../fleet/fleet-plan.ts";
 import { markerOf, type PlanContext } from "../fleet/plan-context.ts";
 import type { ProofStatus } from "../status/proof-status.ts";
 import { visitKey } from "../waves/purpose.ts";
-import { followsUpgradePaths } from "./upgrade-history.ts";
-
-function mayFollowPaths({ state, observedState, options }: PlanContext): boolean {
-  return options.isExplicit === true || followsUpgradePaths(state, observedState);
-}
 
 /** Corrects the status of an upgrade on a node for the other upgrades on its path. */
 export function proofOnPath(
@@ -22,7 +17,7 @@ export function proofOnPath(
   if (target.isPassed && marker?.proved) return { kind: "valid", marker, proof: marker.proved, lastRead: marker.at };
   if (status.kind === "valid" && unit.isStep && target.action === "converge")
     return { kind: "elsewhere", why: "it was applied there before the version went back", isUnread: false };
-  if (status.kind !== "overtaken" || !mayFollowPaths(context)) return status;
+  if (status.kind !== "overtaken") return status;
 
   const known = context.seen.get(target.node)?.machine ?? null;
   const isByEarlier = unit.earlierUpgrades.includes(status.by.unit);
@@ -56,16 +51,9 @@ export function isUnforeseenStep(unit: Unit, node: string, { options }: PlanCont
   return isUpgradeStep(unit) && options.knownSteps?.has(visitKey(unit.id, node)) === false;
 }
 
-/** Holds back a step that releases without upgrade paths did not take. */
-export function afterUpgradeOfRollcall(unit: Unit, next: NextUnitAction, context: PlanContext): NextUnitAction {
-  if (!isUpgradeStep(unit) || next.kind !== "start" || mayFollowPaths(context)) return next;
-  const detail = "some nodes need it before the newest upgrade; it waits for the next commit, or for an apply";
-  return { kind: "stopped", state: "paused", detail, advice: [{ do: "apply", unit: unit.id }] };
-}
-
 /** Returns whether `drift.heal` covers this drift from an upgrade. Anything but an edited config needs an `apply`. */
 export function isHealable({ kind }: Unit, drift: readonly RecordedItem[], context: PlanContext): boolean {
   const isConfig = ({ action_to_apply: { verb, params } }: RecordedItem): boolean =>
     verb === "write" || (Array.isArray(params?.reasons) && params.reasons.join() === "config");
-  return kind === "upgrade" && context.state.fleet.drift.heal && drift.every(isConfig) && mayFollowPaths(context);
+  return kind === "upgrade" && context.state.fleet.drift.heal && drift.every(isConfig);
 }

@@ -9,13 +9,13 @@ import type { Unit } from "../../units/contract.ts";
 import { isMarkedDown } from "../status/down-verdict.ts";
 import { isAlreadyRunning } from "./already-running.ts";
 import { drainsNode, preferStage } from "./drain-hosts.ts";
-import { readDrainRecords, type StoredDrainRecord } from "./drain-record.ts";
+import { type DrainRecord, readDrainRecords } from "./drain-record.ts";
 import { hasLiveRestore, interruptedStacks, mayRestartEngine } from "./engine-restarts.ts";
 import { mayInterrupt } from "./may-interrupt.ts";
 import { hasRules, RoleVersions } from "./role-versions.ts";
 
 /** A node that a run has taken out of service and not put back everywhere. */
-export interface DrainedNode extends StoredDrainRecord {
+export interface DrainedNode extends DrainRecord {
   readonly node: string;
   /** The role that the node serves now. It differs from `role` after a rename. */
   readonly servedRole: string;

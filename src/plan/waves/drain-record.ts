@@ -1,18 +1,28 @@
-import { type DrainRecord, readDrainEntries, roleOfDrainEntry } from "../../model/observed/drain-entries.ts";
+import { mergeDrains } from "../../model/observed/drain.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import { actionNameOf } from "../../model/operator-action.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 
-export interface StoredDrainRecord extends DrainRecord {
+/** What all of a node's markers record about one role. `drainSchema` explains the fields. */
+export interface DrainRecord {
+  readonly role: string;
+  readonly isOut: boolean;
+  readonly hosts: readonly string[];
+  readonly hasFailed: boolean;
+  readonly formerNames: readonly string[];
   /** The markers of the units that drained the node. */
   readonly markers: readonly [Marker, ...Marker[]];
 }
 
-export function readDrainRecords(all: readonly Marker[]): readonly StoredDrainRecord[] {
-  return readDrainEntries(all.flatMap(({ drained = [] }) => drained)).map((record) => {
-    const markers = all.filter(({ drained }) => drained?.some((entry) => roleOfDrainEntry(entry) === record.role));
-    return { ...record, markers: markers as [Marker, ...Marker[]] };
-  });
+export function readDrainRecords(all: readonly Marker[]): readonly DrainRecord[] {
+  return mergeDrains(all.flatMap(({ drained = [] }) => drained)).map((drain) => ({
+    role: drain.role,
+    isOut: drain.is_out,
+    hosts: drain.hosts,
+    hasFailed: drain.has_failed,
+    formerNames: drain.former_names,
+    markers: all.filter(({ drained }) => drained?.some(({ role }) => role === drain.role)) as [Marker, ...Marker[]],
+  }));
 }
 
 export function hasDrainRecord({ states }: Pick<ObservedState, "states">, node: string): boolean {

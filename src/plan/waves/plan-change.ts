@@ -26,8 +26,6 @@ export interface ChangeInput extends WaveRequest, Pick<UnitPlan, "cells" | "depl
   readonly upgraded?: readonly string[];
   /** The nodes already visited in this run, which are left for the next run. */
   readonly visited: ReadonlySet<string>;
-  /** Whether a parcel that a stage already has may be repeated there without passing the stages again. */
-  readonly restoresParcels?: boolean;
   /** Returns the commands that help after these nodes failed, best first. */
   readonly remedies: (failed: readonly DueTarget[]) => Advice;
 }

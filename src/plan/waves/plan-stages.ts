@@ -89,7 +89,7 @@ const OPEN: StageGate = { state: "open", detail: "", version: "", witnesses: [] 
  * and new nodes that get what their stage already runs.
  */
 function exemptions(
-  { unit, cells, rollout, deployed, restoresParcels }: ChangeInput,
+  { unit, cells, rollout, deployed }: ChangeInput,
   due: readonly DueTarget[],
   isOwn: (target: UnitTarget) => boolean,
 ): ReadonlySet<string> {
@@ -107,8 +107,7 @@ function exemptions(
   // Only upgrades gain targets after their registration, and a node that the rollout has listed is not one of those.
   const isNew = ({ because, candidate }: DueTarget): boolean =>
     because === "heal" || (unit.kind === "upgrade" && isCompleted && rollout?.nodes.has(candidate.node) !== true);
-  const isExempt = (target: DueTarget): boolean =>
-    isRunning(target) && (!isParcel(unit) || (restoresParcels === true && isNew(target)));
+  const isExempt = (target: DueTarget): boolean => isRunning(target) && (!isParcel(unit) || isNew(target));
   return new Set(due.filter(isExempt).map(({ candidate }) => candidate.node));
 }
 

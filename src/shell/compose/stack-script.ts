@@ -1,6 +1,6 @@
+import { ENGINE_RESTARTED } from "../../model/node/failure-messages.ts";
 import type { ServiceGrants, StackPlace } from "../../model/node/stack-change.ts";
 import { START_GRACE_SECONDS } from "../../model/node/stack-facts.ts";
-import { ENGINE_RESTARTED } from "../../model/observed/failure-messages.ts";
 import { SERVER_FUNCTIONS } from "../services/servers.ts";
 import { quote, quoteWords } from "../text.ts";
 import keepStorageScript from "./data/keep-storage.sh";

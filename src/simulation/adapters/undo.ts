@@ -1,3 +1,4 @@
+import { HAS_OPENED } from "../../model/node/failure-messages.ts";
 import type { StepResult } from "../../model/node/node-facts.ts";
 import type { ChangeRequest, Step, UndoOperation, UnitRollback } from "../../model/node/node-operation.ts";
 import { EARLIER_PASS } from "../../model/node/node-operation.ts";
@@ -6,7 +7,6 @@ import type { OwnedResource } from "../../model/node/owned-resource.ts";
 import { PARTLY_UNDONE } from "../../model/node/release-record.ts";
 import { OPENED_NOTE, rollbackNote } from "../../model/node/rollback-notes.ts";
 import type { RollbackOutcome } from "../../model/node/rollback-state.ts";
-import { HAS_OPENED } from "../../model/observed/failure-messages.ts";
 import { ownerOf } from "../../model/unit.ts";
 import { simulateOperation } from "../../shell/operations/index.ts";
 import type { FileEntry } from "../files/file-tree.ts";

@@ -59,8 +59,15 @@ export interface Printed {
   readonly early: { readonly at: string; readonly board: Board };
 }
 
+/** Releases up to 0.10.0 logged saved copies and rotated secrets as `drift-found`. */
+function withCurrentEvent(_key: string, value) {
+  if (value?.event !== "drift-found") return value;
+  if (value.what.startsWith("before overwriting, ")) return { ...value, event: "remark" };
+  return value.what.startsWith("new value of the secret ") ? { ...value, event: "secrets-rotated" } : value;
+}
+
 export function printedBy(release: Release): Printed {
-  return JSON.parse(readFileSync(fixturePath(release, "printed.json"), "utf8"));
+  return JSON.parse(readFileSync(fixturePath(release, "printed.json"), "utf8"), withCurrentEvent);
 }
 
 /** Units are listed in the order in which they are applied, and since 0.8.0 the backup precedes the roles with data. */

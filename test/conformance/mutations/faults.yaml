@@ -148,7 +148,7 @@
 - name: copy-is-not-logged
   search: manual edits
   file: src/engine/run/wave-results.ts
-  find: "if (copies.length > 0) this.append(remarkEvent(node, describeCopies(copies)));\n\n    const stopped"
+  find: "if (copies.length > 0) this.append({ event: \"remark\", node, kind: \"saved\", message: describeCopies(copies) });\n\n    const stopped"
   replace: const stopped
 - name: copy-of-removed-role-is-not-reported
   search: manual edits
@@ -277,7 +277,7 @@
   test: test/invariants/laws/upgrade-paths.test.ts
   title: "no history of upgrades"
   file: src/plan/upgrades/upgrade-history.ts
-  find: "isLegacy || isDeclaredBreaking ? undefined : crossed.at(-1)"
+  find: "ignoresSkipped || isDeclaredBreaking ? undefined : crossed.at(-1)"
   replace: "undefined"
 - name: upgrade-path-inherits-rejected-config
   test: test/invariants/laws/upgrade-paths.test.ts

@@ -43,5 +43,5 @@ export function losses(world: World, before: FileTexts, isDisturbed: boolean): s
 
 function loggedCopies({ observedState }: World, node: string): string {
   const events = [...observedState.rollouts.values()].flat();
-  return events.flatMap((event) => (event.event === "drift-found" && event.node === node ? event.items : [])).join("");
+  return events.flatMap((event) => (event.event === "remark" && event.node === node ? event.message : [])).join("");
 }

@@ -92,7 +92,7 @@ function holdUnreviewed(world, unit) {
   const stored = JSON.parse(world.refs.observed.files.get("fleet.json"));
   const units = [unitOf(world.declared, unit)];
   const unreviewed = { since: stored.commit, causes: units, units, pull_requests: [7] };
-  const text = JSON.stringify({ ...stored, unreviewed, v: 4 });
+  const text = JSON.stringify({ ...stored, unreviewed });
   world.refs.observed = withCommit(world.refs.observed, new Map([["fleet.json", text]]), "hold");
 }
 

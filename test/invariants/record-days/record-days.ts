@@ -3,6 +3,7 @@ import { sha256Hex } from "../../../src/kit/digest.ts";
 import { ControllerKilled } from "../../../src/simulation/adapters/faults.ts";
 import { putFile } from "../../../src/simulation/files/file-operations.ts";
 import { simulatedImageId } from "../../../src/simulation/stacks/memory-engine.ts";
+import { upgradeFromEarlierRelease } from "../../support/workspace/earlier-release.ts";
 import { type Answer, FleetDesk } from "../../support/workspace/fleet-desk.ts";
 import { advisedCommands, typeCommand } from "../../support/workspace/type-command.ts";
 import {
@@ -328,8 +329,7 @@ export class RecordDays {
     this.writesNoRecord = false;
 
     return async () => {
-      for (const path of this.desk.refs.observed.files.keys())
-        if (/(releases|causes)\.json$/.test(path)) await this.desk.editObserved(path, files.get(path) ?? null);
+      await upgradeFromEarlierRelease(this.desk, { before: files });
       for (const { node, releases, undo } of nodes) {
         Object.assign(node, { releases });
         for (const [unit, entries] of node.undo)

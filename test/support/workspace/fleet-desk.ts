@@ -8,6 +8,7 @@ import { backupAction } from "../../../src/features/backups/backup-action.ts";
 import { type RestoreOptions, runRestore } from "../../../src/features/backups/restore/restore.ts";
 import { runBoard } from "../../../src/features/board/board.ts";
 import { type BoardPorts, readBoard } from "../../../src/features/board/read-board.ts";
+import { observedConverter } from "../../../src/features/migration/observed/observed-converter.ts";
 import { runMetrics } from "../../../src/features/monitoring/metrics.ts";
 import { runPlan } from "../../../src/features/plans/plan.ts";
 import { type ActionOptions, runActionCommand } from "../../../src/features/restarts/actions/run-action-command.ts";
@@ -183,6 +184,12 @@ export class FleetDesk {
       message: "edit",
       lock: null,
     });
+  }
+
+  /** Stores the conversion of the observed branch, which the store of a real command would make as it reads. */
+  async convertObserved(): Promise<void> {
+    const writes = await observedConverter(this.#repository())(snapshotBranch(this.refs.observed));
+    await new MemoryStore(this.refs, this.#clock, []).record(() => writes, { message: "convert", lock: null });
   }
 
   /** Returns the commit that was main this many merges ago. */

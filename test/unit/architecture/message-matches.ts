@@ -30,7 +30,7 @@ const FOREIGN = [
   "src/features/rehearsal/run/other-causes.ts",
 ];
 
-const READER_OF_OLD_LOGS = "src/model/observed/failure-messages.ts";
+const READER_OF_OLD_LOGS = "src/features/migration/observed/cause-in-message.ts";
 
 /** It cuts a message into lines, at parts that the outcome names, and decides nothing. */
 const LAYOUT = "src/output/nodes/visit-lines.ts";

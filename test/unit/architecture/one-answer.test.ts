@@ -6,17 +6,12 @@ const sources = readdirSync("src", { recursive: true, encoding: "utf8" })
   .map((path) => ({ path, text: readFileSync(`src/${path}`, "utf8") }));
 
 it.each([
-  ["reads a node's record", /(?<!function )\b(parseStoredRecord|recordFromLogs)\(/, ["plan/record/release-on.ts"]],
+  ["reads a node's record", /(?<!function )\bparseStoredRecord\(/, ["plan/record/release-on.ts"]],
   [
     "touches the copy of a record",
     /marker\??\.record\b/,
     // The others only store it, or carry it to the next marker.
-    [
-      "plan/record/release-on.ts",
-      "engine/run/running-wave.ts",
-      "engine/run/wave-results.ts",
-      "observed/record-copies.ts",
-    ],
+    ["plan/record/release-on.ts", "engine/run/running-wave.ts", "engine/run/wave-results.ts"],
   ],
   ["asks a resource whether its release is irreversible", /\.whyIrreversible\b/, ["plan/record/judge-move.ts"]],
   ["asks a resource for its code", /\.codeOf\?\.\(/, ["plan/record/role-code.ts"]],
@@ -27,7 +22,11 @@ it.each([
     ["resources/compose/data/data-policy.ts", "resources/compose/proxy/start-first-problems.ts"],
   ],
   ["gives a verdict on a move", /verdict: .*"needs-flag"/, ["plan/record/judge-move.ts"]],
-  ["takes a cause from a message", /(?<!function )\bdecodeFailureCause\(/, ["plan/rollout/fold-rollout.ts"]],
+  [
+    "takes a cause from a message",
+    /(?<!function )\bdecodeFailureCause\(/,
+    ["features/migration/observed/convert-event.ts"],
+  ],
   ["advises a revert or a rollback", /(?<!readonly )do: "(revert|roll-back-role)"/, ["plan/record/return-advice.ts"]],
   [
     "spells the revert of earlier changes without the judge's warning",

@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { debianNode } from "../../../src/simulation/adapters/debian-node.ts";
 import { machineOf } from "../../invariants/laws/world/machines.ts";
 import { type ParcelCase, parcelFiles } from "../../support/units/parcel-files.ts";
+import { upgradeFromEarlierRelease } from "../../support/workspace/earlier-release.ts";
 import { FleetDesk, fleetFiles } from "../../support/workspace/fleet-desk.ts";
 
 const NAMES = ["n1", "n2", "n3", "n4"];
@@ -156,18 +157,28 @@ it.each([0, 1])("rollout start starts a parcel with start: manual after %i earli
   expect(ranOn(desk)).toBe("n1 n2 n3 n4");
 });
 
-it("on macOS, a parcel that an earlier release skipped waits for an explicit apply, and roles never run", async () => {
-  const desk = deskWith({ targets: ["n1", "n2"] });
-  // Earlier releases treated macOS as this one treats Windows.
-  desk.merge(nodeFile("n2", { os: "windows" }));
-  await desk.reconcile();
-  desk.files = { ...desk.files, ...nodeFile("n2", { os: "macos" }) };
-  await desk.audit();
-  await desk.reconcile();
-  expect(ranOn(desk)).toBe("n1");
-  await desk.apply({ unit: UNIT, nodes: ["n2"] });
-  expect([ranOn(desk), desk.nodes.get("n2").files.get("/etc/site")]).toEqual(["n1 n2", undefined]);
-});
+it.each([
+  [["n1", "n2"], "n1", "n1 n2"],
+  [["n2"], "", "n2"],
+])(
+  "on macOS, a parcel for %j that 0.1.0 skipped waits for resume, and roles never run",
+  async (targets, first, all) => {
+    const desk = deskWith({ targets });
+    // That release treated macOS as this one treats Windows.
+    desk.merge(nodeFile("n2", { os: "windows" }));
+    await desk.reconcile();
+    desk.files = { ...desk.files, ...nodeFile("n2", { os: "macos" }) };
+    await upgradeFromEarlierRelease(desk, { sideFiles: {} });
+
+    await desk.audit();
+    const { next } = await desk.reconcile();
+    expect([ranOn(desk), next[0]]).toEqual([first, `rollcall rollout resume ${UNIT}`]);
+
+    await desk.signal("resume", UNIT);
+    await desk.reconcile();
+    expect([ranOn(desk), desk.nodes.get("n2").files.get("/etc/site")]).toEqual([all, undefined]);
+  },
+);
 
 it("adding a fleet id keeps running agents active, and stops one that is declared stopped", async () => {
   const agents = (state: string) =>

@@ -4,6 +4,7 @@ import { putFile, removeFile } from "../../../src/simulation/files/file-operatio
 import { flat } from "../../support/units/upgrade-desk.ts";
 import { runs } from "../../support/units/upgrade-files.ts";
 import { BREAKING, CONFIG, UpgradeStory } from "../../support/units/upgrade-story.ts";
+import { upgradeFromEarlierRelease } from "../../support/workspace/earlier-release.ts";
 
 const all = (state: string) => [state, state, state];
 const AT_ONCE = { strategy: { type: "all_at_once" } };
@@ -20,7 +21,7 @@ async function afterMissingTwo(): Promise<UpgradeStory> {
 
 /** Makes observed state look as if a release without upgrade paths had written it. */
 async function asEarlierRelease({ desk }: UpgradeStory): Promise<void> {
-  await desk.editObserved("upgrade-baseline", null);
+  await upgradeFromEarlierRelease(desk, { sideFiles: { "repairs-allowed": "" } });
 }
 
 describe("a hotfix for a breaking upgrade that waits for its approval", () => {
@@ -230,7 +231,7 @@ describe("a rebuilt node", () => {
 });
 
 describe("after an upgrade of rollcall alone", () => {
-  it("drift.heal restores an upgrade's config only after a commit, and the backup survives that", async () => {
+  it("drift.heal restores an upgrade's config, and the backup survives that", async () => {
     const story = await UpgradeStory.start();
     story.merge("2.0.0", {}, "auth=on");
     story.commit({}, { drift: { heal: "true" } });
@@ -238,15 +239,12 @@ describe("after an upgrade of rollcall alone", () => {
     await asEarlierRelease(story);
     putFile(story.desk.nodes.get("n1"), CONFIG, "edited");
     expect((await story.desk.audit()).exit).toBe(1);
-    await story.desk.reconcile();
-    expect(story.running()[0]).toBe("2.0.0 edited");
-    story.commit({}, { drift: { heal: "true" } });
     expect([(await story.desk.reconcile()).exit, story.running()]).toEqual([0, all("2.0.0 auth=on")]);
     await story.rollBack("2.0.0");
     expect(story.running()).toEqual(all("1.0.0 auth=off"));
   });
 
-  it("a node that is behind is reported, and moves only after a commit", async () => {
+  it("a node that is behind is reported, and catches up", async () => {
     const story = await afterMissingTwo();
     const { faults } = story.desk;
     story.desk.faults = [{ node: "n3", fault: "unreachable" }];
@@ -254,13 +252,6 @@ describe("after an upgrade of rollcall alone", () => {
     await asEarlierRelease(story);
     story.desk.faults = faults;
     expect((await story.desk.audit()).exit).toBe(1);
-    const run = await story.desk.reconcile();
-    expect([run.exit, run.next[0], story.running()[2]]).toEqual([
-      1,
-      "rollcall apply --unit parcel:2.0.0",
-      "1.0.0 auth=off",
-    ]);
-    story.commit();
     await story.desk.reconcile();
     expect(story.running()).toEqual(all("3.0.0 auth=on"));
   });

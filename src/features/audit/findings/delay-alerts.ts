@@ -21,8 +21,7 @@ export function delayAlerts(
     const { node, unit, item } = finding;
     const key = `${unit} ${item.resource.id}`;
     const earlier = heartbeats.get(node)?.drift_audits ?? {};
-    // Version 0.2.0 stored one count for all differences of a unit, under the second key.
-    const count = (earlier[key] ?? earlier[`${unit} undefined`] ?? 0) + 1;
+    const count = (earlier[key] ?? 0) + 1;
     Object.assign(counts.get(node) ?? {}, { [key]: count });
     if (count >= alertAfter) corrective.push(finding);
     else

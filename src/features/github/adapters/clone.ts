@@ -8,13 +8,19 @@ import type { GitResult } from "../../../adapters/git/start-git.ts";
 import { CommitFiles } from "../../../adapters/observed/commit-files.ts";
 import { ExpectedError, RefusedError } from "../../../kit/expected-error.ts";
 import type { Clock } from "../../../ports/clock.ts";
+import type { ObservedConverter } from "../../../ports/observed-converter.ts";
 import type { Repository } from "../../../ports/repository.ts";
 import type { Clone } from "../bootstrap/bootstrap-ports.ts";
 
 /** GitHub's words for a login of git that may not push workflows, which need not be the token in GITHUB_TOKEN. */
 const WORKFLOW_REFUSAL = /refusing to allow .* to create or update workflow/;
 
-export function gitClone(directory: string, repository: Pick<Repository, "at">, clock: Clock): Clone {
+export function gitClone(
+  directory: string,
+  repository: Pick<Repository, "at">,
+  clock: Clock,
+  convert: ObservedConverter,
+): Clone {
   const currentBranch = async (): Promise<string | null> =>
     (await gitLine(directory, "branch", "--show-current")) || null;
   const isAncestor = async (commit: string, of: string): Promise<boolean> =>
@@ -39,7 +45,7 @@ export function gitClone(directory: string, repository: Pick<Repository, "at">, 
       const listed = succeeded(await runRemoteGit(directory, ["ls-remote", "--quiet", REMOTE, ref]));
       if (listed.out.length === 0) {
         const live = (await resolveCommit(directory, `${ref}-live`)) ?? null;
-        const files = new CommitFiles(directory);
+        const files = new CommitFiles(directory, convert);
         return { observed: await files.at(local), live: await files.at(live) };
       }
 

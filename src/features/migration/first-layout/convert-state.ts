@@ -4,18 +4,21 @@ import { assembleDesiredState } from "../../../desired/load-desired.ts";
 import { addressesOf } from "../../../desired/node-address.ts";
 import { parseJson } from "../../../kit/parse-json.ts";
 import { directoryOf } from "../../../kit/paths.ts";
+import { stableJson } from "../../../kit/stable-json.ts";
 import { type Marker, markerId } from "../../../model/observed/marker.ts";
 import { type Heartbeat, type NodeState, nodeStateSchema } from "../../../model/observed/node-record.ts";
 import { HEARTBEATS_FILE, rolloutDirectory } from "../../../model/observed/observed-layout.ts";
+import { STORED_FORMAT } from "../../../model/observed/stored-format.ts";
 import { rolloutId, unitId } from "../../../model/unit.ts";
 import { filesWithWrites } from "../../../observed/overlaid-files.ts";
 import { readObservedState } from "../../../observed/read-observed-state.ts";
 import { rolloutOfSegment } from "../../../observed/read-segments.ts";
-import { eventLines, heartbeatsText, nodeReportText, nodeStateText } from "../../../observed/stored-files.ts";
+import { heartbeatsText, nodeReportText } from "../../../observed/stored-files.ts";
 import { planFleet } from "../../../plan/fleet/planner.ts";
 import type { ObservedFiles, ObservedWrites } from "../../../ports/observed-store.ts";
 import type { Repository } from "../../../ports/repository.ts";
 import { declarationOf } from "../../../units/index.ts";
+import { convertBranch } from "../observed/convert-branch.ts";
 import { convertFiles } from "./convert-files.ts";
 import { ConvertedRolloutLog, type LogContext } from "./convert-log.ts";
 import { DigestMap, type RecordedDigests } from "./digest-map.ts";
@@ -80,7 +83,12 @@ export async function convertState(
 
   // The first release recorded no addresses, and identified a machine by its ID alone.
   const addresses = addressesOf(current.nodes);
-  const states = new Map(documents(old.observed, isStatePath, nodeStateSchema).map(([, state]) => [state.node, state]));
+  const laterStates = documents(
+    filesWithWrites(old.observed, convertBranch(old.observed)),
+    isStatePath,
+    nodeStateSchema,
+  );
+  const states = new Map(laterStates.map(([, state]) => [state.node, state]));
   const context: LogContext = {
     digests,
     machineOf: (node) => ({
@@ -90,17 +98,21 @@ export async function convertState(
   };
   const stateWrites = oldStates.map(([path, state]) => {
     const { address } = context.machineOf(state.node);
-    const converted = {
+    const converted: NodeState = {
       ...state,
+      v: STORED_FORMAT,
       markers: state.markers.map((marker) => convertMarker(marker, address, digests, current)),
     };
     states.set(state.node, converted);
-    return [path, nodeStateText(converted)] as const;
+    return [path, stableJson({ ...converted, v: 2 })] as const;
   });
   const nodeWrites = [...stateWrites, ...reportWrites(old.observed, states, context)];
-  const live = new Map([...reportWrites(old.live, states, context), ...heartbeatWrites(old.live)]);
+  const live = withLaterFormats(
+    old.live,
+    new Map([...reportWrites(old.live, states, context), ...heartbeatWrites(old.live)]),
+  );
   const logs = convertLogs(oldLogs, context);
-  const observed = (): ObservedWrites => new Map([...nodeWrites, ...logWrites(logs)]);
+  const observed = (): ObservedWrites => withLaterFormats(old.observed, new Map([...nodeWrites, ...logWrites(logs)]));
 
   const observedState = readObservedState(filesWithWrites(old.observed, observed()), filesWithWrites(old.live, live));
   const paused = planFleet(current, observedState, now).units.flatMap(({ unit, next }) => {
@@ -117,6 +129,11 @@ export async function convertState(
     paused,
     missingCommits: digests.missing,
   };
+}
+
+/** States and logs are first written in format 2. They then get their records and causes like those of any later release. */
+function withLaterFormats(files: ObservedFiles, writes: ObservedWrites): ObservedWrites {
+  return new Map([...writes, ...convertBranch(filesWithWrites(files, writes))]);
 }
 
 function documents<Value>(
@@ -180,7 +197,16 @@ function reportWrites(
 
     const markers = all.filter(({ unit }) => unit in compared);
     const against = Object.fromEntries(markers.map((marker) => [marker.unit, markerId(marker)]));
-    return [path, nodeReportText({ ...report, address: machineOf(report.node).address, digests: compared, against })];
+    return [
+      path,
+      nodeReportText({
+        ...report,
+        v: STORED_FORMAT,
+        address: machineOf(report.node).address,
+        digests: compared,
+        against,
+      }),
+    ];
   });
 }
 
@@ -252,7 +278,7 @@ function logWrites(logs: Logs): ObservedWrites {
   for (const [directory, { log, sources }] of logs) {
     for (const path of sources.flatMap(({ paths }) => paths)) writes.set(path, null);
     for (const [run, events] of Map.groupBy(log.events, ({ run_id }) => run_id.replace(/[^\w.-]/g, "_")))
-      writes.set(`${directory}/${run}.jsonl`, eventLines(events));
+      writes.set(`${directory}/${run}.jsonl`, events.map((event) => `${stableJson({ ...event, v: 2 })}\n`).join(""));
     const unreadable = [
       ...sources.flatMap(({ corrupt }) => corrupt),
       ...log.unreadable.map((event) => JSON.stringify(event)),

@@ -2,7 +2,6 @@ import { readDraft } from "../../../desired/draft.ts";
 import { FLEET_FILE } from "../../../desired/layout.ts";
 import { assembleDesiredState } from "../../../desired/load-desired.ts";
 import { yamlValueAtPath } from "../../../desired/schema/deprecated.ts";
-import { parseJson } from "../../../kit/parse-json.ts";
 import { reconciledSchema } from "../../../model/observed/node-record.ts";
 import { FLEET_STATE_FILE } from "../../../model/observed/observed-layout.ts";
 import { textContent } from "../../../model/text-content.ts";
@@ -12,6 +11,7 @@ import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import { NO_FILES } from "../../../ports/no-files.ts";
 import type { ObservedFiles } from "../../../ports/observed-store.ts";
 import type { Repository } from "../../../ports/repository.ts";
+import { parseLoose, raiseFormat } from "../observed/older-document.ts";
 import { convertFiles, yamlSourceOf } from "./convert-files.ts";
 import { convertState } from "./convert-state.ts";
 
@@ -32,7 +32,7 @@ export async function convertPastState(
   repository: Repository,
   then: Date,
 ): Promise<ObservedFiles> {
-  const reconciled = reconciledSchema.safeParse(parseJson(observed.read(FLEET_STATE_FILE))).data;
+  const reconciled = reconciledSchema.safeParse(raiseFormat(parseLoose(observed.read(FLEET_STATE_FILE)))).data;
   const files = (reconciled && (await repository.at(reconciled.commit))) ?? (await repository.workingTree());
   const current = assembleDesiredState(readDraft(files));
   if (current === null) return observed;

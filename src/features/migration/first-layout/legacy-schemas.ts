@@ -35,13 +35,14 @@ export const legacyStateSchema = z.strictObject({
   markers: z.array(legacyMarker),
 });
 
-export const legacyReportSchema = nodeReportSchema.pick({
-  v: true,
-  node: true,
-  machine_id: true,
-  digests: true,
-  items: true,
-});
+export const legacyReportSchema = nodeReportSchema
+  .pick({
+    node: true,
+    machine_id: true,
+    digests: true,
+    items: true,
+  })
+  .extend({ v: z.literal(1) });
 
 /**
  * A loose schema for old events. Converted events are checked against the current schema, and kept unchanged if they

@@ -53,8 +53,6 @@ function line(event: RolloutEvent): string {
       return "a restart is requested";
     case "rollback-requested":
       return "a rollback is requested";
-    case "rollback-continued":
-      return "the hold of the rollback continues";
     case "rollback-ended":
       return "the hold of the rollback ends";
     case "round-requested":
@@ -77,6 +75,10 @@ function line(event: RolloutEvent): string {
       return `  ${event.node} ${event.outcome}: ${event.message}`;
     case "drift-found":
       return `  ${event.node} found changed`;
+    case "remark":
+      return `  ${event.node}: ${event.message}`;
+    case "secrets-rotated":
+      return `  ${event.node} gets new values of ${event.secrets.join(", ")}`;
     case "completed":
       return "completed";
     case "superseded":

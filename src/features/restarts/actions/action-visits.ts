@@ -43,12 +43,15 @@ export class ActionVisits extends Visits {
   }
 
   /** An interrupted attempt keeps its notes, because they tell whether it has done its work. */
-  override noteBeforeVisit({ node, digest }: RolloutTarget, earlier: Marker | undefined): Pick<Marker, "instances"> {
-    if (isInterrupted(earlier, digest)) return { instances: earlier.instances };
+  override noteBeforeVisit(
+    { node, digest }: RolloutTarget,
+    earlier: Marker | undefined,
+  ): Pick<Marker, "instances" | "lost"> {
+    const lost = noteLostResources([], earlier, digest);
+    if (isInterrupted(earlier, digest)) return { instances: earlier.instances, ...lost };
+
     const observed = this.#observed(node);
-    if (observed === null) return {};
-    const lost = noteLostResources([], earlier, digest).instances;
-    return { instances: { ...this.#task.instancesOf(observed), ...lost } };
+    return observed === null ? {} : { instances: this.#task.instancesOf(observed), ...lost };
   }
 
   override async apply(

@@ -88,7 +88,7 @@ export async function prepareRollback(
       comment: asked.comment,
       pull_request: isContinued ? earlier.request.pull_request : undonePullRequest(asked, span),
       pins,
-      span: { ...span, main: (isContinued ? earlier.request.span?.main : undefined) ?? fleet.main.head },
+      span: { ...span, main: isContinued ? earlier.span.main : fleet.main.head },
       left: await describeLeftStages(role, targets),
       without: withEarlier("without", asked.without),
       changed: withEarlier("changed", reviewed.changed),

@@ -1,8 +1,7 @@
 import type { Fleet } from "../../../desired/desired-state.ts";
 import type { RunContext } from "../../../engine/node/run-context.ts";
-import { FREEZES_NOTIFIED_FILE } from "../../../model/observed/observed-layout.ts";
-import { readFreezeLog } from "../../../observed/freeze-log.ts";
-import type { ObservedFiles, ObservedStore } from "../../../ports/observed-store.ts";
+import { markFreezesNotified, readFreezeLog } from "../../../observed/freeze-log.ts";
+import type { ObservedStore } from "../../../ports/observed-store.ts";
 import { Notifier } from "../../monitoring/notifier.ts";
 import { freezeNotifications } from "./freeze-history.ts";
 
@@ -21,9 +20,9 @@ export async function notifyFreezes(
   if (fleet.notify === null) return null;
 
   const { observed: files } = await store.read();
-  const { freezes } = readFreezeLog(files);
+  const { freezes, notified } = readFreezeLog(files);
   const pending = freezeNotifications(freezes)
-    .slice(notifiedCount(files))
+    .slice(notified)
     .filter(({ time }) => run.clock.now().getTime() - Date.parse(time) < MAX_AGE_MS);
   if (pending.length === 0) return null;
 
@@ -33,13 +32,9 @@ export async function notifyFreezes(
   if (failure !== null) return failure;
 
   // If this write fails, the next run sends the same events again, with the same ids.
-  await store.record(
-    (current) => new Map([[FREEZES_NOTIFIED_FILE, `${Math.max(freezes.length, notifiedCount(current))}\n`]]),
-    { message: "chore(freeze): notified", lock: null },
-  );
+  await store.record((current) => markFreezesNotified(current, freezes.length), {
+    message: "chore(freeze): notified",
+    lock: null,
+  });
   return null;
-}
-
-function notifiedCount(files: ObservedFiles): number {
-  return Number.parseInt(files.read(FREEZES_NOTIFIED_FILE) ?? "", 10) || 0;
 }

@@ -1,9 +1,8 @@
 import { abbreviateList } from "../../../kit/text.ts";
 import { isUnknownOutcome, type OutcomeCode } from "../../../model/node/node-outcome.ts";
-import { readRemark } from "../../../model/observed/remark-event.ts";
 import type { RolloutEvent } from "../../../model/observed/rollout-event.ts";
 import { actionNameOf, OPERATOR_ACTIONS } from "../../../model/operator-action.ts";
-import { SECRET_CHANGE_PREFIX } from "../../../observed/recorded-items.ts";
+import { describeSecretChange } from "../../../observed/recorded-items.ts";
 import { isContinuousUnit } from "../../../units/kinds.ts";
 
 /** One line of rollout history. */
@@ -74,6 +73,10 @@ function describeEvent(event: RolloutEvent, left: "unassigned" | "rolled back" |
       return `${describeBadOutcome(event.outcome)}: ${event.message}`;
     case "drift-found":
       return describeFoundDrift(event.items, event.more);
+    case "remark":
+      return event.message;
+    case "secrets-rotated":
+      return event.secrets.map(describeSecretChange).join(", ");
     case "completed":
       return left === null ? "applied on all its nodes" : `${left} on all of them`;
     case "superseded":
@@ -95,7 +98,6 @@ function describeEvent(event: RolloutEvent, left: "unassigned" | "rolled back" |
     case "rollback-requested":
     case "rollback-ended":
       return describeRollbackEvent(event);
-    case "rollback-continued":
     case "restart-requested":
     case "wave-started":
     case "node-started":
@@ -150,11 +152,8 @@ function describeReview({
 }
 
 function describeFoundDrift(items: readonly string[], more: number): string {
-  const remark = readRemark(items);
-  if (remark !== null) return remark.text;
   const names = [...items, ...(more === 0 ? [] : [`${more} more`])].join(", ");
-  if (names === "") return "as applied again";
-  return names.startsWith(SECRET_CHANGE_PREFIX) ? names : `found changed on the node: ${names}`;
+  return names === "" ? "as applied again" : `found changed on the node: ${names}`;
 }
 
 function describeBadOutcome(outcome: OutcomeCode): string {

@@ -1,7 +1,7 @@
+import { HAS_OPENED } from "../../../model/node/failure-messages.ts";
 import { OPENED_NOTE } from "../../../model/node/rollback-notes.ts";
 import type { ClosedRelease, ServiceChange } from "../../../model/node/stack-change.ts";
 import { stackRecordHeader } from "../../../model/node/stack-facts.ts";
-import { HAS_OPENED } from "../../../model/observed/failure-messages.ts";
 import { unitOfOwner } from "../../../model/unit.ts";
 import * as simulated from "../../../simulation/stacks/closed-release.ts";
 import { INSTALLING_BACKUP_STEPS } from "../../backup/backup-operations.ts";

@@ -6,6 +6,7 @@ import { afterAll, describe, expect, it } from "vitest";
 import { readFileFromMain } from "../../../../src/adapters/git/git-repository.ts";
 import { gitObservedStore } from "../../../../src/adapters/observed/git-store.ts";
 import { stateSigning } from "../../../../src/cli/fleet.ts";
+import { convertBranch } from "../../../../src/features/migration/observed/convert-branch.ts";
 import { bareRemote, clone } from "../../../support/git-remote/bare-remote.ts";
 import { gitIn } from "../../../support/git-remote/git-in.ts";
 import { pushedCommits } from "../../../support/git-remote/pushed-commits.ts";
@@ -44,6 +45,7 @@ function fleet(signers: string, id = "0123456789abcdef") {
     gitObservedStore(directory, {
       branch: "observed",
       clock: movedClock(),
+      convert: async (files) => convertBranch(files),
       signing: stateSigning(
         (path) => readFileFromMain(directory, path),
         () => environment,
@@ -92,6 +94,22 @@ describe("a forged commit of observed state", () => {
     expect([after.observed.paths, after.observed.foreign]).toEqual([["failed.json"], undefined]);
     // The forged commit stays in the history as evidence.
     expect(own.remote.git("log", "--format=%H", "observed")).toContain(forged);
+  });
+
+  it("is not converted, and the conversion of the last genuine commit is signed", async () => {
+    const own = fleet(ada.line);
+    const older = (generation: number) => JSON.stringify({ v: 7, generation, commit: "c".repeat(40) });
+    await record(own.by(ada), put({ "fleet.json": older(1) }));
+    forge(own, { "fleet.json": older(2), "drain-baseline": "\n" });
+
+    await record(own.by(ada), put({}));
+    expect(JSON.parse(own.remote.file("observed", "fleet.json"))).toEqual({
+      v: 8,
+      generation: 1,
+      commit: "c".repeat(40),
+    });
+    const { observed } = await own.store({}).read();
+    expect([observed.paths, observed.foreign]).toEqual([["fleet.json"], undefined]);
   });
 
   it("is ignored when its signature was copied from a genuine commit", async () => {

@@ -42,11 +42,14 @@ it("the lock is taken in the current format, whichever format it had", async () 
   expect(format()).toBe(8);
 });
 
-it("the observed state store neither replaces nor deletes a file from a newer rollcall", async () => {
+it.each([
+  ["heartbeats.json", '{"v":8,"nodes":{},"later":1}'],
+  ["stacks.json", '{"v":9,"nodes":{}}'],
+])("the observed state store neither replaces nor deletes a %s from a newer rollcall", async (path, newer) => {
   const store = storeIn(fleetCheckout(bareRemote()));
-  await store.publish(put({ "heartbeats.json": '{"v":1,"nodes":{},"later":1}' }));
-  for (const text of ['{"v":1,"nodes":{}}', null])
-    expect(await store.publish(put({ "heartbeats.json": text }))).toMatchObject({ code: "record-newer" });
+  await store.publish(put({ [path]: newer }));
+  for (const text of ['{"v":8,"nodes":{}}', null])
+    expect(await store.publish(put({ [path]: text }))).toMatchObject({ code: "record-newer" });
 });
 
 it("a fleet.yaml or workflow from a newer release is refused with a request to update rollcall", () => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { REPAIRS_FILE } from "../../../../src/model/observed/observed-layout.ts";
 import { flat } from "../../../support/units/upgrade-desk.ts";
 import { installed, runs, upgradeFiles } from "../../../support/units/upgrade-files.ts";
+import { upgradeFromEarlierRelease } from "../../../support/workspace/earlier-release.ts";
 import { file, Staged } from "./staged-fleet.ts";
 
 const key = (letter) => `ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI${letter.repeat(43)} ${letter}`;
@@ -114,17 +114,13 @@ describe("while a change of a role waits for approval", () => {
     expect([staged.text("p1", "/etc/b"), staged.text("p2", "/etc/b")]).toEqual(["by hand", "b"]);
   });
 
-  it("after an upgrade of rollcall alone, drift is reported and waits for a commit", async () => {
+  it("after an upgrade of rollcall alone, drift is healed as usual", async () => {
     const staged = await waiting();
-    const { observed } = staged.desk.refs;
-    const older = new Map([...observed.files].filter(([path]) => path !== REPAIRS_FILE));
-    staged.desk.refs.observed = { ...observed, files: older };
+    await upgradeFromEarlierRelease(staged.desk, { sideFiles: {} });
     staged.edit("p1", "/etc/b");
     staged.install("p2");
     expect(await staged.desk.audit()).toMatchObject({ exit: 1 });
     await staged.desk.reconcile();
-    expect([staged.text("p1", "/etc/b"), staged.text("p2", "/etc/b")]).toEqual(["by hand", null]);
-    await staged.stage({});
     expect([staged.text("p1", "/etc/b"), staged.text("p2", "/etc/b")]).toEqual(["b", "b"]);
   });
 

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
-import { RULES_BASELINE_FILE } from "../../../../src/model/observed/observed-layout.ts";
 import { carriesChange } from "../../../../src/plan/stages/carried-change.ts";
 import { readFile } from "../../../invariants/record-days/shop.ts";
 import { textFiles } from "../../../support/desired/text-files.ts";
 import { flat } from "../../../support/units/upgrade-desk.ts";
+import { upgradeFromEarlierRelease } from "../../../support/workspace/earlier-release.ts";
 import { file, Staged } from "./staged-fleet.ts";
 
 const SERVICE = [
@@ -78,7 +78,7 @@ describe("a change of drain alone", () => {
     const { files } = fleet.desk.refs.observed;
     const reconciled = { ...JSON.parse(files.get("fleet.json")), generation: 2, commit: fleet.desk.commitBefore(0) };
     files.set("fleet.json", JSON.stringify(reconciled));
-    files.delete(RULES_BASELINE_FILE);
+    await upgradeFromEarlierRelease(fleet.desk, { sideFiles: { "repairs-allowed": "" } });
     expect(await fleet.desk.board()).toMatchObject({ exit: 0 });
     await fleet.stage(fleet.role([...SERVICE, file("/etc/a", "a")], drain("v3")));
     expect(await fleet.restart("p1")).toBe("p1: out v2, p1: in v2");

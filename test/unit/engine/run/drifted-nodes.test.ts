@@ -1,13 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { REPAIRS_FILE } from "../../../../src/model/observed/observed-layout.ts";
 import { file, Staged } from "./staged-fleet.ts";
 
 const AUTOMATIC = [{ name: "staging", match: ["s"] }, { name: "production" }];
-const TEXT_OF_0_6 = "Runs may repair nodes that wait for a change. See docs/state-format.md of rollcall.\n";
-
-function storeRepairsFile({ desk: { refs } }, text) {
-  refs.observed = { ...refs.observed, files: new Map(refs.observed.files).set(REPAIRS_FILE, text) };
-}
 
 describe("a new value of a secret from the environment", () => {
   const LOGIN = { type: "env", path: "/etc/login", vars: { PW: { secret_ref: "env:PW" } } };
@@ -59,12 +53,9 @@ describe("a new value of a secret from the environment", () => {
     expect(rotated(staged)).toEqual(ALL);
   });
 
-  it("that 0.6.0 missed waits for a commit, and the next one does not", async () => {
+  it("reaches a node that has drifted again since the last one", async () => {
     const staged = await driftedOn(["p1"]);
-    storeRepairsFile(staged, TEXT_OF_0_6);
     await staged.desk.reconcile();
-    expect(rotated(staged)).toEqual(["s", "p2"]);
-    await staged.stage({});
     expect(rotated(staged)).toEqual(ALL);
 
     staged.edit("p1", "/etc/a");
@@ -75,7 +66,7 @@ describe("a new value of a secret from the environment", () => {
   });
 });
 
-it.each([true, false])("a stage behind an ignored file's restart opens with a commit, with heal: %s", async (heal) => {
+it.each([true, false])("an ignored file's restart keeps no stage closed, with heal: %s", async (heal) => {
   const ignore = [{ host: "s", resource: "file:/etc/a", reason: "maintenance", until: "2999-01-01" }];
   const staged = new Staged({ drift: { heal, ignore }, stages: AUTOMATIC });
   const { desk } = staged;
@@ -89,20 +80,9 @@ it.each([true, false])("a stage behind an ignored file's restart opens with a co
   staged.fleet.stages = [{ ...AUTOMATIC[0], soak: "1h" }, AUTOMATIC[1]];
   await staged.stage(staged.role(resources("two")));
   staged.edit("s", "/etc/a");
-  storeRepairsFile(staged, TEXT_OF_0_6);
   desk.nowMs += 7_200_000;
 
   expect(await desk.audit()).toMatchObject({ exit: 0 });
-  expect((await desk.reconcile()).text).toContain("production waits for staging");
-  expect([staged.text("s", "/etc/a"), staged.text("p1", "/etc/b")]).toEqual(["by hand", "one"]);
-  await staged.stage({});
+  await desk.reconcile();
   expect([staged.text("s", "/etc/a"), staged.text("p1", "/etc/b")]).toEqual(["by hand", "two"]);
-});
-
-it("a commit does not lower the level that a newer version has stored", async () => {
-  const staged = new Staged();
-  await staged.stage(staged.role([file("/etc/a", "a")]));
-  storeRepairsFile(staged, "level 99\n");
-  await staged.stage({});
-  expect(staged.desk.refs.observed.files.get(REPAIRS_FILE)).toBe("level 99\n");
 });

@@ -58,7 +58,7 @@ it("a shard job that starts during a freeze, or after its run has ended, changes
       text,
     );
   const freeze = {
-    v: 4,
+    v: 8,
     event: "freeze",
     at: "2026-11-30T10:00:00Z",
     actor: "alice",

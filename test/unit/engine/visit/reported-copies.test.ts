@@ -4,7 +4,6 @@ import { logEntries } from "../../../../src/features/rollouts/history/log-entrie
 import type { NodeFacts } from "../../../../src/model/node/node-facts.ts";
 import { describeCopies } from "../../../../src/model/node/saved-copy.ts";
 import type { Marker } from "../../../../src/model/observed/marker.ts";
-import { remarkEvent } from "../../../../src/model/observed/remark-event.ts";
 import { rolloutEventSchema } from "../../../../src/model/observed/rollout-event.ts";
 import { parseOutcome, runRecord } from "../../../../src/shell/outcome-file.ts";
 
@@ -26,7 +25,8 @@ it("the log describes many file backups with long paths in full, manual edits fi
   const others = Array.from({ length: 7 }, (_, index) => `saved unknown 0 /${"long/".repeat(60)}${index}`);
   const { saved = [] } = outcome(...others, "saved edit 0 /etc/b");
   const stamp = { seq: 1, at: "2030-01-01T00:00:00Z", run_id: "r1", actor: "ann" };
-  const event = { ...stamp, ...rolloutEventSchema.parse({ ...remarkEvent("n1", describeCopies(saved)), ...stamp }) };
+  const remark = { event: "remark", node: "n1", kind: "saved", message: describeCopies(saved) };
+  const event = { ...stamp, ...rolloutEventSchema.parse({ ...remark, ...stamp }) };
   const [entry] = logEntries(new Map([["role:a@1", [event]]]), { unit: null, names: null });
   expect(entry?.what).toBe(describeCopies(saved));
   expect(entry?.what).toMatch(

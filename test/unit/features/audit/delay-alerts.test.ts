@@ -11,7 +11,3 @@ function reported(counts: Record<string, number>): string[] {
 it("drift.alert_after counts each difference of a unit separately", () => {
   expect(reported({ "role:web file:/a": 1 })).toEqual(["file:/a"]);
 });
-
-it("drift.alert_after continues the count that 0.2.0 stored for a whole unit", () => {
-  expect(reported({ "role:web undefined": 1 })).toEqual(["file:/a", "file:/b"]);
-});

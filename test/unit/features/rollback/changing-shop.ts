@@ -7,6 +7,7 @@ import {
   newMachine,
   type Release,
 } from "../../../invariants/record-days/shop.ts";
+import { upgradeFromEarlierRelease } from "../../../support/workspace/earlier-release.ts";
 import { type Answer, FleetDesk } from "../../../support/workspace/fleet-desk.ts";
 
 const SPACES_OUTSIDE_TAGS = / (?![^{]*})/g;
@@ -82,8 +83,7 @@ export class Shop {
 
 /** Removes what version 0.7.0 would not have written. */
 export async function forgetRecords(desk: FleetDesk): Promise<void> {
-  for (const path of desk.refs.observed.files.keys())
-    if (/(releases|causes)\.json$/.test(path)) await desk.editObserved(path, null);
+  await upgradeFromEarlierRelease(desk);
   for (const node of desk.nodes.values()) node.releases.clear();
 }
 

@@ -396,7 +396,7 @@ describe("a restore", () => {
   });
 });
 
-it("records and causes stay in their own files, and secrets are in none", async () => {
+it("records and causes are stored but not printed, and contain no secrets", async () => {
   const fleet = new MigratingFleet();
   const { desk } = fleet;
   fleet.merge({ services: { migrate: { environment: ["TOKEN"] } } });
@@ -409,8 +409,8 @@ it("records and causes stay in their own files, and secrets are in none", async 
   for (const command of ["board", "plan", "list", "nodeList", "audit", "apply"]) answers.push(await desk[command]());
 
   const files = [...desk.refs.observed.files];
-  const frozen = files.filter(([path]) => !/(releases|causes)\.json$/.test(path)).map(([, text]) => text);
-  for (const text of [...frozen, JSON.stringify(desk.told), ...answers.map(({ document }) => JSON.stringify(document))])
+  expect(files.join()).toMatch(/"writers".*"cause":\{/s);
+  for (const text of [JSON.stringify(desk.told), ...answers.map(({ document }) => JSON.stringify(document))])
     expect(text).not.toMatch(/"(writers|hasOpened)"|"cause": ?\{/);
   expect([...files, ...savedRecords(desk.nodes.get("n1"))].join()).not.toMatch(/first-token|correct-horse/);
 });

@@ -1,6 +1,7 @@
 import type { RunContext } from "../../../../engine/node/run-context.ts";
-import { type DrainCommand, drainMarkerEntries, drainNode } from "../../../../engine/run/drains.ts";
+import { type DrainCommand, drainNode, drainsOfCommands } from "../../../../engine/run/drains.ts";
 import { Visits } from "../../../../engine/visit/visits.ts";
+import { type Drain, mergeDrains, withoutDrain } from "../../../../model/observed/drain.ts";
 import { unitOfOwner } from "../../../../model/unit.ts";
 import { Availability } from "../../../../plan/waves/availability.ts";
 import type { RestoreFleet } from "../restore-run.ts";
@@ -31,7 +32,7 @@ export class SourceDrain {
 
   /** Notes the drain, so that a run puts the node back if it keeps its data. */
   record(): void {
-    this.#editMarkers((drained, entries) => [...new Set([...drained, ...entries])]);
+    this.#editMarkers((drained, own) => mergeDrains([...drained, ...own]));
   }
 
   /** Returns why the drain has failed, or null. */
@@ -44,17 +45,17 @@ export class SourceDrain {
 
   /** A node that has handed its data over stays out, and must hold no other drain back. */
   forget(): void {
-    this.#editMarkers((drained, entries) => drained.filter((entry) => !entries.includes(entry)));
+    this.#editMarkers((drained, own) => own.reduce(withoutDrain, drained));
   }
 
-  #editMarkers(edit: (drained: readonly string[], entries: readonly string[]) => string[]): void {
+  #editMarkers(edit: (drained: Drain[], own: readonly Drain[]) => Drain[]): void {
     const { recorder } = this.#fleet;
     for (const command of this.#commands) {
       const found = recorder.markerOn(command.node.name, unitOfOwner(command.role.name));
       if (found === undefined) continue;
 
       const { drained: before = [], ...marker } = found;
-      const drained = edit(before, drainMarkerEntries([command]));
+      const drained = edit(before, drainsOfCommands([command]));
       recorder.mark(command.node.name, drained.length === 0 ? marker : { ...marker, drained });
     }
   }

@@ -9,7 +9,7 @@ import type { UnverifiedRelease } from "../../../../plan/deployed/deployed-versi
 import { markerOf } from "../../../../plan/fleet/plan-context.ts";
 import { judgeMove } from "../../../../plan/record/judge-move.ts";
 import type { LoggedVisit } from "../../../../plan/record/logged-visits.ts";
-import { listUnverifiedVisits } from "../../../../plan/record/record-from-logs.ts";
+import { listUnverifiedVisits } from "../../../../plan/record/logged-visits.ts";
 import { namesOf, releaseOn } from "../../../../plan/record/release-on.ts";
 import { codeOfRole } from "../../../../plan/record/role-code.ts";
 import { assignmentIn } from "../../../../units/assignment-in.ts";

@@ -1,10 +1,5 @@
 import { expect, it } from "vitest";
-import {
-  decodeFailureCause,
-  describeDrainFailure,
-  describeRebootRefusal,
-  describeUnitConflict,
-} from "../../../src/model/observed/failure-messages.ts";
+import { decodeFailureCause } from "../../../../../src/features/migration/observed/cause-in-message.ts";
 
 const DRAIN = { direction: "out", role: "web", host: "lb-01" };
 
@@ -34,16 +29,4 @@ it.each([
 ])("the stored failure %s says whether the node or the data is at fault", (message, fault, isForwardOnly) => {
   const cause = decodeFailureCause("failed", message);
   expect([cause.nodeFault ?? null, cause.isForwardOnly ?? false]).toEqual([fault, isForwardOnly]);
-});
-
-it("new failures are stored in the words that releases decode", () => {
-  expect([
-    describeDrainFailure(DRAIN, "exit status 1"),
-    describeUnitConflict("role:web", "file:/etc/a"),
-    describeRebootRefusal("dpkg-busy", "apt is running"),
-  ]).toEqual([
-    "drain.out of role:web failed on lb-01: exit status 1",
-    "conflicts-with role:web: file:/etc/a",
-    "the reboot failed: dpkg-busy: apt is running",
-  ]);
 });

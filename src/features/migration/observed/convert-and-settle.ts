@@ -1,0 +1,35 @@
+import { filesWithWrites } from "../../../observed/overlaid-files.ts";
+import { readObservedState } from "../../../observed/read-observed-state.ts";
+import { NO_FILES } from "../../../ports/no-files.ts";
+import type { ObservedFiles, ObservedWrites } from "../../../ports/observed-store.ts";
+import type { Repository } from "../../../ports/repository.ts";
+import { createAncestorReader } from "../../../workspace/earlier-commits.ts";
+import { convertBranch } from "./convert-branch.ts";
+import { keepRulesInForce } from "./keep-rules-in-force.ts";
+import { readLastRun } from "./last-run.ts";
+import { pauseSkippedMacs } from "./pause-skipped-macs.ts";
+
+/**
+ * Converts a branch, and settles what would otherwise start a rollout only because rollcall was upgraded. That concerns
+ * fleets that 0.3.0 or earlier has reconciled, and needs their commits.
+ */
+export async function convertAndSettle(files: ObservedFiles, repository: Repository): Promise<ObservedWrites> {
+  const writes = convertBranch(files);
+  const lastRun = readLastRun(files);
+  if (lastRun === null || (lastRun.drainBaseline === null && !lastRun.mayHaveSkippedMacs)) return writes;
+
+  const main = await repository.at(lastRun.commit);
+  if (main === undefined) return writes;
+
+  // No signature is checked, so no time is needed. What is loaded here is compared, and never applied.
+  const commits = createAncestorReader(repository, { commit: lastRun.commit, files: main }, null, new Date(0));
+  const converted = filesWithWrites(files, writes);
+  const observedState = readObservedState(converted, NO_FILES);
+  const { drainBaseline, mayHaveSkippedMacs } = lastRun;
+
+  return new Map([
+    ...writes,
+    ...(drainBaseline === null ? [] : await keepRulesInForce(observedState, drainBaseline, commits)),
+    ...(mayHaveSkippedMacs ? await pauseSkippedMacs(converted, observedState, lastRun, commits) : []),
+  ]);
+}
