@@ -4,13 +4,17 @@ import { name } from "../scalar.ts";
 import { formatVersion } from "./stored-format.ts";
 
 const entrySchema = z.strictObject({
-  /**
-   * Such as `compose:shop` or `directory:/var/lib/notes`. `backup:node` says that the node had a `backup`, and
-   * `volumes:compose:shop` that the images of that stack declare volumes. `stateless:compose:shop` is `new` during
-   * the first rollout of a stack without known storage, and `held` once it has shown none. `renamed:compose:kb compose:wiki`
-   * says that the first waits, because it looks like the second.
-   */
+  /** Such as `compose:shop` or `directory:/var/lib/notes`. */
   data: storedMessage,
+  /**
+   * Set if the entry does not say who holds the data, but one of these:
+   * - `backup`: the node had a `backup`.
+   * - `volumes`: the images of the stack declare volumes.
+   * - `stateless`: the stack has no known storage. It is `new` during its first rollout, and `held` once it has shown none.
+   * - `renamed`: the stack waits, because it looks like the stack `former` of this node.
+   */
+  note: z.enum(["backup", "volumes", "stateless", "renamed"]).optional(),
+  former: storedMessage.optional(),
   node: name,
   /** A node that has left may have its repository under one of these. */
   aliases: z.array(label),

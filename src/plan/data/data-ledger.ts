@@ -12,15 +12,9 @@ import {
 } from "../../resources/data/data-set.ts";
 import { comparedAssignmentsOf } from "../../units/index.ts";
 import { backupOf, dataOf, type RoleData } from "../../units/node-data.ts";
-import { isOpenRename, listFormerData, mayContinue, RENAMED, renameNote } from "./renamed-moves.ts";
+import { isOpenRename, listFormerData, mayContinue, renameNote } from "./renamed-moves.ts";
 
 type Known = Pick<ObservedState, "states" | "reports" | "dataLedger" | "stackReadings">;
-
-/** Precedes the name of a stack in an entry that says that its images declare volumes. */
-const VOLUMES = "volumes:";
-
-/** The same for a stack without known storage. It is `new` on the nodes of its first rollout, and `held` once it has shown none. */
-const STATELESS = "stateless:";
 
 /** An entry, and whether main still gives the data to that node. */
 export interface DataHolder extends Entry {
@@ -55,7 +49,7 @@ export function listDataHolders(
   const lasting = new Set(sets.filter(({ node, set }) => isLasting(node, set, known)).map(({ set }) => set.name));
   const isDisposable = (data: string): boolean => imageVolumes.get(data) === false && !lasting.has(data);
   const earlier = (known.dataLedger ?? []).map((entry) => ({ ...entry, ...placeOf(entry.node, entry) }));
-  earlier.filter(({ data }) => !isNote(data) && !isDisposable(data)).forEach(put);
+  earlier.filter(({ data, note }) => note === undefined && !isDisposable(data)).forEach(put);
 
   const stored = new Set([...entries.values()].map(({ data }) => data));
   const isListed = (data: string): boolean => lasting.has(data) || stored.has(data);
@@ -127,12 +121,12 @@ export function listDataHolders(
       .filter(({ set }) => storageOf(set, "covered", "possible", "disposable").length === 0)
       .map(({ set }) => set.name),
   );
-  const noted = new Set(earlier.map(({ data }) => data));
+  const noted = listDataWithVolumes(earlier);
   const hasImageVolumes = ({ data, node }: Entry): boolean =>
-    imageVolumes.get(data) ?? (noted.has(VOLUMES + data) || (undeclared.has(data) && wasSaved(node, data, known)));
+    imageVolumes.get(data) ?? (noted.has(data) || (undeclared.has(data) && wasSaved(node, data, known)));
   const volumes = kept
     .filter((holder) => holder.state === "held" && hasImageVolumes(holder))
-    .map((holder) => ({ ...holder, data: VOLUMES + holder.data, isDeclared: false }));
+    .map((holder): DataHolder => ({ ...holder, note: "volumes", isDeclared: false }));
 
   const unlisted = sets
     .filter(({ set }) => !names.has(set.name))
@@ -156,8 +150,8 @@ export function listDataHolders(
   return [...kept, ...coming, ...notes].sort((a, b) => compareText(keyOf(a), keyOf(b)));
 }
 
-function isNote(data: string): boolean {
-  return data === BACKUP_ASSET || [VOLUMES, STATELESS, RENAMED].some((prefix) => data.startsWith(prefix));
+function listDataWithVolumes(entries: readonly Entry[]): ReadonlySet<string> {
+  return new Set(entries.filter(({ note }) => note === "volumes").map(({ data }) => data));
 }
 
 /**
@@ -192,8 +186,8 @@ function listRenames(
 
 function selectStateless(entries: readonly Entry[], state: Entry["state"]): readonly Entry[] {
   return entries
-    .filter((entry) => entry.data.startsWith(STATELESS) && entry.state === state)
-    .map((entry) => ({ ...entry, data: entry.data.slice(STATELESS.length) }));
+    .filter((entry) => entry.note === "stateless" && entry.state === state)
+    .map(({ note: _note, ...entry }) => entry);
 }
 
 function listFirstRollouts(entries: readonly Entry[]): ReadonlySet<string> {
@@ -214,7 +208,7 @@ function listStateless(
     .filter((place) => isProven(place.data) || !started.has(place.data) || firstRollouts.has(keyOf(place)))
     .map((place) => ({
       ...place,
-      data: STATELESS + place.data,
+      note: "stateless",
       state: isProven(place.data) ? "held" : "new",
       machine_id: null,
       isDeclared: false,
@@ -234,7 +228,7 @@ export function listUnlistedMoves(state: DesiredState, known: Known): readonly U
   const holders = listDataHolders(state, known);
   if (holders.length === 0) return [];
 
-  const listed = new Set(holders.map(({ data }) => data));
+  const listed = new Set(holders.filter(({ note }) => note === undefined).map(({ data }) => data));
   const stateless = new Set(selectStateless(holders, "held").map(({ data }) => data));
   const firstRollouts = listFirstRollouts(holders);
   const verified = new Set(listVerified(known).map(keyOf));
@@ -264,12 +258,13 @@ function listBackups(
   const left = new Set(
     holders.filter(({ state, isDeclared }) => state === "held" && !isDeclared).map(({ node }) => node),
   );
-  const former = earlier.filter(({ data, node }) => data === BACKUP_ASSET && left.has(node));
+  const former = earlier.filter(({ note, node }) => note === "backup" && left.has(node));
   const places = new Map([...former, ...present].map((place) => [place.node, place]));
 
   return [...places.values()].map((place) => ({
     ...place,
     data: BACKUP_ASSET,
+    note: "backup",
     state: "held",
     machine_id: null,
     isDeclared: false,
@@ -313,8 +308,9 @@ export function sharesStage(one: Pick<Entry, "stage">, other: Pick<Entry, "stage
   return one.stage === null || other.stage === null || one.stage === other.stage;
 }
 
-function keyOf({ data, node }: Pick<Entry, "data" | "node">): string {
-  return `${data} ${node}`;
+function keyOf({ note, data, former, node }: Pick<Entry, "note" | "data" | "former" | "node">): string {
+  const subject = note === undefined ? data : `${note}:${data}`;
+  return former === undefined ? `${subject} ${node}` : `${subject} ${former} ${node}`;
 }
 
 /** A reported backup reveals an image's volume too, unless it is from before some storage became disposable. */
@@ -348,8 +344,12 @@ function listVerified({ states }: Known): readonly Pick<Entry, "data" | "node" |
 
 /** Returns the data that each node must not start without, by node and name. It or the other holder must have a `backup`. */
 export function expectedDataOf(holders: readonly DataHolder[]): ReadonlyMap<string, ReadonlyMap<string, ExpectedData>> {
-  const byData = Map.groupBy(holders, ({ data }) => data);
-  const renames = holders.filter(({ data }) => data.startsWith(RENAMED));
+  const byData = Map.groupBy(
+    holders.filter(({ note }) => note === undefined),
+    ({ data }) => data,
+  );
+  const withVolumes = listDataWithVolumes(holders);
+  const renames = holders.filter(({ note }) => note === "renamed");
   const expectation = (holder: DataHolder): readonly [string, ExpectedData] => {
     const others = (byData.get(holder.data) ?? []).filter(
       (other) => other !== holder && other.state === "held" && sharesStage(holder, other),
@@ -357,7 +357,7 @@ export function expectedDataOf(holders: readonly DataHolder[]): ReadonlyMap<stri
     const source = others.find(({ isDeclared }) => !isDeclared) ?? others[0];
     const other = source === undefined ? null : { node: source.node, hasLeft: !source.isDeclared };
 
-    const hasImageVolumes = byData.has(VOLUMES + holder.data);
+    const hasImageVolumes = withVolumes.has(holder.data);
     const expected = { machineId: holder.machine_id, other, hasImageVolumes };
     if (holder.state === "held") return [holder.data, { ...expected, from: null }];
 
@@ -372,7 +372,7 @@ export function expectedDataOf(holders: readonly DataHolder[]): ReadonlyMap<stri
     ({ node }) => node,
   );
 
-  const withBackup = new Set(byData.get(BACKUP_ASSET)?.map(({ node }) => node));
+  const withBackup = new Set(holders.filter(({ note }) => note === "backup").map(({ node }) => node));
   const expectationsOn = (node: string, own: readonly DataHolder[]): ReadonlyMap<string, ExpectedData> =>
     new Map(own.map(expectation).filter(([, { from }]) => withBackup.has(node) || withBackup.has(from?.node ?? node)));
   return new Map([...byNode].map(([node, own]) => [node, expectationsOn(node, own)]));

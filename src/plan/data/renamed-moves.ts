@@ -9,26 +9,21 @@ import type { DataSet, FormerData } from "../../resources/data/data-set.ts";
 
 const STACK = "compose:";
 
-/** Precedes `NEW_NAME FORMER_NAME` in an entry of the node that has the former stack. */
-export const RENAMED = "renamed:";
-
 export function renameNote(data: string, former: Entry): Entry {
-  return { ...former, data: `${RENAMED}${data} ${former.data}`, state: "held" };
+  return { ...former, data, note: "renamed", former: former.data, state: "held" };
 }
 
 /** Returns the former stacks that these entries note for a new one. */
 export function listFormerData(data: string, entries: readonly Entry[]): readonly FormerData[] {
-  const prefix = `${RENAMED}${data} `;
-  return entries
-    .filter((entry) => entry.data.startsWith(prefix))
-    .map((entry) => ({ data: entry.data.slice(prefix.length), node: entry.node }));
+  const notes = entries.filter((entry) => entry.note === "renamed" && entry.data === data);
+  return notes.flatMap(({ former, node }) => (former === undefined ? [] : { data: former, node }));
 }
 
 /** Returns whether an entry notes a rename that may still be completed: only the former name has data, and nothing declares it. */
-export function isOpenRename(note: Entry, holders: readonly (Entry & { readonly isDeclared: boolean })[]): boolean {
-  if (!note.data.startsWith(RENAMED)) return false;
+export function isOpenRename(entry: Entry, holders: readonly (Entry & { readonly isDeclared: boolean })[]): boolean {
+  if (entry.note !== "renamed") return false;
 
-  const [data, former] = note.data.slice(RENAMED.length).split(" ");
+  const { data, former } = entry;
   const held = holders.filter(({ state }) => state === "held");
   return (
     held.every((holder) => holder.data !== data) && held.some((holder) => holder.data === former && !holder.isDeclared)

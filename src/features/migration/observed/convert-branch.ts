@@ -1,5 +1,6 @@
 import { stableJson } from "../../../kit/stable-json.ts";
 import {
+  DATA_LEDGER_FILE,
   FLEET_STATE_FILE,
   FREEZES_FILE,
   HEARTBEATS_FILE,
@@ -11,6 +12,7 @@ import { readSegments } from "../../../observed/read-segments.ts";
 import type { ObservedFiles, ObservedWrites } from "../../../ports/observed-store.ts";
 import { isStatePath } from "../first-layout/legacy-format.ts";
 import { convertHeartbeats } from "./convert-heartbeats.ts";
+import { convertLedger } from "./convert-ledger.ts";
 import { convertFreezeLog, convertSegments } from "./convert-logs.ts";
 import { convertNodeStates } from "./convert-node-states.ts";
 import { isLoose, parseLoose, raiseFormat } from "./older-document.ts";
@@ -46,6 +48,7 @@ function convertDocument(files: ObservedFiles, path: string): string | null {
 
   const document = raiseFormat(parseLoose(text));
   if (document === null) return text;
+  if (path === DATA_LEDGER_FILE) return `${stableJson(convertLedger(document), 1)}\n`;
   if (path !== FLEET_STATE_FILE) return `${stableJson(document, 1)}\n`;
 
   // Before the first reconcile, `fleet.json` only declared the format of the branch.

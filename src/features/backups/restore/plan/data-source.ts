@@ -56,6 +56,7 @@ export async function openDataSource(
     const found = holders.find(
       (holder) =>
         holder.data === name &&
+        holder.note === undefined &&
         ["held", "succeeded"].includes(holder.state) &&
         [holder.node, ...holder.aliases].includes(from),
     );

@@ -224,3 +224,16 @@ it("the tables of the live branch get a version, also if a node is named like on
   expect(readPendingUpdates(files, [{ name: "v" }])).toEqual(new Map([["v", updates]]));
   expect([proxies, stackReadings()]).toEqual([new Map([["nodes", { "edge/proxy": "nginx" }]]), new Map()]);
 });
+
+it.each([
+  ["compose:shop", { data: "compose:shop" }],
+  ["directory:/srv/volumes:a b", { data: "directory:/srv/volumes:a b" }],
+  ["backup:node", { data: "backup:node", note: "backup" }],
+  ["volumes:compose:shop", { data: "compose:shop", note: "volumes" }],
+  ["stateless:compose:shop", { data: "compose:shop", note: "stateless" }],
+  ["renamed:compose:kb compose:wiki", { data: "compose:kb", note: "renamed", former: "compose:wiki" }],
+])("the ledger's entry for %s becomes %j", (data, expected) => {
+  const holder = { node: "n1", aliases: [], stage: null, state: "held", machine_id: null };
+  const { dataLedger } = convert({ "data.json": { v: 7, entries: [{ ...holder, data }] } });
+  expect(dataLedger).toEqual([{ ...holder, ...expected }]);
+});
