@@ -1,5 +1,7 @@
+import { RefusedError } from "../../../kit/expected-error.ts";
 import { filesWithWrites } from "../../../observed/overlaid-files.ts";
 import { readObservedState } from "../../../observed/read-observed-state.ts";
+import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import { NO_FILES } from "../../../ports/no-files.ts";
 import type { ObservedFiles, ObservedWrites } from "../../../ports/observed-store.ts";
 import type { Repository } from "../../../ports/repository.ts";
@@ -18,7 +20,7 @@ export async function convertAndSettle(files: ObservedFiles, repository: Reposit
   const lastRun = readLastRun(files);
   if (lastRun === null || (lastRun.drainBaseline === null && !lastRun.mayHaveSkippedMacs)) return writes;
 
-  const main = await repository.at(lastRun.commit);
+  const main = await fetchCommit(lastRun.commit, repository);
   if (main === undefined) return writes;
 
   // No signature is checked, so no time is needed. What is loaded here is compared, and never applied.
@@ -32,4 +34,25 @@ export async function convertAndSettle(files: ObservedFiles, repository: Reposit
     ...(drainBaseline === null ? [] : await keepRulesInForce(observedState, drainBaseline, commits)),
     ...(mayHaveSkippedMacs ? await pauseSkippedMacs(converted, observedState, lastRun, commits) : []),
   ]);
+}
+
+/**
+ * A stored conversion is final, so it must not depend on what this clone happens to have. Returns undefined only if main's
+ * history no longer has the commit.
+ */
+async function fetchCommit(commit: string, repository: Repository): Promise<DesiredFiles | undefined> {
+  const local = await repository.at(commit);
+  if (local !== undefined) return local;
+
+  const main = await repository.main();
+  if (main === null) return undefined;
+
+  const { shallow } = await repository.lineage(main.commit, commit);
+  if (shallow && (await repository.deepen?.(main.commit)) !== true)
+    throw new RefusedError({
+      code: "shallow-clone",
+      message: "this clone lacks the commits that are needed to convert the observed state of an earlier release",
+      hint: "git fetch --unshallow",
+    });
+  return repository.at(commit);
 }

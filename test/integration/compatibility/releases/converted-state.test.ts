@@ -7,6 +7,7 @@ import { rollbacksByUnit } from "../../../../src/plan/rollback/rollback-log.ts";
 import { foldRollout } from "../../../../src/plan/rollout/fold-rollout.ts";
 import { ClonedFleet } from "../../../compatibility/releases/cloned-fleet.ts";
 import { isAtLeast, RELEASE_COMMITS, type ReleaseVersion } from "../../../compatibility/releases/fixture.ts";
+import { emptyDirectory } from "../../../support/git-remote/bare-remote.ts";
 import { held, movedClock, put, record, type Store, storeIn } from "../../adapters/observed/stores.ts";
 
 /** The store verifies no signatures, because the keys of the releases are gone. */
@@ -142,6 +143,17 @@ describe("the conversion of a branch", () => {
     await store.reroot(dropLogs, { message: "compact", lock: await held(store, "r1") });
     expect(await stateIn(storeIn(fleet.directory))).toMatchObject({ states, rollouts: new Map() });
     expect(fleet.remote.git("rev-list", "--count", "observed").trim()).toBe("1");
+  });
+
+  it("fetches the commits that it needs into a shallow clone", async () => {
+    const fleet = new ClonedFleet(RELEASE_COMMITS["0.3.0"]);
+    fleet.git("commit", "-qm", "update the action", "--allow-empty");
+    fleet.git("push", "-q");
+    fleet.directory = emptyDirectory();
+    fleet.git("clone", "-q", "--depth=1", `file://${fleet.remote.path}`, ".");
+
+    const { reconciled } = await stateIn(convertingStore(fleet));
+    expect(fleet.git("rev-list", "origin/main")).toContain(reconciled?.commit);
   });
 
   it("also covers an older file that is restored from the history later", async () => {
