@@ -55,7 +55,7 @@ export function sshTargetOf(url: string): SshTarget | null {
 
 /**
  * Returns the names of a remote whose host is an SSH alias for `realHost`. The first is the one that other clones
- * compute too. The second is still accepted, because releases up to 0.2.0 wrote the alias into `home`.
+ * compute too. The second is still accepted, because `home` may name the alias.
  */
 export function remoteNames(url: string, realHost: string | null): readonly [string, ...string[]] {
   const written = remoteName(url);

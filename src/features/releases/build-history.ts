@@ -86,7 +86,7 @@ export class BuildHistory {
     return [...builds.values()].reverse();
   }
 
-  /** A record of 0.8.0 names its checkout, and would pass for newer code if that commit changed only the fleet. */
+  /** A record that names its checkout would pass for newer code if that commit changed only the fleet. */
   #identify(record: BuildRecord): BuildRecord {
     if (!this.#identity?.fleetCommits.includes(record.commit)) return record;
     return { ...record, commit: this.#identity.commit, checkout: record.checkout ?? record.commit };

@@ -19,7 +19,7 @@ const recordSchema = z.object({
   commit: commitId,
   /** The commit that was built, if later commits changed only the fleet. */
   checkout: commitId.optional(),
-  /** Its position among the merged builds, from 1. Records of 0.8.0 have none. */
+  /** Its position among the merged builds, from 1. A record may lack it. */
   sequence: z.int().optional(),
   title: z.string(),
   /** The digest of its values and files. */

@@ -100,7 +100,7 @@ export function readPlanCommentParts(body: string): {
 
   const mark = {
     isFinal: state === "final",
-    // Version 0.3.0 and earlier stored only the keys.
+    // Without the line of its notifications, a status still has their keys.
     notified: readNotified(lines[top + 1]) ?? { keys: keys.split(",").filter(Boolean), at: null, isReminded: false },
   };
   return { head, mark, status: lines.slice(top + 1, end).join("\n"), plan: lines.slice(end + 1).join("\n") };
