@@ -9,7 +9,7 @@ export const formatVersion = z.literal(STORED_FORMAT);
 export const UPDATE_HINT = "update rollcall everywhere it writes this record";
 
 /** Returns the format that a document declares, or 0 if it declares none. */
-export function declaredFormat(document: unknown): number {
+function declaredFormat(document: unknown): number {
   const isMarked = typeof document === "object" && document !== null && "v" in document;
   return isMarked && typeof document.v === "number" ? document.v : 0;
 }

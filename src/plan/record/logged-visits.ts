@@ -17,7 +17,7 @@ export interface LoggedVisit {
 }
 
 /** Lists the visits of a unit to a node that has had these names, oldest first. */
-export function listLoggedVisits(names: readonly string[], unit: string, { rollouts }: Logs): readonly LoggedVisit[] {
+function listLoggedVisits(names: readonly string[], unit: string, { rollouts }: Logs): readonly LoggedVisit[] {
   const logs = [...rollouts].filter(([id]) => id.startsWith(`${unit}@`));
   const visits = logs.flatMap(([, events]) => names.flatMap((name) => visitsByNode(events).get(name) ?? []));
   return visits.sort((a, b) => Date.parse(a.at) - Date.parse(b.at) || a.generation - b.generation);
