@@ -4,7 +4,6 @@
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { chmod, copyFile, cp, mkdtemp, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
-import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -93,12 +92,12 @@ function insteadOf(filter, file) {
   const setup = ({ onResolve }) => onResolve({ filter }, () => ({ path: join(root, file) }));
   return { name: file, setup };
 }
-/** `PACKAGE/FILE?text` and `PACKAGE/FILE?base64` import a package's file as a string. */
+/** `PACKAGE/FILE?text` and `PACKAGE/FILE?base64` import a package's file as a string, even one that it does not export. */
 function embeddedFiles() {
   const setup = ({ onResolve, onLoad }) => {
     onResolve({ filter: /\?(text|base64)$/ }, ({ path }) => {
       const [file, loader] = path.split("?");
-      return { path: createRequire(import.meta.url).resolve(file), suffix: `?${loader}` };
+      return { path: join(root, "node_modules", file), suffix: `?${loader}` };
     });
     onLoad({ filter: /minijinja/ }, async ({ path, suffix }) => ({
       contents: await readFile(path),

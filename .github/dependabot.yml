@@ -13,10 +13,6 @@ updates:
       # These types must describe the version of Node.js that rollcall requires.
       - dependency-name: "@types/node"
         update-types: ["version-update:semver-major"]
-      # Later versions refuse values that a released vars_schema accepts, such as the hostname ab--1.internal.
-      - dependency-name: "@cfworker/json-schema"
-      # Later versions render some templates differently, so an upgrade of rollcall would change files on nodes.
-      - dependency-name: minijinja-js
 
   # Dependabot cannot update the templates of the generated workflows. See "An action's pin" in CONTRIBUTING.md.
   - package-ecosystem: github-actions

@@ -1,7 +1,8 @@
-import { type Schema, validate } from "@cfworker/json-schema";
+import { type Schema, Validator } from "@cfworker/json-schema";
 import type { YamlPath } from "../../model/yaml/place.ts";
 import { containsSecret } from "../../templates/jinja/secret-marks.ts";
 import { isList, isMap, type TemplateValue, type TemplateValueMap } from "../../templates/jinja/value.ts";
+import { OWN_FORMATS } from "./formats.ts";
 import type { Subschema, ValueSchema } from "./value-schema.ts";
 
 /** A part of a value, and the schema that applies to it. */
@@ -30,8 +31,14 @@ export function findViolations(value: TemplateValue, schema: ValueSchema): reado
   return violationsOf({ value, schema, path: [], part: "value", described: undefined }, schema);
 }
 
+/** A validator indexes its schema, which costs more than a check. */
+const validators = new WeakMap<ValueSchema, Validator>();
+
 function isValid(value: TemplateValue, schema: Subschema): boolean {
-  return validate(value, schema as Schema | boolean, "2020-12", {}).valid;
+  if (typeof schema === "boolean") return schema;
+  const validator = validators.get(schema) ?? new Validator(schema as Schema, { formats: OWN_FORMATS });
+  validators.set(schema, validator);
+  return validator.validate(value).valid;
 }
 
 function violationsOf(outer: Subject, schema: Subschema = true): readonly Violation[] {

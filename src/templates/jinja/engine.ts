@@ -1,5 +1,5 @@
 import { TIMED_OUT, withTimeLimit } from "../time-limit.ts";
-import { fromEngine, toEngine } from "./engine-values.ts";
+import { fromEngine } from "./engine-values.ts";
 import { callTemplateFunction, TEMPLATE_FUNCTIONS, TEMPLATE_TESTS } from "./functions/index.ts";
 import { createJinjaEnvironment } from "./sandbox.ts";
 import { limitError, syntaxError, TemplateError, type TemplatePlace, typeError } from "./template-error.ts";
@@ -29,7 +29,8 @@ export type CallObserver = (
   place: TemplatePlace | undefined,
 ) => void;
 
-const INSTRUCTIONS = 3_000_000;
+/** The engine also counts the bytes that it copies, so appending 10,000 lines to a text takes most of these. */
+const INSTRUCTIONS = 100_000_000;
 const MAX_PROGRAMS = 2000;
 
 let engine: Engine | undefined;
@@ -79,7 +80,7 @@ class Engine {
     // Debug output would print values.
     environment.debug = false;
     environment.fuel = INSTRUCTIONS;
-    environment.enablePyCompat();
+    environment.pycompat = true;
     environment.addFilter("_host", (args: unknown, name: string, file: string, line: number, named: unknown) =>
       this.#call(name, args, named, { file, line }),
     );
@@ -127,7 +128,7 @@ class Engine {
         this.#environment.removeGlobal(name);
       } else {
         this.#globals.set(name, value);
-        this.#environment.addGlobal(name, toEngine(value));
+        this.#environment.addGlobal(name, value);
       }
     }
   }
@@ -142,7 +143,7 @@ class Engine {
       this.#observe?.(name.replace(/^_observe /, ""), args, isMap(named) ? named : {}, place);
       if (name.startsWith("_observe ")) return null;
       if (name === "_nodes") return this.#nodesKey(args.map(String));
-      if (name !== "_result") return toEngine(callTemplateFunction(name, args, isMap(named) ? named : {}));
+      if (name !== "_result") return callTemplateFunction(name, args, isMap(named) ? named : {});
       this.#report = { value: args[0] ?? null };
     } catch (error) {
       this.#report = error instanceof TemplateError ? error : typeError(`${name}: ${(error as Error).message}`);

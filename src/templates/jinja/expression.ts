@@ -1,5 +1,4 @@
 import { filterCall, methodCall, nodesCall, testCall, type ValueGuard } from "./calls.ts";
-import { KEY_ORDER } from "./engine-values.ts";
 import {
   argumentList,
   asTextCode,
@@ -30,7 +29,7 @@ export interface ExpressionContext {
 const ORDERINGS: Readonly<Record<string, string>> = { "<": "lt", "<=": "le", ">": "gt", ">=": "ge" };
 const CONSTANTS = /^([Tt]rue|[Ff]alse|[Nn]one)$/;
 const AFTER_TEST = new Set(["and", "or", "else", "if", "is", "in", "not", "recursive"]);
-const IMPURE_FUNCTIONS = new Set(["lookup", "query", "q", "now", "lipsum", "debug"]);
+const IMPURE_FUNCTIONS = new Set(["lookup", "query", "q", "now", "lipsum", "randrange", "debug"]);
 const DEEPEST = 60;
 
 /**
@@ -317,7 +316,6 @@ export class ExpressionRewriter {
       this.#tokens.expect(":");
       return [key, guardDefined(this.expression())];
     });
-    if (entries.length > 1) entries.push([JSON.stringify(KEY_ORDER), `[${entries.map(([key]) => key).join(", ")}]`]);
     return `({${entries.map((entry) => entry.join(": ")).join(", ")} })`;
   }
 }

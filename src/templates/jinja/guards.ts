@@ -1,8 +1,8 @@
 import { canMisread } from "./misread-text.ts";
 import { limitError, type TemplatePlace } from "./template-error.ts";
 
-// MiniJinja lets an undefined name pass through comparisons and filters, sorts the keys of maps, and prints values
-// unlike Python. These functions build the MiniJinja code that closes those gaps.
+// MiniJinja lets an undefined name pass through comparisons and filters, and prints values unlike Python.
+// These functions build the MiniJinja code that closes those gaps.
 
 /** A Jinja2 expression rewritten as MiniJinja code. */
 export interface JinjaCode {

@@ -1,3 +1,4 @@
+import { BlockScopes } from "./block-scopes.ts";
 import { type ExpressionContext, ExpressionRewriter } from "./expression.ts";
 import { guardCondition, guardDefined, hostCall, type JinjaCode } from "./guards.ts";
 import { syntaxError, type TemplatePlace } from "./template-error.ts";
@@ -21,6 +22,7 @@ const END_OF_RAW = /\{%[-+]?\s*endraw\s*[-+]?%\}/g;
 export function rewriteJinjaSource(source: string, context: RewriteContext): string {
   const { file } = context;
   const parts: string[] = [];
+  const scopes = new BlockScopes();
   let line = 1;
 
   let offset = 0;
@@ -51,7 +53,7 @@ export function rewriteJinjaSource(source: string, context: RewriteContext): str
     const isWhole = context.keepsType && offset === 0 && /^\n?$/.test(source.slice(tokens.end));
     const tag = opening.startsWith("{{")
       ? output(opening, tokens, context, isWhole)
-      : `${opening} ${statement(tokens, context)}`;
+      : `${opening} ${statement(tokens, context, scopes)}`;
     if (!tokens.isDone) throw tokens.unexpected();
     advance(tokens.end, `${tag}${"\n".repeat(tokens.closing.line - line)} ${tokens.closing.text}`);
   }
@@ -83,13 +85,13 @@ function output(opening: string, tokens: JinjaTagTokens, context: RewriteContext
   return `{%${opening[2] ?? "+"} set _out = ${guardDefined(value)} %}{{ ${code} if ${isText} else ${printed}`;
 }
 
-function statement(tokens: JinjaTagTokens, context: RewriteContext): string {
+function statement(tokens: JinjaTagTokens, context: RewriteContext, scopes: BlockScopes): string {
   const expressions = new ExpressionRewriter(tokens, { ...context, literalBackslashes: false });
   const keyword = tokens.name();
   const code = `${keyword} ${statementBody(keyword, tokens, expressions, context)}`;
   // Jinja2 tolerates a Python-style colon at the end of a statement.
   tokens.accept(":");
-  return code;
+  return scopes.enclose(keyword, code);
 }
 
 function statementBody(
@@ -112,7 +114,8 @@ function statementBody(
     case "set": {
       const target = copyUntil(tokens, "=");
       if (!tokens.accept("=")) return target;
-      return `${target.includes(",") ? `(${target})` : target} = ${guardDefined(expressions.tuple())}`;
+      // In a macro, the engine does not look outside for a name that the same statement assigns.
+      return `_out = ${guardDefined(expressions.tuple())} %}{% set ${target.includes(",") ? `(${target})` : target} = _out`;
     }
     case "include":
     case "import":
@@ -127,6 +130,10 @@ function statementBody(
         );
       return `"${context.include(literal, place)}" ${copyUntil(tokens).replace(/with(out)? context$/, "")}`;
     }
+    case "break":
+    case "continue":
+      // Ansible has neither, and the engine crashes on them inside `with`.
+      throw syntaxError(`unknown statement ${keyword}`, tokens.place, "Filter the loop: {% for x in list if … %}.");
     case "call":
       return `${tokens.peek().text === "(" ? `${copyUntil(tokens, ")")}${tokens.next().text}` : ""} ${expressions.expression().code}`;
     default: {

@@ -1,7 +1,7 @@
 import { compileFunction } from "node:vm";
 import type { Environment } from "minijinja-js";
-import BINDINGS from "minijinja-js/dist/node/minijinja_js.js?text";
-import WASM_BASE64 from "minijinja-js/dist/node/minijinja_js_bg.wasm?base64";
+import BINDINGS from "minijinja-js/dist/wasm/minijinja_js.js?text";
+import WASM_BASE64 from "minijinja-js/dist/wasm/minijinja_js_bg.wasm?base64";
 import { TemplateError } from "./template-error.ts";
 
 /** The engine's memory limit, in WebAssembly pages of 64 KiB. */
@@ -14,25 +14,39 @@ const ADDRESS_SPACE_LIMITED = {
   hint: "Set NODE_OPTIONS=--disable-wasm-trap-handler, or allow 16 GiB with ulimit -v.",
 };
 
+/** The classes that the bindings import. */
+const SUPPORT = { SafeString: class extends String {}, TemplateError: class extends Error {} };
+
+/** A plan depends on the repository alone, so nothing may be random. `debug` would pass for a variable that is set. */
+const REMOVED_FUNCTIONS = ["lipsum", "randrange", "debug"];
+
+interface Bindings {
+  readonly Environment: typeof Environment;
+  initSync(options: { readonly module: Uint8Array }): void;
+}
+
 /**
  * Creates a new MiniJinja instance. The bindings are evaluated from source, because an instance is unusable after
  * running out of memory or time, and the package cannot create another.
  */
 export function createJinjaEnvironment(): Environment {
-  const modules: Readonly<Record<string, object>> = {
-    util: { TextDecoder, TextEncoder },
-    path: { join: () => "" },
-    fs: { readFileSync: boundedModule },
-  };
-
-  const module = { exports: {} as { Environment: typeof Environment } };
-  const load = compileFunction(BINDINGS, ["module", "require", "__dirname", "console"]);
+  const script = BINDINGS.replace(/^import .*|^export \{.*|^export |import\.meta\./gm, "");
+  const load = compileFunction(`"use strict"; ${script}; return { Environment, initSync };`, [
+    "SafeString",
+    "TemplateError",
+    "console",
+  ]);
+  const bindings = load(SUPPORT.SafeString, SUPPORT.TemplateError, { error: () => {} }) as Bindings;
   try {
-    load(module, (name: string) => modules[name], "", { error: () => {} });
+    bindings.initSync({ module: boundedModule() });
   } catch (error) {
     throw error instanceof RangeError ? new TemplateError(ADDRESS_SPACE_LIMITED) : error;
   }
-  return new module.exports.Environment();
+
+  const environment = new bindings.Environment();
+  environment.removeFilter("random");
+  for (const name of REMOVED_FUNCTIONS) environment.removeGlobal(name);
+  return environment;
 }
 
 const MEMORY_SECTION = 5;

@@ -9,6 +9,10 @@ function asBuilt(found, parent = "") {
 
 /** What is imported as `FILE?again=WORD` is loaded again, with all that it imports. */
 export function resolve(specifier, context, next) {
+  // A package need not export the file that is imported as text.
+  if (/^[a-z].*\?(text|base64)$/.test(specifier))
+    return next(new URL(`../../../node_modules/${specifier}`, import.meta.url).href, context);
+
   const found = asBuilt(next(specifier, context), context.parentURL);
   const again = new URL(context.parentURL ?? "file:").searchParams.get("again");
   return again === null || !found.url.startsWith("file:") || found.url.includes("?")

@@ -3,6 +3,7 @@ import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { findViolations } from "../../../src/desired/vars-schema/find-violations.ts";
+import { FORMAT_NAMES } from "../../../src/desired/vars-schema/formats.ts";
 import { roleNodeDigest } from "../../../src/units/node-digest.ts";
 import { textFiles } from "../../support/desired/text-files.ts";
 
@@ -163,4 +164,18 @@ it("a generated value has a violation exactly if Ajv refuses it", async () => {
       );
     }),
   );
+});
+
+it.each([
+  ["db--1.internal", true],
+  ["xn--a.example", true],
+  ["db-.internal", false],
+  ["db..internal", false],
+  [`${"a".repeat(64)}.internal`, false],
+])("the format hostname judges %s as valid: %s", (name, isValid) => {
+  expect(findViolations(name, { format: "hostname" })).toHaveLength(isValid ? 0 : 1);
+});
+
+it.each(FORMAT_NAMES)("the validator knows the format %s, and so refuses something", (format) => {
+  expect(findViolations("( \\{", { format })).toHaveLength(1);
 });

@@ -17,12 +17,25 @@ it("Jinja templates render the same bytes as in the golden file", async () => {
   await expect(lines.join("")).toMatchFileSnapshot("jinja.golden");
 });
 
-// MiniJinja 3 renders these as Jinja2 does, which would change files that released versions have written.
 it.each([
-  ["{{ ['b', 'C'] | max }}", "b"],
-  ["{{ ['b', 'A', 'a'] | sort(reverse=true) | join }}", "baA"],
-])("%s keeps the result of the released versions", (text, rendered) => {
+  ["{% set p = 80 %}{% for s in sites %}{% if s.tls %}{% set p = 443 %}{% endif %}{{ p }} {% endfor %}", "443 80 "],
+  ["{% set p = 1 %}{% set text %}{% set p = 2 %}{% endset %}{{ p }}", "1"],
+  ["{% set p = 1 %}{% macro next() %}{% set p = p + 1 %}{{ p }}{% endmacro %}{{ next() }}{{ next() }}", "22"],
+  ["{% with (a, b) = (1, 2), c = port == 8080 %}{{ a }}{{ b }}{{ c }}{% endwith %}", "12True"],
+  ["{{ ['b', 'C'] | max }}", "C"],
+  ["{{ ['b', 'A', 'a'] | sort(reverse=true) | join }}", "bAa"],
+])("%s gives %j, as in Jinja2", (text, rendered) => {
   expect(render(text)).toBe(rendered);
+});
+
+it("a variable that is named like a function of the engine is undefined until it is set", () => {
+  const text = "{{ debug | default(0) }}{{ lipsum | default(0) }}{{ randrange | default(0) }}";
+  expect(render(text, {})).toBe("000");
+});
+
+it("a loop may append thousands of lines to a text, although the engine counts each copy", () => {
+  const loop = `{% for i in range(3000) %}{% set ns.text = ns.text ~ "${"x".repeat(60)}" %}{% endfor %}`;
+  expect(render(`{% set ns = namespace(text="") %}${loop}{{ ns.text }}`)).toHaveLength(180_000);
 });
 
 it.each([
@@ -63,6 +76,10 @@ it.each([
   ["{% for x in name %}{% endfor %}", "template-type"],
   ["{% for x in nothing %}{% endfor %}", "template-type"],
   ["{{ words | random }}", "template-syntax"],
+  ["{{ words | map('random') | list }}", "template-type"],
+  ["{% filter random %}abc{% endfilter %}", "template-type"],
+  ["{{ randrange(9) }}", "template-syntax"],
+  ["{% for x in words %}{% break %}{% endfor %}", "template-syntax"],
   ["{{ lookup('env', 'HOME') }}", "template-syntax"],
   ["{% include 'missing.j2' %}", "template-syntax"],
   ["{% if tls %}", "template-syntax"],

@@ -38,6 +38,7 @@ export const TEXT_FUNCTIONS: FunctionTable = {
   ".ljust": { run: (input, width, fill = " ") => pythonText(input).padEnd(asWidth(width), String(fill)) },
   ".rjust": { run: (input, width, fill = " ") => pythonText(input).padStart(asWidth(width), String(fill)) },
   ".zfill": { run: (input, width) => pythonText(input).padStart(asWidth(width), "0") },
+  ".title": { run: (input) => pythonText(input).replace(/(\p{Cased})(\p{Cased}*)/gu, capitalize) },
   ".split": { parameters: ["sep", "maxsplit"], run: split },
   _percent: { run: percent },
   basename: { run: (input) => pythonText(input).replace(/^.*\//s, "") },
@@ -55,6 +56,10 @@ export const TEXT_FUNCTIONS: FunctionTable = {
         .reduce((path, part) => (part.startsWith("/") ? part : `${path.replace(/\/$/, "")}/${part}`)),
   },
 };
+
+function capitalize(_word: string, first: string, rest: string): string {
+  return first.toUpperCase() + rest.toLowerCase();
+}
 
 function trim(input: TemplateValue, chars: TemplateValue = null): string {
   if (chars === null) return pythonText(input).trim();
