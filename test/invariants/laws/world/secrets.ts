@@ -1,3 +1,4 @@
+import { cached } from "../../../../src/kit/cached.ts";
 import { type Redactor, redactor } from "../../../../src/kit/masking/redact.ts";
 import type { Secrets } from "../../../../src/ports/secrets.ts";
 import { SECRET_VALUE } from "./secret-values.ts";
@@ -35,5 +36,5 @@ const redactors = new Map<string, Redactor>();
 
 function cachedRedactor(values: readonly string[]): Redactor {
   if (redactors.size > MAX_REDACTORS) redactors.clear();
-  return redactors.getOrInsertComputed(values.join(" "), () => redactor(values));
+  return cached(redactors, values.join(" "), () => redactor(values));
 }
