@@ -99,6 +99,7 @@ export const PATHS: Readonly<Record<Tier, readonly string[]>> = {
     "fleet/rollout/full-fleet-releases/0.6.0",
     "fleet/rollout/full-fleet-releases/0.7.0",
     "fleet/rollout/full-fleet-releases/0.8.0",
+    "fleet/rollout/full-fleet-releases/0.9.0",
     "fleet/rollout/github-loop",
     "fleet/rollout/late-validations",
     "fleet/rollout/shards",

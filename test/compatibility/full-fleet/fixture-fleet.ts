@@ -22,6 +22,7 @@ import { CREATE_ENDED_SERVICES } from "./ended-services.ts";
 import { START_WIKI } from "./referenced-stack.ts";
 import { START_FRONT } from "./rolled-back-roles.ts";
 import { SERVED_PACKAGES, SERVED_SUITE, START_STACK, START_TIMERS } from "./served-node.ts";
+import { START_LETTER } from "./templated-roles.ts";
 
 const SERVED_IMAGE = {
   sharedLayers: [DOCKER_LAYER],
@@ -38,6 +39,7 @@ const IMAGES = {
   "0.7.0": SERVED_IMAGE,
   "0.8.0": SERVED_IMAGE,
   "0.9.0": SERVED_IMAGE,
+  "0.10.0": SERVED_IMAGE,
 };
 
 /** Three real nodes at the fixture's addresses, and a repository with a new signing key. n1 is staging. */
@@ -139,6 +141,7 @@ apt-get update -q; sysctl -p /etc/sysctl.d/zz-*; systemctl daemon-reload; system
     if (this.hasFormat(7)) await this.onDataNode(START_DATA_STACKS);
     if (isAtLeast(this.version, "0.8.0")) await this.onServedNode(START_WIKI);
     if (isAtLeast(this.version, "0.9.0")) await this.onServedNode(CREATE_ENDED_SERVICES);
+    if (isAtLeast(this.version, "0.10.0")) await this.everywhere(START_LETTER);
     repository.git("fetch", "-q", "--update-head-ok", fixturePath(this.release, "repository.bundle"), "refs/*:refs/*");
     repository.git("reset", "-q", "--hard");
     await this.merge({

@@ -1,10 +1,11 @@
-// Runs a release on real nodes, and saves the repository, the nodes' files and the output.
+// Runs the newest release on real nodes, and saves the repository, the nodes' files and the facts that it reads from them.
 // Usage: ROLLCALL_FLEET_MAIN=BUILD/dist/main.js node --import ./test/support/loader/register.mjs THIS_FILE VERSION
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import { trustingAuthority } from "../../fleet/authority.ts";
 import { bringService, program } from "../../fleet/parcels/upgrade-fleet.ts";
-import { addressOf, fixturePath, isAtLeast, PORT, type ReleaseVersion } from "../releases/fixture.ts";
+import { addressOf, fixturePath, PORT, type ReleaseVersion } from "../releases/fixture.ts";
+import { readFacts, saveFacts } from "../releases/stored-facts.ts";
 import { edgeFiles, SAVE_BUILT_IMAGE } from "./built-stack.ts";
 import { BOOKS_RESTORE_REASON, convertedFiles, DATA_ROLES, PREPARE_DATA_STACKS, writeData } from "./data-node.ts";
 import {
@@ -22,8 +23,10 @@ import {
 import { parkedFiles, seededFiles } from "./ended-services.ts";
 import { FixtureFleet } from "./fixture-fleet.ts";
 import { releaseWiki, WIKI_FILES } from "./referenced-stack.ts";
+import { REMEMBER_ANSIBLE } from "./remembered-ansible.ts";
 import { frontFiles, LOAD_FRONT_IMAGES, priceRole } from "./rolled-back-roles.ts";
 import { CERTIFICATE_SECONDS, loadImage, storeFiles } from "./served-node.ts";
+import { ALERTS_FILES, FAILING_COMMAND, LETTER_VARIABLES, letterFiles, simpleRole } from "./templated-roles.ts";
 
 const SAVED = `etc/machine-id etc/api.conf etc/cron.d/rollcall-* etc/sysctl.d/zz-* etc/apt/sources.list.d/vendor.sources
 etc/rollcall* etc/systemd/system/*.service etc/systemd/system/multi-user.target.wants usr/local/bin/api srv var/lib/api var/lib/rollcall
@@ -89,9 +92,10 @@ async function useFormat3(): Promise<void> {
   await fleet.merge({ "roster/fleet.yaml": `${repository.read("roster/fleet.yaml")}counters: derived\n` });
   repository.write({ ...BRIDGED_ROLE, "parcels/rounds/parcel.yaml": RECURRING_PARCEL });
   await fleet.succeeds("node", "set", "n3", "roles+=bridged");
-  await fleet.succeeds("register", "rounds");
+  await fleet.succeeds("parcel", "register", "rounds");
   repository.commit();
   await rollOut("role:bridged");
+  await fleet.onServedNode(REMEMBER_ANSIBLE);
   await fleet.succeeds("restart", "role:base", "--reason", "new library");
   await fleet.nodes[1]?.exec("systemctl add-wants multi-user.target app.service");
   await fleet.succeeds("reboot", "n2", "--reason", "new kernel");
@@ -207,6 +211,35 @@ async function useRelease9(): Promise<void> {
   await fleet.onDataNode(writeData("later"));
 }
 
+/**
+ * Leaves templates of both syntaxes. `letter` has had two releases, and `poster` is held at its first. The second release
+ * of `queued` waits for promotion, and that of `schema` has failed on n1. n2 claims `manual`.
+ */
+async function useRelease10(): Promise<void> {
+  const added = ["letter", "alerts", "poster", "queued", "schema", "manual"];
+  const simpleRoles = ["poster", "queued", "schema", "manual"].map((name) => simpleRole(name, 1));
+  repository.write(Object.assign(letterFiles(1), ALERTS_FILES, ...simpleRoles));
+  for (const { name } of fleet.nodes) {
+    const path = `roster/nodes/${name}.yaml`;
+    repository.write({ [path]: repository.read(path) + LETTER_VARIABLES });
+    await fleet.succeeds("node", "set", name, ...added.map((role) => `roles+=${role}`));
+  }
+  repository.commit();
+  await fleet.onDataNode("printf 'by hand' >/srv/manual");
+  await fleet.succeeds("node", "claim", "n2", "role:manual", "--note", "written at the console");
+  repository.commit();
+  await rollOut(...added.map((name) => `role:${name}`));
+
+  await fleet.merge({
+    ...letterFiles(2),
+    ...simpleRole("poster", 2),
+    ...simpleRole("queued", 2),
+    ...simpleRole("schema", 2, FAILING_COMMAND),
+  });
+  await rollOut("role:letter", "role:poster");
+  await fleet.succeeds("rollback", "role:poster", "--reason", "the text is wrong");
+}
+
 async function save(): Promise<void> {
   repository.git("bundle", "create", "-q", fixturePath(release, "repository.bundle"), "--all");
   for (const node of fleet.nodes) {
@@ -216,13 +249,9 @@ async function save(): Promise<void> {
     );
     writeFileSync(fixturePath(release, `${node.name}.tar.gz`), Buffer.from(stdout, "base64"));
   }
-  const printed = {
-    board: await fleet.json("board"),
-    rollouts: await fleet.json("rollout", "list", "--all"),
-    log: await fleet.json("log", "--most", "1000"),
-    ...(fleet.hasFormat(6) && { releases: await fleet.json("history", "role:listed") }),
-  };
-  writeFileSync(fixturePath(release, "printed.json"), `${JSON.stringify(printed)}\n`);
+
+  const { generation } = await fleet.json("board");
+  saveFacts(release, { generation, facts: await readFacts((...words) => fleet.json(...words)) });
 }
 
 try {
@@ -230,22 +259,22 @@ try {
   await fleet.succeeds("validate");
   await rollOut("role:base", "role:waiting", "role:paused", "role:edited", "role:drained");
 
-  repository.write({ ...PARCELS, "parcels/api-2/parcel.yaml": UPGRADE });
-  if (fleet.hasFormat(3)) repository.write({ "parcels/patches/parcel.yaml": TESTED_PATCHES });
-  for (const id of ["notice", "patches", "api-2"]) await fleet.succeeds("register", id);
+  repository.write({ ...PARCELS, "parcels/api-2/parcel.yaml": UPGRADE, "parcels/patches/parcel.yaml": TESTED_PATCHES });
+  for (const id of ["notice", "patches", "api-2"]) await fleet.succeeds("parcel", "register", id);
   repository.commit();
   await rollOut("parcel:notice", "parcel:patches", "parcel:api-2");
 
   repository.pipe("the-second-password", "secret", "set", "password");
   repository.commit();
   await rollOut("role:base");
-  if (fleet.hasFormat(3)) await useFormat3();
-  if (fleet.hasFormat(4)) await useFormat4();
-  if (fleet.hasFormat(5)) await useFormat5();
-  if (fleet.hasFormat(6)) await useFormat6();
-  if (fleet.hasFormat(7)) await useFormat7();
-  if (isAtLeast(fleet.version, "0.8.0")) await useRelease8();
-  if (isAtLeast(fleet.version, "0.9.0")) await useRelease9();
+  await useFormat3();
+  await useFormat4();
+  await useFormat5();
+  await useFormat6();
+  await useFormat7();
+  await useRelease8();
+  await useRelease9();
+  await useRelease10();
 
   await fleet.merge({
     "host-roles/waiting.yaml": fileRole("waiting", 2),
@@ -255,7 +284,7 @@ try {
   await rollOut("role:drained");
   await fleet.succeeds("rollout", "pause", "role:paused", "--reason", "looks wrong");
   await fleet.nodes[1]?.exec("printf 'by hand' >/srv/edited");
-  if (fleet.hasFormat(4)) await fleet.succeeds("freeze", "--reason", "an incident", "--except", "role:bridged");
+  await fleet.succeeds("freeze", "--reason", "an incident", "--except", "role:bridged");
   await rollcall("audit");
   await rollcall("board");
   await save();

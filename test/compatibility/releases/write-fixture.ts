@@ -1,11 +1,12 @@
 // Lets a released build run a fleet on real nodes, and saves its repository, the nodes' files and its output:
 //   ROLLCALL_FLEET_MAIN=BUILD/dist/main.js node --import ./test/support/loader/register.mjs THIS_FILE RELEASE
 import { execFileSync } from "node:child_process";
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import { FleetRepository } from "../../fleet/command-line.ts";
 import { startFleet } from "../../fleet/fleet.ts";
-import { addressOf, fixturePath, forwardTo, PORT, printedFields, type Release, SECRETS } from "./fixture.ts";
+import { addressOf, fixturePath, forwardTo, PORT, type Release, SECRETS } from "./fixture.ts";
+import { cellsOf, readFacts, saveFacts } from "./stored-facts.ts";
 
 const release = process.argv[2] as Release;
 const isFirst = release === "6bb5089";
@@ -18,6 +19,8 @@ async function rollcall(...words: string[]): Promise<string> {
   if (!words.includes("--json")) process.stdout.write(`$ rollcall ${words.join(" ")}  (exit ${code})\n${stdout}`);
   return stdout;
 }
+
+const json = async (...words: string[]) => JSON.parse(await rollcall(...words, "--json"));
 
 async function edit(...words: string[]): Promise<void> {
   await rollcall(...words, "--generation", /^generation: (\d+)/m.exec(repository.read("roster/fleet.yaml"))?.[1] ?? "");
@@ -95,7 +98,7 @@ try {
   repository.commit();
   await rollcall("reconcile");
   await delay(1500);
-  const early = { at: new Date().toISOString(), board: JSON.parse(await rollcall("board", "--json")) };
+  const earlier = { at: new Date().toISOString(), cells: cellsOf(await json("board")) };
   await delay(1500);
 
   await stopAfterCanary("canceled", "cancel");
@@ -116,12 +119,9 @@ try {
   await rollcall("audit");
   await rollcall("board");
 
-  const printed = {
-    board: JSON.parse(await rollcall("board", "--json")),
-    rollouts: JSON.parse(await rollcall("rollout", "list", "--all", "--json")),
-    log: isFirst ? null : JSON.parse(await rollcall("log", "--json")),
-    early,
-  };
+  // Migration gives the rollouts of the first release new ids.
+  const board = await json("board");
+  const facts = isFirst ? { cells: cellsOf(board) } : await readFacts(json);
   mkdirSync(fixturePath(release, ""), { recursive: true });
   repository.git("bundle", "create", "-q", fixturePath(release, "repository.bundle"), "--all");
   const paths = ["etc/machine-id", "etc/systemd/system/app.service", "srv", "var/lib/rollcall"];
@@ -134,8 +134,7 @@ try {
       node.root,
       ...paths,
     ]);
-  const fields = await printedFields(async (...words) => JSON.parse(await rollcall(...words, "--json")));
-  writeFileSync(fixturePath(release, "printed.json"), `${JSON.stringify({ ...printed, fields })}\n`);
+  saveFacts(release, { generation: board.generation, facts, earlier });
 } finally {
   forwarded.close();
   repository.remove();

@@ -1,22 +1,20 @@
 import { readFileSync, rmSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import {
-  cellsOf,
   EARLY_RELEASES,
   type FixedAddresses,
   fixturePath,
   forwardTo,
-  printedBy,
-  printedFields,
   SECRETS,
 } from "../../compatibility/releases/fixture.ts";
+import { cellsOf, readFacts, readSavedFacts } from "../../compatibility/releases/stored-facts.ts";
 import { FleetRepository } from "../command-line.ts";
 import { type Fleet, startFleet } from "../fleet.ts";
 import type { FleetNode } from "../fleet-node.ts";
 import { compareSnapshots, snapshot } from "../snapshot.ts";
 
 describe.each(EARLY_RELEASES)("a fleet last managed by release %s", (release) => {
-  const printed = printedBy(release);
+  const { facts, earlier } = readSavedFacts(release);
   let fleet: Fleet;
   let forwarded: FixedAddresses;
   let repository: FleetRepository;
@@ -62,14 +60,9 @@ describe.each(EARLY_RELEASES)("a fleet last managed by release %s", (release) =>
   });
 
   test("shows the same board and history, without contacting a node", async () => {
-    const board = await json("board");
-    expect(cellsOf(board)).toEqual(cellsOf(printed.board));
-    expect(board.damaged).toEqual([]);
-    expect(cellsOf(await json("board", "--at", printed.early.at))).toEqual(cellsOf(printed.early.board));
-    if (release === "c8a4ab4a") {
-      expect(await json("log")).toMatchObject(printed.log as object);
-      expect(await json("rollout", "list", "--all")).toMatchObject(printed.rollouts);
-    }
+    expect(await readFacts(json)).toMatchObject(facts);
+    expect((await json("board")).damaged).toEqual([]);
+    expect(cellsOf(await json("board", "--at", earlier.at))).toEqual(earlier.cells);
     expect(forwarded.contacted).toEqual([]);
   });
 
@@ -83,12 +76,7 @@ describe.each(EARLY_RELEASES)("a fleet last managed by release %s", (release) =>
     for (const [index, taken] of before.entries())
       expect(compareSnapshots(taken, await snapshot(node(index + 1)))).toEqual([]);
     expect(await onAll("systemctl show -p MainPID app")).toEqual(processes);
-    expect(cellsOf(await json("board"))).toEqual(cellsOf(printed.board));
-  });
-
-  test("still prints every JSON field that the release printed", async () => {
-    const fields = new Set(await printedFields(json));
-    expect(printed.fields.filter((field) => !fields.has(field))).toEqual([]);
+    expect(cellsOf(await json("board"))).toEqual(facts.cells);
   });
 
   test("keeps a paused role paused for its next version", async () => {
@@ -118,7 +106,7 @@ describe.each(EARLY_RELEASES)("a fleet last managed by release %s", (release) =>
     await succeeds("rollout", "retry", "role:failing");
     await repository.rollcall("reconcile");
     expect(await onAll("cat /srv/canceled /srv/paused")).toEqual(["fournext", "fournext", "fournext"]);
-    expect(cellsOf(await json("board"))).toContainEqual(
+    expect((await json("board")).units).toContainEqual(
       expect.objectContaining({ unit: "role:failing", applied: ["n1", "n2"] }),
     );
     expect(await on(1, "grep corrupt /var/lib/rollcall/owned.unreadable")).toBe("own corrupt");

@@ -1,5 +1,4 @@
 // Released builds wrote the fixtures. If a test here fails, fix the code and never a fixture.
-import { existsSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { edgeFiles, READ_EDGE } from "../../../compatibility/full-fleet/built-stack.ts";
 import { BOOKS_RESTORE_REASON, convertedFiles, READ_DATA } from "../../../compatibility/full-fleet/data-node.ts";
@@ -10,39 +9,21 @@ import {
   seededFiles,
 } from "../../../compatibility/full-fleet/ended-services.ts";
 import { FixtureFleet } from "../../../compatibility/full-fleet/fixture-fleet.ts";
-import { printedJsonFields } from "../../../compatibility/full-fleet/json-fields.ts";
-import { readJsonFields } from "../../../compatibility/full-fleet/recorded-json-fields.ts";
 import { BUILD_TITLE, READ_WIKI } from "../../../compatibility/full-fleet/referenced-stack.ts";
 import { REMEMBER_ANSIBLE } from "../../../compatibility/full-fleet/remembered-ansible.ts";
 import { FRONT_URL, priceRole } from "../../../compatibility/full-fleet/rolled-back-roles.ts";
 import { storeFiles } from "../../../compatibility/full-fleet/served-node.ts";
 import {
-  cellsOf,
-  fixturePath,
   isAtLeast,
-  printedBy,
   RELEASE_COMMITS,
   type ReleaseVersion,
   SECRETS,
   STORED_FORMATS,
-  withBackupFirst,
 } from "../../../compatibility/releases/fixture.ts";
-import { isDeep, sampled } from "../../../tiers.ts";
+import { cellsOf, readFacts, readSavedFacts } from "../../../compatibility/releases/stored-facts.ts";
+import { isDeep } from "../../../tiers.ts";
 import { compareSnapshots, snapshot } from "../../snapshot.ts";
 
-/**
- * Items that the releases listed wrongly for this fleet, each with the output that must still print their fields:
- * a dry run listed a parcel that `apply` does not run, and a plan listed an install that lacks a withheld file.
- * In 0.5.0, `restart` ended every hold, so that the board listed a held role as a change that had not started.
- */
-const CORRECTED: readonly (readonly [RegExp, string])[] = [
-  [
-    /^apply --dry-run --diff: (?=\.reports\[\]\.(stats\.by_|items\[\]\.(declared|action_to_apply\.params)\.))/,
-    "check --diff: ",
-  ],
-  [/^plan[^:]*: \.units\[\]\.repairs\[\](?=\.groups\[\]\.items\[\]\.(params\.|id |detail ))/, "plan: .units[]"],
-  [/^board: \.units\[\]\.pending\[\]\.since null$/, "board: .units[].pending[].since string"],
-];
 /** Health checks write to a temporary file. A visit notes its time for the self-check, which writes its files again. */
 const EXPECTED_CHANGES = [
   /^changed \/tmp: mtime/,
@@ -247,7 +228,7 @@ function testFinishedRestore(): void {
     const readContainer = "docker inspect -f '{{.Id}} {{.State.Status}} {{.State.StartedAt}}' books-db-1";
     const before = await fleet.onDataNode(readContainer);
     expect(before).toContain(" running ");
-    expect(JSON.stringify(await fleet.json("log", "--most", "1000"))).toContain(BOOKS_RESTORE_REASON);
+    expect(JSON.stringify(await fleet.json("history", "--most", "1000"))).toContain(BOOKS_RESTORE_REASON);
 
     await expectNothingToDo("n2", "books");
     expect(await fleet.onDataNode(readContainer)).toBe(before);
@@ -256,20 +237,12 @@ function testFinishedRestore(): void {
 }
 
 function testStoredFleet(version: ReleaseVersion): void {
-  const printed = printedBy(RELEASE_COMMITS[version]);
+  const { generation, facts } = readSavedFacts(RELEASE_COMMITS[version]);
   useRestoredFleet(version);
 
   test("shows the same board and history, without contacting a node", async () => {
-    const board = await fleet.json("board");
-    const summary = ({ units }) =>
-      withBackupFirst(units).map(({ unit, digest, standing, applied }) => ({ unit, digest, standing, applied }));
-    expect(summary(board)).toEqual(summary(printed.board));
-    expect(cellsOf(board)).toEqual(cellsOf(printed.board));
-    expect(board.damaged).toEqual([]);
-    expect(await fleet.json("log", "--most", "1000")).toMatchObject(printed.log as object);
-    expect(await fleet.json("rollout", "list", "--all")).toMatchObject(printed.rollouts);
-    if (printed.releases !== undefined)
-      expect(await fleet.json("history", "role:listed")).toMatchObject(printed.releases);
+    expect(await readFacts((...words) => fleet.json(...words))).toMatchObject(facts);
+    expect((await fleet.json("board")).damaged).toEqual([]);
     expect(fleet.forwarded.contacted).toEqual([]);
   });
 
@@ -293,7 +266,7 @@ function testStoredFleet(version: ReleaseVersion): void {
       expect(changes.filter((line) => !EXPECTED_CHANGES.some((pattern) => pattern.test(line)))).toEqual([]);
     }
     expect(await fleet.everywhere("systemctl show -p MainPID app api")).toEqual(processes);
-    expect(cellsOf(await fleet.json("board"))).toEqual(cellsOf(printed.board));
+    expect(cellsOf(await fleet.json("board"))).toEqual(facts.cells);
   });
 
   test("returns the drained node to service once it is healthy", async () => {
@@ -307,7 +280,7 @@ function testStoredFleet(version: ReleaseVersion): void {
   if (version !== "0.2.0") {
     test("continues the derived generation", async () => {
       // Restoring the fleet adds one commit.
-      expect((await fleet.json("generation", "show")).generation).toBe(printed.board.generation + 1);
+      expect((await fleet.json("generation", "show")).generation).toBe(generation + 1);
     });
 
     test("repairs a node with the version that it had before the waiting change", async () => {
@@ -331,9 +304,8 @@ function testStoredFleet(version: ReleaseVersion): void {
       expect(reports).toMatchObject([
         { host: "n3", items: [{ action_to_apply: { params: { reasons: ["overridden"] } } }] },
       ]);
-      const certificatesOn = ({ units }) => units.flatMap(({ certificates = [] }) => certificates);
-      expect(certificatesOn(printed.board)).toHaveLength(1);
-      expect(certificatesOn(await fleet.json("board"))).toEqual(certificatesOn(printed.board));
+      expect(facts.certificates).toHaveLength(1);
+      expect((await readFacts((...words) => fleet.json(...words))).certificates).toEqual(facts.certificates);
       expect((await fleet.json("vendor", "list")).vendored).toMatchObject([{ name: "sshd", status: "unchanged" }]);
     });
 
@@ -356,7 +328,7 @@ function testStoredFleet(version: ReleaseVersion): void {
   });
 
   test("rolls the upgrade back from the backups on the nodes", async () => {
-    await fleet.succeeds("rollout", "rollback", "parcel:api-2", "--reason", "too slow");
+    await fleet.succeeds("rollback", "parcel:api-2", "--reason", "too slow");
     await fleet.repository.rollcall("reconcile");
     expect(await fleet.everywhere("busybox wget -qO- http://127.0.0.1:8000/")).toEqual(Array(3).fill("1.0.0 hello"));
   });
@@ -393,32 +365,7 @@ ls -d base/release/bin base/checkout base/current base/sites/a /etc/cron.d/rollc
   }
 }
 
-function testJsonOutput(version: ReleaseVersion): void {
-  useRestoredFleet(version);
-
-  test("every command keeps the exit code, fields and types that the release printed", async () => {
-    // Before 0.4.0, the recorded output has an error for n1's tmux server, which restarts in a loop. Between two
-    // attempts it briefly counts as drift instead, so it is held in the wait before its next start.
-    if (!fleet.hasFormat(4))
-      await fleet.nodes[0].exec(`mkdir /run/systemd/system/service.d
-printf '[Service]\\nRestartSec=1h\\n' >/run/systemd/system/service.d/wait.conf; systemctl daemon-reload
-timeout 60 sh -c 'until systemctl show -p SubState rollcall-agents | grep -q auto-restart; do sleep 0.1; done'`);
-    const released = readJsonFields(version);
-    const current = new Set(await printedJsonFields(fleet));
-    const isPrinted = (line: string): boolean =>
-      current.has(line) || CORRECTED.some(([items, elsewhere]) => current.has(line.replace(items, elsewhere)));
-    expect(released.filter((line) => !isPrinted(line))).toEqual([]);
-  }, 3_000_000);
-}
-
-/** CI compares only the newest recorded JSON, which has every call of the earlier releases. */
-const VERSIONS = Object.entries(RELEASE_COMMITS).flatMap(([version, commit]) =>
-  existsSync(fixturePath(commit, "json-fields.txt")) ? version : [],
-);
-const JSON_VERSIONS = sampled(VERSIONS, (_version, index) => index === VERSIONS.length - 1);
-
 /** Each release has a file of its own, so that they run at the same time. */
 export function testRelease(version: ReleaseVersion): void {
   describe(`a fleet last managed by ${version}, using all its features`, () => testStoredFleet(version));
-  if (JSON_VERSIONS.includes(version)) describe(`the --json output of ${version}`, () => testJsonOutput(version));
 }

@@ -38,7 +38,7 @@ it("every command is called", () => {
   const isCalled = (name: string): boolean => calls.some((call) => `${call} `.startsWith(name));
   expect(
     leaves.filter((names) => !names.some(isCalled)),
-    "add them to NEWER_CALLS",
+    "add them to OTHER_CALLS",
   ).toEqual([]);
 });
 

@@ -2,9 +2,9 @@
 import { cpSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
-import { callsOf } from "../../../compatibility/full-fleet/command-calls.ts";
 import { gitIn } from "../../../support/git-remote/git-in.ts";
 import { callsIn } from "./calls.ts";
+import { callsOf } from "./command-calls.ts";
 import { runCommand } from "./command-runner.ts";
 import { enterStates } from "./fleet-states.ts";
 import { machines } from "./machines.ts";

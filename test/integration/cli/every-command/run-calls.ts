@@ -2,8 +2,8 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { assignmentsOf } from "../../../../src/units/index.ts";
-import { callsOf } from "../../../compatibility/full-fleet/command-calls.ts";
 import { callsIn, type FleetState } from "./calls.ts";
+import { callsOf } from "./command-calls.ts";
 import { type Printed, runCommand } from "./command-runner.ts";
 import { enterStates } from "./fleet-states.ts";
 import { createKey, MemoryFleet, RELEASE } from "./memory-fleet.ts";

@@ -3,10 +3,10 @@ import { rmSync, writeFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import type { Board } from "../../../../src/model/document/board.ts";
 import { ClonedFleet } from "../../../compatibility/releases/cloned-fleet.ts";
-import { cellsOf, printedBy } from "../../../compatibility/releases/fixture.ts";
+import { cellsOf, readSavedFacts } from "../../../compatibility/releases/stored-facts.ts";
 import { clone } from "../../../support/git-remote/bare-remote.ts";
 
-const BOARD = cellsOf(printedBy("6bb5089").board);
+const BOARD = readSavedFacts("6bb5089").facts.cells;
 const NAMES_MIGRATE = expect.stringContaining("rollcall migrate");
 
 function starting(fleet: ClonedFleet): readonly string[] {
@@ -23,7 +23,7 @@ it("before migrate, validate passes, other commands ask for it, and migrate --dr
     "board",
     "audit",
     "apply",
-    "log",
+    "history",
     "rollout resume role:paused",
     "observed compact",
   ])

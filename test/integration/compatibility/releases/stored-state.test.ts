@@ -1,16 +1,12 @@
 import { expect, it } from "vitest";
 import { ClonedFleet } from "../../../compatibility/releases/cloned-fleet.ts";
-import { cellsOf, printedBy, RELEASES } from "../../../compatibility/releases/fixture.ts";
+import { RELEASES } from "../../../compatibility/releases/fixture.ts";
+import { readFacts, readSavedFacts } from "../../../compatibility/releases/stored-facts.ts";
 
 // The first release must be migrated, which migrate.test.ts covers.
-it.each(RELEASES.slice(1))(
-  "the state that release %s stored shows the board and history that it printed",
-  (release) => {
-    const printed = printedBy(release);
-    const fleet = new ClonedFleet(release);
-    const board = fleet.json("board");
-    expect(cellsOf(board)).toEqual(cellsOf(printed.board));
-    expect(board.damaged).toEqual([]);
-    expect(fleet.json("log", "--most", "1000")).toMatchObject(printed.log as object);
-  },
-);
+it.each(RELEASES.slice(1))("the state that release %s stored has the facts that it read itself", async (release) => {
+  const { generation, facts } = readSavedFacts(release);
+  const fleet = new ClonedFleet(release);
+  expect(fleet.json("board")).toMatchObject({ generation, damaged: [] });
+  expect(await readFacts((...words) => fleet.json(...words))).toMatchObject(facts);
+});

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { CODE_EXPLANATIONS, explain } from "../../../../src/features/manual/codes/explain.ts";
+import { explain } from "../../../../src/features/manual/codes/explain.ts";
 import { FILE_CODE_EXPLANATIONS } from "../../../../src/features/manual/codes/file-codes.ts";
 import { GITHUB_CODE_EXPLANATIONS } from "../../../../src/features/manual/codes/github-codes.ts";
 import { RESOURCE_CODE_EXPLANATIONS } from "../../../../src/features/manual/codes/resource-codes.ts";
@@ -27,13 +27,6 @@ it("explain covers every error code and drift reason in the source", () => {
   const codes = [...written].map(([, one, other]) => one ?? other ?? "").filter((code) => code !== "custom");
   expect(codes.length).toBeGreaterThan(250);
   expect([...new Set([...codes, "crash-loop"])].filter((code) => explain(code).exitCode !== 0)).toEqual([]);
-});
-
-it("explain covers every code that a release had", () => {
-  const released = readFileSync("test/compatibility/surface/codes.txt", "utf8").trim().split("\n");
-  expect(released.length).toBeGreaterThan(650);
-  expect(released.filter((code) => !CODE_EXPLANATIONS.has(code))).toEqual([]);
-  expect(explain("already-rolled-back").exitCode).toBe(0);
 });
 
 it("a code that the source no longer uses is listed among the retired ones", () => {

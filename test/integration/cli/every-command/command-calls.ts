@@ -1,11 +1,11 @@
 import { execFileSync } from "node:child_process";
 import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { ADMIN_PERMISSIONS } from "../../support/github/admin-routes.ts";
-import { startGitHub } from "../../support/github/server.ts";
-import { World } from "../../support/github/world.ts";
-import { addressOf, PORT, type Release } from "../releases/fixture.ts";
-import type { CommandGroups } from "./json-commands.ts";
+import { addressOf, PORT, type Release } from "../../../compatibility/releases/fixture.ts";
+import { ADMIN_PERMISSIONS } from "../../../support/github/admin-routes.ts";
+import { startGitHub } from "../../../support/github/server.ts";
+import { World } from "../../../support/github/world.ts";
+import type { CommandGroups } from "./calls.ts";
 
 const COMMITTER = ["-c", "user.name=t", "-c", "user.email=t@example.org"];
 
@@ -22,7 +22,7 @@ const INPUTS: Readonly<Record<string, string>> = {
   "node sync --source cloud": JSON.stringify({ c1: { address: "127.0.0.12", class: "server" } }),
 };
 
-/** Where the calls of `json-commands.ts` run. */
+/** Where the calls of `calls.ts` run. */
 export interface CallSite {
   readonly release: Release;
   readonly repository: { git(...words: string[]): string };
@@ -84,9 +84,4 @@ function wordsOf(command: string, { scratch, keyFile, release }: CallSite): stri
     .replace("$N3", `${addressOf(release, 2)} --port ${PORT}`)
     .split(" ")
     .map((word) => word.replace(/^n2_/, "n2 "));
-}
-
-/** Adds `--json` in front of the words that a command passes on to a node. */
-export function withJson(words: readonly string[]): string[] {
-  return words.toSpliced(words.includes("--") ? words.indexOf("--") : words.length, 0, "--json");
 }
