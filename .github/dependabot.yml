@@ -16,8 +16,7 @@ updates:
 
   # Dependabot cannot update the templates of the generated workflows. See "An action's pin" in CONTRIBUTING.md.
   - package-ecosystem: github-actions
-    # The root covers only .github/workflows, so the composite action is listed too.
-    directories: [/, /.github/actions/rollcall]
+    directory: /
     schedule:
       interval: monthly
     cooldown:

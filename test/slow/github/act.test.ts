@@ -16,7 +16,7 @@ const WHOLE = [
     "applicationReleases",
     "team",
   ],
-  ["take one person through the guide, an incident and the files of 0.5.0", "guide-scenario.ts", "earlierWorkflows"],
+  ["take one person through the guide, an incident and a rollback by comment", "guide-scenario.ts", "laterRollback"],
   ["take a team through the guide and two incidents", "guide-scenario.ts", "membersIncident", "team"],
   ["pass the owner's first day", "first-day-scenario.ts", "refusal"],
   ["pass the owner's first day on the free plan", "first-day-scenario.ts", "refusal", "free"],

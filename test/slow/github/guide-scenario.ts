@@ -12,7 +12,6 @@ import { findExample } from "../../support/docs/code-blocks.ts";
 import { type Files, pushedCommits } from "../../support/git-remote/pushed-commits.ts";
 import { OWNER_TOKEN } from "../../support/github/admin-routes.ts";
 import { RELEASE_APP, RELEASE_PERMISSIONS } from "../../support/github/release-routes.ts";
-import { releasedWorkflows } from "../../support/workflows/written-workflows.ts";
 import { startComposeFleet } from "../compose/support/compose-fleet.ts";
 import { logIn, REGISTRY } from "../compose/support/registry.ts";
 import { BRANCH, gitIn, Hub, type Played } from "./hub.ts";
@@ -171,24 +170,10 @@ async function membersIncident(): Promise<void> {
   assert.match(await shell("rollcall board || true", { clone: "member" }), /frozen.*hubot/is);
 }
 
-/** The files stay as 0.5.0 wrote them, and only the pin of the action changes. */
-async function earlierWorkflows(): Promise<void> {
+/** A person who works alone audits the fleet, and rolls a release back by a comment. */
+async function laterRollback(): Promise<void> {
   await release("fixed");
-  const [pin] = /acme\/fleet@\w+/.exec(hub.git("show", `${BRANCH}:.github/workflows/audit.yml`));
-  const files = [...releasedWorkflows("unattended")].map(([file, text]) => [
-    `.github/workflows/${file}`,
-    text.replaceAll(/acme\/rollcall@\w+/g, pin).replaceAll("[main]", `[${BRANCH}]`),
-  ]);
-  await merge("earlier", Object.fromEntries(files));
-  await greenRuns();
   const pull = await release("later");
-  const workflow_run = {
-    name: "rollcall reconcile",
-    head_sha: hub.git("rev-parse", BRANCH),
-    head_branch: BRANCH,
-    head_repository: null,
-  };
-  await green(hub.play("comment.yml", "overlapping", "workflow_run", { action: "completed", workflow_run }));
   await green(hub.play("audit.yml", "audit", "schedule"));
   await green(hub.command(pull, '/rollcall rollback --reason "too late"'));
   await greenRuns();
@@ -291,7 +276,7 @@ git add --all && git commit --quiet -m "Add the shop" && git push --quiet origin
   assert.doesNotMatch(good.log + bad.log, new RegExp(`\\b${node.name}\\b|${node.address}|/srv/shop|fleet-token`));
 }
 
-const incidents = [protectedBranches, administratorsIncident, isTeam ? membersIncident : earlierWorkflows];
+const incidents = [protectedBranches, administratorsIncident, isTeam ? membersIncident : laterRollback];
 try {
   for (const step of [localFleet, guide, ...(hasApplication ? [applicationReleases] : incidents)]) {
     await step();

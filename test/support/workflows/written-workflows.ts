@@ -1,5 +1,3 @@
-import { readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
 import { workflowTexts } from "../../../src/features/github/workflows/templates/workflow-files.ts";
 
 const ACTION = `acme/rollcall@${"1".repeat(40)}`;
@@ -31,12 +29,6 @@ export const OWN_WORKFLOWS = workflowTexts({
   signer: null,
   shardSize: null,
 });
-
-/** The workflows that release 0.5.0 wrote for an hourly fleet, `plain` or with `unattended` updates and deployments. */
-export function releasedWorkflows(kind: string): ReadonlyMap<string, string> {
-  const directory = join(import.meta.dirname, "../../compatibility/workflows/0.5.0", kind);
-  return new Map(readdirSync(directory).map((file) => [file, readFileSync(join(directory, file), "utf8")]));
-}
 
 export type WorkflowName = "pull-request" | "reconcile" | "audit" | "comment";
 export const WORKFLOW_NAMES: readonly WorkflowName[] = ["pull-request", "reconcile", "audit", "comment"];

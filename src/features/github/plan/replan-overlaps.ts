@@ -21,7 +21,7 @@ interface Replan {
 }
 
 export interface ReplanPort {
-  /** Calls {@link replanInRun} for these units, unless the workflow is older and gives the job no permission for that. */
+  /** Calls {@link replanInRun} for these units, if the workflow passes `--replan`. */
   readonly replan?: (units: readonly string[]) => Promise<unknown>;
 }
 
@@ -29,18 +29,14 @@ type ForgePorts = PullRequestPorts & { readonly forge: Forge };
 
 /**
  * Runs `ci pull-request --overlapping`, which plans each open pull request again that changes a unit of the push to main.
- * Its reviewers then see the combined result, and its own merge is not held. The workflows of 0.5.0 also call it after
- * each merge run.
+ * Its reviewers then see the combined result, and its own merge is not held.
  */
 export async function runCiReplan(ports: PullRequestPorts, scheduleMs: number | null): Promise<CommandResult> {
   const { event, forge, run } = ports;
   const main = await ports.repository.main();
-  if ((event.name !== "push" && event.name !== "workflow_run") || main === null) {
+  if (event.name !== "push" || main === null) {
     const hint = "call it from its own workflow; see rollcall manual github";
-    return refused(
-      { code: "event", message: "--overlapping handles a push to the default branch, or the end of a merge run", hint },
-      EXIT.usage,
-    );
+    return refused({ code: "event", message: "--overlapping handles a push to the default branch", hint }, EXIT.usage);
   }
 
   if (forge === null)
@@ -49,9 +45,9 @@ export async function runCiReplan(ports: PullRequestPorts, scheduleMs: number | 
       EXIT.failed,
     );
 
-  const units = event.name === "push" ? await unitsOfPush(ports, main, event.payload.before) : [];
+  const units = await unitsOfPush(ports, main, event.payload.before);
   // The run of a merge checks the statuses once it has changed the nodes.
-  const request = { units, scheduleMs, skipsStatuses: event.name === "push" };
+  const request = { units, scheduleMs, skipsStatuses: true };
   const answer = await replan({ ...ports, forge }, main, request, () => true);
   if (answer.kind === "failed") return refused(answer, EXIT.failed);
 

@@ -45,8 +45,6 @@ export async function writeShardInputs(
   // The runner drops a job output that contains any line of a secret, and a JSON secret has lines such as `]`. The workflow therefore
   // adds the brackets and the outer quotes itself.
   await run.output("shard_names", names.join('","'));
-  // Workflows from 0.2.0 and earlier read the `shards` output.
-  await run.output("shards", JSON.stringify(names));
 }
 
 /** Returns the name of the file in which a shard job reports its result. */

@@ -82,7 +82,7 @@ function endOf(
   if (stuck.length > 0)
     return [
       "",
-      `nothing was written: in ${paths} you changed the very lines that this version has to change`,
+      `nothing was written: your changes of ${paths} cannot be merged into this version's text`,
       `next: ${paint.cyan(`git rm ${paths} && ${again}`)}, then make your changes again`,
     ];
   if (changes.every(({ before, after }) => before === after)) return [];

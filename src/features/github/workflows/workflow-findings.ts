@@ -93,13 +93,6 @@ export function pathFilterFindings(files: readonly WorkflowFile[]): readonly Rep
 /** With one of these keys, GitHub can count a job as passed although its steps have not succeeded. */
 const SKIPPING_KEYS = ["if", "needs", "continue-on-error"];
 
-/** Returns whether a workflow has only the required job, which always runs and reports under its own name. */
-export function isSingleCheckJob(file: WorkflowFile): boolean {
-  const { [REQUIRED_CHECK]: job, ...others } = workflowOf(file)?.jobs ?? {};
-  const isPlain = job !== undefined && ![...SKIPPING_KEYS, "name", "strategy"].some((key) => key in job);
-  return isPlain && Object.keys(others).length === 0;
-}
-
 function skippedCheckFindings(workflow: Workflow): readonly RepoFinding[] {
   const job = workflow.jobs[REQUIRED_CHECK];
   if (job === undefined || !calls({ ...workflow, jobs: { job } }, "pull-request")) return [];

@@ -8,13 +8,13 @@ import type { History } from "../../../ports/history.ts";
 import { loadState } from "../../../workspace/load-state.ts";
 import type { Ports } from "../../../workspace/ports.ts";
 import { renderWorkflows, type WorkflowChange } from "./render-workflows.ts";
-import { EVERY_BOT } from "./templates/comment.ts";
 import { ALL_PATHS, type WorkflowSetup } from "./templates/parts.ts";
 import { REHEARSAL_WORKFLOW } from "./templates/rehearsal.ts";
 import { RELEASE_LAUNCHER, UNPACKED_ACTION } from "./templates/release-launcher.ts";
 import { HOURLY, type ScheduleInterval } from "./templates/schedule.ts";
 import {
   isForeignWorkflow,
+  isTooOldToMerge,
   isUneditedWorkflow,
   newerVersionIn,
   readVersionStamp,
@@ -22,7 +22,6 @@ import {
   workflowDigestOf,
 } from "./templates/stamp.ts";
 import { workflowTexts } from "./templates/workflow-files.ts";
-import { isSingleCheckJob } from "./workflow-findings.ts";
 
 interface Options extends Pick<WorkflowSetup, "branch" | "directory" | "rehearses"> {
   /** Pushes what the workflows need to the remote before any file is written, and returns one line per action taken. */
@@ -171,23 +170,18 @@ async function withTheirChanges(
 ): Promise<Pick<WorkflowChange, "after" | "isNewer">> {
   const stamp = readVersionStamp(mine);
   const oldSetup = setupIn(mine);
-  if (stamp === null || oldSetup === null) return { after: null, isNewer: true };
+  if (stamp === null || oldSetup === null || isTooOldToMerge(mine)) return { after: null, isNewer: true };
 
   const textOf = (from: WorkflowSetup, schedule: ScheduleInterval): string =>
     workflowTexts({ ...from, schedule, rehearses: true }).get(file) ?? "";
   // The user may have edited the schedule, so the digest decides which one was generated.
   const oldSchedule = workflowDigestOf(textOf(oldSetup, "6h")) === stamp.digest ? "6h" : HOURLY;
   const base = textOf(oldSetup, oldSchedule);
-  const mergeWith = (from: WorkflowSetup, schedule: ScheduleInterval): Promise<string | null> =>
-    mergeYaml(history, stamp.line + base, mine, withVersionStamp(textOf(from, schedule), version));
-  // A new schedule that conflicts with the user's own gives way to it.
-  const upgrade = async (from: WorkflowSetup): Promise<string | null> =>
-    (await mergeWith(from, from.schedule ?? HOURLY)) ?? (await mergeWith(from, oldSchedule));
+  const mergeWith = (schedule: ScheduleInterval): Promise<string | null> =>
+    mergeYaml(history, stamp.line + base, mine, withVersionStamp(textOf(setup, schedule), version));
 
-  // The user's condition on the job `plan` would make a single job pass without a plan, and their own jobs may need it.
-  const merged = await upgrade(setup);
-  const keepsCheckJob = oldSetup.hasCheckJob && (merged === null || !isSingleCheckJob({ file, text: merged }));
-  const after = keepsCheckJob ? await upgrade({ ...setup, hasCheckJob: true }) : merged;
+  // A new schedule that conflicts with the user's own gives way to it.
+  const after = (await mergeWith(setup.schedule ?? HOURLY)) ?? (await mergeWith(oldSchedule));
   return { after, isNewer: workflowDigestOf(base) !== stamp.digest };
 }
 
@@ -235,14 +229,6 @@ function setupIn(text: string): WorkflowSetup | null {
     judgesUnattended: reports.includes("statuses"),
     rehearsesOnArm,
     launcher: text.includes(UNPACKED_ACTION) ? "stored" : "published",
-    isBefore04: /^0\.[0-3]\./.test(version) && !/--after-cancel|--overlapping/.test(text),
-    isBefore05: /^0\.[0-4]\./.test(version) && !/, rollcall reconcile\]|pull-requests: read/.test(text),
-    isBefore06:
-      /^0\.[0-5]\./.test(version) &&
-      /, rollcall reconcile\]|command: reconcile\n/.test(text) &&
-      !text.includes("--replan"),
-    hasCheckJob: /^ {2}plan:$|so this one always runs/m.test(text),
-    postsForEveryBot: /^0\.[0-4]\./.test(version) && text.includes(EVERY_BOT),
   };
 }
 

@@ -37,8 +37,6 @@ export interface RunOptions {
   /** Cancels the job as soon as this returns true. */
   readonly isCanceled?: () => boolean;
   readonly forge?: Forge | null;
-  /** Runs the job as 0.5.0 wrote it, which plans no pull request again. */
-  readonly isOldWorkflow?: boolean;
   /** Is awaited after each change of a node, before the job continues. */
   readonly afterChange?: () => Promise<void>;
 }
@@ -150,7 +148,7 @@ export class Team {
     const { accept = null, isScheduled = false, forge = this.forge, isCanceled = () => false } = options;
     const job = { ...this.job("schedule", {}, this.git.main, options), forge, interrupted: isCanceled };
     const lock = { takeOverLock: false, mainRewritten: false, reason: null, holder: "the job", actor: "octocat" };
-    const result = await runCiReconcile(options.isOldWorkflow ? { ...job, replan: undefined } : job, {
+    const result = await runCiReconcile(job, {
       ...lock,
       budgetMs: null,
       acceptEscalation: accept,

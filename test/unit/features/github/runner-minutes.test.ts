@@ -1,13 +1,11 @@
 import { expect, it } from "vitest";
 import { MONTH_WORKFLOWS, simulateMonth } from "../../../support/github/team/month.ts";
 import { role, shop } from "../../../support/github/team/shop.ts";
-import { releasedWorkflows } from "../../../support/workflows/written-workflows.ts";
 
-it("with unattended updates, only a merge starts the job that plans overlaps, where 0.5.0 started one after every run", async () => {
+it("with unattended updates, only a merge starts the job that plans overlaps", async () => {
   const day = { days: 1, pullRequests: 1, updates: 1 };
-  const [jobs, before] = await simulateMonth(day, MONTH_WORKFLOWS, releasedWorkflows("unattended"));
+  const [jobs] = await simulateMonth(day, MONTH_WORKFLOWS);
   expect(jobs).toEqual({ audit: 1, reconcile: 24 + 2 + 2, rollcall: 3, overlapping: 2, command: 2 });
-  expect(before).toEqual({ ...jobs, plan: 3, overlapping: 24 + 2 + 2 });
 });
 
 it("a plan adds the interval of the scheduled runs to a soak", async () => {

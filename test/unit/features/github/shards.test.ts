@@ -23,7 +23,7 @@ async function handed() {
   const shards = ["n1", "n2"].map((node) => ({ nodes: [node] }) as unknown as Shard);
   const wave = { unit: "role:site", digest: "d", shards };
   await writeShardInputs(run, wave, { runId: "r", epoch: 3 }, new Date("2026-12-24T02:00:00Z"));
-  const names = JSON.parse(outputs.get("shards") ?? "[]") as string[];
+  const names = JSON.parse(`["${outputs.get("shard_names")}"]`) as string[];
   return { directory, run, names, wave: outputs.get("wave") ?? "" };
 }
 

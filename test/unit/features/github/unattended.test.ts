@@ -1,5 +1,4 @@
 import { describe, expect, it } from "vitest";
-import { runCiReplan } from "../../../../src/features/github/plan/replan-overlaps.ts";
 import { all, failsOn, PRODUCTION, role, STAGING, settings, shop } from "../../../support/github/team/shop.ts";
 import type { Team } from "../../../support/github/team/team.ts";
 
@@ -101,16 +100,6 @@ it("a pending status turns green in the run that finishes the earlier change, an
   const written = team.world.statuses.length;
   await team.reconcile({ isScheduled: true });
   expect(team.world.statuses).toHaveLength(written);
-});
-
-it("the job that the workflows of 0.5.0 start after a run still turns a pending status green", async () => {
-  const { team, number } = await waitingUpdate();
-  const event = { workflow_run: { head_sha: team.git.main, head_branch: "main", head_repository: null } };
-  for (const planned of [[number], []]) {
-    await team.reconcile({ isScheduled: true, isOldWorkflow: true });
-    expect((await runCiReplan(team.job("workflow_run", event), null)).document).toMatchObject({ planned });
-    expect(statusOf(team, number)).toContain("success");
-  }
 });
 
 it("a job with the keys plans no fork again, and only warns if it cannot list pull requests", async () => {

@@ -31,7 +31,8 @@ jobs:
     permissions:
       # For the record alone.
       contents: write
-      issues: write${setup.isBefore05 ? "" : "\n      pull-requests: read"}${idTokenPermission(setup)}
+      issues: write
+      pull-requests: read${idTokenPermission(setup)}
     steps:
 ${pushingCheckoutSteps(setup)}
 ${actionStep(setup, {

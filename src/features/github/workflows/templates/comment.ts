@@ -21,18 +21,6 @@ const startsWith = (text: string): string => `startsWith(github.event.comment.bo
 /** A command may follow a space or a quoted reply. A mere mention should not cost a job. */
 const MAY_BE_COMMAND = `contains(github.event.comment.body, '/rollcall') && (${["/", " ", ">"].map(startsWith).join(" || ")})`;
 
-/** The condition that versions up to 0.4 wrote. It started a needless job for each push by Renovate. */
-export const EVERY_BOT = "endsWith(github.event.workflow_run.actor.login, '[bot]')";
-const ONLY_READ_ONLY_BOT = `github.event.workflow_run.actor.login == '${READ_ONLY_BOT}'`;
-
-const AFTER_PUSH = "github.event_name == 'push'";
-const AFTER_RUN = "github.event.workflow_run.name == 'rollcall reconcile'";
-
-/** Only 0.5.0 started a job after each merge run, which doubled the idle minutes. */
-function replansAfterRuns({ judgesUnattended, isBefore05, isBefore06 }: WorkflowSetup): boolean {
-  return judgesUnattended === true && isBefore06 === true && !isBefore05;
-}
-
 export const commentWorkflow = (setup: WorkflowSetup): string => `name: rollcall comment
 # Commands in comments, and the plan comments that a pull request's own run cannot write. All jobs run the default branch's
 # code; what people wrote is data in files that the event brought.
@@ -40,9 +28,12 @@ on:
   issue_comment:
     types: [created]
   workflow_run:
-    workflows: [rollcall pull request${replansAfterRuns(setup) ? ", rollcall reconcile" : ""}]
+    workflows: [rollcall pull request]
     types: [completed]
-${setup.isBefore04 ? "" : pushTrigger(setup)}
+  push:
+    branches: [${yamlName(setup.branch ?? "main")}]
+    paths: ${fleetPaths(setup)}
+
 permissions: {}
 
 concurrency:
@@ -99,34 +90,9 @@ ${actionStep(setup, {
   words: ["--live"],
 })}
 
-${setup.isBefore04 ? "" : overlappingJob(setup)}  # Pull requests of forks and bots: their own run has a token that cannot write.
-  fork:
-    if: >-
-      \${{ github.event_name == 'workflow_run' && github.event.workflow_run.event == 'pull_request' &&
-      (github.event.workflow_run.head_repository.full_name != github.repository ||
-      ${setup.postsForEveryBot ? EVERY_BOT : ONLY_READ_ONLY_BOT}) }}
-    runs-on: ubuntu-24.04
-    timeout-minutes: 20
-    permissions:
-      contents: read
-      pull-requests: write
-      checks: write${unattendedPermission(setup)}
-    steps:
-${checkoutSteps(setup, DEFAULT_BRANCH)}
-${actionStep(setup, { id: "plan", command: "pull-request", words: ["--from-run", ...scheduleArguments(setup.schedule)] })}
-${uploadArtifactStep("plan", "rollcall-plan")}
-`;
-
-const pushTrigger = (setup: WorkflowSetup): string => `  push:
-    branches: [${yamlName(setup.branch ?? "main")}]
-    paths: ${fleetPaths(setup)}
-`;
-
-const overlappingJob = (
-  setup: WorkflowSetup,
-): string => `  # Plans the open pull requests again that change the same units as a merge, so that their reviewers see the combined result.
+  # Plans the open pull requests again that change the same units as a merge, so that their reviewers see the combined result.
   overlapping:
-    if: ${githubExpression(replansAfterRuns(setup) ? `${AFTER_PUSH} || ${AFTER_RUN}` : AFTER_PUSH)}
+    if: ${githubExpression("github.event_name == 'push'")}
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     permissions:
@@ -138,4 +104,20 @@ ${checkoutSteps(setup, DEFAULT_BRANCH)}
 ${actionStep(setup, { id: "plan", command: "pull-request", words: ["--overlapping", ...scheduleArguments(setup.schedule)] })}
 ${uploadArtifactStep("plan", "rollcall-plan")}
 
+  # Pull requests of forks and bots: their own run has a token that cannot write.
+  fork:
+    if: >-
+      \${{ github.event_name == 'workflow_run' && github.event.workflow_run.event == 'pull_request' &&
+      (github.event.workflow_run.head_repository.full_name != github.repository ||
+      github.event.workflow_run.actor.login == '${READ_ONLY_BOT}') }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    permissions:
+      contents: read
+      pull-requests: write
+      checks: write${unattendedPermission(setup)}
+    steps:
+${checkoutSteps(setup, DEFAULT_BRANCH)}
+${actionStep(setup, { id: "plan", command: "pull-request", words: ["--from-run", ...scheduleArguments(setup.schedule)] })}
+${uploadArtifactStep("plan", "rollcall-plan")}
 `;

@@ -3,16 +3,6 @@ import type { ScheduleInterval } from "./schedule.ts";
 
 /** The settings from which a fleet's GitHub workflows are generated. */
 export interface WorkflowSetup {
-  /** Leaves out the steps that version 0.4.0 added, so that they can be merged into an edited older file. */
-  readonly isBefore04?: boolean;
-  /** Leaves out the trigger and the permission that version 0.5.0 added, for the same reason. */
-  readonly isBefore05?: boolean;
-  /** Plans pull requests again in a job of its own after each merge run, as 0.5.0 did, for the same reason. */
-  readonly isBefore06?: boolean;
-  /** Keeps the earlier condition of the job `fork`, so that the new one can be merged into an edited older file. */
-  readonly postsForEveryBot?: boolean;
-  /** Up to 0.8.0, a second job reported the plan's result as the required check. Some edited files keep it. */
-  readonly hasCheckJob?: boolean;
   readonly controller: ActionSource;
   /** The repository's default branch. It defaults to `main`. */
   readonly branch?: string;
@@ -92,8 +82,8 @@ export function unattendedPermission({ judgesUnattended }: WorkflowSetup): strin
   return judgesUnattended ? "\n      statuses: write" : "";
 }
 
-export function reportingPermissions({ reports = [], judgesUnattended, isBefore06 }: WorkflowSetup): string {
-  const permissions = new Set([...reports, ...(judgesUnattended && !isBefore06 ? ["statuses"] : [])]);
+export function reportingPermissions({ reports = [], judgesUnattended }: WorkflowSetup): string {
+  const permissions = new Set([...reports, ...(judgesUnattended ? ["statuses"] : [])]);
   return [...permissions].map((permission) => `\n      ${permission}: write`).join("");
 }
 

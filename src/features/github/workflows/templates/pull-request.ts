@@ -27,7 +27,8 @@ concurrency:
   queue: max
 
 jobs:
-${setup.hasCheckJob ? "  plan:" : SINGLE_JOB}
+  # The one required check. A job that is skipped counts as passed, so never give it \`if\`, \`needs\` or \`continue-on-error\`.
+  rollcall:
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     permissions:
@@ -40,25 +41,4 @@ ${setup.hasCheckJob ? "  plan:" : SINGLE_JOB}
 ${checkoutSteps(setup, null)}
 ${actionStep(setup, { id: "plan", command: "pull-request", words: scheduleArguments(setup.schedule) })}
 ${uploadArtifactStep("plan", "rollcall-plan")}
-${setup.hasCheckJob ? CHECK_JOB : ""}`;
-
-const SINGLE_JOB = `  # The one required check. A job that is skipped counts as passed, so never give it \`if\`, \`needs\` or \`continue-on-error\`.
-  rollcall:`;
-
-const CHECK_JOB = `
-  # The one required check: a job that is skipped counts as passed, so this one always runs and looks.
-  rollcall:
-    if: ${githubExpression("always()")}
-    needs: [plan]
-    runs-on: ubuntu-24.04
-    timeout-minutes: 5
-    permissions: {}
-    steps:
-      - env:
-          RESULT: ${githubExpression("needs.plan.result")}
-        run: |
-          if [ "$RESULT" != success ]; then
-            echo "::error title=rollcall::the plan is blocked or failed ($RESULT); see the job \\"plan\\""
-            exit 1
-          fi
 `;

@@ -61,7 +61,7 @@ jobs:
       issues: write
       pull-requests: write${reportingPermissions(setup)}
       # What was reviewed is kept there.
-      checks: ${checksAccess(setup)}
+      checks: write
       actions: read${idTokenPermission(setup)}${setup.shardSize === null ? "" : OUTPUTS}
     steps:
 ${pushingCheckoutSteps(setup)}
@@ -86,13 +86,13 @@ ${actionStep(setup, {
   secrets: true,
 })}
 ${uploadArtifactStep("reconcile", "rollcall-reconcile", { optional: githubExpression("steps.reconcile.outputs.wave == ''") })}
-${setup.isBefore04 ? "" : afterCancelStep(setup)}${setup.shardSize === null ? "" : shardJobs(setup)}`;
+${afterCancelStep(setup)}${setup.shardSize === null ? "" : shardJobs(setup)}`;
 
-/** A job that plans pull requests again stores those plans in check runs. */
-const checksAccess = ({ isBefore06 }: WorkflowSetup): string => (isBefore06 ? "read" : "write");
-
-const replanArguments = ({ isBefore06, schedule }: WorkflowSetup): readonly string[] =>
-  isBefore06 ? [] : ["--replan", ...scheduleArguments(schedule)];
+/** A job that plans pull requests again stores those plans in check runs, so it needs `checks: write`. */
+const replanArguments = ({ schedule }: WorkflowSetup): readonly string[] => [
+  "--replan",
+  ...scheduleArguments(schedule),
+];
 
 const afterCancelStep = (
   setup: WorkflowSetup,
@@ -157,7 +157,7 @@ ${uploadArtifactStep("shard", `rollcall-${githubExpression("matrix.shard")}`, { 
       contents: write
       issues: write
       pull-requests: write${reportingPermissions(setup)}
-      checks: ${checksAccess(setup)}
+      checks: write
       actions: write
     steps:
 ${pushingCheckoutSteps(setup)}

@@ -3,7 +3,7 @@ export const SCHEDULES = { "1h": "23 * * * *", "6h": "23 */6 * * *" } as const;
 
 export type ScheduleInterval = keyof typeof SCHEDULES;
 
-/** The interval of every workflow that 0.2.0 and earlier wrote. */
+/** The interval for a fleet with work that is due at a certain time. */
 export const HOURLY: ScheduleInterval = "1h";
 
 /** Returns the arguments that tell a plan how often reconcile.yml runs, so that it can estimate the longest wait. */

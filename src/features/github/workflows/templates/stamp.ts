@@ -1,4 +1,5 @@
 import { sha256Hex } from "../../../../kit/digest.ts";
+import { OLDEST_MERGEABLE_WORKFLOWS } from "../../../migration/oldest-workflows.ts";
 
 const STAMP = /^# Written by rollcall .*? \(([0-9a-f]{16})\)\.[^\n]*\n/;
 
@@ -17,19 +18,26 @@ export function readVersionStamp(text: string): { readonly line: string; readonl
 /** Returns true if a workflow file has not been edited since rollcall generated it. */
 export function isUneditedWorkflow(text: string): boolean {
   const stamp = readVersionStamp(text);
-  if (stamp !== null) return stamp.digest === workflowDigestOf(text.slice(stamp.line.length));
-  return UNSTAMPED.includes(
-    workflowDigestOf(text.replace(/uses: \S*\.github\/actions\/rollcall\b.*/g, "uses: rollcall")),
-  );
+  return stamp !== null && stamp.digest === workflowDigestOf(text.slice(stamp.line.length));
 }
-
-/** Digests of the first release's four workflows, without the action's pin. Users copied them, so they have no stamp. */
-const UNSTAMPED = ["bdc5837909b43579", "a53f6cdd1a5da562", "a45842fc3fc240b9", "d197c470115e2f68"];
 
 /** Returns the rollcall version that wrote the file if it is newer than `own`, and null otherwise. */
 export function newerVersionIn(text: string, own: string): string | null {
-  const [, version] = /^# Written by rollcall (\d+\.\d+\.\d+)/.exec(text) ?? [];
-  return version !== undefined && version.localeCompare(own, "en", { numeric: true }) > 0 ? version : null;
+  const version = versionIn(text);
+  return version !== undefined && isBefore(own, version) ? version : null;
+}
+
+export function isTooOldToMerge(text: string): boolean {
+  const version = versionIn(text);
+  return version !== undefined && isBefore(version, OLDEST_MERGEABLE_WORKFLOWS);
+}
+
+function versionIn(text: string): string | undefined {
+  return /^# Written by rollcall (\d+\.\d+\.\d+)/.exec(text)?.[1];
+}
+
+function isBefore(version: string, other: string): boolean {
+  return version.localeCompare(other, "en", { numeric: true }) < 0;
 }
 
 export const workflowDigestOf = (text: string): string => sha256Hex(text).slice(0, 16);

@@ -12,7 +12,7 @@ import { ADMIN_PERMISSIONS } from "../../../../support/github/admin-routes.ts";
 import { closeServers, trial } from "../../../../support/github/forge-fixture.ts";
 import { branchRules, DEPLOY_KEY, mayPush, mergeObstacles } from "../../../../support/github/rules.ts";
 import type { World } from "../../../../support/github/world.ts";
-import { FLEET_WORKFLOWS, releasedWorkflows } from "../../../../support/workflows/written-workflows.ts";
+import { FLEET_WORKFLOWS } from "../../../../support/workflows/written-workflows.ts";
 
 closeServers();
 const OBSERVED = ["observed", "observed-live", "observed-lock"];
@@ -227,7 +227,8 @@ it("github setup stores an age key that can read the secrets, and warns of each 
   const node = (name: string, address: string, more = "") => ({
     [`roster/nodes/${name}.yaml`]: `name: ${name}\nclass: web\naddress: "${address}"\n${more}`,
   });
-  const workflows = new Map([...FLEET_WORKFLOWS, ["reconcile.yml", releasedWorkflows("plain").get("reconcile.yml")]]);
+  const withoutToken = FLEET_WORKFLOWS.get("reconcile.yml").replaceAll("API_TOKEN", "ROLLCALL_AGE_KEY");
+  const workflows = new Map([...FLEET_WORKFLOWS, ["reconcile.yml", withoutToken]]);
   const { setup, world } = await newRepository(workflows, {
     "roster/fleet.yaml": "version: 2\ngeneration: 1\nsecrets: { env: [API_TOKEN] }\n",
     "roster/secrets/recipients": "age1listed\n",

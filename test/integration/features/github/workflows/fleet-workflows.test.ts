@@ -3,7 +3,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { pullRequestWorkflow } from "../../../../../src/features/github/workflows/templates/pull-request.ts";
 import { gitIn } from "../../../../support/git-remote/git-in.ts";
 import type { WorkflowEvent } from "../../../../support/workflows/event.ts";
 import { EVENTS } from "../../../../support/workflows/events.ts";
@@ -141,17 +140,6 @@ describe("the generated pull-request.yml workflow", () => {
     const { rollcall: job } = parse(textOf(FLEET_WORKFLOWS, "pull-request")).jobs;
     expect(Object.keys(job)).toEqual(["runs-on", "timeout-minutes", "permissions", "steps"]);
     expect(Object.keys(job.steps.find(({ id }) => id === "plan"))).toEqual(["id", "uses", "with"]);
-  });
-
-  it("with two jobs, as an edited file may keep them, fails the required check when the plan is skipped", async () => {
-    const setup = {
-      controller: { kind: "released", action: "acme/rollcall@1", version: "1" },
-      secrets: [],
-      hasCheckJob: true,
-    };
-    const text = pullRequestWorkflow(setup).replace("  plan:\n", `  plan:\n    if: \${{ false }}\n`);
-    const run = await play("pull-request", EVENTS.pullRequest, { text });
-    expect(conclusions(run)).toEqual({ plan: "skipped", rollcall: "failure" });
   });
 
   it("queues the runs of one pull request, because a canceled one would fail the required check", async () => {

@@ -1,11 +1,8 @@
-import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { gitHistory } from "../../../../../src/adapters/git/git-history.ts";
-import { withVersionStamp } from "../../../../../src/features/github/workflows/templates/stamp.ts";
 import { runWorkflows } from "../../../../../src/features/github/workflows/workflows.ts";
 import { PLAIN } from "../../../../../src/output/text/colour.ts";
 import { textFiles } from "../../../../support/desired/text-files.ts";
-import { releasedWorkflows } from "../../../../support/workflows/written-workflows.ts";
 
 const FLEET = "version: 2\ngeneration: 1\nsecrets: { env: [SECRETS] }\n";
 const at = (digit: string) => `acme/rollcall@${digit.repeat(40)}`;
@@ -118,71 +115,6 @@ it("workflows --write prints a diff for an edited older template, and writes not
   expect(directory.files).toEqual(before);
 });
 
-it("workflows --write upgrades an edited reconcile.yml with shards from release 0.2.0", async () => {
-  const directory = new Directory();
-  directory.more = "shard_size: 1\n";
-  directory.files.set(
-    "reconcile.yml",
-    withVersionStamp(readFileSync("test/support/workflows/reconcile-0.2.0.yml", "utf8"), "0.2.0"),
-  );
-  directory.change("reconcile.yml", "timeout-minutes: 75", "timeout-minutes: 90");
-  const { exitCode, text } = await directory.write("0.3.0", at("2"), "API_TOKEN");
-  expect([exitCode, text]).toEqual([0, expect.stringContaining("take over what you need")]);
-  expect(directory.files.get("reconcile.yml")).toMatch(/timeout-minutes: 90.*--after-cancel/s);
-  expect(directory.files.get("reconcile.yml")).not.toContain(at("1"));
-});
-
-it("workflows --write stops the job for every bot in an edited comment.yml from release 0.4.0", async () => {
-  const directory = new Directory();
-  await directory.write("0.4.0", at("1"));
-  const [now, earlier] = [
-    "github.event.workflow_run.actor.login == 'dependabot[bot]'",
-    "endsWith(github.event.workflow_run.actor.login, '[bot]')",
-  ];
-  directory.change("comment.yml", now, earlier);
-  const released = directory.files.get("comment.yml").replace(/^.*\n/, "");
-  directory.files.set("comment.yml", withVersionStamp(released, "0.4.0"));
-  directory.change("comment.yml", "timeout-minutes: 15", "timeout-minutes: 25");
-
-  const { exitCode, text } = await directory.write("0.5.0", at("2"));
-  expect([exitCode, text]).toEqual([0, expect.not.stringContaining("take over")]);
-  expect(directory.files.get("comment.yml")).toContain("timeout-minutes: 25");
-  expect(directory.files.get("comment.yml")).toContain(now);
-});
-
-it.each([
-  ["plain", true],
-  ["unattended", true],
-  ["plain", false],
-])(
-  "workflows --write keeps edits beside the lines that changed since 0.5.0, in a %s fleet (in every job: %s)",
-  async (kind, editsEveryJob) => {
-    const [directory, fresh] = [new Directory(), new Directory()];
-    const edit = (text: string): string =>
-      text
-        .replaceAll("runs-on: ubuntu-24.04", "runs-on: self-hosted")
-        .replace("            50m", "            40m")
-        .replaceAll("    steps:\n", "    steps:\n      - run: wg-quick up fleet\n");
-    for (const [file, text] of releasedWorkflows(kind))
-      directory.files.set(file, editsEveryJob ? edit(text) : text.replace(/^.*?(?=# The one required check|$)/s, edit));
-    for (const one of [directory, fresh]) {
-      one.more = HOURS + (kind === "plain" ? "" : 'github: { unattended: ["renovate[bot]"], deployments: true }\n');
-      const { exitCode, text } = await one.write("0.6.0", at("2"));
-      expect([exitCode, text]).toEqual([0, expect.not.stringContaining("take over")]);
-    }
-
-    // The second job of pull-request.yml stays if it was edited.
-    const [secondJob] = / {2}# The one required check.*/s.exec(releasedWorkflows(kind).get("pull-request.yml"));
-    const body = fresh.files.get("pull-request.yml").replace(/^.*\n/, "");
-    const twoJobs = `${body.replace(/# The one required check.*\n {2}rollcall:/, "plan:")}\n${secondJob}`;
-    if (editsEveryJob) fresh.files.set("pull-request.yml", withVersionStamp(twoJobs, "0.6.0"));
-
-    expect(directory.files.size).toBe(4);
-    for (const [file, text] of fresh.files) expect(directory.files.get(file)).toBe(edit(text));
-    expect(directory.files.get("comment.yml")).not.toContain("rollcall reconcile");
-  },
-);
-
 const NODES = Object.fromEntries(
   ["a", "b"].map((name) => [
     `roster/nodes/${name}.yaml`,
@@ -287,26 +219,6 @@ it.each(["pull-request.yml", "audit.yml"])("another workflow named %s is to be r
 });
 
 it.each([
-  ["a condition", "    timeout-minutes: 20\n", "    timeout-minutes: 20\n    if: github.actor != 'hubot'\n"],
-  ["a name", "    timeout-minutes: 20\n", "    timeout-minutes: 20\n    name: Plan\n"],
-  ["another runner for the second job", "ubuntu-24.04\n    timeout-minutes: 5", "ours\n    timeout-minutes: 5"],
-  ["an edit of the second job", "needs: [plan]", "needs: [plan, lint]"],
-])("a pull-request.yml with %s keeps the job that fails without a plan", async (_edit, from, to) => {
-  const directory = new Directory();
-  directory.files.set("pull-request.yml", releasedWorkflows("plain").get("pull-request.yml"));
-  directory.change("pull-request.yml", from, to);
-
-  for (const digit of ["2", "3"]) {
-    expect(await directory.write("0.9.0", at(digit))).toEqual({
-      exitCode: 0,
-      text: expect.not.stringContaining("take over"),
-    });
-    for (const part of [to, at(digit), "  plan:\n", "needs.plan.result"])
-      expect(directory.files.get("pull-request.yml")).toContain(part);
-  }
-});
-
-it.each([
   ["0.9.0", "0.10.0"],
   ["0.1.0", "0.10.0"],
   ["0.10.9", "0.10.10"],
@@ -323,15 +235,26 @@ it.each([
   expect(directory.files).toEqual(upgraded);
 });
 
-it("an edited workflow of 0.10.0 is not taken for one of 0.1, so a flag that the user removed stays removed", async () => {
+it("a flag that the user removed stays removed", async () => {
   const directory = new Directory();
-  await directory.write("0.10.0", at("1"));
+  await directory.write("1.0.0", at("1"));
   directory.change("reconcile.yml", " --replan", "");
   const edited = directory.files.get("reconcile.yml");
 
-  expect(await directory.write("0.10.0", at("1"))).toEqual({
+  expect(await directory.write("1.0.0", at("1"))).toEqual({
     exitCode: 0,
     text: expect.not.stringContaining("take over"),
   });
   expect(directory.files.get("reconcile.yml")).toBe(edited);
+});
+
+it("a pull-request.yml that was split into two jobs keeps both", async () => {
+  const directory = new Directory();
+  await directory.write("1.0.0", at("1"));
+  const check = "  rollcall:\n    if: always()\n    needs: [plan]\n";
+  directory.change("pull-request.yml", "  rollcall:\n", "  plan:\n");
+  directory.files.set("pull-request.yml", directory.files.get("pull-request.yml") + check);
+
+  expect(await directory.write("2.0.0", at("2"))).toMatchObject({ exitCode: 0 });
+  for (const part of ["  plan:\n", at("2"), check]) expect(directory.files.get("pull-request.yml")).toContain(part);
 });
