@@ -3,9 +3,7 @@ import type { AgentEditKind } from "../features/agents/agent-edits.ts";
 import type { AgentCommand } from "../features/agents/agent-status.ts";
 import type { CommandResult } from "../output/result.ts";
 import type { Selection } from "../workspace/selectors.ts";
-import { FORMER_SPELLING } from "./deprecated.ts";
 import type { FleetContext } from "./fleet.ts";
-import { checkRepositorySettings } from "./github.ts";
 import { type SelectionFlags, selectionFromFlags, withSelection } from "./node-selection.ts";
 import { GENERATION_OPTION, parseWholeNumber } from "./options.ts";
 import type { ActionWrapper } from "./output.ts";
@@ -22,28 +20,12 @@ export function addAgentCommands(program: Command, run: ActionWrapper): void {
   const agent = program.command("agent").description("inspect terminal agents, which are programs that run in tmux");
   for (const name of ["status", "doctor", "verify"] as const) addStatusCommand(agent.command(name), name, run);
   addTerminalCommands(agent, run);
-  for (const name of ["status", "verify"] as const) addStatusCommand(program.command(name, FORMER_SPELLING), name, run);
-  addDoctor(program, run);
 }
 
 function addStatusCommand(command: Command, name: AgentCommand, run: ActionWrapper): void {
   withSelection(command.description(STATUS_COMMANDS[name])).action(
     run((fleet, nodes: string[], flags: SelectionFlags) => showAgents(fleet, selectionFromFlags(nodes, flags), name)),
   );
-}
-
-/** Adds `doctor --repo`. Without that flag, it is the former spelling of `agent doctor`. */
-function addDoctor(program: Command, run: ActionWrapper): void {
-  const doctor = program.command("doctor").description("with --repo: check the repository's settings on GitHub");
-  withSelection(doctor, "without --repo, the same as rollcall agent doctor");
-  for (const option of doctor.options) option.hideHelp();
-  doctor
-    .option("--repo", "check the settings, and say where to change each", false)
-    .action(
-      run((fleet, nodes: string[], flags: SelectionFlags & { repo: boolean }) =>
-        flags.repo ? checkRepositorySettings(fleet) : showAgents(fleet, selectionFromFlags(nodes, flags), "doctor"),
-      ),
-    );
 }
 
 async function showAgents(fleet: FleetContext, selection: Selection, name: AgentCommand): Promise<CommandResult> {

@@ -41,7 +41,7 @@ function listCommands(command: Command, path: readonly string[]): readonly Compl
   const own: CompletionCommand = {
     path,
     next: offered.map((sub) => ({ name: sub.name(), description: sub.description() })),
-    options: command.options.flatMap(({ long, hidden }) => (hidden ? [] : (long ?? []))),
+    options: command.options.flatMap(({ long }) => long ?? []),
     lists: command.registeredArguments.flatMap((argument) => LISTS[argument.name()] ?? []),
   };
   return [own, ...command.commands.flatMap((sub) => listCommands(sub, [...path, sub.name()]))];

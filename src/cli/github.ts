@@ -25,7 +25,16 @@ export function addGitHubCommands(program: Command, run: ActionWrapper): void {
   const github = program.command("github").description("configure the fleet's repository on GitHub");
   addGitHubBootstrap(github, run);
   addGitHubSetup(github, run);
+  addDoctor(program, run);
   addCiCommands(program, run);
+}
+
+function addDoctor(program: Command, run: ActionWrapper): void {
+  program
+    .command("doctor")
+    .description("with --repo: check the repository's settings on GitHub")
+    .requiredOption("--repo", "check the settings, and say where to change each")
+    .action(run(checkRepositorySettings));
 }
 
 function addWorkflows(program: Command, run: ActionWrapper): void {
@@ -196,7 +205,7 @@ function approvalCount(text: string): number {
 }
 
 /** Runs `doctor --repo` with GITHUB_TOKEN. The repository is GITHUB_REPOSITORY if set, and otherwise `origin`. */
-export async function checkRepositorySettings({ directory, repository }: FleetContext): Promise<CommandResult> {
+async function checkRepositorySettings({ directory, repository }: FleetContext): Promise<CommandResult> {
   const { runDoctorRepo } = await import("../features/github/doctor/doctor-repo.ts");
   const { RELEASE_LAUNCHER } = await import("../features/github/workflows/templates/release-launcher.ts");
   const { workflowFiles } = await import("../features/github/adapters/workflow-files.ts");

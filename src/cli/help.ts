@@ -62,9 +62,8 @@ const GROUPS: readonly (readonly [heading: string, names: readonly string[]])[] 
   ["One-time changes and terminal agents:", ["parcel", "agent"]],
 ];
 
-/** Hides the former name of `history`, and the uninformative "(default: false)" of boolean flags. */
+/** Hides the uninformative "(default: false)" of boolean flags. */
 export const FULL_HELP: HelpConfiguration = {
-  subcommandTerm: (command: Command) => new Help().subcommandTerm(command).replace(/^history\|log/, "history"),
   optionDescription: (option: Option) =>
     option.defaultValue === false ? option.description : new Help().optionDescription(option),
 };
@@ -102,7 +101,7 @@ export function addHelp(program: Command): void {
 /** Follows the names down the tree of commands. Words after a command without subcommands are its arguments. */
 function findCommand(command: Command, [name, ...rest]: readonly string[]): Command {
   if (name === undefined || command.commands.length === 0) return command;
-  const next = command.commands.find((command) => [command.name(), ...command.aliases()].includes(name));
+  const next = command.commands.find((command) => command.name() === name);
   return next === undefined ? command.error(`unknown command '${name}'`) : findCommand(next, rest);
 }
 

@@ -6,7 +6,6 @@ import { recommendCommand } from "../model/next-step.ts";
 import { EXIT, refused } from "../output/result.ts";
 import { STEP_GATES } from "../registration/index.ts";
 import type { AnalysedStep } from "../shell-analysis/analyze-shell-step.ts";
-import { FORMER_SPELLING } from "./deprecated.ts";
 import { GENERATION_OPTION } from "./options.ts";
 import type { ActionWrapper } from "./output.ts";
 import { currentAuthorAndTime } from "./roster.ts";
@@ -88,9 +87,6 @@ export function addParcelCommands(program: Command, run: ActionWrapper): void {
         });
       }),
     );
-
-  defineRegister(program.command("register", FORMER_SPELLING), run);
-  defineProof(program.command("proof", FORMER_SPELLING), run);
 }
 
 function defineRegister(register: Command, run: ActionWrapper): void {
@@ -128,7 +124,7 @@ function defineRegister(register: Command, run: ActionWrapper): void {
 const FIELDS: readonly AnalysedStep["field"][] = ["apply", "verify", "rollback"];
 const SHELLS: readonly AnalysedStep["shell"][] = ["sh", "bash", "powershell"];
 
-/** Defines the `proof` command. It needs no repository, so authors can test a step before they put it in a parcel. */
+/** Defines `parcel proof`. It needs no repository, so authors can test a step before they put it in a parcel. */
 function defineProof(proof: Command, run: ActionWrapper): void {
   proof
     .description("check whether a step can prove what it claims; reads one from stdin without STEP")

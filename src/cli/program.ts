@@ -100,7 +100,7 @@ function namesUnknownCommand(command: Command, [word, ...rest]: readonly string[
     const takesValue = word === "-C" || command.options.some((option) => option.long === word && !option.isBoolean());
     return namesUnknownCommand(command, rest.slice(Number(takesValue)));
   }
-  const next = command.commands.find((command) => [command.name(), ...command.aliases()].includes(word));
+  const next = command.commands.find((command) => command.name() === word);
   return next === undefined || namesUnknownCommand(next, rest);
 }
 

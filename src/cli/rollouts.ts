@@ -1,6 +1,5 @@
 import { type Command, Option } from "commander";
 import type { OperatorCommand } from "../features/rollouts/signals/rollout-signal.ts";
-import { FORMER_SPELLING } from "./deprecated.ts";
 import { BUDGET_OPTION, BY_OPTION, parseDurationOption, parseWholeNumber } from "./options.ts";
 import type { ActionWrapper } from "./output.ts";
 import { addApply } from "./rollouts/apply.ts";
@@ -28,15 +27,14 @@ export function addRolloutCommands(program: Command, run: ActionWrapper): void {
   addStatus(rollout, run);
   addReader(rollout, run, "nodes", "list its nodes");
   for (const [word, description] of Object.entries(SIGNAL_DESCRIPTIONS))
-    addSignalCommand(rollout, run, word as OperatorCommand["say"], description);
-  addLog(program, run);
+    addSignalCommand(rollout, run, word as RolloutSignal, description);
+  addHistory(program, run);
   addCompact(program.command("observed").description("maintain the branch with the observed state"), run);
 }
 
-function addLog(program: Command, run: ActionWrapper): void {
+function addHistory(program: Command, run: ActionWrapper): void {
   program
     .command("history")
-    .alias("log")
     .description("show what happened, newest first: changes, results and operators' commands")
     .argument("[node-or-unit]", "only this node, or this unit, such as role:edge")
     .option("--most <n>", "how many entries", parseWholeNumber, 50)
@@ -99,7 +97,10 @@ function addReconcile(program: Command, run: ActionWrapper): void {
     );
 }
 
-const SIGNAL_DESCRIPTIONS: Readonly<Record<OperatorCommand["say"], string>> = {
+/** `rollback` is a command of its own. */
+type RolloutSignal = Exclude<OperatorCommand["say"], "rollback">;
+
+const SIGNAL_DESCRIPTIONS: Readonly<Record<RolloutSignal, string>> = {
   start:
     "end a rollback's hold, which can release the bad version again; or start a manual parcel or a canceled rollout",
   pause: "start no further wave until resume",
@@ -107,7 +108,6 @@ const SIGNAL_DESCRIPTIONS: Readonly<Record<OperatorCommand["say"], string>> = {
   cancel: "start no further wave until start; applied changes stay",
   force: "parcels only: continue without verification; needs --reason",
   skip: "parcels only: continue without these nodes; needs --reason",
-  rollback: "the same as rollcall rollback parcel:ID, for a service upgrade",
   promote: "approve the next stage; with --reason it also opens during a soak",
   "approve-canary": "let the next nodes follow a claimed canary, or that of a breaking upgrade",
   retry: "retry the failed nodes, or the nodes named",
@@ -152,16 +152,8 @@ interface SignalFlags {
   readonly allowIrreversible?: true;
 }
 
-function addSignalCommand(
-  rollout: Command,
-  run: ActionWrapper,
-  say: OperatorCommand["say"],
-  description: string,
-): void {
-  const command = rollout
-    .command(say, say === "rollback" ? FORMER_SPELLING : {})
-    .description(description)
-    .argument("<unit>", UNIT);
+function addSignalCommand(rollout: Command, run: ActionWrapper, say: RolloutSignal, description: string): void {
+  const command = rollout.command(say).description(description).argument("<unit>", UNIT);
   if (say === "skip" || say === "retry") command.argument(say === "skip" ? "<nodes...>" : "[nodes...]", "node names");
   if (say === "start")
     command.option("--allow-irreversible", "start a release that may be older than its data; needs --reason");

@@ -2,7 +2,6 @@ import type { Command } from "commander";
 import type { NodeFlags } from "../features/roster/nodes/node-edit.ts";
 import type { UnitStatementFlags } from "../features/roster/nodes/node-statements.ts";
 import { addAgentEdits } from "./agents.ts";
-import { addDeprecatedNodeFlags } from "./deprecated.ts";
 import type { FleetContext } from "./fleet.ts";
 import { addNodeImportCommand } from "./machine-import.ts";
 import { AT_OPTION, collectOption, fleetAsOf, GENERATION_OPTION, parseWholeNumber } from "./options.ts";
@@ -162,7 +161,6 @@ function addWriter(node: Command, run: ActionWrapper, verb: "add" | "set", descr
       }),
     );
   if (verb === "add") command.option(...SCAN_OPTION);
-  addDeprecatedNodeFlags(command);
 }
 
 /** Adds the commands that record an operator's statement about a node: `decline`, `claim`, `down` and `up`. */

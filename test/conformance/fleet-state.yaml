@@ -62,12 +62,12 @@
     heartbeat-stale: An old heartbeat is no finding.
 4 Commands:
   agents:
-    status: "`status` names each finding, changes nothing and ends with 0."
-    doctor: "`doctor` also explains each finding, changes nothing and ends with 0."
-    verify-ownership: "`verify` fails where a session or server is somebody else's."
-    verify-drift: "`verify` fails where an agent differs."
-    verify-unmanaged: "`verify` fails where there are sessions that nobody declared."
-    verify-read-only: "`verify` changes neither the node nor the roster."
+    status: "`agent status` names each finding, changes nothing and ends with 0."
+    doctor: "`agent doctor` also explains each finding, changes nothing and ends with 0."
+    verify-ownership: "`agent verify` fails where a session or server is somebody else's."
+    verify-drift: "`agent verify` fails where an agent differs."
+    verify-unmanaged: "`agent verify` fails where there are sessions that nobody declared."
+    verify-read-only: "`agent verify` changes neither the node nor the roster."
     plan-dry-run: A dry run shows files and sessions that would change, and changes none.
     preconditions-first: One unsafe path keeps every agent of the node from being changed.
 5 Failures:

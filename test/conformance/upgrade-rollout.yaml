@@ -305,7 +305,7 @@
     pause: rollout pause pauses it.
     resume: rollout resume resumes it.
     cancel: rollout cancel cancels it.
-    rollback: rollout rollback takes it back.
+    rollback: rollback parcel:ID takes it back.
     nodes: rollout nodes shows each node.
     retry: rollout retry tries a node again.
     scope: Only who may write may do this.

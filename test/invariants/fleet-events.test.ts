@@ -12,7 +12,7 @@ import { fleetOf } from "./laws/world/declared.ts";
 /** These change neither the fleet's files nor a rollout. */
 const READING = `node list, node show, vendor list, doctor, validate, render, vars, secret list, plan, rehearse shell, rehearse clean,
   rollout list, rollout get, rollout status, rollout nodes, generation show, board, ps, check, ask, history, metrics, logs, ssh, exec,
-  ssh-config, parcel proof, proof, agent status, agent doctor, agent verify, agent attach, agent logs, schemas, docs, status, verify,
+  ssh-config, parcel proof, agent status, agent doctor, agent verify, agent attach, agent logs, schemas, docs,
   completion, manual, explain, help`;
 /** These set a fleet up, or change how it is reached. */
 const SETTING_UP = `init, import ansible, bootstrap, workflows, github setup, github bootstrap, key rotate, fleet identity, secret keygen,

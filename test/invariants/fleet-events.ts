@@ -57,8 +57,7 @@ export const FLEET_EVENTS = {
     means: "a parcel is registered, signaled or withdrawn",
     commands: [
       ...["new", "register", "withdraw"].map((verb) => `parcel ${verb}`),
-      ...["force", "skip", "rollback", "approve-canary"].map((signal) => `rollout ${signal}`),
-      "register",
+      ...["force", "skip", "approve-canary"].map((signal) => `rollout ${signal}`),
     ],
     playedIn: ["parcel-days/parcel-days.test.ts", "laws/upgrade-paths.test.ts"],
   },

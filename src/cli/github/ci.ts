@@ -2,7 +2,6 @@ import { join } from "node:path";
 import type { Command } from "commander";
 import { originalEnvironment } from "../../adapters/system/environment.ts";
 import type { RehearsalSummary } from "../../model/rehearsal/summary.ts";
-import { deprecatedVariable } from "../deprecated.ts";
 import type { FleetContext } from "../fleet.ts";
 import { BUDGET_OPTION, parseDurationOption, parseWholeNumber } from "../options.ts";
 import type { ActionWrapper } from "../output.ts";
@@ -126,11 +125,8 @@ export function addCiCommands(program: Command, run: ActionWrapper): void {
 
         const { runCiReconcile } = await import("../../features/github/merge/reconcile.ts");
         const { requestAuthorOf } = await import("../../features/github/comments/requested-command.ts");
-        const { budget = null, mainRewritten: rewritten } = options;
-        const acceptEscalation =
-          options.acceptEscalation ?? deprecatedVariable("ROLLCALL_ACCEPT_ESCALATION", "--accept-escalation") ?? null;
+        const { budget = null, acceptEscalation = null, takeOverLock: takeOver, mainRewritten: rewritten } = options;
 
-        const takeOver = options.takeOverLock ?? deprecatedVariable("ROLLCALL_TAKE_OVER_LOCK", "--take-over-lock");
         const reasons = { takeOverLock: takeOver !== undefined, mainRewritten: rewritten !== undefined };
         const lock = { ...reasons, reason: takeOver ?? rewritten ?? null, ...(await fleet.caller()) };
         const request = {

@@ -287,7 +287,7 @@ function withRestoredHealth(
   return withCause({ ...outcome, outcome: "failed-rollback", message }, { isForwardOnly: true });
 }
 
-/** Words the outcome of a `rollout rollback` that failed and was undone, where `rolled-back` would say the opposite. */
+/** Words the outcome of a `rollback parcel:ID` that failed and was undone, where `rolled-back` would say the opposite. */
 export function withFailedReversal(ended: ConvergeResult): ConvergeResult {
   if (ended.outcome.outcome !== "rolled-back") return ended;
   return { ...ended, outcome: withMessage({ ...ended.outcome, outcome: "failed" }, "the node still has the upgrade") };

@@ -11,17 +11,13 @@ type Pages = ReadonlyMap<string, string>;
 const INDEX = "README";
 const MAX_MATCHES = 10;
 
-/** Such a page only keeps a path alive that an earlier release prints, and says where its text is now. */
-const MOVED = /^<!--.*-->\nThis page is now \[.*\]\((.*)\)/;
-
 /** Runs `manual`, which prints the index, a page or a section, or else searches for the words. */
-export function runManual(files: Pages, words: readonly string[]): CommandResult {
-  if (files.size === 0) return unknownPage("this build of rollcall has no manual", "read docs/ in its repository");
+export function runManual(pages: Pages, words: readonly string[]): CommandResult {
+  if (pages.size === 0) return unknownPage("this build of rollcall has no manual", "read docs/ in its repository");
 
-  const pages = new Map([...files].filter(([, text]) => !MOVED.test(text)));
   const query = words.length === 0 ? INDEX : words.join(" ");
   const [path = "", anchor] = query.split("#");
-  const [name, ...others] = pagesNamed(MOVED.exec(files.get(nameOf(path)) ?? "")?.[1] ?? path, pages);
+  const [name, ...others] = pagesNamed(path, pages);
   if (name !== undefined) return printPage(name, pages.get(name) ?? "", anchor, others);
 
   const isPath = /^(\.\.|docs|guides|reference)\/|\.md$/.test(path);
@@ -37,7 +33,7 @@ export function runManual(files: Pages, words: readonly string[]): CommandResult
   );
 }
 
-/** Reduces a path, as a link or an older message writes it, to a name. */
+/** Reduces a path, as a link writes it, to a name. */
 function nameOf(path: string): string {
   return path.replace(/^(\.\.?\/)*(docs\/|\.github\/)?/, "").replace(/\.md$/, "");
 }

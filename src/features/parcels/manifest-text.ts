@@ -51,7 +51,7 @@ export function registrationText({ generation, by, at, targets, escapes }: Regis
       `  - { gate: ${formatYamlString(gate)}, reason: ${formatYamlString(reason)}, by: ${formatYamlString(who)} }\n`,
   );
   return [
-    "# Written by `rollcall register`.\n",
+    "# Written by `rollcall parcel register`.\n",
     `generation: ${generation}\nby: ${formatYamlString(by)}\nat: ${formatYamlString(at)}\n`,
     `targets:\n${targets.map((name) => `  - ${formatYamlString(name)}\n`).join("")}`,
     bypassed.length === 0 ? "" : `escapes:\n${bypassed.join("")}`,

@@ -3,7 +3,7 @@ import type { Paint } from "../../output/text/colour.ts";
 import { escapeUnprintable } from "../../output/text/printable.ts";
 import { type AnalysedStep, analyzeShellStep, type StepJudgement } from "../../shell-analysis/analyze-shell-step.ts";
 
-/** Runs `proof`, which reports whether each shell step can verify what it claims, and suggests a fix. */
+/** Runs `parcel proof`, which reports whether each shell step can verify what it claims, and suggests a fix. */
 export function runProof(steps: readonly string[], { field, shell }: Omit<AnalysedStep, "text">): CommandResult {
   const judged = steps.map((text) => ({ step: text, ...analyzeShellStep({ text, field, shell }) }));
   return {

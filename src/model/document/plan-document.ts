@@ -2,14 +2,13 @@ import * as z from "zod";
 import { DRIFT_ACTIONS, SEVERITIES, storedTypeName } from "../node/drift-item.ts";
 import { NODE_OSES } from "../node/node.ts";
 import { roleChangeSchema } from "../observed/rollback-events.ts";
-import { SKIP_REASONS, STRATEGY_NAMES } from "../observed/rollout-event.ts";
+import { SKIP_REASONS, STRATEGY_NAMES, waveReasonsSchema } from "../observed/rollout-event.ts";
 import { commitId, count, digest, label, storedMessage, storedTime } from "../recorded-scalar.ts";
 import { name, unitIdSchema } from "../scalar.ts";
 import { UNIT_KINDS } from "../unit.ts";
 import { freezeSchema } from "./freeze.ts";
 import { PLAN_PARTS, statementSchema, WORK_TIMES } from "./plan-statement.ts";
 import { plannedSchedule } from "./planned-schedule.ts";
-import { printedReasonsSchema } from "./rollout-document.ts";
 import { trustChange } from "./trust-change.ts";
 import { unattendedVerdict } from "./unattended-verdict.ts";
 
@@ -243,7 +242,7 @@ const plannedUnit = z.strictObject({
   next,
   /** The remaining waves of the rollout. Empty if no node will be attempted. */
   waves: z.array(wave),
-  reasons: printedReasonsSchema.nullable(),
+  reasons: waveReasonsSchema.nullable(),
   /** All nodes that should have the unit or must release it. */
   targets: z.array(z.strictObject({ node: name, class: storedMessage, action: z.enum(["converge", "release"]) })),
   left_out: z.array(z.strictObject({ node: name, reason: z.enum(SKIP_REASONS), detail: storedMessage })),

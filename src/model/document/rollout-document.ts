@@ -35,11 +35,6 @@ export const REASON_CODES = ["signal", "failed", "no-answer", "superseded", "inc
 
 const outcomes = Object.keys(OUTCOMES) as [OutcomeCode, ...OutcomeCode[]];
 
-/** `second_look` is the first release's name for `second_canary`. */
-export const printedReasonsSchema = waveReasonsSchema.extend({
-  second_look: waveReasonsSchema.shape.second_canary.meta({ deprecated: true }),
-});
-
 /**
  * The output of `rollout get --json`: a rollout's state, computed from its event log. Its text comes from git,
  * operators and nodes, and must be sanitized before it is printed to a terminal.
@@ -69,7 +64,7 @@ export const rolloutDocumentSchema = z.strictObject({
   /** The number of the last wave that started, counting from 1, or 0 if none has. */
   wave: count,
   waves: z.array(z.array(name)),
-  reasons: printedReasonsSchema,
+  reasons: waveReasonsSchema,
   /** Whether an operator forced the rollout, so that waves no longer wait for verification. */
   forced: z.boolean(),
   /** Whether an operator accepted that the change was already in place. */

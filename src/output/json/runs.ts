@@ -41,7 +41,6 @@ function courseJson(course: ReconcileResult["courses"][number]): JsonObject {
   return {
     ...pickJsonFields(course, "unit", "rollout", "round", "canary", "second_canary_missing", "warnings"),
     waves: course.waves.map((wave) => wave.map((node) => pickJsonFields(node, "node", "state", "outcome", "skipped"))),
-    second_look_missing: course.second_look_missing,
   };
 }
 

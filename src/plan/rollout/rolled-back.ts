@@ -7,7 +7,7 @@ import type { Unit } from "../../units/contract.ts";
 import type { Rollout } from "./rollout.ts";
 
 /**
- * Turns a unit into its own rollback after `rollout rollback`: every node that started it gets its previous state back.
+ * Turns a unit into its own rollback after `rollback parcel:ID`: every node that started it gets its previous state back.
  * This needs no canary, and neither failures nor `rollout.hours` stop it.
  */
 export function rolledBackUnit(unit: Unit, rollout: Rollout | null, { states }: Pick<ObservedState, "states">): Unit {

@@ -12,8 +12,6 @@ export interface RolloutSummary {
   readonly canary: string;
   /** Why there was no second canary of another class or OS, or null if there was one or the strategy needs none. */
   readonly second_canary_missing: string | null;
-  /** The name that 0.1.0 used for `second_canary_missing`. */
-  readonly second_look_missing: string | null;
   readonly warnings: readonly string[];
 }
 
@@ -61,7 +59,6 @@ export function summarizeRollout({
     ),
     canary: reasons.canary,
     second_canary_missing: whyMissing,
-    second_look_missing: whyMissing,
     warnings: currentWarnings({ reasons, nodes }),
   };
 }

@@ -60,7 +60,7 @@ const processOf = (agent: string) => run(`systemctl show -p MainPID --value roll
 
 /** Returns the finding codes of each agent that has drifted. */
 async function codes(): Promise<Readonly<Record<string, string>>> {
-  const { code, stdout } = await repository.rollcall("--json", "status");
+  const { code, stdout } = await repository.rollcall("--json", "agent", "status");
   const { agents } = JSON.parse(stdout) as { agents: readonly AgentStatus[] };
   expect(code).toBe(0);
   const differing = agents.filter(({ findings }) => findings.length > 0);
@@ -90,7 +90,7 @@ describe("terminal agents on a real node", () => {
     expect(await run("systemctl cat rollcall-agent@idle.service")).toContain("EnvironmentFile=");
     await run("touch -d 2020-01-01 /run/rollcall-agent/witness/heartbeat");
     // fleet-state/1.heartbeat-apart, fleet-state/3.heartbeat-stale
-    expect((await repository.rollcall("verify")).code).toBe(0);
+    expect((await repository.rollcall("agent", "verify")).code).toBe(0);
   });
 
   it("apply keeps an earlier release's session script, and installs the current one if it is deleted", async () => {
@@ -132,7 +132,7 @@ wait`);
     const seen = await run(`(${others.join("; ")}) 2>&1; ${TMUX} show-environment -g; journalctl; ps axww`);
     expect(seen).toContain("rollcall-agent@witness");
     expect(seen).not.toContain(SECRET);
-    const doctor = await repository.rollcall("doctor");
+    const doctor = await repository.rollcall("agent", "doctor");
     expect(doctor.stdout + doctor.stderr + repository.git("grep", "-h", "", "observed")).not.toContain(SECRET);
   });
 
@@ -159,13 +159,13 @@ while systemctl -q is-active rollcall-agent@ended; do sleep 0.1; done`);
       hungry: "projection-drift",
     };
     expect(await codes()).toEqual(found);
-    const doctor = await repository.rollcall("doctor");
+    const doctor = await repository.rollcall("agent", "doctor");
     expect([doctor.code, doctor.stdout]).toEqual([0, expect.stringContaining("declares it stopped")]);
     // fleet-state/5.bounded-diagnostics
     expect([doctor.stdout.includes("vars, X"), doctor.stdout.includes("zz-value")]).toEqual([true, false]);
     // fleet-state/4.verify-read-only, fleet-state/1.observation-read-only
     expect([
-      (await repository.rollcall("verify")).code,
+      (await repository.rollcall("agent", "verify")).code,
       await codes(),
       repository.git("status", "--porcelain"),
     ]).toEqual([1, found, ""]);
@@ -180,9 +180,9 @@ while systemctl -q is-active rollcall-agent@ended; do sleep 0.1; done`);
       "untouched\n",
     );
     // fleet-state/4.verify-unmanaged
-    expect((await repository.rollcall("verify")).code).toBe(1);
+    expect((await repository.rollcall("agent", "verify")).code).toBe(1);
     await run(`${TMUX} kill-session -t =scribe`);
-    expect((await repository.rollcall("verify")).code).toBe(0);
+    expect((await repository.rollcall("agent", "verify")).code).toBe(0);
   });
 
   // fleet-state/5.partial-projection
@@ -209,7 +209,7 @@ until systemctl -q is-active rollcall-agent@taken; do sleep 0.1; done`);
     for (let restarts = 1; restarts <= 2; restarts++)
       await run(`${TMUX} send-keys -t =flaky: 7 Enter
 until [ "$(systemctl show -p NRestarts -p ActiveState --value rollcall-agent@flaky | sort | xargs)" = '${restarts} active' ]; do sleep 0.1; done`);
-    expect((await repository.rollcall("status")).stdout).toMatch(/crash-loop.*exit status 7/);
+    expect((await repository.rollcall("agent", "status")).stdout).toMatch(/crash-loop.*exit status 7/);
     await edit("remove", node.name, "flaky");
     expect((await apply()).code).toBe(0);
     expect(await run("systemctl --failed --no-legend | grep flaky")).toBe("");
@@ -269,7 +269,7 @@ rm -r /run/systemd/system/rollcall-agent@edited.service.d; systemctl daemon-relo
     const { code, stdout } = await apply();
     expect([code, stdout]).toEqual([1, expect.stringContaining("missing-session")]);
     expect(await run("grep -c not-there /etc/rollcall/agents/taken.env.generated")).toBe("1\n");
-    expect((await repository.rollcall("verify")).code).toBe(1);
+    expect((await repository.rollcall("agent", "verify")).code).toBe(1);
     expect((await repository.rollcall("agent", "logs", "n1/taken")).stdout).toContain("not found");
     const [, back = ""] = /as root on the node: (sh \S+)/.exec(stdout.replace(/\s+/g, " ")) ?? [];
     await run(back);

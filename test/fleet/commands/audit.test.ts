@@ -89,7 +89,7 @@ test("a clean audit updates only observed-live, and drift goes into the history 
   expect(JSON.parse(live).nodes[second().name]).toMatchObject({ outcome: "drift", failing_since: null });
   expect(repository.git("rev-list", "--count", "observed-live").trim()).toBe("1");
   const then = repository.git("log", "-1", "--format=%cI", "observed").trim();
-  const history = await repository.rollcall("log", second().name);
+  const history = await repository.rollcall("history", second().name);
   expect(history.stdout).toContain("found changed on the node: file:/etc/site");
   const shown = async (...at: string[]) => (await repository.rollcall("node", "show", second().name, ...at)).stdout;
   expect(await shown()).toContain("changed on the node");

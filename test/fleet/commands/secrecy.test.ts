@@ -44,7 +44,7 @@ function reconcile(reference, resources, keys = {}) {
 const asNobody = (command) => host.sh(`setpriv --reuid=nobody --regid=nogroup --clear-groups sh -c '${command}'; true`);
 
 afterEach(async () => {
-  await rollcall("log", "n1");
+  await rollcall("history", "n1");
   const objects = execFileSync("git", ["-C", remote, "cat-file", "--batch-all-objects", "--batch"], {
     maxBuffer: 2 ** 28,
   });

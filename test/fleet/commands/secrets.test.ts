@@ -74,7 +74,7 @@ it("a secret rotation is planned, applied and logged by name, and validator outp
   expect(await output("cat /srv/token")).toBe("key=zq-token-2");
   environment.T = "zq-second";
   expect(await rollcall("reconcile")).toMatch(/^0 .*env:T/s);
-  const log = await rollcall("log", "n1");
+  const log = await rollcall("history", "n1");
   for (const name of ["age:token", "env:T"]) expect(log).toContain(`new value of the secret ${name}`);
 });
 

@@ -122,7 +122,7 @@ describe("a Docker container upgrade", () => {
     leave(others);
     fleet.change({});
     await first.exec("docker system prune -af");
-    await rollcall("rollout", "rollback", "parcel:3.0.0", "--reason", "slow");
+    await rollcall("rollback", "parcel:3.0.0", "--reason", "slow");
     await rollcall("reconcile");
     expect(await containers(first)).toBe(runs(["2.0.0", "hi there"])[0]);
   });

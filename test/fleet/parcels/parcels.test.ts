@@ -288,7 +288,7 @@ describe("a parcel on real nodes", () => {
         }),
         "parcels/signed/payload/note": "signed\n",
       });
-      const registered = await fleet.repository.rollcall("register", "signed", "--key", key);
+      const registered = await fleet.repository.rollcall("parcel", "register", "signed", "--key", key);
       expect([registered.code, registered.stdout]).toEqual([0, expect.stringContaining("signed by octocat")]);
       const another = "AAAAC3NzaC1lZDI1NTE5AAAAIAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA";
       fleet.change({ "roster/allowed_signers": signers.replace(/AAAA\S+/, another) });

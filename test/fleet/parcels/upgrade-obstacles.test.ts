@@ -10,7 +10,7 @@ const merge = (version: string, more = {}) => mergeUpgrade(fleet, version, RELEA
 
 async function rollBackWithoutBackup(version: string) {
   await ask(`rm -r /var/lib/rollcall/upgrade-backup/${version}`);
-  await fleet.run("rollout", "rollback", `parcel:${version}`);
+  await fleet.run("rollback", `parcel:${version}`);
   const { code, text } = await fleet.run("reconcile");
   return { code, text: text.replace(/\s+/g, " ") };
 }

@@ -65,7 +65,7 @@ it("audit reports an upgraded service that has become unhealthy", async () => {
 
 it("an upgrade rollback does not overwrite a config edited since then unless it is forced", async () => {
   await ask("echo edited >/etc/api.conf");
-  await fleet.run("rollout", "rollback", "parcel:2.0.0");
+  await fleet.run("rollback", "parcel:2.0.0");
   expect((await fleet.run("reconcile")).text).toContain("changed after the upgrade: /etc/api.conf");
   expect(await ask("cat /etc/api.conf")).toBe("edited");
   await fleet.run("rollout", "force", "parcel:2.0.0", "--reason", "saved");
@@ -79,7 +79,7 @@ it("an upgrade rollback does not overwrite a binary that a package replaced unle
 printf 'Package: other-api\\nVersion: 1\\nArchitecture: all\\nMaintainer: t\\nDescription: t\\n' >deb/DEBIAN/control
 dpkg-deb -b deb other.deb && dpkg -i other.deb && systemctl restart api`);
   expect(await fleet.run("audit")).toMatchObject({ code: 1, text: expect.stringContaining("runs 4.0.0") });
-  await fleet.run("rollout", "rollback", "parcel:2.1.0");
+  await fleet.run("rollback", "parcel:2.1.0");
   expect((await fleet.run("plan", "--live")).text).toContain("belongs to the package other-api");
   expect((await fleet.run("reconcile")).text.replace(/\s+/g, " ")).toContain(
     "edited-since: changed after the upgrade: /usr/local/bin/api (of the package other-api)",

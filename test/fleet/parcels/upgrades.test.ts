@@ -133,11 +133,11 @@ it("an upgrade interrupted by a power cut is rolled back by the node and complet
   expect(await everywhere()).toEqual(all(runs("2.5.0", greeting("2.5.0"))));
 });
 
-describe("rollout rollback of a finished upgrade", () => {
+describe("the rollback of a finished upgrade", () => {
   // upgrade-rollout/12.previous-version
   it("restores the previous version on every node from its local backup", async () => {
     await Promise.all(fleet.nodes.map((node) => node.exec("systemctl stop releases.service")));
-    await rollcall("rollout", "rollback", "parcel:2.5.0", "--reason", "slow");
+    await rollcall("rollback", "parcel:2.5.0", "--reason", "slow");
     expect((await rollcall("reconcile")).text).toContain("rolled back");
     expect(await everywhere()).toEqual(all(runs("2.4.0", "hello 2.4.0")));
   });
@@ -211,7 +211,7 @@ rm -rf /var/lib/rollcall /usr/local/bin/api /etc/api.conf /etc/systemd/system/ap
   });
   expect(await rollcall("apply", second.name)).toMatchObject({ code: 0 });
   expect(await answers()).toEqual(["4.0.1 fixed", "4.0.1 fixed"]);
-  await rollcall("rollout", "rollback", "parcel:4.0.1", "--reason", "slow");
+  await rollcall("rollback", "parcel:4.0.1", "--reason", "slow");
   expect((await rollcall("reconcile")).text).toContain("rolled back");
   expect([await answers(), (await second.exec("ls /var/lib/api")).stdout]).toEqual([
     ["4.0.0 four", "4.0.0 four"],

@@ -205,7 +205,7 @@ step("a wildcard is issued through bind9, and the secret is in no output, even f
   const applied = await host.rollcall("reconcile");
   expect(applied.code, applied.text).toBe(0);
   expect(await host.sh(`</etc/ssl/rollcall/all/combined.pem ${describeCertificate}`)).toMatch(/^DNS:\*\.wild\.test /);
-  expect(failed.text + applied.text + (await host.rollcall("log")).text).not.toContain(DNS_KEY.slice(0, 12));
+  expect(failed.text + applied.text + (await host.rollcall("history")).text).not.toContain(DNS_KEY.slice(0, 12));
 });
 
 step(

@@ -49,7 +49,7 @@ it("an overwritten manual edit is saved for root only, and the result and the lo
   await host.sh("echo night >/etc/b");
   const text = await reconciled(twoFiles("4"));
   expect(await copyOf("manual edit of /etc/b", text)).toBe("night");
-  expect(await copyOf("manual edit of /etc/b", (await host.rollcall("log")).text)).toBe("night");
+  expect(await copyOf("manual edit of /etc/b", (await host.rollcall("history")).text)).toBe("night");
   expect(await host.sh("cat /etc/b")).toBe("b");
   expect(await everyCopy()).toBe("etc/b");
   expect(await host.sh("find /var/lib/rollcall/saved /var/lib/rollcall/written -perm /077 -o ! -user root")).toBe("");

@@ -91,7 +91,7 @@ cat report; grep -v '^#' /var/lib/metrics/rollcall.prom`);
 it("a self-check is quiet after rollbacks and while a change waits, and does not judge a node during a visit", async () => {
   const run = "sh /var/lib/rollcall/self-check/check >/run/during";
   mergeRole(3, { type: "command", run, creates: "/run/during", undo: "true" }, FAILING);
-  await succeeds("rollout", "rollback", "parcel:2.1.0", "--reason", "slow");
+  await succeeds("rollback", "parcel:2.1.0", "--reason", "slow");
   expect((await fleet.run("reconcile")).text).toContain("rolled-back");
   expect((await fleet.nodes[0].exec("cat /run/during /etc/a /etc/api.conf")).stdout).toBe(
     "not checked: a run is changing this node\na2\ntwo\n",

@@ -53,7 +53,7 @@ it("child processes of rollcall find no credentials in their own or their parent
   };
   const calls = [
     [join(ROOT, "dist/main.js"), "-C", root, "check"],
-    [join(ROOT, "dist/main.js"), "-C", root, "register", "a-change"],
+    [join(ROOT, "dist/main.js"), "-C", root, "parcel", "register", "a-change"],
     [join(builtAction(), "main.mjs")],
   ];
   for (const [program = "", ...words] of calls) {

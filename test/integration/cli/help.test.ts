@@ -21,30 +21,14 @@ it.each(["--help", "-h", "help"])("%s fits on a screen of 80 by 24, and lists on
   expect(text).toContain("rollcall help --all");
 });
 
-it("help --all lists every command except former spellings", () => {
+it("help --all lists every command", () => {
   const { status, text } = rollcall("help", "--all");
   expect(status).toBe(0);
-  expect(COMMANDS.filter((name) => !text.includes(`\n  ${name} `)).sort()).toEqual([
-    "proof",
-    "register",
-    "status",
-    "verify",
-  ]);
+  expect(COMMANDS.filter((name) => !text.includes(`\n  ${name} `))).toEqual([]);
 });
 
-it.each([
-  ["status", "agent status"],
-  ["verify", "agent verify"],
-  ["register", "parcel register"],
-  ["proof", "parcel proof"],
-])("%s takes the same arguments as %s", (former, current) => {
-  expect(rollcall(former, "--help").text.replace(former, current)).toBe(rollcall(...current.split(" "), "--help").text);
-});
-
-it("completion offers no former spelling", () => {
-  const { text } = rollcall("completion", "bash");
-  expect(/^ +""\) words=(.*)/m.exec(text)?.[1]).toMatch(/^(?!.* (status|register) ).* rollback /);
-  expect(/^ +"rollout"\) words=(.*)/m.exec(text)?.[1]).toMatch(/^(?!.*rollback).* promote /);
+it("doctor without --repo is wrong usage", () => {
+  expect(rollcall("doctor")).toEqual({ status: 64, text: expect.stringContaining("--repo") });
 });
 
 it.each(["--dry-run", "--to=v1", "role:web"])("the rollback of an upgrade refuses %s", (word) => {

@@ -34,7 +34,7 @@ it("init creates a valid fleet repository that commands find from any subdirecto
   mkdirSync(join(directory, inside), { recursive: true });
   expect(rollcall(inside, "node", "add", "n1", "--class", "server", "--address", "203.0.113.10").status).toBe(0);
   expect(rollcall(inside, "node", "list").text).toContain("203.0.113.10");
-  expect(rollcall(inside, "status")).toMatchObject({
+  expect(rollcall(inside, "agent", "status")).toMatchObject({
     status: 0,
     text: expect.stringContaining("next: rollcall ps, for what runs, or rollcall board"),
   });
@@ -160,7 +160,7 @@ it("board --at shows an earlier generation, and commands warn about unpushed com
   for (const verb of ["board", "reconcile"]) expect(rollcall("idle", verb).notes).toBe("");
   git(...person, "commit", "--quiet", "--allow-empty", "-m", "not pushed");
   const note = "note: your local commits are not on origin/main yet, and do not count before: git push\n";
-  for (const words of [["board"], ["node", "list"], ["log"], ["reconcile"]])
+  for (const words of [["board"], ["node", "list"], ["history"], ["reconcile"]])
     expect(rollcall("idle", ...words).notes).toBe(note);
 });
 

@@ -29,8 +29,7 @@ function hintsOf({ units }: BoardDocument): string[] {
   return units.flatMap(({ next, pending }) => [next.hint, ...pending.map(({ hint }) => hint)]);
 }
 
-const UNDOING_COMMAND =
-  /rollcall (revert|rollback|rollout rollback|parcel withdraw|restore .*--(empty|allow-missing)) /;
+const UNDOING_COMMAND = /rollcall (revert|rollback|parcel withdraw|restore .*--(empty|allow-missing)) /;
 const OVERRIDE = /rollout promote .*--reason/;
 const SAYS_WHAT = /\(.*\b(undo|gives up|discard|remove|revert|overwrite|reset|without|back|ends |what is left)/;
 

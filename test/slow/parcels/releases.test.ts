@@ -67,7 +67,7 @@ it.each(["redis.tar.gz", "redis.tar.xz", "redis.zip"])(
     const run = await upgrade(file, file);
     expect([run.code, await running(), (await fleet.run("audit")).code], run.text).toEqual([0, version, 0]);
     await ask(`redis-cli rpush ${file} after`);
-    await fleet.run("rollout", "rollback", `parcel:${file}`);
+    await fleet.run("rollback", `parcel:${file}`);
     await fleet.run("reconcile");
     expect(await running()).toBe(`1${version.slice(1)}`);
     expect(await ask(`redis-cli lrange ${file} 0 -1; ls -A /opt/redis`)).toBe("before after redis-server");
@@ -97,7 +97,7 @@ docker exec api sh -c 'echo $API_BUILD; cat /data/state /sys/class/net/eth0/addr
   await ask(`docker run -d --name api.bak ${images["1.0.0"]}`);
   expect(await fleet.run("audit")).toMatchObject({ code: 1, text: expect.stringContaining("backup-running") });
   await ask("docker rm -f api.bak");
-  await fleet.run("rollout", "rollback", "parcel:2.0.0");
+  await fleet.run("rollback", "parcel:2.0.0");
   const back = await fleet.run("reconcile");
   expect(await state(), back.text).toBe("api 1.0.0 kept 02:00:00:aa:bb:cc");
   expect(await ask(`docker exec api sh -c 'cat "/my notes"; busybox stat -c %u "/my notes"'`)).toBe("outside 7");

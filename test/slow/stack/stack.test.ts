@@ -158,7 +158,7 @@ if (isDeep) {
     );
     const path = "parcels/monthly-patches/parcel.yaml";
     repository.write({ [path]: repository.read(path).replace("[all]", "[web-01, web-02]") });
-    await stack.succeed("register", "monthly-patches");
+    await stack.succeed("parcel", "register", "monthly-patches");
     expect(await lostRequests(() => expectApplied())).toEqual([]);
     expect(await onWebNodes("demo-tool")).toEqual(["demo-tool 2:0.9~rc1", "demo-tool 2:0.9~rc1"]);
     for (const id of await onWebNodes(bootId)) expect(before).not.toContain(id);
@@ -226,7 +226,7 @@ if (isDeep) {
       };
       const manifest = { id: "touch", title: "Touch", targets: PRODUCTION, repeat: "manual", ...steps };
       repository.write({ "parcels/touch/parcel.yaml": JSON.stringify(manifest) });
-      await stack.succeed("register", "touch");
+      await stack.succeed("parcel", "register", "touch");
       await expectApplied();
       await stack.succeed("rollout", "start", "parcel:touch");
       return stack.rollcall("reconcile");

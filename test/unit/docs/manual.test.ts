@@ -125,17 +125,8 @@ it("every documentation link to a section points to an existing heading", () => 
   expect(broken).toEqual([]);
 });
 
-/** Released builds print these paths in messages, or wrote them into fleets. */
-const RELEASED_PATHS = ["agents", "github", "github-security", "state-format", "templates", "upgrades"].map(
-  (name) => `docs/${name}.md`,
-);
-
-it("every page that a released build names still exists", () => {
-  expect(RELEASED_PATHS.filter((path) => !MANUAL.includes(path))).toEqual([]);
-});
-
 it("every documentation page is reachable by links from the README", () => {
-  const reached = new Set(["README.md", ...RELEASED_PATHS]);
+  const reached = new Set(["README.md"]);
   for (const page of reached) for (const { target } of linksOf(page)) if (PAGES.includes(target)) reached.add(target);
   expect(PAGES.filter((page) => !reached.has(page))).toEqual([]);
 });

@@ -6,7 +6,6 @@ import { GITHUB_CODE_EXPLANATIONS } from "./github-codes.ts";
 import { FAILURE_EXPLANATIONS, OUTCOME_EXPLANATIONS } from "./node-codes.ts";
 import { PENDING_REASON_EXPLANATIONS, PLAN_CODE_EXPLANATIONS } from "./plan-codes.ts";
 import { RESOURCE_CODE_EXPLANATIONS } from "./resource-codes.ts";
-import { RETIRED_CODE_EXPLANATIONS } from "./retired-codes.ts";
 import { RUN_CODE_EXPLANATIONS } from "./run-codes.ts";
 import { TEXT_CODE_EXPLANATIONS } from "./text-codes.ts";
 
@@ -37,7 +36,6 @@ export const CODE_GROUPS: ReadonlyMap<string, Meanings> = new Map<string, Meanin
   ["Errors in syntax, encoding and secrets", TEXT_CODE_EXPLANATIONS],
   ["Decisions and trust changes in plans", PLAN_CODE_EXPLANATIONS],
   ["GitHub settings and comment commands", GITHUB_CODE_EXPLANATIONS],
-  ["Codes of earlier versions", RETIRED_CODE_EXPLANATIONS],
 ]);
 
 /** The meanings of this code call for different commands. */

@@ -291,9 +291,7 @@ function pendingOf({ cells }: UnitPlan, attempted: ReadonlySet<string>): Planned
 
 function reasonsOf({ next }: UnitPlan): PlannedUnit["reasons"] {
   const reasons = next.kind === "start" ? next.reasons : undefined;
-  return reasons === undefined
-    ? null
-    : { ...reasons, second_look: reasons.second_canary, warnings: [...reasons.warnings] };
+  return reasons === undefined ? null : { ...reasons, warnings: [...reasons.warnings] };
 }
 
 function nextOf(next: NextUnitAction, { rollout }: UnitPlan): PlannedUnit["next"] {

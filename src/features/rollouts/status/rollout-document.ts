@@ -28,7 +28,7 @@ export function rolloutDocument(rollout: Rollout, current: boolean | null, about
     strategy,
     wave,
     waves: rollout.waves.map((nodes) => [...nodes]),
-    reasons: { ...reasons, second_look: reasons.second_canary, warnings: [...reasons.warnings] },
+    reasons: { ...reasons, warnings: [...reasons.warnings] },
     forced: rollout.forced,
     accepted_already_true: rollout.acceptsAlreadyTrue,
     restart_requested: rollout.restartRequested === true,

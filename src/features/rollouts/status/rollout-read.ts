@@ -5,7 +5,7 @@ import type { JsonObject } from "../../../output/json/fields.ts";
 import { unitStatusJson } from "../../../output/json/runs.ts";
 import { type CommandResult, EXIT, refused } from "../../../output/result.ts";
 import { type AllowedSignal, allowedSignals } from "../../../plan/fleet/allowed-signals.ts";
-import { isSettledStatus, type UnitStatus } from "../../../plan/fleet/unit-status.ts";
+import type { UnitStatus } from "../../../plan/fleet/unit-status.ts";
 import { unblockAdvice } from "../../../plan/rollout/fold-rollout-signal.ts";
 import { findPausedOrCancelledRollout } from "../../../plan/rollout/holder.ts";
 import { FINAL_ROLLOUT_STATES, type Rollout } from "../../../plan/rollout/rollout.ts";
@@ -145,24 +145,11 @@ function statusJson(
   status: UnitStatus | null,
   signals: readonly AllowedSignal[],
 ): JsonObject {
-  const deprecated = deprecatedFields(status, signals);
   return {
     rollout,
     status: status && unitStatusJson(status),
     signals: signals.map(signalJson),
-    waits_for: deprecated.waits_for,
-    next: deprecated.next.map(signalJson),
   };
-}
-
-/** Returns the deprecated JSON fields that the first release printed instead of `status` and `signals`. */
-function deprecatedFields(
-  status: UnitStatus | null,
-  signals: readonly AllowedSignal[],
-): { readonly waits_for: string | null; readonly next: readonly AllowedSignal[] } {
-  if (status === null || isSettledStatus(status)) return { waits_for: null, next: signals };
-  const advised = status.advice.map((step) => ({ step, effect: "the recommended next step" }));
-  return { waits_for: status.detail || "the next run", next: [...advised, ...signals] };
 }
 
 function exitOf(status: UnitStatus | null): number {

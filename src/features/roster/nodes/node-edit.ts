@@ -118,9 +118,6 @@ export interface NodeFlags {
   readonly become?: string;
   readonly jump?: string;
   readonly machineId?: string;
-  readonly enabled?: string;
-  readonly state?: string;
-  readonly profile?: readonly string[];
   readonly role?: readonly string[];
   readonly alias?: readonly string[];
   /** Labels in the form `key=value`. */
@@ -137,8 +134,6 @@ const SCALAR_FLAGS = [
   ["become", "become"],
   ["jump", "jump"],
   ["machineId", "machine_id"],
-  ["enabled", "enabled"],
-  ["state", "state"],
 ] as const satisfies readonly (readonly [keyof NodeFlags, string])[];
 
 export function changesFromFlags(flags: NodeFlags): readonly string[] {
@@ -147,7 +142,6 @@ export function changesFromFlags(flags: NodeFlags): readonly string[] {
     ...scalars,
     ...(flags.alias ?? []).map((item) => `aliases+=${item}`),
     ...(flags.role ?? []).map((item) => `roles+=${item}`),
-    ...(flags.profile ?? []).map((item) => `profiles+=${item}`),
     ...(flags.label ?? []).map((entry) => `labels.${entry}`),
     ...(flags.var ?? []).map((entry) => `vars.${entry}`),
   ];

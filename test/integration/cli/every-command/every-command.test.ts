@@ -20,24 +20,19 @@ async function runCalls(): Promise<void> {
   results = await runScript("run-calls.ts", directory);
 }
 
-/** Returns the spellings of each command that has no subcommands. */
-function leavesOf(command: Command, names: readonly string[] = [""]): readonly (readonly string[])[] {
-  if (command.commands.length === 0) return [names];
-  return command.commands.flatMap((inner) =>
-    leavesOf(
-      inner,
-      names.flatMap((name) => [inner.name(), ...inner.aliases()].map((word) => `${name}${word} `)),
-    ),
-  );
+/** Returns the name of each command that has no subcommands, with a space at its end. */
+function leavesOf(command: Command, name = ""): readonly string[] {
+  if (command.commands.length === 0) return [name];
+  return command.commands.flatMap((inner) => leavesOf(inner, `${name}${inner.name()} `));
 }
 
 it("every command is called", () => {
   const calls = callsIn("upgraded").flat();
-  const leaves = leavesOf(commandLine("0", () => async () => {})).filter(([name]) => name !== "help ");
+  const leaves = leavesOf(commandLine("0", () => async () => {})).filter((name) => name !== "help ");
   expect(leaves.length).toBeGreaterThan(80);
   const isCalled = (name: string): boolean => calls.some((call) => `${call} `.startsWith(name));
   expect(
-    leaves.filter((names) => !names.some(isCalled)),
+    leaves.filter((name) => !isCalled(name)),
     "add them to OTHER_CALLS",
   ).toEqual([]);
 });

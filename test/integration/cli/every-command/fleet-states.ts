@@ -49,7 +49,7 @@ async function addNewerResources(fleet: MemoryFleet): Promise<void> {
     "parcels/api-3/parcel.yaml": UPGRADE.replace("api-2", "api-3").replaceAll("2.0.0", "3.0.0") + config,
     "parcels/api-3/templates/api.conf": "hello\n",
   });
-  await fleet.succeeds("register api-3");
+  await fleet.succeeds("parcel register api-3");
   for (const node of NODES) await fleet.succeeds(`node set ${node} roles+=newer`);
   fleet.merge();
 }
@@ -66,7 +66,7 @@ async function mergeRelease(fleet: MemoryFleet): Promise<void> {
     "parcels/second/parcel.yaml": fleet.read("parcels/notice/parcel.yaml").replaceAll("notice", "second"),
     "parcels/second/payload/second": "hello\n",
   });
-  await fleet.succeeds("register second");
+  await fleet.succeeds("parcel register second");
   await fleet.succeeds("node agent set n1 scribe launch.command=cat");
   fleet.merge();
 }

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { newKey, PARCEL, parcelTrial } from "./parcel-trial.ts";
 
-const REGISTRATION = `# Written by \`rollcall register\`.
+const REGISTRATION = `# Written by \`rollcall parcel register\`.
 generation: 43
 by: octocat
 at: "2026-12-01T10:00:00Z"

@@ -109,7 +109,7 @@ function agents(): readonly Scene[] {
         "Two small programs are declared on desk-01. Each runs in a terminal that people can look at:",
         "rollcall agent attach desk-01/clock. They are kept running, and come back after a reboot.",
       ],
-      does: { kind: "rollcall", args: ["status", "desk-01"], exit: 0 },
+      does: { kind: "rollcall", args: ["agent", "status", "desk-01"], exit: 0 },
     },
   ];
 }
@@ -125,7 +125,7 @@ function emptyProof(): readonly Scene[] {
       ],
       does: {
         kind: "rollcall",
-        args: ["proof", "--field", "verify", "--", "systemctl is-active api || true"],
+        args: ["parcel", "proof", "--field", "verify", "--", "systemctl is-active api || true"],
         exit: 1,
       },
     },

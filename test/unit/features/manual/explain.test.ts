@@ -29,7 +29,7 @@ it("explain covers every error code and drift reason in the source", () => {
   expect([...new Set([...codes, "crash-loop"])].filter((code) => explain(code).exitCode !== 0)).toEqual([]);
 });
 
-it("a code that the source no longer uses is listed among the retired ones", () => {
+it("explain lists no code that the source no longer uses", () => {
   const known = Object.keys({
     ...FILE_CODE_EXPLANATIONS,
     ...RUN_CODE_EXPLANATIONS,

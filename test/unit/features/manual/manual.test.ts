@@ -16,7 +16,6 @@ it.each([
   ["reference/secrets", "reference/secrets"],
   ["../reference/secrets.md", "reference/secrets"],
   ["docs/guides/github.md", "guides/github"],
-  ["docs/templates.md", "reference/templates"],
   ["resources", "reference/resources/README"],
   ["resources/file", "reference/resources/file"],
   ["../../.github/SECURITY.md", "security"],

@@ -94,7 +94,6 @@ const unit: fc.Arbitrary<PlannedUnit> = fc.record({
   waves: fc.array(wave, { maxLength: 20 }),
   reasons: fc.record({
     canary: text,
-    second_look: fc.record({ missing: fc.boolean(), why: text }),
     second_canary: fc.record({ missing: fc.boolean(), why: text }),
     warnings: fc.array(text, { maxLength: 2 }),
   }),
