@@ -13,7 +13,6 @@ import {
   type YamlPath,
   yamlPathAtOffset,
 } from "./place.ts";
-import { parseSimpleYaml } from "./plain-yaml.ts";
 import { type LexicalFinding, MAX_OCCURRENCES, tokenizeYaml, type YamlTokens } from "./tokens.ts";
 import { type YamlValue, yamlTreeToValue } from "./values.ts";
 
@@ -106,7 +105,7 @@ export function readYamlUncached(file: string, content: FileContent): YamlParseR
     else left++;
   };
 
-  const value = parseSimpleYaml(text) ?? compose(text, place, tokenizeYaml(text), report);
+  const value = compose(text, place, tokenizeYaml(text), report);
   if (left > 0) diagnostics.push(moreFindings(file, left));
   if (value === null) return { source: null, diagnostics };
 
