@@ -9,13 +9,22 @@ export function plural(count: number, word: string): string {
   return `${count} ${word}${count === 1 ? "" : "s"}`;
 }
 
-/** Decodes UTF-8, or returns undefined if the bytes are not valid UTF-8. */
+/** Decodes UTF-8, or returns undefined if the bytes are not valid UTF-8. A byte order mark is kept. */
 export function decodeUtf8(bytes: Uint8Array): string | undefined {
   try {
     return new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes);
   } catch {
     return undefined;
   }
+}
+
+/** Decodes UTF-8 like {@link decodeUtf8}, but also returns undefined for a NUL, which no text file has. */
+export function decodePlainText(bytes: Uint8Array): string | undefined {
+  return bytes.includes(0) ? undefined : decodeUtf8(bytes);
+}
+
+export function withoutByteOrderMark(text: string): string {
+  return text.replace(/^\uFEFF/, "");
 }
 
 /** Adds a period, unless the text ends with punctuation or with code. */

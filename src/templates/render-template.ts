@@ -18,7 +18,7 @@ export type SimpleRenderResult =
  */
 export function renderTemplate(content: string | Uint8Array, scope: TemplateScope): SimpleRenderResult {
   const text = typeof content === "string" ? content : decodeUtf8(content);
-  if (text === undefined) return { kind: "problems", problems: [notText(content as Uint8Array)] };
+  if (text === undefined) return { kind: "problems", problems: [NOT_TEXT] };
 
   const { parts, problems } = parseTemplate(text);
   const undefinedOnes = parts.flatMap((part) =>
@@ -52,29 +52,10 @@ function hintFor(name: string, scope: TemplateScope): string {
   return listed === "" ? first : `${first} Known: ${listed}.`;
 }
 
-function notText(bytes: Uint8Array): TemplateProblem {
-  const lines = textBeforeFault(bytes).split("\n");
-  return {
-    code: "not-text",
-    line: lines.length,
-    column: (lines.at(-1) ?? "").length + 1,
-    message: "the file is not UTF-8 text, so it cannot be a template",
-    hint: "Save it as UTF-8, or remove template: to write it unchanged.",
-  };
-}
-
-/** Returns the text before the first invalid UTF-8 sequence. */
-function textBeforeFault(bytes: Uint8Array): string {
-  const lossy = new TextDecoder("utf-8", { ignoreBOM: true }).decode(bytes);
-  let offset = 0;
-  let length = 0;
-  for (const character of lossy) {
-    const replaced =
-      character === "\ufffd" && !(bytes[offset] === 0xef && bytes[offset + 1] === 0xbf && bytes[offset + 2] === 0xbd);
-    if (replaced) break;
-    const code = character.codePointAt(0) ?? 0;
-    offset += code < 0x80 ? 1 : code < 0x800 ? 2 : code < 0x10000 ? 3 : 4;
-    length += character.length;
-  }
-  return lossy.slice(0, length);
-}
+const NOT_TEXT: TemplateProblem = {
+  code: "not-text",
+  line: 1,
+  column: 1,
+  message: "the file is not UTF-8 text, so it cannot be a template",
+  hint: "Save it as UTF-8, or remove template: to write it unchanged.",
+};

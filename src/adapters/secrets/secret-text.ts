@@ -1,3 +1,4 @@
+import { decodeUtf8 } from "../../kit/text.ts";
 import { MAX_SECRET_BYTES } from "../../model/secret/secret.ts";
 import { type SourceResolution, secretProblem } from "./contract.ts";
 
@@ -12,13 +13,8 @@ export function decodeSecretText(bytes: Uint8Array, what: string, maxBytes = MAX
   }
 
   const hint = "Save it as UTF-8 without a byte-order mark; encode a binary secret, for example as base64.";
-  let text: string;
-  try {
-    text = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes);
-  } catch {
-    return secretProblem("not-text", `${what} is not UTF-8 text`, hint);
-  }
-
+  const text = decodeUtf8(bytes);
+  if (text === undefined) return secretProblem("not-text", `${what} is not UTF-8 text`, hint);
   if (text.includes("\0")) return secretProblem("not-text", `${what} holds a NUL character`, hint);
   if (text.startsWith("\ufeff")) return secretProblem("not-text", `${what} starts with a byte-order mark`, hint);
 

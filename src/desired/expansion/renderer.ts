@@ -1,6 +1,6 @@
 import { addToGroup } from "../../kit/add-to-group.ts";
 import { cached, ObjectIdRegistry } from "../../kit/cached.ts";
-import { sameBytes } from "../../kit/same-bytes.ts";
+import { decodeUtf8 } from "../../kit/text.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { TemplateGlobals } from "../../templates/jinja/engine.ts";
@@ -141,7 +141,7 @@ const MAX_NODE_LISTS = 200;
 
 function templateSource(content: FileContent, file: string): TemplateSource {
   if (content.size > MAX_TEMPLATE_OUTPUT) throw limitError("is larger than 4 MiB");
-  const text = new TextDecoder("utf-8", { ignoreBOM: true }).decode(content.bytes());
-  if (sameBytes(new TextEncoder().encode(text), content.bytes())) return { text, file };
+  const text = decodeUtf8(content.bytes());
+  if (text !== undefined) return { text, file };
   throw syntaxError("a template must be UTF-8 text", { file, line: 1 }, "Save it as UTF-8, or remove template: true.");
 }

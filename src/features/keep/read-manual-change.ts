@@ -2,7 +2,7 @@ import { type ObservedNode, validateObservation } from "../../engine/node/observ
 import { whyFileWithheld } from "../../engine/node/program-output.ts";
 import type { RunContext } from "../../engine/node/run-context.ts";
 import { sha256Hex } from "../../kit/digest.ts";
-import { decodeUtf8 } from "../../kit/text.ts";
+import { decodePlainText } from "../../kit/text.ts";
 import { ACCOUNT_FILES, privateGroupOf } from "../../model/node/accounts.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { NO_QUERIES } from "../../model/node/node-query.ts";
@@ -79,7 +79,7 @@ export async function readEditedFile(
   const bytes = (await query({ texts: [path] }))?.texts.get(path);
   if (!bytes || sha256Hex(bytes) !== change.get("content")) return UNREAD;
 
-  const text = bytes.includes(0) ? undefined : decodeUtf8(bytes);
+  const text = decodePlainText(bytes);
   if (text === undefined) return { code: "keep-unsupported", why: "it is not text, so nobody could review it" };
   return refuseSecretText(text, observed, run) ?? { text, otherWriter: describeOtherWriter(file) };
 }

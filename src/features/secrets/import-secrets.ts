@@ -1,6 +1,7 @@
 import type { EditRequest } from "../../desired/edit/guarded-edit.ts";
 import { fileDiagnostic } from "../../desired/problem-at.ts";
 import { RefusedError } from "../../kit/expected-error.ts";
+import { withoutByteOrderMark } from "../../kit/text.ts";
 import { formatCommand } from "../../model/next-step.ts";
 import { SECRET_NAME, secretFile } from "../../model/secret/managed-secret.ts";
 import { MAX_SECRET_BYTES } from "../../model/secret/secret.ts";
@@ -33,7 +34,7 @@ export async function runSecretImport(
     throw invalidInput("a prefix has only letters, digits, _ and -", "use the stack's name");
 
   const recipients = recipientsOf(await repository.workingTree());
-  const variables = nameSecrets(readVariables((await readInput()).replace(/^\uFEFF/, "")), prefix);
+  const variables = nameSecrets(readVariables(withoutByteOrderMark(await readInput())), prefix);
 
   const writes = await Promise.all(
     variables

@@ -1,3 +1,4 @@
+import { decodeUtf8 } from "../text.ts";
 import { type EnvironmentLineWarning, readAssignments } from "./environment-file-states.ts";
 import { ENVIRONMENT_NAME } from "./environment-name.ts";
 
@@ -56,13 +57,8 @@ export function parseEnvironmentFile(content: Uint8Array | string): EnvironmentR
 export const SYSTEMD_INVALID_CODE_POINTS = /\p{Noncharacter_Code_Point}|\p{Surrogate}/u;
 
 function asSystemdText(latin1: string): string | undefined {
-  const bytes = Uint8Array.from(latin1, (character) => character.charCodeAt(0));
-  try {
-    const text = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes);
-    return SYSTEMD_INVALID_CODE_POINTS.test(text) ? undefined : text;
-  } catch {
-    return undefined;
-  }
+  const text = decodeUtf8(Uint8Array.from(latin1, (character) => character.charCodeAt(0)));
+  return text === undefined || SYSTEMD_INVALID_CODE_POINTS.test(text) ? undefined : text;
 }
 
 function toLatin1(bytes: Uint8Array): string {

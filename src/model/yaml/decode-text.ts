@@ -1,5 +1,5 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
-import { decodeUtf8 } from "../../kit/text.ts";
+import { decodeUtf8, withoutByteOrderMark } from "../../kit/text.ts";
 import type { FileContent } from "../file-content.ts";
 import { createPositionFinder } from "./place.ts";
 
@@ -19,10 +19,8 @@ export function decodeText(
     return { text: null, diagnostics: [{ ...whole, code: "file-too-large", message, hint }] };
   }
 
-  const bytes = content.bytes();
-  const marked = bytes[0] === 0xef && bytes[1] === 0xbb && bytes[2] === 0xbf;
-  const text = decodeUtf8(marked ? bytes.subarray(3) : bytes);
-  if (text === undefined) {
+  const decoded = decodeUtf8(content.bytes());
+  if (decoded === undefined) {
     const hint = "Save it as UTF-8.";
     return {
       text: null,
@@ -30,6 +28,7 @@ export function decodeText(
     };
   }
 
+  const text = withoutByteOrderMark(decoded);
   return { text, diagnostics: carriageReturn(file, text) };
 }
 

@@ -1,3 +1,4 @@
+import { decodePlainText } from "../../kit/text.ts";
 import type { ContentComparison } from "../../model/node/content-diff.ts";
 import { withoutPrivateKeys } from "../../model/secret/private-keys.ts";
 import { secretInText } from "../../model/secret/secret-in-text.ts";
@@ -57,13 +58,7 @@ const BINARY = Symbol("binary");
 
 /** Decodes bytes as text, or returns `BINARY` if they contain NUL or invalid UTF-8. */
 function textOf(bytes: Uint8Array | null): string | null | typeof BINARY {
-  if (bytes === null) return null;
-  if (bytes.includes(0)) return BINARY;
-  try {
-    return new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes);
-  } catch {
-    return BINARY;
-  }
+  return bytes === null ? null : (decodePlainText(bytes) ?? BINARY);
 }
 
 /** A line that git has too is no secret, unless a value may follow it on the next line. */

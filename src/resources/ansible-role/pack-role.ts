@@ -1,6 +1,7 @@
 import { cached } from "../../kit/cached.ts";
 import { sha256Hex } from "../../kit/digest.ts";
 import { baseName } from "../../kit/paths.ts";
+import { decodePlainText } from "../../kit/text.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import { textContent } from "../../model/text-content.ts";
 import { containsSecret, filterMark } from "../../templates/jinja/secret-marks.ts";
@@ -132,13 +133,9 @@ const texts = new WeakMap<FileContent, string | null>();
 function listedText({ name, content }: ShippedFiles[number]): string | null {
   if (/[|\p{Cc}]/u.test(name) || content.size > MAX_LISTED_BYTES) return null;
   return cached(texts, content, () => {
-    try {
-      const text = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(content.bytes());
-      // A secret's mark in a role's file must not be replaced by the secret.
-      return /[\0\uE000\uE001]/.test(text) ? null : text;
-    } catch {
-      return null;
-    }
+    const text = decodePlainText(content.bytes());
+    // A secret's mark in a role's file must not be replaced by the secret.
+    return text === undefined || /[\uE000\uE001]/.test(text) ? null : text;
   });
 }
 

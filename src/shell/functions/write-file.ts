@@ -1,3 +1,4 @@
+import { decodePlainText } from "../../kit/text.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
 import type { OperationBlock } from "../block.ts";
@@ -37,20 +38,10 @@ export function renderFileContentFunctions(operations: readonly NodeOperation[])
 const WORD_LIMIT = 65_536;
 
 function contentFunction(content: FileContent): string {
-  const text = content.size > WORD_LIMIT ? null : plainText(content.bytes());
+  const text = content.size > WORD_LIMIT ? undefined : decodePlainText(content.bytes());
   // Other content is passed in a here-document, because a command substitution would strip trailing newlines.
-  const print = text === null ? printContent(content) : `printf %s ${quote(text)}`;
+  const print = text === undefined ? printContent(content) : `printf %s ${quote(text)}`;
   return `rc_text_${content.sha256}() {\n${print}\n}`;
-}
-
-/** Decodes content as text for a script, or returns null if it is not valid UTF-8 or contains NUL. */
-function plainText(bytes: Uint8Array): string | null {
-  try {
-    const text = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes);
-    return text.includes("\0") ? null : text;
-  } catch {
-    return null;
-  }
 }
 
 function words(...all: readonly string[]): string {

@@ -101,15 +101,15 @@ describe("renderTemplate", () => {
   });
 
   it.each([
-    ["a byte that begins nothing", bytes("ab\n", 0xff, "x"), 2, 1],
-    ["Latin-1", bytes("caf", 0xe9, " {{ node.os }}"), 1, 4],
-    ["a character cut off", bytes("\u{1f600}\n", 0xf0, 0x9f), 2, 1],
-    ["a real replacement character before", bytes("\ufffd", 0x80), 1, 2],
-    ["a surrogate", bytes("x", 0xed, 0xa0, 0x80), 1, 2],
-  ])("rejects invalid UTF-8 with its position: %s", (_what, content, line, column) => {
+    ["a byte that begins nothing", bytes("ab\n", 0xff, "x")],
+    ["Latin-1", bytes("caf", 0xe9, " {{ node.os }}")],
+    ["a character cut off", bytes("\u{1f600}\n", 0xf0, 0x9f)],
+    ["a real replacement character before", bytes("\ufffd", 0x80)],
+    ["a surrogate", bytes("x", 0xed, 0xa0, 0x80)],
+  ])("rejects invalid UTF-8: %s", (_what, content) => {
     expect(renderTemplate(content, scope)).toMatchObject({
       kind: "problems",
-      problems: [{ code: "not-text", line, column }],
+      problems: [{ code: "not-text", hint: expect.stringContaining("Save it as UTF-8") }],
     });
   });
 

@@ -1,4 +1,5 @@
 import { isWithin } from "../../../kit/paths.ts";
+import { withoutByteOrderMark } from "../../../kit/text.ts";
 import { absolutePath } from "../../../model/scalar.ts";
 import { textContent } from "../../../model/text-content.ts";
 import { asText, type ComposeMap, composeList, composeMap } from "../../../resources/compose/project/compose-value.ts";
@@ -116,10 +117,6 @@ function readVariables(directory: string, node: NodeFiles): ReadonlyMap<string, 
     detail: `${personal.name} in ${path} uses HOME, which depends on who reads that file`,
     next: "Write the directory out. Then import again.",
   };
-}
-
-function withoutByteOrderMark(text: string): string {
-  return text.replace(/^\uFEFF/, "");
 }
 
 /** Reads each file when the loader first asks for it, which finds those of `include` and `extends`. */

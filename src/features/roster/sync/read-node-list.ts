@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { readPublicKey } from "../../../kit/ssh/public-key.ts";
-import { decodeUtf8 } from "../../../kit/text.ts";
+import { decodePlainText, withoutByteOrderMark } from "../../../kit/text.ts";
 import { formatCommand } from "../../../model/next-step.ts";
 import { account, hostAddress, name, port, text } from "../../../model/scalar.ts";
 import { type InventoryReader, isJsonObject, type ListEntry, type ListProblem } from "./list-entry.ts";
@@ -78,9 +78,10 @@ export function readNodeList(input: Uint8Array, readInventory: InventoryReader):
 }
 
 function parseObject(input: Uint8Array): { readonly value: Readonly<Record<string, unknown>> } | ListProblem {
-  const json = decodeUtf8(input)?.replace(/^\uFEFF/, "");
-  if (json === undefined || json.includes("\0"))
-    return { message: "the input is not UTF-8 text", hint: "Windows PowerShell 5 writes UTF-16 with >. Use a pipe." };
+  const text = decodePlainText(input);
+  if (text === undefined) return { message: "the input is not UTF-8 text", hint: "Save it as UTF-8, or use a pipe." };
+
+  const json = withoutByteOrderMark(text);
   if (json.trim() === "") return { message: "the input is empty", hint: CHECK_PRODUCER };
 
   let value: unknown;

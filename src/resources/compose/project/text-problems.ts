@@ -1,5 +1,5 @@
 import { findEnvironmentProblems } from "../../../kit/environment-file/environment-file-format.ts";
-import { decodeUtf8 } from "../../../kit/text.ts";
+import { decodePlainText } from "../../../kit/text.ts";
 import { codePointName, MAX_YAML_SIZE } from "../../../kit/yaml-text.ts";
 import type { ResourceProblem } from "../../contract.ts";
 import { inlineSecretProblems } from "../../key-problems.ts";
@@ -74,9 +74,8 @@ function textProblems(file: StackFile, lineBreak: RegExp): readonly ResourceProb
     return [problemAt(file, "", { code: "file-too-large", message, hint })];
   }
 
-  const text = decodeUtf8(content.bytes());
-  // UTF-16 without a byte order mark is valid UTF-8 with a NUL in every other place.
-  if (text === undefined || text.includes("\0"))
+  const text = decodePlainText(content.bytes());
+  if (text === undefined)
     return [
       problemAt(file, "", { code: "invalid-utf8", message: "the file is not UTF-8 text", hint: "Save it as UTF-8." }),
     ];

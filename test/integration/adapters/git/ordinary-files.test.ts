@@ -71,7 +71,7 @@ it("fleet files may use YAML anchors, merge keys, unquoted octal modes and yes/F
 
 it.each([
   ["roster/known_hosts", "# keys\ngarbage\n", /2 this line is not a host key/],
-  ["roster/known_hosts", "a\0b\0", /UTF-16/],
+  ["roster/known_hosts", "a\0b\0", /not UTF-8 text Save it as UTF-8/],
   ["parcels/p1/parcel.yml", "id: p1\n", /parcels\/p1\/parcel.yaml/],
   ["roster/nodes/a.yaml", "name: a\nclass:\u00a0b\naddress: c\n", /U\+00A0/],
 ])("the loader explains a common mistake in %s", (path, text, expected) => {
