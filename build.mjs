@@ -1,10 +1,7 @@
 // Bundles the command line and the demo of `npm start` into dist/, or into the folder named on the command line (tests
 // do that). `npm ci` runs it as `prepare`. With `--action` it makes action/ instead: all that a release puts on the branch of the
 // JavaScript action.
-import { spawnSync } from "node:child_process";
-import { createHash } from "node:crypto";
-import { chmod, copyFile, cp, mkdtemp, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { chmod, copyFile, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
@@ -52,41 +49,23 @@ const shared = {
     js: "import { createRequire as __createRequire } from 'node:module'; const require = __createRequire(import.meta.url); const __dirname = import.meta.dirname;",
   },
 };
-/** One file with every verb, as src/compiled-program.ts runs it; each verb loads what it needs. */
-const program = {
-  entryPoints: ["src/cli/program.ts"],
-  format: "cjs",
-  outExtension: { ".js": ".cjs" },
-  // What V8 kept of a script forgets who answers its import().
-  supported: { "dynamic-import": false },
-  banner: { js: "(function (exports, require, module, __filename, __dirname) {" },
-  footer: { js: "})" },
+/** `main.js` and `action.mjs` import the program from a file of its own, so that Node.js can cache its compiled code. */
+function buildCommandLine() {
+  const asModule = { outExtension: { ".js": ".mjs" } };
+  const launcher = { plugins: [...shared.plugins, programBeside] };
+  return Promise.all([
+    buildPart({ entryPoints: ["src/cli/program.ts"], ...asModule }),
+    buildPart({ entryPoints: ["src/main.ts"], ...launcher }),
+    // `workflows --write` can push action.mjs and program.mjs to a fleet's repository as its action.
+    buildPart({ entryPoints: ["src/action.ts"], ...launcher, ...asModule }),
+    buildPart({ entryPoints: ["test/support/embedded/demo.ts"] }),
+  ]);
+}
+const programBeside = {
+  name: "program beside the launcher",
+  setup: ({ onResolve }) =>
+    onResolve({ filter: /^\.\/cli\/program\.ts$/ }, () => ({ path: "./program.mjs", external: true })),
 };
-const compiled = insteadOf(/^\.\/cli\/program\.ts$/, "src/compiled-program.ts");
-/** `main.js` knows which program is beside it. */
-async function buildCommandLine() {
-  const parts = await Promise.all([program, { entryPoints: ["test/support/embedded/demo.ts"] }].map(buildPart));
-  await escapeNonAscii(join(outdir, "program.cjs"));
-  const digest = createHash("sha256")
-    .update(await readFile(join(outdir, "program.cjs")))
-    .digest("hex");
-  const define = { ...shared.define, __ROLLCALL_PROGRAM__: JSON.stringify(digest.slice(0, 16)) };
-  // `workflows --write` can push action.mjs and program.cjs to a fleet's repository as its action.
-  const launchers = [
-    { entryPoints: ["src/main.ts"] },
-    { entryPoints: ["src/action.ts"], outExtension: { ".js": ".mjs" } },
-  ];
-  const plugins = [...shared.plugins, compiled];
-  return [...parts, ...(await Promise.all(launchers.map((launcher) => buildPart({ ...launcher, plugins, define }))))];
-}
-/**
- * The launcher reads the program as Latin-1, which is faster. esbuild escapes other characters in strings, but not in
- * regular expressions or tagged templates.
- */
-async function escapeNonAscii(file) {
-  const escaped = (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`;
-  await writeFile(file, (await readFile(file, "utf8")).replace(/[\u0080-\uffff]/g, escaped));
-}
 /** In what is built `file` stands for the modules that `filter` finds. */
 function insteadOf(filter, file) {
   const setup = ({ onResolve }) => onResolve({ filter }, () => ({ path: join(root, file) }));
@@ -114,17 +93,7 @@ const built = action
 const inputs = built.flatMap(({ metafile }) => Object.keys(metafile.inputs));
 await writeFile(join(outdir, "licenses.txt"), await licenses(inputs));
 await copyFile(join(root, ".github/action/action.yml"), join(outdir, "action.yml"));
-if (!action) {
-  const main = join(outdir, "main.js");
-  await chmod(main, 0o755);
-  // A first plan fills the code cache. It runs on a copy of the example fleet, because in a checkout it would contact the remote.
-  const copy = await mkdtemp(join(tmpdir(), "rollcall-build-"));
-  await Promise.allSettled(
-    ["roster", "host-roles", "parcels"].map((name) => cp(join(root, name), join(copy, name), { recursive: true })),
-  );
-  spawnSync(process.execPath, [main, "plan"], { cwd: copy, stdio: "ignore" });
-  await rm(copy, { recursive: true });
-}
+if (!action) await chmod(join(outdir, "main.js"), 0o755);
 
 /** The files of a directory, by the paths that they get in a fleet. */
 async function textFiles(directory, inFleet = directory) {

@@ -1,37 +1,25 @@
 // Runs the built program one command after the other. Like a process of its own, each gets its environment and streams, and is done when
 // nothing is left to wait for. The modules are loaded only once, because loading and compiling them is most of what a command takes.
-import { readFileSync } from "node:fs";
-import { createRequire } from "node:module";
-import { dirname } from "node:path";
 import { Writable } from "node:stream";
-import { Script } from "node:vm";
 
 const [, , file] = process.argv;
-let program;
 const said = { stdout: "", stderr: "" };
 
-process.on("message", ({ words, env }) => {
+process.on("message", async ({ words, env }) => {
   process.channel.unref();
   for (const name of Object.keys(process.env)) delete process.env[name];
   Object.assign(process.env, env);
   process.exitCode = 0;
   for (const name of ["stdout", "stderr"])
     Object.defineProperty(process, name, { value: kept(name), configurable: true });
-  program ??= loadProgram();
-  void program.runProgram([process.execPath, file, ...words], "0.0.0");
+  const { runProgram } = await import(file);
+  await runProgram([process.execPath, file, ...words], "0.0.0");
 });
 process.on("beforeExit", (code) => {
   if (!process.connected) return;
   process.channel.ref();
   process.send({ code, ...said });
 });
-
-function loadProgram() {
-  const load = new Script(readFileSync(file, "latin1"), { filename: file }).runInThisContext();
-  const module = { exports: {} };
-  load(module.exports, createRequire(file), module, file, dirname(file));
-  return module.exports;
-}
 
 function kept(name) {
   said[name] = "";
