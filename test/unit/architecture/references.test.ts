@@ -15,6 +15,8 @@ const files: TextFile[] = [
   ...readdirSync(".").filter((name) => /\.(md|ts|mjs|json)$/.test(name)),
 ]
   .filter((path) => /\.(ts|mts|mjs|sh|md|ya?ml|json)$/.test(path) && !OTHERS.test(path))
+  // The text of a signed parcel cannot change.
+  .filter((path) => !existsSync(`${path}.sig`))
   .map((path) => ({ path, text: readFileSync(path, "utf8") }));
 
 const rows = readRows();

@@ -170,19 +170,22 @@ async function withTheirChanges(
 ): Promise<Pick<WorkflowChange, "after" | "isNewer">> {
   const stamp = readVersionStamp(mine);
   const oldSetup = setupIn(mine);
-  if (stamp === null || oldSetup === null || isTooOldToMerge(mine)) return { after: null, isNewer: true };
+  if (stamp === null || oldSetup === null) return { after: null, isNewer: true };
 
   const textOf = (from: WorkflowSetup, schedule: ScheduleInterval): string =>
     workflowTexts({ ...from, schedule, rehearses: true }).get(file) ?? "";
   // The user may have edited the schedule, so the digest decides which one was generated.
   const oldSchedule = workflowDigestOf(textOf(oldSetup, "6h")) === stamp.digest ? "6h" : HOURLY;
   const base = textOf(oldSetup, oldSchedule);
+  const isNewer = workflowDigestOf(base) !== stamp.digest;
+  if (isNewer && isTooOldToMerge(mine)) return { after: null, isNewer };
+
   const mergeWith = (schedule: ScheduleInterval): Promise<string | null> =>
     mergeYaml(history, stamp.line + base, mine, withVersionStamp(textOf(setup, schedule), version));
 
   // A new schedule that conflicts with the user's own gives way to it.
   const after = (await mergeWith(setup.schedule ?? HOURLY)) ?? (await mergeWith(oldSchedule));
-  return { after, isNewer: workflowDigestOf(base) !== stamp.digest };
+  return { after, isNewer };
 }
 
 /** git refuses changes of neighboring lines, so a second attempt puts each value on a line of its own, between the keys. */

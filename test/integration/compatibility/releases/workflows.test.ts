@@ -20,6 +20,14 @@ const pathsIn = (fleet: ClonedFleet): string[] =>
   readdirSync(`${fleet.directory}/${DIRECTORY}`).map((file) => `${DIRECTORY}/${file}`);
 const textsIn = (fleet: ClonedFleet): string[] => pathsIn(fleet).map((path) => fleet.read(path));
 
+/** The script that saved the fleets ran each release under the version 0.0.0, so the stamps get the real one. */
+function cloneFleet(version: ReleaseVersion): ClonedFleet {
+  const fleet = new ClonedFleet(RELEASE_COMMITS[version]);
+  for (const path of pathsIn(fleet)) fleet.edit(path, /(?<=^# Written by rollcall )\S+/, version);
+  fleet.git("add", "-A");
+  return fleet;
+}
+
 function addOwnStep(fleet: ClonedFleet): void {
   for (const path of pathsIn(fleet)) fleet.edit(path, /.*/s, withOwnStep(fleet.read(path)));
 }
@@ -35,7 +43,7 @@ function expectRefusalThatKeepsEdits(fleet: ClonedFleet): void {
 it.each(VERSIONS.filter((version) => isAtLeast(version, "0.9.0")))(
   "edited workflows of %s become today's, with the edits",
   (version) => {
-    const fleet = new ClonedFleet(RELEASE_COMMITS[version]);
+    const fleet = cloneFleet(version);
     expect(writeWorkflows(fleet).code).toBe(0);
     const fresh = textsIn(fleet);
     expect(fresh).toEqual(Array(4).fill(expect.stringContaining(ACTION)));
@@ -48,7 +56,7 @@ it.each(VERSIONS.filter((version) => isAtLeast(version, "0.9.0")))(
 );
 
 it.each(["0.2.0", "0.8.0"] as const)("the workflows of %s are replaced only if they are unedited", (version) => {
-  const fleet = new ClonedFleet(RELEASE_COMMITS[version]);
+  const fleet = cloneFleet(version);
   addOwnStep(fleet);
   expectRefusalThatKeepsEdits(fleet);
 
