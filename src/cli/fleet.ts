@@ -20,6 +20,7 @@ import { newRunId, systemClock } from "../adapters/system/system-clock.ts";
 import { readFleetIdFromFile } from "../desired/fleet-id.ts";
 import { ALLOWED_SIGNERS, FLEET_FILE } from "../desired/layout.ts";
 import { stateSigners } from "../desired/state-signers.ts";
+import { withFactsConverter } from "../engine/node/facts-converter.ts";
 import { redactSecretsDeep, withMaskedFailures } from "../engine/node/masked.ts";
 import { withConvertedCommits, withMigrationGuard } from "../features/migration/adapters/guards.ts";
 import { observedConverter } from "../features/migration/observed/observed-converter.ts";
@@ -71,6 +72,7 @@ export function createFleetContext(
   /** Opens the SSH transport for `work` and always closes it. Secrets are redacted from the result and from errors. */
   async function overNodes(work: Work<RunFactory>, more: ConnectionOverrides = {}): Promise<CommandResult> {
     const { sshTransport } = await import("../adapters/ssh/transport.ts");
+    const { convertNodeFacts } = await import("../features/migration/nodes/convert-node-facts.ts");
     const { createRunSecrets } = await import("../adapters/secrets/run-secrets.ts");
     const { postEvent } = await import("../adapters/system/webhook.ts");
     const { terminalProgress } = await import("../adapters/system/terminal-progress.ts");
@@ -80,7 +82,7 @@ export function createFleetContext(
     const fetcher = createDownloader();
 
     const way = { knownHostsFile: `${directory}/roster/known_hosts`, environment: originalEnvironment(), ...more };
-    const transport = withMaskedFailures(await sshTransport(way), secrets);
+    const transport = withFactsConverter(withMaskedFailures(await sshTransport(way), secrets), convertNodeFacts);
     const report: Report = (result) => {
       progress.end();
       print?.(answerWithoutSecrets(result, secrets));

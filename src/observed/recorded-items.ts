@@ -105,29 +105,10 @@ function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** Differences that an earlier release did not detect, or did not repair. */
-const NEWLY_DETECTED: ReadonlySet<unknown> = new Set([
-  "key-files",
-  "key-permissions",
-  "account-locked",
-  "invalid-key",
-  "no-key-file",
-  "source-not-loaded",
-  "part-failed",
-  "oneshot-stopped",
-  "init-script",
-  "ignore-rules",
-  "container-network",
-]);
-
 /**
- * Returns whether drift must wait for a commit or an explicit apply, even with `drift.heal`. Upgrading rollcall alone
- * must never change a node, and no older program may start on converted data unasked.
+ * Returns whether drift must wait for a commit or an explicit apply, even with `drift.heal`. No older program may start
+ * on converted data unasked.
  */
 export function needsExplicitApply(items: readonly RecordedItem[]): boolean {
-  return items.some(
-    ({ action_to_apply: { params } }) =>
-      params?.replaces_program === true ||
-      (Array.isArray(params?.reasons) && params.reasons.some((reason) => NEWLY_DETECTED.has(reason))),
-  );
+  return items.some(({ action_to_apply: { params } }) => params?.replaces_program === true);
 }

@@ -38,9 +38,7 @@ export interface NodeWork {
    */
   readonly manifests: ReadonlyMap<string, ApplicableUnit>;
   readonly only: ReadonlySet<string> | null;
-  /**
-   * The deleted roles whose resources are to be removed. Needed because 0.1.0 did not record `on_release` on the node.
-   */
+  /** The fleet's `migrated.remove_on_release`, for the converter of a node's facts. */
   readonly removeOnRelease?: readonly string[] | undefined;
   /**
    * Whether to visit the node even if it no longer has a selected role, in order to release that role's resources. By

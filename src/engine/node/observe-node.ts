@@ -4,7 +4,6 @@ import { type DriftReport, driftStats } from "../../model/node/drift-report.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOutcome, OutcomeCode } from "../../model/node/node-outcome.ts";
 import { mergeQueries, NO_QUERIES, type NodeQueries } from "../../model/node/node-query.ts";
-import { withOnRelease } from "../../model/node/owned-resource.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import { changesFromReleases, compareNode, type DriftEntry } from "../../plan/drift/drift.ts";
 import { withFormerParts } from "../../plan/drift/former-parts.ts";
@@ -21,6 +20,7 @@ import type { NodeFailure, Observation } from "../../ports/transport.ts";
 import { withKnownAnswer, withRepositoryAnswer } from "./ask-repository.ts";
 import { isWorkingOnData, observeAfterWork } from "./await-data-work.ts";
 import { dependentRestarts } from "./dependent-restarts.ts";
+import { convertFacts } from "./facts-converter.ts";
 import { withIgnoredCauses } from "./ignored-effects.ts";
 import { redactItemSecrets } from "./masked.ts";
 import type { NodeWork } from "./node-work.ts";
@@ -155,12 +155,9 @@ export function compareWithFacts(
   watched: ReadonlySet<string> = new Set(),
 ): ObservedNode {
   const { node, everyRole, manifests, only } = work;
-  const resolved = withOnRelease(
-    answered.owned,
-    (role) => manifests.get(role)?.onRelease ?? (work.removeOnRelease?.includes(role) ? "remove" : "keep"),
-  );
-  const owned = withAdditionsRemoved(resolved, work.roles, answered);
-  const facts = withShowableOutput(work, owned === answered.owned ? answered : { ...answered, owned });
+  const current = convertFacts(answered, work);
+  const owned = withAdditionsRemoved(current.owned, work.roles, current);
+  const facts = withShowableOutput(work, owned === current.owned ? current : { ...current, owned });
 
   const reading = classify(work, work.roles, facts.owned, facts);
   const scope = { host: node.name, roles: everyRole, manifests, only };

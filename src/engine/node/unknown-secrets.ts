@@ -113,7 +113,7 @@ async function isRemoved(
 
 /**
  * Detects a possible secret rotation in a resource without history, and returns the reason to withhold output. History
- * is missing if 0.1.0 applied the resource or if it never needed a change.
+ * is missing if no visit has recorded one, such as when the resource never needed a change.
  */
 function unrecordedChange({ work, facts, entries }: ComparedNode, histories: readonly SecretHistory[]): string | null {
   for (const { role, resource, finding } of entries) {
@@ -125,7 +125,7 @@ function unrecordedChange({ work, facts, entries }: ComparedNode, histories: rea
     const assignment = work.roles.find(({ name }) => name === role.name);
     const marker = work.markers?.find(({ unit }) => unit === assignment?.unit);
     const proved = marker?.machine_id === facts.identity.machineId ? marker.proved : null;
-    // 0.1.0 had no secrets in templates, so a commit that changes such a role usually adds the secret.
+    // A template without history usually gets its secret from the commit that changes its role.
     const wasApplied =
       resource.marked === undefined
         ? proved?.resources.some((resource) => resource.id === id)

@@ -19,19 +19,8 @@ export interface OwnedResource {
    * Whether to keep or remove the resource once it is undeclared. It is stored because the role may be deleted by then.
    */
   readonly on_release: OnRelease;
-  /**
-   * Set if 0.1.0 wrote this entry without `on_release`. It counts as `keep` until {@link withOnRelease} resolves it.
-   */
+  /** Set if the stored entry has no `on_release`. It counts as `keep`, unless a converter knows better. */
   readonly unresolved?: true;
-}
-
-/** Fills in `on_release` from the role for entries that 0.1.0 wrote. The next change on the node stores the result. */
-export function withOnRelease(owned: OwnedFact, onReleaseOf: (role: string) => OnRelease): OwnedFact {
-  if (!owned.resources.some(({ unresolved }) => unresolved)) return owned;
-  const resources = owned.resources.map(({ unresolved, ...entry }) =>
-    unresolved ? { ...entry, on_release: onReleaseOf(entry.role) } : entry,
-  );
-  return { ...owned, resources };
 }
 
 /**

@@ -110,6 +110,8 @@ export interface EngineObject {
   readonly kind: "volume" | "network";
   readonly name: string;
   readonly digest: string;
+  /** Another digest under which the node may have recorded the same settings. */
+  readonly alias?: string;
 }
 
 /** An external network. A setting that is not stated has the engine's default, and is not compared. */
@@ -219,7 +221,8 @@ export interface ServiceChange extends ServiceGrants {
   /** Set in a rollback of its role. It gets the image that it had with `releaseDigest`. */
   readonly isReturning?: true;
   readonly digest: string;
-  readonly firstDigest: string;
+  /** Another digest under which the node may have recorded `releaseDigest`. */
+  readonly alias?: string | undefined;
   readonly releaseDigest: string;
   readonly secrets: string;
   readonly base: DeployedService["base"];

@@ -24,6 +24,11 @@ export interface StackFacts {
   readonly shipped?: ReadonlyMap<string, ShippedList>;
   /** The networks that were asked for and exist, by name. */
   readonly networks?: ReadonlyMap<string, NetworkFact>;
+  /**
+   * Other digests that the node may have recorded, from a converter. A service's is under its release digest, and that
+   * of a volume or network under `KIND NAME DIGEST`.
+   */
+  readonly aliases?: ReadonlyMap<string, string>;
 }
 
 export interface NetworkFact {
@@ -54,8 +59,10 @@ export interface ProjectOrigin {
 }
 
 export interface ShippedList {
-  /** The digest of the listed paths, or null if version 0.4.0 deployed the stack, which kept no list. */
+  /** The digest of the listed paths, or null if the node has no list. */
   readonly digest: string | null;
+  /** Without a list, the paths that a converter has found to be the stack's. */
+  readonly inferred?: readonly string[];
   /**
    * Whether each listed file that exists has been edited on the node. It is empty if the list is up to date. Without a
    * list, it has all files that rollcall has written in the stack's directory.
@@ -151,10 +158,14 @@ export interface HiddenFile {
 
 /** What the containers of one service were created from. A job is recorded once it has succeeded. */
 export interface DeployedService {
-  /** The digest of its definition and its mounted files, without secret values. Version 0.4.0 left it out. */
-  readonly digest: string | null;
-  /** The digest that version 0.4.0 computes. */
-  readonly firstDigest: string;
+  /** Its line in the record. */
+  readonly line: string;
+  /** The digest of its definition and its mounted files, without secret values. */
+  readonly digest: string;
+  /** Set if a converter has inferred that digest, and the node has no record of its storage. */
+  readonly isInferred?: true;
+  /** Its declared scale, or null if that is unknown. */
+  readonly replicas: number | null;
   /** The digest that the rotation of an encrypted secret does not change, if it was recorded. */
   readonly releaseDigest?: string | undefined;
   /** A salted hash of its secret values, which must stay out of reports. */
@@ -209,12 +220,16 @@ export function parseStackRecord(lines: readonly string[]): StackRecord | null {
   if (version === undefined || role === undefined) return null;
 
   const services = valuesOf("service").map((line) => {
-    const [name = "", firstDigest = "", secrets = "", image = "", imageId = "", imageDigest = "-", ...later] =
+    const [name = "", scale = "", secrets = "", image = "", imageId = "", imageDigest = "-", ...later] =
       line.split(" ");
-    const [, digest = null, releaseDigest, baseDigest = "-", baseSecrets = "-", labels = "-"] = later;
+    const [, digest = "-", releaseDigest, baseDigest = "-", baseSecrets = "-", labels = "-"] = later;
     const routing = labels === "-" ? null : labels;
     const base = baseDigest === "-" ? null : { digest: baseDigest, secrets: baseSecrets };
-    return [name, { digest, firstDigest, releaseDigest, secrets, image, imageId, imageDigest, base, routing }] as const;
+    const replicas = /^\d{1,4}$/.test(scale) ? Number(scale) : null;
+    return [
+      name,
+      { line, digest, replicas, releaseDigest, secrets, image, imageId, imageDigest, base, routing },
+    ] as const;
   });
 
   const [directory = ""] = valuesOf("path");

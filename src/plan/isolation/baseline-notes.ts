@@ -11,7 +11,6 @@ import { type FaultyResource, withoutLostResources } from "./lost-resources.ts";
 //     change       identifies the change, which is the same for each attempt at it
 //     run, boot    the run that wrote the notes, and the node's boot at that time
 //     tolerated    a fault that the node had before the change
-//     lost         a fault that a failed attempt of version 0.5.0 has left; later versions note that in the marker
 //     orphaned     a fault that a killed attempt at another version has left, and that this visit repairs
 
 /** Notes that the change takes access away, which a later attempt can no longer see. */
@@ -44,7 +43,7 @@ export function planBaseline(found: readonly FaultyResource[], stored: Notes | n
   const { digest, earlier, runId, bootId, startedAt, unrelated = [] } = attempt;
   const change = changeNote(digest, earlier);
   const isRetry = earlier?.digest === digest && earlier.result !== "converged" && stored?.notes.includes(change);
-  const { faults, keptNotes } = withoutLostResources(found, attempt, isRetry && stored ? stored.notes : []);
+  const faults = withoutLostResources(found, attempt);
   const continued = isRetry && stored !== null && wasInterrupted(stored, attempt) ? stored : null;
   const tolerated = continued ? [...new Set([...faultsNotedAs("tolerated", continued), ...unrelated])] : faults;
   const orphaned = findOrphanedFaults(faults, stored, attempt);
@@ -58,7 +57,6 @@ export function planBaseline(found: readonly FaultyResource[], stored: Notes | n
       ...(attempt.revokes || (isRetry && stored?.notes.includes(REVOKES_ACCESS)) ? [REVOKES_ACCESS] : []),
       ...tolerated.map((fault) => `tolerated:${fault}`),
       ...orphaned.map((fault) => `orphaned:${fault}`),
-      ...keptNotes,
     ],
   };
 }

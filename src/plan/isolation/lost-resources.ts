@@ -5,8 +5,6 @@ import type { DriftEntry } from "../drift/drift.ts";
 // A visit is not blamed for drift that existed before it. A failed attempt therefore records the resources that it broke
 // in its marker. Otherwise a retry would ignore them as existing drift, and the rollout would continue to other nodes.
 
-const LOST = "lost";
-
 /** Returns the key of a resource in a marker's `lost`. Its id can be longer than a marker allows. */
 function resourceNoteKey({ role, resource }: DriftEntry): string {
   return sha256Hex(`${role.name} ${(resource.shown ?? resource).spec.id}`).slice(0, 12);
@@ -18,19 +16,13 @@ export interface FaultyResource {
   readonly faults: readonly string[];
 }
 
-/**
- * Leaves out the faults that an earlier attempt at this digest has caused. Version 0.5.0 noted them on the node instead,
- * so those of the retried attempt's `nodeNotes` count too, and are returned to be stored again.
- */
+/** Returns the faults, except those that an earlier attempt at this digest has caused. */
 export function withoutLostResources(
   found: readonly FaultyResource[],
   { earlier, digest }: { readonly earlier: Marker | undefined; readonly digest: string },
-  nodeNotes: readonly string[],
-): { readonly faults: readonly string[]; readonly keptNotes: readonly string[] } {
+): readonly string[] {
   const { lost = [] } = noteLostResources([], earlier, digest);
-  const keptNotes = nodeNotes.filter((note) => note.startsWith(`${LOST}:`));
-  const faults = found.flatMap((resource) => (lost.includes(resourceNoteKey(resource.entry)) ? [] : resource.faults));
-  return { faults: faults.filter((fault) => !keptNotes.includes(`${LOST}:${fault}`)), keptNotes };
+  return found.flatMap((resource) => (lost.includes(resourceNoteKey(resource.entry)) ? [] : resource.faults));
 }
 
 /** Returns whether a failed visit has broken a resource of a role. Only an `apply` repairs that, and a retry does not. */

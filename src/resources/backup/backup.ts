@@ -145,7 +145,7 @@ function problems({ spec }: Backup, siblings: readonly DeclaredResource[]): read
       ),
     ];
 
-  // Version 0.7.0 accepted these, so a merged role only gets a warning.
+  // A role that is already merged must still load, so it only gets a warning.
   const doubts = [...addressProblems(spec.repository), ...minuteProblems(spec)];
   return [
     ...doubts.map((problem): ResourceProblem => ({ ...problem, severity: "warning", isErrorIfNew: true })),

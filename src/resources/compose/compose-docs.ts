@@ -74,11 +74,6 @@ export const COMPOSE_DOCS: ResourceDocs = {
       means: "a Compose file changes, and the node has to find out whether a service does",
     },
     {
-      codes: ["ignore-rules"],
-      severity: "drift",
-      means: "the image was built from other files than Docker would send; a commit or `apply` builds it again",
-    },
-    {
       codes: ["same-tag"],
       severity: "drift",
       means: "another service pulls the same tag again, with `pull_policy: always`",
@@ -93,11 +88,6 @@ export const COMPOSE_DOCS: ResourceDocs = {
       codes: ["cut-off"],
       severity: "drift",
       means: "the service whose network or other namespace it shares has started again without it",
-    },
-    {
-      codes: ["container-network"],
-      severity: "drift",
-      means: "the service that is cut off has `network_mode: container:NAME`; a commit or `apply` joins it again",
     },
     {
       codes: ["restart-due"],

@@ -1,4 +1,3 @@
-import { CORRECTED_MODE_REASON } from "../paths/part-attributes.ts";
 import {
   ATTRIBUTE_REASONS,
   ATTRIBUTE_VERBS,
@@ -48,7 +47,6 @@ export const FILE_DOCS: ResourceDocs = {
     PATH_IS_DIRECTORY_REASON,
     { codes: ["unreadable"], severity: "error", means: "the content could not be read" },
     EXPOSED_SECRET_REASON,
-    CORRECTED_MODE_REASON,
     WRONG_KIND_REASON,
     SSHD_REASON,
     DUPLICATE_LOG_REASON,

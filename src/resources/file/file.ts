@@ -19,7 +19,7 @@ import type {
 import { joinWarnings, warningFinding } from "../not-in-force.ts";
 import { pathWrite } from "../path-write.ts";
 import { fileOperations } from "../paths/file-operations.ts";
-import { deferCorrectedMode, withPartAttributes } from "../paths/part-attributes.ts";
+import { withPartAttributes } from "../paths/part-attributes.ts";
 import type { OwnedPath } from "../paths/path-comparison.ts";
 import {
   attributeFinding,
@@ -123,10 +123,7 @@ export const file: ResourceType<FileSpec> = {
       resource.spec.path,
       facts,
       context,
-      omitPreservedParams(
-        deferCorrectedMode(compare(resource, facts, context), resource.spec, facts, context),
-        withPartAttributes(resource.spec, facts),
-      ),
+      omitPreservedParams(compare(resource, facts, context), withPartAttributes(resource.spec, facts)),
     ),
   actions: ({ spec, content }, finding, facts) =>
     singleAction(

@@ -2,7 +2,6 @@ import * as z from "zod";
 import { NO_QUERIES } from "../../model/node/node-query.ts";
 import type { HealthSpec } from "../health-check.ts";
 import { healthCommand } from "../health-check.ts";
-import { REDIRECT_REASON, redirectWarning } from "../procedure/verify.ts";
 import type { ResourceType } from "../resource-type.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 
@@ -13,7 +12,7 @@ export const health: ResourceType<HealthSpec> = {
   docs: {
     example: "health: [pg_isready -q]",
     verbs: [],
-    reasons: [{ codes: ["unhealthy"], severity: "drift", means: "The check fails on the node." }, REDIRECT_REASON],
+    reasons: [{ codes: ["unhealthy"], severity: "drift", means: "The check fails on the node." }],
   },
   // This type is generated from a role's `health` list, and cannot be declared under `resources`.
   schema: z.custom<HealthSpec>(() => false),
@@ -31,12 +30,11 @@ export const health: ResourceType<HealthSpec> = {
     const result = checks.get(spec.id);
     return result?.kind === "ran" ? { exit_status: result.exit } : null;
   },
-  compare({ spec }, { checks }, context) {
+  compare({ spec }, { checks }) {
     const result = checks.get(spec.id);
     if (result?.kind !== "ran") return unsatisfiableFinding("not-observed");
     if (result.exit === 0) return null;
-    const warning = redirectWarning(spec.check, result.exit, context);
-    return warning ?? { verb: "noop", severity: "drift", reasons: ["unhealthy"], params: { exit_status: result.exit } };
+    return { verb: "noop", severity: "drift", reasons: ["unhealthy"], params: { exit_status: result.exit } };
   },
   actions: () => [],
   scripts: { runs: (spec) => [{ step: "health", text: describeCheck(spec), as: "root" }] },

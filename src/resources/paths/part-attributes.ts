@@ -1,9 +1,7 @@
 import { cached } from "../../kit/cached.ts";
 import type { NodeFacts, PathFact } from "../../model/node/node-facts.ts";
 import type { OwnedFact } from "../../model/node/owned-resource.ts";
-import type { CompareContext, ResourceFinding, ResourceSpec } from "../contract.ts";
-import { warningFinding } from "../not-in-force.ts";
-import type { ReasonDoc } from "../resource-docs.ts";
+import type { ResourceSpec } from "../contract.ts";
 import { type FileAttribute, type PreservingSpec, preservedAttributes } from "./preserved-attributes.ts";
 
 /**
@@ -29,12 +27,6 @@ export interface PartAttributes {
 
 type Part = ResourceSpec & PreservingSpec & { readonly path: string };
 type Found = NonNullable<PathFact["found"]>;
-
-export const CORRECTED_MODE_REASON: ReasonDoc = {
-  codes: ["corrected-mode"],
-  severity: "warn",
-  means: "a stack's file is executable in git, or has variables, and gets its mode with the next change of its role",
-};
 
 export function partAttributesOf({ derived }: ResourceSpec): PartAttributes | null {
   return typeof derived === "object" && derived !== null && "unstated" in derived ? (derived as PartAttributes) : null;
@@ -93,22 +85,4 @@ function masked(mode: string, mask: number): string {
 
 function octal(bits: number): string {
   return bits.toString(8).padStart(4, "0");
-}
-
-/** Version 0.4.0 gave every file of a stack its declared mode. Such a file keeps that until its role changes. */
-export function deferCorrectedMode(
-  finding: ResourceFinding | null,
-  spec: Part,
-  facts: NodeFacts,
-  { isApplied }: CompareContext,
-): ResourceFinding | null {
-  const isCorrection =
-    finding?.verb === "chmod" &&
-    partAttributesOf(spec) !== null &&
-    facts.paths.get(spec.path)?.found?.mode === spec.mode;
-  if (!isCorrection || isApplied !== true || finding.reasons.includes("acl")) return finding;
-  return warningFinding(
-    "corrected-mode",
-    `${spec.mode} → ${finding.params.mode} with the role's next change; state it under the stack's modes to apply it now`,
-  );
 }

@@ -1,6 +1,5 @@
 import { NOT_OBSERVED } from "../paths/path-docs.ts";
 import type { ResourceDocs } from "../resource-docs.ts";
-import { REDIRECT_REASON } from "./verify.ts";
 
 export const PROCEDURE_DOCS: ResourceDocs = {
   example: "",
@@ -13,7 +12,6 @@ export const PROCEDURE_DOCS: ResourceDocs = {
       severity: "warn",
       means: "verify cannot fail, so apply runs once and is not verified",
     },
-    REDIRECT_REASON,
     NOT_OBSERVED,
   ],
 };

@@ -2,13 +2,13 @@ import * as z from "zod";
 import { type CheckFact, MAX_CHECK_OUTPUT_BYTES, type NodeFacts } from "../../model/node/node-facts.ts";
 import { NO_QUERIES } from "../../model/node/node-query.ts";
 import type { StepText } from "../../model/node/step.ts";
-import type { CompareContext, ObservedResourceState, ResourceFinding, ReviewableScript } from "../contract.ts";
+import type { ObservedResourceState, ResourceFinding, ReviewableScript } from "../contract.ts";
 import type { ResourceType } from "../resource-type.ts";
 import { scriptWrites } from "../script-writes.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import { PROCEDURE_DOCS } from "./procedure-docs.ts";
 import type { ProcedureSpec } from "./procedure-spec.ts";
-import { type BuiltinCheckResult, redirectWarning, verificationOf } from "./verify.ts";
+import { type BuiltinCheckResult, verificationOf } from "./verify.ts";
 
 export const procedure: ResourceType<ProcedureSpec> = {
   type: "procedure",
@@ -31,7 +31,7 @@ export const procedure: ResourceType<ProcedureSpec> = {
     return { ...NO_QUERIES, checks: [{ key: spec.id, step: stepOf(spec, verification.run) }] };
   },
   observe: ({ spec }, facts) => observe(spec, facts),
-  compare: ({ spec }, facts, context) => compare(spec, facts, context),
+  compare: ({ spec }, facts) => compare(spec, facts),
   actions: ({ spec }) => [
     {
       name: "apply",
@@ -78,7 +78,7 @@ function observe(spec: ProcedureSpec, facts: NodeFacts): ObservedResourceState |
   return reading.kind === "ran" ? { verify_exit: reading.exit, output: reading.output } : null;
 }
 
-function compare(spec: ProcedureSpec, facts: NodeFacts, context: CompareContext): ResourceFinding | null {
+function compare(spec: ProcedureSpec, facts: NodeFacts): ResourceFinding | null {
   const run = (reason: string, params: ResourceFinding["params"]): ResourceFinding => ({
     verb: "run",
     severity: spec.verify === null ? "warn" : "drift",
@@ -92,7 +92,7 @@ function compare(spec: ProcedureSpec, facts: NodeFacts, context: CompareContext)
   if ("holds" in reading) return reading.holds ? null : run("verify-fails", { found: reading.found });
   if (reading.kind === "payload-missing") return run("payload-missing", {});
   if (reading.exit === 0) return null;
-  return redirectWarning(spec.verify, reading.exit, context) ?? run("verify-fails", { verify_exit: reading.exit });
+  return run("verify-fails", { verify_exit: reading.exit });
 }
 
 function evidence(spec: ProcedureSpec, facts: NodeFacts): string {

@@ -3,9 +3,6 @@ import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { NO_QUERIES, type NodeQueries } from "../../model/node/node-query.ts";
 import { absolutePath, sha256, text } from "../../model/scalar.ts";
 import { quote } from "../../shell/text.ts";
-import type { CompareContext, ResourceFinding } from "../contract.ts";
-import { warningFinding } from "../not-in-force.ts";
-import type { ReasonDoc } from "../resource-docs.ts";
 
 /** The schema of a shell script that runs on a node. */
 export const shellScriptSchema = z
@@ -119,22 +116,3 @@ next=$(curl -fsS -o /dev/null -w '%{redirect_url}' --max-time 20 ${to}) || exit
 [ -z "$next" ] || curl -fsSL -o /dev/null --max-time 20 -- "$next" || { echo "after a redirect to $next"; exit ${REDIRECT_FAILS}; }
 else wget -q -O /dev/null --timeout=20 --tries=1 ${to}; fi`;
 }
-
-/**
- * Returns a warning instead of a failure if a check of an applied unit fails only behind a redirect, because releases
- * before 0.3.0 accepted that.
- */
-export function redirectWarning(
-  check: string | BuiltinCheck,
-  exit: number,
-  { isApplied }: Pick<CompareContext, "isApplied">,
-): ResourceFinding | null {
-  if (typeof check === "string" || !("http_ok" in check) || exit !== REDIRECT_FAILS || isApplied !== true) return null;
-  return warningFinding("redirect-fails", `${check.http_ok} redirects to a URL that fails; check that URL instead`);
-}
-
-export const REDIRECT_REASON: ReasonDoc = {
-  codes: ["redirect-fails"],
-  severity: "warn",
-  means: "`http_ok` of a unit that is already applied gets a redirect, whose target fails",
-};

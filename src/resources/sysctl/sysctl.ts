@@ -8,7 +8,7 @@ import { defineProbe } from "../../simulation/assumptions.ts";
 import type { CompareContext, DeclaredResource, ResourceFinding } from "../contract.ts";
 import { driftFinding } from "../drift-finding.ts";
 import { requiredWhenPresent } from "../key-problems.ts";
-import { joinWarnings, warningFinding } from "../not-in-force.ts";
+import { warningFinding } from "../not-in-force.ts";
 import { generatedFileWrite } from "../path-write.ts";
 import { pathExistsOnNode } from "../paths/path-comparison.ts";
 import {
@@ -102,8 +102,7 @@ export const sysctl: ResourceType<SysctlSpec> = {
       {
         codes: ["boot-order"],
         severity: "drift",
-        means:
-          "its file is loaded after a parameter which it resets or limits. A role that is already applied only gets a warning until it changes",
+        means: "its file is loaded after a parameter which it resets or limits",
       },
       { codes: ["overridden"], severity: "warn", means: "`/etc/sysctl.conf` has another value for it" },
       {
@@ -167,19 +166,15 @@ function compare(
   if (stored !== null || !isLive) return stored ?? driftFinding("write", ["live-value"]);
 
   const bootOrder = found.path === parameterFiles(spec)[0].path ? null : bootOrderFinding(spec, context);
-  return joinWarnings([bootOrder, conflictWarning(spec, facts)]);
+  return bootOrder ?? conflictWarning(spec, facts);
 }
 
-/** Reports a parameter whose file, written by an earlier release, is loaded too late. */
-function bootOrderFinding(spec: SysctlSpec, { everyResource = [], isApplied }: CompareContext): ResourceFinding | null {
+/** Reports a parameter whose file has its other name, under which it is loaded too late. */
+function bootOrderFinding(spec: SysctlSpec, { everyResource = [] }: CompareContext): ResourceFinding | null {
   const others = everyResource.flatMap((resource) =>
     resource.spec.type === spec.type ? (resource.spec as SysctlSpec) : [],
   );
-  const conflict = describeBootConflict(spec, others);
-  if (conflict === null) return null;
-  return isApplied === false
-    ? driftFinding("write", ["boot-order"])
-    : warningFinding("boot-order", `${conflict}; the next change of the role renames its file`);
+  return describeBootConflict(spec, others) === null ? null : driftFinding("write", ["boot-order"]);
 }
 
 function conflictWarning(spec: SysctlSpec, facts: NodeFacts): ResourceFinding | null {

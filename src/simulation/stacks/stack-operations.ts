@@ -58,11 +58,11 @@ export function simulateStackChange(
     putFile(node, stackRecordPath(name), `${[stackRecordHeader({ ...stack, role }), ...lines.values()].join("\n")}\n`);
 
   const note = (change: ServiceChange): void => {
-    const { name: service, firstDigest, secrets, image } = change;
+    const { name: service, replicas, secrets, image } = change;
     const { imageId = "", configuration = "" } = containersOf(node, name, service)[0] ?? {};
     lines.set(
       service,
-      `service ${service} ${firstDigest} ${secrets} ${image} ${imageId} ${imageId} ${configuration} ${recordedDigests(change)}`,
+      `service ${service} ${replicas} ${secrets} ${image} ${imageId} ${imageId} ${configuration} ${recordedDigests(change)}`,
     );
     if (!adopts) store();
   };

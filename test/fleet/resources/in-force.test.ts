@@ -173,7 +173,7 @@ printf 'Suite: one\\nDate: %s\\nComponents: main\\nSHA256:\\n %s %s %s\\n' "$(da
   });
 });
 
-it("http_ok follows a redirect, and only warns about one that fails on an applied role", async () => {
+it("http_ok follows a redirect, and fails the change and the audit if its target fails", async () => {
   await host.sh("mkdir -p /srv/www/app; systemd-run -q busybox httpd -f -p 127.0.0.1:8099 -h /srv/www");
   const file = { type: "file", path: "/srv/site", content: "1" };
   const keys = { health: [{ http_ok: "http://127.0.0.1:8099/app" }], rollout: { health_timeout: "1s" } };
@@ -181,7 +181,8 @@ it("http_ok follows a redirect, and only warns about one that fails on an applie
   await host.sh("echo ok >/srv/www/app/index.html");
   await host.applies([{ ...file, content: "2" }], keys);
   await host.sh("rm /srv/www/app/index.html");
-  await auditWarns("redirects to a URL that fails");
+  expect(await host.rollcall("audit")).toEqual({ code: 1, text: expect.stringContaining("unhealthy") });
+  await host.sh("echo ok >/srv/www/app/index.html");
 });
 
 it("audit warns when the service of a declared timer has failed", async () => {

@@ -34,7 +34,6 @@ esac`;
     keepsImage: false,
     grants: [],
     digest: "-",
-    firstDigest: "-",
     releaseDigest: "-",
     secrets: "-",
     replicas: 1,

@@ -8,16 +8,12 @@ const MIGRATION = "features/migration/";
 const PENDING = [
   "cli/migration.ts",
   "desired/",
-  "engine/node/node-work.ts",
-  "engine/node/unknown-secrets.ts",
-  "features/audit/findings/leftover-files.ts",
   "features/backups/node-repository.ts",
   "features/manual/codes/",
-  "model/node/owned-resource.ts",
-  "model/node/stack-facts.ts",
-  "plan/isolation/",
-  "resources/",
-  "shell/",
+  "resources/data/",
+  "resources/download/download.sh",
+  "resources/resource-type.ts",
+  "shell/backup/",
 ];
 
 const HISTORY = [

@@ -55,10 +55,6 @@ const NAMED: Record<string, FleetWith> = {
     stack(`services: { app: { ${APP}, env_file: vars } }`, {
       vars: names.map((name) => `${name}=${"x".repeat(1 << 17)}\n`).join(""),
     }),
-  "a service that only a tag in an anchor activates": (names) =>
-    stack(`${services(names, (name) => `${name}: { ${APP}, profiles: [debug] }`)}  app: { ${APP} }`, {
-      "compose.override.yaml": `x-on: &on { profiles: !reset [] }\n${services(names, (name) => `${name}: { <<: *on }`)}`,
-    }),
   "an agent on macOS": (names) =>
     fleet([], node("n1", { os: "macos", agents: names.map((name) => ({ name, launch: { command: "sleep 9" } })) })),
 };

@@ -1,7 +1,9 @@
 import type { DesiredState } from "../../../src/desired/desired-state.ts";
+import { withFactsConverter } from "../../../src/engine/node/facts-converter.ts";
 import { nodeWork } from "../../../src/engine/node/node-work.ts";
 import type { RunContext } from "../../../src/engine/node/run-context.ts";
 import { type CheckResult, checkNodes } from "../../../src/engine/run/check.ts";
+import { convertNodeFacts } from "../../../src/features/migration/nodes/convert-node-facts.ts";
 import type { Transport } from "../../../src/ports/transport.ts";
 import type { Fault } from "../../../src/simulation/adapters/faults.ts";
 import { type MemoryFleet, MemoryTransport } from "../../../src/simulation/adapters/memory-transport.ts";
@@ -40,7 +42,7 @@ export function runOver(verb: "check" | "apply", state: DesiredState, transport:
 export function runContext(transport: Transport): RunContext {
   return {
     runId: `run-${++runs}`,
-    transport,
+    transport: withFactsConverter(transport, convertNodeFacts),
     secrets: givenSecrets(),
     clock: { now: () => new Date(0) },
     progress: { event: () => {}, end: () => {} },

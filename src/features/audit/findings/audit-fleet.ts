@@ -54,6 +54,11 @@ import { findNodesBehind, type NodeBehind } from "../../../plan/upgrades/nodes-b
 import { withUpgradePaths } from "../../../plan/upgrades/recorded-paths.ts";
 import { NO_FILES } from "../../../ports/no-files.ts";
 import type { ObservedFiles } from "../../../ports/observed-store.ts";
+import {
+  findLeftoverFiles,
+  listLeftoverCandidates,
+  withLeftoverQueries,
+} from "../../migration/nodes/leftover-files.ts";
 import type { AuditSaveResult, AuditScope } from "./audit-scope.ts";
 import { observedUpdates, withUpdateQueries } from "./audit-updates.ts";
 import { activeRun, type BusyNode, findBusyNodes } from "./busy-nodes.ts";
@@ -62,7 +67,6 @@ import { delayAlerts } from "./delay-alerts.ts";
 import { withCauses } from "./finding-causes.ts";
 import { findFullDisks, withUsageQuery } from "./full-disks.ts";
 import { differingImages } from "./image-versions.ts";
-import { findLeftoverFiles, listLeftoverCandidates, withLeftoverQueries } from "./leftover-files.ts";
 import type { NodeWarning } from "./node-warnings.ts";
 import { publishAudit } from "./publish-audit.ts";
 import { type RecheckedDownNode, recheckDownNodes } from "./recheck-down-nodes.ts";

@@ -19,7 +19,7 @@ import { assignments } from "../project/normalize-service.ts";
 import type { Project } from "../project/service-inputs.ts";
 import { isRendered } from "../project/stack-files.ts";
 import type { StackBuild } from "../project/stack-model.ts";
-import { parseDockerIgnore, parseFormerDockerIgnore, selectEntries } from "./docker-ignore.ts";
+import { parseDockerIgnore, selectEntries } from "./docker-ignore.ts";
 import { imagesOfDockerfile } from "./dockerfile-images.ts";
 import { adviseOnRemoteContext } from "./remote-context.ts";
 
@@ -185,20 +185,15 @@ function readBuild(service: string, definition: ComposeMap, project: Project, sp
     };
 
   const platform = asText(definition.platform) || undefined;
-  const imageOf = (some: StackBuild["files"], empty: readonly string[]): string => {
-    const sums = some.map(({ name, content }) => [name, content.sha256, content.isExecutable === true]);
-    const inputs = { settings, platform, dockerfile: dockerfile.sha256, files: sums };
-    // Nodes have images under this hash, so a change of its form would rebuild and recreate them all.
-    const hash = sha256Hex(stableJson(empty.length === 0 ? inputs : { ...inputs, empty }));
-    return builtImageName(composeImageName(spec.name, service, definition), hash);
-  };
-  const image = imageOf(shipped, emptyDirectories);
+  const sums = shipped.map(({ name, content }) => [name, content.sha256, content.isExecutable === true]);
+  const inputs = { settings, platform, dockerfile: dockerfile.sha256, files: sums };
+  // Nodes have images under this hash, so a change of its form would rebuild and recreate them all.
+  const hash = sha256Hex(stableJson(emptyDirectories.length === 0 ? inputs : { ...inputs, empty: emptyDirectories }));
+  const image = builtImageName(composeImageName(spec.name, service, definition), hash);
 
-  const former = imageOf(filesAt(selectContext(context, project, parseFormerDockerIgnore(ignoreList)).paths), []);
   return {
     service,
     image,
-    formerImage: former === image ? null : former,
     dockerfile: contentText(dockerfile),
     files: shipped,
     emptyDirectories,

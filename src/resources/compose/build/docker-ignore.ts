@@ -35,15 +35,6 @@ export function parseDockerIgnore(text: string): (path: string) => boolean {
   };
 }
 
-/** Returns the test of version 0.6.0, which lacked both of Docker's oddities. Nodes have images that it selected. */
-export function parseFormerDockerIgnore(text: string): (path: string) => boolean {
-  const rules = rulesOf(text).map(({ isException, pattern }) => ({ isException, tokens: tokensOf(pattern) }));
-  return (path) => {
-    const endsName = (at: number): boolean => at === path.length || path[at] === "/";
-    return rules.findLast(({ tokens }) => endsOfMatches(tokens, path).some(endsName))?.isException === false;
-  };
-}
-
 /** Returns what Docker sends of a tree with these files. A directory that is not ignored is sent even if all of its files are. */
 export function selectEntries(
   names: readonly string[],

@@ -135,7 +135,7 @@ function formerStorage(
   );
 }
 
-/** Version 0.4.0 recorded no storage, and neither does a service that got `holds_data` after its last start. */
+/** A service has no recorded storage if it got `holds_data` after its last start, or if its record is inferred. */
 function inferStorage(
   service: ServiceModel,
   { record, containers }: StackOnNode,
@@ -145,8 +145,8 @@ function inferStorage(
   const container = containers.find((candidate) => candidate.service === service.name);
   if (deployed === undefined || container?.status === "created") return [];
 
-  const isFromFirstVersion = deployed.digest === null;
-  const declared = isFromFirstVersion || deployed.digest === service.digest ? service.storage : [];
+  const isInferred = deployed.isInferred === true;
+  const declared = isInferred || deployed.digest === service.digest ? service.storage : [];
   const isPath = ({ source }: MountFact): boolean => source.startsWith("/");
   // A path that nothing replaces may have been a file of settings.
   const isData = (mount: MountFact): boolean =>
@@ -155,7 +155,7 @@ function inferStorage(
 
   // Without an identity, an empty directory is taken for a missing disk only if the service has no data anywhere.
   const looksUnmounted =
-    isFromFirstVersion &&
+    isInferred &&
     (container === undefined || isStopped(container)) &&
     !mounts.some(({ source }) => storage.get(source)?.state === "filled");
 

@@ -16,7 +16,6 @@ import { reloadProblems } from "../proxy/reloads.ts";
 import { startFirstProblems } from "../proxy/start-first-problems.ts";
 import { ensuredNetworkProblems } from "../release/ensured-networks.ts";
 import { asText, type ComposeMap, composeList, composeMap, isTrue, REFUSED_IF_NEW } from "./compose-value.ts";
-import { firstReading } from "./first-reading.ts";
 import type { VariableLookup } from "./interpolate.ts";
 import { ProjectLoader } from "./load-project.ts";
 import { normalizeProjectName } from "./project-name.ts";
@@ -28,7 +27,7 @@ import {
   variableFilesOf,
   variablesNamedBy,
 } from "./service-inputs.ts";
-import { isAwaitedAsJob, modelOfService, replicasOf } from "./service-model.ts";
+import { modelOfService, replicasOf } from "./service-model.ts";
 import { endingServiceProblems, serviceProblems } from "./service-problems.ts";
 import { claimsOf } from "./stack-claims.ts";
 import { isInSource, type StackFiles } from "./stack-files.ts";
@@ -98,13 +97,7 @@ function readProject(spec: ComposeSpec, files: StackFiles, variables: ReadonlyMa
       }),
     );
 
-  const roots = names.map((file) => `${directory}/${file}`);
-  // Version 0.4.0 refused an included project's own variables, so no node has its reading of those.
-  const first =
-    loader.problems.some(isError) || loader.variableFiles.size > 0
-      ? project
-      : { ...project, value: firstReading(roots, files, lookUpIn(spec, variables)) };
-  const { services, objects, problems } = chooseReading(spec, project, first, loader);
+  const { services, objects, problems } = modelOfProject(spec, project, loader);
   const { storage, problems: unfitData } = readStackStorage(spec, services, project, lookUpIn(spec, variables));
   const closing = spec.rollback_data || storage.some(({ dump }) => dump) ? readClosing(services, project) : undefined;
   const unreturnable = closing ? rollbackDataProblems(spec, services, storage, closing) : [];
@@ -141,6 +134,7 @@ function readProject(spec: ComposeSpec, files: StackFiles, variables: ReadonlyMa
       variableFiles,
       services,
       objects,
+      origin: () => ({ value: project.value, files, variables, includesVariables: loader.variableFiles.size > 0 }),
       storage,
       ...(closing && { closing }),
       claims: services.map((service) => claimsOf(service, project, loader.relativeSources)),
@@ -167,44 +161,11 @@ function listOuterPaths(spec: ComposeSpec, { value, files }: Project, loader: Pr
 
 type Reading = Pick<StackModel, "services" | "objects" | "problems">;
 
-/**
- * Returns the model of a project. If only Compose's rules make it invalid, or give it other containers than `first`
- * has, a merged stack keeps its first reading and a new one is refused.
- */
-function chooseReading(spec: ComposeSpec, project: Project, first: Project, loader: ProjectLoader): Reading {
-  const exact = modelOfProject(spec, project, first, loader);
-  const shapeOf = ({ value }: Project): readonly string[] =>
-    activeServices(value, spec.profiles ?? []).map(
-      ([name, entry]) => `${name} ${replicasOf(entry)} ${isAwaitedAsJob(name, value)}`,
-    );
-  const now = shapeOf(project);
-
-  const before = shapeOf(first);
-  const shapes = [...now, ...before].filter((shape) => now.includes(shape) !== before.includes(shape));
-  const differing = [...new Set(shapes.map((shape) => shape.replace(/ .*/, "")))];
-  if (differing.length === 0 && !exact.problems.some(isError)) return exact;
-
-  const former = modelOfProject(spec, first, first, loader);
-  if (former.problems.some(isError)) return exact;
-
-  const problems = [
-    ...exact.problems,
-    ...differing.map((name) =>
-      loader.place(["services", name], {
-        code: "compose-unsupported",
-        message: `whether and how often ${name} runs depends on a rare rule of merging`,
-        hint: `Write profiles, scale and depends_on of ${name} in one place, without an empty value or a tag in an anchor.`,
-      }),
-    ),
-  ].map((problem) => (isError(problem) ? { ...problem, ...REFUSED_IF_NEW, about: problem.message } : problem));
-  return { ...former, problems };
-}
-
-function modelOfProject(spec: ComposeSpec, project: Project, first: Project, loader: ProjectLoader): Reading {
+function modelOfProject(spec: ComposeSpec, project: Project, loader: ProjectLoader): Reading {
   const { value } = project;
   const active = activeServices(value, spec.profiles ?? []);
   const { builds, problems: unbuilt } = readBuilds(spec, active, project, loader);
-  const services = active.map(([name, definition]) => modelOfService(name, definition, project, first, spec, builds));
+  const services = active.map(([name, definition]) => modelOfService(name, definition, project, spec, builds));
   const found = services.flatMap((model) =>
     serviceProblems(model, composeMap(composeMap(value.services)[model.name]), project).map(([keys, problem]) =>
       loader.place(["services", model.name, ...keys], problem),
@@ -228,7 +189,7 @@ function modelOfProject(spec: ComposeSpec, project: Project, first: Project, loa
         ...unlistedDatabaseProblems(services),
         ...startFirstProblems(spec, services, value, loader),
       ];
-  return { services, objects: objectsOf(active, project, first), problems };
+  return { services, objects: objectsOf(active, project), problems };
 }
 
 function isError({ severity }: ResourceProblem): boolean {
@@ -249,7 +210,7 @@ function ambiguousOverrideProblems(names: readonly string[]): readonly ResourceP
   return [{ ...resourceError("compose-invalid", "source", message, hint), ...REFUSED_IF_NEW }];
 }
 
-function lookUpIn({ name }: ComposeSpec, variables: ReadonlyMap<string, string>): VariableLookup {
+export function lookUpIn({ name }: Pick<ComposeSpec, "name">, variables: ReadonlyMap<string, string>): VariableLookup {
   return (key) => (key === "COMPOSE_PROJECT_NAME" ? name : variables.get(key));
 }
 
@@ -278,18 +239,21 @@ function activeServices(project: ComposeMap, profiles: readonly string[]): Servi
   });
 }
 
-/** Returns the volumes and networks that Compose creates for these services. Nodes have digests of the first reading. */
-function objectsOf(services: Services, project: Project, first: Project): readonly EngineObject[] {
+/** Returns the volumes and networks that Compose creates for these services. */
+function objectsOf(services: Services, project: Project): readonly EngineObject[] {
   return (["volume", "network"] as const).flatMap((kind) => {
     const keys = new Set(services.flatMap(([, service]) => usedObjects(service)[`${kind}s`]));
     return [...keys].flatMap((key) => {
-      const definitionIn = ({ value }: Project): ComposeMap => composeMap(composeMap(value[`${kind}s`])[key]);
-      const { name: _name, labels: _labels, external: _external, ...settings } = definitionIn(first);
-      const { external } = definitionIn(project);
-      const digest = sha256Hex(stableJson(settings)).slice(0, 16);
-      return isTrue(external) ? [] : { kind, name: engineName(project, `${kind}s`, key), digest };
+      const definition = composeMap(composeMap(project.value[`${kind}s`])[key]);
+      const name = engineName(project, `${kind}s`, key);
+      return isTrue(definition.external) ? [] : { kind, name, digest: digestOfObject(definition) };
     });
   });
+}
+
+/** Returns the digest of the settings of a volume or network that an engine cannot change. */
+export function digestOfObject({ name: _name, labels: _labels, external: _external, ...settings }: ComposeMap): string {
+  return sha256Hex(stableJson(settings)).slice(0, 16);
 }
 
 function externalNetworksOf(services: Services, project: Project): readonly string[] {

@@ -104,17 +104,6 @@ export interface ServiceInputs {
   readonly paths: readonly string[];
 }
 
-export function inputsOf(service: ComposeMap, project: Project): ServiceInputs {
-  const { settings, paths } = firstInputsOf(service, project);
-  const exported = variableFilesOf(service).flatMap(({ path }) =>
-    Array.from(
-      textOf(project.files, path).matchAll(/^[ \t]*export[ \t]+(\w+)\s*$/gm),
-      ([, name = ""]) => project.variables.get(name) ?? null,
-    ),
-  );
-  return { settings: { ...settings, targets: Object.keys(composeMap(service.volumes)), exported }, paths };
-}
-
 /** Keeps only the files that Compose reads when it creates a container. */
 export function withoutMountedFiles({ settings, paths }: ServiceInputs, service: ComposeMap): ServiceInputs {
   const kept = paths.filter((path) => variableFilesOf(service).some((file) => file.path === path));
@@ -126,8 +115,7 @@ function textOf(files: StackFiles, path: string): string {
   return new TextDecoder().decode(files.get(path)?.content.bytes() ?? new Uint8Array());
 }
 
-/** Returns the inputs that version 0.4.0 knew, which lack the order of mounts and `export NAME` in an `env_file`. */
-export function firstInputsOf(service: ComposeMap, project: Project): ServiceInputs {
+export function inputsOf(service: ComposeMap, project: Project): ServiceInputs {
   const { directory, files, variables } = project;
   const { profiles: _profiles, ...definition } = service;
   const objects = objectsUsedBy(service, project);
@@ -141,6 +129,13 @@ export function firstInputsOf(service: ComposeMap, project: Project): ServiceInp
   const named = variablesNamedBy(service, project);
   const used = [...variables].filter(([name]) => named.has(name) || isRead(`${directory}/.env`));
 
+  const exported = variableFiles.flatMap((path) =>
+    Array.from(
+      textOf(files, path).matchAll(/^[ \t]*export[ \t]+(\w+)\s*$/gm),
+      ([, name = ""]) => variables.get(name) ?? null,
+    ),
+  );
+
   const paths = [...files.keys()].filter(isRead);
   const hashes = paths.map((path) => [path, files.get(path)?.content.sha256]);
   return {
@@ -150,6 +145,8 @@ export function firstInputsOf(service: ComposeMap, project: Project): ServiceInp
       objects: Object.fromEntries(objects),
       variables: Object.fromEntries(used),
       files: Object.fromEntries(hashes),
+      targets: Object.keys(composeMap(service.volumes)),
+      exported,
     },
     paths,
   };

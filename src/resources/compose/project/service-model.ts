@@ -11,14 +11,7 @@ import { asText, type ComposeMap, composeList, composeMap, isTrue } from "./comp
 import { grantsOf, privilegesOf, publishedPorts } from "./container-privileges.ts";
 import { readPasswords } from "./database-passwords.ts";
 import { hasHealthCheck, healthVerdictMs } from "./health-verdict.ts";
-import {
-  firstInputsOf,
-  inputsOf,
-  mountsOf,
-  type Project,
-  type ServiceInputs,
-  withoutMountedFiles,
-} from "./service-inputs.ts";
+import { inputsOf, mountsOf, type Project, type ServiceInputs, withoutMountedFiles } from "./service-inputs.ts";
 import { isRendered } from "./stack-files.ts";
 import type { ServiceDigest, ServiceModel, StackBuild } from "./stack-model.ts";
 
@@ -27,21 +20,14 @@ export function replicasOf({ scale, deploy }: ComposeMap): number {
   return Number.isInteger(count) ? Math.min(count, 1000) : 1;
 }
 
-/**
- * Returns the definition without its scale, and with each way of writing this one. Compose's hash leaves the scale out,
- * but not whether there is a `deploy`.
- */
-function withScale({ scale: _scale, ...service }: ComposeMap, count: number | null): readonly ComposeMap[] {
+/** Returns the definition without its scale. Compose's hash leaves that out, but not whether there is a `deploy`. */
+export function withoutScale({ scale: _scale, ...service }: ComposeMap): ComposeMap {
   const { replicas: _replicas, ...deploy } = composeMap(service.deploy);
-  const bare = service.deploy === undefined ? service : { ...service, deploy };
-  if (count === null) return [bare];
-  const replicated =
-    service.deploy === undefined ? [] : [{ ...service, deploy: { ...deploy, replicas: String(count) } }];
-  return [...(count === 1 ? [bare] : []), { ...bare, scale: String(count) }, ...replicated];
+  return service.deploy === undefined ? service : { ...service, deploy };
 }
 
 /** Returns the digest of a service's inputs, and the secrets in them and in the templates that it reads. */
-function digestOf({ settings, paths }: ServiceInputs, { files }: Project, spec: ComposeSpec): ServiceDigest {
+export function digestOf({ settings, paths }: ServiceInputs, { files }: Project, spec: ComposeSpec): ServiceDigest {
   const inputs = stableJson(settings);
   const templates = paths.filter((path) => isRendered(path, files, spec));
   const texts = templates.map((path) => new TextDecoder().decode(files.get(path)?.content.bytes() ?? new Uint8Array()));
@@ -66,7 +52,6 @@ export function modelOfService(
   name: string,
   service: ComposeMap,
   project: Project,
-  first: Project,
   spec: ComposeSpec,
   builds: ReadonlyMap<string, StackBuild>,
 ): ServiceModel {
@@ -85,10 +70,7 @@ export function modelOfService(
   ];
 
   const { pull_policy: policy } = service;
-  const inputs = inputsOf({ ...(withScale(service, null)[0] ?? service), ...(build && { image }) }, project);
-  const firstService = composeMap(composeMap(first.value.services)[name]);
-  const firstDigestOf = (definition: ComposeMap): ServiceDigest =>
-    digestOf(firstInputsOf({ ...definition, ...(build && { image }) }, first), first, spec);
+  const inputs = inputsOf({ ...withoutScale(service), ...(build && { image }) }, project);
 
   return {
     name,
@@ -109,8 +91,6 @@ export function modelOfService(
     releaseDigest: digestWithoutRevisions(inputs, project, spec),
     base: canReload(spec, name) ? digestOf(withoutMountedFiles(inputs, service), project, spec) : null,
     routing: routingOf(service),
-    first: firstDigestOf(firstService),
-    firstDigestsAt: (replicas) => withScale(firstService, replicas).map((entry) => firstDigestOf(entry).digest),
     dependsOn: [...awaited.flatMap(([other, { required = "true" }]) => (isTrue(required) ? other : [])), ...sharesWith],
     sharesWith,
     joins,
@@ -136,7 +116,7 @@ function routingOf({ labels }: ComposeMap): string | null {
   return own.length === 0 ? null : sha256Hex(stableJson(Object.fromEntries(own))).slice(0, 16);
 }
 
-export function isAwaitedAsJob(name: string, project: ComposeMap): boolean {
+function isAwaitedAsJob(name: string, project: ComposeMap): boolean {
   return Object.values(composeMap(project.services)).some(
     (other) =>
       composeMap(composeMap(composeMap(other).depends_on)[name]).condition === "service_completed_successfully",

@@ -3,6 +3,8 @@ import type { DatabaseLogin, EngineObject } from "../../../model/node/stack-chan
 import type { PublishedPort } from "../../../model/node/stack-facts.ts";
 import type { ResourceProblem } from "../../contract.ts";
 import type { DeclaredStorage } from "../../data/data-set.ts";
+import type { ComposeMap } from "./compose-value.ts";
+import type { StackFiles } from "./stack-files.ts";
 
 /** What the controller reads from a stack's Compose files. */
 export interface StackModel {
@@ -29,6 +31,8 @@ export interface StackModel {
   /** The services of the active profiles, in the order in which they are written. */
   readonly services: readonly ServiceModel[];
   readonly objects: readonly EngineObject[];
+  /** Returns what the model was read from. It is a function, so that nothing copies or searches those files. */
+  readonly origin?: () => StackOrigin;
   readonly storage: readonly StackStorage[];
   /** Set if it has `rollback_data` or a dump, with which a release may start closed. */
   readonly closing?: StackClosing;
@@ -72,10 +76,6 @@ export interface ServiceModel extends ServiceDigest {
   readonly isDatabase: boolean;
   /** Empty unless its image reads passwords only into empty storage. */
   readonly passwords: readonly DatabasePassword[];
-  /** What version 0.4.0 computed. It is compared with the record of a container that this version has not created. */
-  readonly first: ServiceDigest;
-  /** Returns what that version computed if the definition had this scale, in each way of writing it. */
-  readonly firstDigestsAt: (replicas: number) => readonly string[];
   /** A digest that the rotation of a secret does not change. A rollback finds the earlier image by it. */
   readonly releaseDigest: string;
   /** For a service under `reload_with`, the digest of all that a reload cannot change: everything but its mounted files. */
@@ -115,8 +115,6 @@ export interface DatabasePassword {
 export interface StackBuild extends ImageBuild {
   /** Its tag, which ends in a hash of all that goes into it. */
   readonly image: string;
-  /** The tag that version 0.6.0 gave it, if that version read its `.dockerignore` differently. */
-  readonly formerImage: string | null;
   /** Its directory on the node, and the text of its `.dockerignore`. */
   readonly context: { readonly path: string; readonly ignoreList: string };
   /** The paths on the node of the files that go into it. */
@@ -214,4 +212,14 @@ export function dependenciesOf(roots: readonly string[], services: readonly Serv
     for (const dependency of service?.dependsOn ?? []) names.add(dependency);
   }
   return names;
+}
+
+export interface StackOrigin {
+  /** The merged Compose files. */
+  readonly value: ComposeMap;
+  readonly files: StackFiles;
+  /** The content of `.env`. */
+  readonly variables: ReadonlyMap<string, string>;
+  /** Whether an included project has variables of its own. */
+  readonly includesVariables: boolean;
 }

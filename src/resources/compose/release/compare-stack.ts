@@ -177,7 +177,7 @@ function changeFinding(
   const planned = planContainers(resource, stack, facts, restarts, reread, context.changing).map((container) =>
     withDockerfile(spec, withReloadCommands(spec, container)),
   );
-  const awaitsFiles = replacesSources && hasFirstDigestOnly(spec, stack, planned);
+  const awaitsFiles = replacesSources && hasInferredDigest(spec, stack, planned);
   const isUnverified = awaitsFiles || (replacesSources && stack.record?.reread === null);
 
   const decided = decideAboutData(resource, planned, facts, context);
@@ -191,14 +191,13 @@ function changeFinding(
 
   const reasonWithoutContainers = isPending ? "restart-due" : "unverified";
   const reasons = containers.length === 0 ? [reasonWithoutContainers] : containers.flatMap(reasonsOf);
-  const allReasons = [...reasons, ...formerBuildReasons(spec, stack), ...namedOwnerReasons(spec, containers)];
 
   const because = [...new Set([...restarts.values()].flatMap((restart) => restart.because))];
   const followers = networkFollowers(spec, containers, surroundingsOf(facts, context).resources);
   const missingSecrets = secretRefsOfStack(spec).filter((reference) => resource.secrets?.valueOf(reference) === null);
   const needsRepair = reasons.includes("secret-rotated") && planRepairsInPlace(spec, stack).length > 0;
 
-  return driftFinding(existsOnNode(stack) ? "start" : "install", [...new Set(allReasons)], {
+  return driftFinding(existsOnNode(stack) ? "start" : "install", [...new Set(reasons)], {
     service: spec.name,
     ...containerParams(spec, containers, facts),
     ...params,
@@ -302,23 +301,6 @@ function decideClosedRelease(
   return { containers, params: withDataWarnings({ closed: true }, [warning]) };
 }
 
-/** This reason keeps an automatic repair from rebuilding an image only because rollcall was upgraded. */
-function formerBuildReasons(spec: ComposeSpec, { record }: StackOnNode): readonly string[] {
-  const isFormer = modelOf(spec).services.some(
-    ({ name, build }) => build?.formerImage != null && record?.services.get(name)?.image === build.formerImage,
-  );
-  return isFormer ? ["ignore-rules"] : [];
-}
-
-/** Version 0.7.0 did not notice these containers, so this reason keeps an upgrade of rollcall from recreating them. */
-function namedOwnerReasons(spec: ComposeSpec, planned: readonly PlannedContainer[]): readonly string[] {
-  const cutOff = planned.filter(({ reason }) => reason === "cut-off").map(({ service }) => service);
-  const isAffected = modelOf(spec).services.some(
-    ({ name, networkOwner }) => networkOwner !== null && cutOff.includes(name),
-  );
-  return isAffected ? ["container-network"] : [];
-}
-
 /** Adds the Dockerfile to the plan of the service that builds a new image. */
 function withDockerfile(spec: ComposeSpec, planned: PlannedContainer): PlannedContainer {
   const build = modelOf(spec).services.find(({ name }) => name === planned.service)?.build;
@@ -405,11 +387,11 @@ function reasonsOf({ service, reason }: PlannedContainer): readonly string[] {
   ];
 }
 
-/** Returns whether a service that seems to stay was recorded by version 0.4.0, whose digest misses some edits. */
-function hasFirstDigestOnly(spec: ComposeSpec, { record }: StackOnNode, planned: readonly PlannedContainer[]): boolean {
+/** Returns whether a service that seems to stay has an inferred digest, which misses some edits. */
+function hasInferredDigest(spec: ComposeSpec, { record }: StackOnNode, planned: readonly PlannedContainer[]): boolean {
   const created = planned.filter(isCreating).map(({ service }) => service);
   return modelOf(spec).services.some(
-    ({ name }) => record?.services.get(name)?.digest === null && !created.includes(name),
+    ({ name }) => record?.services.get(name)?.isInferred === true && !created.includes(name),
   );
 }
 

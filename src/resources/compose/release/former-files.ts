@@ -30,11 +30,11 @@ export function isListDue(spec: ComposeSpec, facts: NodeFacts, { isApplied }: Co
 }
 
 /** Returns the files that have left a stack's source and are still in its directory. One that a service mounts by name stays. */
-export function formerFiles({ spec, role }: DeclaredResource<ComposeSpec>, facts: NodeFacts): readonly FormerPart[] {
+export function formerFiles({ spec }: DeclaredResource<ComposeSpec>, facts: NodeFacts): readonly FormerPart[] {
   const list = facts.stacks?.shipped?.get(spec.name);
   if (list === undefined || spec.state !== "present") return [];
   const used = usedPaths(spec);
-  const wasShipped = list.digest === null ? createdParts(spec, role, facts) : null;
+  const wasShipped = list.digest === null ? (list.inferred ?? []) : null;
   return [...list.edited]
     .filter(([path]) => isWithin(path, spec.directory) && !used.has(path) && (wasShipped?.includes(path) ?? true))
     .map(([path, isEdited]) => ({ path, isEdited }));
@@ -45,17 +45,4 @@ export function usedPaths(spec: ComposeSpec): ReadonlySet<string> {
   const { shipped, services, variableFiles } = modelOf(spec);
   const mounted = services.flatMap(({ mounts }) => mounts.map(({ source }) => source));
   return new Set([...shipped, ...variableFiles, ...mounted]);
-}
-
-/**
- * Version 0.4.0 kept no list. The node lists what it created in the order of its role, so the stack's files are those
- * from one that is still in its source up to its `.env`.
- */
-function createdParts(spec: ComposeSpec, role: string, { owned }: NodeFacts): readonly string[] {
-  const paths = owned.resources
-    .filter((resource) => resource.role === role)
-    .map((resource) => resource.removal?.path ?? "");
-  const first = paths.findIndex((path) => modelOf(spec).shipped.includes(path));
-  const last = paths.indexOf(`${spec.directory}/.env`);
-  return first < 0 || last < 0 ? [] : paths.slice(first, last);
 }

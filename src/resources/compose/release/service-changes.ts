@@ -113,9 +113,7 @@ function ownChange(
   const own = containers.filter((container) => container.service === service.name);
   const deployed = record?.services.get(service.name);
 
-  // A record of version 0.4.0 has only the first form of the digest.
-  const comparable = deployed?.digest === null ? service.first : service;
-  const declared = declaredChange(service, deployed, hashOf(comparable), own);
+  const declared = declaredChange(service, deployed, hashOf(service), own);
 
   const needed =
     (reread.includes(service.name) ? REREAD : null) ??
@@ -201,11 +199,8 @@ function declaredChange(
   const action = own.length === 0 ? "create" : "recreate";
   if (deployed === undefined) return { action, reason: "new-service" };
 
-  const isFirstSame = (): boolean =>
-    deployed.firstDigest === service.first.digest ||
-    (own.length !== service.replicas && service.firstDigestsAt(own.length).includes(deployed.firstDigest));
-  const isSame = deployed.digest === null ? isFirstSame() : deployed.digest === service.digest;
-  if (!isSame) return { action, reason: deployed.image === service.image ? "definition" : "image" };
+  if (deployed.digest !== service.digest)
+    return { action, reason: deployed.image === service.image ? "definition" : "image" };
   return isRotated(secrets, deployed.secrets) ? { action, reason: "secret-rotated" } : null;
 }
 
@@ -230,15 +225,15 @@ function isReloadEnough(
   return deployed.base?.digest === base.digest && !isRotated(hashOf(base), deployed.base.secrets);
 }
 
-/** Of the two digests, only that of version 0.4.0 covers the scale, and so tells a declared one from a lost container. */
+/** The recorded scale tells a newly declared one from a lost container. */
 function rescale(
-  { first, replicas, isJob }: ServiceModel,
+  { replicas, isJob }: ServiceModel,
   deployed: DeployedService | undefined,
   own: readonly ContainerFact[],
   isRestartDue: boolean,
 ): Change | null {
   const hasOtherCount = own.length > 0 && own.length !== replicas;
-  const isNewlyDeclared = deployed?.firstDigest !== first.digest;
+  const isNewlyDeclared = deployed?.replicas !== replicas;
   if (isJob || !hasOtherCount || !isNewlyDeclared) return null;
 
   return isRestartDue

@@ -166,7 +166,8 @@ function planPreparations(
   const notesHashes = onNode.record !== null && (readsFiles || closed || removes);
   if (notesHashes) add("read", noteHashes({ stack: spec.name, sources: modelOf(spec).sources }), true);
 
-  if (readsFiles) add("validate", validation(resource, created), !awaits_engine && !modelOf(spec).readsAbsolutePaths);
+  if (readsFiles)
+    add("validate", validation(resource, created, facts), !awaits_engine && !modelOf(spec).readsAbsolutePaths);
 
   const pulled = created.filter((service) => runningImageId(service, onNode) === undefined);
   if (pulled.length > 0) add("pull", pullImages({ stack: spec.name, images: imagesOf(resource, pulled) }));
@@ -210,10 +211,14 @@ function planSwitchCheck(
   return switchCheck(spec, checked, switched, reloads);
 }
 
-function validation({ spec, files = [] }: Stack, created: readonly Planned[]): NodeOperation {
+function validation({ spec, files = [] }: Stack, created: readonly Planned[], { stacks }: NodeFacts): NodeOperation {
   const texts = files.map(({ name, content }) => ({ name, text: new TextDecoder().decode(content.bytes()) }));
   const services = created.map(({ service: { name, grants } }) => ({ name, grants }));
-  return validateStack({ stack: placeOf(spec), texts, objects: modelOf(spec).objects, services });
+  const objects = modelOf(spec).objects.map((object) => {
+    const alias = stacks?.aliases?.get(`${object.kind} ${object.name} ${object.digest}`);
+    return alias === undefined ? object : { ...object, alias };
+  });
+  return validateStack({ stack: placeOf(spec), texts, objects, services });
 }
 
 function imagesOf(resource: Stack, created: readonly Planned[]): ImagePull["images"] {
@@ -366,7 +371,7 @@ function actionOnNode({ action }: PlannedContainer): ServiceChange["action"] {
 }
 
 function serviceChange({ service, change }: Planned, resource: Stack, facts: NodeFacts): ServiceChange {
-  const { name, isJob, image, digest, first, base, replicas, mounts, grants } = service;
+  const { name, isJob, image, digest, base, replicas, mounts, grants } = service;
   const action = actionOnNode(change);
   const reload = reloadOf(resource.spec, service);
   const needed = dependenciesOf([name], modelOf(resource.spec).services);
@@ -396,7 +401,7 @@ function serviceChange({ service, change }: Planned, resource: Stack, facts: Nod
     ...(change.action === "run" && { isRun: true }),
     grants,
     digest,
-    firstDigest: first.digest,
+    alias: facts.stacks?.aliases?.get(service.releaseDigest),
     releaseDigest: service.releaseDigest,
     secrets: secretsHash(resource, service, facts),
     base: base && { digest: base.digest, secrets: secretsHash(resource, base, facts) },

@@ -22,7 +22,7 @@ rc_st_commit() {
 
 # Records what the service's containers were just created from.
 rc_st_note() {
-  local service="$1" first_digest="$2" secrets="$3" image="$4" digests="$5" found image_id configuration served
+  local service="$1" replicas="$2" secrets="$3" image="$4" digests="$5" found image_id configuration served
   found=$(rc_st_containers "$service" | rc_st_containers_awk '{ print image, configuration; exit }')
   [ -n "$found" ] || rc_fail container-failed "$service has no container" || return
   image_id=${found% *}
@@ -30,7 +30,7 @@ rc_st_note() {
   served=$(rc_ct image inspect -f '{{range .RepoDigests}}{{println .}}{{end}}' "$image_id" |
     sed -n 's/.*@//p' | sort -u | paste -sd, -)
   rc_st_note_earlier "$service" "$image_id" || return
-  rc_st_set_line "$service" "service $service $first_digest $secrets $image $image_id ${served:--} $configuration $digests"
+  rc_st_set_line "$service" "service $service $replicas $secrets $image $image_id ${served:--} $configuration $digests"
 }
 
 # Keeps the service's line before it is replaced. The lines name its current and its previous image. Those of removed
@@ -48,14 +48,14 @@ rc_st_note_earlier() {
 }
 
 # Points the tag at the image that the service had with this definition. A service whose definition stays only follows
-# the others of its tag. Lines of version 0.4.0 have only the first digest.
+# the others of its tag. A line without a release digest is found by the alias.
 rc_st_return_image() {
-  local service="$1" first_digest="$2" release_digest="$3" image="$4" earlier="$rc_st_record.earlier"
+  local service="$1" alias="$2" release_digest="$3" image="$4" earlier="$rc_st_record.earlier"
   local tag previous_id current_id
   [ -e "$earlier" ] || earlier=/dev/null
-  set -- $(awk -v name="$service" -v first="$first_digest" -v wanted="$release_digest" -v tag="$image" "$rc_st_service_fields"'
+  set -- $(awk -v name="$service" -v alias="$alias" -v wanted="$release_digest" -v tag="$image" "$rc_st_service_fields"'
     kind != "service" || service != name { next }
-    { is_wanted = NF > 8 ? $10 "" == wanted : $3 "" == first }
+    { is_wanted = NF > 8 ? $10 "" == wanted : $3 "" == alias }
     NR == FNR { if (is_wanted) exit; current = image_id; is_unknown = image == tag }
     is_wanted { is_unknown = 0; print image, image_id, current; exit }
     END { if (is_unknown) print tag, "-" }' "$rc_st_record" "$earlier" 2>/dev/null)

@@ -131,8 +131,8 @@ function needsEarlierImage({ image, isReturning, keepsImage }: ServiceChange): b
   return isReturning === true && !keepsImage && buildHashOf(image) === null;
 }
 
-function returnImage({ name, firstDigest, releaseDigest, image }: ServiceChange): string {
-  return `rc_st_return_image ${quoteWords(name, firstDigest, releaseDigest, image)}`;
+function returnImage({ name, alias = "-", releaseDigest, image }: ServiceChange): string {
+  return `rc_st_return_image ${quoteWords(name, alias, releaseDigest, image)}`;
 }
 
 function onlyReloads({ stack, groups, removals }: StackChange, facts: NodeFacts): readonly Reload[] | null {
@@ -310,8 +310,8 @@ export function noteCreated(services: readonly ServiceChange[], sources: readonl
 }
 
 function noteService(service: ServiceChange): string {
-  const { name, firstDigest, secrets, image } = service;
-  return `rc_st_note ${quoteWords(name, firstDigest, secrets, image, recordedDigests(service))}`;
+  const { name, replicas, secrets, image } = service;
+  return `rc_st_note ${quoteWords(name, String(replicas), secrets, image, recordedDigests(service))}`;
 }
 
 /** Gives every service containers that have never run, and keeps those of removed services from starting at a boot. */

@@ -29,10 +29,10 @@ rc_st_object_fields='{ object = $1 " " $2; digest = $3 }'
 
 # Depending on its version, Compose ignores new settings of a volume or network, or offers to delete it.
 rc_st_keep_settings() {
-  local kind="$1" name="$2" digest="$3" objects="$rc_st_record.objects" known
+  local kind="$1" name="$2" digest="$3" alias="$4" objects="$rc_st_record.objects" known
   known=$(awk -v wanted="$kind $name" "$rc_st_object_fields"' object == wanted { print digest }' "$objects" 2>/dev/null)
   [ "$known" != "$digest" ] || return 0
-  if [ -n "$known" ] && rc_ct "$kind" inspect "$name" >/dev/null 2>&1; then
+  if [ -n "$known" ] && [ "$known" != "$alias" ] && rc_ct "$kind" inspect "$name" >/dev/null 2>&1; then
     rc_fail not-replaceable "the $kind $name exists, and its settings cannot be changed; give it another name, or remove it on the node"
     return
   fi

@@ -1,5 +1,6 @@
 import type { DesiredState } from "../../../../src/desired/desired-state.ts";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
+import { withFactsConverter } from "../../../../src/engine/node/facts-converter.ts";
 import type { RunContext } from "../../../../src/engine/node/run-context.ts";
 import { missingSecrets } from "../../../../src/engine/node/secret-values.ts";
 import { reconcile } from "../../../../src/engine/run/reconcile.ts";
@@ -7,6 +8,7 @@ import type { ReconcileRequest } from "../../../../src/engine/run/reconcile-requ
 import type { ReconcileResult } from "../../../../src/engine/run/reconcile-result.ts";
 import { RunRecorder } from "../../../../src/engine/run/run-recorder.ts";
 import { Visits } from "../../../../src/engine/visit/visits.ts";
+import { convertNodeFacts } from "../../../../src/features/migration/nodes/convert-node-facts.ts";
 import type { ChangeRequest } from "../../../../src/model/node/node-operation.ts";
 import { liveReportPath } from "../../../../src/model/observed/observed-layout.ts";
 import type { RolloutEventBody } from "../../../../src/model/observed/rollout-event.ts";
@@ -224,7 +226,7 @@ export class World {
   #context(runId: string, transport: Transport, lock: HeldLock, progress: ProgressEvent[]): RunContext {
     return {
       runId,
-      transport,
+      transport: withFactsConverter(transport, convertNodeFacts),
       lock,
       secrets: this.secrets,
       clock: this.clock,

@@ -23,21 +23,15 @@ async function upgraded(): Promise<FleetDesk> {
   return desk;
 }
 
-it("what only a newer rollcall would change is a warning in check, as in audit and apply", async () => {
+it("what only a newer rollcall sees is ordinary drift, which starts no rollout", async () => {
   const desk = await upgraded();
-  desk.isMerged = false;
-  const unmerged = await desk.apply({ dryRun: true });
-  desk.isMerged = true;
-  for (const { exit, text } of [await desk.check(), unmerged, await desk.audit(), await desk.apply()]) {
-    expect(text).toMatch(/corrected-mode|0644 → 0600 with the role.s next change/);
-    expect(exit, text).toBe(0);
+  for (const { exit, text } of [await desk.check(), await desk.audit()]) {
+    expect(text).toContain("/srv/shop/app.env");
+    expect(exit, text).toBe(1);
   }
-});
 
-it("it is drift in check once the role has changed", async () => {
-  const desk = await upgraded();
-  desk.merge({ "roster/fleet.yaml": "version: 2\ngeneration: 2\n", "host-roles/shop.yaml": role(2) });
-  const { exit, text } = await desk.check();
-  expect(text).toMatch(/chmod +file:\/srv\/shop\/app\.env/);
-  expect(exit).toBe(1);
+  await desk.reconcile();
+  expect(desk.nodes.get("n1").files.get("/srv/shop/app.env").mode).toBe("0644");
+  expect((await desk.apply()).exit).toBe(0);
+  expect(desk.nodes.get("n1").files.get("/srv/shop/app.env").mode).toBe("0600");
 });

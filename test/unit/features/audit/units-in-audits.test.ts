@@ -35,15 +35,13 @@ describe("a quadlet", () => {
     { type: "systemd_unit", name: "api.service", state: "started" },
   ];
 
-  it("that was written without a reload fails the audit, is not healed, and is restarted by apply", async () => {
+  it("that was written without a reload fails the audit, and is restarted by a repair", async () => {
     const { desk, node } = await appliedDesk(1, role("[Container]\n"));
     const { invocation } = node.runtime.get("api.service");
     node.nowMs += 1000;
     putFile(node, path, "[Container]\n");
     expect(await desk.audit()).toMatchObject({ exit: 1, text: expect.stringContaining("source-not-loaded") });
     await desk.reconcile(true);
-    expect(node.runtime.get("api.service").invocation).toBe(invocation);
-    expect((await desk.apply()).exit).toBe(0);
     expect(node.runtime.get("api.service").invocation).not.toBe(invocation);
     expect((await desk.audit()).exit).toBe(0);
   });

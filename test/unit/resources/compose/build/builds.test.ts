@@ -1,13 +1,12 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: Compose has the same syntax for its variables
 import { expect, it } from "vitest";
 import { loadDesired } from "../../../../../src/desired/load-desired.ts";
-import { needsExplicitApply } from "../../../../../src/observed/recorded-items.ts";
 import { parseDockerIgnore } from "../../../../../src/resources/compose/build/docker-ignore.ts";
 import { imagesOfDockerfile } from "../../../../../src/resources/compose/build/dockerfile-images.ts";
 import { compose } from "../../../../../src/resources/compose/compose.ts";
 import type { ComposeSpec } from "../../../../../src/resources/compose/compose-spec.ts";
 import { installed, type Settings } from "../memory-shop.ts";
-import { PASSWORD, type StackText, service, servicesOf, stackFiles } from "../stack-fleet.ts";
+import { PASSWORD, type StackText, service, stackFiles } from "../stack-fleet.ts";
 
 const FILES = {
   "image/Dockerfile": "FROM base:1\n",
@@ -41,27 +40,11 @@ it.each<[string, Settings, number, string[]]>([
   expect([(await shop.change(change)).touched, shop.engine.builds.length]).toEqual([touched, builds]);
 });
 
-it("an image that version 0.6.0 built from other files is recognized, and no automatic repair rebuilds it", async () => {
-  const listing = (list: string) => ({ ...FILES, "image/a.sql": "", "image/.dockerignore": `.dockerignore\n${list}` });
-  const files = { "compose.yaml": { services: { web: built() } }, ...listing("**.sql") };
-  expect(servicesOf({ files, stack: BUILDING.stack }).web.build.formerImage).toBe(
-    "shop-web:latest-rollcall-1409722b2d16",
-  );
-  // Without that line, the node gets the same image as it got from that version.
-  const shop = await installed({ ...BUILDING, more: listing("") });
-  const isHeld = async (more) => {
-    const { reasons } = (await shop.planned({ more })).items.at(-1);
-    return needsExplicitApply([{ action_to_apply: { params: { reasons } } }]);
-  };
-  expect(await isHeld(listing("**.sql"))).toBe(true);
-  expect(await isHeld({ ...listing("**.sql"), "image/a": "b" })).toBe(false);
-});
-
-it("a new directory whose files are all ignored is built into the image, but not by an automatic repair", async () => {
+it("a new directory whose files are all ignored is built into the image", async () => {
   const more = { ...FILES, "image/.dockerignore": "**/.gitkeep" };
   const shop = await installed({ ...BUILDING, more });
   const { touched, items } = await shop.planned({ more: { ...more, "image/uploads/.gitkeep": "" } });
-  expect([touched, items.at(-1).reasons]).toEqual([["web"], ["image", "ignore-rules"]]);
+  expect([touched, items.at(-1).reasons]).toEqual([["web"], ["image"]]);
 });
 
 it("an argument without a value follows its variable", async () => {

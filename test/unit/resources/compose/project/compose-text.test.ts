@@ -36,17 +36,17 @@ it.each<[string, Files, string]>([
   ["an env_file with CR line ends", envFile("A=1\rB=2\r"), "vars:1 the file has a CR without LF"],
   ["an env_file over 1 MiB", envFile(`A=${"x".repeat(1 << 21)}`), "the limit is 1048576"],
   ["a variable over 128 KiB", envFile(`A=1\nB="${"x\n".repeat(1 << 16)}"`), "vars:2 B: name and value have"],
-  [
-    "a service that only a tag in an anchor activates",
-    {
-      "compose.yaml": `${MAIN}  debug: { image: debug:1, restart: always, profiles: [debug] }`,
-      ...override("x-on: &on { profiles: !reset [] }\nservices: { debug: { <<: *on } }"),
-    },
-    "whether and how often debug runs",
-  ],
 ])("a stack with %s is refused, unless it is merged already", (_what, files, expected) => {
   expect(errorsOf(files)).toEqual([expect.stringContaining(expected)]);
   expect(errorsOf(files, files)).toEqual([]);
+});
+
+it("a service that only a tag in an anchor activates is part of the stack, as it is for Compose", () => {
+  const files = {
+    "compose.yaml": `${MAIN}  debug: { image: debug:1, restart: always, profiles: [debug] }`,
+    ...override("x-on: &on { profiles: !reset [] }\nservices: { debug: { <<: *on } }"),
+  };
+  expect(Object.keys(servicesOf({ files }))).toContain("debug");
 });
 
 const includingAll = (names: string[]): Files =>
@@ -125,22 +125,4 @@ it.each<[object, object, string]>([
 ])("a service with %j in a project with %j has a privilege", (settings, top, expected) => {
   const files = { "compose.yaml": { services: { app: service("app:1", settings) }, ...top } };
   expect(servicesOf({ files }).app.privileges).toEqual([expected]);
-});
-
-// Version 0.4.0 computed these digests, and nodes have them.
-it.each<[string, string, string]>([
-  ["", "", "b7a2f9d838db52ff"],
-  ["privileged: true, command: [a], dns: a", "privileged: , command: null, dns: b", "bad5f11e52707aa3"],
-  [
-    "environment: { A: 01777, B: 2024-06-20 }, volumes: ['./b:/b:ro,rw', '~a:/a']",
-    "environment: [C]",
-    "8f5467c3320c5b85",
-  ],
-  ["ports: [80], cap_add: [A], depends_on: []", "<<: *closed, cap_add: !reset []", "aec2e0cb3e366307"],
-])("a service with { %s } and { %s } keeps its first digest", (main, more, digest) => {
-  const files = {
-    "compose.yaml": `services: { app: { image: app:1, restart: always, ${main} } }`,
-    ...override(`x-closed: &closed { ports: !override [] }\nservices: { app: { ${more} } }`),
-  };
-  expect(servicesOf({ files }).app.first.digest).toBe(digest);
 });

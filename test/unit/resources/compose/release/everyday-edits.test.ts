@@ -2,13 +2,13 @@
 import { describe, expect, it } from "vitest";
 import { nodeWork } from "../../../../../src/engine/node/node-work.ts";
 import { observeNode } from "../../../../../src/engine/node/observe-node.ts";
-import { stackRecordPath } from "../../../../../src/model/node/stack-facts.ts";
 import { MemoryTransport } from "../../../../../src/simulation/adapters/memory-transport.ts";
 import { putFile } from "../../../../../src/simulation/files/file-operations.ts";
 import { simulatedImageId } from "../../../../../src/simulation/stacks/memory-engine.ts";
 import { recordLines } from "../../../../../src/simulation/stacks/read-stacks.ts";
 import { runContext } from "../../../engine/run-in-memory.ts";
 import { installed, type Settings, Shop } from "../memory-shop.ts";
+import { recordAsOf } from "../older-records.ts";
 import { service } from "../stack-fleet.ts";
 
 const attributesOf = (shop: Shop, name: string) => {
@@ -60,7 +60,7 @@ describe.each([{}, { syntax: "jinja" }])("in a role with %j", (role) => {
   });
 });
 
-it("a mode that version 0.4.0 set is only reported, until the role changes", async () => {
+it("an executable file that has lost its bit is drift, which the next change repairs", async () => {
   const shop = await installed({ more: { "run.sh": "exit" }, executable: ["run.sh"] });
   setAttributes(shop, "run.sh", { mode: "0644" });
   const work = nodeWork(shop.state, shop.state.nodes[0], null, shop.world.secrets);
@@ -69,9 +69,7 @@ it("a mode that version 0.4.0 set is only reported, until the role changes", asy
     { ...work, markers: shop.world.observedState.states.get("n1")?.markers },
     context,
   );
-  expect(observed.entries.map(({ finding }) => [finding.severity, finding.reasons[0]])).toEqual([
-    ["warn", "corrected-mode"],
-  ]);
+  expect(observed.entries.map(({ finding }) => [finding.severity, finding.reasons[0]])).toEqual([["drift", "mode"]]);
   expect(await shop.change({ env: { OTHER: "1" } })).toMatchObject({ outcome: "converged" });
   expect(attributesOf(shop, "run.sh")).toBe("root 0755");
 });
@@ -161,13 +159,13 @@ describe("a takeover", () => {
 });
 
 it.each([
-  ["this version", (line: string) => line],
-  ["version 0.4.0", (line: string) => line.split(" ").slice(0, 8).join(" ")],
-])("a new scale keeps the containers that %s created", async (_which, asRecorded) => {
+  ["this version", () => {}],
+  ["version 0.10.0", (shop: Shop) => recordAsOf("0.10.0", shop)],
+  ["version 0.4.0", (shop: Shop) => recordAsOf("0.4.0", shop)],
+])("a new scale keeps the containers that %s created", async (_which, record) => {
   const scaled = (scale?: number) => ({ services: { worker: service("worker:1", { scale }) } });
   const shop = await installed(scaled());
-  const node = shop.world.node("n1");
-  putFile(node, stackRecordPath("shop"), `${recordLines(node, "shop").map(asRecorded).join("\n")}\n`);
+  record(shop);
   const workers = () => shop.engine.containers.filter((one) => one.service === "worker");
   const [first] = workers();
   const { plan, items } = await shop.planned(scaled(3));

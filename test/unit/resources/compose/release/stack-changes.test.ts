@@ -1,12 +1,17 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: Compose has the same syntax for its variables
+
 import { describe, expect, it } from "vitest";
+import { nodeWork } from "../../../../../src/engine/node/node-work.ts";
+import { observeNode } from "../../../../../src/engine/node/observe-node.ts";
 import { differingImages } from "../../../../../src/features/audit/findings/image-versions.ts";
-import { stackRecordPath } from "../../../../../src/model/node/stack-facts.ts";
 import { renderOperation } from "../../../../../src/shell/operations/index.ts";
+import { MemoryTransport } from "../../../../../src/simulation/adapters/memory-transport.ts";
 import { putFile } from "../../../../../src/simulation/files/file-operations.ts";
 import { simulatedImageId } from "../../../../../src/simulation/stacks/memory-engine.ts";
-import { readStacks, recordLines } from "../../../../../src/simulation/stacks/read-stacks.ts";
+import { readStacks } from "../../../../../src/simulation/stacks/read-stacks.ts";
+import { runContext } from "../../../engine/run-in-memory.ts";
 import { installed, type Settings, Shop } from "../memory-shop.ts";
+import { recordAsOf } from "../older-records.ts";
 import { service } from "../stack-fleet.ts";
 
 const file = (path: string, content: string, more: object = {}) => ({ type: "file", path, content, ...more });
@@ -45,11 +50,25 @@ it("a service is created again if the one whose network it shares has started ag
   expect((await shop.change({ env: { OTHER: "2" } })).touched).toEqual([]);
 });
 
+it.each(["0.4.0", "0.10.0"] as const)(
+  "a replica that is lost under a record of %s is no new scale",
+  async (release) => {
+    const settings = { services: { worker: service("worker:1", { scale: 3 }) } };
+    const shop = await installed(settings);
+    recordAsOf(release, shop);
+    shop.engine.containers.splice(
+      shop.engine.containers.findLastIndex((one) => one.service === "worker"),
+      1,
+    );
+    const work = nodeWork(shop.state, shop.state.nodes[0], null, shop.world.secrets);
+    const { observed } = await observeNode(work, runContext(new MemoryTransport(shop.world.nodes)));
+    expect(observed.entries.flatMap(({ finding }) => finding.reasons)).toEqual(["container-missing"]);
+  },
+);
+
 it("a service that version 0.4.0 created stays until it is edited, although its digest has been corrected", async () => {
   const shop = await installed();
-  const node = shop.world.node("n1");
-  const lines = recordLines(node, "shop").map((line) => line.split(" ").slice(0, 8).join(" "));
-  putFile(node, stackRecordPath("shop"), `${lines.join("\n")}\n`);
+  recordAsOf("0.4.0", shop);
   expect(await shop.change()).toMatchObject({ touched: [] });
   expect(await shop.change({ env: { OTHER: "1" } })).toMatchObject({ outcome: "converged", touched: [] });
   expect(await shop.change({ env: { TAG: "2" }, conf: "two" })).toMatchObject({

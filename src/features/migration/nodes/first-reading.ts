@@ -14,11 +14,11 @@ import {
   isTrue,
   type KeyPath,
   resolvePath,
-} from "./compose-value.ts";
-import { interpolate, type VariableLookup } from "./interpolate.ts";
-import { namesAsMap, withoutKey } from "./merge-services.ts";
-import { assignments, convertKeys } from "./normalize-service.ts";
-import type { StackFiles } from "./stack-files.ts";
+} from "../../../resources/compose/project/compose-value.ts";
+import { interpolate, type VariableLookup } from "../../../resources/compose/project/interpolate.ts";
+import { namesAsMap, withoutKey } from "../../../resources/compose/project/merge-services.ts";
+import { assignments, convertKeys } from "../../../resources/compose/project/normalize-service.ts";
+import type { StackFiles } from "../../../resources/compose/project/stack-files.ts";
 
 interface Parsed {
   readonly value: ComposeMap;
@@ -27,7 +27,7 @@ interface Parsed {
 
 const MAX_NESTING = 10;
 
-/** Merges files that `ProjectLoader` has read without an error. */
+/** Merges files that the core has read without an error. */
 export function firstReading(first: readonly string[], files: StackFiles, lookUp: VariableLookup): ComposeMap {
   const parsed = new Map<string, readonly Parsed[]>();
   const read = (path: string): readonly Parsed[] =>

@@ -8,10 +8,15 @@ import { presentStack } from "../../../resources/compose/find-stack.ts";
 import { usedPaths } from "../../../resources/compose/release/former-files.ts";
 import { declaredSource } from "../../../resources/declared-content.ts";
 import { declaredPath } from "../../../resources/paths/declared-path.ts";
-import type { NodeWarning } from "./node-warnings.ts";
 
 /** The newest deletions that an audit looks for on one node. */
 const MAX_CANDIDATES = 1000;
+
+interface LeftoverWarning {
+  readonly node: string;
+  readonly resource: string;
+  readonly detail: string;
+}
 
 interface StackSource {
   readonly resource: string;
@@ -94,8 +99,8 @@ export function withLeftoverQueries(work: NodeWork, candidates: Candidates): Nod
 export async function findLeftoverFiles(
   nodes: readonly ObservedNode[],
   candidates: Candidates,
-): Promise<readonly NodeWarning[]> {
-  const warnings: NodeWarning[] = [];
+): Promise<readonly LeftoverWarning[]> {
+  const warnings: LeftoverWarning[] = [];
   for (const { work, facts } of nodes) {
     for (const { resource, path, file } of candidates.get(work.node.name) ?? []) {
       const found = facts.paths.get(path)?.found;
