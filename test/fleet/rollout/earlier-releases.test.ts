@@ -115,11 +115,11 @@ describe.each(EARLY_RELEASES)("a fleet last managed by release %s", (release) =>
     expect(forwarded.contacted).not.toContain("n4");
   });
 
-  test("has a newer stored format only if it was migrated", () => {
+  test("has stored all observed state in the current format", () => {
     const stored =
       repository.git("grep", "-hE", '"v": ?[0-9]', "observed", "observed-live") +
       repository.git("log", "observed-lock");
-    expect(/"v": ?2/.test(stored)).toBe(release === "6bb5089");
+    expect(new Set(stored.match(/(?<="v": ?)\d+/g))).toEqual(new Set(["8"]));
   });
 
   test.each([

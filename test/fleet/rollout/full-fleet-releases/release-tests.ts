@@ -344,7 +344,7 @@ ls -d base/release/bin base/checkout base/current base/sites/a /etc/cron.d/rollc
 
   test("stores its observed state in the current format", () => {
     const stored = fleet.repository.git("grep", "-hoE", '"v": ?[0-9]+', "observed", "observed-live");
-    expect(Math.max(...(stored.match(/\d+/g) ?? []).map(Number))).toBe(8);
+    expect(new Set(stored.match(/\d+/g))).toEqual(new Set(["8"]));
   });
 
   if (STORED_FORMATS[version] >= 5) describe("its rollbacks", testStoredRollbacks);

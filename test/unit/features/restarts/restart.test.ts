@@ -437,7 +437,7 @@ describe("restart --service", () => {
   const services = [...service("app.service"), ...service("queue.service")];
   const invocation = (shop, name) => shop.node("w1").runtime.get(name).invocation;
 
-  it("restarts and names only that service, and logs it in format 6", async () => {
+  it("restarts and names only that service", async () => {
     const shop = await Shop.applied({ services });
     const before = [invocation(shop, "app.service"), invocation(shop, "queue.service")];
     const result = await shop.desk.restart("role:web", [], { services: ["queue"] });
