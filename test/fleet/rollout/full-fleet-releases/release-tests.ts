@@ -13,6 +13,7 @@ import { BUILD_TITLE, READ_WIKI } from "../../../compatibility/full-fleet/refere
 import { REMEMBER_ANSIBLE } from "../../../compatibility/full-fleet/remembered-ansible.ts";
 import { FRONT_URL, priceRole } from "../../../compatibility/full-fleet/rolled-back-roles.ts";
 import { storeFiles } from "../../../compatibility/full-fleet/served-node.ts";
+import { letterFiles } from "../../../compatibility/full-fleet/templated-roles.ts";
 import {
   isAtLeast,
   RELEASE_COMMITS,
@@ -236,6 +237,40 @@ function testFinishedRestore(): void {
   });
 }
 
+/** The release left roles with simple templates that are held, waiting, claimed and failed. Many runs have passed since. */
+function testTemplatedRoles(): void {
+  test("keep their hold, their wait and their claim", async () => {
+    expect(await fleet.everywhere("cat /srv/poster")).toEqual(["1 n1 {{", "1 n2 {{", "1 n3 {{"]);
+    expect(await fleet.everywhere("cat /srv/queued")).toEqual(["2 n1 {{", "1 n2 {{", "1 n3 {{"]);
+    expect(await fleet.everywhere("cat /srv/manual")).toEqual(["1 n1 {{", "by hand", "1 n3 {{"]);
+  });
+
+  test("run the failed command again only when a person retries it", async () => {
+    const countRuns = "cat /srv/schema.runs 2>/dev/null | wc -l";
+    expect(await fleet.everywhere(countRuns)).toEqual(["1", "0", "0"]);
+
+    await fleet.everywhere("touch /srv/schema.ready");
+    await fleet.succeeds("rollout", "retry", "role:schema");
+    await fleet.repository.rollcall("reconcile");
+    expect(await fleet.everywhere(countRuns)).toEqual(["2", "0", "0"]);
+  });
+
+  test("render their next release as before", async () => {
+    await fleet.merge(letterFiles(3));
+    await fleet.repository.rollcall("reconcile");
+    const { stdout } = await fleet.nodes[0].exec("cat /srv/letter/inline /srv/letter/source");
+    expect(stdout.split("\n")).toEqual([
+      "release 3 for n1 in staging",
+      "tls=true ratio=1.50",
+      // biome-ignore lint/suspicious/noTemplateCurlyInString: It is shell syntax.
+      "{{ literal }} {% if %} {# no comment #} ${#list}",
+      "name=n1\r",
+      "class=server\r",
+      "",
+    ]);
+  });
+}
+
 function testStoredFleet(version: ReleaseVersion): void {
   const { generation, facts } = readSavedFacts(RELEASE_COMMITS[version]);
   useRestoredFleet(version);
@@ -363,6 +398,7 @@ ls -d base/release/bin base/checkout base/current base/sites/a /etc/cron.d/rollc
     describe("its referenced stack", testReferencedStack);
     describe("the files that it set aside", testReplacedFiles);
   }
+  if (isAtLeast(version, "0.10.0")) describe("its roles with templates", testTemplatedRoles);
 }
 
 /** Each release has a file of its own, so that they run at the same time. */
