@@ -8,6 +8,7 @@ import { remoteCommits } from "../../../../../src/adapters/observed/remote-commi
 import { UNSIGNED } from "../../../../../src/adapters/observed/signed-branches.ts";
 import { commentSigner } from "../../../../../src/adapters/signatures/sign-parcel.ts";
 import { parcelVerifier } from "../../../../../src/adapters/signatures/verify-signature.ts";
+import { createFleetContext } from "../../../../../src/cli/fleet.ts";
 import { openFleetRepository } from "../../../../../src/cli/fleet-repository.ts";
 import { runCiAudit } from "../../../../../src/features/github/audit/audit.ts";
 import { runCiComment } from "../../../../../src/features/github/comments/comment.ts";
@@ -420,8 +421,10 @@ export class MergeTrial {
 
   #recordFor(directory: string): Pick<Parameters<typeof runCiReconcile>[0], "commits" | "store"> {
     const { clock } = this;
-    const commits = remoteCommits(directory, UNSIGNED);
-    if (this.recordsInGit) return { commits, store: (branch) => gitObservedStore(directory, { branch, clock }) };
+    const { convertObserved: convert } = createFleetContext(directory);
+    const commits = remoteCommits(directory, UNSIGNED, convert);
+    if (this.recordsInGit)
+      return { commits, store: (branch) => gitObservedStore(directory, { branch, clock, convert }) };
     const observed = async (commit: string) => this.#seen.get(commit);
     return { commits: { ...commits, observed }, store: () => new MemoryStore(this.record, clock) };
   }
