@@ -1,11 +1,11 @@
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdirSync, symlinkSync } from "node:fs";
+import { existsSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { RELEASE_COMMITS, type ReleaseVersion } from "./fixture.ts";
 
 const ROOT = join(import.meta.dirname, "../../..");
 
-/** Builds a release from this clone's history, with the installed packages, and returns its `main.js`. */
+/** Builds a release from this clone's history, with the packages of its own lock file, and returns its `main.js`. */
 export function buildRelease(version: ReleaseVersion, directory: string): string {
   const main = join(directory, "dist/main.js");
   if (existsSync(main)) return main;
@@ -13,7 +13,7 @@ export function buildRelease(version: ReleaseVersion, directory: string): string
   const archive = join(directory, "source.tar");
   execFileSync("git", ["archive", "--output", archive, RELEASE_COMMITS[version]], { cwd: ROOT });
   execFileSync("tar", ["-xf", archive], { cwd: directory });
-  symlinkSync(join(ROOT, "node_modules"), join(directory, "node_modules"));
+  execFileSync("npm", ["ci", "--ignore-scripts", "--prefer-offline", "--no-audit", "--no-fund"], { cwd: directory });
   execFileSync(process.execPath, ["build.mjs"], { cwd: directory });
   return main;
 }
