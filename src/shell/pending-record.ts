@@ -38,7 +38,7 @@ export function parsePending(lines: readonly string[]): ReadonlyMap<string, Pend
   return records;
 }
 
-/** The backup script records a `swap` only to keep versions that would empty the storage away from the node. */
+/** A `swap` asks for nothing. An interrupted restore may have left one, which it deletes when it is finished. */
 const KNOWN_ACTIONS: readonly string[] = ["restart", "reload", "swap"];
 
 /** Describes a pending action with a field or a kind that this build does not know, and would overwrite. */

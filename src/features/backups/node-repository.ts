@@ -18,7 +18,7 @@ const READING_MS = 900_000;
 export interface SnapshotContents {
   /** The image with which each service wrote it. */
   readonly images: ReadonlyMap<string, string>;
-  /** The lines of the records that the roles had. Snapshots of 0.7.0 have none. */
+  /** The lines of the records that the roles had, if the snapshot has any. */
   readonly records: readonly string[];
   /** Its volumes and paths, and where services had them, as `SERVICE:TARGET`. */
   readonly storage: readonly string[];

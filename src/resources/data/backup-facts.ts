@@ -13,7 +13,7 @@ const GRACE_MS = 3_600_000;
 
 const FIRST_BACKUP = `its first backup is still due; ${formatCommand("backup", "NODE")} takes it now`;
 
-const OLD_SCRIPT = `its timer runs the script of version 0.7.0, until ${formatCommand("backup", "role:NAME")} runs for one of the node's roles`;
+const OLD_SCRIPT = `its timer runs an outdated script, until ${formatCommand("backup", "role:NAME")} runs for one of the node's roles`;
 
 const NO_BACKUP = { backed_up_at: null, drilled_at: null, failure: null, note: null, uncovered: [] } as const;
 

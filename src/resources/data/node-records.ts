@@ -14,7 +14,7 @@ export interface InstalledBackup {
   readonly settings: string;
   /** Whether the declared file is the one in force. */
   readonly isCurrent: boolean;
-  /** Whether its timer runs the script of version 0.7.0. */
+  /** Whether its timer runs another version of the script than a backup would install. */
   readonly hasOldScript: boolean;
   /** When its last scheduled run ended, or else when it was installed, in milliseconds. */
   readonly activeMs: number;

@@ -18,13 +18,15 @@ export const DATA_STATUSES: ProbeQuery = {
   }),
 };
 
+const VERSION_LINE = /^# Version: .*$/m.exec(BACKUP_SCRIPT)?.[0] ?? "";
+
 /** The key is the declared file of settings. The answer has the settings in force, and `current` if the file is. */
 export const BACKUP_SETTINGS: Probe = defineProbe({
   name: "backup",
   script: `for rc_my_file; do
 [ -f "$rc_state/backup/backup" ] && [ -f "$rc_state/backup/env" ] || continue
 while IFS= read -r rc_line; do rc_answer "$rc_my_file" "$rc_line"; done <"$rc_state/backup/settings"
-grep -q '^# Version: ' "$rc_state/backup/backup" || rc_answer "$rc_my_file" old-script
+grep -qxF ${quote(VERSION_LINE)} "$rc_state/backup/backup" || rc_answer "$rc_my_file" old-script
 if read -r rc_line <"$rc_state/backup/last-run"; then rc_answer "$rc_my_file" "last-run $rc_line"; fi
 if [ "$(sha256sum <"$rc_my_file")" = "$(sha256sum <"$rc_state/backup/env")" ]; then rc_answer "$rc_my_file" current; fi
 done 2>/dev/null`,

@@ -44,18 +44,12 @@ for_all() {
   done
 }
 
-# Version 0.7.0 would finish the restore by emptying the storage, but it refuses a node with a pending action that it does not know.
 note_begun() {
   local condition="${1-}"
   [ ! -f "$own/restored" ] || return 0
-  mkdir -p -- "$state/pending"
-  [ -f "$(pending_file)" ] || store "$(pending_file)" "{\"unit\":\"$data\",\"user\":null,\"how\":\"swap\",\"because\":[]}" || return
-
   if [ "$condition" = intact ] && [ -f "$own/begun" ]; then return 0; fi
   store "$own/begun" "$(values_of snapshot "$own/request")${condition:+ $condition}"
 }
-
-pending_file() { echo "$state/pending/swap-${own##*/}"; }
 
 note_result() { add_line "$own/swapped" "$1"; }
 
@@ -306,7 +300,7 @@ end_swap() {
   remove_placeholders
   close_swap
   forget_file_lists
-  rm -f -- "$own/begun" "$own/disks" "$own/yielded" "$own/listed" "$own/stages-later" "$own/preceding" "$(pending_file)" "$(pending_file).new"
+  rm -f -- "$own/begun" "$own/disks" "$own/yielded" "$own/listed" "$own/stages-later" "$own/preceding" "$state/pending/swap-${own##*/}"
 }
 
 # Gives up a restore that has not changed the storage, as when its snapshot cannot be read.

@@ -8,12 +8,11 @@ const MIGRATION = "features/migration/";
 const PENDING = [
   "cli/migration.ts",
   "desired/",
-  "features/backups/node-repository.ts",
   "features/manual/codes/",
-  "resources/data/",
   "resources/download/download.sh",
   "resources/resource-type.ts",
-  "shell/backup/",
+  "shell/backup/address.sh",
+  "shell/backup/lost-storage.sh",
 ];
 
 const HISTORY = [

@@ -88,16 +88,11 @@ beforeAll(async () => {
   await runReleased(0, "reconcile");
   await useCheapKey(node, "/repos/n1", PASSWORD);
   expect(await data.night(node)).toBe("success");
+  await sh(node, "cp /var/lib/rollcall/backup/backup /root/released-script");
 });
 afterAll(() => data?.stop());
 
-it("an upgrade and a dry run leave the timer's script, which the audit names without failing", async () => {
-  await data.run(0, "reconcile");
-  await data.run(0, ...RESTORE, "--dry-run");
-  expect(await data.run(0, "audit")).toContain("its timer runs the script of version 0.7.0");
-  expect(await hasOldScript()).toBe(true);
-});
-
+// This comes first, because 0.7.0 cannot read a fleet that this version has written.
 it("finishes a restore in which 0.7.0 has emptied the storage, with its own script", async () => {
   const trap = await trapRestic(node, "* restore *");
   const failed = runReleased(1, ...RESTORE);
@@ -108,6 +103,14 @@ it("finishes a restore in which 0.7.0 has emptied the storage, with its own scri
   await data.runPrinted(0, await failed, /latest/);
   expect(await sh(node, `cat ${FILES}/note /srv/shop/single`)).toBe("saved\nsaved");
   expect(await hasOldScript()).toBe(false);
+});
+
+it("an upgrade and a dry run leave the timer's script, which the audit names without failing", async () => {
+  await sh(node, "cp /root/released-script /var/lib/rollcall/backup/backup");
+  await data.run(0, "reconcile");
+  await data.run(0, ...RESTORE, "--dry-run");
+  expect(await data.run(0, "audit")).toContain("its timer runs an outdated script");
+  expect(await hasOldScript()).toBe(true);
 });
 
 it("a restore fetches while the stack runs, a reader sees the restored file, and the result names the replaced one", async () => {
@@ -134,15 +137,20 @@ docker run -d --name reader -v /srv/shop/single:/single:ro --entrypoint sleep ${
   for (const path of [`${FILES}/note`, "/srv/shop/single"]) expect(await readAside(result, path)).toBe("later");
 });
 
-it("0.7.0 refuses a node in the middle of a swap, which the printed command finishes", async () => {
+it("the printed command finishes a swap that has failed, and deletes the pending action that 0.10.0 noted for it", async () => {
   const repair = await breakSwaps(node);
   const failure = await data.run(1, ...RESTORE);
   await repair();
 
-  expect(await runReleased(2, ...RESTORE)).toContain("does not know one of the pending actions");
-  expect(await hasOldScript()).toBe(false);
+  const entry = JSON.stringify({ unit: "compose:shop", user: null, how: "swap", because: [] });
+  await sh(
+    node,
+    `cd /var/lib/rollcall; mkdir -p pending
+echo '${entry}' >"pending/swap-$(basename "$(dirname data/*/begun)")"`,
+  );
   await data.runPrinted(0, failure, /latest/);
   expect([await running(), await sh(node, "cat /srv/shop/single")]).toEqual(["1 on 1", "saved"]);
+  expect(await sh(node, "ls /var/lib/rollcall/pending")).toBe("");
 });
 
 it("a failed release keeps a file that the repository has lost, and what was written at the stop", async () => {
