@@ -17,7 +17,7 @@ export interface ValueFinding {
 }
 
 /** The keys whose values are shell commands, where YAML syntax such as ` #` can silently change the command. */
-export const SHELL_KEYS = new Set(["apply", "command", "rollback", "run", "verify"]);
+const SHELL_KEYS = new Set(["apply", "command", "rollback", "run", "verify"]);
 
 /**
  * Converts a YAML syntax tree to plain values, and reports constructs that the library accepts but fleet files forbid.

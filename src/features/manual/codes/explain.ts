@@ -43,7 +43,7 @@ const BOTH_MEANINGS: Meanings = {
   "rolled-back": [PENDING_REASON_EXPLANATIONS, OUTCOME_EXPLANATIONS].map((codes) => codes["rolled-back"]).join(" "),
 };
 
-export const CODE_EXPLANATIONS: ReadonlyMap<string, string> = new Map(
+const CODE_EXPLANATIONS: ReadonlyMap<string, string> = new Map(
   [REASON_MEANINGS, ...CODE_GROUPS.values(), BOTH_MEANINGS].flatMap((codes) => Object.entries(codes)),
 );
 
