@@ -23,16 +23,15 @@ const sshd = (text: string): Promise<string> =>
 const SHARED = "/etc/ssh/fleet_authorized_keys";
 
 describe("a user resource's authorized_keys", () => {
-  it("a key in authorized_keys2 is reported as drift and removed by apply, but not by drift.heal", async () => {
+  it("a key in authorized_keys2 is reported as drift and removed by drift.heal", async () => {
     await sshd(`AuthorizedKeysFile .ssh/authorized_keys .ssh/authorized_keys2 ${SHARED}`);
     const { repository } = host.fleet;
     repository.write({ "roster/fleet.yaml": `${repository.read("roster/fleet.yaml")}drift: { heal: true }\n` });
     await host.applies([person("ana")]);
     await host.sh("cp /root/evil.pub /home/ana/.ssh/authorized_keys2");
     expect(await host.rollcall("audit")).toEqual({ code: 1, text: expect.stringContaining("key-files") });
-    await host.rollcall("reconcile");
     expect(await opens("evil", "ana")).toBe(true);
-    expect(await host.rollcall("apply", "n1")).toMatchObject({ code: 0 });
+    expect(await host.rollcall("reconcile")).toMatchObject({ code: 0 });
     expect([await opens("good", "ana"), await opens("evil", "ana")]).toEqual([true, false]);
     expect((await host.rollcall("audit")).text).toContain(`user:ana sshd also accepts keys in ${SHARED}`);
   });
