@@ -1,6 +1,4 @@
-role: db
 description: PostgreSQL with the shop's database.
-syntax: jinja
 vars:
   postgresql_versions: { bookworm: 15, trixie: 17 }
   config_dir: "/etc/postgresql/{{ postgresql_versions[facts.codename] }}/main"
@@ -16,12 +14,10 @@ resources:
   - type: file
     path: "{{ config_dir }}/conf.d/shop.conf"
     source: shop.conf.j2
-    template: true
     restarts: [postgresql.service]
   - type: block
     name: shop
     path: "{{ config_dir }}/pg_hba.conf"
-    template: true
     content: |
       {% for web in web_nodes %}
       host shop shop {{ web.facts.ipv4 }}/32 scram-sha-256

@@ -1,6 +1,4 @@
-role: docker
 description: Docker with Compose, and container logs that cannot fill the disk.
-syntax: jinja
 vars:
   docker_packages: [docker.io, docker-cli, docker-compose]
   docker_settings: {}
@@ -47,7 +45,6 @@ resources:
   - { type: directory, path: /etc/docker }
   - type: file
     path: /etc/docker/daemon.json
-    template: true
     content: |
       {{ docker_all_settings | to_nice_json }}
     validate: dockerd --validate --config-file %s

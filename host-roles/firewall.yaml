@@ -1,6 +1,4 @@
-role: firewall
 description: Drops incoming connections to all but the listed ports, and leaves Docker's rules alone.
-syntax: jinja
 on_release: remove
 vars:
   firewall_ssh_ports: [22]
@@ -93,7 +91,6 @@ resources:
   - type: file
     path: /etc/firewall.nft
     source: firewall.nft.j2
-    template: true
     validate: nft -c -f %s
     confirm: true
     reloads: [firewall.service]

@@ -1,6 +1,4 @@
-role: lb
 description: haproxy in front of the web nodes of its environment.
-syntax: jinja
 # A new web node enters the list of servers only once it is healthy.
 rollout: { after: [role:web] }
 health:
@@ -13,7 +11,6 @@ resources:
   - type: file
     path: /etc/haproxy/haproxy.cfg
     source: haproxy.cfg.j2
-    template: true
     validate: haproxy -c -f %s
     reloads: [haproxy.service]
   - { type: systemd_unit, name: haproxy.service, state: started, enabled: true }

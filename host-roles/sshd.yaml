@@ -1,6 +1,4 @@
-role: sshd
 description: An SSH server that accepts only keys.
-syntax: jinja
 vars:
   sshd_settings: {}
   sshd_defaults:
@@ -46,11 +44,10 @@ resources:
   # sshd uses the first value that it reads, so this file sorts before those of cloud-init.
   - type: file
     path: /etc/ssh/sshd_config.d/00-rollcall.conf
-    template: true
     content: "{{ sshd_lines }}"
   # Where ssh.socket is in use, systemd listens instead of sshd.
   - { type: directory, path: /etc/systemd/system/ssh.socket.d }
-  - { type: file, path: /etc/systemd/system/ssh.socket.d/rollcall.conf, source: socket.conf.j2, template: true }
+  - { type: file, path: /etc/systemd/system/ssh.socket.d/rollcall.conf, source: socket.conf.j2 }
   - { type: file, path: /usr/local/bin/sshd-settings, source: sshd-settings, mode: "0755" }
   - type: command
     id: settings-loaded

@@ -1,6 +1,4 @@
-role: status
 description: A status page in a container, behind HTTPS.
-syntax: jinja
 requires: [docker]
 vars:
   acme_server: https://acme-v02.api.letsencrypt.org/directory
@@ -15,5 +13,5 @@ resources:
     server: "{{ acme_server }}"
     webroot: /var/www/acme
     reloads: [nginx.service]
-  - { type: file, path: /etc/nginx/conf.d/status.conf, source: nginx.conf.j2, template: true, reloads: [nginx.service] }
+  - { type: file, path: /etc/nginx/conf.d/status.conf, source: nginx.conf.j2, reloads: [nginx.service] }
   - { type: systemd_unit, name: nginx.service, state: started, enabled: true, validate: nginx -t }

@@ -1,6 +1,4 @@
-role: web
 description: The shop behind nginx.
-syntax: jinja
 vars:
   database: "{{ nodes('role:db', environment) | first }}"
   # To deploy an archive instead of files/shop/, set in a group: release: { version: …, url: …, sha256: … }
@@ -33,7 +31,6 @@ resources:
   - type: file
     path: /etc/shop.json
     source: shop.json.j2
-    template: true
     mode: "0640"
     group: shop
     restarts: [shop.service]
@@ -44,7 +41,6 @@ resources:
   - type: file
     path: /etc/nginx/sites-available/shop
     source: nginx.conf.j2
-    template: true
     reloads: [nginx.service]
   - { type: link, path: /etc/nginx/sites-enabled/shop, target: ../sites-available/shop, reloads: [nginx.service] }
   - { type: systemd_unit, name: nginx.service, state: started, enabled: true, validate: nginx -t }

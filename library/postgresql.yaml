@@ -1,6 +1,4 @@
-role: postgresql
 description: PostgreSQL with the listed users and databases. It never drops one.
-syntax: jinja
 vars:
   postgresql_users: []
   postgresql_databases: []
@@ -106,7 +104,6 @@ resources:
     data: { written_by: ["{{ postgresql_service }}"] }
   - type: file
     path: "{{ postgresql_directory }}/conf.d/rollcall.conf"
-    template: true
     content: |
       {% for key, value in postgresql_all_settings | items %}
       {% set escaped = value | string | replace('\\', '\\\\') | replace("'", "''") | replace('\n', '\\n') %}
@@ -118,14 +115,12 @@ resources:
     name: access
     path: "{{ postgresql_directory }}/pg_hba.conf"
     content: "{% include 'access.j2' %}"
-    template: true
     reloads: ["{{ postgresql_service }}"]
   - { type: directory, path: "/etc/systemd/system/{{ postgresql_service }}.d" }
   # The order matters only at boot, so a reload replaces the restart that a drop-in implies.
   - type: file
     path: "/etc/systemd/system/{{ postgresql_service }}.d/after-network.conf"
     source: after-network.conf.j2
-    template: true
     reloads: ["{{ postgresql_service }}"]
   # postgresql.service only groups the clusters, and stays active without them.
   - { type: systemd_unit, name: "{{ postgresql_service }}", state: started, enabled: true }

@@ -1,6 +1,4 @@
-role: wireguard
 description: A WireGuard mesh of all nodes that have this role.
-syntax: jinja
 on_release: remove
 vars:
   wireguard_prefix: 24
@@ -69,14 +67,12 @@ resources:
   # It comes first, because it also marks the configuration as the role's own.
   - type: file
     path: "/etc/wireguard/{{ wireguard_interface }}.address"
-    template: true
     content: "{{ wireguard_address }}/{{ wireguard_prefix }}\n"
     confirm: true
     restarts: ["wg-quick@{{ wireguard_interface }}.service"]
   - type: file
     path: "/etc/wireguard/{{ wireguard_interface }}.conf"
     source: wireguard.conf.j2
-    template: true
     confirm: true
     reloads: ["wg-quick@{{ wireguard_interface }}.service"]
   - { type: directory, path: "/etc/systemd/system/wg-quick@{{ wireguard_interface }}.service.d" }

@@ -1,8 +1,7 @@
 # An example fleet: a shop with haproxy, nginx and PostgreSQL, and a status page in a container, on Debian 13.
 # Its addresses are reserved for documentation. Start your own copy with: rollcall init --example
-version: 2
+version: 3
 fleet: { id: "51a4d48a9370b41205f059edd298d3d4" }
-counters: derived
 generation: 9
 
 defaults: { user: deploy, become: sudo }

@@ -3,13 +3,13 @@
 roles:
   docker:
     source: library
-    ref: 0.7.0
-    sha256: 4bfb960bfbe24376d0e1bb3070ce2ce43707bdb7632d194187e98c73cf2825a9
+    ref: 0.11.0
+    sha256: 9762543c9ec6b293c1cfb83a18a043a26c6c1dd3b115b8b95c23d80e079eb423
   firewall:
     source: library
-    ref: 0.7.0
-    sha256: 6b24c8c098e305180eee6c4d250726100cdce3dbd5ff34c058e91d8303db5456
+    ref: 0.11.0
+    sha256: eb7df94f83e1f44e5db2035b107c81a66bbecefaa617b323c326dc95340cf3d9
   sshd:
     source: library
-    ref: 0.7.0
-    sha256: bdb093267b836236a7c03f047e950d616238dd27e1f0acd8a27ad501c06e5f67
+    ref: 0.11.0
+    sha256: e159dbd95aa4f71a98f22fb7795d79d218f3d44f042cb31c3cbfb88451854cbd

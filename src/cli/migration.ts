@@ -6,7 +6,7 @@ import type { ActionWrapper } from "./output.ts";
 export function addMigrate(program: Command, run: ActionWrapper): void {
   program
     .command("migrate")
-    .description("convert the files and observed state of the early 0.1.0; contacts no node")
+    .description("rewrite the fleet's files for this version of rollcall; contacts no node")
     .option("--dry-run", "show the changes and write nothing", false)
     .action(
       run(async (fleet, { dryRun }: { dryRun: boolean }) => {

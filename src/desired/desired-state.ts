@@ -7,6 +7,7 @@ import type { Facts } from "../model/node/declared-facts.ts";
 import type { NodeTarget, NodeTransport } from "../model/node/node.ts";
 import type { RehearsalSettings } from "../model/rehearsal/settings.ts";
 import type { AllowedSecretSources } from "../model/secret/secret-ref.ts";
+import type { ConvertedRole } from "../ports/file-converter.ts";
 import type { DeclaredResource } from "../resources/contract.ts";
 import type { ExpectedData } from "../resources/data/data-set.ts";
 import type { TemplateValueMap } from "../templates/jinja/value.ts";
@@ -243,7 +244,7 @@ export function isRendered(role: Role): role is RenderedRole {
   return role.resources !== undefined;
 }
 
-/** The inputs from which a role with `syntax: jinja` was rendered for one node. */
+/** The inputs from which a role was rendered for one node. */
 export interface RoleRendering {
   /** A key shared by nodes that have the same values for all variables that the role reads. */
   readonly cohort: string;
@@ -262,14 +263,14 @@ export type Role = RenderedRole | UnrenderedRole;
 export interface RenderedRole extends RoleSettings {
   readonly resources: readonly DeclaredResource[];
   /**
-   * The role as rendered for each node, if it has `syntax: jinja`. `resources` then lists the distinct resources of all
-   * nodes.
+   * The role as rendered for each node, unless it reads nothing of its nodes. `resources` then lists the distinct
+   * resources of all nodes.
    */
   readonly byNode?: ReadonlyMap<string, Role>;
   readonly nodeDigests?: undefined;
 }
 
-/** A Jinja role whose resources are unknown. It has no list of them, so no caller can take it for an empty role. */
+/** A role whose resources are unknown. It has no list of them, so no caller can take it for an empty role. */
 export interface UnrenderedRole extends RoleSettings {
   readonly resources?: undefined;
   readonly byNode?: undefined;
@@ -277,7 +278,7 @@ export interface UnrenderedRole extends RoleSettings {
   readonly nodeDigests?: ReadonlyMap<string, string>;
 }
 
-interface RoleSettings {
+export interface RoleSettings {
   /** The inputs of the rendering. Only entries of `byNode` have this field. */
   readonly rendering?: RoleRendering;
   readonly name: string;
@@ -295,6 +296,7 @@ interface RoleSettings {
   readonly drain?: Drain | undefined;
   /** The SHA-256 of the manifest and the role's files, which identifies the rollout. */
   readonly digest: string;
+  readonly converted?: ConvertedRole;
 }
 
 export interface Drain {

@@ -1,4 +1,3 @@
-import { cached } from "../kit/cached.ts";
 import type { Diagnostic } from "../kit/diagnostic.ts";
 import type { FileContent } from "../model/file-content.ts";
 import {
@@ -9,6 +8,7 @@ import {
   type YamlSource,
 } from "../model/yaml/read-yaml.ts";
 import type { DesiredFiles, RefusedFile } from "../ports/desired-files.ts";
+import { currentFiles, FILES_VERSION } from "./current-files.ts";
 import type { Fleet } from "./desired-state.ts";
 import { withKeyFingerprints } from "./key-fingerprints.ts";
 import { FLEET_FILE, fileKind, roleManifestPath } from "./layout.ts";
@@ -16,9 +16,9 @@ import { withGroups } from "./node-groups.ts";
 import type { Parcel } from "./parcels/parcel.ts";
 import { readParcel } from "./parcels/read-parcel.ts";
 import { fileDiagnostic, problemAt } from "./problem-at.ts";
-import { type RoleFile, type RoleManifest, readManifest, withShippedFiles } from "./roles/read-role.ts";
+import { type RoleFile, readManifest, withRoleFiles } from "./roles/read-role.ts";
 import { type ValidationResult, validateAgainstSchema } from "./schema/check.ts";
-import { withFleetDeprecations, withNodeDeprecations } from "./schema/deprecated.ts";
+import { withNodeDeprecations } from "./schema/deprecated.ts";
 import { fleetSchema } from "./schema/fleet.ts";
 import type { NodeGroup } from "./schema/group.ts";
 import { nodeGroupSchema } from "./schema/group.ts";
@@ -38,14 +38,15 @@ export interface DraftEntry<Value> {
  * All fleet files, parsed individually, before cross-file validation. An invalid file has no entry but is still listed
  * in `names`, so that references to it do not cause further errors.
  */
-export interface FleetDraft {
+export interface FleetDraft<RoleValue = RoleFile> {
+  /** The files as the current version states them. */
   readonly files: DesiredFiles;
   readonly fleet: DraftEntry<Fleet> | null;
   /** The valid node files, sorted by file name. */
   readonly nodes: readonly DraftEntry<NodeFile>[];
   readonly groups: readonly DraftEntry<NodeGroup>[];
   readonly profiles: readonly DraftEntry<Profile>[];
-  readonly roles: readonly DraftEntry<RoleFile>[];
+  readonly roles: readonly DraftEntry<RoleValue>[];
   readonly parcels: readonly DraftEntry<Parcel>[];
   readonly names: {
     readonly nodes: ReadonlySet<string>;
@@ -59,11 +60,12 @@ export interface FleetDraft {
   readonly skipped?: SkippedRoles;
 }
 
-/** Jinja roles that are not rendered, each with the digest that rendering would give for each of its nodes. */
+/** The roles that are not rendered, each with the digest that rendering would give for each of its nodes. */
 export type SkippedRoles = ReadonlyMap<string, ReadonlyMap<string, string>>;
 
-/** With `only`, the other roles have their settings and no resources, and their files are not read. */
-export function readDraft(files: DesiredFiles, only?: readonly string[]): FleetDraft {
+/** With `only`, the files of the other roles are not read, so only their settings may be used. */
+export function readDraft(stored: DesiredFiles, only?: readonly string[]): FleetDraft {
+  const files = currentFiles(stored);
   const diagnostics: Diagnostic[] = [];
   const keep = <Value>(read: { value: Value; diagnostics: readonly Diagnostic[] }): Value => {
     diagnostics.push(...read.diagnostics);
@@ -81,12 +83,7 @@ export function readDraft(files: DesiredFiles, only?: readonly string[]): FleetD
   };
 
   const fleet = keep(readFleet(files));
-  const nodes = entries("node", (path, name) =>
-    readCached(files, path, name, (source) =>
-      withNodeDeprecations(withTypedVariables(validateAgainstSchema(nodeSchema, source.value, source), source), source),
-    ),
-  );
-
+  const nodes = entries("node", (path, name) => readNodeEntry(files, path, name));
   const groups = entries("group", (path, name) =>
     readCached(files, path, name, (source) =>
       withTypedVariables(validateAgainstSchema(nodeGroupSchema, source.value, source), source),
@@ -99,8 +96,7 @@ export function readDraft(files: DesiredFiles, only?: readonly string[]): FleetD
   const roles = entries("role", (_path, name) =>
     only === undefined || only.includes(name) ? readRoleEntry(files, name) : readRoleSettings(files, name),
   );
-  // An invalid fleet.yaml may be meant to have derived counters.
-  if (fleet !== null && fleet.source.value.counters !== "derived") diagnostics.push(...missingVersions(roles, files));
+  if (fleet?.source.value.counters === "written") diagnostics.push(...missingVersions(roles, files));
 
   const parcels = entries("parcel", (path, name) =>
     readFile(files, path, name, (source) => readParcel(source, name, files)),
@@ -131,7 +127,8 @@ export function readDraft(files: DesiredFiles, only?: readonly string[]): FleetD
 }
 
 /** Reads and validates only fleet.yaml. */
-export function readFleet(files: DesiredFiles): Read<Fleet> {
+export function readFleet(stored: DesiredFiles): Read<Fleet> {
+  const files = currentFiles(stored);
   if (!files.paths.includes(FLEET_FILE)) return { value: null, diagnostics: [missingFleet()] };
   const read = readFile(files, FLEET_FILE, "fleet", checkFleet);
   if (read.value === null || files.counters === undefined) return read;
@@ -141,37 +138,37 @@ export function readFleet(files: DesiredFiles): Read<Fleet> {
 
 function checkFleet(source: YamlSource): ValidationResult<Fleet> {
   const version = Number(source.value.version);
-  if (!Number.isInteger(version) || version <= 2)
-    return withFleetDeprecations(
-      withTypedVariables(validateAgainstSchema(fleetSchema, source.value, source), source),
-      source,
-    );
-  const message = `the file is of version ${version}, and this rollcall reads version 2`;
+  const isNewer = Number.isInteger(version) && version > FILES_VERSION;
+  if (!isNewer) return withTypedVariables(validateAgainstSchema(fleetSchema, source.value, source), source);
+
+  const message = `the file is of version ${version}, and this rollcall reads version ${FILES_VERSION}`;
   const problem = { code: "invalid-value", message, hint: "To read it, update rollcall." };
   return { value: null, diagnostics: [problemAt(source, ["version"], "value", problem)] };
 }
 
-/** Reads one role with its files. The result's `value` is null if the role is missing or invalid. */
-export function readRoleEntry(files: DesiredFiles, role: string): Read<RoleFile> {
-  const path = roleManifestPath(role);
-  if (files.read(path) === undefined) return { value: null, diagnostics: [] };
-  const { value: entry, diagnostics } = readCached(files, path, role, readManifest);
-  if (entry === null) return { value: null, diagnostics };
-  const whole = withShippedFiles(entry.value, entry.source, role, files);
-  return {
-    value: { stem: role, value: whole.value, source: entry.source },
-    diagnostics: [...diagnostics, ...whole.diagnostics],
-  };
+/** Reads one node's file, without its groups. */
+export function readNodeEntry(files: DesiredFiles, path: string, name: string): Read<NodeFile> {
+  return readCached(files, path, name, (source) =>
+    withNodeDeprecations(withTypedVariables(validateAgainstSchema(nodeSchema, source.value, source), source), source),
+  );
 }
 
-const roleSettings = new WeakMap<RoleManifest, RoleFile>();
+/** Reads one role with its files. The result's `value` is null if the role is missing or invalid. */
+export function readRoleEntry(stored: DesiredFiles, role: string): Read<RoleFile> {
+  const files = currentFiles(stored);
+  const path = roleManifestPath(role);
+  if (files.read(path) === undefined) return { value: null, diagnostics: [] };
+
+  const { value: entry, diagnostics } = readCached(files, path, role, readManifest);
+  if (entry === null) return { value: null, diagnostics };
+
+  const value = withRoleFiles(entry.value, role, files);
+  return { value: { ...entry, value }, diagnostics: [...diagnostics, ...(value.converted?.diagnostics ?? [])] };
+}
 
 function readRoleSettings(files: DesiredFiles, role: string): Read<RoleFile> {
   const { value: entry, diagnostics } = readCached(files, roleManifestPath(role), role, readManifest);
-  if (entry === null) return { value: null, diagnostics };
-
-  const value = cached(roleSettings, entry.value, () => ({ ...entry.value, resources: [], complete: false }));
-  return { value: { ...entry, value }, diagnostics };
+  return { value: entry && { ...entry, value: { ...entry.value, files: {}, converted: undefined } }, diagnostics };
 }
 
 /** Reports the roles without a `version`, including those that have other errors. */
@@ -180,7 +177,7 @@ function missingVersions(
   files: DesiredFiles,
 ): readonly Diagnostic[] {
   const versioned = new Set(roles.read.flatMap(({ stem, value }) => (value.version === undefined ? [] : stem)));
-  const hint = `Add version: and its value, or set counters: derived in ${FLEET_FILE}.`;
+  const hint = `Add version: and its value, or remove counters: written from ${FLEET_FILE}.`;
   return [...roles.names].flatMap((role) => {
     const path = roleManifestPath(role);
     const source = versioned.has(role) ? null : readYaml(path, contentOf(files, path)).source;
@@ -274,7 +271,7 @@ function strayFile(path: string, hint: string): Diagnostic {
 }
 
 function missingFleet(): Diagnostic {
-  const hint = "Create it with `version: 2` and `generation: 1`.";
+  const hint = `Create it with \`version: ${FILES_VERSION}\` and \`generation: 1\`.`;
   return fileDiagnostic(FLEET_FILE, { code: "missing-file", message: `there is no ${FLEET_FILE}`, hint });
 }
 

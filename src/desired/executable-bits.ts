@@ -1,17 +1,13 @@
 import { cached } from "../kit/cached.ts";
 import { isShippedByRole } from "../model/desired-paths.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
-import { readTracksBits } from "./counters/written-counters.ts";
-import { FLEET_FILE } from "./layout.ts";
+import { countingOf } from "./counters/written-counters.ts";
 
 const tracking = new WeakMap<DesiredFiles, boolean>();
 
-/**
- * Returns whether executable bits enter digests. The files have to ask for that, because observed state has the digests that
- * earlier releases computed without them, and the digest of a commit must never change.
- */
+/** Returns whether executable bits enter digests. A converter may deny that, because the digest of a commit must never change. */
 export function tracksExecutableBits(files: DesiredFiles): boolean {
-  return cached(tracking, files, () => readTracksBits(files.read(FLEET_FILE)));
+  return cached(tracking, files, () => countingOf(files).tracksBits);
 }
 
 /** Returns the digest of a file's content, with its executable bit if that is tracked. */

@@ -10,8 +10,8 @@ import { withRecurrence } from "./parcels/recurrence.ts";
 import { assembleRole, withoutResources } from "./roles/assemble-role.ts";
 import { BASE_ROLE } from "./roles/roles-of.ts";
 import { checkRolesAlone, checkRules } from "./rules/index.ts";
-import { checkResourceCounts, checkSizeLimits } from "./rules/limits.ts";
-import type { ValidationRule } from "./rules/rule.ts";
+import { checkExpandedLimits, checkSizeLimits } from "./rules/limits.ts";
+import type { ResourceRule } from "./rules/rule.ts";
 import { type NodeFile, withFleetDefaults } from "./schema/node.ts";
 
 export interface LoadedDesired {
@@ -31,13 +31,13 @@ export function loadDesired(files: DesiredFiles): LoadedDesired {
   return validateDraft(readDraft(files));
 }
 
-export function validateDraft(draft: FleetDraft, omitted: readonly ValidationRule[] = []): LoadedDesired {
+export function validateDraft(draft: FleetDraft, omitted: readonly ResourceRule[] = []): LoadedDesired {
   // The limits bound the work, so an oversized fleet is neither expanded nor checked further.
   const sizeErrors = checkSizeLimits(draft);
   const isOversized = sizeErrors.length > 0;
   const expansion = expandRoles(isOversized ? { ...draft, roles: [] } : draft);
-  const limitErrors = isOversized ? sizeErrors : checkResourceCounts(draft, expansion.variants);
-  const findings = limitErrors.length > 0 ? limitErrors : checkRules(draft, expansion, omitted);
+  const excess = isOversized ? sizeErrors : checkExpandedLimits(draft, expansion);
+  const findings = hasErrors(excess) ? excess : [...excess, ...checkRules(draft, expansion, omitted)];
 
   const distinctWarnings = new Map(expansion.ambiguousUses.map(({ warning }) => [JSON.stringify(warning), warning]));
   const unsorted = [...draft.diagnostics, ...findings, ...distinctWarnings.values()];
@@ -60,22 +60,19 @@ export function renderRole(draft: FleetDraft, role: string): RenderedRole | null
   if (hasErrors(checkRolesAlone(roleDraft, expansion))) return null;
 
   const state = assembleDesiredState(draft, expansion);
-  if (state === null) return null;
-
-  const roles = new Map([...state.roles].map(([name, own]) => [name, name === role ? own : withoutResources(own)]));
-  return { state: { ...state, roles }, emptySelections: expansion.emptySelections };
+  return state && { state, emptySelections: expansion.emptySelections };
 }
 
 function withStoredPath(diagnostic: Diagnostic, files: DesiredFiles): Diagnostic {
   return { ...diagnostic, file: files.storedAs?.get(diagnostic.file) ?? diagnostic.file };
 }
 
-export function assembleDesiredState(draft: FleetDraft, expansion?: RoleExpansion): DesiredState | null {
+export function assembleDesiredState(draft: FleetDraft, expansion = expandRoles(draft)): DesiredState | null {
   const { files, fleet, nodes, profiles, roles, parcels } = draft;
   if (fleet === null) return null;
 
   const defaults = JSON.stringify(fleet.value.defaults);
-  const ambiguousUses = (expansion?.ambiguousUses ?? []).map(({ key, warning }) => ({
+  const ambiguousUses = expansion.ambiguousUses.map(({ key, warning }) => ({
     key,
     warning: withStoredPath(warning, files),
   }));
@@ -98,7 +95,7 @@ export function assembleDesiredState(draft: FleetDraft, expansion?: RoleExpansio
     profiles: new Map(profiles.map(({ stem, value }) => [stem, value])),
     roles: new Map(
       roles.map(({ stem, value }) => {
-        const role = assembleRole(value, expansion?.variants.get(stem), files);
+        const role = assembleRole(value, expansion.roles.get(stem), files);
         const nodeDigests = draft.skipped?.get(stem);
         return [stem, nodeDigests === undefined ? role : { ...withoutResources(role), nodeDigests }];
       }),

@@ -29,12 +29,3 @@ export function selectorMatchesNode(
   const key = value.slice(0, at);
   return kind === "label" && at > 0 && Object.hasOwn(node.labels, key) && node.labels[key] === value.slice(at + 1);
 }
-
-/** Returns whether a resource applies to a node, according to the resource's `only` selectors. */
-export function resourceAppliesToNode(
-  { only }: { readonly only?: readonly string[] },
-  node: SelectableNode,
-  roles: { has(name: string): boolean },
-): boolean {
-  return only === undefined || only.some((selector) => selectorMatchesNode(selector, node, roles));
-}

@@ -1,5 +1,6 @@
 import { isShippedByRole } from "../model/desired-paths.ts";
 import type { FileContent } from "../model/file-content.ts";
+import type { FileConversion, FileConverter } from "./file-converter.ts";
 
 /** The desired-state files of a working tree or commit. Paths are sorted and use `/` as the separator. */
 export interface DesiredFiles {
@@ -18,8 +19,12 @@ export interface DesiredFiles {
   readonly repository?: SurroundingRepository | undefined;
   /** A cache hint: file sets with the same `of` have identical contents, except for the paths in `but`. */
   readonly alike?: { readonly of: object; readonly but: ReadonlyMap<string, unknown> };
-  /** The counters that git history gives these files. Only fleets with `counters: derived` have them. */
+  /** The counters that git history gives these files. Fleets with `counters: written` have none. */
   readonly counters?: DerivedCounters | undefined;
+  /** Without it, only files of the current version can be loaded. Every view of these files passes it on. */
+  readonly converter: FileConverter<DesiredFiles> | undefined;
+  /** Set if these are the `stored` files as their converter reads them. */
+  readonly conversion?: Pick<FileConversion, "isWholeFleet" | "roleOf"> & { readonly stored: DesiredFiles };
 }
 
 export interface SurroundingRepository {

@@ -3,7 +3,6 @@ import type { FileContent } from "../model/file-content.ts";
 import type { DriftAction, ResourceTypeName, Severity } from "../model/node/drift-item.ts";
 import type { NodeOperation, Step } from "../model/node/node-operation.ts";
 import type { EarlierSecrets } from "../model/secret/earlier-secrets.ts";
-import type { TemplateScope } from "../templates/render-template.ts";
 import type { DataContext, ExpectedData } from "./data/data-set.ts";
 
 /** A resource's declaration from a role manifest, with defaults filled in. */
@@ -39,8 +38,6 @@ export interface DeclaredResource<R extends ResourceSpec = ResourceSpec> {
   readonly files?: ShippedFiles;
   /** For a stack, the SHA-256 of each file that nodes get unchanged, by its path. */
   readonly checksums?: Readonly<Record<string, string>>;
-  /** Selectors for the nodes that get the resource. If omitted, all nodes with the role get it. */
-  readonly only?: readonly string[];
   /** True if git stores its source as executable, and the fleet tracks that. */
   readonly hasTrackedBit?: true;
   /** True for a directory that a composite resource only needs, so that its role may declare it differently. */
@@ -106,8 +103,7 @@ export interface SecretValues {
 /** The run-time values that a resource may use before it is compared with a node. */
 export interface ResourceBinding {
   readonly secrets: SecretValues;
-  /** The variables that templates can read. */
-  readonly scope: TemplateScope;
+  readonly node: { readonly name: string; readonly address: string };
   /** Lists what uses a secret anywhere in the fleet, except for databases. */
   readonly usersOfSecret?: ((reference: string) => readonly SecretUser[]) | undefined;
 }

@@ -56,7 +56,7 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> extends Cap
   /** The strict schema of a declaration. It parses string scalars and fills in defaults, including the id. */
   readonly schema: z.ZodType<R>;
   /**
-   * The keys that digests contain even while they have their default, because release 0.1.0 hashed them that way.
+   * The keys that digests contain even while they have their default, because stored digests do.
    * This is a stored format: never add to it, and never change one of these defaults.
    */
   readonly alwaysHashed?: readonly string[];

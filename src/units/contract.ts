@@ -8,9 +8,8 @@ import type { ActionName } from "../model/operator-action.ts";
 import type { UnitId, UnitKindName } from "../model/unit.ts";
 import type { FileWrite } from "../ports/desired-editor.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
-import type { BoundResource, DeclaredResource, PlacedResource } from "../resources/contract.ts";
+import type { BoundResource, DeclaredResource, PlacedResource, ResourceBinding } from "../resources/contract.ts";
 import type { WavePolicy } from "../strategies/contract.ts";
-import type { TemplateScope } from "../templates/render-template.ts";
 
 /**
  * Reads the units whose ids have one prefix (`role`, `parcel` or `agent`) from the desired state. The planner and the
@@ -104,8 +103,8 @@ export interface Assignment extends ApplicableUnit {
   readonly isRound?: true;
   /** Whether the unit must not run, in which case none of its commands runs on the node, not even read-only ones. */
   readonly isRefused: boolean;
-  /** The variables of an earlier commit for simple templates. By default they are the node's current ones. */
-  readonly scope?: TemplateScope;
+  /** The node as an earlier commit describes it. By default it is the current one. */
+  readonly node?: ResourceBinding["node"];
 }
 
 /** An assignment whose resources have the secret values of one run. */

@@ -1,4 +1,4 @@
-import { isRendered, type Node, type RenderedRole, type Role } from "../desired/desired-state.ts";
+import { isRendered, type Node, type Role } from "../desired/desired-state.ts";
 import { specForDigest } from "../desired/roles/digest-form.ts";
 import { anonymize } from "../kit/anonymize.ts";
 import { cached } from "../kit/cached.ts";
@@ -7,12 +7,11 @@ import { stableJson } from "../kit/stable-json.ts";
 import { decodeUtf8 } from "../kit/text.ts";
 import { MAX_TEXT_BYTES } from "../model/node/node-query.ts";
 import { withoutRevisions } from "../model/secret/managed-secret.ts";
-import type { DeclaredResource, ResourceSpec, SecretValues } from "../resources/contract.ts";
-import { isTemplate } from "../resources/declared-content.ts";
+import type { DeclaredResource, ResourceSpec } from "../resources/contract.ts";
 import { resourceType } from "../resources/index.ts";
-import { bindResource, secretRefsOf } from "../resources/marked-secrets.ts";
-import { nodeTemplateScope } from "../templates/node-scope.ts";
-import type { TemplateScope } from "../templates/render-template.ts";
+import { secretRefsOf } from "../resources/marked-secrets.ts";
+
+const digestCache = new WeakMap<Role, string>();
 
 /**
  * Returns the SHA-256 of what a role requires of one node: its resources, health checks and `on_release`. Content is
@@ -21,7 +20,13 @@ import type { TemplateScope } from "../templates/render-template.ts";
  */
 export function roleNodeDigest(role: Role, node: Node): string {
   if (!isRendered(role)) return role.nodeDigests?.get(node.name) ?? digestOfParts([], role);
-  return digestOf(role, () => nodeTemplateScope(node));
+  return cached(digestCache, role, () => digestOfParts(role.resources.flatMap(partsOf), role));
+}
+
+/** Returns the node digest that a role would have with other contents. `replaced` maps their hashes. */
+export function digestWithContents(role: Role, replaced: ReadonlyMap<string, string>): string {
+  const parts = (role.resources ?? []).flatMap(partsOf).map((part) => replaced.get(part) ?? part);
+  return digestOfParts(parts, role);
 }
 
 /**
@@ -30,7 +35,6 @@ export function roleNodeDigest(role: Role, node: Node): string {
  */
 export function digestWithoutNodeIdentity(role: Role, node: Node): string {
   if (!isRendered(role)) return digestOfParts([], role);
-  if (role.rendering === undefined) return digestOf(role, () => nodeTemplateScope({ ...node, name: "", address: "" }));
   if (!role.resources.some(({ isOwn }) => isOwn)) return roleNodeDigest(role, node);
   return sha256Hex(
     role.resources
@@ -68,9 +72,9 @@ export interface ResourceText {
 }
 
 /** Returns one resource as a node gets it, in a form that the rotation of a secret does not change. */
-export function textWithoutSecretRevisions(resource: DeclaredResource, scope: TemplateScope): ResourceText {
-  const [fields = "", part] = partsOf(resource);
-  const { content } = typeof part === "object" ? bindResource(resource, { secrets: NO_SECRETS, scope }) : resource;
+export function textWithoutSecretRevisions(resource: DeclaredResource): ResourceText {
+  const [fields = ""] = partsOf(resource);
+  const { content } = resource;
   const isRead = content !== null && (content.size <= MAX_TEXT_BYTES || secretRefsOf(resource).length > 0);
   const body = isRead ? decodeUtf8(content.bytes()) : undefined;
   return {
@@ -79,84 +83,21 @@ export function textWithoutSecretRevisions(resource: DeclaredResource, scope: Te
   };
 }
 
-/** A part of a digest: text that is the same on every node, or a simple-syntax template that is rendered per node. */
-type Part = string | DeclaredResource;
-
 const fieldsCache = new WeakMap<ResourceSpec, string>();
 const contentFieldsCache = new WeakMap<ResourceSpec, string>();
 
-function partsOf(resource: DeclaredResource): readonly Part[] {
+function partsOf(resource: DeclaredResource): readonly string[] {
   const { spec, content } = resource;
   if (content === null) return [cached(fieldsCache, spec, () => fieldsOf(spec, {}))];
 
   const withoutContent = { content: undefined, source: undefined, template: undefined };
-  return [
-    cached(contentFieldsCache, spec, () => fieldsOf(spec, withoutContent)),
-    isTemplate(spec) ? resource : content.sha256,
-  ];
+  return [cached(contentFieldsCache, spec, () => fieldsOf(spec, withoutContent)), content.sha256];
 }
 
 function fieldsOf(spec: ResourceSpec, omitted: Readonly<Record<string, undefined>>): string {
   return stableJson({ ...specForDigest(spec), reason: undefined, ...omitted });
 }
 
-interface RoleDigests {
-  /**
-   * The variables that the role's templates read. The simple syntax has no conditions, so one rendering finds them all.
-   */
-  readonly names: readonly string[];
-  readonly byValues: Map<string, string>;
-}
-
-const digestCache = new WeakMap<Role, RoleDigests>();
-
-function digestOf(role: RenderedRole, scopeOf: () => TemplateScope): string {
-  const { names, byValues } = cached(digestCache, role, () => ({
-    names: namesRead(role, scopeOf),
-    byValues: new Map<string, string>(),
-  }));
-  const scope = names.length === 0 ? NO_VARIABLES : scopeOf();
-
-  return cached(byValues, JSON.stringify(names.map((name) => scope.get(name))), () => {
-    const parts = role.resources
-      .flatMap(partsOf)
-      .map((part) => (typeof part === "string" ? part : renderedDigest(part, scope)));
-    return digestOfParts(parts, role);
-  });
-}
-
 function digestOfParts(parts: readonly string[], { onRelease }: Role): string {
   return sha256Hex([...parts, ...(onRelease === "remove" ? ["on_release: remove"] : [])].join("\n"));
 }
-
-const NO_VARIABLES: TemplateScope = new Map();
-
-function namesRead({ resources }: RenderedRole, scopeOf: () => TemplateScope): readonly string[] {
-  const templates = resources.flatMap(partsOf).filter((part) => typeof part !== "string");
-  if (templates.length === 0) return [];
-  const scope = new ReadScope(scopeOf());
-  for (const template of templates) renderedDigest(template, scope);
-  return [...scope.names];
-}
-
-class ReadScope extends Map<string, string> {
-  readonly names = new Set<string>();
-
-  override get(name: string): string | undefined {
-    this.names.add(name);
-    return super.get(name);
-  }
-}
-
-function renderedDigest(resource: DeclaredResource, scope: TemplateScope): string {
-  const { content } = bindResource(resource, { secrets: NO_SECRETS, scope });
-  if (content === null) throw new Error(`${resource.spec.id} of role ${resource.role} lost its content`);
-  return content.sha256;
-}
-
-const NO_SECRETS: SecretValues = {
-  valueOf: () => null,
-  hash: () => {
-    throw new Error("a digest must not depend on a secret");
-  },
-};

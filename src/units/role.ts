@@ -1,23 +1,16 @@
-import {
-  type DesiredState,
-  type Fleet,
-  isRendered,
-  type Node,
-  type RenderedRole,
-  type Role,
-} from "../desired/desired-state.ts";
+import { type DesiredState, type Fleet, isRendered, type Node, type Role } from "../desired/desired-state.ts";
 import { readDraft, readRoleEntry } from "../desired/draft.ts";
 import { findDeletedRoles, restoredRole, withoutRole } from "../desired/edit/revert-role.ts";
 import { roleFilesDirectory, roleManifestPath } from "../desired/layout.ts";
 import { withoutResources } from "../desired/roles/assemble-role.ts";
 import { roleContentDigest, roleDigest } from "../desired/roles/role-digest.ts";
 import { BASE_ROLE, roleNamesOf, rolesOf } from "../desired/roles/roles-of.ts";
-import { resourceAppliesToNode } from "../desired/selectors.ts";
 import { withRestoredRecords } from "../desired/vendor/vendor-edits.ts";
 import { addToGroup } from "../kit/add-to-group.ts";
 import { sha256Hex } from "../kit/digest.ts";
 import { formatCommand, recommendCommand } from "../model/next-step.ts";
 import { ownerOf, unitId } from "../model/unit.ts";
+import type { ConvertedTarget } from "../ports/file-converter.ts";
 import { backupSettingsOf } from "../resources/backup/backup-spec.ts";
 import { isStoppedStack } from "../resources/compose/find-stack.ts";
 import type { DeclaredResource } from "../resources/contract.ts";
@@ -27,7 +20,7 @@ import { isHealthCheck } from "../resources/health-check.ts";
 import { resourceType } from "../resources/index.ts";
 import { secretRefsOf } from "../resources/marked-secrets.ts";
 import type { Assignment, RoleUnit, UnitKind, UnitReverter, UnitTarget } from "./contract.ts";
-import { digestWithoutNodeIdentity, roleNodeDigest } from "./node-digest.ts";
+import { digestWithContents, digestWithoutNodeIdentity, roleNodeDigest } from "./node-digest.ts";
 import { unitTarget } from "./unit-target.ts";
 
 /**
@@ -69,7 +62,7 @@ export const ROLE_KIND: UnitKind = {
   declarations: ({ roles }) =>
     [...roles.values()].map((role) => (isRendered(role) ? role : { ...role, resources: [] })),
   assignments: (node, state) =>
-    rolesOf(node, state).map((role) => assignment(roleOnNode(role, node, state), node, state.fleet)),
+    rolesOf(node, state).map((role) => assignment(roleOnNode(role, node), node, state.fleet)),
 };
 
 /** Caches assignments by digest, since even a large fleet has few distinct ones. */
@@ -130,17 +123,24 @@ function roleUnits(state: DesiredState): RoleUnit[] {
 
   return ordered.map((role): RoleUnit => {
     const nodes = having.get(role.name) ?? [];
-    const targets = nodes.map((node) => targetOf(roleOnNode(role, node, state), node));
-    // Values may be swapped between nodes, so the spec of a Jinja role includes which node gets which result.
-    const asked =
-      role.byNode === undefined
-        ? nodes.map((node) => digestWithoutNodeIdentity(roleOnNode(role, node, state), node))
-        : targets.map(({ node, digest }) => `${node}=${digest}`);
-    const unit = unitOf(role, sha256Hex([...new Set(asked)].sort().join(" ")), targets, state.fleet);
+    const targets = nodes.map((node) => targetOf(roleOnNode(role, node), node));
+    const unit = unitOf(role, specOf(role, nodes), targets, state.fleet);
 
     const followed = backups.filter((backup) => followsBackup(role, backup, state.roles));
     return followed.length === 0 ? unit : { ...unit, followsBackups: followed.map(({ name }) => unitId("role", name)) };
   });
+}
+
+function specOf(role: Role, nodes: readonly Node[]): string {
+  const targets = nodes.map((node): ConvertedTarget => {
+    const own = roleOnNode(role, node);
+    return { node, digest: roleNodeDigest(own, node), digestWith: (replaced) => digestWithContents(own, replaced) };
+  });
+  if (role.converted !== undefined) return role.converted.specOf(targets);
+
+  // Values may be swapped between nodes, so the spec of a role that reads any includes which node gets which result.
+  const asked = targets.map(({ node, digest }) => (role.byNode === undefined ? digest : `${node.name}=${digest}`));
+  return sha256Hex([...new Set(asked)].sort().join(" "));
 }
 
 /** Returns whether a role has or needs data that the backup's role does not need. */
@@ -256,30 +256,7 @@ function inOrder(roles: ReadonlyMap<string, Role>, names: readonly string[]): Ro
   return [...ordered.values()];
 }
 
-/** Caches filtered roles by which resources they keep, since even a large fleet has few variants. */
-const filteredRoleCache = new WeakMap<Role, Map<string, RenderedRole>>();
-
-/**
- * Returns a role with only the resources that apply to this node (`only:`). Nodes with the same resources share one
- * object.
- */
-export function roleOnNode(role: Role, node: Node, { roles }: Pick<DesiredState, "roles">): Role {
-  if (!isRendered(role)) return role;
-  if (role.byNode !== undefined) return role.byNode.get(node.name) ?? withoutResources(role);
-
-  const known = filteredRoleCache.get(role) ?? new Map<string, RenderedRole>();
-  filteredRoleCache.set(role, known);
-
-  // Most roles have no `only:` conditions, so remember that and skip the filtering.
-  const whole = known.get("") ?? (role.resources.some(({ only }) => only !== undefined) ? undefined : role);
-  if (whole !== undefined) {
-    known.set("", whole);
-    return whole;
-  }
-
-  const asked = role.resources.map((resource) => resourceAppliesToNode(resource, node, roles));
-  const key = asked.map(Number).join("");
-  const kept = known.get(key) ?? { ...role, resources: role.resources.filter((_, index) => asked[index]) };
-  known.set(key, kept);
-  return kept;
+/** Returns a role as it is rendered for one node. Nodes with the same resources share one object. */
+export function roleOnNode(role: Role, node: Node): Role {
+  return role.byNode === undefined ? role : (role.byNode.get(node.name) ?? withoutResources(role));
 }

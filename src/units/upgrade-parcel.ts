@@ -1,13 +1,12 @@
 import type { DesiredState, Node } from "../desired/desired-state.ts";
-import { upgradeTemplateScope } from "../desired/parcels/config-scope.ts";
 import type { Parcel, Upgrade } from "../desired/parcels/parcel.ts";
+import { renderConfig } from "../desired/parcels/render-config.ts";
 import type { Profile } from "../desired/schema/profile.ts";
 import type { FileContent } from "../model/file-content.ts";
 import { withdrawStep } from "../model/next-step.ts";
 import { textContent } from "../model/text-content.ts";
 import { unitId } from "../model/unit.ts";
 import type { DeclaredResource } from "../resources/contract.ts";
-import { isTemplate } from "../resources/declared-content.ts";
 import { resourceType } from "../resources/index.ts";
 import { secretRefsOf } from "../resources/marked-secrets.ts";
 import { isCreatedOnly } from "../resources/paths/declared-path.ts";
@@ -17,7 +16,6 @@ import {
   type UpgradeConfigSpec,
   type UpgradeSpec,
 } from "../resources/upgrade/upgrade-spec.ts";
-import { renderTemplate } from "../templates/render-template.ts";
 import type { ParcelBase, UpgradeUnit } from "./contract.ts";
 import type { DeclaredConfig } from "./earlier-upgrades.ts";
 import {
@@ -201,7 +199,7 @@ function firstContent(path: string, node: Node, state: DesiredState): UpgradeSpe
   const resource = resourcesAt(path, node, state).find(({ spec }) => isCreatedOnly(spec));
   const content = resource?.content ?? null;
   if (resource === undefined || content === null || secretRefsOf(resource).length > 0) return [];
-  return isTemplate(resource.spec) ? [] : [{ path, content }];
+  return [{ path, content }];
 }
 
 function healthOf({ strategy }: Upgrade, { health }: Profile): UpgradeSpec["health"] {
@@ -246,8 +244,8 @@ function renderedConfigs(
 function rendered({ parcel, template, overrides }: DeclaredConfig, profile: Profile, node: Node): FileContent | null {
   const file = parcel.files.find(({ name }) => name === template);
   if (file === undefined) return null;
-  const result = renderTemplate(file.content.bytes(), upgradeTemplateScope(node, profile, overrides));
-  return result.kind === "problems" ? null : textContent(result.text);
+  const result = renderConfig(parcel, file.content, node, profile, overrides);
+  return "problems" in result ? null : textContent(result.text);
 }
 
 /** Returns whether a role manages this path, which it may have taken over since an earlier upgrade wrote it. */

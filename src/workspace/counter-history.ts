@@ -7,13 +7,16 @@ import {
   statesCounter,
   type Tally,
 } from "../desired/counters/tally.ts";
-import { hasDerivedCounters, readCounterMode } from "../desired/counters/written-counters.ts";
+import { hasDerivedCounters, readCounting } from "../desired/counters/written-counters.ts";
 import { changedPaths } from "../desired/generation-fence.ts";
 import { FLEET_FILE } from "../desired/layout.ts";
 import { RefusedError } from "../kit/expected-error.ts";
 import type { CommitChanges, CommitLog } from "../ports/commit-log.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
+import type { Counting } from "../ports/file-converter.ts";
 import type { Repository } from "../ports/repository.ts";
+
+type Converter = DesiredFiles["converter"];
 
 /** The number of commits between two cached tallies, which bounds the history that a later command reads. */
 const CACHE_INTERVAL = 200;
@@ -24,7 +27,7 @@ const PAGE_SIZE = 12_000;
 /** The number of newest commits whose tallies stay in memory, because plans and reports also read earlier commits. */
 const RECENT_COMMITS = 3000;
 
-/** Derives the counters of a fleet with `counters: derived` from its first-parent history. */
+/** Derives the counters of a fleet from its first-parent history. */
 export class CounterHistory {
   readonly #repository: Repository;
   readonly #log: CommitLog;
@@ -57,7 +60,7 @@ export class CounterHistory {
     if (!hasDerivedCounters(files)) return files;
 
     const { commit, base } = (await this.#log.locate(ref)) ?? {};
-    const counted = base === undefined ? null : await this.#tallyAt(base);
+    const counted = base === undefined ? null : await this.#tallyAt(base, files.converter);
     if (counted !== null && source === "commit" && commit === base)
       return { ...files, counters: { ...counted, provisional: false } };
 
@@ -69,24 +72,24 @@ export class CounterHistory {
       exists: files.read(path) !== undefined,
       content: statesCounter(path) ? files.read(path) : undefined,
     }));
-    countChanges(tally, changes);
+    countChanges(tally, changes, files.converter);
     return { ...files, counters: { ...tally, provisional: changes.length > 0 } };
   }
 
-  async #tallyAt(head: string): Promise<Tally | null> {
+  async #tallyAt(head: string, converter: Converter): Promise<Tally | null> {
     const known = this.#tallies.get(head);
     if (known !== undefined) return known;
 
-    const { start, commits } = await this.#readBack(head);
+    const { start, commits } = await this.#readBack(head, converter);
     let tally = start && copyTally(start);
     for (const [index, commit] of commits.entries()) {
-      const mode = modeSetBy(commit);
+      const mode = modeSetBy(commit, converter);
       if (mode === "written") tally = null;
       if (mode === "derived" && tally === null)
         tally = startTally(commit.parent === null ? undefined : await this.#repository.at(commit.parent));
       if (tally === null) continue;
 
-      countChanges(tally, commit.files);
+      countChanges(tally, commit.files, converter);
       if (commits.length - index <= RECENT_COMMITS) this.#tallies.set(commit.id, copyTally(tally));
 
       // Commands rarely ask for old commits, so fewer of their tallies are kept.
@@ -102,7 +105,10 @@ export class CounterHistory {
    * Reads history back to a known tally, to a commit with written counters, or to the root. Returns the commits oldest
    * first, with the tally before them.
    */
-  async #readBack(head: string): Promise<{ readonly start: Tally | null; readonly commits: CommitChanges[] }> {
+  async #readBack(
+    head: string,
+    converter: Converter,
+  ): Promise<{ readonly start: Tally | null; readonly commits: CommitChanges[] }> {
     const cached = await this.#log.cache.commits();
     let commits: CommitChanges[] = [];
     for (let next: string | null = head; next !== null;) {
@@ -120,7 +126,7 @@ export class CounterHistory {
       commits = [...read, ...commits];
 
       if (known !== undefined) return { start: known.tally, commits };
-      if (read.some((commit) => modeSetBy(commit) === "written")) break;
+      if (read.some((commit) => modeSetBy(commit, converter) === "written")) break;
       next = page.at(-1)?.parent ?? null;
     }
     return { start: null, commits };
@@ -138,8 +144,8 @@ export class CounterHistory {
   }
 }
 
-function modeSetBy({ files }: CommitChanges): ReturnType<typeof readCounterMode> {
-  return readCounterMode(files.find(({ path }) => path === FLEET_FILE)?.content);
+function modeSetBy({ files }: CommitChanges, converter: Converter): Counting["mode"] {
+  return readCounting(files.find(({ path }) => path === FLEET_FILE)?.content, converter).mode;
 }
 
 function shallowClone(commit: string): RefusedError {

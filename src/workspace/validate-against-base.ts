@@ -1,3 +1,4 @@
+import { storedFiles } from "../desired/current-files.ts";
 import type { DesiredState } from "../desired/desired-state.ts";
 import { type FleetDraft, readFleet } from "../desired/draft.ts";
 import { changedPaths, checkGenerationIncremented } from "../desired/generation-fence.ts";
@@ -26,7 +27,7 @@ export async function validateAgainstBase(
   verifier: SignatureVerifier | null,
   stage: "proposed" | "merged" = "proposed",
 ): Promise<readonly Diagnostic[]> {
-  const { files } = draft;
+  const files = storedFiles(draft.files);
   const fences = [
     ...(await withoutSharedGenerationError(repository, base, files, checkGenerationIncremented(base, files))),
     ...checkRoleVersions(base, files, stage),

@@ -24,7 +24,7 @@ afterAll(() => rmSync(directory, { recursive: true, force: true }));
 async function createFleet(updates: number): Promise<BenchRepository> {
   const repository = new BenchRepository(
     Object.entries({
-      "roster/fleet.yaml": "version: 2\ncounters: derived\ngeneration: 1\n",
+      "roster/fleet.yaml": "version: 3\ncounters: derived\ngeneration: 1\n",
       "roster/nodes/a.yaml": node("a", `roles: [${NAMES.join()}]\n`),
       ...manyStacks(NAMES),
     }),

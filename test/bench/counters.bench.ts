@@ -18,7 +18,7 @@ const role = (name: string, value: number) =>
 function longHistory(counters: string): GitFleet {
   const fleet = gitFleet();
   const first = {
-    "roster/fleet.yaml": `version: 2\ncounters: ${counters}\ngeneration: 1\n`,
+    "roster/fleet.yaml": `version: 3\ncounters: ${counters}\ngeneration: 1\n`,
     "roster/nodes/a.yaml": node("a", `roles: [${ROLES.join()}]\n`),
     ...Object.fromEntries(ROLES.map((name) => [`host-roles/${name}.yaml`, role(name, 0)])),
   };

@@ -30,6 +30,6 @@ test("plan when a template differs on every node", { timeout }, async () => {
   const files = new Map(largeFleet(NODES, ROLES));
   const content = "{{ node.name }} {{ node.address }}\n";
   const resource = JSON.stringify({ type: "file", path: "/etc/host/node.conf", template: true, content });
-  files.set("host-roles/host.yaml", `syntax: jinja\n${files.get("host-roles/host.yaml")}  - ${resource}\n`);
+  files.set("host-roles/host.yaml", `${files.get("host-roles/host.yaml")}  - ${resource}\n`);
   await measure(`${NODES} new nodes, each with its name and address in a template`, new BenchRepository(files), "plan");
 });

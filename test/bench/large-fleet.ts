@@ -11,7 +11,7 @@ export function largeFleet(nodes: number, roles: number): ReadonlyMap<string, st
   return files;
 }
 
-const FLEET = "version: 2\ngeneration: 1\ndefaults: { user: deploy }\nrollout: { parallel: 50 }\n";
+const FLEET = "version: 3\ncounters: written\ngeneration: 1\ndefaults: { user: deploy }\nrollout: { parallel: 50 }\n";
 
 function nodeText(name: string, index: number, roles: readonly (string | undefined)[]): string {
   const address = `10.${(index >> 16) & 255}.${(index >> 8) & 255}.${index & 255}`;

@@ -19,7 +19,7 @@ test(`one changed file in a tree of ${FILES}`, { timeout: BENCH_TIMEOUT_MS }, as
   const run = (command: string) => usageOf(MAIN, repository.directory, [command], { environment });
   const resources = [{ type: "directory", path: "/srv/site", source: "tree", purge: true }];
   repository.writeFleet({ site: JSON.stringify({ role: "site", description: "A tree.", resources }) });
-  repository.write({ "roster/fleet.yaml": "version: 2\ngeneration: 1\ncounters: derived\ndefaults: { user: ops }\n" });
+  repository.write({ "roster/fleet.yaml": "version: 3\ngeneration: 1\ncounters: derived\ndefaults: { user: ops }\n" });
   repository.write(Object.fromEntries(Array.from({ length: FILES }, (_, index) => [sourceOf(index), `${index}\n`])));
   repository.commit();
   await run("reconcile");

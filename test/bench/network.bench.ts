@@ -40,7 +40,7 @@ test("time of a restart and its rollback on ten distant nodes", { timeout: BENCH
     const resources = serviceResources("app").map((one) => (one.path === CONFIG ? { ...one, content: ports } : one));
     repository.writeFleet({ app: JSON.stringify({ role: "app", description: "A service.", resources }) });
     repository.write({
-      "roster/fleet.yaml": "version: 2\ngeneration: 1\ncounters: derived\ndefaults: { user: ops }\n",
+      "roster/fleet.yaml": "version: 3\ngeneration: 1\ncounters: derived\ndefaults: { user: ops }\n",
     });
     repository.commit();
     repository.git("push", "-q", "origin", "main");

@@ -27,7 +27,7 @@ test("outages of a service", { timeout: BENCH_TIMEOUT_MS }, async () => {
   const host = withDefaults(await FailingHost.withServices("bench-outage-services"));
   const keys = { vars: { PASSWORD: { secret_ref: "env:PASSWORD" } }, rollout: { after: ["role:db"] } };
   const password = { type: "file", path: "/etc/db.password", content: keys.vars.PASSWORD, mode: "0600" };
-  host.merge({ db: { syntax: "jinja", resources: [password] }, shop: shop("good", keys) });
+  host.merge({ db: { resources: [password] }, shop: shop("good", keys) });
   await host.run(0, "reconcile");
   await measure("A password that two roles of a node share", host, SITE, (run) => {
     host.environment.PASSWORD = `password-number-${run}`;

@@ -24,7 +24,7 @@ function createRepository(isReferenced: boolean): string {
 
   const first = Object.assign(
     {
-      "roster/fleet.yaml": "version: 2\ncounters: derived\ngeneration: 1\n",
+      "roster/fleet.yaml": "version: 3\ncounters: derived\ngeneration: 1\n",
       "roster/nodes/a.yaml": node("a", `roles: [${STACKS.join()}]\n`),
     },
     ...STACKS.map((name) => ({ ...manifest(name), ...release(name, 0) })),

@@ -14,7 +14,6 @@ const NODE_BRANCH = "first-day-node";
 const NODE_PORT = "2222";
 
 const ROLE = `role: site
-syntax: jinja
 vars: { edition: first }
 resources:
   - { type: file, path: /etc/edition, template: true, content: "{{ edition }}" }

@@ -12,7 +12,7 @@ import { lastCommand } from "./last-command.ts";
 /** On a busy machine, a login with the OpenSSH client takes seconds, so `connect_timeout` must not be shorter. */
 export function fleetFile(generation = 1): string {
   const defaults = "{ user: ops, connect_timeout: 10s, step_timeout: 60s }";
-  return `version: 2\ngeneration: ${generation}\ndefaults: ${defaults}\nrollout: { health_wait: 300ms }\nsecrets: { env: [APP_KEY, T] }\n`;
+  return `version: 3\ncounters: written\ngeneration: ${generation}\ndefaults: ${defaults}\nrollout: { health_wait: 300ms }\nsecrets: { env: [APP_KEY, T] }\n`;
 }
 
 /** The entry point under test. ROLLCALL_FLEET_MAIN selects another build. */

@@ -41,7 +41,7 @@ export function fleetWorks(
 ): NodeWork[] {
   const files: Record<string, string | Uint8Array> = {
     "roster/fleet.yaml":
-      "version: 2\ngeneration: 1\ndefaults: { user: ops, step_timeout: 60s }\nrollout: { health_wait: 300ms }\nsecrets: { env: [T] }\n",
+      "version: 3\ncounters: written\ngeneration: 1\ndefaults: { user: ops, step_timeout: 60s }\nrollout: { health_wait: 300ms }\nsecrets: { env: [T] }\n",
   };
   for (const [role, text] of Object.entries(roles)) files[`host-roles/${role}.yaml`] = text;
   for (const node of nodes) {

@@ -8,7 +8,8 @@ export interface Said {
   readonly text: string;
 }
 
-const FLEET_FILE = `version: 2
+const FLEET_FILE = `version: 3
+counters: written
 generation: 1
 signatures: off
 defaults: { user: ops, confirm_wait: 60s }

@@ -30,6 +30,7 @@ import { refuseOccupiedPath, trackFiles } from "./referenced-files.ts";
 const LOCK_TIMEOUT_MS = 30_000;
 
 export interface EditorOptions {
+  readonly converter?: DesiredFiles["converter"];
   /** Adds derived counters to the files. It runs under the lock, so that `--generation` sees every earlier edit. */
   readonly addCounters?: (files: DesiredFiles) => Promise<DesiredFiles>;
   /** How long to wait for another process to release the edit lock, in milliseconds. */
@@ -50,7 +51,7 @@ export function desiredEditor(directory: string, options: EditorOptions = {}): D
 
       try {
         await removeLeftovers(root);
-        const tree = await workingTreeFiles(root);
+        const tree = await workingTreeFiles(root, options.converter);
         const files = (await options.addCounters?.(tree)) ?? tree;
         const { writes, result } = edit(files, randomBytes(16).toString("hex"));
         const stored = withStoredPaths(writes, files);

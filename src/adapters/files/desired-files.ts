@@ -25,7 +25,7 @@ export interface WorkingTree extends DesiredFiles {
  * Lists the desired-state files of a working tree as `git add -A` would store them, except that a referenced file must
  * be tracked already. Files are read and hashed lazily.
  */
-export async function workingTreeFiles(root: string): Promise<WorkingTree> {
+export async function workingTreeFiles(root: string, converter?: DesiredFiles["converter"]): Promise<WorkingTree> {
   const entries = new Map<string, DesiredEntry>();
   for (const directory of DESIRED_DIRECTORIES) await list(root, directory, entries);
   for (const path of await ignoredPaths(root)) entries.delete(path);
@@ -57,6 +57,7 @@ export async function workingTreeFiles(root: string): Promise<WorkingTree> {
 
   return {
     origin: root,
+    converter,
     paths: [...files.keys()],
     refused,
     storedAs,

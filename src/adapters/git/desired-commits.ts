@@ -28,12 +28,14 @@ type Listed = Pick<ResolvedEntries, "refused" | "storedAs"> &
  */
 export class DesiredCommits {
   readonly #root: string;
+  readonly #converter: DesiredFiles["converter"];
   readonly #listed = new Map<string, Promise<Listed>>();
   readonly #contents = new Map<string, FileContent>();
   /** The same contents with the other mode. */
   readonly #otherModes = new Map<string, FileContent>();
 
-  constructor(root: string) {
+  constructor(root: string, converter?: DesiredFiles["converter"]) {
+    this.#converter = converter;
     this.#root = root;
   }
 
@@ -51,6 +53,7 @@ export class DesiredCommits {
     for (const [id, content] of read) this.#contents.set(id, content);
     return {
       origin,
+      converter: this.#converter,
       paths: [...ids.keys()],
       refused,
       storedAs,

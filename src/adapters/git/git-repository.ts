@@ -22,13 +22,13 @@ import { readOrigin } from "./remote-origin.ts";
  * Opens the git repository of a fleet, which may be a subdirectory of a larger repository. Commits are read through one
  * shared git process, plus one for every 16 MiB that exceeds the memory budget.
  */
-export function gitRepository(directory: string): Repository {
+export function gitRepository(directory: string, converter?: DesiredFiles["converter"]): Repository {
   const root = resolve(directory);
-  const commits = new DesiredCommits(root);
+  const commits = new DesiredCommits(root, converter);
   const lineages = new Map<string, Lineage>();
   let tree: WorkingTree | undefined;
   const workingTree = async () => {
-    tree = await workingTreeFiles(root);
+    tree = await workingTreeFiles(root, converter);
     return tree;
   };
 

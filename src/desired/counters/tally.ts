@@ -3,7 +3,7 @@ import { parseJson } from "../../kit/parse-json.ts";
 import type { FileChange } from "../../ports/commit-log.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { FLEET_FILE, fileKind, roleOfFile } from "../layout.ts";
-import { readTracksBits, readWrittenNumber } from "./written-counters.ts";
+import { countingOf, readCounting, readWrittenNumber } from "./written-counters.ts";
 
 /** The counters of a fleet while its commits are replayed. Deleted roles and parcels stay, in case they return. */
 export interface Tally {
@@ -17,7 +17,7 @@ export interface Tally {
 /** Starts from the numbers written in the commit before counting begins. `files` is undefined if there is none. */
 export function startTally(files: DesiredFiles | undefined): Tally {
   const generation = readWrittenNumber(files?.read(FLEET_FILE), "generation");
-  const tracksBits = readTracksBits(files?.read(FLEET_FILE));
+  const { tracksBits } = countingOf(files);
   const tally: Tally = { generation, tracksBits, versions: new Map(), arrivals: new Map() };
   for (const path of files?.paths ?? []) {
     const file = fileKind(path);
@@ -34,9 +34,9 @@ export function statesCounter(path: string): boolean {
 }
 
 /** Adds one commit to the tally. It updates the tally in place, because a history can have many thousands of commits. */
-export function countChanges(tally: Tally, all: readonly FileChange[]): void {
+export function countChanges(tally: Tally, all: readonly FileChange[], converter: DesiredFiles["converter"]): void {
   const fleetFile = all.find(({ path }) => path === FLEET_FILE)?.content;
-  if (fleetFile !== undefined) tally.tracksBits = readTracksBits(fleetFile);
+  if (fleetFile !== undefined) tally.tracksBits = readCounting(fleetFile, converter).tracksBits;
   const changes = all.filter(({ hasSameContent }) => tally.tracksBits || !hasSameContent);
   if (changes.length === 0) return;
 

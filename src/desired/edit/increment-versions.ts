@@ -5,7 +5,7 @@ import { readRoleEntry } from "../draft.ts";
 import { changedPaths, readGenerationFromFile } from "../generation-fence.ts";
 import { FLEET_FILE, roleManifestPath } from "../layout.ts";
 import { roleContentDigest } from "../roles/role-digest.ts";
-import { rolesIn, rolesToCompare } from "../roles/role-versions.ts";
+import { hasSameContent, rolesIn, rolesToCompare } from "../roles/role-versions.ts";
 import { overlayWrites } from "./overlay.ts";
 import { setScalar } from "./yaml-text.ts";
 
@@ -51,7 +51,7 @@ export function missingVersionIncrements(bases: readonly DesiredFiles[], files: 
     const required = bases.map((base) => {
       const old = readRoleEntry(base, name).value?.value;
       if (old === undefined) return 1;
-      return versionOf(old, base) + (roleContentDigest(old) === roleContentDigest(now.value) ? 0 : 1);
+      return versionOf(old, base) + (hasSameContent([base, old], [files, now.value]) ? 0 : 1);
     });
     const version = Math.max(...required);
 

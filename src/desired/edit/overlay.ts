@@ -4,13 +4,15 @@ import { type FileContent, withExecutableBit } from "../../model/file-content.ts
 import { textContent } from "../../model/text-content.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
+import { storedFiles } from "../current-files.ts";
 import { followReferences } from "./referenced-writes.ts";
 
 /** Parsed files are cached by their content object, so views with the same write share one. */
 const contents = new WeakMap<FileWrite, FileContent | undefined>();
 
 /** Returns a view of the files as they would be after the writes. */
-export function overlayWrites(files: DesiredFiles, writes: readonly FileWrite[]): DesiredFiles {
+export function overlayWrites(base: DesiredFiles, writes: readonly FileWrite[]): DesiredFiles {
+  const files = storedFiles(base);
   const written = new Map(writes.map((write) => [write.path, cached(contents, write, () => contentOf(write, files))]));
   const paths = new Set([...files.paths, ...written.keys()]);
   for (const { path, text } of writes) if (text === null) paths.delete(path);
@@ -22,6 +24,7 @@ export function overlayWrites(files: DesiredFiles, writes: readonly FileWrite[])
     storedAs: files.storedAs,
     repository: files.repository,
     counters: files.counters,
+    converter: files.converter,
     read: (path) => (written.has(path) ? written.get(path) : files.read(path)),
   };
   return followReferences(files, edited, writes);

@@ -5,6 +5,7 @@ import { sha256Hex } from "../../kit/digest.ts";
 import { contentText } from "../../model/text-content.ts";
 import { readYaml } from "../../model/yaml/read-yaml.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
+import { storedFiles } from "../current-files.ts";
 import { fileDigest } from "../executable-bits.ts";
 import { FLEET_FILE, roleOfFile } from "../layout.ts";
 
@@ -14,7 +15,8 @@ const digests = new WeakMap<DesiredFiles, ReadonlyMap<string, string>>();
  * Returns a digest for each role that covers all that its rendering and validation can read: its own files, all
  * fleet files outside roles and parcels, the names of the other roles, and the version of rollcall.
  */
-export function roleInputDigests(files: DesiredFiles): ReadonlyMap<string, string> {
+export function roleInputDigests(given: DesiredFiles): ReadonlyMap<string, string> {
+  const files = storedFiles(given);
   return cached(digests, files, () => {
     const shared = [BUILD_VERSION];
     const own = new Map<string, string[]>();

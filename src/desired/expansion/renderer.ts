@@ -139,9 +139,9 @@ export class TemplateRenderer {
 
 const MAX_NODE_LISTS = 200;
 
-function templateSource(content: FileContent, file: string): TemplateSource {
+export function templateSource(content: FileContent, file: string): TemplateSource {
   if (content.size > MAX_TEMPLATE_OUTPUT) throw limitError("is larger than 4 MiB");
   const text = decodeUtf8(content.bytes());
   if (text !== undefined) return { text, file };
-  throw syntaxError("a template must be UTF-8 text", { file, line: 1 }, "Save it as UTF-8, or remove template: true.");
+  throw syntaxError("a template must be UTF-8 text", { file, line: 1 }, "Save it as UTF-8, or write template: false.");
 }

@@ -14,9 +14,9 @@ import { startCpuTimer } from "../../templates/time-limit.ts";
 import type { DraftEntry } from "../draft.ts";
 import { roleFilesDirectory } from "../layout.ts";
 import { completeEntry } from "../roles/complete-composites.ts";
-import type { IndexedResource, RoleFile } from "../roles/read-role.ts";
-import { readResource, readShippedResource } from "../roles/read-role.ts";
-import { contentKeysOf, writtenTypeOf } from "../roles/written-keys.ts";
+import { type IndexedResource, loadResources, readResource } from "../roles/read-resource.ts";
+import type { RoleFile } from "../roles/read-role.ts";
+import { contentKeysOf, isTemplateName, writtenTypeOf } from "../roles/written-keys.ts";
 import { withSecretMarks } from "../secret-marks.ts";
 import {
   catchExpansionError,
@@ -35,7 +35,7 @@ const MAX_ITEMS = 5000;
 const MAX_LOOP_MS = 2000;
 const MS_PER_RESOURCE = 2;
 
-/** One entry of the `resources` of a role with `syntax: jinja`. Nodes with equal results share the same objects. */
+/** One entry of the `resources` of a role. Nodes with equal results share the same objects. */
 export class ResourceTemplate {
   readonly only: readonly string[] | undefined;
   /** The id by which other resources refer to all instances of this entry. There may be no instances. */
@@ -49,10 +49,12 @@ export class ResourceTemplate {
   readonly #loop: TemplateValue | undefined;
   readonly #conditions: readonly string[];
   readonly #content: TemplateValue | undefined;
-  readonly #isTemplate: boolean;
+  /** The entry's `template`, if it has that key. */
+  readonly #template: boolean | undefined;
   readonly #identities = new ObjectIdRegistry();
   readonly #checked = new Map<string, readonly IndexedResource[]>();
   readonly #rendered = new Map<string, IndexedResource>();
+  readonly #renderedSizes = new WeakMap<IndexedResource, number>();
   readonly #completed = new Map<string, readonly IndexedResource[]>();
   /** Set once the loop has taken too long, so that it is not run again for other nodes. */
   #runaway: ExpansionError | null = null;
@@ -65,9 +67,10 @@ export class ResourceTemplate {
     renderer: TemplateRenderer,
   ) {
     const { for_each, when = [], only, ...keys } = written;
-    const { template, content } = contentKeysOf(written);
+    const { template, content, source } = contentKeysOf(written);
     const fields: Record<string, TemplateValue> = keys;
-    if (template !== undefined) delete fields.template;
+    // With nothing to render, the key is left to the type's schema.
+    if (template !== undefined && (content ?? source) !== undefined) delete fields.template;
     if (content !== undefined) delete fields.content;
 
     this.#role = role;
@@ -81,7 +84,7 @@ export class ResourceTemplate {
       .flat()
       .map((condition) => `{{ true if (${String(condition).replace(/^\s*\{\{(.*)\}\}\s*$/s, "$1")}) else false }}`);
     this.#content = content;
-    this.#isTemplate = template === true;
+    this.#template = template as boolean | undefined;
     this.only = only as readonly string[] | undefined;
     this.alias = String(fields.id ?? `${fields.type}:${fields.path ?? fields.name}`);
 
@@ -130,10 +133,16 @@ export class ResourceTemplate {
   }
 
   #compileContent(): void {
-    if (!this.#isTemplate) return;
+    if (!this.#rendersContent(this.#fields)) return;
     const file = this.#content === undefined ? `${roleFilesDirectory(this.#role.stem)}${this.#fields.source}` : "";
+    if (typeof this.#content === "string" && !hasJinja(this.#content)) return;
     const content = typeof this.#content === "string" ? textContent(this.#content) : this.#files.read(file);
     if (content !== undefined) this.#renderer.content(content, file, this.#role.stem);
+  }
+
+  /** `fields` may be rendered or not. A source is a template if its name says so. */
+  #rendersContent(fields: TemplateValueMap): boolean {
+    return this.#template ?? (this.#content !== undefined || isTemplateName(contentKeysOf(fields).source));
   }
 
   #compiles(key: string, compile: () => void): readonly Diagnostic[] {
@@ -172,7 +181,7 @@ export class ResourceTemplate {
       const resources = completeEntry(parts, above, (inputs, complete) =>
         cached(this.#completed, this.#identities.keyOf(inputs), complete),
       );
-      if (this.#isTemplate) size += resources.reduce((sum, { declared }) => sum + (declared.content?.size ?? 0), 0);
+      for (const part of parts) size += this.#renderedSizes.get(part) ?? 0;
       limitMs += MS_PER_RESOURCE * Math.max(1, resources.length);
       if (size > 8 * MAX_TEMPLATE_OUTPUT) throw this.#loopError("produces more than 32 MiB");
       if (hasUsed?.(limitMs) !== true) return resources;
@@ -238,11 +247,12 @@ export class ResourceTemplate {
       this.#check(withContent(fields, content)),
     );
 
+    const rendersSource = content === null && this.#rendersContent(fields);
     return resources.map((resource) => {
       // A composite resource marks those of its files that are templates.
-      const isMarked = isTemplate(resource.declared.spec);
-      const text =
-        (this.#isTemplate || isMarked) && content === null ? this.#renderedFile(resource.declared, scope, item) : null;
+      const isMarked = isTemplate(resource.declared.spec) && resource.declared.content !== null;
+      const text = rendersSource || isMarked ? this.#renderedFile(resource.declared, scope, item) : null;
+
       return cached(this.#rendered, this.#identities.keyOf([resource, text]), () => {
         const spec = isMarked ? { ...resource.declared.spec, template: false } : resource.declared.spec;
         const isExecutable = isMarked && resource.declared.content?.isExecutable === true;
@@ -251,7 +261,14 @@ export class ResourceTemplate {
             ? resource.declared
             : { ...resource.declared, spec, content: withExecutableBit(textContent(text), isExecutable) };
         const packed = declared.files && declared.content ? new TextDecoder().decode(declared.content.bytes()) : "";
-        return { ...resource, declared: withSecretMarks(declared, text ?? packed, (fields.mode ?? null) !== null) };
+        const result = {
+          ...resource,
+          declared: withSecretMarks(declared, text ?? packed, (fields.mode ?? null) !== null),
+        };
+
+        const isRendered = rendersSource || (content !== null && content !== this.#content);
+        if (isRendered) this.#renderedSizes.set(result, declared.content?.size ?? 0);
+        return result;
       });
     });
   }
@@ -273,7 +290,7 @@ export class ResourceTemplate {
     const content = this.#content ?? null;
     const origin = childOrigin(this.#origin, "content");
     if (typeof content !== "string") return scope.evaluate(content, origin, item);
-    if (!this.#isTemplate || !hasJinja(content)) return content;
+    if (this.#template === false || !hasJinja(content)) return content;
     return scope.render(() => this.#renderer.content(textContent(content), "", this.#role.stem), origin, item);
   }
 
@@ -296,15 +313,12 @@ export class ResourceTemplate {
 
   #check(fields: TemplateValueMap): readonly IndexedResource[] {
     const { source, stem } = this.#role;
-    const { value, diagnostics } = readShippedResource(
-      source,
-      this.#index,
-      toSchemaInput(fields, this.#origin),
-      stem,
-      this.#files,
-    );
-    if (diagnostics.length > 0) throw new ExpansionError(diagnostics);
-    return value;
+    const { value, diagnostics } = readResource(source, this.#index, toSchemaInput(fields, this.#origin));
+    if (value === null) throw new ExpansionError(diagnostics);
+
+    const loaded = loadResources([value], source, stem, this.#files);
+    if (loaded.diagnostics.length > 0) throw new ExpansionError(loaded.diagnostics);
+    return loaded.resources;
   }
 }
 

@@ -1,49 +1,55 @@
-import { cached, ObjectIdRegistry } from "../../kit/cached.ts";
+import { cached, ObjectIdRegistry, once } from "../../kit/cached.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import type { DraftEntry, FleetDraft } from "../draft.ts";
-import type { RoleFile } from "../roles/read-role.ts";
 import { roleNamesOf } from "../roles/roles-of.ts";
+import { nodesByRole, type ResourceView } from "../rules/rule.ts";
 import type { NodeFile } from "../schema/node.ts";
 import type { RoleExpansion } from "./expand-roles.ts";
+import { type ExpandedRole, expandedForms, expandedOn } from "./expanded-role.ts";
 
 /**
- * Splits the fleet into drafts for resource validation: one for nodes without Jinja roles, and one for each set of
- * nodes with equivalent expanded roles. Rendered content is compared only where two roles declare the same resource, so
- * nodes that differ only in template output are validated once.
+ * Splits the fleet into views for resource validation: one for the nodes whose roles are the same everywhere, with the
+ * roles that no node has, and one for each other set of nodes with equivalent expanded roles. Rendered content is
+ * compared only where two roles declare the same resource, so nodes that differ only in template output are validated once.
  */
-export function draftsForResourceRules(draft: FleetDraft, { variants }: RoleExpansion): readonly FleetDraft[] {
-  const plain = new Map(draft.roles.filter(({ value }) => value.syntax !== "jinja").map((role) => [role.stem, role]));
-  if (plain.size === draft.roles.length) return [draft];
-
-  const expanded = [...variants.values()].flatMap((byNode) => [...new Set(byNode.values())].map(({ role }) => role));
-  const disputed = disputedAssets([...plain.values(), ...expanded]);
+export function resourceViews(draft: FleetDraft, { roles: rendered }: RoleExpansion): readonly ResourceView[] {
+  const forms = [...rendered.values()].flatMap(expandedForms);
+  const disputed = once(() => disputedAssets(forms));
   const identities = new ObjectIdRegistry();
-  const shapes = new Map(
-    expanded.map((role) => {
+  const shapeIds = new Map<string, number>();
+  const shapes = new Map<DraftEntry<ExpandedRole>, string>();
+  const shapeOf = (role: DraftEntry<ExpandedRole>): string =>
+    cached(shapes, role, () => {
       const parts = role.value.resources.flatMap(({ declared }) => [
         declared.spec,
         declared.marked?.join(),
-        assetsOf(declared).some((asset) => disputed.has(asset)) ? declared.content : null,
+        assetsOf(declared).some((asset) => disputed().has(asset)) ? declared.content : null,
       ]);
-      return [role, identities.keyOf([role.stem, role.value.health, ...parts])];
-    }),
-  );
+      return String(cached(shapeIds, identities.keyOf([role.stem, role.value.health, ...parts]), () => shapeIds.size));
+    });
 
-  const views = new Map([["", { roles: [...plain.values()], nodes: [] as DraftEntry<NodeFile>[] }]]);
+  const shared = { names: new Set<string>(), nodes: [] as DraftEntry<NodeFile>[] };
+  const views = new Map<string, { roles: DraftEntry<ExpandedRole>[]; nodes: DraftEntry<NodeFile>[] }>();
   for (const node of draft.nodes) {
     const names = roleNamesOf(node.value, draft.names.roles).toSorted();
     if (names.some((name) => draft.skipped?.has(name))) continue;
-    const roles = names.flatMap((name) => plain.get(name) ?? variants.get(name)?.get(node.stem)?.role ?? []);
-    const key = names.every((name) => plain.has(name))
-      ? ""
-      : `roles ${roles.map((role) => shapes.get(role) ?? role.stem).join(" ")}`;
-    cached(views, key, () => ({ roles, nodes: [] })).nodes.push(node);
+
+    if (names.every((name) => rendered.get(name)?.byNode === undefined)) {
+      for (const name of names) shared.names.add(name);
+      shared.nodes.push(node);
+    } else {
+      const roles = names.flatMap((name) => expandedOn(rendered.get(name), node.stem) ?? []);
+      cached(views, roles.map(shapeOf).join(" "), () => ({ roles, nodes: [] })).nodes.push(node);
+    }
   }
-  return [...views.values()].map((view) => ({ ...draft, ...view }));
+
+  const isShared = (name: string): boolean => shared.names.has(name) || !nodesByRole(draft).has(name);
+  const roles = [...rendered].filter(([name]) => isShared(name)).map(([, { common }]) => common);
+  return [{ roles, nodes: shared.nodes }, ...views.values()].map((view) => ({ ...draft, ...view }));
 }
 
-function disputedAssets(roles: readonly DraftEntry<RoleFile>[]): ReadonlySet<string> {
+function disputedAssets(roles: readonly DraftEntry<ExpandedRole>[]): ReadonlySet<string> {
   const firstRole = new Map<string, string>();
   const resources = new Set(roles.flatMap(({ value }) => value.resources));
   return new Set(

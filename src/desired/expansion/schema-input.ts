@@ -2,7 +2,7 @@ import type { YamlValue } from "../../model/yaml/values.ts";
 import { containsSecret, secretMark, secretMisuseError, secretReferences } from "../../templates/jinja/secret-marks.ts";
 import type { TemplateValue } from "../../templates/jinja/value.ts";
 import { isList, isMap, mapValues } from "../../templates/jinja/value.ts";
-import { typedKeysOf } from "../roles/typed-keys.ts";
+import { typedKeysOf } from "../roles/written-keys.ts";
 import { childOrigin, expansionErrorAt, type SourceOrigin } from "./expansion-error.ts";
 
 /** The resource keys that may contain secrets, because their values only reach a file or a process environment. */

@@ -37,6 +37,9 @@ const NODE_KEYS = ["name", "address", "class", "os", "labels", "groups", "roles"
 const GLOBAL_NAMES = ["node", "vars", "facts", "true", "false", "none", "True", "False", "None"];
 const LONGEST_CHAIN = 100;
 
+/** The code with which a scope without a node refuses a template that reads anything. It is never shown. */
+export const NEEDS_NODE = "needs-node";
+
 /** The variables of one node for one role. Each value is rendered lazily, on first use. */
 export class VariableScope {
   /** The variables that were read, with their unrendered values. */
@@ -45,7 +48,7 @@ export class VariableScope {
   /** The ambiguous values that were misread. Their keys do not include the role yet. */
   readonly ambiguousUses = new Map<string, AmbiguousVariableUse>();
   readonly #tracer: TextTracer;
-  readonly #node: NodeFile;
+  readonly #node: NodeFile | null;
   readonly #layers: readonly VariableLayer[];
   readonly #fleetLayers: readonly VariableLayer[];
   readonly #renderer: TemplateRenderer;
@@ -58,7 +61,7 @@ export class VariableScope {
    * nor values that call `nodes()`. `fleetLayers` are the layers of all nodes.
    */
   constructor(
-    node: NodeFile,
+    node: NodeFile | null,
     layers: readonly VariableLayer[],
     renderer: TemplateRenderer,
     fleetLayers: readonly VariableLayer[],
@@ -91,6 +94,7 @@ export class VariableScope {
   }
 
   variable(name: string): TemplateValue | ExpansionError | undefined {
+    this.#requireNode();
     const layer = this.layersWith(name).at(-1);
     if (layer === undefined) return undefined;
 
@@ -219,7 +223,14 @@ export class VariableScope {
     return this.#nodeValue([["node"]]);
   }
 
+  #requireNode(): NodeFile {
+    if (this.#node !== null) return this.#node;
+    const place = { file: "", line: 1, column: 1, key: "" };
+    throw new ExpansionError([{ code: NEEDS_NODE, severity: "error", message: "", hint: "", ...place }]);
+  }
+
   #global(name: string, reads: Reads): TemplateValue | undefined {
+    this.#requireNode();
     if (name === "node") return this.#nodeValue(reads);
     if (name === "vars") return this.#variables(reads, 1);
     if (name === "facts") return this.#facts(reads, 1);
@@ -263,7 +274,7 @@ export class VariableScope {
   }
 
   #facts(reads: Reads, depth: number): TemplateValueMap {
-    const facts = new Map(Object.entries(this.#node.facts));
+    const facts = new Map(Object.entries(this.#requireNode().facts));
     const picked = this.#pick(
       reads,
       depth,
@@ -284,7 +295,7 @@ export class VariableScope {
         const inner = reads.filter((path) => (path[1] ?? key) === key);
         if (key === "vars") return this.#variables(inner, 2);
         if (key === "facts") return this.#facts(inner, 2);
-        const value = key === undefined ? undefined : this.#node[key];
+        const value = key === undefined ? undefined : this.#requireNode()[key];
         return typeof value === "object" ? this.#renderer.shared(value) : value;
       },
     );

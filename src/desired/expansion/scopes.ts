@@ -35,6 +35,11 @@ export class VariableScopeFactory {
     return new VariableScope(node.value, layers, this.renderer, this.#layers, isPeer);
   }
 
+  /** Returns a scope in which only what is the same for every node can be rendered. */
+  withoutNode(): VariableScope {
+    return new VariableScope(null, [], this.renderer, []);
+  }
+
   #nodesOf(selectors: readonly string[]): TemplateValue {
     let { nodes } = this.#draft;
     for (const selector of selectors) {

@@ -4,6 +4,7 @@ import { parseUnit, type UnitId, unitId } from "../../model/unit.ts";
 import type { YamlPath } from "../../model/yaml/place.ts";
 import { TARGET_GATES } from "../../registration/index.ts";
 import type { DraftEntry, FleetDraft } from "../draft.ts";
+import { expandRoles } from "../expansion/expand-roles.ts";
 import { type ProblemText, problemAt } from "../problem-at.ts";
 import { findClosestName } from "../schema/nearest.ts";
 import { checkGroupComponents } from "./group-fit.ts";
@@ -22,7 +23,7 @@ export function checkParcelReferences(entry: DraftEntry<Parcel>, draft: FleetDra
     ...targets,
     ...unknownUnits(entry, draft),
     ...checkAfterCycle(entry, draft),
-    ...checkUpgradeAgainstFleet(entry, draft),
+    ...(entry.value.change.kind === "upgrade" ? checkUpgradeAgainstFleet(entry, draft, expandRoles(draft)) : []),
     ...checkGroupComponents(entry, draft),
   ];
 }

@@ -3,6 +3,7 @@ import type { Schedule } from "../../kit/schedule.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import type { Advice } from "../../model/next-step.ts";
 import type { Artifact } from "../../model/upgrade-operation.ts";
+import type { FileConverter } from "../../ports/file-converter.ts";
 import type { BuiltinCheck } from "../../resources/procedure/verify.ts";
 import type { CommandKeys, GroupKeys, StrategyKeys, UpgradeKeys } from "../schema/parcel.ts";
 
@@ -37,6 +38,8 @@ export interface Parcel {
   readonly recurrence?: Recurrence;
   /** The parcel's registration, or null for a draft, which no run applies. */
   readonly registration: Registration | null;
+  /** Renders the config templates, if they are not Jinja because the parcel is of an earlier version. */
+  readonly renderRegistered?: FileConverter<unknown>["renderRegistered"];
   /** The reason why runs must not apply the parcel, or null if there is none. */
   readonly refusal: { readonly detail: string; readonly advice: Advice } | null;
 }
@@ -133,6 +136,8 @@ export interface PayloadFile {
 }
 
 export interface Registration {
+  /** The version of the language in which the parcel is written. The converter renders one that names none. */
+  readonly version?: number | undefined;
   readonly generation: number;
   /** With derived counters, the generation that brought the registration to main. */
   readonly arrival?: number;

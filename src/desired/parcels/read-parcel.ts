@@ -2,6 +2,7 @@ import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { formatCommand } from "../../model/next-step.ts";
 import { readYaml, type YamlSource } from "../../model/yaml/read-yaml.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
+import { needsMigration } from "../current-files.ts";
 import { gitPlaceholderProblem } from "../git-pointer.ts";
 import { parcelDirectory, registrationFile } from "../layout.ts";
 import { fileDiagnostic, problemAt } from "../problem-at.ts";
@@ -35,7 +36,10 @@ export function readParcel(source: YamlSource, id: string, files: DesiredFiles):
   if (registration.value !== null) diagnostics.push(...changedFiles(source, manifest.value, shipped));
 
   const read = { digest: content.sha256, files: shipped, registration: registration.value, refusal: null };
-  return { value: parcelOf(manifest.value, read), diagnostics };
+  const isEarlier = registration.value === null ? needsMigration(files) : registration.value.version === undefined;
+  const renderRegistered =
+    isEarlier && manifest.value.kind === "upgrade" ? files.converter?.renderRegistered : undefined;
+  return { value: { ...parcelOf(manifest.value, read), ...(renderRegistered && { renderRegistered }) }, diagnostics };
 }
 
 /** Reports payload files that git stores as Git LFS or git-crypt placeholders. */

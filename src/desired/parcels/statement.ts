@@ -3,10 +3,13 @@ import type { Fleet } from "../desired-state.ts";
 import type { Parcel } from "./parcel.ts";
 
 /**
- * Returns the text that a parcel's signature covers: the digests of the manifest and payload, and the fleet id. The
- * fleet's home is omitted so that the repository can move.
+ * Returns the text that a parcel's signature covers: the digests of the manifest and payload, their language, and the fleet id.
+ * The fleet's home is omitted so that the repository can move.
  */
-export function parcelTextToSign({ id, digest, files }: Pick<Parcel, "id" | "digest" | "files">, fleet: Fleet): string {
+export function parcelTextToSign(
+  { id, digest, files, registration }: Pick<Parcel, "id" | "digest" | "files" | "registration">,
+  fleet: Fleet,
+): string {
   const payload = files.map(({ name, content }) => `${content.sha256}  ${name}\n`).join("");
   const lines = [
     "rollcall parcel, version 1",
@@ -14,6 +17,7 @@ export function parcelTextToSign({ id, digest, files }: Pick<Parcel, "id" | "dig
     `parcel ${id}`,
     `manifest sha256:${digest}`,
     `payload sha256:${sha256Hex(new TextEncoder().encode(payload))}`,
+    ...(registration?.version === undefined ? [] : [`language ${registration.version}`]),
   ];
   return `${lines.join("\n")}\n`;
 }

@@ -11,23 +11,25 @@ import {
   isDeclaredPresent,
 } from "../../resources/paths/declared-path.ts";
 import { runtimeOf } from "../../resources/upgrade/runtimes/index.ts";
-import { renderTemplate } from "../../templates/render-template.ts";
 import type { DraftEntry, FleetDraft } from "../draft.ts";
+import type { RoleExpansion } from "../expansion/expand-roles.ts";
+import { expandedOn } from "../expansion/expanded-role.ts";
 import { parcelDirectory, profileFile } from "../layout.ts";
 import { fileDiagnostic, type ProblemText } from "../problem-at.ts";
-import { diagnosticAtEntry, nodesByRole, type ValidationRule } from "../rules/rule.ts";
+import type { RoleFile } from "../roles/read-role.ts";
+import { diagnosticAtEntry, excuseUnchecked, nodesByRole } from "../rules/rule.ts";
 import type { NodeFile } from "../schema/node.ts";
 import { type Profile, upgradeTargetOf } from "../schema/profile.ts";
-import { upgradeTemplateScope } from "./config-scope.ts";
 import { checkGroupComponents } from "./group-fit.ts";
 import type { Parcel, Upgrade } from "./parcel.ts";
 import { compareRegistrations } from "./registration-order.ts";
+import { renderConfig } from "./render-config.ts";
 
 /**
  * Validates the newest registered upgrade of each profile. The upgrade is immutable, so changes to profiles, roles or
  * nodes that conflict with it are errors.
  */
-export const checkRegisteredUpgrades: ValidationRule = (draft) => {
+export function checkRegisteredUpgrades(draft: FleetDraft, expansion: RoleExpansion): readonly Diagnostic[] {
   const withdrawn = new Set(draft.fleet?.value.withdrawn.map(({ parcel }) => parcel));
   const newest = new Map<string, DraftEntry<Parcel>>();
   for (const entry of draft.parcels) {
@@ -39,12 +41,12 @@ export const checkRegisteredUpgrades: ValidationRule = (draft) => {
 
   const upgrades = [...newest].flatMap(([profile, entry]) =>
     draft.names.profiles.has(profile)
-      ? checkUpgradeAgainstFleet(entry, draft)
+      ? checkUpgradeAgainstFleet(entry, draft, expansion)
       : diagnosticAtEntry(entry, ["profile"], unknownProfile(profile)),
   );
   const groups = draft.parcels.filter(({ stem, value }) => value.registration !== null && !withdrawn.has(stem));
   return [...upgrades, ...groups.flatMap((entry) => checkGroupComponents(entry, draft))];
-};
+}
 
 function unknownProfile(name: string): ProblemText {
   const hint = `Restore ${profileFile(name)}, or withdraw the upgrade.`;
@@ -52,7 +54,11 @@ function unknownProfile(name: string): ProblemText {
 }
 
 /** Validates an upgrade against its profile, its target nodes and their roles. */
-export function checkUpgradeAgainstFleet(entry: DraftEntry<Parcel>, draft: FleetDraft): readonly Diagnostic[] {
+export function checkUpgradeAgainstFleet(
+  entry: DraftEntry<Parcel>,
+  draft: FleetDraft,
+  expansion: RoleExpansion,
+): readonly Diagnostic[] {
   const { change } = entry.value;
   if (change.kind !== "upgrade") return [];
 
@@ -64,7 +70,9 @@ export function checkUpgradeAgainstFleet(entry: DraftEntry<Parcel>, draft: Fleet
     ...program(change, profile).map((problem) => diagnosticAtEntry(entry, ["binary_name"], problem)),
     ...addresses(change, profile).map((problem) => diagnosticAtEntry(entry, ["target_url"], problem)),
     ...change.configs.flatMap((_config, index) => templates(entry, change, index, profile, nodes)),
-    ...owners(change, profile, nodes, draft).map(({ path, problem }) => diagnosticAtEntry(entry, path, problem)),
+    ...owners(change, profile, nodes, draft, expansion).map(({ role, path, problem }) =>
+      excuseUnchecked(role, diagnosticAtEntry(entry, path, problem)),
+    ),
   ];
 }
 
@@ -88,20 +96,20 @@ function addresses({ artifacts }: Upgrade, { runtime }: Profile): ProblemText[] 
  * the rollout.
  */
 function templates(
-  { stem, value: { files } }: DraftEntry<Parcel>,
+  { stem, value: parcel }: DraftEntry<Parcel>,
   { configs }: Upgrade,
   index: number,
   profile: Profile,
   nodes: readonly DraftEntry<NodeFile>[],
 ): readonly Diagnostic[] {
   const { template, overrides } = configs[index] ?? { template: "", overrides: {} };
-  const file = files.find(({ name }) => name === template);
+  const file = parcel.files.find(({ name }) => name === template);
   if (file === undefined) return [];
 
   const found = new Map<string, { readonly problem: Diagnostic; readonly nodes: string[] }>();
   for (const node of nodes) {
-    const rendered = renderTemplate(file.content.bytes(), upgradeTemplateScope(node.value, profile, overrides));
-    for (const { line, column, ...text } of rendered.kind === "problems" ? rendered.problems : []) {
+    const rendered = renderConfig(parcel, file.content, node.value, profile, overrides);
+    for (const { line, column, ...text } of "problems" in rendered ? rendered.problems : []) {
       const known = found.get(`${line}:${column}`);
       const problem = { ...fileDiagnostic(`${parcelDirectory(stem)}templates/${template}`, text), line, column };
       if (known === undefined) found.set(`${line}:${column}`, { problem, nodes: [node.stem] });
@@ -116,6 +124,7 @@ function templates(
 }
 
 interface Disputed {
+  readonly role: RoleFile;
   readonly path: YamlPath;
   readonly problem: ProblemText;
 }
@@ -126,6 +135,7 @@ function owners(
   profile: Profile,
   nodes: readonly DraftEntry<NodeFile>[],
   draft: FleetDraft,
+  expansion: RoleExpansion,
 ): Disputed[] {
   const own = [
     ...(change.artifacts.length === 0 ? [] : [{ path: ["binary_name"], file: upgradeTargetOf(profile) }]),
@@ -136,12 +146,18 @@ function owners(
   const having = nodesByRole(draft);
   return draft.roles.flatMap((role) => {
     const shared = (having.get(role.stem) ?? []).filter(({ stem }) => names.has(stem)).map(({ stem }) => stem);
-    if (shared.length === 0) return [];
-    return role.value.resources.flatMap(({ declared: { spec } }) =>
+    const declared = shared.flatMap((node) =>
+      (expandedOn(expansion.roles.get(role.stem), node)?.value.resources ?? []).map(({ declared }) => ({
+        node,
+        spec: declared.spec,
+      })),
+    );
+
+    return [...Map.groupBy(declared, ({ spec }) => spec)].flatMap(([spec, uses]) =>
       own.flatMap(({ path, file }): Disputed[] => {
-        const whose = `the role ${role.stem} (${spec.id}) of ${abbreviateList(shared)}`;
+        const whose = `the role ${role.stem} (${spec.id}) of ${abbreviateList(uses.map(({ node }) => node))}`;
         const problem = ownershipConflict(spec, file, whose, `In host-roles/${role.stem}.yaml`);
-        return problem === null ? [] : [{ path, problem }];
+        return problem === null ? [] : [{ role: role.value, path, problem }];
       }),
     );
   });

@@ -14,7 +14,7 @@ const TYPES: ReadonlyMap<string, string> = new Map(
     service: "systemd_unit",
     shell: "command",
     systemd: "systemd_unit",
-    template: "file with template: true",
+    template: "file, with a source that ends in .j2",
     unarchive: "download with unpack: true",
     yum: "package",
     yum_repository: "package_repository",

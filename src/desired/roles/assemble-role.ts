@@ -5,24 +5,36 @@ import type { DeclaredResource } from "../../resources/contract.ts";
 import { healthSpec } from "../../resources/health-check.ts";
 import { resourceType } from "../../resources/index.ts";
 import { versionOf } from "../counters/version-of.ts";
-import type { RenderedRole, Role, UnrenderedRole } from "../desired-state.ts";
-import type { RoleVariant } from "../expansion/expand-roles.ts";
+import type { Role, RoleSettings, UnrenderedRole } from "../desired-state.ts";
+import type { ExpandedRole, RenderedRoleFile, RoleVariant } from "../expansion/expanded-role.ts";
 import type { RoleFile } from "./read-role.ts";
 import { roleDigest } from "./role-digest.ts";
 import { withSecretRevisions } from "./secret-revisions.ts";
 
-/** Caches the `Role` built from each file, so that desired states with unchanged files share it. */
-const cache = new WeakMap<RoleFile, Map<number, RenderedRole>>();
+/** Loads that share the expansion of a role also share the `Role`, and with it the digests for its nodes. */
+const cache = new WeakMap<RenderedRoleFile, Map<string, Role>>();
+const secretDigests = new WeakMap<DesiredFiles, string>();
 
-/** A Jinja role without `variants` has not been rendered. */
-export function assembleRole(
-  file: RoleFile,
-  variants: ReadonlyMap<string, RoleVariant> | undefined,
-  files: DesiredFiles,
-): Role {
+/** A role without `rendered` gets only its settings. */
+export function assembleRole(file: RoleFile, rendered: RenderedRoleFile | undefined, files: DesiredFiles): Role {
   const version = versionOf(file, files);
-  const byVersion = cached(cache, file, () => new Map<number, RenderedRole>());
-  const role = cached(byVersion, version, () => ({
+  if (rendered === undefined) return settingsOf(file, version);
+
+  const secrets = cached(secretDigests, files, () => digestsOfSecrets(files));
+  const known = cached(cache, rendered, () => new Map<string, Role>());
+  return cached(known, `${version} ${secrets}`, () => {
+    const revised = new Map<DeclaredResource, DeclaredResource>();
+    const revise = (resource: DeclaredResource): DeclaredResource =>
+      cached(revised, resource, () => withSecretRevisions(resource, files));
+
+    const role = settingsOf(file, version);
+    if (rendered.byNode !== undefined) return withVariants(role, rendered.byNode, revise);
+    return { ...role, resources: resourcesOf(rendered.common.value).map(revise) };
+  });
+}
+
+function settingsOf(file: RoleFile, version: number): RoleSettings {
+  return {
     name: file.role,
     version,
     description: file.description ?? "",
@@ -34,23 +46,9 @@ export function assembleRole(
     reboot: file.reboot ?? "never",
     rollout: file.rollout,
     drain: file.drain,
-    resources: resourcesOf(file),
     digest: roleDigest(file),
-  }));
-
-  const revised = new Map<DeclaredResource, DeclaredResource>();
-  const revise = (resource: DeclaredResource): DeclaredResource =>
-    cached(revised, resource, () => withSecretRevisions(resource, files));
-  if (variants !== undefined) {
-    const secrets = cached(secretDigests, files, () => digestsOfSecrets(files));
-    const known = cached(variantCache, variants, () => new Map<string, Role>());
-    return cached(known, `${version} ${secrets}`, () => withVariants(role, variants, revise));
-  }
-  if (file.syntax === "jinja") return withoutResources(role);
-
-  return role.resources.every((resource) => revise(resource) === resource)
-    ? role
-    : { ...role, resources: role.resources.map(revise) };
+    ...(file.converted !== undefined && { converted: file.converted }),
+  };
 }
 
 export function withoutResources(role: Role): UnrenderedRole {
@@ -58,19 +56,15 @@ export function withoutResources(role: Role): UnrenderedRole {
   return settings;
 }
 
-/** Loads that share the expansion of a role also share the `Role`, and with it the digests for its nodes. */
-const variantCache = new WeakMap<ReadonlyMap<string, RoleVariant>, Map<string, Role>>();
-const secretDigests = new WeakMap<DesiredFiles, string>();
-
 function digestsOfSecrets(files: DesiredFiles): string {
   return files.paths
     .flatMap((path) => (path.startsWith(SECRETS_DIRECTORY) ? `${path} ${files.read(path)?.sha256}` : []))
     .join();
 }
 
-const healthCache = new WeakMap<RoleFile["health"], readonly DeclaredResource[]>();
+const healthCache = new WeakMap<ExpandedRole["health"], readonly DeclaredResource[]>();
 
-function resourcesOf({ role, resources, health }: RoleFile): readonly DeclaredResource[] {
+function resourcesOf({ role, resources, health }: ExpandedRole): readonly DeclaredResource[] {
   const checks = cached(healthCache, health, () =>
     health.map((check) => ({ role, spec: healthSpec(check), content: null })),
   );
@@ -86,7 +80,7 @@ function ordersOf(resource: DeclaredResource): readonly DeclaredResource[] {
 }
 
 function withVariants(
-  role: RenderedRole,
+  role: RoleSettings,
   variants: ReadonlyMap<string, RoleVariant>,
   revise: (resource: DeclaredResource) => DeclaredResource,
 ): Role {
@@ -115,6 +109,6 @@ function withVariants(
   return {
     ...role,
     resources: [...distinct.values()],
-    byNode: new Map([...variants].map(([node, variant]) => [node, roles.get(variant) ?? withoutResources(role)])),
+    byNode: new Map([...variants].map(([node, variant]) => [node, roles.get(variant) ?? role])),
   };
 }

@@ -18,16 +18,6 @@ function needsCompletion({ declared }: Part): boolean {
   return resourceType(declared.spec.type).composite?.complete !== undefined;
 }
 
-/** Lets each composite resource read its parts, once those have their content. */
-export function completeComposites(resources: readonly Part[]): readonly Part[] {
-  if (!resources.some(needsCompletion)) return resources;
-
-  const completed: Part[] = [];
-  for (const parts of Map.groupBy(resources, ({ index }) => index).values())
-    for (const part of completeEntry(parts, completed)) completed.push(part);
-  return completed;
-}
-
 /**
  * Completes the parts of one entry with those resources above it that it reads. Each of them may name further ones.
  * `share` may return an earlier result for the same inputs.
@@ -42,7 +32,7 @@ export function completeEntry(
 
   const completeWith = (outer: readonly Part[]): readonly Part[] => {
     const completed = share([...parts, ...outer], () => completeParts(whole, parts, outer));
-    const further = findOuterParts(completed, above).filter((part) => !outer.includes(part) && reaches(part, whole));
+    const further = findOuterParts(completed, above).filter((part) => !outer.includes(part));
     return further.length === 0 ? completed : completeWith([...outer, ...further]);
   };
   return completeWith([]);
@@ -64,11 +54,6 @@ function completeParts(
   return completed?.map((declared) => ({ index, declared })) ?? parts;
 }
 
-/** Returns whether every node that gets `other` certainly gets the part too. */
-function reaches({ declared: { only } }: Part, other: Part): boolean {
-  return only === undefined || only.join() === other.declared.only?.join();
-}
-
 /** Returns the candidates that are at a path which one of these composites reads. */
 export function findOuterParts<Found extends Part>(
   readers: readonly Part[],
@@ -81,9 +66,12 @@ export function findOuterParts<Found extends Part>(
 
 /**
  * Moves each implied directory before the first resource in it, such as a data directory or a secret file above a
- * stack. It is left out if the role has declared that directory by then.
+ * stack. It is left out if the role has declared that directory by then, in an entry that `reaches` the same nodes.
  */
-export function placeImpliedDirectories(resources: readonly Part[]): readonly Part[] {
+export function placeImpliedDirectories(
+  resources: readonly Part[],
+  reaches: (entry: number, other: number) => boolean = () => true,
+): readonly Part[] {
   if (!resources.some(({ declared }) => declared.isImplied)) return resources;
 
   const readEntries = new Map(
@@ -100,7 +88,7 @@ export function placeImpliedDirectories(resources: readonly Part[]): readonly Pa
       other.declared.spec.type === part.declared.spec.type &&
       declaredPath(other.declared) === path &&
       isDeclaredPresent(other.declared) &&
-      reaches(other, part);
+      reaches(other.index, part.index);
     if (path !== null && placed.some(isDeclared)) continue;
 
     const first =

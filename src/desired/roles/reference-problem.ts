@@ -5,12 +5,13 @@ import {
   readReferences,
   type SourceReference,
 } from "../../model/desired-paths.ts";
+import { formatCommand } from "../../model/next-step.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { asStack } from "../../resources/compose/find-stack.ts";
 import type { ResourceSpec } from "../../resources/contract.ts";
 import { declaredSource } from "../../resources/declared-content.ts";
 import { resourceType } from "../../resources/index.ts";
-import { roleManifestPath, VENDOR_FILE } from "../layout.ts";
+import { roleManifestPath } from "../layout.ts";
 import type { ProblemText } from "../problem-at.ts";
 import { readVendorFile } from "../vendor/vendor-file.ts";
 
@@ -51,7 +52,7 @@ export function findReferenceProblem({ index, spec }: Entry, role: string, files
     return {
       code: "source-outside",
       message: `a vendored role cannot ship ${source} from this repository`,
-      hint: `Keep its files in the role, or make the role your own by deleting its entry in ${VENDOR_FILE}.`,
+      hint: `Keep its files in the role, or make the role your own: ${formatCommand("vendor remove", role)}`,
     };
   return findUnusablePath(reference, resourceType(spec.type).composite === undefined, files);
 }

@@ -11,8 +11,8 @@ import { roleContentDigest } from "./role-digest.ts";
 
 /**
  * Reports roles whose content differs from the base without a greater `version`, since operators identify a role by
- * name and version. Formatting changes and invalid roles are ignored. Earlier releases did not check Jinja roles, so
- * their written versions are accepted if `head` is already merged.
+ * name and version. Formatting changes and invalid roles are ignored. If `head` is already merged, so are the written
+ * versions of a role that could be merged without this check.
  */
 export function checkRoleVersions(
   base: DesiredFiles,
@@ -22,8 +22,8 @@ export function checkRoleVersions(
   // Counting starts from the written numbers, so the merge cannot make up for an edit before the switch.
   if (head.counters?.provisional && base.counters !== undefined) return [];
 
-  const checksJinja = stage === "proposed" || (base.counters ?? head.counters) !== undefined;
-  const isComparable = (role: RoleFile): boolean => (role.unexpanded === undefined ? role.complete : checksJinja);
+  const checksAll = stage === "proposed" || (base.counters ?? head.counters) !== undefined;
+  const isComparable = (role: RoleFile): boolean => checksAll || role.converted?.wasPartlyChecked !== true;
   return rolesToCompare(base, head).flatMap((role) => {
     const before = readRoleEntry(base, role).value?.value;
     const now = readRoleEntry(head, role).value;
@@ -31,7 +31,7 @@ export function checkRoleVersions(
 
     const from = versionOf(before, base);
     const to = versionOf(now.value, head);
-    const isSame = roleContentDigest(now.value) === roleContentDigest(before);
+    const isSame = hasSameContent([base, before], [head, now.value]);
     if (to > from || (to === from && (isSame || (isMigrated(head) && !isMigrated(base))))) return [];
 
     return problemAt(now.source, ["version"], "value", {
@@ -40,6 +40,14 @@ export function checkRoleVersions(
       hint: `Write version: ${from + 1}, or run: ${formatCommand("generation bump")}`,
     });
   });
+}
+
+type RoleIn = readonly [DesiredFiles, RoleFile];
+
+/** A migration can give a role another digest without editing it, and that is no change of the role. */
+export function hasSameContent([base, before]: RoleIn, [head, now]: RoleIn): boolean {
+  const isEdited = (): boolean => changedPaths(base, head).some((path) => roleOfFile(path) === now.role);
+  return roleContentDigest(before) === roleContentDigest(now) || !isEdited();
 }
 
 /** Lists the roles whose files differ. A derived version can differ without that, so all roles are listed then. */

@@ -1,9 +1,10 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
+import { formatCommand } from "../../model/next-step.ts";
 import { type DesiredFiles, realPathOf } from "../../ports/desired-files.ts";
-import { asStack, isStackType } from "../../resources/compose/find-stack.ts";
+import { isStackType } from "../../resources/compose/find-stack.ts";
 import { readRoleEntry } from "../draft.ts";
 import { changedBits, tracksExecutableBits } from "../executable-bits.ts";
-import { FLEET_FILE, roleOfFile } from "../layout.ts";
+import { roleOfFile } from "../layout.ts";
 import { fileDiagnostic } from "../problem-at.ts";
 import type { RoleFile } from "./read-role.ts";
 import { roleContentDigest } from "./role-digest.ts";
@@ -19,13 +20,11 @@ export function checkUntrackedBits(base: DesiredFiles, head: DesiredFiles): read
     return fileDiagnostic(realPathOf(head, path), {
       code: "untracked-bit",
       message: `only an executable bit of the role ${role} changed, which would not be released`,
-      hint: `Add executable_bits: tracked to ${FLEET_FILE}.`,
+      hint: `To have executable bits tracked, run: ${formatCommand("migrate")}`,
     });
   });
 }
 
-function buildsImages({ resources, unexpanded }: RoleFile): boolean {
-  if (unexpanded !== undefined)
-    return unexpanded.resources.some(({ type, build }) => isStackType(String(type)) && build !== undefined);
-  return resources.some(({ declared }) => asStack(declared.spec)?.build !== undefined);
+function buildsImages({ written }: RoleFile): boolean {
+  return written.resources.some(({ type, build }) => isStackType(String(type)) && build !== undefined);
 }

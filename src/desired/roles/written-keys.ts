@@ -21,3 +21,13 @@ export function contentKeysOf<Value>(entry: Readonly<Record<string, Value>>): Pa
   const keys = CONTENT_KEYS.filter((key) => key in entry && !(key in own));
   return Object.fromEntries(keys.map((key) => [key, entry[key]]));
 }
+
+/** Returns the keys of a written resource whose values keep the types that variables have. */
+export function typedKeysOf(written: unknown): readonly string[] {
+  return writtenTypeOf(written)?.templating?.typedKeys ?? [];
+}
+
+/** Returns whether a `source` is a template unless its entry says otherwise. */
+export function isTemplateName(source: unknown): boolean {
+  return typeof source === "string" && source.endsWith(".j2");
+}

@@ -3,13 +3,13 @@ import { ownerOf } from "../../model/unit.ts";
 import { backupSettingsOf } from "../../resources/backup/backup-spec.ts";
 import { hasRepository } from "../../resources/data/data-set.ts";
 import { resourceType } from "../../resources/index.ts";
-import type { FleetDraft } from "../draft.ts";
-import type { RoleFile } from "../roles/read-role.ts";
+import type { ExpandedRole } from "../expansion/expanded-role.ts";
 import { BASE_ROLE } from "../roles/roles-of.ts";
-import { diagnosticAtEntry, nodesByRole, type ValidationRule } from "./rule.ts";
+import type { ResourceView } from "./rule.ts";
+import { diagnosticAtEntry, nodesByRole, type ResourceRule } from "./rule.ts";
 
 /** A role that waits for its data applies nothing, so a rebuilt machine must get its backup from roles without any. */
-export const checkBackupOrder: ValidationRule = (draft) =>
+export const checkBackupOrder: ResourceRule = (draft) =>
   draft.roles.flatMap((entry): Diagnostic | [] => {
     const backup = entry.value.resources.find(({ declared: { spec } }) => hasRepository(backupSettingsOf(spec)));
     if (backup === undefined) return [];
@@ -23,7 +23,7 @@ export const checkBackupOrder: ValidationRule = (draft) =>
         hint: `Move ${holder.name} to a role of its own, which the backup's role does not require.`,
       });
 
-    // Version 0.7.0 accepted this order, and the repository may be reached through that role.
+    // This order may be deployed already, and the repository may be reached through that role.
     const nodes = new Set(nodesByRole(draft).get(entry.stem));
     const followed = listEarlierData(entry.stem, draft, listPredecessors).find(({ role }) =>
       nodesByRole(draft)
@@ -40,15 +40,15 @@ export const checkBackupOrder: ValidationRule = (draft) =>
     return { ...diagnostic, severity: "warning" };
   });
 
-function listPredecessors({ requires, rollout }: RoleFile): readonly string[] {
+function listPredecessors({ requires, rollout }: ExpandedRole): readonly string[] {
   return [...requires, ...(rollout.after ?? []).map(ownerOf)];
 }
 
 /** Lists the data of a role, and of all roles that come before it. */
 function listEarlierData(
   role: string,
-  { roles }: FleetDraft,
-  predecessorsOf: (role: RoleFile) => readonly string[],
+  { roles }: ResourceView,
+  predecessorsOf: (role: ExpandedRole) => readonly string[],
 ): readonly { readonly role: string; readonly name: string }[] {
   const earlier = new Set([role, BASE_ROLE]);
   for (const name of earlier) {

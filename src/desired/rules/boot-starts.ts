@@ -5,7 +5,7 @@ import { resourceType } from "../../resources/index.ts";
 import { declaredPath, isDeclaredPresent, wholeFileContent } from "../../resources/paths/declared-path.ts";
 import { readUnitSettings } from "../../resources/unit-settings.ts";
 import { findClosestName } from "../schema/nearest.ts";
-import { diagnosticAtEntry, nodesByRole, type ValidationRule } from "./rule.ts";
+import { diagnosticAtEntry, nodesByRole, type ResourceRule } from "./rule.ts";
 
 /** The settings with which one unit starts another. */
 const STARTS = [
@@ -21,7 +21,7 @@ const BOOT_TARGETS = [
 ].flatMap((names) => names.split(" ").map((name) => `${name}.target`));
 
 /** Warns of a unit that a role starts, and that would stay down after a reboot. */
-export const checkBootStarts: ValidationRule = (draft) =>
+export const checkBootStarts: ResourceRule = (draft) =>
   draft.roles.flatMap((entry) =>
     entry.value.resources.flatMap(({ index, declared }) => {
       const unit = unitOf(declared);

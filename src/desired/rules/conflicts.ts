@@ -3,13 +3,15 @@ import { stableJson } from "../../kit/stable-json.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { resourceType } from "../../resources/index.ts";
 import { withWrittenPreserve } from "../../resources/paths/preserved-attributes.ts";
-import type { DraftEntry, FleetDraft } from "../draft.ts";
-import type { IndexedResource, RoleFile } from "../roles/read-role.ts";
-import { diagnosticAtEntry, nodesByRole, nodesWithBothResources, type ValidationRule } from "./rule.ts";
+import type { DraftEntry } from "../draft.ts";
+import type { ExpandedRole } from "../expansion/expanded-role.ts";
+import type { IndexedResource } from "../roles/read-resource.ts";
+import type { ResourceView } from "./rule.ts";
+import { diagnosticAtEntry, nodesByRole, type ResourceRule } from "./rule.ts";
 
 interface Asset {
   readonly what: string;
-  readonly role: DraftEntry<RoleFile>;
+  readonly role: DraftEntry<ExpandedRole>;
   readonly resource: IndexedResource;
 }
 
@@ -17,7 +19,7 @@ interface Asset {
  * Checks that two roles of a node do not declare the same path, unit or package differently, and that no role declares
  * one twice. Nodes are examined only for declarations that differ.
  */
-export const checkResourceConflicts: ValidationRule = (draft) => {
+export const checkResourceConflicts: ResourceRule = (draft) => {
   const assets = draft.roles.flatMap((role) =>
     role.value.resources.flatMap((resource) => {
       const { spec } = resource.declared;
@@ -30,22 +32,16 @@ export const checkResourceConflicts: ValidationRule = (draft) => {
   return disputed.flatMap((group) => toCompare(group).flatMap(([first, second]) => conflict(first, second, draft)));
 };
 
-function conflict(first: Asset, second: Asset, draft: FleetDraft): Diagnostic[] {
-  const nodesWith = nodesByRole(draft);
-  const both = [first.resource.declared, second.resource.declared] as const;
-  const having = nodesWith.get(first.role.stem) ?? [];
-  if (first.role === second.role) {
-    const isApart =
-      both.every(({ only }) => only !== undefined) && nodesWithBothResources(both, having, draft).length === 0;
-    return isApart ? [] : sameRole(first, second);
-  }
+function conflict(first: Asset, second: Asset, draft: ResourceView): Diagnostic[] {
+  if (first.role === second.role) return sameRole(first, second);
 
-  const [{ spec: one }, { spec: other }] = both;
+  const one = first.resource.declared.spec;
+  const other = second.resource.declared.spec;
   if (one.type === other.type && resourceType(one.type).agrees?.(one, other) === true) return [];
 
+  const nodesWith = nodesByRole(draft);
   const others = new Set(nodesWith.get(second.role.stem));
-  const shared = having.filter((node) => others.has(node));
-  const nodes = nodesWithBothResources(both, shared, draft).map(({ stem }) => stem);
+  const nodes = (nodesWith.get(first.role.stem) ?? []).filter((node) => others.has(node)).map(({ stem }) => stem);
   if (nodes.length === 0) return [];
 
   return [
@@ -90,22 +86,17 @@ function declaration({ declared: { spec, content } }: IndexedResource): string {
  * when hundreds of roles declare the same resource.
  */
 function toCompare(group: readonly Asset[]): readonly (readonly [Asset, Asset])[] {
-  const alike = [
-    ...Map.groupBy(group, ({ role, resource }) => stableJson([role.stem, resource.declared.only ?? null])).values(),
-  ];
+  const alike = [...Map.groupBy(group, ({ role }) => role.stem).values()];
   const within = alike.flatMap(([first, ...later]) =>
     first === undefined ? [] : later.map((second) => [first, second] as const),
   );
 
   const firsts = alike.flatMap(([first]) => first ?? []);
-  const ofOneRole = [...Map.groupBy(firsts, ({ role }) => role.stem).values()].flatMap(pairs);
   const texts = new Map(firsts.map((asset) => [asset, declaration(asset.resource)]));
-  if (new Set(texts.values()).size === 1) return [...within, ...ofOneRole];
+  if (new Set(texts.values()).size === 1) return within;
 
-  const differing = pairs(firsts).filter(
-    ([one, other]) => one.role !== other.role && texts.get(one) !== texts.get(other),
-  );
-  return [...within, ...ofOneRole, ...differing];
+  const differing = pairs(firsts).filter(([one, other]) => texts.get(one) !== texts.get(other));
+  return [...within, ...differing];
 }
 
 function pairs<Item>(items: readonly Item[]): [Item, Item][] {

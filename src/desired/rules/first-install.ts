@@ -1,8 +1,8 @@
 import { mayLockOut } from "../../resources/may-lock-out.ts";
-import { diagnosticAtEntry, type ValidationRule } from "./rule.ts";
+import { diagnosticAtEntry, type ResourceRule } from "./rule.ts";
 
 /** A first install on all nodes at once has no canary, so it must not be able to make them all unreachable. */
-export const checkFirstInstall: ValidationRule = ({ roles }) =>
+export const checkFirstInstall: ResourceRule = ({ roles }) =>
   roles.flatMap((entry) => {
     const { rollout, reboot, resources } = entry.value;
     if (rollout.firstInstall === undefined) return [];

@@ -1,9 +1,9 @@
 import { healthCommand, healthSpec } from "../../resources/health-check.ts";
 import { analyzeShellStep } from "../../shell-analysis/analyze-shell-step.ts";
-import { diagnosticAtEntry, type ValidationRule } from "./rule.ts";
+import { diagnosticAtEntry, type ResourceRule } from "./rule.ts";
 
 /** A health check must be able to fail, and must not change the node: audits run it too. */
-export const validateHealthChecks: ValidationRule = ({ roles }) =>
+export const validateHealthChecks: ResourceRule = ({ roles }) =>
   roles.flatMap((entry) =>
     entry.value.health.flatMap((check, index) => {
       if (typeof check !== "string" && !("command_output" in check)) return [];

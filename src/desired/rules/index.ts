@@ -2,8 +2,9 @@ import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { validateAgents } from "../agents/agent-rules.ts";
 import type { FleetDraft } from "../draft.ts";
 import type { RoleExpansion } from "../expansion/expand-roles.ts";
-import { draftsForResourceRules } from "../expansion/resource-views.ts";
+import { resourceViews } from "../expansion/resource-views.ts";
 import { checkPlaintextSecrets } from "../exposed-secrets.ts";
+import { roleOfFile } from "../layout.ts";
 import { checkDraftParcels } from "../parcels/drafts.ts";
 import { checkOnlyTestedParcels } from "../parcels/only-tested.ts";
 import { checkRecurringParcels } from "../parcels/recurrence.ts";
@@ -19,7 +20,7 @@ import { checkFirstInstall } from "./first-install.ts";
 import { validateHealthChecks } from "./health-checks.ts";
 import { checkJumpHosts } from "./jumps.ts";
 import { checkKnownHostsSyntax } from "./known-hosts.ts";
-import { checkOnlySelectors, checkReferencedNames } from "./known-names.ts";
+import { checkReferencedNames } from "./known-names.ts";
 import { checkUniqueMachineIds } from "./machines.ts";
 import { checkEmptyGroups, checkGroupConflicts } from "./node-groups.ts";
 import { checkNamesMatchFiles } from "./own-names.ts";
@@ -36,16 +37,14 @@ import {
   checkRestartTargets,
   validateReadOnlyChecks,
 } from "./resource-references.ts";
-import type { ValidationRule } from "./rule.ts";
+import { excuseUnchecked, nodesByRole, type ResourceRule, type ValidationRule } from "./rule.ts";
 import { checkSchedules } from "./schedules.ts";
 import { checkSharedCertificates } from "./shared-certificates.ts";
 import { checkImplicitFiles } from "./stacks/implicit-files.ts";
 import { checkNodeStacks } from "./stacks/node-stacks.ts";
 import { checkUnshippedMounts } from "./stacks/unshipped-mounts.ts";
 import { checkDrainSelectors, checkStageMembers } from "./stages.ts";
-import { checkTemplateVariables } from "./templates.ts";
 import { checkNetworkReload } from "./unloaded-network.ts";
-import { checkUnrenderedJinja } from "./unrendered-jinja.ts";
 import { checkUnusedFiles } from "./unused-files.ts";
 import { checkVendoredFiles } from "./vendored.ts";
 import { checkVolatilePaths } from "./volatile-paths.ts";
@@ -64,8 +63,6 @@ const RULES: readonly ValidationRule[] = [
   checkRequiresCycles,
   checkRoleRequirements,
   checkRolloutOrder,
-  checkOnlySelectors,
-  checkTemplateVariables,
   checkMisspelledVariables,
   checkQuotedOverrides,
   checkStageMembers,
@@ -73,18 +70,16 @@ const RULES: readonly ValidationRule[] = [
   checkDrainVariables,
   checkGroupConflicts,
   checkEmptyGroups,
-  checkUnrenderedJinja,
   checkPlaintextSecrets,
   checkOnlyTestedParcels,
   checkDraftParcels,
-  checkRegisteredUpgrades,
   checkRecurringParcels,
   checkSchedules,
   checkVendoredFiles,
 ];
 
-/** The validation rules for resources. They receive drafts in which Jinja roles are already expanded. */
-const RESOURCE_RULES: readonly ValidationRule[] = [
+/** The validation rules for resources. */
+const RESOURCE_RULES: readonly ResourceRule[] = [
   validateHealthChecks,
   checkResourceIds,
   checkResourcesByType,
@@ -109,30 +104,36 @@ const RESOURCE_RULES: readonly ValidationRule[] = [
 export function checkRules(
   draft: FleetDraft,
   expansion: RoleExpansion,
-  omitted: readonly ValidationRule[] = [],
+  omitted: readonly ResourceRule[] = [],
 ): readonly Diagnostic[] {
-  const views = draftsForResourceRules(draft, expansion);
-  const [plain = [], ...expanded] = views.map((view) =>
+  const views = resourceViews(draft, expansion);
+  const [shared = [], ...expanded] = views.map((view) =>
     RESOURCE_RULES.flatMap((rule) => (omitted.includes(rule) ? [] : rule(view))),
   );
   const placeOf = ({ file, key, code, hint, about = "" }: Diagnostic): string =>
     `${file} ${key} ${code} ${hint} ${about}`;
   const further = new Map(expanded.flat().map((diagnostic) => [placeOf(diagnostic), diagnostic]));
-  for (const diagnostic of plain) further.delete(placeOf(diagnostic));
+  for (const diagnostic of shared) further.delete(placeOf(diagnostic));
 
   return [
     ...RULES.flatMap((rule) => rule(draft)),
     ...expansion.diagnostics,
-    ...plain,
+    ...shared.map((diagnostic) => excuseWithoutNodes(diagnostic, draft)),
     ...further.values(),
     ...checkSharedCertificates(views),
     ...checkUnusedFiles(draft, expansion),
+    ...checkRegisteredUpgrades(draft, expansion),
   ];
+}
+
+function excuseWithoutNodes(diagnostic: Diagnostic, draft: FleetDraft): Diagnostic {
+  const role = draft.roles.find(({ stem }) => stem === roleOfFile(diagnostic.file));
+  return role === undefined || nodesByRole(draft).has(role.stem) ? diagnostic : excuseUnchecked(role.value, diagnostic);
 }
 
 /** Applies the rules that need neither the roster nor any other role. */
 export function checkRolesAlone(draft: FleetDraft, expansion: RoleExpansion): readonly Diagnostic[] {
   const rules = [checkResourceIds, checkResourcesByType, checkSecretsAreListed];
-  const views = draftsForResourceRules(draft, expansion);
+  const views = resourceViews(draft, expansion);
   return [...expansion.diagnostics, ...views.flatMap((view) => rules.flatMap((rule) => rule(view)))];
 }

@@ -39,11 +39,6 @@ export const checkReferencedNames: ValidationRule = ({ fleet, nodes, groups, rol
  * Checks the selectors in each resource's `only`. An unknown class or label is just a warning, because its last node
  * may be removed before the resource is.
  */
-export const checkOnlySelectors: ValidationRule = (draft) =>
-  draft.roles.flatMap((role) =>
-    role.value.resources.flatMap(({ index, declared: { only = [] } }) => unknownSelectors(role, index, only, draft)),
-  );
-
 export function unknownSelectors(
   role: DraftEntry<unknown>,
   index: number,

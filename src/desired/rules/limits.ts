@@ -2,30 +2,24 @@ import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { collectFileContents, type FileContent, MAX_INLINE_BYTES } from "../../model/file-content.ts";
 import { OWNED_LIMIT } from "../../model/node/owned-resource.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
-import { isTemplate } from "../../resources/declared-content.ts";
 import { resourceProvides } from "../../resources/index.ts";
 import type { DraftEntry, FleetDraft } from "../draft.ts";
 import type { RoleExpansion } from "../expansion/expand-roles.ts";
+import { expandedForms, expandedOn } from "../expansion/expanded-role.ts";
 import { MAX_FILE_BYTES, MEMORY_LIMIT, MIB } from "../limits.ts";
 import { fileDiagnostic } from "../problem-at.ts";
-import { diagnosticAtEntry, nodesByRole, nodesWithBothResources, type ValidationRule } from "./rule.ts";
+import { roleNamesOf } from "../roles/roles-of.ts";
+import { diagnosticAtEntry, excuseUnchecked, type ValidationRule } from "./rule.ts";
 
-/** Enforces the size and count limits. This rule reads no file content, and runs before the rules that do. */
+/** Enforces the size limits. This rule reads no file content, and runs before the rules that do. */
 export const checkSizeLimits: ValidationRule = (draft) => [
   ...oversizedFiles(draft),
-  ...draft.roles.flatMap((role) =>
-    tooMuchInMemory(
-      role,
-      role.value.resources.flatMap(({ declared }) => unstreamed(declared)),
-    ),
-  ),
   ...draft.parcels.flatMap((parcel) =>
     tooMuchInMemory(
       parcel,
       collectFileContents(parcel.value).filter(({ size }) => size <= MAX_INLINE_BYTES),
     ),
   ),
-  ...checkResourceCounts(draft, new Map()),
 ];
 
 function oversizedFiles({ files }: FleetDraft): readonly Diagnostic[] {
@@ -43,8 +37,7 @@ function oversizedFiles({ files }: FleetDraft): readonly Diagnostic[] {
 }
 
 function unstreamed({ spec, content }: DeclaredResource): readonly FileContent[] {
-  const isPlainFile = resourceProvides(spec, "file") && !isTemplate(spec);
-  return content === null || (isPlainFile && content.size > MAX_INLINE_BYTES) ? [] : [content];
+  return content === null || (resourceProvides(spec, "file") && content.size > MAX_INLINE_BYTES) ? [] : [content];
 }
 
 function tooMuchInMemory(entry: DraftEntry<unknown>, contents: readonly FileContent[]): readonly Diagnostic[] {
@@ -61,42 +54,34 @@ function tooMuchInMemory(entry: DraftEntry<unknown>, contents: readonly FileCont
   ];
 }
 
-/**
- * Reports nodes with more resources than `OWNED_LIMIT`, the most that a node can track as created by rollcall. Roles with
- * Jinja count as `variants` has expanded them.
- */
-export function checkResourceCounts(draft: FleetDraft, variants: RoleExpansion["variants"]): readonly Diagnostic[] {
-  const largest = (role: string): number =>
-    [...(variants.get(role)?.values() ?? [])].reduce(
-      (most, variant) => Math.max(most, variant.role.value.resources.length),
-      0,
+/** Enforces the limits on expanded roles, before the rules that compare their resources. */
+export function checkExpandedLimits(draft: FleetDraft, expansion: RoleExpansion): readonly Diagnostic[] {
+  return [...checkRoleMemory(draft, expansion), ...checkResourceCounts(draft, expansion)];
+}
+
+function checkRoleMemory({ roles }: FleetDraft, expansion: RoleExpansion): readonly Diagnostic[] {
+  return roles.flatMap((role) => {
+    const rendered = expansion.roles.get(role.stem);
+    const [first] = (rendered === undefined ? [] : expandedForms(rendered)).flatMap(({ value }) =>
+      tooMuchInMemory(
+        role,
+        value.resources.flatMap(({ declared }) => unstreamed(declared)),
+      ),
     );
-  if (draft.roles.reduce((sum, { stem, value }) => sum + value.resources.length + largest(stem), 0) <= OWNED_LIMIT)
-    return [];
+    return first === undefined ? [] : excuseUnchecked(role.value, first);
+  });
+}
 
-  const counts = new Map<DraftEntry<unknown>, number>();
-  const add = (node: DraftEntry<unknown>, count: number): unknown => counts.set(node, (counts.get(node) ?? 0) + count);
-  for (const { stem, value } of draft.roles) {
-    const nodes = nodesByRole(draft).get(stem) ?? [];
-    const limited = value.resources.filter(({ declared }) => declared.only !== undefined);
-    for (const node of nodes)
-      add(
-        node,
-        value.resources.length -
-          limited.length +
-          (variants.get(stem)?.get(node.stem)?.role.value.resources.length ?? 0),
-      );
-
-    for (const { declared } of limited)
-      for (const node of nodesWithBothResources([declared, declared], nodes, draft)) add(node, 1);
-  }
-
-  return [...counts].flatMap(([node, count]) => {
+/** Reports nodes with more resources than `OWNED_LIMIT`, the most that a node can track as created by rollcall. */
+function checkResourceCounts({ nodes, names }: FleetDraft, { roles }: RoleExpansion): readonly Diagnostic[] {
+  return nodes.flatMap((node) => {
+    const own = roleNamesOf(node.value, names.roles).flatMap((name) => expandedOn(roles.get(name), node.stem) ?? []);
+    const count = own.reduce((sum, { value }) => sum + value.resources.length, 0);
     if (count <= OWNED_LIMIT) return [];
-    const message = `its roles declare ${count} resources, and the limit is ${OWNED_LIMIT} for one node`;
+
     return diagnosticAtEntry(node, [], {
       code: "limit-exceeded",
-      message,
+      message: `its roles declare ${count} resources, and the limit is ${OWNED_LIMIT} for one node`,
       hint: "Ship many files as one archive or package.",
     });
   });

@@ -8,9 +8,9 @@ import type { PathWrite } from "../../resources/path-write.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
 import { skippedFileProblems } from "../../resources/paths/skipped-files.ts";
 import type { DraftEntry } from "../draft.ts";
+import type { ExpandedRole } from "../expansion/expanded-role.ts";
 import type { ProblemText } from "../problem-at.ts";
-import type { RoleFile } from "../roles/read-role.ts";
-import { diagnosticAtEntry, type ValidationRule } from "./rule.ts";
+import { diagnosticAtEntry, type ResourceRule } from "./rule.ts";
 import { withMissingFileAdvice } from "./stacks/missing-files.ts";
 
 /**
@@ -20,7 +20,7 @@ import { withMissingFileAdvice } from "./stacks/missing-files.ts";
 const ABOUT_MISSING_SIBLINGS = new Set(["broken-unit-file", "unknown-resource"]);
 
 /** Runs each resource type's own validation on the resources of that type. */
-export const checkResourcesByType: ValidationRule = ({ roles, files }) =>
+export const checkResourcesByType: ResourceRule = ({ roles, files }) =>
   roles.flatMap((entry) => {
     const { resources, complete } = entry.value;
     if (validRoles.has(entry.value)) return [];
@@ -53,7 +53,7 @@ function writesOf(declared: DeclaredResource): readonly PathWrite[] {
 }
 
 /** Caches the roles that passed this rule, because several desired states share them. */
-const validRoles = new WeakSet<RoleFile>();
+const validRoles = new WeakSet<ExpandedRole>();
 
 function writtenPath(key: string, { writtenKeys }: DeclaredResource): readonly (string | number)[] {
   const [first = "", ...rest] = key.split(".");
@@ -69,7 +69,7 @@ function step(part: string): string | number {
  * Checks that fleet.yaml lists every secret that a `secret_ref` names, so that a role cannot read arbitrary data on the
  * controller.
  */
-export const checkSecretsAreListed: ValidationRule = ({ fleet, nodes, roles, files }) => {
+export const checkSecretsAreListed: ResourceRule = ({ fleet, nodes, roles, files }) => {
   if (fleet === null) return [];
 
   const { env, folder } = fleet.value.secrets;
@@ -105,9 +105,9 @@ export const checkSecretsAreListed: ValidationRule = ({ fleet, nodes, roles, fil
   ];
 };
 
-const referred = new WeakMap<RoleFile, readonly Referred[]>();
+const referred = new WeakMap<ExpandedRole, readonly Referred[]>();
 
-function referencesOf(role: RoleFile): readonly Referred[] {
+function referencesOf(role: ExpandedRole): readonly Referred[] {
   const references =
     referred.get(role) ??
     role.resources.flatMap(({ index, declared }) => [

@@ -13,13 +13,13 @@ import {
 } from "../../resources/paths/declared-path.ts";
 import { analyzeShellStep } from "../../shell-analysis/analyze-shell-step.ts";
 import { linkTarget } from "../../simulation/files/file-tree.ts";
-import type { FleetDraft } from "../draft.ts";
-import { diagnosticAtEntry, nodesByRole, nodesWithBothResources, type ValidationRule } from "./rule.ts";
+import type { ResourceView } from "./rule.ts";
+import { diagnosticAtEntry, nodesByRole, type ResourceRule } from "./rule.ts";
 
 /**
  * Checks that `restarts` and `reloads` name a systemd unit that is declared as started on every node with the resource.
  */
-export const checkRestartTargets: ValidationRule = (draft) => {
+export const checkRestartTargets: ResourceRule = (draft) => {
   const nodesOf = nodeFinder(draft);
   return draft.roles.flatMap((entry) =>
     entry.value.resources.flatMap(({ index, declared }) =>
@@ -47,7 +47,7 @@ export const checkRestartTargets: ValidationRule = (draft) => {
 };
 
 /** Reports edits to a file whose whole content is also declared, because every apply would overwrite the edit. */
-export const checkEditsOfManagedFiles: ValidationRule = (draft) => {
+export const checkEditsOfManagedFiles: ResourceRule = (draft) => {
   const nodesOf = nodeFinder(draft);
   return draft.roles.flatMap((entry) =>
     entry.value.resources.flatMap(({ index, declared }) => {
@@ -86,7 +86,7 @@ function generatesFile(resource: DeclaredResource, path: string | null): boolean
 }
 
 /** Reports two edits of one file that undo each other, because the node would never converge. */
-export const checkConflictingEdits: ValidationRule = (draft) => {
+export const checkConflictingEdits: ResourceRule = (draft) => {
   const nodesOf = nodeFinder(draft);
   const edits = draft.roles.flatMap((entry) =>
     entry.value.resources.flatMap(({ index, declared }) => {
@@ -119,7 +119,7 @@ export const checkConflictingEdits: ValidationRule = (draft) => {
  * Reports paths below a managed symlink. If the link changes, the plan and the rollback would see a different file than
  * the change.
  */
-export const checkPathsBelowLinks: ValidationRule = (draft) => {
+export const checkPathsBelowLinks: ResourceRule = (draft) => {
   const nodesOf = nodeFinder(draft);
   const links = everyResource(draft).flatMap((link) => {
     const path = declaredPath(link);
@@ -147,7 +147,7 @@ export const checkPathsBelowLinks: ValidationRule = (draft) => {
  * Reports `purge` on the directory of an archive or checkout. No resource declares those files, so all would be
  * deleted.
  */
-export const checkPurgedDirectories: ValidationRule = (draft) => {
+export const checkPurgedDirectories: ResourceRule = (draft) => {
   const nodesOf = nodeFinder(draft);
   const fillers = everyResource(draft).filter(
     (resource) =>
@@ -176,7 +176,7 @@ export const checkPurgedDirectories: ValidationRule = (draft) => {
 const judgedChecks = new Map<string, ReturnType<typeof analyzeShellStep>>();
 
 /** Checks that commands such as `unless` can fail and do not change the node, because audits run them. */
-export const validateReadOnlyChecks: ValidationRule = ({ roles }) =>
+export const validateReadOnlyChecks: ResourceRule = ({ roles }) =>
   roles.flatMap((entry) =>
     entry.value.resources.flatMap(({ index, declared: { spec } }) =>
       Object.entries(resourceType(spec.type).scripts?.auditChecks?.(spec) ?? {}).flatMap(([key, text]) => {
@@ -195,16 +195,12 @@ export const validateReadOnlyChecks: ValidationRule = ({ roles }) =>
     ),
   );
 
-function everyResource({ roles }: FleetDraft): readonly DeclaredResource[] {
+function everyResource({ roles }: ResourceView): readonly DeclaredResource[] {
   return roles.flatMap(({ value }) => value.resources.map(({ declared }) => declared));
 }
 
-function nodeFinder(draft: FleetDraft): (resource: DeclaredResource) => readonly string[] {
-  let byRole: ReturnType<typeof nodesByRole> | undefined;
-  return (resource) => {
-    byRole ??= nodesByRole(draft);
-    return nodesWithBothResources([resource, resource], byRole.get(resource.role) ?? [], draft).map(({ stem }) => stem);
-  };
+function nodeFinder(draft: ResourceView): (resource: DeclaredResource) => readonly string[] {
+  return ({ role }) => (nodesByRole(draft).get(role) ?? []).map(({ stem }) => stem);
 }
 
 function shareNode(one: DeclaredResource, other: DeclaredResource, nodesOf: ReturnType<typeof nodeFinder>): boolean {

@@ -1,8 +1,8 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { isCertificate } from "../../resources/certificate/certificate-spec.ts";
-import type { FleetDraft } from "../draft.ts";
-import { diagnosticAtEntry, nodesByRole, nodesWithBothResources } from "./rule.ts";
+import type { ResourceView } from "./rule.ts";
+import { diagnosticAtEntry, nodesByRole } from "./rule.ts";
 
 /** Let's Encrypt issues this many certificates a week for one set of names. */
 const MAX_IDENTICAL = 5;
@@ -10,7 +10,7 @@ const MAX_IDENTICAL = 5;
 type Declaration = ReturnType<typeof declarationsIn>[number];
 
 /** Warns of names for which several nodes order certificates. Those nodes may be in different views. */
-export function checkSharedCertificates(views: readonly FleetDraft[]): readonly Diagnostic[] {
+export function checkSharedCertificates(views: readonly ResourceView[]): readonly Diagnostic[] {
   const declarations = views.flatMap(declarationsIn);
   const uses = declarations.flatMap((declaration) => declaration.domains.map((domain) => ({ ...declaration, domain })));
   const byDomain = new Map([...Map.groupBy(uses, ({ domain }) => domain)].map(([key, all]) => [key, nodesOf(all)]));
@@ -41,12 +41,12 @@ export function checkSharedCertificates(views: readonly FleetDraft[]): readonly 
   return [...new Map(warnings.map((diagnostic) => [`${diagnostic.file} ${diagnostic.key}`, diagnostic])).values()];
 }
 
-function declarationsIn(view: FleetDraft) {
+function declarationsIn(view: ResourceView) {
   return view.roles.flatMap((entry) =>
     entry.value.resources.flatMap(({ index, declared }) => {
       const { spec } = declared;
       if (!isCertificate(spec) || spec.state === "absent") return [];
-      const having = nodesWithBothResources([declared, declared], nodesByRole(view).get(entry.stem) ?? [], view);
+      const having = nodesByRole(view).get(entry.stem) ?? [];
       const nodes = having.map(({ stem }) => stem);
       return nodes.length === 0 ? [] : { entry, index, spec, domains: spec.domains ?? [], nodes };
     }),

@@ -1,6 +1,6 @@
 import { declaredPath } from "../../resources/paths/declared-path.ts";
 import { watchedLists } from "../../resources/watched-resources.ts";
-import { diagnosticAtEntry, type ValidationRule } from "./rule.ts";
+import { diagnosticAtEntry, type ResourceRule } from "./rule.ts";
 
 const NETWORK_FILE = /^\/etc\/(network\/interfaces|netplan\/|systemd\/network\/|NetworkManager\/|sysconfig\/network)/;
 
@@ -8,7 +8,7 @@ const NETWORK_FILE = /^\/etc\/(network\/interfaces|netplan\/|systemd\/network\/|
  * rollcall loads changed settings of sshd and firewalls by itself. Reloading the network interrupts traffic, so a role
  * has to ask for that.
  */
-export const checkNetworkReload: ValidationRule = ({ roles }) =>
+export const checkNetworkReload: ResourceRule = ({ roles }) =>
   roles.flatMap((entry) =>
     entry.value.resources.flatMap(({ index, declared }) => {
       const path = declaredPath(declared) ?? "";

@@ -1,7 +1,6 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { listedSourceOf } from "../../model/desired-paths.ts";
 import { referencedPathOf } from "../../ports/desired-files.ts";
-import { presentStack } from "../../resources/compose/find-stack.ts";
 import { hasJinja } from "../../templates/jinja/template.ts";
 import type { FleetDraft } from "../draft.ts";
 import type { RoleExpansion } from "../expansion/expand-roles.ts";
@@ -12,9 +11,9 @@ import { contentKeysOf, writtenTypeOf } from "../roles/written-keys.ts";
 /** Warns about files under a role's `files/` directory that no resource uses. */
 export const checkUnusedFiles = (
   { files, roles, names, skipped }: FleetDraft,
-  { usedFiles }: RoleExpansion,
+  expansion: RoleExpansion,
 ): readonly Diagnostic[] => {
-  const templates = new Set(usedFiles);
+  const templates = new Set([...expansion.roles.values()].flatMap(({ usedFiles }) => usedFiles));
   const shipped = files.paths.filter(
     (path) =>
       path.startsWith("host-roles/") &&
@@ -26,11 +25,9 @@ export const checkUnusedFiles = (
 
   const known = new Map(
     roles.flatMap(({ stem, value }) => {
-      const specs = value.unexpanded?.resources ?? value.resources.map(({ declared }) => declared.spec);
-      const defaults = value.resources.flatMap(({ declared }) => presentStack(declared)?.derived?.defaultsFile ?? []);
-      const used = new Set([...sources(stem, specs), ...defaults]);
+      const used = sources(stem, value.written.resources);
       // A source with a variable in it may name any file.
-      return (value.complete || value.unexpanded) && ![...used].some(hasJinja) ? [[stem, used] as const] : [];
+      return [...used].some(hasJinja) ? [] : [[stem, used] as const];
     }),
   );
 
@@ -56,7 +53,6 @@ export const checkUnusedFiles = (
   });
 };
 
-/** The entries are parsed, or unrendered if their role has `syntax: jinja`. */
 function sources(role: string, entries: readonly object[]): Set<string> {
   const named = entries.flatMap((entry) => {
     const fields = Object.fromEntries(Object.entries(entry));

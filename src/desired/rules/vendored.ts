@@ -1,4 +1,5 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
+import { storedFiles } from "../current-files.ts";
 import { problemAt } from "../problem-at.ts";
 import { localChangeProblem } from "../vendor/vendor-edits.ts";
 import { readVendorFile } from "../vendor/vendor-file.ts";
@@ -6,7 +7,8 @@ import { vendoredStatus } from "../vendor/vendored-content.ts";
 import type { ValidationRule } from "./rule.ts";
 
 /** Validates roster/vendor.yaml, and warns about vendored files that differ from what it records. */
-export const checkVendoredFiles: ValidationRule = ({ files }) => {
+export const checkVendoredFiles: ValidationRule = (draft) => {
+  const files = storedFiles(draft.files);
   const { entries, source, diagnostics } = readVendorFile(files);
   const warnings = entries.flatMap((entry): Diagnostic[] => {
     const status = vendoredStatus(entry, files);

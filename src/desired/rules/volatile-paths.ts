@@ -2,12 +2,12 @@ import { contentText } from "../../model/text-content.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { declaredPath, isDeclaredPresent } from "../../resources/paths/declared-path.ts";
 import { readUnitSettings } from "../../resources/unit-settings.ts";
-import { diagnosticAtEntry, type ValidationRule } from "./rule.ts";
+import { diagnosticAtEntry, type ResourceRule } from "./rule.ts";
 
 const IN_MEMORY = /^\/(run|var\/run|var\/lock|dev\/shm)\//;
 
 /** Warns of a path on a file system that each boot empties, unless its role has systemd create it again. */
-export const checkVolatilePaths: ValidationRule = (draft) =>
+export const checkVolatilePaths: ResourceRule = (draft) =>
   draft.roles.flatMap((entry) => {
     const present = entry.value.resources.filter(({ declared }) => isDeclaredPresent(declared));
     const volatile = present

@@ -37,9 +37,9 @@ const agentKeys = z.strictObject({
     .strictObject({
       command: text.describe("Shell line that starts it, in its terminal. Other users of the node can see it."),
       restart: z
-        .enum(["on-failure", "always", "never", "no"], { error: "must be on-failure, always or never" })
+        .enum(["on-failure", "always", "never"], { error: "must be on-failure, always or never" })
         .default("on-failure")
-        .describe("When it is started again after it ended by itself. `no` is a deprecated name of `never`."),
+        .describe("When it is started again after it ended by itself."),
     })
     .describe("How it is started."),
   env: z
@@ -57,7 +57,6 @@ export const agentSchema = agentKeys.transform(
     runtime: keys.runtime ?? null,
     provider: keys.provider ?? null,
     model: keys.model ?? null,
-    launch: { ...keys.launch, restart: keys.launch.restart === "no" ? "never" : keys.launch.restart },
     desiredState: desired_state,
   }),
 );

@@ -6,28 +6,6 @@ import type { ValidationResult } from "./check.ts";
 
 type Path = readonly (string | number)[];
 
-/** Keys of fleet.yaml that the first release accepted and that no longer have an effect. */
-export const IGNORED_FLEET_KEYS: readonly (readonly [key: string, entry?: string])[] = [
-  ["rollout", "maintenance_max"],
-
-  ["agents", "socket"],
-  ["agents", "holder"],
-  ["agents", "heartbeat_interval"],
-];
-
-export function withFleetDeprecations<Value>(
-  checked: ValidationResult<Value>,
-  source: YamlSource,
-): ValidationResult<Value> {
-  const paths = IGNORED_FLEET_KEYS.map((path) => path as Path).filter(
-    (path) => yamlValueAtPath(source, path) !== undefined,
-  );
-  return withWarnings(
-    checked,
-    paths.map((path) => warning(source, path, `${path.join(".")} is deprecated and has no effect`, "Remove it.")),
-  );
-}
-
 export function withNodeDeprecations<Value>(
   checked: ValidationResult<Value>,
   source: YamlSource,
@@ -53,10 +31,6 @@ export function withNodeDeprecations<Value>(
         `It covers every version. To claim the current one: ${formatCommand("node claim", "NODE", "UNIT", "--note", "…")}`,
       );
 
-  for (const agent of itemPaths(source, "agents")) {
-    const path = [...agent, "launch", "restart"];
-    if (yamlValueAtPath(source, path) === "no") warn(path, "restart: no", "Write restart: never.");
-  }
   return withWarnings(checked, warnings);
 }
 

@@ -14,6 +14,7 @@ import {
   text,
 } from "../../model/scalar.ts";
 import { secretRef, secretRefText, secretVariable } from "../../model/secret/secret-ref.ts";
+import { FILES_VERSION } from "../current-files.ts";
 import type { Fleet } from "../desired-state.ts";
 import { parcelId } from "./parcel.ts";
 import { rehearsalSchema } from "./rehearsal.ts";
@@ -46,20 +47,16 @@ const identity = z.strictObject({
 
 const fleetKeys = z.strictObject({
   version: z
-    .literal("2", { error: "must be 2" })
-    .meta({ type: "integer", const: 2, description: "File format version. Must be 2." }),
+    .literal(String(FILES_VERSION), { error: `must be ${FILES_VERSION}` })
+    .meta({ type: "integer", const: FILES_VERSION, description: `File format version. Must be ${FILES_VERSION}.` }),
   fleet: identity.optional().describe("The fleet's identity. The first editing command adds it if it is missing."),
   counters: z
     .enum(["written", "derived"])
-    .default("written")
-    .describe("derived: the generation and role versions are [counted from git history](counters.md)."),
+    .default("derived")
+    .describe("The generation and role versions are [counted from git history](counters.md), or written by people."),
   generation: positiveInteger.describe(
     "With derived counters, a lower bound. Otherwise every change must increment it: `rollcall generation bump`.",
   ),
-  executable_bits: z
-    .enum(["ignored", "tracked"])
-    .default("ignored")
-    .describe("tracked: `chmod` of a stack's file is [a change of its role](stacks.md#files-modes-and-owners)."),
   observed_branch: branch.default("observed").describe("The branch that stores observed state."),
   defaults: z
     .strictObject({
@@ -138,15 +135,12 @@ const fleetKeys = z.strictObject({
   agents: z
     .strictObject({
       user: account.default("agents").describe("The default user of agents."),
-      socket: absolutePath.optional().meta({ deprecated: true }),
-      holder: name.optional().meta({ deprecated: true }),
-      heartbeat_interval: duration.optional().meta({ deprecated: true }),
       home: absolutePath.default("/var/lib/rollcall-agents").describe("The parent of their home directories."),
     })
     .prefault({}),
   signatures: z
     .enum(["required", "risky", "off"])
-    .default("required")
+    .default("off")
     .describe("Which parcels must be signed by somebody in `roster/allowed_signers`."),
   notify: z
     .strictObject({

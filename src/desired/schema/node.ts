@@ -42,7 +42,7 @@ const nodeKeys = z.strictObject({
   profiles: z.array(name).default([]).describe("Kinds of services it runs, for upgrades: `roster/profiles/NAME.yaml`."),
   labels: z.record(name, text).default({}).describe("For selectors: `label:region=eu`."),
   vars: variablesSchema.describe(
-    "Its [variables](../guides/variables.md). They replace those of roles, the fleet and groups. A role without `syntax: jinja` reads them as `{{ node.vars.NAME }}`.",
+    "Its [variables](../guides/variables.md). They replace those of roles, the fleet and groups.",
   ),
   facts: declaredFactsSchema,
   machine_id: sha256.optional().describe("SHA-256 of its /etc/machine-id: another machine at its address is refused."),

@@ -14,6 +14,7 @@ import {
 } from "../../model/scalar.ts";
 import { builtinCheckSchema, shellScriptSchema } from "../../resources/procedure/verify.ts";
 import { ARCHITECTURES } from "../../resources/upgrade/artifact.ts";
+import { FILES_VERSION } from "../current-files.ts";
 import { variableNamesSchema } from "./profile.ts";
 import { timeWindowSchema } from "./time-window.ts";
 
@@ -296,6 +297,10 @@ export const parcelSchema = z.union([commandSchema, upgradeSchema, groupSchema, 
 
 /** The schema of `parcels/<id>/registration.yaml`, which `register` writes and the signature does not cover. */
 export const registrationSchema = z.strictObject({
+  version: positiveInteger
+    .refine((version) => version === FILES_VERSION, `must be ${FILES_VERSION}; to read a higher one, update rollcall`)
+    .optional()
+    .describe("The version of the fleet's files at that time. It decides how templates are rendered, and is signed."),
   generation: positiveInteger.describe("When it was registered. For information only."),
   by: text.describe("Who registered it."),
   at: moment.describe("When."),

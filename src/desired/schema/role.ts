@@ -8,9 +8,11 @@ import { drainSchema } from "./stages.ts";
 import { variablesSchema, varsSchemaOutline } from "./variables.ts";
 
 const ROLE_KEYS = {
-  role: name.describe(
-    "Must equal the file name without its extension. Nodes list it in `roles:`; every Linux node has `host`.",
-  ),
+  role: name
+    .optional()
+    .describe(
+      "The file's name without its extension, which is also the default. Nodes list it in `roles:`; every Linux node has `host`.",
+    ),
   version: positiveInteger
     .optional()
     .describe(
@@ -37,16 +39,10 @@ const ROLE_KEYS = {
     .describe(
       "if-needed: a node is rebooted in its wave when its system asks for it after the change, and read again.",
     ),
-  syntax: z
-    .literal("jinja")
-    .optional()
-    .describe(
-      "jinja: resource fields, `health` and content with `template: true` are [Jinja2](templates.md), and resources take `when` and `for_each`.",
-    ),
   vars: variablesSchema.describe("Defaults of its [variables](../guides/variables.md)."),
   vars_schema: varsSchemaOutline
     .optional()
-    .describe("A [JSON Schema for each variable](templates.md#schemas-of-variables). It needs `syntax: jinja`."),
+    .describe("A [JSON Schema for each variable](templates.md#schemas-of-variables)."),
   rollout: roleRolloutSchema,
   drain: drainSchema,
   health: z
@@ -75,7 +71,9 @@ export const expansionKeysSchema = z.looseObject({
     .union([text, z.array(z.unknown()), z.record(z.string(), z.unknown())])
     .optional()
     .describe("One resource for each `item` of a list. A map gives `item.key` and `item.value`."),
-  template: boolean.optional().describe("Render the content."),
+  template: boolean
+    .optional()
+    .describe("Whether the content is Jinja. By default, inline content and a source that ends in `.j2` are."),
   only: onlySelectorsSchema,
 });
 

@@ -37,7 +37,6 @@ export const fleetRolloutSchema = z
       .describe(
         "Time without any contact before the board reports a node as not checked. A failed contact is reported at once.",
       ),
-    maintenance_max: duration.optional().meta({ deprecated: true }),
     on_failure: onFailure.default("rollback"),
     hours: hours.optional(),
   })

@@ -1,6 +1,5 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { stableJson } from "../../kit/stable-json.ts";
-import { nodeTemplateScope } from "../../templates/node-scope.ts";
 import type { Assignment } from "../../units/contract.ts";
 import { comparedAssignmentsOf } from "../../units/index.ts";
 
@@ -21,7 +20,7 @@ export class AssignmentIndex {
   of(name: string): Assignment | undefined {
     const node = this.#node(name);
     const assignment = node && comparedAssignmentsOf(node, this.#state).find(({ unit }) => unit === this.#unit);
-    return node && assignment && { ...assignment, scope: nodeTemplateScope(node), isPinned: true };
+    return node && assignment && { ...assignment, node, isPinned: true };
   }
 
   /** Returns the assignment of some node, to stand in for one that joined later. */

@@ -13,7 +13,6 @@ import type { DeclaredResource, ResourceBinding, SecretValues } from "../../reso
 import { isServiceType } from "../../resources/declared-services.ts";
 import { resourceType } from "../../resources/index.ts";
 import { bindResource, secretRefsOf } from "../../resources/marked-secrets.ts";
-import { nodeTemplateScope } from "../../templates/node-scope.ts";
 import type { ApplicableUnit, Assignment, BoundAssignment } from "../../units/contract.ts";
 import { comparedAssignmentsOf, comparedDeclarationsOf } from "../../units/index.ts";
 import { withDataContext } from "../../units/node-data.ts";
@@ -136,9 +135,7 @@ export function nodeWork(
   );
   const everyRole = withDataContext(assigned, node, state);
   const usersOfSecret: ResourceBinding["usersOfSecret"] = (reference) => listSecretUsers(reference, state);
-  const roles = everyRole.map((role) =>
-    bind(role, { secrets, usersOfSecret, scope: role.scope ?? nodeTemplateScope(node) }),
-  );
+  const roles = everyRole.map((role) => bind(role, { secrets, usersOfSecret, node: role.node ?? node }));
 
   // Query the resources of all roles, because a single round trip then serves every rollout at no extra cost.
   const slowChecks = new Map<string, string>();

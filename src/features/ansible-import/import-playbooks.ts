@@ -1,3 +1,4 @@
+import { requireMigrated } from "../../desired/current-files.ts";
 import { readFleet } from "../../desired/draft.ts";
 import type { EditRequest } from "../../desired/edit/guarded-edit.ts";
 import { type JsonObject, pickJsonFields } from "../../output/json/fields.ts";
@@ -28,6 +29,7 @@ export function runImportPlaybooks(editor: DesiredEditor, request: ImportRequest
   let report: PlaybookReport | undefined;
   let emptyInventory: ImportedInventory | undefined;
   const edit = (files: DesiredFiles): EditRequest => {
+    requireMigrated(files);
     const fleet = readFleet(files);
     if (fleet.value === null) return { diagnostics: fleet.diagnostics };
     const inventory = importInventory(

@@ -1,3 +1,4 @@
+import { requireMigrated } from "../../desired/current-files.ts";
 import { type EditRequest, NO_CHANGE } from "../../desired/edit/guarded-edit.ts";
 import { importedNodeYaml, toValidName } from "../../desired/edit/imported-node.ts";
 import { withFacts } from "../../desired/edit/node-facts.ts";
@@ -85,6 +86,8 @@ export interface ImportPorts extends Pick<Ports, "repository" | "editor"> {
  */
 export async function runImportNode(ports: ImportPorts, wanted: ImportedMachine): Promise<CommandResult> {
   const files = await ports.repository.workingTree();
+  requireMigrated(files);
+
   const known = findKnownNode(files, wanted);
   if (known !== undefined && (wanted.name ?? known.name) !== known.name) return refuseSecondNode(wanted.address, known);
   if (known !== undefined && !wanted.stacks && wanted.role !== null && !known.roles.includes(wanted.role))

@@ -45,13 +45,14 @@ function withPayload(text: string, payload: readonly PayloadFile[]): EditedYamlT
   return `${rest.replace(/\n*$/, "\n")}payload:\n${lines.join("")}`;
 }
 
-export function registrationText({ generation, by, at, targets, escapes }: Registration): string {
+export function registrationText({ version, generation, by, at, targets, escapes }: Registration): string {
   const bypassed = escapes.map(
     ({ gate, reason, by: who }) =>
       `  - { gate: ${formatYamlString(gate)}, reason: ${formatYamlString(reason)}, by: ${formatYamlString(who)} }\n`,
   );
   return [
     "# Written by `rollcall parcel register`.\n",
+    version === undefined ? "" : `version: ${version}\n`,
     `generation: ${generation}\nby: ${formatYamlString(by)}\nat: ${formatYamlString(at)}\n`,
     `targets:\n${targets.map((name) => `  - ${formatYamlString(name)}\n`).join("")}`,
     bypassed.length === 0 ? "" : `escapes:\n${bypassed.join("")}`,

@@ -1,3 +1,4 @@
+import { FILES_VERSION, needsMigration } from "../../desired/current-files.ts";
 import type { Fleet } from "../../desired/desired-state.ts";
 import { readDraft } from "../../desired/draft.ts";
 import type { EditGuard } from "../../desired/edit/guarded-edit.ts";
@@ -84,7 +85,8 @@ export function prepareRegistration(
   const above = Math.max(0, ...draft.parcels.map(({ value }) => value.registration?.generation ?? 0));
   const guard = { generation: request.generation ?? null, branchPoint: request.branchPoint, above };
   const generation = nextGeneration(generationOf(files)?.generation ?? 0, guard);
-  const registration = { generation, by, at, targets: facts.targets.map(({ name }) => name), escapes };
+  const language = needsMigration(files) ? {} : { version: FILES_VERSION };
+  const registration = { ...language, generation, by, at, targets: facts.targets.map(({ name }) => name), escapes };
 
   return {
     writes: [

@@ -1,3 +1,4 @@
+import { storedFiles } from "../../desired/current-files.ts";
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { readDraft, type SkippedRoles } from "../../desired/draft.ts";
 import { formerNames } from "../../desired/former-names.ts";
@@ -129,7 +130,7 @@ async function planChange(
 ): Promise<PlanOrRefusal> {
   const { repository } = ports;
   const { draft, repositoryStatus, baseFiles } = change;
-  const headFiles = draft.files;
+  const headFiles = storedFiles(draft.files);
 
   const skipped = shortcut?.skipped ?? new Map();
   const judged = validateDraft({ ...draft, skipped });

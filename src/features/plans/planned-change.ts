@@ -57,7 +57,7 @@ export async function findUnaffectedRoles(
   change: PlannedChange,
 ): Promise<PlanShortcut | null> {
   const { draft } = change;
-  if (draft.fleet === null || draft.roles.every(({ value }) => value.syntax !== "jinja")) return null;
+  if (draft.fleet === null) return null;
   const { observed, observedState } = await change.readStored(draft.fleet.value.observedBranch);
   if (!observed.paths.includes(RENDERED_ROLES_FILE)) return null;
   const stored = renderedRolesSchema.safeParse(parseJson(observed.read(RENDERED_ROLES_FILE))).data;

@@ -11,6 +11,7 @@ import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { Ports } from "../../workspace/ports.ts";
 import { validationResult } from "../../workspace/validate.ts";
 import { findLastGoodRelease, historyOf } from "./history-of.ts";
+import { inLanguageOf } from "./in-language-of.ts";
 import { guardRevert } from "./prepare/guard-revert.ts";
 import {
   type CommitRange,
@@ -50,7 +51,8 @@ export async function planRevert(
   merge: CommitRange | null = null,
 ): Promise<PlannedRevert | CommandResult> {
   const now = await ports.repository.workingTree();
-  if (parseUnit(what) === undefined) return complete(ports, now, await prepareCommitRevert(ports, now, what));
+  if (parseUnit(what) === undefined)
+    return complete(ports, now, await prepareCommitRevert(inLanguageOf(now, ports), now, what));
 
   const unitPorts = {
     repository: ports.repository,
@@ -58,7 +60,7 @@ export async function planRevert(
     readObserved: () => readObserved(ports, now),
     findLastGoodRelease: (known: ObservedState) => findLastGoodRelease(ports, now, what, known),
   };
-  return complete(ports, now, await prepareUnitRevert(unitPorts, now, what, merge));
+  return complete(ports, now, await prepareUnitRevert(inLanguageOf(now, unitPorts), now, what, merge));
 }
 
 /** Undoes all commits of one merge, and withdraws the parcels that it registered, because parcels are never deleted. */
@@ -68,7 +70,7 @@ export async function planMergeRevert(
   withdrawal: Parameters<typeof withdrawParcel>[1],
 ): Promise<PlannedRevert | CommandResult> {
   const now = await ports.repository.workingTree();
-  const ends = await readRange(ports, range);
+  const ends = await readRange(inLanguageOf(now, ports), range);
   if ("code" in ends) return complete(ports, now, ends);
 
   const { before, after } = ends;
@@ -78,7 +80,7 @@ export async function planMergeRevert(
   const added = parcels.filter((id) => isRegistered(after, id) && !isRegistered(before, id));
 
   const others = await prepareRangeRevert(
-    ports,
+    inLanguageOf(now, ports),
     now,
     { before: withoutParcels(before), after: withoutParcels(after), whole: after },
     range.after,

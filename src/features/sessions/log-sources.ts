@@ -1,4 +1,4 @@
-import type { DesiredState, Node, Role } from "../../desired/desired-state.ts";
+import type { Node, Role } from "../../desired/desired-state.ts";
 import { declaredService } from "../../resources/declared-services.ts";
 import type { LogSource } from "../../shell/logs.ts";
 import { roleOnNode } from "../../units/role.ts";
@@ -10,19 +10,14 @@ interface LoggedService {
 }
 
 /** Returns the names of a role's services on these nodes. */
-export function loggedServiceNames(role: Role, nodes: readonly Node[], state: DesiredState): readonly string[] {
-  const services = nodes.flatMap((node) => loggedServices(roleOnNode(role, node, state)));
+export function loggedServiceNames(role: Role, nodes: readonly Node[]): readonly string[] {
+  const services = nodes.flatMap((node) => loggedServices(roleOnNode(role, node)));
   return [...new Set(services.flatMap(({ names }) => names.slice(0, 1)))];
 }
 
 /** Returns the logs to read on a node: of the named services, or of all if `wanted` is empty. */
-export function logSources(
-  role: Role,
-  node: Node,
-  state: DesiredState,
-  wanted: readonly string[],
-): readonly LogSource[] {
-  const selected = loggedServices(roleOnNode(role, node, state)).filter(
+export function logSources(role: Role, node: Node, wanted: readonly string[]): readonly LogSource[] {
+  const selected = loggedServices(roleOnNode(role, node)).filter(
     ({ names }) => wanted.length === 0 || names.some((name) => wanted.includes(name)),
   );
   // A timer and its service have the same log.

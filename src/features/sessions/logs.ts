@@ -48,10 +48,10 @@ export async function runLogs(ports: LogsPorts, request: LogsRequest): Promise<C
   if ("code" in selected) return refused(selected, EXIT.usage);
   const { nodes, skipped } = selected;
   const hasLog = (services: readonly string[]): boolean =>
-    nodes.some((node) => logSources(role, node, state, services).length > 0);
+    nodes.some((node) => logSources(role, node, services).length > 0);
   const unknown = request.services.find((service) => !hasLog([service]));
   if (nodes.length > 0 && (unknown !== undefined || !hasLog([])))
-    return refused(noServiceRefusal(role, unknown, loggedServiceNames(role, nodes, state)), EXIT.usage);
+    return refused(noServiceRefusal(role, unknown, loggedServiceNames(role, nodes)), EXIT.usage);
 
   const note = (text: string): void | Promise<void> =>
     paint === null ? undefined : io.err(`${escapeUnprintable(text)}\n`);
@@ -74,12 +74,7 @@ export async function runLogs(ports: LogsPorts, request: LogsRequest): Promise<C
     await note(`${problem.node}: ${problem.outcome}: ${problem.message}`);
   };
   const reads = nodes.map((node) =>
-    readNodeLogs(
-      ports,
-      { state, node, range: request, lines },
-      logSources(role, node, state, request.services),
-      report,
-    ),
+    readNodeLogs(ports, { state, node, range: request, lines }, logSources(role, node, request.services), report),
   );
   await Promise.all(reads);
   await lines.flush();

@@ -58,6 +58,17 @@ export function readYaml(file: string, content: FileContent): YamlParseResult {
   return reading;
 }
 
+type ValueConversion = (value: YamlSource["value"]) => YamlSource["value"];
+
+const conversions = new WeakMap<FileContent, ValueConversion>();
+
+/** Returns content that reads as converted values. It keeps its text, so that diagnostics name the lines of the real file. */
+export function withConvertedValue(content: FileContent, convert: ValueConversion): FileContent {
+  const converted = { sha256: content.sha256, size: content.size, bytes: () => content.bytes() };
+  conversions.set(converted, convert);
+  return converted;
+}
+
 /**
  * A `YamlSource` for a valid file that parses the file again on demand, so that no parse result has to stay in memory.
  */
@@ -110,7 +121,9 @@ export function readYamlUncached(file: string, content: FileContent): YamlParseR
   if (value === null) return { source: null, diagnostics };
 
   const offset = createOffsetFinder(text);
-  return { source: { file, text, value, locate: (path, part) => place(offset(path, part)) }, diagnostics };
+  const convert = conversions.get(content);
+  const read = convert === undefined ? value : convert(value);
+  return { source: { file, text, value: read, locate: (path, part) => place(offset(path, part)) }, diagnostics };
 }
 
 function moreFindings(file: string, left: number): Diagnostic {

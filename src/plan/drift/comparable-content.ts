@@ -96,7 +96,7 @@ function asInGit(resource: DeclaredResource): FileContent | null {
   const { binding } = resourceType(resource.spec.type);
   if (binding?.secretRefs === undefined) return resource.content;
   const secrets = { valueOf: secretPlaceholder, hash: () => "hidden" };
-  return binding.bind(resource, { secrets, scope: new Map() }).content;
+  return binding.bind(resource, { secrets, node: { name: "", address: "" } }).content;
 }
 
 /** Returns the paths at which rollcall wrote an environment file, which may still contain secrets. */

@@ -4,22 +4,21 @@ import { diffArrays } from "diff";
 const MAX_CHANGES = 1000;
 
 /** Matches a template's tags, which may span lines, and its raw sections. */
-const TAGS = /\{%[-+]?\s*raw\s*[-+]?%\}[\s\S]*?endraw\s*[-+]?%\}|\{\{[\s\S]*?\}\}|\{%[\s\S]*?%\}|\{#[\s\S]*?#\}/g;
-const TAG_START = /\{[{%#]/g;
+const TAGS =
+  /\{%[-+]?\s*raw\s*[-+]?%\}[\s\S]*?endraw\s*[-+]?%\}|\{\{[\s\S]*?\}\}|\{%[\s\S]*?%\}|(?<!\$)\{#[\s\S]*?#\}/g;
 
 interface TemplateEdit {
   readonly template: string;
   /** What the template gives on the node, and what the node has instead. */
   readonly rendered: string;
   readonly wanted: string;
-  readonly isJinja: boolean;
 }
 
 /**
  * Makes the same line edits in a template that turn its rendering into `wanted`. Returns null if an edit touches a line
  * that the template computes. New lines enter as literal text. The caller must verify the result by rendering it.
  */
-export function editTemplate({ template, rendered, wanted, isJinja }: TemplateEdit): string | null {
+export function editTemplate({ template, rendered, wanted }: TemplateEdit): string | null {
   const lines = splitLines(template);
   const output = splitLines(rendered);
   const origins = findOrigins(template, output);
@@ -32,7 +31,7 @@ export function editTemplate({ template, rendered, wanted, isJinja }: TemplateEd
   for (const { added, removed: isRemoved, value } of changes) {
     if (added) {
       const place = insertionPoint(origins, at, lines.length);
-      if (place === undefined || (!isJinja && value.join("").search(TAG_START) !== -1)) return null;
+      if (place === undefined) return null;
       inserted.set(place, [...(inserted.get(place) ?? []), ...value.map(asLiteral)]);
       continue;
     }

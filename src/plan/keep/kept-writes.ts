@@ -1,9 +1,11 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
+import { readRoleEntry } from "../../desired/draft.ts";
 import { incrementVersions } from "../../desired/edit/increment-versions.ts";
 import { overlayWrites } from "../../desired/edit/overlay.ts";
 import { readResourceEntries, setResourceKey } from "../../desired/edit/resource-edit.ts";
 import { roleFilesDirectory, roleManifestPath } from "../../desired/layout.ts";
 import { loadDesired } from "../../desired/load-desired.ts";
+import { contentKeysOf, isTemplateName } from "../../desired/roles/written-keys.ts";
 import { cached } from "../../kit/cached.ts";
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { stableJson } from "../../kit/stable-json.ts";
@@ -15,6 +17,7 @@ import { asStack } from "../../resources/compose/find-stack.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { partAttributesOf } from "../../resources/paths/part-attributes.ts";
+import { hasJinja } from "../../templates/jinja/template.ts";
 import type { Assignment } from "../../units/contract.ts";
 import { comparedAssignmentsOf } from "../../units/index.ts";
 import { editTemplate } from "./edit-template.ts";
@@ -89,13 +92,12 @@ function editStackFile(request: KeepRequest): readonly FileWrite[] | string {
   if (attribute !== undefined)
     return `the stack states its ${attribute} under ${attribute === "mode" ? "modes" : "owners"}`;
   const source = String(item.declared.source);
-  const template = String(isStackTemplate(request));
-  const content = editContent(request, new Map(Object.entries({ source, template })));
+  const content = editContent(request, new Map([["source", source]]), isStackTemplate(request));
   return typeof content === "string" ? content : content.writes;
 }
 
 const refusal = (why: string): KeptWrites => ({ kind: "refused", why });
-const isComputed = (value: string | undefined): boolean => /\{[{%#]/.test(value ?? "");
+const isComputed = (value: string | undefined): boolean => hasJinja(value ?? "");
 
 function textOf(files: DesiredFiles, path: string): string | undefined {
   const bytes = files.read(path)?.bytes();
@@ -114,7 +116,7 @@ function editEntry(
   const computed = [...keys.keys()].find((key) => isComputed(entry.get(key)));
   if (computed !== undefined) return `its ${computed} comes from a variable`;
 
-  const content = editContent(request, entry);
+  const content = editContent(request, entry, hasTemplate(request, index));
   if (typeof content === "string") return content;
 
   let text: string | null = manifest;
@@ -124,14 +126,23 @@ function editEntry(
   return [...(text === manifest ? [] : [{ path: roleManifestPath(item.role), text }]), ...content.writes];
 }
 
+function hasTemplate({ files, item }: KeepRequest, index: number): boolean {
+  const written = readRoleEntry(files, item.role).value?.value.written.resources[index] ?? {};
+  const { template, content, source } = contentKeysOf(written);
+  return typeof content === "string"
+    ? template !== false && hasJinja(content)
+    : (template ?? isTemplateName(source)) === true;
+}
+
 interface ContentEdit {
   readonly keys: readonly (readonly [string, string])[];
   readonly writes: readonly FileWrite[];
 }
 
 function editContent(
-  { files, state, item, texts }: KeepRequest,
+  { files, item, texts }: KeepRequest,
   entry: ReadonlyMap<string, string>,
+  isTemplate: boolean,
 ): ContentEdit | string {
   if (texts === null) return { keys: [], writes: [] };
 
@@ -139,15 +150,11 @@ function editContent(
   const path = entry.has("source") && typeof source === "string" ? roleFilesDirectory(item.role) + source : null;
   const template = (path === null ? entry.get("content") : textOf(files, path)) ?? "";
 
-  const isTemplate = entry.has("template") && !/^(false|no|off)$/i.test(entry.get("template") ?? "");
-  const isJinja = state.roles.get(item.role)?.byNode !== undefined;
-  const text = isTemplate
-    ? editTemplate({ template, rendered: texts.rendered, wanted: texts.onNode, isJinja })
-    : texts.onNode;
+  const text = isTemplate ? editTemplate({ template, rendered: texts.rendered, wanted: texts.onNode }) : texts.onNode;
   if (text === null) return "the edit touches lines that its template computes";
 
-  // Without this key, text that looks like a template would cause a warning.
-  const keys = !entry.has("template") && isComputed(text) ? [["template", "false"] as const] : [];
+  const wouldBeRendered = path === null && !isTemplate && !entry.has("template") && hasJinja(text);
+  const keys = wouldBeRendered ? [["template", "false"] as const] : [];
   return path === null ? { keys: [["content", text], ...keys], writes: [] } : { keys, writes: [{ path, text }] };
 }
 

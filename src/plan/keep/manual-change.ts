@@ -7,7 +7,6 @@ import { resourceType } from "../../resources/index.ts";
 import { bindResource, secretRefsOf } from "../../resources/marked-secrets.ts";
 import { unmanagedAttributes } from "../../resources/paths/part-attributes.ts";
 import { asReportedFields } from "../../simulation/from-report.ts";
-import { nodeTemplateScope } from "../../templates/node-scope.ts";
 
 /** Each differing property with its value on the node. Content is given by its SHA-256. */
 export type ManualChange = ReadonlyMap<KeptProperty, string>;
@@ -51,7 +50,7 @@ export function adoptsManualChange(resource: DeclaredResource, item: Item): bool
 
 /** Renders a resource's template for a node, without any secret. */
 export function renderedFor(node: Node, resource: DeclaredResource): DeclaredResource {
-  return bindResource(resource, { secrets: { valueOf: () => null, hash: () => "" }, scope: nodeTemplateScope(node) });
+  return bindResource(resource, { secrets: { valueOf: () => null, hash: () => "" }, node });
 }
 
 /** Returns true for a restart or command that was due only because these resources were going to be repaired. */

@@ -2,7 +2,6 @@ import { type DesiredState, isRendered, type Node } from "../../desired/desired-
 import { cached } from "../../kit/cached.ts";
 import { sha256Hex } from "../../kit/digest.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
-import { nodeTemplateScope } from "../../templates/node-scope.ts";
 import { assignmentIn, nodeIn } from "../../units/assignment-in.ts";
 import type { Assignment } from "../../units/contract.ts";
 import { type ResourceText, textWithoutSecretRevisions } from "../../units/node-digest.ts";
@@ -31,13 +30,12 @@ export function renderingOf(state: DesiredState, unit: string, current: Node): R
   const node = [current.name, ...current.aliases].map((name) => nodeIn(state, name)).find(Boolean);
   const assignment = node && assignmentIn(state, unit, node.name);
   const role = assignment && state.roles.get(assignment.name);
-  if (!node || !assignment || !role || !isRendered(roleOnNode(role, node, state))) return undefined;
+  if (!node || !assignment || !role || !isRendered(roleOnNode(role, node))) return undefined;
 
   return cached(renderings, assignment, () => {
-    const scope = nodeTemplateScope(node);
     const resources = assignment.resources.map((resource) => ({
       resource,
-      ...textWithoutSecretRevisions(resource, scope),
+      ...textWithoutSecretRevisions(resource),
     }));
 
     const rules = `${rulesKey(role)} ${assignment.onRelease}`;

@@ -15,8 +15,8 @@ export interface ResourcePair {
 export function pairResources(earlier: Assignment, later: Assignment): readonly ResourcePair[] {
   const byId = ({ resources }: Assignment): ReadonlyMap<string, DeclaredResource> =>
     new Map(resources.map((resource) => [resource.spec.id, resource]));
-  const textIn = ({ scope = new Map() }: Assignment, resource: DeclaredResource | undefined): string | undefined =>
-    resource && stableJson([textWithoutSecretRevisions(resource, scope), resource.spec.derived ?? null]);
+  const textOf = (resource: DeclaredResource | undefined): string | undefined =>
+    resource && stableJson([textWithoutSecretRevisions(resource), resource.spec.derived ?? null]);
   const before = byId(earlier);
   const after = byId(later);
 
@@ -24,6 +24,6 @@ export function pairResources(earlier: Assignment, later: Assignment): readonly 
     id,
     earlier: before.get(id),
     later: after.get(id),
-    isChanged: textIn(earlier, before.get(id)) !== textIn(later, after.get(id)),
+    isChanged: textOf(before.get(id)) !== textOf(after.get(id)),
   }));
 }

@@ -1,3 +1,4 @@
+import { FILES_VERSION } from "../../desired/current-files.ts";
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { formerNames } from "../../desired/former-names.ts";
 import { ALLOWED_SIGNERS, KNOWN_HOSTS } from "../../desired/layout.ts";
@@ -47,7 +48,9 @@ export function trustChanges(base: TrustSource | null, head: TrustSource): Trust
     [...formerNames(head.state.nodes, (name) => known.has(name))].map(([now, then]) => [then, now]),
   );
   const rekeyed = readRekeyedSecrets(head.state.secretFiles);
-  const earlier = (base === null ? fleetFacts(NO_FLEET) : factsOf(base, hosts, same)).map((fact) =>
+  // A new fleet has no parcels yet, so no choice of signatures weakens anything.
+  const unwritten = { ...NO_FLEET, signatures: head.state.fleet.signatures };
+  const earlier = (base === null ? fleetFacts(unwritten) : factsOf(base, hosts, same)).map((fact) =>
     fact.code === "secret" ? { ...fact, subject: rekeyedReference(fact.subject, rekeyed) } : fact,
   );
   const before = trustedIn(earlier, renamed);
@@ -94,7 +97,7 @@ function trustedValue(side: Trusted | undefined): string | null {
 }
 
 /** A fleet with only default settings. */
-const NO_FLEET = fleetSchema.parse({ version: "2", generation: "1" });
+const NO_FLEET = fleetSchema.parse({ version: String(FILES_VERSION), generation: "1" });
 
 /** The parts that are identical in both revisions and can be skipped, which is most nodes in a large fleet. */
 interface Same {

@@ -113,7 +113,7 @@ function pairRoles(
     for (const role of rolesOf(node, head).filter(({ name }) => names.includes(name))) {
       const old = rolesOf(earlier, base).find(({ name }) => name === role.name);
       if (old === undefined) continue;
-      cached(pairs, roleOnNode(old, earlier, base), () => new Set<Role>()).add(roleOnNode(role, node, head));
+      cached(pairs, roleOnNode(old, earlier), () => new Set<Role>()).add(roleOnNode(role, node));
     }
   }
   return [...pairs].flatMap(([before, later]) => [...later].map((after) => [before, after] as const));
@@ -141,6 +141,7 @@ function entriesOfRole({
   byNode: _byNode,
   version: _version,
   digest: _digest,
+  converted: _converted,
   ...role
 }: Role): Entries {
   const settings = { ...role, nodeDigests: null, facts: rendering?.facts, blockedBy: rendering?.blockedBy };
@@ -151,11 +152,11 @@ function entriesOfResources(resources: readonly DeclaredResource[]): Entries {
   const images = imagesOf(resources);
   const sources = new Set([...images.values()].flatMap((images) => images.sources));
   return resources.map((resource) => {
-    const { spec, content, files = [], only } = resource;
+    const { spec, content, files = [] } = resource;
     // The stack's own entry covers what these files say.
     const declared = sources.has(declaredPath(resource) ?? "")
       ? { ...spec, vars: null }
       : [spec, content?.sha256 ?? null, files.map((file) => [file.name, file.content.sha256])];
-    return [resourceName(spec, spec), stableJson({ only, declared: images.get(resource)?.rest ?? declared })];
+    return [resourceName(spec, spec), stableJson(images.get(resource)?.rest ?? declared)];
   });
 }

@@ -30,6 +30,6 @@ export function isAlreadyRunning(
   }
 
   const inactive = report.items.filter((item) => item.role === name && asReportedFields(item.observed).active !== true);
-  const own = roleOnNode(role, node, state);
+  const own = roleOnNode(role, node);
   return isRendered(own) && startedServices(own).some(({ id }) => !inactive.some((item) => item.resource.id === id));
 }

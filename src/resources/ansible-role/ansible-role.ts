@@ -82,10 +82,7 @@ export const ansibleRole: ResourceType<AnsibleRoleSpec> = {
   sequence: { guards: true, readsEarlier: () => true },
   rollback: { whyIrreversible: (_spec, _earlier, isChanged) => (isChanged ? "ran an Ansible role" : null) },
   binding: {
-    bind: (resource, { scope }): BoundRole => ({
-      ...resource,
-      node: { name: scope.get("node.name") ?? "", address: scope.get("node.address") ?? "" },
-    }),
+    bind: (resource, { node }): BoundRole => ({ ...resource, node: { name: node.name, address: node.address } }),
   },
   scripts: {
     runs,

@@ -29,7 +29,7 @@ const schema = z
         "A read-only check, run as root and limited to 30 seconds. It must pass before the role's first step, so it cannot use what the role installs, and in every audit. If it fails, the first 2,000 bytes of its output are shown and stored in observed state.",
       ),
     source: sourcePath.optional().describe("Instead of `check`: a script in the role's `files/`, which sh runs."),
-    template: boolean.optional().describe("true: `source` is Jinja. It needs `syntax: jinja`."),
+    template: boolean.optional().describe("Whether `source` is Jinja. By default, one that ends in `.j2` is."),
     env: commandEnvSchema.optional().describe("Its environment: name → value, or `{ secret_ref: … }`."),
     severity: z
       .enum(["error", "warn"], { error: "must be error or warn" })
@@ -51,8 +51,8 @@ const NEEDS_ONE_SCRIPT = resourceError(
 const NOT_RENDERED = resourceError(
   "invalid-value",
   "template",
-  "only a source in a role with syntax: jinja can be a template",
-  "add syntax: jinja, or pass values in env",
+  "template is for a source, and check is always rendered",
+  "remove template",
 );
 
 export const assert: ResourceType<AssertSpec> = {

@@ -27,7 +27,7 @@ const schema = z
     content: z
       .string()
       .optional()
-      .describe("The lines between the markers. With `template: true` in a Jinja role, they are rendered."),
+      .describe("The lines between the markers. They are Jinja, unless `template` is false."),
     marker: singleLineSchema
       .regex(/\{mark\}/, "must contain {mark}")
       .optional()

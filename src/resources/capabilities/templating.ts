@@ -1,6 +1,6 @@
-/** For a resource that a role with `syntax: jinja` cannot render like any other. `desired/expansion/` asks it. */
+/** For a resource that cannot be rendered like any other. `desired/expansion/` asks it. */
 export interface TemplatingCapability {
-  /** The keys whose values keep the types that variables have. They need `syntax: jinja`, and `vars` also gets `inherit_vars`. */
+  /** The keys whose values keep the types that variables have. `vars` also gets `inherit_vars`. */
   readonly typedKeys?: readonly string[];
   /**
    * Returns the id of one loop instance if default ids would collide, or null. `entryId` is the id of the looping

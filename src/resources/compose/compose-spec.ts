@@ -101,7 +101,7 @@ export const composeSchema = z
       "The Compose files within source, in order. Default: `compose.yaml` or its older names, and an override file.",
     ),
     profiles: names.describe("The active profiles."),
-    templates: relativePaths.describe("Files within source to render. The role needs `syntax: jinja`."),
+    templates: relativePaths.describe("Files within source to render."),
     modes: z
       .record(z.string(), mode)
       .optional()

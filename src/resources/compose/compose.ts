@@ -12,7 +12,7 @@ import { mayAwaitData } from "../data/awaited-data.ts";
 import type { DeclaredStorage } from "../data/data-set.ts";
 import { withData } from "../data/with-data.ts";
 import { requiredWhenPresent } from "../key-problems.ts";
-import { pathProblems, resourceError } from "../paths/path-problems.ts";
+import { pathProblems } from "../paths/path-problems.ts";
 import type { ResourceType } from "../resource-type.ts";
 import { COMPOSE_DOCS } from "./compose-docs.ts";
 import { type ComposeSpec, composeSchema, modelOf, placeOf, stackServiceName } from "./compose-spec.ts";
@@ -120,12 +120,6 @@ function problems(
   const { spec } = resource;
   if (spec.state === "absent") return [];
   if (spec.derived === undefined) return requiredWhenPresent(spec, "source");
-
-  const templateIds = (spec.templates ?? []).map((name) => `file:${spec.directory}/${name}`);
-  const isUnrendered = ({ spec: file }: DeclaredResource): boolean =>
-    "template" in file && file.template === true && templateIds.includes(file.id);
-  if (siblings.some(isUnrendered))
-    return [resourceError("invalid-value", "templates", "templates need Jinja", "Add syntax: jinja to the role.")];
 
   return [
     ...pathProblems(spec.directory),

@@ -21,7 +21,6 @@ export const FILE_DOCS: ResourceDocs = {
   path: /etc/motd
   content: |
     {{ node.name }} is managed by rollcall.
-  template: true
   mode: "0644"`,
   verbs: [
     {

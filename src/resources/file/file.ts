@@ -3,16 +3,13 @@ import type { FileContent } from "../../model/file-content.ts";
 import type { NodeFacts, PathFact } from "../../model/node/node-facts.ts";
 import { NO_QUERIES } from "../../model/node/node-query.ts";
 import { absolutePath, boolean, mode } from "../../model/scalar.ts";
-import { textContent } from "../../model/text-content.ts";
 import { assumeFile } from "../../simulation/assumptions.ts";
 import { replayPath } from "../../simulation/from-report.ts";
-import { renderTemplate } from "../../templates/render-template.ts";
 import { commonKeys, sourceOrReference, withDefaultId } from "../common-keys.ts";
 import type {
   CompareContext,
   DeclaredResource,
   ObservedResourceState,
-  ResourceBinding,
   ResourceFinding,
   ResourceProblem,
 } from "../contract.ts";
@@ -59,7 +56,7 @@ const schema = z
       .string()
       .optional()
       .describe(
-        "The text, written as UTF-8, or with `syntax: jinja` a `{ secret_ref: … }`. Use either content or source. With neither, the file must exist, and only the stated mode, owner and group are managed.",
+        "The text, written as UTF-8, or a `{ secret_ref: … }`. Use either content or source. With neither, the file must exist, and only the stated mode, owner and group are managed.",
       ),
     source: sourceOrReference
       .optional()
@@ -75,7 +72,7 @@ const schema = z
     template: boolean
       .prefault("false")
       .describe(
-        "Render the content: as Jinja in a role with `syntax: jinja`, otherwise by substituting `{{ node.name }}` and the node's address, class, os, labels and vars.",
+        "Whether the content is [Jinja](../templates.md). Without this key, inline content and a source that ends in `.j2` are, and any other source is not.",
       ),
     validate: validateKeySchema,
     create_only: boolean
@@ -145,21 +142,8 @@ export const file: ResourceType<FileSpec> = {
   diff: { path: (spec) => spec.path },
   sequence: { readsEarlier: ({ preserve }) => preserve !== undefined },
   scripts: { runs: validationRuns },
-  binding: { bind },
   reporting: { remarks: ({ spec }, facts) => [describeDuplicateLog(spec.path, facts) ?? []].flat() },
 };
-
-/**
- * Renders a templated file for one node. Validation guarantees that every variable is defined, so a failure here is a
- * bug.
- */
-function bind(resource: DeclaredResource<FileSpec>, { scope }: ResourceBinding): DeclaredResource<FileSpec> {
-  const { spec, content } = resource;
-  if (!spec.template || content === null) return resource;
-  const rendered = renderTemplate(content.bytes(), scope);
-  if (rendered.kind === "problems") throw new Error(`${spec.id} of role ${resource.role} cannot be rendered`);
-  return { ...resource, content: textContent(rendered.text) };
-}
 
 /** Returns the declaration with the attributes that the file must have on this node. */
 function effective(spec: FileSpec, facts: NodeFacts): FileSpec & OwnedPath {

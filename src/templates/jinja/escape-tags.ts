@@ -1,4 +1,4 @@
 /** Escapes the character sequences that would start a Jinja tag. */
 export function escapeJinjaTags(text: string): string {
-  return text.replace(/\{[{%#]/g, "{{ '$&' }}");
+  return text.replace(/\{[{%]|(?<!\$)\{#/g, "{{ '$&' }}");
 }

@@ -37,6 +37,12 @@ export function rewriteJinjaSource(source: string, context: RewriteContext): str
     advance(found.index);
 
     const place = { file, line };
+    // `${#` is shell for the length of a variable, and never starts a comment.
+    if (opening.startsWith("{#") && source[offset - 1] === "$") {
+      advance(offset + 2, '{{ "{#" }}');
+      continue;
+    }
+
     if (opening.startsWith("{#")) {
       advance(endOf(/#\}/g, source, offset + 2, place, "{# starts a comment that is not closed"));
       continue;
@@ -51,8 +57,9 @@ export function rewriteJinjaSource(source: string, context: RewriteContext): str
     }
 
     const isWhole = context.keepsType && offset === 0 && /^\n?$/.test(source.slice(tokens.end));
+    const printer = isWhole ? "_result" : printsAllVariables(tokens, source) ? "_print_all" : "_print";
     const tag = opening.startsWith("{{")
-      ? output(opening, tokens, context, isWhole)
+      ? output(opening, tokens, context, printer)
       : `${opening} ${statement(tokens, context, scopes)}`;
     if (!tokens.isDone) throw tokens.unexpected();
     advance(tokens.end, `${tag}${"\n".repeat(tokens.closing.line - line)} ${tokens.closing.text}`);
@@ -73,7 +80,20 @@ function endOf(pattern: RegExp, source: string, offset: number, place: TemplateP
   return found.index + found[0].length;
 }
 
-function output(opening: string, tokens: JinjaTagTokens, context: RewriteContext, isWhole: boolean): string {
+/** Returns whether a tag has only `node` or `vars`, and the template gives that name no meaning of its own. */
+export function printsAllVariables(tokens: JinjaTagTokens, source: string): boolean {
+  const name = tokens.peek().text;
+  const isAlone = (name === "node" || name === "vars") && tokens.peek(1).kind === "end";
+  return (
+    isAlone &&
+    !new RegExp(`\\{%[-+]?\\s*(for|set|with|macro|call)\\b[^%=]*?\\b${name}\\s*(=|[,)]|in\\b|%)`).test(source)
+  );
+}
+
+type Printer = "_result" | "_print" | "_print_all";
+
+function output(opening: string, tokens: JinjaTagTokens, context: RewriteContext, printer: Printer): string {
+  const isWhole = printer === "_result";
   const value = new ExpressionRewriter(tokens, { ...context, literalBackslashes: context.file === "" }).tuple();
   const { place } = value;
   const isDecimalText = value.keepsDecimal
@@ -81,7 +101,7 @@ function output(opening: string, tokens: JinjaTagTokens, context: RewriteContext
     : `_out is float and not ${hostCall("_observe decimal", place, [])}`;
   const isText = `_out is string or ${isWhole ? isDecimalText : "_out is integer or _out is float"}`;
   const { code } = context.watch("{{", { positional: [{ code: "_out", place }], named: [] }, { code: "_out", place });
-  const printed = hostCall(isWhole ? "_result" : "_print", place, ["_out"]);
+  const printed = hostCall(printer, place, ["_out"]);
   return `{%${opening[2] ?? "+"} set _out = ${guardDefined(value)} %}{{ ${code} if ${isText} else ${printed}`;
 }
 

@@ -50,7 +50,7 @@ const ENGINE_FUNCTIONS = new Set(["range", "dict", "namespace"]);
 const validPrograms = new Set<string>();
 
 export function hasJinja(text: string): boolean {
-  return /\{[{%#]/.test(text);
+  return /\{[{%]|(?<!\$)\{#/.test(text);
 }
 
 /** A Jinja2 template with Ansible's settings. The constructor and `render` throw `TemplateError`. */
@@ -194,7 +194,7 @@ function isPlainCondition(text: string): boolean {
 }
 
 /** A placeholder for the program's name, which is a digest and so is known only after all parts are rewritten. */
-const PROGRAM_ID = "\uE003";
+const PROGRAM_ID = "\uE003program\uE003";
 
 /**
  * Parses Ansible's `#jinja2: lstrip_blocks: True` header, and replaces it with a comment so that later lines keep their

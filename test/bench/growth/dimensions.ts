@@ -20,7 +20,7 @@ const template = (path: string, content: string) => file(path, content, { templa
 
 function role(name: string, resources: readonly object[], more = {}): Files {
   return {
-    [`host-roles/${name}.yaml`]: stringify({ role: name, description: "A role.", syntax: "jinja", ...more, resources }),
+    [`host-roles/${name}.yaml`]: stringify({ role: name, description: "A role.", ...more, resources }),
   };
 }
 
@@ -62,7 +62,7 @@ function nodes(count: number, more = (_index: number) => ({})): Files {
 }
 
 function fleet(files: Files, more = {}): Files {
-  const settings = { version: 2, counters: "derived", generation: 1, signatures: "off", rollout: { parallel: 50 } };
+  const settings = { version: 3, counters: "derived", generation: 1, signatures: "off", rollout: { parallel: 50 } };
   return { "roster/fleet.yaml": stringify({ ...settings, ...more }), ...files };
 }
 

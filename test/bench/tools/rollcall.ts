@@ -44,7 +44,7 @@ function rollcallTool(fleet, name: string, roleKeys: object, main: string) {
       generation += 1;
       repository.writeFleet(Object.fromEntries(roles));
       repository.write({
-        "roster/fleet.yaml": `version: 2\ngeneration: ${generation}\ndefaults: { user: ${LOGIN}, become: ${LOGIN === "root" ? "none" : "sudo"} }\n`,
+        "roster/fleet.yaml": `version: 3\ncounters: written\ngeneration: ${generation}\ndefaults: { user: ${LOGIN}, become: ${LOGIN === "root" ? "none" : "sudo"} }\n`,
       });
       repository.commit();
       return () => run("reconcile");

@@ -525,8 +525,8 @@
   test: test/unit/features/rollback/changing-roster.test.ts
   title: a rollback restores a Jinja role
   file: src/desired/expansion/expand-roles.ts
-  find: const roles = isReadable
-  replace: const roles = isReadable && draft.nodes.length === draft.names.nodes.size
+  find: if (!isRosterValid) return byNode;
+  replace: if (!isRosterValid || draft.nodes.length < draft.names.nodes.size) return byNode;
 - name: core-rollback-crosses-dropped-migration
   test: test/unit/features/rollback/releases.test.ts
   title: refuses to cross a step without rollback

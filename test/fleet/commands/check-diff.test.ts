@@ -17,7 +17,7 @@ beforeAll(async () => {
   repository = new FleetRepository(fleet, { APP_KEY: SECRET });
   repository.write({
     "roster/fleet.yaml":
-      "version: 2\ngeneration: 1\ndefaults: { user: ops, step_timeout: 60s }\nrollout: { health_wait: 300ms }\nsecrets: { env: [APP_KEY] }\n",
+      "version: 3\ncounters: written\ngeneration: 1\ndefaults: { user: ops, step_timeout: 60s }\nrollout: { health_wait: 300ms }\nsecrets: { env: [APP_KEY] }\n",
     "roster/known_hosts": readFileSync(fleet.knownHostsFile, "utf8"),
     "host-roles/host.yaml": `role: host
 version: 1

@@ -10,7 +10,6 @@ const KEYS = "/home/ops/.ssh/authorized_keys";
 const COMMIT = "git add -A; git commit -qm change";
 const ROLE = `role: app
 description: Has a password.
-syntax: jinja
 vars: { password: { secret_ref: "age:db" } }
 resources:
   - { type: file, path: /etc/db.conf, template: true, content: "password={{ password }}" }
@@ -50,7 +49,7 @@ async function startLocalFleet(options: LocalFleet = {}): Promise<BootstrapTrial
 
   const defaults = "defaults: { user: ops, connect_timeout: 10s }\nrollout: { health_wait: 0s }";
   trial.write({
-    "roster/fleet.yaml": `version: 2\ngeneration: 1\ncounters: derived\n${defaults}\n${settings}`,
+    "roster/fleet.yaml": `version: 3\ngeneration: 1\ncounters: derived\n${defaults}\n${settings}`,
     "roster/known_hosts": readFileSync(fleet.knownHostsFile, "utf8"),
   });
   await trial.shell("rollcall secret keygen --output ~/own.age; rollcall secret generate db");

@@ -8,7 +8,6 @@ const PLAIN = ["link", "private", "owned", "shared", "setuid", "token", "leaked"
 const role = (version: number, { secret = true } = {}) => `role: host
 version: ${version}
 description: Base.
-syntax: jinja
 resources:
   - { type: package, name: demo-tool, version: "1.2" }
   - type: file

@@ -20,7 +20,7 @@ async function megabytesToApply(name: string, value: string): Promise<number> {
   const { repository } = host.fleet;
   repository.pipe(value, "secret", "set", name);
   const file = { type: "file", path: `/srv/${name}`, content: "{{ key }}", template: true };
-  const keys = { syntax: "jinja", vars: { key: { secret_ref: `age:${name}` } } };
+  const keys = { vars: { key: { secret_ref: `age:${name}` } } };
   host.merge([file], keys);
   const { code, stdout, stderr } = await repository.start(scratch("pid"), "reconcile").ended;
   expect(code, stdout + stderr).toBe(0);

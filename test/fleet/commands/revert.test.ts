@@ -72,7 +72,7 @@ it("a rollback over two releases returns a file, and not the secret that has bee
   async function release(version: number): Promise<void> {
     const resources = `  - { type: file, path: /etc/price, content: "${version}" }
   - { type: file, path: /etc/token, content: { secret_ref: "age:token" } }
-syntax: jinja\n`;
+`;
     repository.write({ "host-roles/web.yaml": role("web", version, resources) });
     repository.pipe(`zq-token-${version}`, "secret", "set", "token");
     await run("generation", "bump");

@@ -37,7 +37,7 @@ function setSecret(name, value) {
 
 function reconcile(reference, resources, keys = {}) {
   const vars = reference === null ? {} : { pw: { secret_ref: reference } };
-  host.merge(resources, { syntax: "jinja", vars, ...keys });
+  host.merge(resources, { vars, ...keys });
   return rollcall("reconcile");
 }
 

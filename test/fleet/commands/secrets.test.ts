@@ -20,7 +20,6 @@ afterAll(async () => {
 const ROLE = `role: app
 version: 1
 description: Test.
-syntax: jinja
 vars: { token: { secret_ref: "age:token" }, password: { secret_ref: "env:T" } }
 resources:
   - { type: file, path: /srv/token, mode: "0644", template: true, content: "key={{ token }}\\n", validate: "! grep refused %s" }

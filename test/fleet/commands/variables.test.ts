@@ -23,7 +23,7 @@ async function merge(files) {
 it("a template that needs node facts is applied only after node facts --write has stored them", async () => {
   const content = "{{ facts.codename }} {{ facts.architecture }} {{ facts.cpus }} {{ word }}";
   repository.writeFleet({
-    web: `role: web\nversion: 1\ndescription: Test.\nsyntax: jinja\nvars: { word: one }\nresources: [{ type: file, path: /etc/web, template: true, content: "${content}" }]\n`,
+    web: `role: web\nversion: 1\ndescription: Test.\nvars: { word: one }\nresources: [{ type: file, path: /etc/web, template: true, content: "${content}" }]\n`,
   });
   repository.commit();
   const waiting = await repository.rollcall("reconcile");

@@ -56,7 +56,7 @@ git config --system safe.directory '*'; mkdir /srv/sources`);
     });
     const changed = ROLES.filter((role) => this.#manifests.get(role) !== JSON.stringify(roles[role]));
     for (const role of changed) this.#manifests.set(role, JSON.stringify(roles[role]));
-    const head = { version: String(this.#version), description: "Test.", syntax: "jinja", risk: "safe" };
+    const head = { version: String(this.#version), description: "Test.", risk: "safe" };
     this.fleet.change(
       Object.fromEntries(
         changed.map((role) => [`host-roles/${role}.yaml`, JSON.stringify({ role, ...head, ...roles[role] })]),

@@ -25,7 +25,9 @@ export class ParcelFleet {
     this.nodes = fleet.nodes;
     this.repository = new FleetRepository(fleet, this.environment);
     this.repository.writeFleet({});
-    this.repository.write({ [FLEET_FILE]: "version: 2\ngeneration: 1\nsignatures: off\ndefaults: { user: ops }\n" });
+    this.repository.write({
+      [FLEET_FILE]: "version: 3\ncounters: written\ngeneration: 1\nsignatures: off\ndefaults: { user: ops }\n",
+    });
     this.repository.commit();
   }
 

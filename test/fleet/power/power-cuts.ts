@@ -6,7 +6,8 @@ import { untilIdle, untilUnguarded } from "../ssh-trial.ts";
 
 export const FILE_SYSTEMS = ["ext4", "xfs"] as const;
 
-export const SETTINGS = `version: 2
+export const SETTINGS = `version: 3
+counters: written
 generation: 1
 signatures: off
 defaults: { user: ops, connect_timeout: 5s, confirm_wait: 8s }

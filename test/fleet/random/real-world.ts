@@ -212,7 +212,8 @@ export class RealWorld {
     for (const directory of ["roster", "host-roles"])
       rmSync(join(this.#repository.directory, directory), { recursive: true, force: true });
     const fleet = {
-      version: "2",
+      version: "3",
+      counters: "written",
       fleet: { id: "a".repeat(32) },
       generation: String(this.declared.generation),
       defaults: { user: "ops", connect_timeout: "10s", step_timeout: "60s" },

@@ -80,7 +80,7 @@ it("a skipped task never runs, one for the controller runs on the node, and a st
     allow: { on_node: ["Prepare", "shop/tasks/main.yml:14"] },
     vars: { groups: { control: ["localhost"] } },
   };
-  await host.applies([role("shop", files, keys)], { syntax: "jinja" });
+  await host.applies([role("shop", files, keys)], {});
   expect(await listMade()).toBe("installed local prepared reloaded");
   expect(await boardOfRole()).toMatchObject({ applied: [host.node.name], claimed: [] });
 }, 1_200_000);
@@ -152,7 +152,7 @@ it("verify makes a claimed role applied without another run, finds drift, and ke
 `,
     "tasks/late.yml": "- file: { path: /srv/made/late, state: directory }\n",
   };
-  const jinja = { syntax: "jinja", vars: { token: { secret_ref: "env:TOKEN" }, unit: "ssh" } };
+  const jinja = { vars: { token: { secret_ref: "env:TOKEN" }, unit: "ssh" } };
   const version = (verify: object) => [role("index", files, { inherit_vars: ["token"], verify })];
   const some = {
     "Build the index": { run: 'test "$(cat /srv/made/index)" = "$TOKEN"', env: { TOKEN: "{{ token }}" } },

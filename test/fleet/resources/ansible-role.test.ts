@@ -8,7 +8,7 @@ import { compareSnapshots, snapshot } from "../snapshot.ts";
 import { CONTRACT_PACKAGES } from "./catalogue-contract.ts";
 
 const SECRET = `s3cr3t"{{ 7 * 7 }}\\`;
-const JINJA = { syntax: "jinja", vars: { token: { secret_ref: "env:TOKEN" }, port: 8080 } };
+const JINJA = { vars: { token: { secret_ref: "env:TOKEN" }, port: 8080 } };
 
 let host: RoleFleet;
 

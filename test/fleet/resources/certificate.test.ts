@@ -197,7 +197,7 @@ const wildcard = (line: string) => [
 
 step("a wildcard is issued through bind9, and the secret is in no output, even from a malformed line", async () => {
   const secret = "{{ key }}";
-  const keys = { syntax: "jinja", vars: { key: { secret_ref: "env:DNS_KEY" } } };
+  const keys = { vars: { key: { secret_ref: "env:DNS_KEY" } } };
   host.merge(site(TWO, ...wildcard(`dns_rfc2136_secret ${secret}`)), keys);
   const failed = await host.rollcall("reconcile");
   expect(failed.text).toMatch(/order-failed: Error parsing credentials/);

@@ -21,7 +21,7 @@ async function merge(role, resources, more = {}) {
   roles[role] = JSON.stringify({ role, version: ++generation, description: "Test.", resources, ...more });
   repository.writeFleet(roles);
   repository.write({
-    "roster/fleet.yaml": `version: 2\ngeneration: ${generation}\ndefaults: { user: ops }\nrollout: { health_wait: 300ms, health_timeout: 1s }\n`,
+    "roster/fleet.yaml": `version: 3\ncounters: written\ngeneration: ${generation}\ndefaults: { user: ops }\nrollout: { health_wait: 300ms, health_timeout: 1s }\n`,
   });
   repository.commit();
   const { stdout } = await repository.rollcall("reconcile", "--json");

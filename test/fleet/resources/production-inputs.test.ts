@@ -122,7 +122,7 @@ it("sysctl values may be spelled as in sysctl.conf or Ansible", async () => {
 
 it("a command does not run when `when` leaves out all of its triggers", async () => {
   const input = { type: "file", id: "input", when: "false", path: "/srv/input", content: "" };
-  await host.applies([input, { type: "command", run: "touch /srv/reacted", run_on: ["input"] }], { syntax: "jinja" });
+  await host.applies([input, { type: "command", run: "touch /srv/reacted", run_on: ["input"] }], {});
   await host.sh("test ! -e /srv/reacted");
 });
 

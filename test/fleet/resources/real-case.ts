@@ -5,7 +5,6 @@ import type { NodeFacts } from "../../../src/model/node/node-facts.ts";
 import { mergeQueries, type NodeQueries } from "../../../src/model/node/node-query.ts";
 import { compareNode, type DriftEntry } from "../../../src/plan/drift/drift.ts";
 import { resourceType } from "../../../src/resources/index.ts";
-import { nodeTemplateScope } from "../../../src/templates/node-scope.ts";
 import { givenSecrets } from "../../support/engine/given-secrets.ts";
 import { CASE_NODE, declare } from "../../support/resources/resource-case.ts";
 
@@ -58,7 +57,7 @@ export function roleOf(one: RealCase): Role {
     const errors = problems.filter(({ severity }) => severity === "error");
     if (errors.length > 0) throw new Error(`${one.name}: ${errors.map(({ message }) => message).join("; ")}`);
   }
-  const binding = { secrets: givenSecrets(one.secrets), scope: nodeTemplateScope(CASE_NODE) };
+  const binding = { secrets: givenSecrets(one.secrets), node: CASE_NODE };
   return {
     name: "edge",
     version: 1,

@@ -7,7 +7,9 @@ const SETTINGS =
 
 beforeAll(async () => {
   fleet = await ParcelFleet.start("honest-rollback", 2);
-  fleet.repository.write({ "roster/fleet.yaml": `version: 2\ngeneration: 1\nsignatures: off\n${SETTINGS}` });
+  fleet.repository.write({
+    "roster/fleet.yaml": `version: 3\ncounters: written\ngeneration: 1\nsignatures: off\n${SETTINGS}`,
+  });
   fleet.environment.TOKEN = "a-long-token";
   await fleet.everywhere("touch /run/ok");
   merge("first");

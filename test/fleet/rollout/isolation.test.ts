@@ -42,7 +42,7 @@ const byHand = (name, text) => `printf '${text}\\n' >/etc/systemd/system/${name}
 beforeAll(async () => {
   fleet = await ParcelFleet.start("isolation", 2);
   const settings = "defaults: { user: ops }\nrollout: { health_wait: 1s, health_timeout: 2s }\n";
-  fleet.repository.write({ "roster/fleet.yaml": `version: 2\ngeneration: 1\n${settings}` });
+  fleet.repository.write({ "roster/fleet.yaml": `version: 3\ncounters: written\ngeneration: 1\n${settings}` });
   await fleet.everywhere("ip address add 10.99.0.3/32 dev lo");
   const nodes = fleet.nodes.map(({ name, address }) => [
     `roster/nodes/${name}.yaml`,

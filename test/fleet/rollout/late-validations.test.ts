@@ -7,7 +7,9 @@ const SETTINGS = "defaults: { user: ops }\nrollout: { health_wait: 300ms }\n";
 
 beforeAll(async () => {
   fleet = await ParcelFleet.start("late-validations", 2);
-  fleet.repository.write({ "roster/fleet.yaml": `version: 2\ngeneration: 1\nsignatures: off\n${SETTINGS}` });
+  fleet.repository.write({
+    "roster/fleet.yaml": `version: 3\ncounters: written\ngeneration: 1\nsignatures: off\n${SETTINGS}`,
+  });
   for (const { name, address, port } of fleet.nodes) {
     const node = { name, class: "test", address, port, roles: ["app", "edge"] };
     fleet.repository.write({ [`roster/nodes/${name}.yaml`]: JSON.stringify(node) });

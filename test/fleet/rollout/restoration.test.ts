@@ -10,7 +10,9 @@ const rolledBack = { code: 1, text: expect.stringContaining("rolled-back") };
 
 beforeAll(async () => {
   fleet = await ParcelFleet.start("restoration", 1);
-  fleet.repository.write({ "roster/fleet.yaml": `version: 2\ngeneration: 1\nsignatures: off\n${SETTINGS}` });
+  fleet.repository.write({
+    "roster/fleet.yaml": `version: 3\ncounters: written\ngeneration: 1\nsignatures: off\n${SETTINGS}`,
+  });
 });
 afterAll(() => fleet?.stop());
 
@@ -21,7 +23,6 @@ function merge(resources: readonly object[], check: string): void {
     role: "host",
     version: String(version),
     description: "Base.",
-    syntax: "jinja",
     resources,
     health: [check],
   };

@@ -8,7 +8,9 @@ const SHORT = "defaults: { user: ops, connect_timeout: 5s, confirm_wait: 10s }\n
 
 beforeAll(async () => {
   fleet = await ParcelFleet.startOnDisks({ id: "way-back", nodes: 1 });
-  fleet.repository.write({ "roster/fleet.yaml": `version: 2\ngeneration: 1\nsignatures: off\n${SHORT}` });
+  fleet.repository.write({
+    "roster/fleet.yaml": `version: 3\ncounters: written\ngeneration: 1\nsignatures: off\n${SHORT}`,
+  });
   merge([]);
 });
 afterAll(() => fleet?.stop());

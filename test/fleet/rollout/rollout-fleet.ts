@@ -59,7 +59,7 @@ export class RolloutFleet {
     ];
     const role = { role: "app", version: String(this.#version), description: "Test.", resources };
     const defaults = { user: "ops", step_timeout: "60s", connect_timeout: "10s" };
-    const fleet = { version: "2", generation: String(this.#version), defaults };
+    const fleet = { version: "3", counters: "written", generation: String(this.#version), defaults };
     this.repository.write({
       "host-roles/app.yaml": JSON.stringify(role),
       "roster/fleet.yaml": JSON.stringify(fleet),

@@ -13,7 +13,6 @@ const WORDS = ["a b", "it's", '"q"', "$HOME", "`id`", "$(id)", "a\\b\\", "", "*"
 const ROLE = `role: talk
 description: Writes to the journal.
 version: 1
-syntax: jinja
 resources:
   - { type: file, path: /etc/talk, content: { secret_ref: "env:T" }, mode: "0600" }
   - { type: systemd_unit, name: talk.service, state: started }

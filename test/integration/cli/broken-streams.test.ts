@@ -46,7 +46,7 @@ describe("the command line with an unwritable output stream", () => {
     const fleet = gitFleet();
     const node = (name: string) => `name: ${name}\nclass: server\naddress: 127.0.0.1\nport: 1\n`;
     fleet.commit({
-      "roster/fleet.yaml": "version: 2\ngeneration: 1\n",
+      "roster/fleet.yaml": "version: 3\ncounters: written\ngeneration: 1\n",
       "roster/nodes/n1.yaml": node("n1"),
       "roster/nodes/n2.yaml": node("n2"),
     });

@@ -38,7 +38,8 @@ it("child processes of rollcall find no credentials in their own or their parent
   mkdirSync(join(directory, "bin"));
   for (const program of ["git", "ssh-keygen", "ssh-add"]) spy(directory, program);
   commit({
-    "roster/fleet.yaml": "version: 2\ngeneration: 1\nsecrets: { env: [API_TOKEN] }\n",
+    "roster/fleet.yaml":
+      "version: 3\ncounters: written\ngeneration: 1\nsignatures: required\nsecrets: { env: [API_TOKEN] }\n",
     "roster/allowed_signers": "",
     "roster/nodes/a.yaml": "{ name: a, class: server, address: 127.0.0.1, port: 1 }",
     "parcels/a-change/parcel.yaml":

@@ -6,7 +6,9 @@ import { bareRemote, clone, emptyDirectory, fleetCheckout } from "../../support/
 import { gitIn } from "../../support/git-remote/git-in.ts";
 
 const MAIN = resolve("dist/main.js");
-const FLEET = { "roster/fleet.yaml": "version: 2\ngeneration: 1\nfleet: { id: 0123456789abcdef }\n" };
+const FLEET = {
+  "roster/fleet.yaml": "version: 3\ncounters: written\ngeneration: 1\nfleet: { id: 0123456789abcdef }\n",
+};
 
 function rollcall(directory: string, line: string, environment: NodeJS.ProcessEnv = {}) {
   const words = [MAIN, "--json", ...line.split(" ")];

@@ -173,7 +173,6 @@ it("init --example copies the example's roles into a valid fleet with its own id
   const copy = parse(readFileSync(join(directory, "example/roster/fleet.yaml"), "utf8"));
   expect(copy).toEqual({
     ...ours,
-    executable_bits: "tracked",
     github: { allow_comments: ["rollback", "rollback-to"] },
     generation: 1,
     fleet: { id: expect.not.stringContaining(ours.fleet.id) },
@@ -189,7 +188,7 @@ it("node set gives two nodes a missing variable, one after the other", () => {
     writeFileSync(join(directory, "lacking", path), stringify(value));
   };
   const resources = [{ type: "file", path: "/etc/color", content: "{{ color }}", template: true }];
-  write("host-roles/paint.yaml", { role: "paint", description: "Paint.", syntax: "jinja", resources });
+  write("host-roles/paint.yaml", { role: "paint", description: "Paint.", resources });
   for (const name of ["a", "b"])
     write(`roster/nodes/${name}.yaml`, { name, class: "server", address: `${name}.example.org`, roles: ["paint"] });
   expect(rollcall("lacking", "validate").text).toContain("undefined-variable");

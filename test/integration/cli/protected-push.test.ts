@@ -7,7 +7,7 @@ import { bareRemote, fleetCheckout } from "../../support/git-remote/bare-remote.
 
 const MAIN = resolve("dist/main.js");
 const FLEET = {
-  "roster/fleet.yaml": "version: 2\ngeneration: 1\nfleet: { id: 0123456789abcdef }\n",
+  "roster/fleet.yaml": "version: 3\ncounters: written\ngeneration: 1\nfleet: { id: 0123456789abcdef }\n",
   "roster/nodes/web-01.yaml": "name: web-01\nclass: web\naddress: 127.0.0.1\nport: 1\nroles: [web]\n",
   "host-roles/web.yaml":
     "role: web\nversion: 1\ndescription: Test.\nresources: [{ type: systemd_unit, name: web.service, state: started }]\n",

@@ -13,7 +13,7 @@ function configIn(name: string, node: object = {}, key = "") {
   mkdirSync(join(directory, "roster/nodes"), { recursive: true });
   execFileSync("git", ["init", "-q", directory]);
   const files = {
-    "fleet.yaml": { version: 2, generation: 1, defaults: { user: "ops" } },
+    "fleet.yaml": { version: 3, counters: "written", generation: 1, defaults: { user: "ops" } },
     "nodes/gate.yaml": { name: "gate", class: "gate", address: "192.0.2.1" },
     "nodes/web.yaml": { name: "web", class: "web", address: "192.0.2.2", jump: "gate", ...node },
   };

@@ -15,7 +15,7 @@ import { role } from "../../support/desired/text-files.ts";
 import { parcelFiles } from "../../support/units/parcel-files.ts";
 
 const FILES = {
-  "roster/fleet.yaml": "version: 2\ngeneration: 7\nfleet: { id: 7c1f0a3b5d7e9f10 }\n",
+  "roster/fleet.yaml": "version: 3\ncounters: written\ngeneration: 7\nfleet: { id: 7c1f0a3b5d7e9f10 }\n",
   "roster/known_hosts": "",
   "host-roles/edge.yaml": role("edge"),
 };

@@ -20,7 +20,7 @@ afterEach(() => void vi.unstubAllEnvs());
 async function openHistory() {
   const { root } = gitFleet();
   const first = {
-    "roster/fleet.yaml": "version: 2\ncounters: derived\ngeneration: 1\n",
+    "roster/fleet.yaml": "version: 3\ncounters: derived\ngeneration: 1\n",
     "roster/nodes/a.yaml": node("a", `roles: [${NAMES.join()}]\n`),
     ...manyStacks(NAMES),
   };

@@ -7,7 +7,7 @@ import { node } from "../../support/desired/text-files.ts";
 import { gitIn } from "../../support/git-remote/git-in.ts";
 
 const version = (number) => ({
-  "roster/fleet.yaml": `version: 2\nsignatures: "off"\ngeneration: ${number}\n`,
+  "roster/fleet.yaml": `version: 3\ncounters: written\nsignatures: "off"\ngeneration: ${number}\n`,
   "roster/nodes/a.yaml": node("a", "roles: [web]\n"),
   "host-roles/web.yaml": `role: web\nversion: ${number}\ndescription: Site.\nresources: [{ type: directory, path: /srv/v${number} }]\n`,
 });

@@ -14,7 +14,7 @@ import { countGit } from "../adapters/git/count-git.ts";
 
 const FILE = role("edge", "", "\n  - { type: file, path: /etc/motd, source: motd }");
 const files = {
-  "roster/fleet.yaml": "# the fleet\nversion: 2\ngeneration: 42 # raised by every change\n",
+  "roster/fleet.yaml": "# the fleet\nversion: 3\ncounters: written\ngeneration: 42 # raised by every change\n",
   "roster/nodes/a.yaml": node("a", "roles: [edge]\n"),
   "host-roles/edge.yaml": FILE,
   "host-roles/edge/files/motd": "hello\n",
@@ -73,13 +73,13 @@ describe("the generation check of validate", () => {
       const [diagnostic] = stale.diagnostics;
       expect(diagnostic).toMatchObject({
         file: "roster/fleet.yaml",
-        line: 3,
+        line: 4,
         column: 13,
         key: "generation",
         severity: "error",
       });
       expect(diagnostic?.hint).toBe("Run: rollcall generation bump --generation 42");
-      expect(stale.text).toContain("roster/fleet.yaml:3:13 error stale-generation: ");
+      expect(stale.text).toContain("roster/fleet.yaml:4:13 error stale-generation: ");
       const fleetText = change["roster/fleet.yaml"] ?? files["roster/fleet.yaml"];
       fleet.commit({ "roster/fleet.yaml": fleetText.replace("42", "43") });
       expect(await validate(fleet)).toMatchObject({ exitCode: 0, ok: true, generation: 43, codes: [] });
@@ -231,7 +231,7 @@ describe("the role version check of validate", () => {
 
   it("needs no new version for comments, key order or quoting, or for an added or removed role", async () => {
     const fleet = branched();
-    const respelled = `# hello\nversion: "1"\nrole: edge\ndescription: 'Test.'\nresources:\n  - path: /etc/motd\n    source: motd\n    type: file\n    mode: '644'\n`;
+    const respelled = `# hello\nversion: "1"\nrole: edge\ndescription: 'Test.'\nresources:\n  - path: /etc/motd\n    source: motd\n    type: file\n`;
     fleet.commit({ ...manifest(respelled), "host-roles/new.yaml": role("new") });
     expect(await validate(fleet)).toMatchObject({ exitCode: 0, codes: [] });
     fleet.git("switch", "--quiet", "--create", "gone");
@@ -243,7 +243,7 @@ describe("the role version check of validate", () => {
 it("validate requires parcels to be signed again after the fleet id changes", async () => {
   const fleet = gitFleet();
   const identified = (id: string, generation: number) => ({
-    "roster/fleet.yaml": `version: 2\nfleet: { id: ${id} }\ngeneration: ${generation}\n`,
+    "roster/fleet.yaml": `version: 3\ncounters: written\nsignatures: required\nfleet: { id: ${id} }\ngeneration: ${generation}\n`,
   });
   const { "roster/fleet.yaml": _, ...parcel } = parcelFiles({ targets: ["a"] });
   fleet.commit({ ...files, ...parcel, ...identified("7c1f0a3b5d7e9f10", 42) });

@@ -35,7 +35,6 @@ export const STAGES = {
 
 const WEB = `role: web
 description: The site.
-syntax: jinja
 on_release: remove
 vars:
   cache: w0

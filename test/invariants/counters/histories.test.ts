@@ -13,7 +13,7 @@ const ROLES = ["web", "db"] as const;
 const manifest = (role: string, description: string, version = "") =>
   `role: ${role}\n${version}description: ${description}\nresources:\n  - { type: file, path: /etc/${role}, source: conf }\n`;
 const fleetFile = (generation: number) =>
-  `version: 2\nfleet: { id: 0123456789abcdef }\ncounters: derived\ngeneration: ${generation}\n`;
+  `version: 3\nfleet: { id: 0123456789abcdef }\ncounters: derived\ngeneration: ${generation}\n`;
 
 /** Each edit takes a number from a small range, so that histories often return to earlier content. */
 const EDITS: Record<string, (role: string, value: number) => Record<string, string>> = {

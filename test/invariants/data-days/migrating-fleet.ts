@@ -111,7 +111,7 @@ export class MigratingFleet {
     this.#generation++;
     this.desk.files = {
       "roster/fleet.yaml": editableText({
-        version: "2",
+        version: "3",
         generation: this.#generation,
         signatures: "off",
         drift: { heal: "true" },

@@ -157,7 +157,7 @@ export class ShopFleet {
     this.desk.merge({});
     this.desk.files = {
       "roster/fleet.yaml": JSON.stringify({
-        version: "2",
+        version: "3",
         generation: version,
         signatures: "off",
         secrets: { env: ["KEY"] },

@@ -7,7 +7,6 @@ always:
     role: NAME
     version: "1"
     description: A file.
-    syntax: jinja
     resources:
       - { type: file, path: /srv/NAME, content: "{{ NAME_text }}", template: "true" }
       - { type: command, when: NAME_run != '', run: "{{ NAME_run }}", creates: "/srv/NAME-{{ NAME_text }}" }

@@ -57,7 +57,7 @@ export class Day {
         [`parcels/${id}/registration.yaml`, JSON.stringify(registration)],
       ];
     });
-    const fleet = JSON.stringify({ version: "2", generation: "2", signatures: "off" });
+    const fleet = JSON.stringify({ version: "3", generation: "2", signatures: "off" });
     const files = { ...fleetFiles(NAMES, 1, "site\n"), ...Object.fromEntries(parcels), "roster/fleet.yaml": fleet };
     this.desk = new FleetDesk(NAMES, files);
     for (const node of this.desk.nodes.values()) this.#undoing(node);

@@ -57,7 +57,7 @@ export class FleetModel {
   get #fleet() {
     const production = { name: "production", ...(this.stages === "approval" && { approval: "manual" }) };
     const stages = this.stages === "none" ? [] : [{ name: "staging", match: ["stg-01"] }, production];
-    return { version: 2, generation: 1, counters: "derived", stages, drift: { heal: this.heals } };
+    return { version: 3, generation: 1, counters: "derived", stages, drift: { heal: this.heals } };
   }
 
   get #nodes() {

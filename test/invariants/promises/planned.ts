@@ -17,7 +17,7 @@ export const GONE = "";
 
 /** A fleet of two converged nodes. The files of a change override these. */
 export const SETTLED: Files = {
-  "roster/fleet.yaml": "version: 2\ngeneration: 41\nsecrets: { env: [API_TOKEN] }\n",
+  "roster/fleet.yaml": "version: 3\ngeneration: 41\nsecrets: { env: [API_TOKEN] }\n",
   "roster/nodes/web-01.yaml": "name: web-01\nclass: server\naddress: 203.0.113.10\nroles: [web]\n",
   "roster/nodes/web-02.yaml": "name: web-02\nclass: server\naddress: 203.0.113.11\nroles: [web]\n",
   "host-roles/web.yaml": `role: web
@@ -36,7 +36,7 @@ rollback: rm /var/lib/fixed
 `,
 };
 
-export const NEXT = "version: 2\ngeneration: 42\nsecrets: { env: [API_TOKEN] }\n";
+export const NEXT = "version: 3\ngeneration: 42\nsecrets: { env: [API_TOKEN] }\n";
 
 /** Plans a change, and returns what a reviewer sees in the pull request comment and in the terminal. */
 export async function reviewed(

@@ -121,7 +121,6 @@ const FLEET_KEYS: Readonly<Record<string, string | null>> = {
   vars: null,
   generation: null,
   counters: null,
-  executable_bits: null,
   fleet: `{ id: ${"ab".repeat(16)}, home: mallory/fleet }`,
   observed_branch: "elsewhere",
   defaults: "{ user: root }",

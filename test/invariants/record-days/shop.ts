@@ -48,7 +48,7 @@ export function filesOf(release: Release, converter: Converter, fleet: keyof typ
 
   const documents = {
     "roster/fleet.yaml": {
-      version: "2",
+      version: "3",
       generation,
       signatures: "off",
       drift: { heal: "true" },

@@ -42,7 +42,7 @@ chown -R deploy: ..; docker compose up -d 2>&1`);
 
   repository = new FleetRepository(fleet);
   const settings = "defaults: { user: ops }\nrollout: { health_wait: 300ms, health_timeout: 3s }\n";
-  repository.write({ "roster/fleet.yaml": `version: 2\ncounters: derived\ngeneration: 1\n${settings}` });
+  repository.write({ "roster/fleet.yaml": `version: 3\ncounters: derived\ngeneration: 1\n${settings}` });
   repository.commit();
 });
 afterAll(async () => {

@@ -42,7 +42,7 @@ volumes: { static: {} }
 END
 cd .. && docker compose up -d --build 2>&1`);
   const settings = "defaults: { user: ops }\nrollout: { health_wait: 300ms, health_timeout: 3s }\n";
-  repository.write({ "roster/fleet.yaml": `version: 2\ncounters: derived\ngeneration: 1\n${settings}` });
+  repository.write({ "roster/fleet.yaml": `version: 3\ncounters: derived\ngeneration: 1\n${settings}` });
   repository.commit();
 });
 afterAll(async () => {
@@ -107,7 +107,7 @@ if (isDeep) {
     await onNode("rm -r /var/lib/rollcall");
     const { address, port } = fleet.nodes[0];
     const fresh = new FleetRepository(fleet);
-    fresh.write({ "roster/fleet.yaml": "version: 2\ngeneration: 1\ndefaults: { user: ops }\n" });
+    fresh.write({ "roster/fleet.yaml": "version: 3\ngeneration: 1\ndefaults: { user: ops }\n" });
     fresh.commit();
     const { stdout } = await fresh.rollcall("node", "import", address, "--port", `${port}`, "--scan", "--json");
     fresh.remove();

@@ -58,7 +58,8 @@ function commit(name: string, { role, services, stack, files, below }: Partial<W
   const stacks = services === undefined ? [] : [{ type: "compose", name, source: name, ...stack }];
   const manifest = { role: name, description: "Test.", version: generation, on_release: "remove", ...keys };
   repository.write({
-    "roster/fleet.yaml": `version: 2
+    "roster/fleet.yaml": `version: 3
+counters: written
 generation: ${generation}
 defaults: { user: ops, connect_timeout: 60s, step_timeout: 120s }
 rollout: { health_wait: 7s }

@@ -8,7 +8,7 @@ import { logIn, REGISTRY } from "./support/registry.ts";
 
 const UNITS = "/etc/systemd/system";
 const SERVICE = "[Service]\nExecStart=/bin/sleep infinity\n";
-const ROLE = { role: "work", description: "Test.", syntax: "jinja", vars: { key: { secret_ref: "env:KEY" } } };
+const ROLE = { role: "work", description: "Test.", vars: { key: { secret_ref: "env:KEY" } } };
 let fleet: ComposeFleet;
 let node: FleetNode;
 let repository: FleetRepository;
@@ -31,7 +31,7 @@ const file = (path: string, content: string) => ({ type: "file", path, content }
 async function run(command: string, ...resources: object[]): Promise<string> {
   generation++;
   repository.write({
-    "roster/fleet.yaml": `version: 2\ngeneration: ${generation}\ndefaults: { user: ops }\nrollout: { health_wait: 1s }\nsecrets: { env: [KEY] }\n`,
+    "roster/fleet.yaml": `version: 3\ncounters: written\ngeneration: ${generation}\ndefaults: { user: ops }\nrollout: { health_wait: 1s }\nsecrets: { env: [KEY] }\n`,
     "host-roles/work.yaml": JSON.stringify({ ...ROLE, version: generation, resources }),
   });
   repository.commit();

@@ -25,7 +25,8 @@ async function change(code: number, edit: Partial<typeof settings>) {
   const { app, mask, tag, anchor } = settings;
   const common = "restart: always, command: [app, worker], stop_grace_period: 1s";
   repository.write({
-    "roster/fleet.yaml": `version: 2
+    "roster/fleet.yaml": `version: 3
+counters: written
 generation: ${++version}
 defaults: { user: ops, connect_timeout: 60s, step_timeout: 120s }
 rollout: { health_wait: 300ms, health_timeout: 6s }
@@ -34,7 +35,6 @@ secrets: { env: [NOTE] }
     "host-roles/shop.yaml": `role: shop
 description: The shop.
 version: ${version}
-syntax: jinja
 vars: { note: { secret_ref: "env:NOTE" } }
 resources: [{ type: compose, name: shop, source: shop, templates: [compose.yaml] }]
 `,

@@ -22,7 +22,8 @@ function merge(code: number, edit: Partial<typeof settings>): Promise<string> {
   settings = { ...settings, ...edit };
   const { volumes, override, before, note } = settings;
   repository.write({
-    "roster/fleet.yaml": `version: 2
+    "roster/fleet.yaml": `version: 3
+counters: written
 generation: ${++version}
 defaults: { user: ops, connect_timeout: 60s, step_timeout: 120s }
 rollout: { health_wait: 300ms, health_timeout: 6s }

@@ -61,7 +61,8 @@ async function release(
   };
   rmSync(`${repository.directory}/${source}`, { recursive: true, force: true });
   repository.write({
-    "roster/fleet.yaml": `version: 2
+    "roster/fleet.yaml": `version: 3
+counters: written
 generation: ${++commits}
 defaults: { user: ops, connect_timeout: 60s, step_timeout: 120s }
 rollout: { health_wait: 300ms }

@@ -38,7 +38,8 @@ let version = 0;
 function commit(env: object = ENV, stack: object = {}): void {
   const resource = { type: "compose", name: "shop", source: "shop", path: "/opt/shop", jobs: ["migrate"], env };
   repository.write({
-    "roster/fleet.yaml": `version: 2
+    "roster/fleet.yaml": `version: 3
+counters: written
 generation: ${++version}
 defaults: { user: ops, connect_timeout: 60s, step_timeout: 120s }
 rollout: { health_wait: 300ms, health_timeout: 20s }

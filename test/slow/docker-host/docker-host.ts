@@ -139,9 +139,9 @@ export class DockerHost {
         if (text !== undefined) this.repository.write({ [`${source}/${path}`]: text });
     }
     this.repository.write({
-      "roster/fleet.yaml": `version: 2
+      "roster/fleet.yaml": `version: 3
+counters: written
 generation: ${++this.#generation}
-executable_bits: tracked
 defaults: { user: ops, connect_timeout: 60s, step_timeout: 120s }
 rollout: { health_wait: 300ms, health_timeout: 3s }
 secrets: { env: [DB_PASSWORD, TOKEN] }

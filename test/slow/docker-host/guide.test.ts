@@ -56,7 +56,7 @@ describe.each(["caddy", "traefik"] as const)("with %s", (proxy) => {
     Object.assign(host.secrets, { ROLLCALL_AGE_KEY_FILE: `${keys}/key` });
     const defaults = "{ user: ops, connect_timeout: 60s, step_timeout: 120s }";
     host.repository.write({
-      "roster/fleet.yaml": `version: 2\ngeneration: 1\ncounters: derived\ndefaults: ${defaults}\nrollout: { health_wait: 300ms }\n`,
+      "roster/fleet.yaml": `version: 3\ngeneration: 1\ncounters: derived\ndefaults: ${defaults}\nrollout: { health_wait: 300ms }\n`,
     });
     await host.run(0, "secret", "keygen", "--output", `${keys}/key`);
     await host.run(0, "node", "import", host.node.address, "--port", `${host.node.port}`, "--scan", "--stacks");

@@ -29,7 +29,7 @@ mkdir -p /etc/cron.d /srv/portal/.git; echo '0 4 * * * root /usr/local/bin/updat
   );
   const defaults = "{ user: ops, connect_timeout: 10s, step_timeout: 120s }";
   host.repository.write({
-    "roster/fleet.yaml": `version: 2\ngeneration: 1\ncounters: derived\ndefaults: ${defaults}\nrollout: { health_wait: 300ms }\n`,
+    "roster/fleet.yaml": `version: 3\ngeneration: 1\ncounters: derived\ndefaults: ${defaults}\nrollout: { health_wait: 300ms }\n`,
   });
   await host.run(0, "secret", "keygen", "--output", `${keys}/key`);
   host.repository.commit();

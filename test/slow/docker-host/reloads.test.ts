@@ -152,7 +152,7 @@ describe.each(sampled(["caddy", "nginx"] as const, (name) => name === "caddy"))(
     });
 
   it("a secret in a template is rotated with a reload", async () => {
-    const role = { syntax: "jinja", vars: { token: { secret_ref: "env:TOKEN" } } };
+    const role = { vars: { token: { secret_ref: "env:TOKEN" } } };
     const stack = { templates: [file], modes: { [file]: "0600" }, reload_with: { proxy: reload } };
     host.commit({ edge: { files: { [file]: text("{{ token }}") }, stack, role } });
     await unnoticed(0, "reconcile");

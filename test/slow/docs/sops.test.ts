@@ -31,7 +31,7 @@ it("a sops file is refused, and the guide's command stores the values that Compo
   const options = { cwd: directory, env, encoding: "utf8", stdio: "pipe" } as const;
   const sh = (script: string) => execFileSync("sh", ["-c", start + script], options);
   const validate = () => spawnSync("sh", ["-c", `${start}rollcall validate --base HEAD 2>&1`], options);
-  write("roster/fleet.yaml", "version: 2\ngeneration: 1\n");
+  write("roster/fleet.yaml", "version: 3\ncounters: written\ngeneration: 1\n");
   write("roster/nodes/n1.yaml", "name: n1\nclass: web\naddress: 192.0.2.1\nroles: []\n");
   sh("git init -q -b main && git add -A && git -c user.name=a -c user.email=a@example.org commit -qm Start");
   sh(`age-keygen -o ~/key && rollcall secret keygen --output ~/fleet.key`);

@@ -57,7 +57,8 @@ export class FailingHost {
       this.#roles[role] = JSON.stringify({ role, version, description: "Test.", ...keys });
     this.repository.writeFleet(this.#roles);
     this.repository.write({
-      "roster/fleet.yaml": `version: 2
+      "roster/fleet.yaml": `version: 3
+counters: written
 generation: ${version}
 defaults: { user: ops }
 rollout: ${this.rollout}

@@ -200,7 +200,6 @@ if (isDeep) {
 
   test("a password that two roles share changes in both, without a wait in between", async () => {
     const db = {
-      syntax: "jinja",
       resources: [{ type: "file", path: "/etc/db.password", content: { secret_ref: "env:PASSWORD" }, mode: "0600" }],
     };
     host.merge({ db, shop: shop("good", { vars: GIVEN, rollout: { after: ["role:db"], health_timeout: "30m" } }) });

@@ -34,7 +34,6 @@ const agent = spawn("ssh-agent", ["-D", "-a", join(home, "agent")], { stdio: "ig
 const role = (release: string): Files => ({
   "host-roles/web.yaml": `role: web
 description: A release with a password.
-syntax: jinja
 vars: { password: { secret_ref: "age:db" } }
 resources:
   - { type: file, path: /etc/release, content: "${release}" }

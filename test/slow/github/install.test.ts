@@ -26,7 +26,7 @@ async function pageOfHint(rollcall: string): Promise<string> {
   await succeeds(rollcall, "init", fleet);
   await succeeds(rollcall, "-C", fleet, "node", "add", "n1", "--class", "web", "--address", "203.0.113.11");
   const resources = [{ type: "file", path: "/etc/a", content: "{{ 1 | qqqqqqqq }}", template: true }];
-  const role = { role: "host", description: "A role.", syntax: "jinja", resources };
+  const role = { role: "host", description: "A role.", resources };
   writeFileSync(join(fleet, "host-roles/host.yaml"), JSON.stringify(role));
   const { stdout } = await runProcess(rollcall, ["-C", fleet, "validate"], { timeoutMs: 60_000 });
   const [, page] = /rollcall manual ([\w/#-]+)/.exec(stdout) ?? [];

@@ -20,7 +20,7 @@ const MISSING_FILE = parcel("local", "cp ./local /etc/local");
 
 async function proposing(files: Record<string, string>, counters = "derived", pull: object = {}) {
   const trial = await MergeTrial.of(["web-01"], {
-    "roster/fleet.yaml": `version: 2\nfleet: { id: 0123456789abcdef }\ncounters: ${counters}\ngeneration: 1\n`,
+    "roster/fleet.yaml": `version: 3\nfleet: { id: 0123456789abcdef }\ncounters: ${counters}\ngeneration: 1\nsignatures: required\n`,
     "roster/nodes/web-01.yaml": node("web-01", { roles: [] }),
     "roster/allowed_signers": `rollcall-comments namespaces="rollcall-parcel" ${key.public.trim()}\n`,
   });

@@ -11,7 +11,12 @@ const RESOURCES = [
   { type: "systemd_unit", name: "app.service", state: "started" },
 ];
 const fleetFile = (generation, allowed) => ({
-  "roster/fleet.yaml": JSON.stringify({ version: "2", generation, github: { allow_comments: allowed } }),
+  "roster/fleet.yaml": JSON.stringify({
+    version: "3",
+    counters: "written",
+    generation,
+    github: { allow_comments: allowed },
+  }),
 });
 
 async function appliedFleet(allowed) {

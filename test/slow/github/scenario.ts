@@ -67,7 +67,7 @@ async function localFleet(): Promise<void> {
   gitIn(directory, "init", "--quiet", "-b", BRANCH, "clone");
   await rollcall(`init ${infra}`, 0, directory);
   git("config", "init.defaultBranch", BRANCH);
-  edit("roster/fleet.yaml", "counters: derived", "counters: written");
+  edit("roster/fleet.yaml", "version: 3", "version: 3\ncounters: written");
   edit("host-roles/host.yaml", "role: host\n", "role: host\nversion: 1\n");
   edit("roster/fleet.yaml", "user: deploy", "user: ops");
   edit("roster/fleet.yaml", "github: {", "github: { statuses: true,");

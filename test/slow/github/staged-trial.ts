@@ -9,7 +9,10 @@ export const STAGES = [
 ];
 
 export const fleetFile = (generation: number, more: object = {}) => ({
-  "roster/fleet.yaml": `version: 2\ngeneration: ${generation}\n${Object.entries({ stages: STAGES, ...more })
+  "roster/fleet.yaml": `version: 3\ncounters: written\ngeneration: ${generation}\n${Object.entries({
+    stages: STAGES,
+    ...more,
+  })
     .map(([key, value]) => `${key}: ${JSON.stringify(value)}\n`)
     .join("")}`,
 });
@@ -24,7 +27,7 @@ export const roleFile = (name: "web" | "app", version: number, content: string) 
 /** A fleet with two roles that are applied on a staging node and a production node. */
 export async function stagedTrial(more: object = {}): Promise<MergeTrial> {
   const trial = await MergeTrial.of(["stg-01", "web-01"], {
-    "roster/fleet.yaml": "version: 2\ngeneration: 1\n",
+    "roster/fleet.yaml": "version: 3\ncounters: written\ngeneration: 1\n",
     "roster/nodes/stg-01.yaml": nodeFile("stg-01", "staging"),
     "roster/nodes/web-01.yaml": nodeFile("web-01", "production"),
     ...roleFile("web", 1, "one"),

@@ -32,7 +32,7 @@ const SITE = "host-roles/web/files/site.conf";
 const SMALL_ROLES = ["app", "other", "slow"];
 
 const smallRole = (name: string, release: string, suffix = ""): Files => ({
-  [`host-roles/${name}.yaml`]: `role: ${name}\ndescription: Test.\nsyntax: jinja\nvars: { release: "${release}" }\nresources:\n  - { type: file, path: /etc/${name}, template: true, content: "{{ release }}${suffix}" }\n`,
+  [`host-roles/${name}.yaml`]: `role: ${name}\ndescription: Test.\nvars: { release: "${release}" }\nresources:\n  - { type: file, path: /etc/${name}, template: true, content: "{{ release }}${suffix}" }\n`,
 });
 
 const directory = mkdtempSync(join(tmpdir(), "rollcall-act-"));
@@ -138,7 +138,10 @@ async function setUp(): Promise<void> {
   gitIn(clone, "push", "--quiet");
   await rollcall(`github setup --ssh-key ${fleet.keyFile} --comment-signing --apply`);
   await rollcall("doctor --repo");
-  const signers = { "roster/allowed_signers": read("roster/allowed_signers") };
+  const signers = {
+    "roster/allowed_signers": read("roster/allowed_signers"),
+    "roster/fleet.yaml": `${read("roster/fleet.yaml")}signatures: required\n`,
+  };
   rmSync(clone, { recursive: true });
   await checkAndMerge(propose("signers", signers));
 }

@@ -9,7 +9,7 @@ import { type Part, type ServersInUse, startServersInUse } from "../server-in-us
 
 type Variables = Record<string, unknown>;
 
-const FLEET_FILE = `version: 2
+const FLEET_FILE = `version: 3
 generation: 1
 counters: derived
 defaults: { confirm_wait: 90s }

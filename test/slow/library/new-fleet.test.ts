@@ -224,7 +224,7 @@ it("the README's role serves the stack of the release guide behind HTTPS", async
   const [role, stack] = ["host-roles/shop.yaml", "host-roles/shop/files/shop/compose.yaml"];
   const site = repository.read("host-roles/status/files/nginx.conf.j2");
   repository.write({
-    [role]: findExample("README.md", "role: shop"),
+    [role]: findExample("README.md", "# host-roles/shop.yaml"),
     [stack]: findExample("docs/guides/releases.md", stack),
     "host-roles/shop/files/nginx.conf.j2": site
       .replaceAll("status_", "")

@@ -15,7 +15,7 @@ import { offerDebianPackages } from "../debian-packages.ts";
 
 export const ROLLBACK = ["rollback", "role:web", "--reason", "checkout is broken"];
 
-const FLEET_FILE = `version: 2
+const FLEET_FILE = `version: 3
 counters: derived
 generation: 1
 defaults: { user: ops, connect_timeout: 10s, step_timeout: 120s }

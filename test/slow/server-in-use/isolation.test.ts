@@ -6,7 +6,7 @@ import type { Said } from "../../fleet/role-fleet.ts";
 import { sh } from "../compose/support/docker-node.ts";
 import { type ServersInUse, startServersInUse } from "./server-in-use.ts";
 
-const FLEET_FILE = `version: 2
+const FLEET_FILE = `version: 3
 generation: 1
 counters: derived
 defaults: { user: ops }

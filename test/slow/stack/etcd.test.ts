@@ -34,7 +34,7 @@ function formCluster() {
     await offerDebianPackages(fleet.nodes, ["etcd-server", "etcd-client"]);
     repository.writeFleet({ etcd: example("host-roles/etcd.yaml") });
     const settings = "defaults: { user: ops, step_timeout: 600s }\nrollout: { parallel: 1, health_wait: 1s }";
-    repository.write({ "roster/fleet.yaml": `version: 2\ncounters: derived\ngeneration: 1\n${settings}\n` });
+    repository.write({ "roster/fleet.yaml": `version: 3\ncounters: derived\ngeneration: 1\n${settings}\n` });
     await succeed("node", "facts", "--write");
     await merge({});
   })();

@@ -46,7 +46,7 @@ describe("hardened Debian 13 with dnf, bash and sshd.service", () => {
         { type: "block", path: "/etc/motd", name: "word", template: true, content: "word {{ stored }}" },
         { type: "command", id: "login", run: 'echo "$T" >/srv/t', unless: 'grep -qx "$T" /srv/t', env: { T: needed } },
       ],
-      { syntax: "jinja", vars: { stored } },
+      { vars: { stored } },
     );
     expect(await logged()).toBe("zq-needed zq-stored");
     for (const words of [["check", "--diff"], ["audit"]]) {

@@ -125,7 +125,7 @@ it("the recipes in the guides apply and work on a real node", async () => {
       one.type !== "systemd_unit" ||
       at === declared.findLastIndex(({ type, name }) => type === one.type && name === one.name),
   );
-  const host = { role: "host", version: "1", description: "Recipes.", syntax: "jinja", resources };
+  const host = { role: "host", version: "1", description: "Recipes.", resources };
   repository.writeFleet({ host: JSON.stringify(host) });
   repository.write({
     "roster/fleet.yaml": fleetFile()

@@ -10,7 +10,8 @@ let fleet: ParcelFleet;
 
 const USER = "operator";
 /** Emulation makes everything ten to fifty times as slow. */
-const SETTINGS = `version: 2
+const SETTINGS = `version: 3
+counters: written
 generation: 1
 signatures: off
 defaults: { user: ${USER}, connect_timeout: 2m, step_timeout: 20m, visit_timeout: 40m, confirm_wait: 20m }

@@ -12,6 +12,7 @@ export function repositoryFiles(texts: Readonly<Record<string, string | Uint8Arr
   const { files, refused, storedAs } = withReferencedEntries(own, references, entriesOf(all.paths), "");
   return {
     origin: all.origin,
+    converter: all.converter,
     paths: [...files.keys()],
     refused,
     storedAs,

@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { FILE_CONVERTER } from "../../../src/features/migration/fleet-files/converter.ts";
 import type { FileContent } from "../../../src/model/file-content.ts";
 import type { DesiredFiles } from "../../../src/ports/desired-files.ts";
 
@@ -8,7 +9,13 @@ export function textFiles(
 ): DesiredFiles & { reads: Map<string, number> } {
   const reads = new Map<string, number>();
   const contents = new Map(Object.entries(files).map(([path, data]) => [path, content(path, data, reads)]));
-  return { origin: "memory", paths: [...contents.keys()].sort(), read: (path) => contents.get(path), reads };
+  return {
+    origin: "memory",
+    converter: FILE_CONVERTER,
+    paths: [...contents.keys()].sort(),
+    read: (path) => contents.get(path),
+    reads,
+  };
 }
 
 function content(path: string, data: string | Uint8Array, reads: Map<string, number>): FileContent {
@@ -23,7 +30,7 @@ function content(path: string, data: string | Uint8Array, reads: Map<string, num
   };
 }
 
-export const FLEET = "version: 2\ngeneration: 42\n";
+export const FLEET = "version: 3\ngeneration: 42\n";
 
 /** A fleet file that lists the secrets which test roles reference. */
 export const FLEET_WITH_SECRETS = `${FLEET}secrets: { env: [A, KEY, OTHER, TOKEN] }\n`;

@@ -39,7 +39,7 @@ export function writeCaseRepository(cases: readonly (LoopCase & { readonly node:
   const put = (file: string, value: unknown) =>
     writeFileSync(join(directory, file), stringify(value, { lineWidth: 0 }));
   for (const name of ["roster/nodes", "host-roles"]) mkdirSync(join(directory, name), { recursive: true });
-  put("roster/fleet.yaml", { version: 2, generation: 1, rollout: { health_wait: "50ms" } });
+  put("roster/fleet.yaml", { version: 3, counters: "written", generation: 1, rollout: { health_wait: "50ms" } });
   put("host-roles/host.yaml", { role: "host", version: 1, description: "Nothing.", resources: [] });
   for (const { node, name, resources } of cases) {
     put(`roster/nodes/${node}.yaml`, { name: node, class: "case", os: "linux", address: "192.0.2.1", roles: [node] });

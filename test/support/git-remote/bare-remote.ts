@@ -68,7 +68,10 @@ export function fleetCheckout(remote: RemoteAddress | null, files: Files = {}): 
     ref: "refs/heads/main",
     message: `generation ${generation}`,
     parents: generation === 1 ? [] : [":1"],
-    files: { "roster/fleet.yaml": `version: 2\ngeneration: ${generation}\n`, ...(generation === 2 && files) },
+    files: {
+      "roster/fleet.yaml": `version: 3\ncounters: written\ngeneration: ${generation}\n`,
+      ...(generation === 2 && files),
+    },
   }));
   if (remote === null) {
     gitIn(directory, "init", "--quiet", "--initial-branch=main");

@@ -5,7 +5,6 @@ import { byteContent, textContent } from "../../../src/model/text-content.ts";
 import type { CompareContext, DeclaredResource, ResourceSpec } from "../../../src/resources/contract.ts";
 import { RESOURCE_CATALOGUE, resourceType } from "../../../src/resources/index.ts";
 import { declaredPath } from "../../../src/resources/paths/declared-path.ts";
-import { nodeTemplateScope } from "../../../src/templates/node-scope.ts";
 
 /**
  * One data-driven case of a resource type: the declaration, the node's facts and the expected results. Only the fields
@@ -91,10 +90,7 @@ export function bound(one: ResourceCase, resource: DeclaredResource): DeclaredRe
     valueOf: (reference: string) => one.secrets?.[reference] ?? null,
     hash: (value: string) => `hash of ${value.length}`,
   };
-  return (
-    resourceType(resource.spec.type).binding?.bind(resource, { secrets, scope: nodeTemplateScope(CASE_NODE) }) ??
-    resource
-  );
+  return resourceType(resource.spec.type).binding?.bind(resource, { secrets, node: CASE_NODE }) ?? resource;
 }
 
 export function caseContext(one: ResourceCase, resource: DeclaredResource): CompareContext {

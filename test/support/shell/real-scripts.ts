@@ -119,7 +119,7 @@ async function runRole(
   for (const path of [...existing, ...EXISTING]) putFile(desk.nodes.get("n1"), path, "\n");
   for (const [index, resources] of versions.entries()) {
     desk.merge({
-      "roster/fleet.yaml": JSON.stringify({ version: 2, generation: index + 1, secrets: { env: ["T"] } }),
+      "roster/fleet.yaml": JSON.stringify({ version: 3, generation: index + 1, secrets: { env: ["T"] } }),
       "host-roles/host.yaml": JSON.stringify({
         role: "host",
         version: index + 1,

@@ -27,14 +27,14 @@ export const VARIABLES = `vars:
 
 export function fleet(text, { version = 1, generation = 1, mem = 8, resource = "", nodes = ["n1"] } = {}) {
   return textFiles({
-    "roster/fleet.yaml": `version: 2\ngeneration: ${generation}\n${VARIABLES}  mem: ${mem}\n`,
+    "roster/fleet.yaml": `version: 3\ngeneration: ${generation}\n${VARIABLES}  mem: ${mem}\n`,
     ...Object.fromEntries(
       nodes.map((name) => [
         `roster/nodes/${name}.yaml`,
         `name: ${name}\nclass: web\naddress: ${name}.invalid\nroles: [web]\nvars: { share: 0.75 }\n`,
       ]),
     ),
-    "host-roles/web.yaml": `role: web\nversion: ${version}\ndescription: Test.\nsyntax: jinja
+    "host-roles/web.yaml": `role: web\nversion: ${version}\ndescription: Test.
 resources: [{ type: file, path: /etc/a, source: a.j2, template: true, ${resource} }]\n`,
     "host-roles/web/files/a.j2": text,
   });

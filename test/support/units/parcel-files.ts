@@ -17,7 +17,7 @@ export function parcelFiles({ steps = {}, registration = {}, targets = ["n1", "n
   };
   const registered = { generation: "2", by: "octocat", at: "2026-11-30", targets, ...registration };
   return {
-    "roster/fleet.yaml": JSON.stringify({ version: "2", generation: "2", signatures: "off" }),
+    "roster/fleet.yaml": JSON.stringify({ version: "3", generation: "2", signatures: "off" }),
     "parcels/tz/parcel.yaml": JSON.stringify(manifest),
     "parcels/tz/registration.yaml": JSON.stringify(registered),
   };

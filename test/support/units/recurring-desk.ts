@@ -39,7 +39,7 @@ export class RecurringDesk extends FleetDesk {
   #generation = 2;
 
   constructor({ repeat = "0 4 * * *", manifest = {}, fleet = {}, names = ["n1", "n2", "n3"], now }: Setup = {}) {
-    const settings = { version: "2", signatures: "off", ...fleet };
+    const settings = { version: "3", signatures: "off", ...fleet };
     super(names, {
       ...fleetFiles(names, 1, "site\n"),
       ...recurringFiles({ repeat, ...manifest }),

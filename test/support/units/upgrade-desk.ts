@@ -26,7 +26,7 @@ export function deskWith(given: UpgradeCase = {}): FleetDesk {
 }
 
 export function fleetFile(generation: number, more: object = {}): string {
-  return JSON.stringify({ version: "2", generation: String(generation), signatures: "off", ...more });
+  return JSON.stringify({ version: "3", generation: String(generation), signatures: "off", ...more });
 }
 
 export function versions(desk: FleetDesk): string {

@@ -509,7 +509,7 @@ function roleFile(version: number, content: string, more: object = {}): string {
 /** The files of a whole repository. `version` is both the role's version and the generation. */
 export function fleetFiles(names: readonly string[], version: number, content: string, more: object = {}): Files {
   return {
-    "roster/fleet.yaml": JSON.stringify({ version: "2", generation: String(version) }),
+    "roster/fleet.yaml": JSON.stringify({ version: "3", generation: String(version) }),
     ...Object.fromEntries(names.map((name) => [`roster/nodes/${name}.yaml`, nodeFile(name)])),
     "host-roles/web.yaml": roleFile(version, content, more),
   };

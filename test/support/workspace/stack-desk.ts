@@ -13,7 +13,7 @@ interface StackFleet {
 /** Returns two nodes that have a role for each stack, and a Slack webhook. */
 export function stackFleetFiles({ stacks = ["shop"], backup = "", stackKeys = "", version = 1 }: StackFleet = {}) {
   const files = {
-    "roster/fleet.yaml": `version: 2\ngeneration: ${version}\nsecrets: { env: [KEY, HOOK] }
+    "roster/fleet.yaml": `version: 3\ngeneration: ${version}\nsecrets: { env: [KEY, HOOK] }
 notify: { url: { secret_ref: "env:HOOK" }, format: slack, on: [incident] }\n`,
     "host-roles/base.yaml": `role: base\nversion: 1\nresources: [${backup}]\n`,
   };

@@ -5,15 +5,7 @@ import { expect, it } from "vitest";
 const MIGRATION = "features/migration/";
 
 /** The paths that still name a release or a format. Remove each one once it is clean, and add none. */
-const PENDING = [
-  "cli/migration.ts",
-  "desired/",
-  "features/manual/codes/",
-  "resources/download/download.sh",
-  "resources/resource-type.ts",
-  "shell/backup/address.sh",
-  "shell/backup/lost-storage.sh",
-];
+const PENDING = ["resources/download/download.sh", "shell/backup/address.sh", "shell/backup/lost-storage.sh"];
 
 const HISTORY = [
   // A number such as 0.7.0, but not the end of an address.

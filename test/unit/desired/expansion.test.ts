@@ -1,3 +1,4 @@
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: The shell has the same syntax for its variables
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
@@ -6,14 +7,14 @@ import { runRender } from "../../../src/features/roster/nodes/render-node.ts";
 import { assignmentsOf } from "../../../src/units/index.ts";
 import { textFiles } from "../../support/desired/text-files.ts";
 
-const role = (body) => `role: web\nversion: 1\ndescription: Test.\nsyntax: jinja\n${body}\n`;
+const role = (body) => `role: web\nversion: 1\ndescription: Test.\n${body}\n`;
 const node = (name, more = "") => `name: ${name}\nclass: web\naddress: ${name}.invalid\n${more}\n`;
 const TEMPLATE = "resources: [{ type: file, path: /etc/a, source: a.j2, template: true }]";
 
 function fleet(body, more = {}) {
   return textFiles({
     "roster/fleet.yaml":
-      "version: 2\ngeneration: 1\nsecrets: { env: [TOKEN] }\nvars: { b: fleet, c: fleet, d: fleet, token: { secret_ref: 'env:TOKEN' } }\n",
+      "version: 3\ngeneration: 1\nsecrets: { env: [TOKEN] }\nvars: { b: fleet, c: fleet, d: fleet, token: { secret_ref: 'env:TOKEN' } }\n",
     "roster/groups/web.yaml":
       "match: [class:web]\nroles: [web]\nvars: { c: group, d: group }\nfacts: { os_family: debian }\n",
     "roster/nodes/n1.yaml": node("n1", "labels: { env: production }\nvars: { d: node }"),
@@ -64,7 +65,7 @@ it("for_each and when expand resources, and an id refers to all of its instances
   const found = resources(
     fleet(`vars: { sites: [{ name: a, tls: true }, { name: b, tls: false }, { name: c, tls: true }] }
 resources:
-  - { type: file, id: sites, for_each: "{{ sites }}", when: item.tls, path: "/etc/{{ item.name }}", content: "{{ kept }}" }
+  - { type: file, id: sites, for_each: "{{ sites }}", when: item.tls, path: "/etc/{{ item.name }}", content: "{{ kept }}", template: false }
   - { type: file, id: never, for_each: "{{ other }}", when: other is defined, path: /etc/never, content: "" }
   - { type: directory, for_each: { x: "0700" }, path: "/srv/{{ item.key }}", mode: "{{ item.value }}", owner: "{{ none }}" }
   - { type: file, path: /etc/key, content: { secret_ref: "env:TOKEN" } }
@@ -89,19 +90,19 @@ it.each([
     /^undefined-variable host-roles\/web\/files\/a.j2:2 workrs is not defined \(for n1, n2\)/,
     templated("\n{{ workrs }}"),
   ],
-  [/^undefined-variable host-roles\/web.yaml:5 typo /, templated("{{ x }}", "vars: { x: '{{ typo }}' }")],
+  [/^undefined-variable host-roles\/web.yaml:4 typo /, templated("{{ x }}", "vars: { x: '{{ typo }}' }")],
   [/^undefined-variable \S+ node.labels.env .*\(for n2\)/, templated("{{ node.labels.env }}")],
-  [/^variable-cycle host-roles\/web.yaml:5 .*x → y → x/, templated("{{ x }}", "vars: { x: '{{ y }}', y: '{{ x }}' }")],
-  [/^template-limit host-roles\/web.yaml:5 /, templated("{{ v40 }}", `vars: { v0: ${"x".repeat(1000)}, ${DOUBLING} }`)],
+  [/^variable-cycle host-roles\/web.yaml:4 .*x → y → x/, templated("{{ x }}", "vars: { x: '{{ y }}', y: '{{ x }}' }")],
+  [/^template-limit host-roles\/web.yaml:4 /, templated("{{ v40 }}", `vars: { v0: ${"x".repeat(1000)}, ${DOUBLING} }`)],
   [/^missing-fact \S+:1 .*facts.cpus/, templated("{{ facts.cpus }}")],
   [/^unknown-target .*no role wbe/, templated("{{ nodes('role:wbe') }}")],
   [/^group-conflict roster\/groups\/z.yaml:2 .* set c differently for n1$/, templated("", "", RIVAL)],
   [
-    /^template-type \S+:5 for_each needs a list/,
+    /^template-type \S+:4 for_each needs a list/,
     fleet("resources: [{ type: package, name: '{{ item }}', for_each: names }]"),
   ],
   [/^template-type .*"no" is tested/, fleet("vars: { x: no }\nresources: [{ type: package, name: git, when: x }]")],
-  [/^invalid-value \S+:5 .*\(for n1, n2\)/, fleet("resources: [{ type: directory, path: '{{ b }}' }]")],
+  [/^invalid-value \S+:4 .*\(for n1, n2\)/, fleet("resources: [{ type: directory, path: '{{ b }}' }]")],
   [/^unknown-key /, fleet("resources: [{ type: directory, path: '{{ b }}', mod: x, when: false }]")],
   [
     /^duplicate-id /,
@@ -117,22 +118,11 @@ it.each([
         "role: host\nversion: 1\ndescription: x\nresources: [{ type: file, path: /etc/a, content: group }]",
     }),
   ],
-  [
-    /^jinja-not-enabled /,
-    fleet("", {
-      "host-roles/web.yaml": role("resources: [{ type: directory, path: '/{{ node.name }}' }]").replace(
-        "syntax: jinja",
-        "",
-      ),
-    }),
-  ],
 ])("an invalid Jinja role produces exactly one diagnostic: %s", (expected, files) =>
   expect(problems(files)).toEqual([expect.stringMatching(expected)]),
 );
 
 it.each([
-  ["{ type: file, path: /a, content: '{{ token }}' }", "Add template: true"],
-  ["{ type: block, path: /a, name: a, content: '{% if b %}x{% endif %}' }", "Add template: true"],
   ["{ type: service, name: nginx }", "write type: systemd_unit"],
   ["{ type: ansible.builtin.copy }", "write type: file"],
   ["{ type: package, name: [git, curl] }", "write names:"],
@@ -145,11 +135,26 @@ it.each([
   expect(diagnostics).toMatchObject([{ hint: expect.stringContaining(hint) }]);
 });
 
-it("validation warns about a .j2 source that is not rendered, but not about literal braces", () => {
-  const shipped = fleet("resources: [{ type: file, path: /a, source: a.j2 }]", { "host-roles/web/files/a.j2": "" });
-  expect(problems(shipped)).toEqual([expect.stringMatching(/^jinja-not-enabled /)]);
-  for (const keys of ["content: '{{ b }}', template: false", "content: '{{ .Name }} {{ $value }}'"])
-    expect(problems(fleet(`resources: [{ type: file, path: /a, ${keys} }]`))).toEqual([]);
+it.each([
+  ["content: '{{ own }}'", "value"],
+  ["content: '{{ own }}', template: false", "{{ own }}"],
+  ["source: a.j2", "value"],
+  ["source: '{{ name }}'", "value"],
+  ["source: a.j2, template: false", "{{ own }}"],
+  ["source: a.txt", "{{ own }}"],
+  ["source: a.txt, template: true", "value"],
+  ["content: '${#a} {{ own }} ${#b} #}{# gone #}'", "${#a} value ${#b} #}"],
+  ["content: '${#a}'", "${#a}"],
+  ["content: '{% for node in [1, 2] %}{{ node }}{% endfor %}'", "12"],
+])("a file with %s gets %j", (keys, content) => {
+  const shipped = { "host-roles/web/files/a.j2": "{{ own }}", "host-roles/web/files/a.txt": "{{ own }}" };
+  const files = fleet(`vars: { own: value, name: a.j2 }\nresources: [{ type: file, path: /a, ${keys} }]`, shipped);
+  expect(resources(files)).toMatchObject([{ content }]);
+});
+
+it.each(["node", "vars"])("printing the whole of %s is an error", (name) => {
+  const files = fleet(`resources: [{ type: file, path: /a, content: "legend: {{${name}}}" }]`);
+  expect(problems(files)).toEqual([expect.stringMatching(/^template-type .*whole node, or all variables/)]);
 });
 
 it("the group with the higher priority sets a variable, and vars shows where the value comes from", () => {

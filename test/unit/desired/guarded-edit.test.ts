@@ -51,12 +51,12 @@ describe("generation bump", () => {
   });
 
   it("refuses a generation that is written as a block scalar", () => {
-    const { codes } = run(NOTHING, {}, { "roster/fleet.yaml": "version: 2\ngeneration: >-\n  42\n" });
+    const { codes } = run(NOTHING, {}, { "roster/fleet.yaml": "version: 3\ngeneration: >-\n  42\n" });
     expect(codes).toEqual(["edit-not-possible"]);
   });
 
   it("reports missing-key when fleet.yaml has no generation", () => {
-    expect(run(NOTHING, {}, { "roster/fleet.yaml": "version: 2\n" })).toMatchObject({
+    expect(run(NOTHING, {}, { "roster/fleet.yaml": "version: 3\n" })).toMatchObject({
       ok: false,
       codes: ["missing-key"],
     });
@@ -147,15 +147,15 @@ describe("the fleet id in fleet.yaml", () => {
   const fleetAfter = (edit: Edit, text: string) => run(edit, {}, { "roster/fleet.yaml": text }).writes[0]?.text;
 
   it("is added by the first roster edit, but not by generation bump", () => {
-    expect(fleetAfter(set("a", "user=ops"), FLEET)).toBe(`version: 2\nfleet: { id: "${FRESH}" }\ngeneration: 43\n`);
-    expect(fleetAfter(NOTHING, FLEET)).toBe("version: 2\ngeneration: 43\n");
+    expect(fleetAfter(set("a", "user=ops"), FLEET)).toBe(`version: 3\nfleet: { id: "${FRESH}" }\ngeneration: 43\n`);
+    expect(fleetAfter(NOTHING, FLEET)).toBe("version: 3\ngeneration: 43\n");
   });
 
   it("is kept when an edit restores an older fleet.yaml without one", () => {
     const revert = () => ({ writes: [{ path: "roster/fleet.yaml", text: `${FLEET}observed_branch: seen\n` }] });
-    const named = `version: 2\nfleet: { id: 0123456789abcdef, home: acme/fleet }\ngeneration: 42\n`;
+    const named = `version: 3\nfleet: { id: 0123456789abcdef, home: acme/fleet }\ngeneration: 42\n`;
     expect(fleetAfter(revert, named)).toBe(
-      'version: 2\nfleet: { id: "0123456789abcdef", home: acme/fleet }\ngeneration: 43\nobserved_branch: seen\n',
+      'version: 3\nfleet: { id: "0123456789abcdef", home: acme/fleet }\ngeneration: 43\nobserved_branch: seen\n',
     );
   });
 });

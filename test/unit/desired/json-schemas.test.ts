@@ -34,7 +34,7 @@ describe("the JSON Schemas in schemas/", () => {
   });
 
   it("report unknown keys, wrong types and invalid values", () => {
-    expect(validator("fleet.json")({ version: 2, generation: 0, colour: "red" })).toEqual([
+    expect(validator("fleet.json")({ version: 3, generation: 0, colour: "red" })).toEqual([
       " must NOT have additional properties",
       "/generation must be >= 1",
     ]);

@@ -26,7 +26,7 @@ function render(name: string, ...variables: Record<string, unknown>[]): string {
     }),
   ]);
   const fleet = {
-    "roster/fleet.yaml": "version: 2\ngeneration: 1\ncounters: derived\n",
+    "roster/fleet.yaml": "version: 3\ngeneration: 1\ncounters: derived\n",
     "host-roles/host.yaml": role("host"),
   };
   const { state, diagnostics } = loadDesired(textFiles({ ...LIBRARY, ...fleet, ...Object.fromEntries(nodes) }));

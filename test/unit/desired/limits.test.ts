@@ -33,7 +33,7 @@ it("validation accepts a 1 GiB source file, and rejects a larger one with its na
 
 it("validation rejects an oversized template without loading it", () => {
   expect(shipping(257 * MIB, "source: www/big, template: true")).toMatchObject([
-    { file: "host-roles/web.yaml", code: "limit-exceeded" },
+    { file: "host-roles/web.yaml", code: "template-limit" },
   ]);
 });
 
@@ -63,7 +63,6 @@ const jinjaRole = (name: string, resources: readonly object[]) => ({
     role: name,
     version: 1,
     description: "Test.",
-    syntax: "jinja",
     resources,
   }),
 });

@@ -10,14 +10,13 @@ const ALL = ["owner", "group", "mode"];
 const UPLOADS = { type: "directory", path: "/srv/shop/uploads", mode: "0750" };
 
 /** Returns the specs of the shop's paths, by their names in its directory. Another role declares the uploads too. */
-function load(syntax: string | undefined, volumes: string[]) {
-  const role = (name, resources) =>
-    JSON.stringify({ role: name, version: 1, description: "A role.", syntax, resources });
+function load(volumes: string[]) {
+  const role = (name, resources) => JSON.stringify({ role: name, version: 1, description: "A role.", resources });
   const env = { KEY: { secret_ref: "env:KEY" } };
   const stack = { type: "compose", name: "shop", source: "shop", env, owners: { "data/seed": "root:root" } };
   const { state, diagnostics } = loadDesired(
     textFiles({
-      "roster/fleet.yaml": "{ version: 2, generation: 1, secrets: { env: [KEY] } }",
+      "roster/fleet.yaml": "{ version: 3, generation: 1, secrets: { env: [KEY] } }",
       "roster/nodes/n1.yaml": "{ name: n1, class: a, address: n1.example.org, roles: [shop, other] }",
       "host-roles/shop.yaml": role("shop", [UPLOADS, { type: "file", path: `${UPLOADS.path}/a`, content: "a" }, stack]),
       "host-roles/other.yaml": role("other", [UPLOADS]),
@@ -32,25 +31,25 @@ function load(syntax: string | undefined, volumes: string[]) {
   return new Map(paths.map(({ spec }) => [spec.path.slice("/srv/shop/".length), spec]));
 }
 
-describe.each([undefined, "jinja"])("in a role with the syntax %s", (syntax) => {
+describe("a role with a stack", () => {
   it.each([
     [["./data:/data"], { data: ALL, "data/seed": ["mode"] }],
     [["./uploads:/uploads"], { uploads: ["owner", "group"], "uploads/a": ALL }],
     [["./.env:/app/.env"], { ".env": ["owner", "group"] }],
     [["./data:/data:ro", "./up:/up", "/anonymous"], {}],
   ])("the mounts %j leave %j to the application", (volumes, expected) => {
-    const preserved = [...load(syntax, volumes)].map(([name, spec]) => [name, spec.preserve]);
+    const preserved = [...load(volumes)].map(([name, spec]) => [name, spec.preserve]);
     expect(Object.fromEntries(preserved)).toEqual(expected);
   });
 
   it("what a mount preserves is in no digest, so an upgrade starts no rollout", () => {
-    const hashed = (volume: string) => [...load(syntax, [volume]).values()].map(specForDigest);
+    const hashed = (volume: string) => [...load([volume]).values()].map(specForDigest);
     expect(hashed(".:/app")).toEqual(hashed(".:/app:ro"));
   });
 });
 
 it("a script below a writable mount gets the executable bit from git, and keeps the rest", () => {
-  const seed = load(undefined, ["./data:/data"]).get("data/seed");
+  const seed = load(["./data:/data"]).get("data/seed");
   const script = { ...seed, derived: { ...seed.derived, isExecutable: true } };
   const facts = {
     owned: { resources: [{ removal: { path: seed.path } }] },

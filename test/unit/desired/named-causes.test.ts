@@ -37,9 +37,9 @@ it.each(["include", "extends"])("a template that names itself in %s is reported 
 
 const jobs = (resources, more = "") =>
   textFiles({
-    "roster/fleet.yaml": `version: 2\ngeneration: ${more === "" ? 1 : 2}\nvars: { format: '\\%F' }\n`,
+    "roster/fleet.yaml": `version: 3\ngeneration: ${more === "" ? 1 : 2}\nvars: { format: '\\%F' }\n`,
     "roster/nodes/n1.yaml": "name: n1\nclass: web\naddress: n1.invalid\nroles: [jobs]\n",
-    "host-roles/jobs.yaml": `role: jobs\nversion: ${more === "" ? 1 : 2}\ndescription: Test.${more}\nsyntax: jinja
+    "host-roles/jobs.yaml": `role: jobs\nversion: ${more === "" ? 1 : 2}\ndescription: Test.${more}
 resources: ${JSON.stringify(resources)}\n`,
   });
 const job = (more) => ({ type: "cron", name: "a", schedule: "@daily", run: "date", ...more });

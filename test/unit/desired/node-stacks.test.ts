@@ -78,7 +78,7 @@ describe("published ports", () => {
     const port = "{{ 80 if node.name == 'n2' else 81 }}:80";
     const stacks = {
       shop: app({ ports: ["80:80"] }),
-      wiki: app({ ports: [port] }, { role: { syntax: "jinja" }, stack }),
+      wiki: app({ ports: [port] }, { role: {}, stack }),
     };
     expect(problems(stacks, { n1: ["shop", "wiki"], n2: ["shop", "wiki"] })).toEqual([
       "stack-collision: on n2, shop/app and wiki/app both publish port 80",
@@ -209,7 +209,7 @@ describe("Docker's address pools", () => {
     ["a shared network with a subnet", false, shared({ subnet: "10.9.0.0/24" })],
     ["the host's network", false, app({ network_mode: "host" })],
     ["larger pools", false, app({}, { above: pools })],
-    ["larger pools in a Jinja role", false, app({}, { above: pools, role: { syntax: "jinja" } })],
+    ["larger pools in a Jinja role", false, app({}, { above: pools, role: {} })],
   ])("a 26th stack with %s is warned of: %s", (_what, isWarned, last) => {
     const warning =
       "address-pools: on n1, the stacks need 26 networks, and Docker's default address pools have room for at most 30";
@@ -230,6 +230,6 @@ describe("Docker's address pools", () => {
   });
 
   it("larger pools in a Jinja role also count for the stacks of other roles", () => {
-    expect(problems({ ...many(30), engine: app({}, { above: pools, role: { syntax: "jinja" } }) })).toEqual([]);
+    expect(problems({ ...many(30), engine: app({}, { above: pools, role: {} }) })).toEqual([]);
   });
 });

@@ -10,6 +10,7 @@ import {
   markNodeUp,
   withdrawStatement,
 } from "../../../src/desired/edit/node-statements.ts";
+import { formatYamlString } from "../../../src/desired/edit/yaml-text.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { declarationOf } from "../../../src/units/index.ts";
 import { FLEET, node, role, textFiles } from "../../support/desired/text-files.ts";
@@ -64,7 +65,7 @@ describe("node decline and claim", () => {
     expect(run(node("a", `claims: [${other}]  # old\n`), claim("role:web", "by hand")).text).toBe(
       node(
         "a",
-        `claims: [${other}, { unit: "role:web", digest: ${WEB}, note: "by hand", by: octocat, at: "${AT}" }]  # old\n`,
+        `claims: [${other}, { unit: "role:web", digest: ${formatYamlString(WEB)}, note: "by hand", by: octocat, at: "${AT}" }]  # old\n`,
       ),
     );
     const lines =
@@ -74,7 +75,7 @@ describe("node decline and claim", () => {
         "a",
         lines.replace(
           "# end",
-          `  - { unit: "role:web", digest: ${WEB}, note: "by hand", by: octocat, at: "${AT}" }\n# end`,
+          `  - { unit: "role:web", digest: ${formatYamlString(WEB)}, note: "by hand", by: octocat, at: "${AT}" }\n# end`,
         ),
       ),
     );
@@ -116,7 +117,7 @@ describe("node decline and claim", () => {
     const merged = textFiles({ "roster/fleet.yaml": FLEET, "host-roles/web.yaml": role("web", "risk: safe\n") });
     const digest = loadDesired(merged).state?.roles.get("web")?.digest ?? "";
     const edit = (unit: string) => claimUnit("a", { unit, note: "x", ...SPEAKER }, digestOf, merged);
-    expect(run(node("a"), edit("role:web")).text).toContain(`digest: ${digest.slice(0, 12)}`);
+    expect(run(node("a"), edit("role:web")).text).toContain(`digest: ${formatYamlString(digest.slice(0, 12))}`);
     expect(run(node("a"), edit("role:edge"))).toMatchObject({ ok: false, codes: ["unit-not-merged"] });
   });
 

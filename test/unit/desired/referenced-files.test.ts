@@ -1,11 +1,12 @@
 import { describe, expect, it } from "vitest";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
+import { roleNodeDigest } from "../../../src/units/node-digest.ts";
 import { repositoryFiles } from "../../support/desired/repository-files.ts";
 import { FLEET_WITH_SECRETS, node, role } from "../../support/desired/text-files.ts";
 
 const COMPOSE = "services:\n  app: { image: 'app:1', restart: always, volumes: ['./conf:/conf:ro'] }\n";
 const STACK = { "stacks/wiki/compose.yaml": COMPOSE, "stacks/wiki/conf/a.conf": "a" };
-const JINJA = "syntax: jinja\nvars: { where: /stacks/wiki }\n";
+const JINJA = "vars: { where: /stacks/wiki }\n";
 const stack = (keys: string) => `{ type: compose, name: wiki, ${keys} }`;
 const WIKI = stack("source: /stacks/wiki");
 
@@ -30,9 +31,11 @@ function load(entries: string, files: Record<string, string> = {}, more = "") {
   };
 }
 
-it("a referenced stack gives its role the digest that a copy gives", () => {
+it("a referenced stack gives nodes the digest that a copy gives", () => {
   const copy = Object.entries(STACK).map(([path, text]) => [path.replace("stacks", "host-roles/web/files"), text]);
-  expect(load(WIKI).web.digest).toBe(load(stack("source: wiki"), Object.fromEntries(copy)).web.digest);
+  expect(roleNodeDigest(load(WIKI).web)).toBe(
+    roleNodeDigest(load(stack("source: wiki"), Object.fromEntries(copy)).web),
+  );
 });
 
 it.each(["", JINJA])("ship limits the files, and the role adds its own (%j)", (more) => {
@@ -97,11 +100,11 @@ it("a sops file is reported if a service mounts it", () => {
   expect(problems).toEqual([expect.stringContaining("stacks/wiki/conf/users.yml is encrypted with sops")]);
 });
 
-it("the spellings of a shell's completion give the same role", () => {
+it("the spellings of a shell's completion give nodes the same digest", () => {
   const tree = (source: string) => `{ type: directory, path: /opt/d, source: ${source} }`;
   const completed = load(`${stack("source: /stacks/wiki/, ship: [./compose.yaml, conf/]")}, ${tree("/stacks/")}`);
   expect(completed.problems).toEqual([]);
-  expect(completed.web.digest).toBe(load(`${WIKI}, ${tree("/stacks")}`).web.digest);
+  expect(roleNodeDigest(completed.web)).toBe(roleNodeDigest(load(`${WIKI}, ${tree("/stacks")}`).web));
 });
 
 it("a tracked source without its slash is suggested", () => {

@@ -49,7 +49,7 @@ const NAMED: Record<string, FleetWith> = {
   "a Compose service that sets a variable back": (names) =>
     stack(services(names, (name) => `${name}: { ${APP}, environment: [${setBack("A")}] }`)),
   "a variable that a Jinja role's service sets back": (names) =>
-    stack(`services: { app: { ${APP}, environment: [${names.map(setBack)}] } }`, {}, { syntax: "jinja" }),
+    stack(`services: { app: { ${APP}, environment: [${names.map(setBack)}] } }`, {}, {}),
   "an unsupported tag": (names) => stack(services(names, (name) => `${name}: { ${APP}, user: !!binary YQ== }`)),
   "an overlong variable in an env_file": (names) =>
     stack(`services: { app: { ${APP}, env_file: vars } }`, {
@@ -120,7 +120,7 @@ it("an ambiguous time zone is refused in place of another", () => {
 });
 
 it("a merged problem in a resource that is named after its node stays a warning when a node is added", () => {
-  const withNodes = (files: object) => fleet([certificate("{{ node.name }}")], files, { syntax: "jinja" });
+  const withNodes = (files: object) => fleet([certificate("{{ node.name }}")], files, {});
   expect(severitiesOf(withNodes({}), withNodes(node("n2")))).toEqual(["warning"]);
 });
 

@@ -8,10 +8,10 @@ import { assignmentsOf } from "../../../src/units/index.ts";
 afterEach(() => vi.restoreAllMocks());
 
 const role = (name: string, more = "") =>
-  `role: ${name}\nversion: 1\ndescription: Test.\nsyntax: jinja\nvars: { size: 1 }\nresources:\n  - { type: file, path: /etc/${name}, source: conf, template: true }\n${more}`;
+  `role: ${name}\nversion: 1\ndescription: Test.\nvars: { size: 1 }\nresources:\n  - { type: file, path: /etc/${name}, source: conf, template: true }\n${more}`;
 const node = (name: string, more = "") =>
   `name: ${name}\nclass: server\naddress: ${name}.example.org\nroles: [a, b]\n${more}`;
-const fleet = (generation: number, more = "") => `version: 2\ngeneration: ${generation}\n${more}`;
+const fleet = (generation: number, more = "") => `version: 3\ngeneration: ${generation}\n${more}`;
 
 const BASE = {
   "roster/fleet.yaml": fleet(1),

@@ -16,7 +16,7 @@ const CONFIG = [{ path: "/etc/api/config.toml", template: "config.toml" }];
 /** Returns the sorted diagnostic codes for this upgrade. */
 function codes(more: object, { node = {}, role = {}, templates = {}, profile = {} } = {}): string {
   const files = textFiles({
-    "roster/fleet.yaml": JSON.stringify({ version: "2", generation: "2" }),
+    "roster/fleet.yaml": JSON.stringify({ version: "3", generation: "2" }),
     "roster/nodes/n1.yaml": JSON.stringify({ ...NODE, ...node }),
     "host-roles/api.yaml": JSON.stringify({ ...ROLE, ...role }),
     ...upgradeFiles({ more, templates }),

@@ -11,17 +11,17 @@ const SECRET = "{ secret_ref: 'env:TOKEN' }";
 const PORTS = "{ type: array, items: { type: [integer, string], pattern: '^[0-9-]+$', maximum: 65535 } }";
 const DATABASE = "{ properties: { name: { type: string }, owner: {} }, required: [name], additionalProperties: false }";
 
-function load(schema, { role = "", fleet = "", group = "", node = "", content = "x", syntax = "syntax: jinja" } = {}) {
+function load(schema, { role = "", fleet = "", group = "", node = "", content = "x" } = {}) {
   const vars = (text) => (text === "" ? "" : `vars:\n  ${text}\n`);
   return loadDesired(
     textFiles({
-      "roster/fleet.yaml": `${vars(fleet)}version: 2\ngeneration: 1\nsecrets: { env: [TOKEN] }\n`,
+      "roster/fleet.yaml": `${vars(fleet)}version: 3\ngeneration: 1\nsecrets: { env: [TOKEN] }\n`,
       "roster/groups/web.yaml": `${vars(group)}match: [class:web]\nroles: [web]\nfacts: { cpus: 2 }\n`,
       "roster/nodes/n1.yaml": `${vars(node)}name: n1\nclass: web\naddress: n1.invalid\n`,
       "roster/nodes/n2.yaml": "name: n2\nclass: web\naddress: n2.invalid\n",
       "host-roles/web.yaml": [
         `${vars(role)}${schema === null ? "" : `vars_schema: { setting: ${schema} }`}`,
-        `role: web\nversion: 1\ndescription: Test.\n${syntax}`,
+        `role: web\nversion: 1\ndescription: Test.`,
         `resources: [{ type: file, path: /etc/a, template: true, content: "${content}" }]\n`,
       ].join("\n"),
     }),
@@ -104,10 +104,6 @@ it.each([
   expect(places(loaded)).toEqual(["invalid-vars-schema host-roles/web.yaml:1"]);
 });
 
-it("a role without Jinja cannot have a schema", () => {
-  expect(texts(load(PORTS, { syntax: "" }))).toEqual([expect.stringContaining("needs syntax: jinja")]);
-});
-
 it("a similar name is a warning, unless a role or another variable uses it", () => {
   const loaded = load(PORTS, { node: "settings: [80]\n  unrelated: 1" });
   expect(texts(loaded)).toEqual(["no role uses the variable settings. Did you mean setting, of the role web?"]);
@@ -118,7 +114,7 @@ it("a similar name is a warning, unless a role or another variable uses it", () 
 
 it("adding a schema changes no node's digest, and neither cohorts nor required facts", () => {
   const summarize = (schema) => {
-    const { state } = load(schema, { node: "setting: ['{{ facts.cpus }}']" });
+    const { state } = load(schema, { node: "setting: ['{{ facts.cpus }}']", content: "{{ node.class }}" });
     return state.nodes.map((node) => {
       const role = state.roles.get("web").byNode.get(node.name);
       return [roleNodeDigest(role, node), role.rendering.cohort, role.rendering.facts];

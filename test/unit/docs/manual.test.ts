@@ -35,7 +35,7 @@ const MISSING_CONTEXT = new Set([
 /** The required keys that an excerpt of a file may leave out. */
 function requiredKeys(path: string): Record<string, unknown> {
   const name = basename(path, ".yaml");
-  if (path === "roster/fleet.yaml") return { version: 2, generation: 1 };
+  if (path === "roster/fleet.yaml") return { version: 3, generation: 1 };
   if (path.startsWith("roster/nodes/")) return { name, class: "web", address: "203.0.113.11" };
   if (path.startsWith("host-roles/")) return { role: name, version: 1, description: "Example.", resources: [] };
   return { id: basename(dirname(path)), kind: "upgrade", profile: "shop", target_version: "v2" };

@@ -146,7 +146,7 @@ function variableRows(
 it("docs/reference/library.md lists the variables of every library role; `npm run docs` regenerates it", async () => {
   const roles = readdirSync("library")
     .filter((name) => name.endsWith(".yaml"))
-    .map((name) => parse(readFileSync(`library/${name}`, "utf8")));
+    .map((name) => ({ role: name.replace(".yaml", ""), ...parse(readFileSync(`library/${name}`, "utf8")) }));
   const page = [
     GENERATED,
     "# Variables of the library's roles",

@@ -104,7 +104,7 @@ describe("drift that is listed in drift.ignore", () => {
   };
   const ignoring = (until: string) => {
     const ignore = [{ host: "web-02", resource: "file:/etc/edge", reason: "tried out there", until }];
-    const fleetFile = JSON.stringify({ version: 2, generation: 42, drift: { heal: true, ignore } });
+    const fleetFile = JSON.stringify({ version: 3, generation: 42, drift: { heal: true, ignore } });
     return stateOf(three, edge, { "roster/fleet.yaml": fleetFile });
   };
 

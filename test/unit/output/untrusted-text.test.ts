@@ -4,6 +4,7 @@ import { readFleet } from "../../../src/desired/draft.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { importInventory } from "../../../src/features/ansible-import/inventory/import-inventory.ts";
 import { parseCommentCommand } from "../../../src/features/github/comments/comment-command.ts";
+import { renderSimpleTemplate } from "../../../src/features/migration/fleet-files/render-simple-template.ts";
 import { parseEnvironmentFile } from "../../../src/kit/environment-file/environment-file.ts";
 import { parseKnownHosts } from "../../../src/kit/ssh/known-hosts.ts";
 import { readWorkflowEvent } from "../../../src/model/github/workflow-event.ts";
@@ -15,7 +16,6 @@ import { extractVersion } from "../../../src/resources/upgrade/version-text.ts";
 import { parseSurvey } from "../../../src/shell/queries/survey.ts";
 import { type AnalysedStep, analyzeShellStep } from "../../../src/shell-analysis/analyze-shell-step.ts";
 import { referencesOf } from "../../../src/shell-analysis/step-references.ts";
-import { renderTemplate } from "../../../src/templates/render-template.ts";
 import { FLEET, node, role, textFiles } from "../../support/desired/text-files.ts";
 import { expectLinearGrowth } from "../../support/linear-growth.ts";
 import { observedFiles } from "../../support/plan/recorded.ts";
@@ -30,7 +30,7 @@ const READERS: Readonly<Record<string, (text: string) => unknown>> = {
     loadDesired(
       textFiles({ "roster/fleet.yaml": FLEET, "roster/nodes/a.yaml": node("a"), "host-roles/host.yaml": text }),
     ),
-  "a template": (text) => renderTemplate(text, SCOPE),
+  "a template": (text) => renderSimpleTemplate(text, SCOPE),
   "a step": (text) => step(text, "sh"),
   "a step of bash": (text) => step(text, "bash"),
   "a step of PowerShell": (text) => step(text, "powershell"),

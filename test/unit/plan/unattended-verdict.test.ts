@@ -21,7 +21,7 @@ const stack = (app: object, more: Partial<StackText> = {}, top: object = {}, oth
   },
 });
 const tagged = (tag: string, app: object = {}) => ({ image: `shop/app:${tag}`, ...app });
-const jinja = (vars: object) => ({ role: { syntax: "jinja", vars }, stack: { templates: ["compose.yaml"] } });
+const jinja = (vars: object) => ({ role: { vars }, stack: { templates: ["compose.yaml"] } });
 const anchored = (tag: string, more = ""): StackText => ({
   files: {
     "compose.yaml": `x-image: &image shop/app:${tag}\nservices:\n  app:\n    image: *image\n    restart: always\n    healthcheck: { test: /ready }\n${more}`,
@@ -188,11 +188,7 @@ it.each<[string, string, Stack]>([
     (v) => stack(tagged(v), {}, {}, { tool: service(`tool:${v}`, { profiles: ["debug"] }) }),
   ],
   ["an unused network", "compose:shop", (v) => stack(tagged(v), {}, { networks: { spare: { name: v } } })],
-  [
-    "an unused variable",
-    "host-roles/shop.yaml",
-    (v) => stack(tagged(v), { role: { syntax: "jinja", vars: { later: `x${v}` } } }),
-  ],
+  ["an unused variable", "host-roles/shop.yaml", (v) => stack(tagged(v), { role: { vars: { later: `x${v}` } } })],
   ["an unused extension", COMPOSE_FILE, (v) => stack(tagged(`1.${v}`), {}, { "x-later": { user: v } })],
   [
     "a new file",

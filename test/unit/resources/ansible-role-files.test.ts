@@ -1,6 +1,7 @@
 import { expect, it, vi } from "vitest";
 import { readDraft } from "../../../src/desired/draft.ts";
 import { expandRoles } from "../../../src/desired/expansion/expand-roles.ts";
+import { expandedOn } from "../../../src/desired/expansion/expanded-role.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { replaceMarks } from "../../../src/templates/jinja/secret-marks.ts";
 import { FLEET, textFiles } from "../../support/desired/text-files.ts";
@@ -11,7 +12,6 @@ function fleet(keys, more = {}) {
     role: "web",
     version: 1,
     description: "Web.",
-    syntax: "jinja",
     vars: { key: { secret_ref: "age:key" } },
     resources: [{ type: "ansible_role", source: "app", ...keys }],
   };
@@ -32,7 +32,7 @@ it.each([
   ["secret_files", "app/files/a"],
 ])("in %s, a text of several lines keeps its line breaks around a secret", (key, name) => {
   const files = fleet({ [key]: { [name]: "first\n{{ key }}\nlast\n" } });
-  const [{ declared }] = expandRoles(readDraft(files)).variants.get("web").get("n1").role.value.resources;
+  const [{ declared }] = expandedOn(expandRoles(readDraft(files)).roles.get("web"), "n1").value.resources;
   const listing = replaceMarks(
     new TextDecoder().decode(declared.content.bytes()),
     () => "a\nb",

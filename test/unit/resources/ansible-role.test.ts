@@ -11,7 +11,7 @@ function files(version, roleFiles, keys = {}, roleKeys = {}) {
   const resources = [{ type: "ansible_role", source: "legacy", ...keys }];
   const shipped = Object.entries(roleFiles).map(([name, text]) => [`host-roles/web/files/legacy/${name}`, text]);
   return {
-    ...fleetFiles(NAMES, version, "", { syntax: "jinja", resources, ...roleKeys }),
+    ...fleetFiles(NAMES, version, "", { resources, ...roleKeys }),
     ...Object.fromEntries(shipped),
   };
 }
@@ -181,11 +181,6 @@ describe("validation of an Ansible role", () => {
   it("needs consent for a lookup that arrives in a variable", async () => {
     const vars = { a: "{% raw %}{{ lookup('pipe', 'id') }}{% endraw %}" };
     expect(await planText({ "tasks/main.yml": COPY }, { vars })).toContain('add "pipe" to allow.lookups');
-  });
-
-  it("refuses variables without syntax: jinja, where false would arrive as text", async () => {
-    const text = await planText({ "tasks/main.yml": COPY }, { vars: { tls: false } }, { syntax: undefined });
-    expect(text).toContain("vars needs syntax: jinja");
   });
 });
 

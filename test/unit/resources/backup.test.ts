@@ -6,7 +6,7 @@ function load(keys: object) {
   const resources = [{ type: "backup", repository: "/mnt/usb", password: { secret_ref: "env:KEY" }, ...keys }];
   const { state, diagnostics } = loadDesired(
     textFiles({
-      "roster/fleet.yaml": "version: 2\ngeneration: 1\nsecrets: { env: [KEY] }\n",
+      "roster/fleet.yaml": "version: 3\ngeneration: 1\nsecrets: { env: [KEY] }\n",
       "roster/nodes/n1.yaml": node("n1"),
       "host-roles/host.yaml": JSON.stringify({ role: "host", version: 1, description: "Backups.", resources }),
     }),

@@ -264,7 +264,7 @@ describe("validation", () => {
       `{ name: n${at}, class: server, address: 192.0.2.${at + 1}, roles: [web] }`,
     ]);
     const files = {
-      "roster/fleet.yaml": "version: 2\ngeneration: 1\n",
+      "roster/fleet.yaml": "version: 3\ngeneration: 1\n",
       "host-roles/web.yaml": roleText([...resources, ...SERVER], "1", more),
       ...Object.fromEntries(roster),
     };
@@ -318,8 +318,8 @@ describe("validation", () => {
 
   it("warns of a shared name only if the rendered names of two nodes overlap", () => {
     const own = "{{ node.name }}.example.org";
-    expect(diagnosticsOf([certificate([own])], 2, { syntax: "jinja" })).toEqual([]);
-    expect(diagnosticsOf([certificate([own, ...ONE])], 2, { syntax: "jinja" })).toEqual([
+    expect(diagnosticsOf([certificate([own])], 2, {})).toEqual([]);
+    expect(diagnosticsOf([certificate([own, ...ONE])], 2, {})).toEqual([
       expect.stringContaining("each order a.example.org"),
     ]);
   });
@@ -418,7 +418,7 @@ it.each([
   const resources = [certificate(ONE, { webroot: undefined, dns: { plugin, wait: "60s" }, reloads: [] })];
   const { state, diagnostics } = loadDesired(
     textFiles({
-      "roster/fleet.yaml": "version: 2\ngeneration: 1\n",
+      "roster/fleet.yaml": "version: 3\ngeneration: 1\n",
       "host-roles/web.yaml": JSON.stringify({ role: "web", version: 1, description: "Test.", resources }),
     }),
   );

@@ -9,12 +9,11 @@ function errors(...resources: readonly object[]): string {
     role: `r${at}`,
     version: "1",
     description: "x",
-    syntax: "jinja",
     vars,
     resources: [one],
   }));
   const files = textFiles({
-    "roster/fleet.yaml": "version: 2\ngeneration: 1\nsecrets: { env: [T] }\n",
+    "roster/fleet.yaml": "version: 3\ngeneration: 1\nsecrets: { env: [T] }\n",
     "roster/nodes/n1.yaml": `name: n1\nclass: web\naddress: n1.invalid\nroles: [${roles.map(({ role }) => role)}]\n`,
     "host-roles/r0/files/page": "<html>",
     ...Object.fromEntries(roles.map((one) => [`host-roles/${one.role}.yaml`, JSON.stringify(one)])),

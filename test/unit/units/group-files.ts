@@ -23,7 +23,7 @@ export function groupFiles(policy: string, more: object = {}): Record<string, st
   };
   const upgrade = upgradeFiles({ id: "api-v1.5.0" });
   return {
-    "roster/fleet.yaml": JSON.stringify({ version: "2", generation: "2", signatures: "off" }),
+    "roster/fleet.yaml": JSON.stringify({ version: "3", generation: "2", signatures: "off" }),
     ...Object.fromEntries(
       NAMES.map((name) => {
         const node = { name, class: "server", address: `${name}.example.org`, profiles: ["api", "db"] };

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { roleNodeDigest } from "../../../src/units/node-digest.ts";
+import { roleOnNode } from "../../../src/units/role.ts";
 import { stateOf } from "../../support/plan/recorded.ts";
 
 const FILE = { type: "file", path: "/etc/edge", content: "workers {{ node.vars.workers }}\n", template: "true" };
@@ -12,7 +13,7 @@ function digest(resources: readonly object[], node: object = {}, role: object = 
   const [only] = state.nodes;
   const edge = state.roles.get("edge");
   if (only === undefined || edge === undefined) throw new Error("no node or no role");
-  return roleNodeDigest(edge, only);
+  return roleNodeDigest(roleOnNode(edge, only), only);
 }
 
 describe("the digest of a role on a node", () => {
@@ -74,7 +75,7 @@ describe("the digest of a role on a node", () => {
       return order.map((index) => {
         const node = state.nodes[index];
         if (node === undefined || edge === undefined) throw new Error("no node or no role");
-        return roleNodeDigest(edge, node);
+        return roleNodeDigest(roleOnNode(edge, node), node);
       });
     };
     const [a, b, c] = of([0, 1, 2]);
@@ -91,20 +92,8 @@ describe("the digest of a role on a node", () => {
     );
     const edge = state.roles.get("edge");
     if (edge === undefined) throw new Error("no role");
-    let reads = 0;
-    const counted = {
-      ...edge,
-      resources: edge.resources.map((resource) => ({
-        ...resource,
-        get content() {
-          reads += 1;
-          return resource.content;
-        },
-      })),
-    };
-    const digests = new Set(state.nodes.map((node) => roleNodeDigest(counted, node)));
-    expect(digests.size).toBe(3);
-    // One extra rendering discovers which variables are read, and each rendering reads `content` a few times.
-    expect(reads).toBeLessThanOrEqual(4 * 4);
+    const rendered = state.nodes.map((node) => roleOnNode(edge, node));
+    expect(new Set(rendered).size).toBe(3);
+    expect(new Set(rendered.map((role, index) => roleNodeDigest(role, state.nodes[index]))).size).toBe(3);
   });
 });

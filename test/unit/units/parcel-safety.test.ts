@@ -193,7 +193,7 @@ it("adding a fleet id keeps running agents active, and stops one that is declare
   await desk.reconcile();
   desk.merge({
     ...agents("stopped"),
-    "roster/fleet.yaml": "version: 2\ngeneration: 2\nfleet: { id: 0123456789abcdef }\n",
+    "roster/fleet.yaml": "version: 3\ngeneration: 2\nfleet: { id: 0123456789abcdef }\n",
   });
   expect([(await desk.reconcile()).exit, (await desk.audit()).exit]).toEqual([0, 0]);
   expect(

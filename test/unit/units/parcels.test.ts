@@ -204,7 +204,7 @@ describe("a parcel", () => {
 
   it("that is unsigned runs no command on any node, not even its verify", async () => {
     const desk = deskWith();
-    desk.merge({ "roster/fleet.yaml": JSON.stringify({ version: "2", generation: "2" }) });
+    desk.merge({ "roster/fleet.yaml": JSON.stringify({ version: "3", generation: "2", signatures: "required" }) });
     const [reads, changes] = [
       vi.spyOn(MemoryTransport.prototype, "observe"),
       vi.spyOn(MemoryTransport.prototype, "change"),
@@ -225,10 +225,10 @@ describe("a parcel", () => {
       desk.nowMs += days * 86_400_000;
       desk.nodes.set("n2", debianNode({ name: "another machine" }));
       await desk.audit();
-      desk.merge({ "roster/fleet.yaml": JSON.stringify({ version: "2", generation: "3" }) });
+      desk.merge({ "roster/fleet.yaml": JSON.stringify({ version: "3", generation: "3", signatures: "required" }) });
       expect((await desk.reconcile()).text).toContain("not signed");
       expect(passing(desk)).toEqual([true, false, true]);
-      desk.merge({ "roster/fleet.yaml": JSON.stringify({ version: "2", generation: "4", signatures: "off" }) });
+      desk.merge({ "roster/fleet.yaml": JSON.stringify({ version: "3", generation: "4", signatures: "off" }) });
       expect(await desk.reconcile()).toMatchObject({ exit: 0 });
       expect(passing(desk)).toEqual([true, true, true]);
     },
@@ -246,7 +246,7 @@ describe("a parcel", () => {
   // rollout-model/7.apply-2-signature
   it("is refused with exit 2 when a required signature is missing", async () => {
     const desk = deskWith();
-    desk.merge({ "roster/fleet.yaml": JSON.stringify({ version: "2", generation: "3", signatures: "required" }) });
+    desk.merge({ "roster/fleet.yaml": JSON.stringify({ version: "3", generation: "3", signatures: "required" }) });
     const apply = await desk.apply({ unit: UNIT });
     expect([apply.exit, apply.text]).toEqual([2, expect.stringContaining("signature")]);
     expect(passing(desk)).toEqual([false, false, false]);

@@ -167,7 +167,7 @@ it("an upgrade group is rolled back on the reachable nodes while one node is unr
 });
 
 it("a scheduled run starts an upgrade group only within rollout.hours, but rolls it back at any time", async () => {
-  const fleet = { version: "2", generation: "2", signatures: "off", rollout: { hours: "Mon-Fri 09:00-17:00 UTC" } };
+  const fleet = { version: "3", generation: "2", signatures: "off", rollout: { hours: "Mon-Fri 09:00-17:00 UTC" } };
   const desk = new FleetDesk(NAMES, { ...files("manual"), "roster/fleet.yaml": JSON.stringify(fleet) });
   for (const node of desk.nodes.values()) runsBoth(node);
   const night = Date.parse("2026-11-30T23:00:00Z");
@@ -219,7 +219,7 @@ it("an unsigned upgrade is not applied, and an unsigned group blocks its compone
   const registration = rest["parcels/api-v1.5.0/registration.yaml"] ?? "";
   const desk = new FleetDesk(NAMES, {
     ...rest,
-    "roster/fleet.yaml": JSON.stringify({ version: "2", generation: "2", signatures: "required" }),
+    "roster/fleet.yaml": JSON.stringify({ version: "3", generation: "2", signatures: "required" }),
     // The registration names an unknown node, but the upgrade still targets the nodes with its profile.
     "parcels/api-v1.5.0/registration.yaml": registration.replace('"n1"', '"gone"'),
   });
@@ -247,7 +247,7 @@ it("an upgrade can join a second group only after the first group is withdrawn",
     path.includes("autumn") ? [[path.replace("autumn", "winter"), text.replace('"autumn"', '"winter"')]] : [],
   );
   const codes = (withdrawn: readonly object[]) => {
-    const fleet = JSON.stringify({ version: "2", generation: "2", signatures: "off", withdrawn });
+    const fleet = JSON.stringify({ version: "3", generation: "2", signatures: "off", withdrawn });
     const read = loadDesired(textFiles({ ...all, ...Object.fromEntries(again), "roster/fleet.yaml": fleet }));
     return read.diagnostics.map(({ code }) => code);
   };
@@ -261,7 +261,7 @@ it("a parcel waits for a parcel in its after list, even one that was registered 
   const db = JSON.parse(rest["parcels/db-v1.5.0/registration.yaml"] ?? "");
   const desk = new FleetDesk(NAMES, {
     ...rest,
-    "roster/fleet.yaml": JSON.stringify({ version: "2", generation: "3", signatures: "off" }),
+    "roster/fleet.yaml": JSON.stringify({ version: "3", generation: "3", signatures: "off" }),
     "parcels/api-v1.5.0/parcel.yaml": JSON.stringify({ ...api, after: ["parcel:db-v1.5.0"] }),
     "parcels/db-v1.5.0/registration.yaml": JSON.stringify({ ...db, generation: "3" }),
   });

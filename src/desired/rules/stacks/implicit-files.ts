@@ -4,7 +4,7 @@ import { modelOf } from "../../../resources/compose/compose-spec.ts";
 import { presentStack } from "../../../resources/compose/find-stack.ts";
 import { REFUSED_IF_NEW } from "../../../resources/compose/project/compose-value.ts";
 import { MAIN_FILES, OVERRIDE_FILES } from "../../../resources/compose/project/read-stack.ts";
-import { diagnosticAtEntry, type ValidationRule } from "../rule.ts";
+import { diagnosticAtEntry, type ResourceRule } from "../rule.ts";
 import { type PlacedResource, writtenKeysOf } from "./placed-service.ts";
 import { findTrackedPath } from "./tracked-paths.ts";
 
@@ -20,7 +20,7 @@ interface ImplicitFile {
  * Refuses to leave out a tracked file that Compose would read unasked in a checkout. Shipping it by default would change
  * nodes, and once it is on main it only causes a warning.
  */
-export const checkImplicitFiles: ValidationRule = ({ roles, files }) => {
+export const checkImplicitFiles: ResourceRule = ({ roles, files }) => {
   if (!files.storedAs?.size) return [];
 
   const entries = roles.flatMap((role) =>

@@ -32,8 +32,8 @@ function adviseOnDeclaredFile(path: string, stack: PlacedResource): string | nul
 
   const { id } = entry.declared.spec;
   if (knownContentOf(entry.declared) === null)
-    return `A plan does not know the content of ${id}. Declare it as an env, or as a file with content or source and without create_only. A template needs syntax: jinja.`;
-  return entry.index > stack.index ? `Move ${id} above the stack.` : `Give ${id} the same only as the stack, or none.`;
+    return `A plan does not know the content of ${id}. Declare it as an env, or as a file with content or source and without create_only.`;
+  return `Move ${id} above the stack.`;
 }
 
 function adviseOnOuterFile(path: string, stack: PlacedResource, files: DesiredFiles): string {

@@ -1,12 +1,11 @@
-import { cached, ObjectIdRegistry } from "../../../kit/cached.ts";
+import { cached } from "../../../kit/cached.ts";
 import type { Diagnostic } from "../../../kit/diagnostic.ts";
 import { abbreviateList } from "../../../kit/text.ts";
 import { modelOf } from "../../../resources/compose/compose-spec.ts";
 import { presentStack } from "../../../resources/compose/find-stack.ts";
-import type { FleetDraft } from "../../draft.ts";
 import { roleNamesOf } from "../../roles/roles-of.ts";
-import { resourceAppliesToNode } from "../../selectors.ts";
-import { diagnosticAtEntry, type ValidationRule } from "../rule.ts";
+import type { ResourceView } from "../rule.ts";
+import { diagnosticAtEntry, type ResourceRule } from "../rule.ts";
 import { findFullAddressPools } from "./address-pools.ts";
 import { findContainerNameCollisions, findPortCollisions, findTraefikCollisions } from "./collisions.ts";
 import { findEncryptedMounts } from "./encrypted-mounts.ts";
@@ -33,7 +32,7 @@ const CHECKS: readonly ((node: NodeDeclarations) => readonly StackProblem[])[] =
 ];
 
 /** Checks the Compose stacks of each node together. Nodes with the same declarations are checked once. */
-export const checkNodeStacks: ValidationRule = (draft) => {
+export const checkNodeStacks: ResourceRule = (draft) => {
   const found = new Map<string, { readonly problem: StackProblem; readonly nodes: string[] }>();
   for (const { resources, nodes } of groupNodesWithStacks(draft)) {
     const declarations = { resources, services: resources.flatMap(servicesOf), roles: draft.roles, files: draft.files };
@@ -54,25 +53,22 @@ function toDiagnostic({ at, message, ...problem }: StackProblem, nodes: readonly
   });
 }
 
-function groupNodesWithStacks(draft: FleetDraft): Iterable<{ resources: readonly PlacedResource[]; nodes: string[] }> {
+function groupNodesWithStacks(
+  draft: ResourceView,
+): Iterable<{ resources: readonly PlacedResource[]; nodes: string[] }> {
   const byRole = new Map(
     draft.roles.map((role) => [role.stem, role.value.resources.map((resource) => ({ role, ...resource }))]),
   );
   const withStacks = new Set([...byRole].flatMap(([name, resources]) => (resources.some(isStack) ? name : [])));
   if (withStacks.size === 0) return [];
 
-  const selective = new Map([...byRole].map(([name, all]) => [name, all.filter((entry) => entry.declared.only)]));
-  const identities = new ObjectIdRegistry();
   const groups = new Map<string, { resources: readonly PlacedResource[]; nodes: string[] }>();
   for (const { stem, value } of draft.nodes) {
     const names = roleNamesOf(value, draft.names.roles).toSorted();
     if (!names.some((name) => withStacks.has(name))) continue;
 
-    const excluded = names
-      .flatMap((name) => selective.get(name) ?? [])
-      .filter(({ declared }) => !resourceAppliesToNode(declared, { ...value, name: stem }, draft.names.roles));
-    const group = cached(groups, identities.keyOf([...names, ...excluded]), () => ({
-      resources: names.flatMap((name) => byRole.get(name) ?? []).filter((entry) => !excluded.includes(entry)),
+    const group = cached(groups, names.join(" "), () => ({
+      resources: names.flatMap((name) => byRole.get(name) ?? []),
       nodes: [],
     }));
     group.nodes.push(stem);

@@ -4,10 +4,11 @@ import type { ComposeSpec } from "../../../resources/compose/compose-spec.ts";
 import type { ServiceClaims, ServiceModel } from "../../../resources/compose/project/stack-model.ts";
 import { asCron } from "../../../resources/cron/cron-spec.ts";
 import type { DraftEntry } from "../../draft.ts";
-import type { IndexedResource, RoleFile } from "../../roles/read-role.ts";
+import type { ExpandedRole } from "../../expansion/expanded-role.ts";
+import type { IndexedResource } from "../../roles/read-resource.ts";
 
 export interface PlacedResource extends IndexedResource {
-  readonly role: DraftEntry<RoleFile>;
+  readonly role: DraftEntry<ExpandedRole>;
 }
 
 /** A service of a stack, with the place that declares the stack. */
@@ -24,7 +25,7 @@ export interface PlacedService {
 export interface NodeDeclarations {
   readonly resources: readonly PlacedResource[];
   readonly services: readonly PlacedService[];
-  readonly roles: readonly DraftEntry<RoleFile>[];
+  readonly roles: readonly DraftEntry<ExpandedRole>[];
   readonly files: DesiredFiles;
 }
 

@@ -15,14 +15,14 @@ import { presentStack } from "../../../resources/compose/find-stack.ts";
 import { REFUSED_IF_NEW } from "../../../resources/compose/project/compose-value.ts";
 import { declaredPath } from "../../../resources/paths/declared-path.ts";
 import { roleManifestPath } from "../../layout.ts";
-import type { IndexedResource } from "../../roles/read-role.ts";
-import { diagnosticAtEntry, type ValidationRule } from "../rule.ts";
+import type { IndexedResource } from "../../roles/read-resource.ts";
+import { diagnosticAtEntry, type ResourceRule } from "../rule.ts";
 
 /**
  * Refuses a `ship` that leaves out a tracked file which a container would read in a checkout. That file is no desired
  * state, so once it is on main it only causes a warning. So does one that a build would get, which may not need it.
  */
-export const checkUnshippedMounts: ValidationRule = ({ roles, files }) =>
+export const checkUnshippedMounts: ResourceRule = ({ roles, files }) =>
   roles.flatMap((role) => {
     if (!files.storedAs?.size) return [];
     const manifest = roleManifestPath(role.stem);

@@ -135,7 +135,6 @@ function bridgedManifest(
     role: name,
     version: 1,
     description: `Runs ${origin} with Ansible.`,
-    syntax: "jinja",
     mode: "observe",
     requires: requires.length === 0 ? undefined : requires,
     reboot: reboots ? "if-needed" : undefined,

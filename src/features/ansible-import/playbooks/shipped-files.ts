@@ -1,3 +1,4 @@
+import { isTemplateName } from "../../../desired/roles/written-keys.ts";
 import { baseName } from "../../../kit/paths.ts";
 import { decodeUtf8 } from "../../../kit/text.ts";
 import type { TemplateValue } from "../../../templates/jinja/value.ts";
@@ -67,12 +68,15 @@ export class TaskFiles {
     const { source } = this.#project;
     if (source.kind(path) === "directory") {
       for (const file of source.list(path)) this.#addExactly(`${storedName(name)}/${file}`, read(`${path}/${file}`));
-      return { source: storedName(name) };
+      return { source: storedName(name), template: literalIfNamedSo([storedName(name)]) };
     }
 
     if (containsJinja(name)) {
       for (const file of found) this.#addExactly(storedName(file.name), read(file.path));
-      return { source: this.#scope.text(storedName(name)), template };
+      return {
+        source: this.#scope.text(storedName(name)),
+        template: template ?? literalIfNamedSo(found.map((file) => file.name)),
+      };
     }
 
     const text = this.#project.text(path);
@@ -83,7 +87,7 @@ export class TaskFiles {
 
     return {
       source: this.#add(storedName(name), read(path)),
-      template: template ?? (name.endsWith(".j2") ? false : undefined),
+      template: template ?? literalIfNamedSo([name]),
     };
   }
 
@@ -143,6 +147,11 @@ export class TaskFiles {
     if (this.#add(name, content) !== name)
       untranslatable(`two different files would be called ${name}`, "Ship them under different names.");
   }
+}
+
+/** Returns the `template` key of a source that Ansible copies, whatever its name says. */
+function literalIfNamedSo(names: readonly string[]): false | undefined {
+  return names.some(isTemplateName) ? false : undefined;
 }
 
 function storedName(name: string): string {

@@ -118,7 +118,6 @@ function writeRole(project: AnsibleProject, role: TranslatedRole, requires: read
     role: role.name,
     version: 1,
     description: `Imported from ${role.origin}.`,
-    syntax: "jinja",
     mode: "observe",
     requires: requires.length === 0 ? undefined : requires,
     vars: variables.length === 0 ? undefined : preserveScalarTypes(Object.fromEntries(variables)),

@@ -1,5 +1,6 @@
 import { formatYamlString } from "../../../desired/edit/yaml-text.ts";
 import { roleFilesDirectory, roleManifestPath } from "../../../desired/layout.ts";
+import { isTemplateName } from "../../../desired/roles/written-keys.ts";
 import { directoryOf, isWithin } from "../../../kit/paths.ts";
 import { type Account, accountOf } from "../../../model/node/accounts.ts";
 import type { MachineSurvey } from "../../../model/node/machine-survey.ts";
@@ -168,7 +169,15 @@ function fileResource(
       : findSecretInFile(path, text);
   if (secret !== null) return { what: path, reason: "secret", detail: secret };
   if (!isWorldReadable(path, facts)) return { what: path, reason: "private", detail: "" };
-  return resource("file", "path", path, [["source", path.slice(1)], ...ownership(path, facts, "0644")], bytes);
+
+  const literal: Keys = isTemplateName(path) ? [["template", false]] : [];
+  return resource(
+    "file",
+    "path",
+    path,
+    [["source", path.slice(1)], ...literal, ...ownership(path, facts, "0644")],
+    bytes,
+  );
 }
 
 /** A binary keyring starts with OpenPGP's packet for a public key, in one of its forms. Its bytes look like a generated password. */
@@ -261,11 +270,9 @@ export function roleWrites(
 ): readonly FileWrite[] {
   const lines = resources.flatMap(({ keys }) => keys.map(([key, value], index) => keyLine(key, value, index === 0)));
   const text = [
-    `role: ${formatYamlString(role)}`,
     "version: 1",
     `description: ${JSON.stringify(description)}`,
     ...(mode === "observe" ? OBSERVE_LINES : []),
-    "syntax: jinja",
     ...(resources.some(isRunningWebServer) ? HEALTH_ADVICE : []),
     ...(lines.length === 0 ? ["resources: []"] : ["resources:", ...lines]),
     "",

@@ -1,5 +1,6 @@
 import { formatYamlString } from "../../../desired/edit/yaml-text.ts";
 import { roleFilesDirectory, roleManifestPath } from "../../../desired/layout.ts";
+import { isTemplateName } from "../../../desired/roles/written-keys.ts";
 import { directoryOf } from "../../../kit/paths.ts";
 import { isRepositorySource } from "../../../model/desired-paths.ts";
 import type { FileContent } from "../../../model/file-content.ts";
@@ -25,12 +26,10 @@ export function stackRoleWrites(
   const requires = new Set(members.flatMap(({ findings }) => findings.requires).filter((name) => name !== role));
 
   const lines = [
-    `role: ${formatYamlString(role)}`,
     "version: 1",
     `description: The Compose ${stacks.length === 1 ? `project ${names}` : `projects ${names}, which share a file`}.`,
     ...(mode === "observe" ? OBSERVE_LINES : []),
     ...(requires.size === 0 ? [] : [`requires: [${[...requires].map(formatYamlString).join(", ")}]`]),
-    "syntax: jinja",
     ...mapLines("", "vars", new Map(stacks.flatMap(({ templateSecrets }) => [...templateSecrets])), secretReference),
     ...healthLines(members),
     "resources:",
@@ -107,6 +106,7 @@ function stackLines(stack: ProposedStack, findings: StackFindings): readonly str
     `${INDENT}name: ${literal(stack.name)}`,
     `${INDENT}path: ${literal(stack.directory)}`,
     `${INDENT}source: ${literal(stack.tracked?.source ?? stack.name)}`,
+    ...(isTemplateName(stack.tracked?.source) ? [`${INDENT}template: false`] : []),
     ...listLines("ship", stack.tracked?.ship ?? []),
     ...(stack.tracked?.omitted.includes(".env") ? [`${INDENT}dotenv: false`] : []),
     ...listLines("files", stack.files ?? []),

@@ -28,7 +28,8 @@ export const FILE_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "only-tested-without-stages":
     "A patch parcel has only_tested, but no stage can test for it. Add stages: to roster/fleet.yaml.",
   "stage-not-ready": "An earlier stage is not applied, or its soak has not ended. Wait, or promote with --reason.",
-  "jinja-not-enabled": "A role contains Jinja, which is shipped as text. Add syntax: jinja to have it rendered.",
+  "jinja-not-enabled":
+    "A role of a fleet that is not migrated yet has Jinja where nothing renders it. Follow the hint.",
   "missing-fact":
     "A template reads a fact that the roster lacks, so the role waits there: rollcall node facts --write.",
   "rekey-differs":
@@ -50,8 +51,7 @@ export const FILE_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "conflicting-resources": "Two roles of one node want the same thing differently. Declare it in one of them.",
   "creates-missing": "Nothing says when the command must run. Add unless:, creates: or run_on:.",
   "cut-by-comment": "YAML takes ' #' for a comment, and the rest of the line was lost. Quote the line.",
-  deprecated:
-    "An earlier version of rollcall used this key or value. It is still accepted, and the hint names its replacement.",
+  deprecated: "The key still works, but has a replacement. Follow the hint.",
   "duplicate-id": "Two resources of a role have the same id. Rename one.",
   "duplicate-key": "A key appears twice, often left by a merge. Keep one.",
   "duplicate-machine-id": "Two nodes have one machine_id: a clone, or an old file of a renamed node.",
@@ -99,7 +99,7 @@ export const FILE_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
     "A task of an Ansible role needs another machine, but has a condition. The role fails on a node where that holds.",
   "ansible-unsupported":
     "An Ansible role needs another machine or a vault password, so it cannot run on a node alone. For a task, the hint names an entry of skip or allow.on_node.",
-  "role-name": "role: differs from the file's name. They must be the same.",
+  "role-name": "A role is named after its file. Rename the file, or correct role:.",
   "role-version": "The role changed, and its version did not. rollcall generation bump increments both.",
   "source-missing": "source: names a file that is not in the role's files directory.",
   "source-outside": "source: names a place from which this role cannot ship files.",
@@ -110,7 +110,7 @@ export const FILE_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "first-backup":
     "The node gets a new repository, and takes a backup about ten minutes later. Services that write data stall for a moment.",
   "not-backed-up": "No backup covers this storage, or its last backup or drill has failed. The board says which.",
-  "untracked-bit": "Only an executable bit changed. Add executable_bits: tracked to roster/fleet.yaml to release it.",
+  "untracked-bit": "Only an executable bit changed. To release it, run rollcall migrate.",
   "too-deep": "Lists and maps are nested too deeply.",
   "undefined-variable":
     "A template uses a variable that is undefined for some node. Set it in the role, the fleet, a group or the node.",

@@ -156,8 +156,10 @@ export const RUN_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
     "The observed state is in this clone, and the remote did not take it. Push it with the printed command.",
   "ignored-by-git": "git would ignore a file that the command writes. Add the printed exception to .gitignore.",
   "workflow-newer": "A newer rollcall wrote the workflow files. Update this one, or delete them to downgrade.",
+  "migration-blocked":
+    "The migration would repeat a failed step, change what a node gets, or overwrite an edit. Follow the hint.",
   "migration-needed":
-    "The early 0.1.0 of rollcall wrote this fleet's state or files. Convert them with rollcall migrate, and merge its changes.",
+    "This fleet's files or state are too old for this command. Convert them with rollcall migrate, and merge its changes.",
   "record-newer": "A newer rollcall wrote the observed state. Update this one.",
   "record-not-kept":
     "rollcall observed compact has ended the history that --at reads, or this clone was cut. rollcall history still tells what happened.",

@@ -10,7 +10,7 @@ export const TEXT_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "inventory-empty":
     "The Ansible inventory has no host that can become a node. For a script or a plugin, import the output of ansible-inventory --list.",
   "inventory-unread": "The Ansible inventory cannot be read.",
-  "malformed-tag": "In a template only {{ name }} is known. Write {{ '{{' }} for the braces themselves.",
+  "malformed-tag": "A simple template of version 2 knows only {{ name }}. Write {{ '{{' }} for the braces themselves.",
   "more-findings": "The file has more errors than are shown. Fix these first.",
   "no-key":
     "A secret is encrypted with age, and the runner has no identity. Set ROLLCALL_AGE_KEY or ROLLCALL_AGE_KEY_FILE.",

@@ -1,6 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { tryGit } from "../../../adapters/git/git-process.ts";
 import type { StateSigning } from "../../../adapters/observed/signed-branches.ts";
+import { needsMigration } from "../../../desired/current-files.ts";
 import type { DesiredState } from "../../../desired/desired-state.ts";
 import { readFleet } from "../../../desired/draft.ts";
 import { guardedEdit } from "../../../desired/edit/guarded-edit.ts";
@@ -11,33 +12,35 @@ import { formatCommand } from "../../../model/next-step.ts";
 import { describeNewerFormatFile } from "../../../model/observed/format-guard.ts";
 import { UPDATE_HINT } from "../../../model/observed/stored-format.ts";
 import type { CommandResult } from "../../../output/result.ts";
-import type { DesiredEditor, FileWrite } from "../../../ports/desired-editor.ts";
+import type { FileWrite } from "../../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import { loadState } from "../../../workspace/load-state.ts";
-import type { Ports } from "../../../workspace/ports.ts";
 import { validationResult } from "../../../workspace/validate.ts";
 import { type ConvertedFiles, convertFiles, markMigrated, yamlSourceOf } from "../first-layout/convert-files.ts";
 import { type ConvertedState, convertState } from "../first-layout/convert-state.ts";
 import { isLegacyState, MIGRATION_RECORD } from "../first-layout/legacy-format.ts";
-import { migrationResult } from "../first-layout/migration-result.ts";
+import { JOURNAL_FILE } from "../fleet-files/journal.ts";
+import { type FileMigrationPorts, migrateFiles, resumeMigration, writeFiles } from "../fleet-files/migrate-files.ts";
+import { migrationResult } from "../migration-result.ts";
 import { fetchStoredState, requireIdle, type StoredState, storeConverted } from "./legacy-refs.ts";
 import { migrationSigner, signedFleetId } from "./migration-signing.ts";
 import { mayBeLegacy } from "./unconverted-files.ts";
 
-export interface MigratePorts extends Pick<Ports, "repository" | "clock"> {
+export interface MigratePorts extends FileMigrationPorts {
   readonly directory: string;
-  readonly editor: DesiredEditor;
   readonly signing: StateSigning;
 }
 
 /**
- * Runs `migrate`, which converts a fleet of the first release. The files and the observed state are each converted only
- * if needed.
+ * Runs `migrate`. A fleet of the first layout takes two runs, because its roles can be fixed only after the first. Its
+ * files and its observed state are each converted only if needed.
  */
 export async function runMigrate(ports: MigratePorts, dryRun: boolean): Promise<CommandResult> {
   const { repository, directory } = ports;
   const now = ports.clock.now();
   const tree = await repository.workingTree();
+  if (tree.paths.includes(JOURNAL_FILE)) return resumeMigration(ports.editor, tree, dryRun);
+
   const fleet = readFleet(tree);
   if (fleet.value === null) return validationResult(null, fleet.diagnostics);
   const hasHistory = (await repository.status(tree)).head !== null;
@@ -46,9 +49,13 @@ export async function runMigrate(ports: MigratePorts, dryRun: boolean): Promise<
   if (newer !== null) throw new RefusedError({ code: "record-newer", message: newer, hint: UPDATE_HINT });
   const legacy = stored !== null && (isLegacyState(stored.observed) || isLegacyState(stored.live)) ? stored : null;
   const files = needsConversion(tree, stored, legacy !== null) ? convertFiles(tree, { now }) : null;
-  if (legacy === null && files === null) return migrationResult({ dryRun, changes: null, state: null });
+  const hasFirstLayout = legacy !== null || files !== null;
+  if (!hasFirstLayout && !needsMigration(tree))
+    return migrationResult({ dryRun, files: [], notes: [], state: null, isComplete: true });
 
   await requireUpToDate(ports);
+  if (!hasFirstLayout) return migrateFiles(ports, tree, dryRun);
+
   if (legacy !== null) requireIdle(legacy, now);
   const writes = files === null ? [] : writesOf(files);
   const current = loadState(files?.files ?? tree);
@@ -60,8 +67,12 @@ export async function runMigrate(ports: MigratePorts, dryRun: boolean): Promise<
   const state = legacy && (await convertHistory(legacy, current, ports));
   const write = await prepareWrites({ tree, current, writes, stored, state }, ports, now);
   if (!dryRun) await write();
-  return migrationResult({ dryRun, changes: files?.changes ?? null, state });
+
+  const changes = files === null ? [] : [MARKED, ...files.changes.map(({ file, change }) => ({ file, change }))];
+  return migrationResult({ dryRun, files: changes, notes: [], state, isComplete: !needsMigration(tree) });
 }
+
+const MARKED = { file: FLEET_FILE, change: "record the migration and increment the generation" };
 
 interface Conversion {
   readonly tree: DesiredFiles;
@@ -93,7 +104,7 @@ async function prepareWrites(
  * is no state.
  */
 function needsConversion(tree: DesiredFiles, stored: StoredState | null, isLegacy: boolean): boolean {
-  if (yamlSourceOf(tree, FLEET_FILE)?.value.migrated !== undefined) return false;
+  if (!needsMigration(tree) || yamlSourceOf(tree, FLEET_FILE)?.value.migrated !== undefined) return false;
   if (stored === null || (stored.observed.commit ?? stored.live.commit) === null) return mayBeLegacy(tree);
   return isLegacy || stored.observed.paths.includes(MIGRATION_RECORD);
 }
@@ -157,9 +168,4 @@ function checkedWrites(
     throw new RefusedError({ code: problem.code, message: `${problem.file}: ${problem.message}`, hint: problem.hint });
   const [fleet] = outcome.writes;
   return fleet === undefined ? [] : [...writes.slice(0, -1), fleet];
-}
-
-async function writeFiles(editor: DesiredEditor, edit: (files: DesiredFiles) => readonly FileWrite[]): Promise<void> {
-  const answer = await editor.exclusively((files) => ({ writes: edit(files), result: null }));
-  if (answer.kind === "busy") throw new RefusedError({ code: "busy", message: answer.message, hint: answer.hint });
 }

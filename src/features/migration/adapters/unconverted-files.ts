@@ -1,5 +1,6 @@
 import { gitDirectoryOf } from "../../../adapters/git/git-directory.ts";
 import { objectReaderFor } from "../../../adapters/git/object-reader.ts";
+import { needsMigration } from "../../../desired/current-files.ts";
 import { readFleet } from "../../../desired/draft.ts";
 import { FLEET_FILE } from "../../../desired/layout.ts";
 import { loadDesired } from "../../../desired/load-desired.ts";
@@ -12,6 +13,7 @@ import type { Ports } from "../../../workspace/ports.ts";
 import { validationResult } from "../../../workspace/validate.ts";
 import { convertFiles, yamlSourceOf } from "../first-layout/convert-files.ts";
 import { MIGRATION_RECORD } from "../first-layout/legacy-format.ts";
+import { JOURNAL_FILE } from "../fleet-files/journal.ts";
 
 /**
  * The top-level keys of fleet.yaml in the first release. Later releases add `fleet` on `init` and on the first edit.
@@ -43,7 +45,8 @@ export async function withMigrationAdvice(
   ports: Pick<Ports, "repository" | "clock"> & { readonly directory: string },
 ): Promise<CommandResult> {
   const tree = await ports.repository.workingTree();
-  if (!(await isLegacyFleet(tree, ports.directory))) return result;
+  if (tree.paths.includes(JOURNAL_FILE)) return { ...result, text: (paint) => `${result.text(paint)}${RESUME}\n` };
+  if (!needsMigration(tree) || !(await isLegacyFleet(tree, ports.directory))) return result;
 
   const errorsOf = (files: DesiredFiles): ReadonlySet<string> =>
     new Set(
@@ -73,6 +76,7 @@ export async function withMigrationAdvice(
   );
 }
 
+const RESUME = `A migration was interrupted. To complete it, run: ${formatCommand("migrate")}`;
 const ADVICE = `To convert a fleet of the early 0.1.0, run: ${formatCommand("migrate")}`;
 
 function nameOf({ code, file, key }: Diagnostic): string {

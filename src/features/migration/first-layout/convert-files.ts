@@ -8,7 +8,7 @@ import { parseYamlRoot } from "../../../desired/edit/yaml-text.ts";
 import { FLEET_FILE, fileKind } from "../../../desired/layout.ts";
 import { roleDigest } from "../../../desired/roles/role-digest.ts";
 import { findSecretReferences } from "../../../desired/rules/resource-problems.ts";
-import { IGNORED_FLEET_KEYS, itemPaths, yamlValueAtPath } from "../../../desired/schema/deprecated.ts";
+import { itemPaths, yamlValueAtPath } from "../../../desired/schema/deprecated.ts";
 import { RESERVED_TMUX_SESSION } from "../../../model/node/terminals.ts";
 import { probe } from "../../../model/scalar.ts";
 import { parseUnit, unitId } from "../../../model/unit.ts";
@@ -95,8 +95,6 @@ export function yamlSourceOf(files: DesiredFiles, path: string): YamlSource | nu
 function convertFleet(fleet: FileEditor): void {
   for (const [key, entry, value] of OLD_DEFAULTS)
     if (fleet.get([key, entry]) === undefined) fleet.set([key, entry], value, "the previous default");
-  for (const path of IGNORED_FLEET_KEYS as readonly Path[])
-    if (fleet.get(path) !== undefined) fleet.set(path, null, "it no longer has an effect");
 }
 
 function listSecrets(fleet: FileEditor, users: readonly FileEditor[], knownDirectory: string | null): void {
@@ -156,10 +154,6 @@ function convertRecheck(node: FileEditor): void {
 function convertAgents(node: FileEditor, now: Date): void {
   const agents = itemPaths(node.source, "agents");
   if (agents.length === 0) return;
-
-  for (const agent of agents)
-    if (node.get([...agent, "launch", "restart"]) === "no")
-      node.set([...agent, "launch", "restart"], "never", "the new name of no");
 
   const declined = itemPaths(node.source, "declines").map((decline) => node.get([...decline, "unit"]));
   for (const name of [RESERVED_TMUX_SESSION, ...agents.map((agent) => node.get([...agent, "name"]))]) {

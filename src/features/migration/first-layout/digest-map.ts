@@ -6,7 +6,6 @@ import { parseUnit } from "../../../model/unit.ts";
 import { EMPTY_OBSERVED_STATE } from "../../../observed/observed-state.ts";
 import type { DeclaredResource } from "../../../resources/contract.ts";
 import { resourceType } from "../../../resources/index.ts";
-import { nodeTemplateScope } from "../../../templates/node-scope.ts";
 import type { Assignment } from "../../../units/contract.ts";
 import { comparedAssignmentsOf, unitsOf } from "../../../units/index.ts";
 
@@ -92,6 +91,6 @@ function legacyNodeDigest({ resources }: Assignment, node: Node): string {
 }
 
 function renderedDigest(resource: DeclaredResource, node: Node): string {
-  const binding = { secrets: { valueOf: () => null, hash: () => "" }, scope: nodeTemplateScope(node) };
+  const binding = { secrets: { valueOf: () => null, hash: () => "" }, node };
   return (resourceType(resource.spec.type).binding?.bind(resource, binding) ?? resource).content?.sha256 ?? "";
 }

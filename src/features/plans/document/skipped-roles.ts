@@ -24,7 +24,7 @@ interface SkipSource {
 }
 
 /**
- * Returns the Jinja roles that a plan need not render. Such a role has the inputs that the last run rendered, its nodes
+ * Returns the roles that a plan need not render. Such a role has the inputs that the last run rendered, its nodes
  * have the results, and none of those nodes has a changed role or anything pending.
  */
 export function findSkippedRoles({ draft, base, stored, observedState, now }: SkipSource): SkippedRoles {
@@ -34,8 +34,8 @@ export function findSkippedRoles({ draft, base, stored, observedState, now }: Sk
     stored.roles[role]?.inputs === inputs.get(role) && inputs.get(role) === baseInputs.get(role);
   const nodesOf = (role: string): readonly string[] => (nodesByRole(draft).get(role) ?? []).map(({ stem }) => stem);
 
-  const applied = draft.roles.flatMap(({ stem, value }) => {
-    if (value.syntax !== "jinja" || !isUnchanged(stem)) return [];
+  const applied = draft.roles.flatMap(({ stem }) => {
+    if (!isUnchanged(stem)) return [];
     const digests = appliedDigests(stem, draft, observedState);
     return resultsDigest(digests) === stored.roles[stem]?.results ? [[stem, digests] as const] : [];
   });

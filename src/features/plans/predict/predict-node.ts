@@ -27,7 +27,6 @@ import { assetsOf } from "../../../resources/assets.ts";
 import { isStoppedStack } from "../../../resources/compose/find-stack.ts";
 import { asRunning } from "../../../resources/compose/release/stopped-stack.ts";
 import type { DeclaredResource } from "../../../resources/contract.ts";
-import { isTemplate } from "../../../resources/declared-content.ts";
 import { isHealthCheck } from "../../../resources/health-check.ts";
 import { appliesOnce, resourceType } from "../../../resources/index.ts";
 import { asReportedFields } from "../../../simulation/from-report.ts";
@@ -314,13 +313,8 @@ function isFirstApply(
 }
 
 /** Names the node where the content has its name or address, since nodes that differ only in those share this item. */
-function withExample(
-  item: PlannedItem,
-  { isOwn, spec, content }: DeclaredResource,
-  { name, address }: Node,
-): PlannedItem {
-  const isRendered = isOwn === true || isTemplate(spec);
-  if (!isRendered || item.content === null) return item;
+function withExample(item: PlannedItem, { isOwn, content }: DeclaredResource, { name, address }: Node): PlannedItem {
+  if (isOwn !== true || item.content === null) return item;
   const text =
     JSON.stringify(item.content) +
     (content === null || content.size > MAX_TEXT_BYTES ? "" : new TextDecoder().decode(content.bytes()));

@@ -35,7 +35,7 @@ function failingRole(role: Role, failing: readonly string[], state: DesiredState
 
   const check = { role: role.name, spec: resourceType("command").schema.parse(FAILING_COMMAND), content: null };
   const variants = state.nodes.map((node): [string, Role] => {
-    const variant = roleOnNode(role, node, state);
+    const variant = roleOnNode(role, node);
     if (!failing.includes(node.name) || !isRendered(variant)) return [node.name, variant];
     return [node.name, { ...variant, ...settings, resources: [...variant.resources, check] }];
   });

@@ -1,4 +1,5 @@
 import { isSeq } from "yaml";
+import { hasDerivedCounters } from "../../../desired/counters/written-counters.ts";
 import { readDraft } from "../../../desired/draft.ts";
 import { changedNodeText } from "../../../desired/edit/edit-node.ts";
 import {
@@ -46,7 +47,7 @@ export function createRemovalRole(
   const lines = [
     COMMENT,
     `role: ${role}`,
-    ...(draft.fleet?.source.value.counters === "derived" ? [] : ["version: 1"]),
+    ...(hasDerivedCounters(files) ? [] : ["version: 1"]),
     "description: Removes what a reverted change added.",
     "resources:",
     ...entries.map((entry) => `  - ${formatEntry(entry)}`),

@@ -56,9 +56,9 @@ export async function findChangeOutsideRoleFiles(
   now: DesiredFiles,
   ports: GitPorts,
 ): Promise<RevertAmbiguity | null> {
-  const { roles, groups } = readDraft(now);
+  const { groups } = readDraft(now);
   const isGiven = groups.some(({ value }) => value.roles.includes(ownerOf(unit)));
-  const readsVariables = roles.some(({ stem, value }) => stem === ownerOf(unit) && value.syntax === "jinja");
+  const readsVariables = loadDesired(now).state?.roles.get(ownerOf(unit))?.byNode !== undefined;
   if (!isGiven && !readsVariables) return null;
 
   const nodesIn = (state: DesiredState | null) => state?.nodes.filter((node) => renderingOf(state, unit, node)) ?? [];

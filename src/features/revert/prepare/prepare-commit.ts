@@ -82,4 +82,9 @@ export function sourceUndoing(commit: string): RevertSource {
   return { commit, why: `undoes commit ${short}`, subject: `undo ${short}` };
 }
 
-export const NO_FILES: DesiredFiles = { origin: "before the first commit", paths: [], read: () => undefined };
+export const NO_FILES: DesiredFiles = {
+  origin: "before the first commit",
+  paths: [],
+  read: () => undefined,
+  converter: undefined,
+};

@@ -158,6 +158,7 @@ export function hasSettings(path: string): boolean {
 export function onlyPaths(files: DesiredFiles, isKept: (path: string) => boolean): DesiredFiles {
   return {
     origin: files.origin,
+    converter: files.converter,
     paths: files.paths.filter(isKept),
     storedAs: files.storedAs,
     read: (path) => (isKept(path) ? files.read(path) : undefined),

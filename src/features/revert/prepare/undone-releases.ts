@@ -70,7 +70,7 @@ function withoutUndoneFiles({ before, after }: RangeFiles, undone: DesiredFiles 
   const different = new Set(changedPaths(after, undone));
   const read = (path: string) => (different.has(path) ? after : before).read(path);
   const paths = [...new Set([...before.paths, ...after.paths])].filter((path) => read(path) !== undefined);
-  return { origin: after.origin, paths: paths.sort(), read };
+  return { origin: after.origin, converter: after.converter, paths: paths.sort(), read };
 }
 
 /** Returns `PATH NAME` for each variable that one of these commits has changed. */

@@ -1,11 +1,10 @@
 /** An example of each kind of file that uses every key, for the reference pages. */
 const EXAMPLES = {
-  "roster/fleet.yaml": `version: 2
+  "roster/fleet.yaml": `version: 3
 fleet: { id: 7c1f0a3b5d7e9f10, home: acme/fleet }
-counters: derived
+counters: written
 generation: 42
 observed_branch: observed
-executable_bits: tracked
 defaults:
   user: deploy
   port: 22
@@ -85,7 +84,6 @@ risk: risky
 on_release: keep
 reboot: never
 rollout: { hours: "Mon-Fri 08:00-17:00 Europe/Berlin", parallel: 10, failure_threshold: 0.1, health_wait: 30s, first_install: waves, canary: web-01, concurrent: false, on_failure: rollback }
-syntax: jinja
 vars: { port: 8080 }
 vars_schema:
   port: { type: integer, minimum: 1, maximum: 65535 }
@@ -94,7 +92,7 @@ health:
 drain: { out: touch /run/shop.drained, in: rm -f /run/shop.drained }
 resources:
   - { type: package, name: shop, version: present }
-  - { type: file, path: /etc/shop.conf, template: true, content: "port = {{ port }}\\n", mode: "0640", group: shop }
+  - { type: file, path: /etc/shop.conf, content: "port = {{ port }}\\n", mode: "0640", group: shop }
   - { type: systemd_unit, name: shop.service, state: started, enabled: true }
 `,
   "parcels/2026-11-utc/parcel.yaml": `id: 2026-11-utc

@@ -1,3 +1,4 @@
+import { FILES_VERSION } from "../../../desired/current-files.ts";
 import { formatYamlString } from "../../../desired/edit/yaml-text.ts";
 import { FLEET_FILE, roleManifestPath } from "../../../desired/layout.ts";
 import { exampleFleet } from "./example-fleet.ts";
@@ -20,14 +21,11 @@ export function newFleetFiles(
   }));
 }
 
-const fleet = (id: string, home: string | null) => `version: 2
+const fleet = (id: string, home: string | null) => `version: ${FILES_VERSION}
 # Which fleet this is. A copy of this repository needs an identity of its own: rollcall fleet identity --new
 fleet: { id: ${formatYamlString(id)}${home === null ? "" : `, home: ${formatYamlString(home)}`} }
 # rollcall counts changes in git history, so the generation below is only where the count starts.
-counters: derived
 generation: 1
-# chmod +x of a stack's file is a change like any other.
-executable_bits: tracked
 # Everyone with write access may roll back releases with a comment.
 github: { allow_comments: [rollback, rollback-to] }
 # How to log in to nodes. The account needs sudo without a password; become: none for root.
@@ -39,9 +37,7 @@ const KNOWN_HOSTS = `# Host keys of the machines, OpenSSH format: the only sourc
 `;
 
 const HOST = `# The base role: every Linux machine has it without naming it.
-role: host
 description: What every machine carries.
-syntax: jinja
 resources:
   - type: file
     path: /etc/rollcall-managed

@@ -13,7 +13,6 @@ import { isHealthCheck } from "../../../resources/health-check.ts";
 import { resourceType } from "../../../resources/index.ts";
 import { bindResource } from "../../../resources/marked-secrets.ts";
 import { MAX_TEMPLATE_OUTPUT } from "../../../templates/jinja/functions/signature.ts";
-import { nodeTemplateScope } from "../../../templates/node-scope.ts";
 import { roleOnNode } from "../../../units/role.ts";
 import { loadState } from "../../../workspace/load-state.ts";
 
@@ -46,7 +45,7 @@ export function runRender(files: DesiredFiles, name: string, only: string | unde
 
   const roles = all
     .filter((role) => role.name === (only ?? role.name))
-    .map((role) => described(roleOnNode(role, node, state), node, files));
+    .map((role) => described(roleOnNode(role, node), node, files));
   const text = roles.map((role) => stringify(role, { lineWidth: 0, aliasDuplicateObjects: false })).join("---\n");
   return { exitCode: EXIT.ok, document: { node: node.name, roles }, text: () => text };
 }
@@ -69,7 +68,7 @@ function described({ name, resources, rendering }: Role, node: Node, files: Desi
     health: resources.flatMap(({ spec }) => (isHealthCheck(spec) ? [spec.check] : [])),
     resources: resources
       .filter(({ spec }) => !isHealthCheck(spec) && resourceType(spec.type).order === undefined)
-      .map((resource) => bindResource(resource, { secrets: BY_REFERENCE, scope: nodeTemplateScope(node) }))
+      .map((resource) => bindResource(resource, { secrets: BY_REFERENCE, node }))
       .map(({ spec, content }) => ({
         ...spec,
         referenced_file: findReferencedSource(files, name, declaredSource(spec)),

@@ -1,7 +1,7 @@
 import { formatCommand } from "../../../model/next-step.ts";
 import { containsSecret, filterMark, replaceMarks, secretMisuseError } from "../secret-marks.ts";
 import { TemplateError, typeError } from "../template-error.ts";
-import { pythonText, type TemplateValue, type TemplateValueMap } from "../value.ts";
+import { isMap, pythonText, type TemplateValue, type TemplateValueMap } from "../value.ts";
 import { ADDRESS_FUNCTIONS } from "./addresses.ts";
 import { COLLECTION_FUNCTIONS } from "./collections.ts";
 import { ENCODING_FUNCTIONS } from "./encodings.ts";
@@ -43,6 +43,16 @@ const GUARD_FUNCTIONS: FunctionTable = {
   _items: { secrets: "kept", run: (input) => asList(input) },
   _no_secret: { run: (input) => input },
   _print: { run: (input) => pythonText(input ?? "") },
+  _print_all: {
+    secrets: "kept",
+    run(input) {
+      if (!isMap(input)) return pythonText(input ?? "");
+      throw typeError(
+        "this tag would print a whole node, or all variables",
+        "Name one value, as in {{ node.name }}. If the braces are for another program, write template: false or {% raw %}.",
+      );
+    },
+  },
 };
 
 /** Lets a role refuse the values of its variables. */

@@ -402,6 +402,63 @@ ls -d base/release/bin base/checkout base/current base/sites/a /etc/cron.d/rollc
 }
 
 /** Each release has a file of its own, so that they run at the same time. */
+/** Upgrades rollcall, fixes the failed roles, and migrates the fleet's files. */
+export function testMigration(version: ReleaseVersion): void {
+  describe(`a fleet of ${version} that migrates its files`, () => {
+    useRestoredFleet(version);
+    const LOGS = "cat /srv/letter/log /srv/schema.runs 2>/dev/null; systemctl show -p InvocationID letter";
+    const FILES =
+      "find /srv /etc/systemd/system -type f -not -path '/srv/metrics/*' -not -path '*/data/*' -printf '%p %i %T@ %m\\n' | sort";
+    const CONTAINERS =
+      "docker ps -aq 2>/dev/null | xargs -r docker inspect -f '{{.Name}} {{.Id}} {{.State.StartedAt}}' | sort";
+    const readNodes = () => fleet.everywhere(`${LOGS}; ${FILES}; ${CONTAINERS}`);
+
+    test("is refused while a role has failed, and runs no failed command again", async () => {
+      await fleet.succeeds("unfreeze");
+      await fleet.repository.rollcall("reconcile");
+      const { code, stdout, stderr } = await fleet.repository.rollcall("migrate");
+
+      expect([code, stdout + stderr]).toEqual([2, expect.stringMatching(/role:schema.* failed/)]);
+      expect(fleet.repository.read("roster/fleet.yaml")).toContain("version: 2");
+      expect(await fleet.everywhere("cat /srv/schema.runs 2>/dev/null | wc -l")).toEqual(["1", "0", "0"]);
+    });
+
+    test("then writes no file, restarts nothing and runs no command, and keeps holds, waits and claims", async () => {
+      await fleet.everywhere("touch /srv/schema.ready; rm -f /srv/sick");
+      await fleet.succeeds("restore", "role:archive", "n2", "--empty", "--reason", "a replica");
+      await fleet.merge(convertedFiles(3));
+      for (const unit of ["role:schema", "role:drained"]) await fleet.succeeds("rollout", "retry", unit);
+      await fleet.repository.rollcall("reconcile");
+      for (const unit of ["role:schema", "role:drained", "role:converted"])
+        await fleet.repository.rollcall("rollout", "promote", unit);
+      await fleet.repository.rollcall("reconcile");
+      const readStandings = async () => (await fleet.json("board")).units.map(({ unit, standing }) => [unit, standing]);
+      const standings = await readStandings();
+      const before = await readNodes();
+
+      const { notes, error } = await fleet.json("migrate");
+      expect({ notes, error }).toEqual({
+        notes: expect.arrayContaining([expect.stringMatching(/^role:queued waits/)]),
+      });
+      await fleet.merge();
+      const { code, stdout } = await fleet.repository.rollcall("reconcile");
+
+      expect(code, stdout).not.toBe(2);
+      expect(fleet.repository.read("roster/fleet.yaml")).toContain("version: 3");
+      expect(await readNodes()).toEqual(before);
+      expect(await readStandings()).toEqual(standings);
+    });
+
+    test("can still promote, and roll back to a release from before the migration", async () => {
+      await rollOut("role:queued");
+      expect(await fleet.everywhere("cat /srv/queued")).toEqual(["2 n1 {{", "2 n2 {{", "2 n3 {{"]);
+
+      await fleet.succeeds("rollback", "role:queued", "--reason", "the second release is wrong");
+      expect(await fleet.everywhere("cat /srv/queued")).toEqual(["1 n1 {{", "1 n2 {{", "1 n3 {{"]);
+    });
+  });
+}
+
 export function testRelease(version: ReleaseVersion): void {
   describe(`a fleet last managed by ${version}, using all its features`, () => testStoredFleet(version));
 }

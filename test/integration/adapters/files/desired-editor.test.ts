@@ -64,7 +64,7 @@ describe("editing fleet files in a working tree", () => {
       exitCode: 0,
     });
     // The first edit adds the fleet id, and later edits keep it.
-    const identity = /^# fleet\nversion: 2\nfleet: \{ id: "?[0-9a-f]{32}"? \}\ngeneration: 46\n$/;
+    const identity = /^# fleet\nversion: 3\nfleet: \{ id: "?[0-9a-f]{32}"? \}\ngeneration: 46\n$/;
     expect(read("roster/fleet.yaml")).toMatch(identity);
     expect(leftovers(everything())).toEqual([]);
   });

@@ -54,7 +54,7 @@ it("where bits are tracked, a revert undoes chmod in both directions", async () 
   const fleet = fleetWithScript();
   const role = "role: shop\nversion: 1\ndescription: Shop.\nresources: []\n";
   fleet.commit({
-    "roster/fleet.yaml": "version: 2\ngeneration: 1\nexecutable_bits: tracked\n",
+    "roster/fleet.yaml": "version: 3\ncounters: written\ngeneration: 1\n",
     "host-roles/shop.yaml": role,
   });
   chmodSync(`${fleet.root}/${SCRIPT}`, 0o644);

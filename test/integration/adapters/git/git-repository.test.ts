@@ -17,7 +17,7 @@ describe("reading fleet files from git", () => {
     const fleet = gitFleet();
     const bytes = Uint8Array.from({ length: 256 }, (_, index) => index);
     fleet.commit({
-      "roster/fleet.yaml": "version: 2\n",
+      "roster/fleet.yaml": "version: 3\n",
       "roster/nodes/ä b'\"\n.yaml": "odd\n",
       "host-roles/a/files/bin": bytes,
       "host-roles/a/files/empty": "",
@@ -257,7 +257,7 @@ describe("gitRepository.status", () => {
 
   it("main() reaches the remote with the caller's GIT_CONFIG variables", async () => {
     const [fleet, upstream] = [gitFleet(), gitFleet()];
-    const commit = upstream.commit({ "roster/fleet.yaml": "version: 2\n" });
+    const commit = upstream.commit({ "roster/fleet.yaml": "version: 3\n" });
     fleet.git("remote", "add", "origin", "short:");
     const settings = { GIT_CONFIG_KEY_0: `url.${upstream.root}.insteadOf`, GIT_CONFIG_VALUE_0: "short:" };
     const programs = { GIT_ASKPASS: "true", SSH_ASKPASS: "true", GIT_SSH_COMMAND: "false", GIT_PROXY_COMMAND: "false" };
@@ -275,7 +275,7 @@ describe("gitRepository.status", () => {
     { GIT_CONFIG_SYSTEM: "/dev/null", GIT_SSH: "false", GIT_EDITOR: "true", PAGER: "cat" },
   ])("main() neither refuses nor warns about the caller's %j", async (given) => {
     const [fleet, upstream] = [gitFleet(), gitFleet()];
-    const commit = upstream.commit({ "roster/fleet.yaml": "version: 2\n" });
+    const commit = upstream.commit({ "roster/fleet.yaml": "version: 3\n" });
     fleet.git("remote", "add", "origin", upstream.root);
     for (const [name, value] of Object.entries(given)) vi.stubEnv(name, value);
     const warnings = vi.spyOn(process, "emitWarning");

@@ -31,7 +31,7 @@ function createRepository(prefix = "infra/", counters = "counters: derived\n") {
     [`${prefix}host-roles/${role}.yaml`]: `role: ${role}\nversion: 1\ndescription: Test.\nresources: [${source ? `{ type: compose, name: wiki, source: ${source} }` : ""}]\n`,
   });
   const first = top.commit({
-    [`${prefix}roster/fleet.yaml`]: `version: 2\nfleet: { id: 0123456789abcdef }\n${counters}generation: 1\n`,
+    [`${prefix}roster/fleet.yaml`]: `version: 3\nfleet: { id: 0123456789abcdef }\n${counters || "counters: written\n"}generation: 1\n`,
     [`${prefix}roster/nodes/a.yaml`]: node("a", "roles: [web]\n"),
     ...manifest("/stacks/wiki"),
     [COMPOSE]: compose(1),

@@ -38,9 +38,9 @@ it("lineage returns the newest commit that changed fleet files, and its relation
   expect(rest).toEqual({ shallow: false, descends: true, same: false });
   expect(newest?.commit).toBe(second);
   expect([newest?.fleetFile, newest?.parentFleetFile, recordedFleetFile].map(text)).toEqual([
-    "version: 2\ngeneration: 2\n",
-    "version: 2\ngeneration: 1\n",
-    "version: 2\ngeneration: 1\n",
+    "version: 3\ncounters: written\ngeneration: 2\n",
+    "version: 3\ncounters: written\ngeneration: 1\n",
+    "version: 3\ncounters: written\ngeneration: 1\n",
   ]);
   expect(await repository.lineage(head, second)).toMatchObject({ descends: true, same: true, shallow: false });
   expect(await repository.lineage(first, head)).toMatchObject({ descends: false, shallow: false });

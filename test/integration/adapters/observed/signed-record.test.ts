@@ -36,7 +36,7 @@ function fleet(signers: string, id = "0123456789abcdef") {
   const merge = (text: string) => {
     const files = {
       "roster/allowed_signers": text,
-      "roster/fleet.yaml": `version: 2\ngeneration: 1\nfleet: { id: ${id} }\n`,
+      "roster/fleet.yaml": `version: 3\ncounters: written\ngeneration: 1\nfleet: { id: ${id} }\n`,
     };
     parents = pushedCommits(remote.path, [{ ref: "refs/heads/main", message: "main", parents, files }]);
   };

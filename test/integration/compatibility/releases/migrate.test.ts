@@ -35,7 +35,7 @@ it("before migrate, validate passes, other commands ask for it, and migrate --dr
   expect([fleet.remote.refs(), fleet.git("status", "--porcelain")]).toEqual([refs, ""]);
 });
 
-it("migrate keeps the old refs, history and defaults, and does nothing when run again", () => {
+it("migrate keeps the old refs, history and defaults, and then waits for its failed role", () => {
   const fleet = new ClonedFleet("6bb5089");
   const old = fleet.remote.refs();
   expect(fleet.rollcall("migrate").code).toBe(0);
@@ -47,7 +47,7 @@ it("migrate keeps the old refs, history and defaults, and does nothing when run 
   });
   expect(fleet.remote.git("rev-parse", "observed^")).toBe(old["refs/heads/observed"]);
   expect(fleet.read("roster/fleet.yaml")).toMatch(/^# A comment.*health_wait: "60s"\n {2}on_failure: print/s);
-  expect(fleet.json("migrate")).toMatchObject({ needed: false });
+  expect(fleet.json("migrate")).toMatchObject({ error: { code: "migration-blocked" } });
   expect([fleet.remote.refs(), fleet.git("diff")]).toEqual([refs, diff]);
 
   const results = (ref: string): readonly string[] =>
@@ -208,10 +208,10 @@ it("migrate makes absolute secret file paths relative, and replaces a shell rech
   expect(fleet.read("roster/nodes/n3.yaml")).toContain("recheck: reachable");
 });
 
-it("migrate leaves a fleet of release c8a4ab4a alone, and validate still reports its errors", () => {
+it("migrate leaves a fleet of release c8a4ab4a alone while a role has failed, and validate still reports its errors", () => {
   const fleet = new ClonedFleet("c8a4ab4a");
   const refs = fleet.remote.refs();
-  expect(fleet.rollcall("migrate")).toEqual({ code: 0, said: "There is nothing to migrate.\n" });
+  expect(fleet.rollcall("migrate")).toEqual({ code: 2, said: expect.stringContaining("role:failing has failed") });
   expect([fleet.remote.refs(), fleet.git("status", "--porcelain")]).toEqual([refs, ""]);
   fleet.edit("roster/fleet.yaml", /^(secrets|fleet):.*\n/gm, "");
   expect(fleet.rollcall("validate")).toEqual({ code: 1, said: expect.stringContaining("error secret-not-listed") });

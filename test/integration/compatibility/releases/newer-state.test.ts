@@ -59,6 +59,6 @@ it("a fleet.yaml or workflow from a newer release is refused with a request to u
   fleet.edit(".github/workflows/audit.yml", /rollcall \S+/, "rollcall 99.0.0");
   expect(fleet.rollcall(...write)).toEqual({ code: 2, said: expect.stringContaining("update rollcall") });
   expect(fleet.read(".github/workflows/audit.yml")).toContain("99.0.0");
-  fleet.edit("roster/fleet.yaml", "version: 2", "version: 3");
+  fleet.edit("roster/fleet.yaml", "version: 2", "version: 4");
   expect(fleet.rollcall("validate")).toEqual({ code: 1, said: expect.stringContaining("update rollcall") });
 });

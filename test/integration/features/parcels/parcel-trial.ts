@@ -48,10 +48,10 @@ export interface Answer {
 }
 
 /** Creates main at generation 42 with two nodes and these signers, and a branch with an unregistered parcel. */
-export function parcelTrial(signers: string, more = ""): ParcelTrial {
+export function parcelTrial(signers: string, more = "signatures: required\n"): ParcelTrial {
   const fleet = gitFleet();
   fleet.commit({
-    "roster/fleet.yaml": `version: 2\ngeneration: 42\n${more}`,
+    "roster/fleet.yaml": `version: 3\ncounters: written\ngeneration: 42\n${more}`,
     "roster/nodes/web-01.yaml": node("web-01"),
     "roster/nodes/web-02.yaml": node("web-02"),
     "roster/allowed_signers": signers,

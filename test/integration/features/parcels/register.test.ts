@@ -2,6 +2,7 @@ import { expect, it } from "vitest";
 import { newKey, PARCEL, parcelTrial } from "./parcel-trial.ts";
 
 const REGISTRATION = `# Written by \`rollcall parcel register\`.
+version: 3
 generation: 43
 by: octocat
 at: "2026-12-01T10:00:00Z"
@@ -140,10 +141,10 @@ it("register refuses an unlisted signer, and warns about one that main does not 
 
 it("a parcel still needs a signature in the change that sets signatures: off", async () => {
   const trial = parcelTrial("");
-  trial.fleet.write({ "roster/fleet.yaml": "version: 2\ngeneration: 42\nsignatures: off\n" });
+  trial.fleet.write({ "roster/fleet.yaml": "version: 3\ncounters: written\ngeneration: 42\nsignatures: off\n" });
   expect(await trial.register({})).toMatchObject({ exitCode: 2, codes: ["signature"] });
   trial.fleet.write({
-    "roster/fleet.yaml": "version: 2\ngeneration: 43\nsignatures: off\n",
+    "roster/fleet.yaml": "version: 3\ncounters: written\ngeneration: 43\nsignatures: off\n",
     "parcels/change/parcel.yaml": PARCEL.replace(
       /verify.*\napply.*\n/,
       "verify: test -f /etc/x\napply: touch /etc/x\n",

@@ -247,7 +247,7 @@ describe("the order of builds", () => {
 
   it.each([1, 2])("survives %i merges in between with written counters", async (count) => {
     const counted = (number: number) => ({
-      "roster/fleet.yaml": `version: 2\ngeneration: ${number}\nsecrets: { env: [SHOP_KEY] }\n`,
+      "roster/fleet.yaml": `version: 3\ncounters: written\ngeneration: ${number}\nsecrets: { env: [SHOP_KEY] }\n`,
       ...role("api", { limit: String(number), more: `version: ${number}\n` }),
     });
     const ci = await ApplicationCi.start({ ...counted(1), [MANIFEST]: `${SHOP}version: 1\n` });
@@ -292,10 +292,7 @@ describe("the edit", () => {
 
   const WITH_ENV_FILE = COMPOSE.replace("restart:", "env_file: app.env\n    restart:");
   it.each([
-    [
-      "a template",
-      { [MANIFEST]: `${SHOP}    templates: [app.env]\nsyntax: jinja\n`, [`${COPY}/compose.yaml`]: WITH_ENV_FILE },
-    ],
+    ["a template", { [MANIFEST]: `${SHOP}    templates: [app.env]\n`, [`${COPY}/compose.yaml`]: WITH_ENV_FILE }],
     ["an addition to a referenced stack", { ...REFERENCED, "stacks/shop/compose.yaml": WITH_ENV_FILE }],
   ])("replaces the fleet's own file, %s, only after the application has taken it over", async (_kind, files) => {
     const ci = await ApplicationCi.start({ ...files, [`${COPY}/app.env`]: "MODE=production\n" });
@@ -319,7 +316,7 @@ describe("the edit", () => {
     expect(text).toContain("would change shop/compose.yaml");
   });
 
-  const JINJA = { [MANIFEST]: `${SHOP.replace('"0"', '"{{ TAG }}"')}syntax: jinja\nvars: { TAG: "0" }\n` };
+  const JINJA = { [MANIFEST]: `${SHOP.replace('"0"', '"{{ TAG }}"')}vars: { TAG: "0" }\n` };
   it.each([
     ["vars", JINJA],
     [
@@ -349,7 +346,7 @@ describe("the edit", () => {
       [{ role: "shoe" }, "no role shoe"],
       [{ stack: "shoe" }, "no stack shoe"],
       [{ tree: { ".env": "A=1" } }, "no committed file"],
-      [{}, "several places", { [MANIFEST]: `${SHOP}syntax: jinja\nvars: { TAG: "0" }\n` }],
+      [{}, "several places", { [MANIFEST]: `${SHOP}vars: { TAG: "0" }\n` }],
       [{}, "roster also sets TAG", { ...JINJA, ...fleetSettings({ vars: { TAG: "0" } }) }],
       [{}, "cannot be read", { ".releases/shop/acme/shop.json": "<<<<<<<" }],
       [{}, "not valid", { "roster/nodes/web-01.yaml": "{" }],

@@ -11,7 +11,7 @@ const withKey = (key: string) => stack(PINNED.replace("restart:", `${key}\n    r
 const INACTIVE = stack(PINNED.replace("services:", `services:\n  tool: { image: "tool:\${TAG}", profiles: [tools] }`));
 const inVars = (more: string) => ({
   ...stack(PINNED),
-  [MANIFEST]: `${SHOP.replace('"0"', '"{{ TAG }}"')}${more}syntax: jinja\nvars: { TAG: "0" }\n`,
+  [MANIFEST]: `${SHOP.replace('"0"', '"{{ TAG }}"')}${more}vars: { TAG: "0" }\n`,
 });
 
 it.each([

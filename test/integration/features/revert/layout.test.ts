@@ -64,7 +64,7 @@ describe.each([
     const moved = `${directory}/compose.yaml`;
     const move = (tag: number) => release({ ...manifest(`/${directory}`), [COPY]: null, [moved]: compose(tag) });
     await release({
-      "roster/fleet.yaml": "version: 2\nsignatures: off\ncounters: derived\ngeneration: 1\n",
+      "roster/fleet.yaml": "version: 3\nsignatures: off\ncounters: derived\ngeneration: 1\n",
       "roster/nodes/a.yaml": node("a", "roles: [web]\n"),
       ...manifest("wiki"),
       [COPY]: compose(1),

@@ -12,7 +12,7 @@ import { type GitFleet, gitFleet } from "../../../support/desired/git-fleet.ts";
 import { node } from "../../../support/desired/text-files.ts";
 
 export const fleetText = (generation: number, more = "") =>
-  `# fleet\nversion: 2\nfleet: { id: 0123456789abcdef }\ngeneration: ${generation}\n${more}`;
+  `# fleet\nversion: 3\ncounters: written\nfleet: { id: 0123456789abcdef }\ngeneration: ${generation}\n${more}`;
 export const roleText = (version: number, content: string) =>
   `# the site\nrole: web\nversion: ${version}\ndescription: Site.\nresources:\n  - type: file\n    path: /etc/site\n    content: "${content}"\n`;
 

@@ -17,7 +17,7 @@ import { begin, created, fail, succeed, unplaced, wave } from "../../../support/
 import { held, movedClock, put, record, storeIn } from "../../adapters/observed/stores.ts";
 
 const FLEET: Readonly<Record<string, string>> = {
-  "roster/fleet.yaml": "version: 2\ngeneration: 11\n",
+  "roster/fleet.yaml": "version: 3\ncounters: written\ngeneration: 11\n",
   "roster/nodes/a.yaml": "name: a\nclass: web\nos: linux\naddress: 192.0.2.1\nroles: [edge]\n",
   "host-roles/edge.yaml":
     "role: edge\nversion: 1\ndescription: d\nresources:\n  - { type: directory, path: /srv/edge }\n",

@@ -21,8 +21,8 @@ import { pushedCommits } from "../../../support/git-remote/pushed-commits.ts";
 const FLEET = "roster/fleet.yaml";
 const WEB = "host-roles/web.yaml";
 const written = (generation: number) =>
-  `version: 2\nfleet: { id: 0123456789abcdef }\nsignatures: "off"\ngeneration: ${generation}\n`;
-const derived = (generation = 1) => `${written(generation)}counters: derived\n`;
+  `version: 3\nfleet: { id: 0123456789abcdef }\ncounters: written\ngeneration: ${generation}\n`;
+const derived = (generation = 1) => written(generation).replace("counters: written", "counters: derived");
 const web = (content: string, more = "") =>
   `role: web\n${more}description: Site.\nresources:\n  - { type: file, path: /etc/site, content: "${content}" }\n`;
 
@@ -57,13 +57,14 @@ it("a switch to derived counters continues the written numbers and changes no di
 });
 
 it.each([
-  ["", [1, 1], ["untracked-bit"]],
-  ["executable_bits: tracked\n", [2, 2], []],
+  ["version: 2", [1, 1], ["untracked-bit"]],
+  ["version: 2\nexecutable_bits: tracked", [2, 2], []],
+  ["version: 3", [2, 2], []],
 ])(
   "with %j, chmod in a build context gives the numbers %j, and the problems %j",
   async (setting, numbers, problems) => {
     const fleet = fleetWith({
-      [FLEET]: derived() + setting,
+      [FLEET]: derived().replace("version: 3", setting),
       [WEB]: "role: web\ndescription: Site.\nresources: [{ type: compose, name: web, source: web, build: [app] }]\n",
       "host-roles/web/files/web/compose.yaml": "services: { app: { build: ., restart: always } }\n",
       "host-roles/web/files/web/Dockerfile": "FROM base:1\n",
@@ -73,7 +74,7 @@ it.each([
     chmodSync(join(fleet.root, "host-roles/web/files/web/Dockerfile"), 0o755);
     expect([await numbersOf(fleet), await problemsOf(fleet)]).toEqual([numbers, problems]);
     fleet.commit();
-    expect([await numbersOf(fleet), (await digestOf()) === before]).toEqual([numbers, setting === ""]);
+    expect([await numbersOf(fleet), (await digestOf()) === before]).toEqual([numbers, problems.length > 0]);
   },
 );
 
@@ -95,7 +96,12 @@ it("a branch has one provisional number however many commits it has, and its dig
 
 it("commits that do not load are counted, and do not restart the count", async () => {
   const fleet = fleetWith();
-  for (const broken of ["generation: [", `${written(1)}counters: derivd\n`, `${written(1)}conters: derived\n`, null])
+  for (const broken of [
+    "generation: [",
+    derived().replace("derived", "derivd"),
+    written(1).replace("counters", "conters"),
+    null,
+  ])
     fleet.commit({ [FLEET]: broken });
   fleet.commit({ [WEB]: "{" });
   fleet.commit({ [FLEET]: derived(), [WEB]: web("1") });
@@ -105,7 +111,7 @@ it("commits that do not load are counted, and do not restart the count", async (
 it("lower bounds count in any YAML layout and under the extension .yml", async () => {
   const fleet = fleetWith();
   fleet.commit({ [WEB]: null, "host-roles/web.yml": web("1", '"version": "20"\n') });
-  fleet.commit({ [FLEET]: JSON.stringify({ version: 2, counters: "derived", generation: 30 }) });
+  fleet.commit({ [FLEET]: JSON.stringify({ version: 3, counters: "derived", generation: 30 }) });
   fleet.commit({ [FLEET]: derived(), "host-roles/web.yml": web("2") });
   expect(await numbersOf(fleet)).toEqual([31, 21]);
 });
@@ -193,7 +199,7 @@ it("a long history has the same numbers without a cache, with one, and with a da
 });
 
 it("with written counters, a changed Jinja role needs a new version in a branch", async () => {
-  const jinja = (content: string, version: number) => web(content, `version: ${version}\nsyntax: jinja\n`);
+  const jinja = (content: string, version: number) => web(content, `version: ${version}\n`);
   const fleet = fleetWith({ [FLEET]: written(1), [WEB]: jinja("0", 1) });
   fleet.write({ [FLEET]: written(2), [WEB]: jinja("1", 1) });
   expect(await problemsOf(fleet)).toEqual(["role-version"]);

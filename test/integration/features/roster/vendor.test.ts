@@ -23,7 +23,7 @@ const BACKUP =
 /** A fleet, and a source whose tag v1 has the role `backup`. */
 function setUp(files = {}) {
   const [fleet, source] = [gitFleet(), gitFleet()];
-  fleet.write({ "roster/fleet.yaml": FLEET, "host-roles/host.yaml": role("host") });
+  fleet.write({ "roster/fleet.yaml": `${FLEET}counters: written\n`, "host-roles/host.yaml": role("host") });
   const commit = source.commit({ [MANIFEST]: BACKUP, [SCRIPT]: "one\n", ...files });
   source.git("tag", "-a", "v1", "-m", "v1");
   const tree = () => workingTreeFiles(fleet.root);

@@ -96,11 +96,7 @@ it("gives each node a WireGuard pair, and rotates both halves with a warning", a
 
 it("lets a node be added before its key exists, and never gives it that of a removed namesake", async () => {
   const peers = "{{ wg }} {{ nodes('all') | map(attribute='vars.wg_public') | join }}";
-  const host = role(
-    "host",
-    "syntax: jinja\n",
-    `\n  - { type: file, path: /etc/wg, template: true, content: "${peers}" }`,
-  );
+  const host = role("host", "", `\n  - { type: file, path: /etc/wg, template: true, content: "${peers}" }`);
   const tree = new MemoryTree({ ...FILES, "host-roles/host.yaml": host });
   await generate(tree, "wg", MESH);
   const before = tree.all;

@@ -26,7 +26,6 @@ const role = (version: number) =>
   JSON.stringify({
     role: "shop",
     version,
-    syntax: "jinja",
     vars: { password: SECRET_REF },
     resources: [
       { type: "file", path: "/etc/release", content: String(version) },
@@ -46,7 +45,7 @@ const role = (version: number) =>
   });
 
 const FILES = {
-  "roster/fleet.yaml": "version: 2\ngeneration: 1\n",
+  "roster/fleet.yaml": "version: 3\ncounters: written\ngeneration: 1\n",
   "roster/secrets/recipients": `${recipient}\n`,
   [SECRET]: await cipher.encrypt("the-first-password", [recipient]),
   "roster/nodes/n1.yaml": "{ name: n1, class: a, address: n1.example.org, roles: [shop] }",
@@ -101,7 +100,7 @@ it.each(["before", "after"])("a rotation %s a rekey is planned as one", async (o
   if (order === "after") merge(desk, await rekey(desk.files));
   merge(desk, {
     [SECRET]: await cipher.encrypt("another", [recipient]),
-    "roster/fleet.yaml": "version: 2\ngeneration: 5\n",
+    "roster/fleet.yaml": "version: 3\ncounters: written\ngeneration: 5\n",
   });
   if (order === "before") merge(desk, await rekey(desk.files));
 
@@ -112,7 +111,10 @@ it.each(["before", "after"])("a rotation %s a rekey is planned as one", async (o
 
 it("revert does not take a rekey for a rotation", async () => {
   const desk = await started();
-  merge(desk, { "host-roles/shop.yaml": role(2), "roster/fleet.yaml": "version: 2\ngeneration: 2\n" });
+  merge(desk, {
+    "host-roles/shop.yaml": role(2),
+    "roster/fleet.yaml": "version: 3\ncounters: written\ngeneration: 2\n",
+  });
   await desk.reconcile();
   merge(desk, await rekey(desk.files));
   await desk.reconcile();

@@ -186,7 +186,7 @@ export function textsOf(declared: Declared, commands = COMMANDS): Record<string,
   const secrets = options.includes("file") ? "{ folder: /run/secrets }" : "{ env: [TOKEN] }";
   // No command of a test runs in this minute.
   const hours = options.includes("hours") ? ', hours: "Sun 05:58-05:59 UTC"' : "";
-  const fleet = `version: 2\ngeneration: ${generation}\nrollout: { parallel: 3${hours} }\nsecrets: ${secrets}\n${heal}${stages}`;
+  const fleet = `version: 3\ngeneration: ${generation}\nrollout: { parallel: 3${hours} }\nsecrets: ${secrets}\n${heal}${stages}`;
   const encrypted = declared.encrypted && {
     "roster/secrets/token.age": `age-encryption.org/v1\n${declared.encrypted}\n`,
   };

@@ -43,7 +43,8 @@ export class Shop {
     this.#version += 1;
     const { message, intervals, app, services } = this.#settings;
     this.repository.write({
-      "roster/fleet.yaml": `version: 2
+      "roster/fleet.yaml": `version: 3
+counters: written
 generation: ${this.#version}
 defaults: { user: ops, connect_timeout: 10s, step_timeout: 120s }
 rollout: { health_wait: 300ms, health_timeout: 20s }

@@ -74,7 +74,8 @@ export class Site {
     const env = { TAG: tag, START_SECONDS: String(startSeconds), GREETING: { secret_ref: "env:GREETING" } };
     const resources = [{ type: "compose", name: "shop", source: "shop", start_first: ["app"], env, ...stack }];
     this.repository.write({
-      "roster/fleet.yaml": `version: 2
+      "roster/fleet.yaml": `version: 3
+counters: written
 generation: ${++this.#version}
 defaults: { user: ops, connect_timeout: 10s, step_timeout: 90s }
 rollout: { health_wait: 300ms, health_timeout: 3s }

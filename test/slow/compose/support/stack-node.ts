@@ -61,7 +61,7 @@ export class StackNode {
     const { repository } = this;
     repository.writeFleet(this.#roles);
     repository.write({
-      "roster/fleet.yaml": `version: 2
+      "roster/fleet.yaml": `version: 3
 counters: derived
 generation: 1
 defaults: { user: ops, connect_timeout: 30s, step_timeout: ${stepTimeout} }

@@ -12,7 +12,7 @@ import { Writer } from "./writer.ts";
 export const PASSWORD = "correct-horse-battery";
 export const SCRIPT = "sh /var/lib/rollcall/backup/backup";
 
-export const FLEET_FILE = `version: 2
+export const FLEET_FILE = `version: 3
 generation: 1
 counters: derived
 defaults: { user: ops, connect_timeout: 20s, step_timeout: 180s }

@@ -74,7 +74,7 @@ function withEvents(
  * few.
  */
 export function largeStory(count: number): Scenario {
-  const files: Record<string, string> = { "roster/fleet.yaml": "version: 2\ngeneration: 41\n" };
+  const files: Record<string, string> = { "roster/fleet.yaml": "version: 3\ngeneration: 41\n" };
   for (let index = 0; index < count; index++) {
     const name = `node-${String(index).padStart(4, "0")}`;
     const type = ["headless-server", "workstation", "kiosk"][index % 3];
@@ -101,7 +101,7 @@ ${Array.from({ length: 60 }, (_, line) => `      line ${line} of {{ node.vars.si
   };
   const head = {
     ...base,
-    "roster/fleet.yaml": "version: 2\ngeneration: 42\n",
+    "roster/fleet.yaml": "version: 3\ngeneration: 42\n",
     "host-roles/base.yaml": role("base", 2, "after"),
     "host-roles/web.yaml": role("web", 2, "after"),
     "host-roles/old.yaml": `role: old\nversion: 2\ndescription: The role old.\non_release: remove\nresources: []\n`,

@@ -38,7 +38,7 @@ export function provedRecord(
     const machine = sha256Hex(node.name);
     const roles = rolesOf(node, state)
       .filter((role) => only(node.name, role.name))
-      .map((role) => roleOnNode(role, node, state));
+      .map((role) => roleOnNode(role, node));
     const markers = roles
       .filter(({ mode }) => mode === "enforce")
       .map(

@@ -47,7 +47,6 @@ function serviceRole(name: string): string {
   return `role: ${name}
 version: 1
 description: The ${name} service.
-syntax: jinja
 health:
   - { service_active: ${name}.service }
 resources:
@@ -65,7 +64,7 @@ ${password}      workers = 4
 
 /** A shop with one staging node and seven production nodes, which wait for a soak and an approval. */
 export const SHOP: Files = {
-  "roster/fleet.yaml": `version: 2
+  "roster/fleet.yaml": `version: 3
 generation: 41
 signatures: "off"
 stages:

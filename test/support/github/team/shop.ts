@@ -43,7 +43,7 @@ export const settings = (more: object = {}): Edits => {
   ];
   const keys = Object.entries({ counters: "derived", stages, ...more });
   return {
-    "roster/fleet.yaml": `version: 2\ngeneration: 1\n${keys.map(([key, value]) => `${key}: ${JSON.stringify(value)}\n`).join("")}`,
+    "roster/fleet.yaml": `version: 3\ngeneration: 1\n${keys.map(([key, value]) => `${key}: ${JSON.stringify(value)}\n`).join("")}`,
   };
 };
 

@@ -14,7 +14,7 @@ function fleet(roleVariables: string, nodeLines = "", more = {}) {
   return textFiles({
     "roster/fleet.yaml": FLEET,
     "roster/nodes/a.yaml": NODE + nodeLines,
-    "host-roles/web.yaml": `role: web\nversion: 1\ndescription: Web.\nsyntax: jinja\nvars: { ${roleVariables} }\nresources:\n  - { type: file, path: /etc/web, content: "{{ v }}" }\n`,
+    "host-roles/web.yaml": `role: web\nversion: 1\ndescription: Web.\nvars: { ${roleVariables} }\nresources:\n  - { type: file, path: /etc/web, content: "{{ v }}" }\n`,
     ...more,
   });
 }

@@ -9,7 +9,7 @@ const enabled = (name) => unit(name, ", enabled: true");
 const APP = [file("app.service"), unit("app.service")];
 const WANTS_APP = "[Unit]\\nWants=db.service app.service\\n[Install]\\nWantedBy=multi-user.target\\n";
 
-function warnedUnits(resources, { other = [], facts = "{}", otherOn = "one", syntax = "" } = {}) {
+function warnedUnits(resources, { other = [], facts = "{}", otherOn = "one" } = {}) {
   const list = (all) => (all.length === 0 ? " []" : all.map((one) => `\n  - ${one}`).join(""));
   const rolesOf = (name) => [...(name === "one" ? ["app"] : []), ...(name === otherOn ? ["other"] : [])];
   const { state, diagnostics } = loadDesired(
@@ -18,7 +18,7 @@ function warnedUnits(resources, { other = [], facts = "{}", otherOn = "one", syn
       "roster/nodes/one.yaml": node("one", `roles: [${rolesOf("one")}]\nfacts: ${facts}\n`),
       "roster/nodes/two.yaml": node("two", `roles: [${rolesOf("two")}]\n`),
       "host-roles/app.yaml": role("app", "", list(resources)),
-      "host-roles/other.yaml": role("other", syntax, list(other)),
+      "host-roles/other.yaml": role("other", "", list(other)),
     }),
   );
   expect(state, JSON.stringify(diagnostics)).not.toBeNull();
@@ -62,11 +62,7 @@ it.each([
     {},
   ],
   ["a drop-in of a system unit wants it", [...APP, file("nginx.service.d/app.conf", WANTS_APP)], {}],
-  [
-    "a Jinja role of the node wants it",
-    APP,
-    { other: [file("x.service", WANTS_APP), enabled("x.service")], syntax: "syntax: jinja\n" },
-  ],
+  ["a Jinja role of the node wants it", APP, { other: [file("x.service", WANTS_APP), enabled("x.service")] }],
   [
     "a link enables it",
     [...APP, "{ type: link, path: /etc/systemd/system/multi-user.target.wants/app.service, target: ../app.service }"],

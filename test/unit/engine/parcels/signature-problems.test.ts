@@ -21,7 +21,7 @@ const verifier: SignatureVerifier = {
 
 async function faults(signatures: string, signers = "main") {
   const files = textFiles({
-    "roster/fleet.yaml": `version: 2\ngeneration: 2\nsignatures: ${signatures}\nwithdrawn: [{ parcel: gone, reason: r, by: b, at: 2026-11-30 }]\n`,
+    "roster/fleet.yaml": `version: 3\ngeneration: 2\nsignatures: ${signatures}\nwithdrawn: [{ parcel: gone, reason: r, by: b, at: 2026-11-30 }]\n`,
     "parcels/draft/parcel.yaml": parcel("draft"),
     ...Object.fromEntries(
       ["good", "forged", "unsigned", "gone", "harmless"].flatMap((id) => [

@@ -4,7 +4,6 @@ import { desiredFleet, file, World } from "./reconcile-world.ts";
 
 const NAMES = ["a1", "a2", "a3", "b1", "b2", "b3", "c1"];
 const WEB = {
-  syntax: "jinja",
   resources: [
     file("/etc/app", "{{ node.name }} {{ text }}", {
       template: "true",
@@ -55,7 +54,7 @@ it("a rollout starts with a canary when two sets of nodes swap their variable va
 
 it("a role that uses a fact is blocked only on the node that lacks it", async () => {
   const roles = {
-    web: { syntax: "jinja", resources: [file("/etc/app", "{{ facts.cpus }}", { template: "true" })] },
+    web: { resources: [file("/etc/app", "{{ facts.cpus }}", { template: "true" })] },
     host: { resources: [file("/etc/motd", "")] },
   };
   const nodes = { a: { roles: ["web"], facts: { cpus: "2" } }, b: { roles: ["web"], address: "192.0.2.2" } };
@@ -74,7 +73,7 @@ it.each([
   const { document, comment } = await reviewed({
     "roster/groups/large.yaml": "nodes: [web-02]\nvars: { size: 8 }\n",
     "host-roles/web.yaml": SETTLED["host-roles/web.yaml"]
-      .replace("version: 1", "version: 2\nsyntax: jinja\nvars: { size: 2 }")
+      .replace("version: 1", "version: 2\nvars: { size: 2 }")
       .replace('"welcome\\n"', `"hello ${text}\\n", template: true`),
   });
   expect(document.units[0].groups.map(({ nodes }) => nodes)).toEqual(groups);
@@ -83,7 +82,7 @@ it.each([
 
 it("the plan suggests reverting the commit, not the role, when only a group variable changed", async () => {
   const web =
-    "role: web\nversion: 1\ndescription: Test.\nsyntax: jinja\nvars: { dir: a }\nresources: [{ type: directory, path: '/srv/{{ dir }}' }]\n";
+    "role: web\nversion: 1\ndescription: Test.\nvars: { dir: a }\nresources: [{ type: directory, path: '/srv/{{ dir }}' }]\n";
   const rollbackOf = async (change) =>
     (await reviewed(change, { ...SETTLED, "host-roles/web.yaml": web })).document.units[0].rollback.how;
   expect(await rollbackOf({ "roster/groups/web.yaml": "match: [all]\nvars: { dir: b }\n" })).toBe(

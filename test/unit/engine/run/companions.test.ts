@@ -49,7 +49,7 @@ class Shop {
     });
     this.desk.merge({
       "roster/fleet.yaml": JSON.stringify({
-        version: "2",
+        version: "3",
         generation: version,
         secrets: { env: ["PW"] },
         ...this.fleet,

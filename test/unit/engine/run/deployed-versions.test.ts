@@ -159,7 +159,7 @@ describe("while a change of a role waits for approval", () => {
 });
 
 it.each([
-  ["Jinja", { syntax: "jinja" }, "{{ text }} {{ node.name }}"],
+  ["Jinja", {}, "{{ text }} {{ node.name }}"],
   ["simple", {}, "{{ node.labels.text }} {{ node.name }}"],
 ])("a repair renders a %s template with the values that were released", async (_syntax, more, content) => {
   const staged = new Staged();
@@ -305,7 +305,7 @@ describe("a secret whose new value waits", () => {
     const staged = new Staged();
     staged.desk.secrets = new Proxy({}, { get: (_values, reference) => `value of ${String(reference)}` });
     const line = { type: "line", path: "/etc/pw", match: "^pw=", line: "pw={{ pw }}", create: true };
-    const role = staged.role([line], { syntax: "jinja", vars: { pw: { secret_ref: "age:pw" } } });
+    const role = staged.role([line], { vars: { pw: { secret_ref: "age:pw" } } });
     await staged.release({ ...role, "roster/secrets/pw.age": AGE("first") });
     await staged.stage({ "roster/secrets/pw.age": AGE("second") });
     // The edit keeps the content and makes the file readable by others, which is only a warning.

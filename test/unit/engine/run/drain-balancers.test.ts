@@ -60,7 +60,7 @@ class Site {
       },
     ];
     const files = [
-      ["roster/fleet.yaml", { version: "2", generation: version }],
+      ["roster/fleet.yaml", { version: "3", generation: version }],
       role("web", web, { drain, health: ["pg_isready"], rollout: { max_unavailable: "1" } }),
       role("lb", lb, { rollout: { after: ["role:web"] } }),
       ...["lb", ...WEB].map(node),

@@ -24,7 +24,7 @@ async function start(roles) {
       return [`host-roles/${role}.yaml`, JSON.stringify(manifest)];
     });
     desk.merge({
-      "roster/fleet.yaml": `version: 2\ngeneration: ${generation}\nsecrets: { env: [MISSING] }\n`,
+      "roster/fleet.yaml": `version: 3\ngeneration: ${generation}\nsecrets: { env: [MISSING] }\n`,
       "roster/nodes/n.yaml": `{ name: n, class: a, address: n.example.org, roles: [${Object.keys(declared)}] }`,
       ...Object.fromEntries(manifests),
     });

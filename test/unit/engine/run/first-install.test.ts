@@ -181,7 +181,7 @@ it("a rebuilt stage gets its released version together while a newer one waits f
   ];
   const files = (version) => ({
     ...fleetFiles(MEMBERS, version, `text ${version}`, { rollout: TOGETHER }),
-    "roster/fleet.yaml": JSON.stringify({ version: "2", generation: String(version), stages }),
+    "roster/fleet.yaml": JSON.stringify({ version: "3", generation: String(version), stages }),
   });
   const desk = new FleetDesk(MEMBERS, files(1));
   await desk.reconcile();
@@ -202,7 +202,7 @@ it.each([
   [{ reboot: "if-needed" }, "may reboot them"],
   [{ resources: [file("/etc/ssh/sshd_config.d/db.conf", "x")] }, "file:/etc/ssh/sshd_config.d/db.conf can lock out"],
   [{ resources: [file("/etc/db", "x", { confirm: "true" })] }, "file:/etc/db can lock out"],
-  [{ syntax: "jinja", vars: { p: "nftables" }, resources: [{ type: "package", name: "{{ p }}" }] }, "can lock out"],
+  [{ vars: { p: "nftables" }, resources: [{ type: "package", name: "{{ p }}" }] }, "can lock out"],
 ])("first_install: together is refused for a role with %j", (more, message) => {
   const { state, diagnostics } = loadDesired(textFiles(fleetFiles(["e1"], 1, "one", { rollout: TOGETHER, ...more })));
   expect(state).toBeNull();

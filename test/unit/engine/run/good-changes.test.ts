@@ -104,7 +104,7 @@ it.each(GOOD_CHANGES)("one run applies $title", async (change) => {
   const desk = new FleetDesk(Object.keys(nodes), {});
   let generation = 0;
   const merge = (edited = {}, ...files) => {
-    const settings = { "roster/fleet.yaml": JSON.stringify({ version: 2, generation: ++generation, ...fleet }) };
+    const settings = { "roster/fleet.yaml": JSON.stringify({ version: 3, generation: ++generation, ...fleet }) };
     const manifests = Object.entries(edited).map(([role, keys]) => ({
       [`host-roles/${role}.yaml`]: JSON.stringify({ role, version: generation, ...keys }),
     }));

@@ -5,7 +5,7 @@ import { FleetDesk } from "../../../support/workspace/fleet-desk.ts";
 const NODES = ["n1", "n2"];
 
 function deskWith(count: number): FleetDesk {
-  const files = { "roster/fleet.yaml": "version: 2\ngeneration: 1\nsignatures: off\n" };
+  const files = { "roster/fleet.yaml": "version: 3\ngeneration: 1\nsignatures: off\n" };
   for (const name of NODES)
     files[`roster/nodes/${name}.yaml`] = `{ name: ${name}, class: a, address: ${name}.example.org }`;
   for (const id of Array.from({ length: count }, (_, index) => `parcel-${index}`)) {

@@ -42,7 +42,7 @@ class Server {
   merge(roles: Record<string, Role>, names = NAMES): void {
     const version = ++this.#generation;
     const files = {
-      "roster/fleet.yaml": { version: 2, generation: version, secrets: { env: ["KEY"] } },
+      "roster/fleet.yaml": { version: 3, generation: version, secrets: { env: ["KEY"] } },
       "roster/nodes/n1.yaml": { name: "n1", class: "server", address: "n1.example.org", roles: names.toReversed() },
     };
     for (const name of names) {
@@ -185,7 +185,7 @@ describe("a first install", () => {
     const production = debianNode({ name: "n2" });
     server.desk.nodes.set("n2", production);
     server.desk.merge({
-      "roster/fleet.yaml": JSON.stringify({ version: 2, generation: 2, stages }),
+      "roster/fleet.yaml": JSON.stringify({ version: 3, generation: 2, stages }),
       "roster/nodes/n2.yaml": JSON.stringify({ name: "n2", class: "server", address: "n2.example.org", roles: NAMES }),
     });
     server.crash("b:1", 6000);

@@ -46,7 +46,7 @@ export interface FleetText {
 export function desiredFleet({ fleet = {}, nodes, roles, files: others }: FleetText): DesiredState {
   const files: Record<string, string> = {
     ...others,
-    "roster/fleet.yaml": JSON.stringify({ version: "2", generation: "42", ...fleet }),
+    "roster/fleet.yaml": JSON.stringify({ version: "3", generation: "42", ...fleet }),
   };
   for (const [name, more] of Object.entries(nodes))
     files[`roster/nodes/${name}.yaml`] = JSON.stringify({ name, class: "server", address: "192.0.2.1", ...more });

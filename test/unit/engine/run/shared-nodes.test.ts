@@ -179,7 +179,7 @@ it("a variable that is corrected together with the node's name needs no retry", 
   const fleet = unstaged({ roles: ["web"], vars: { step: "false" } });
   fleet.desk.nodes.get("p1").commands.set("false", { exitCode: 1, output: "" });
   const command = { type: "command", id: "step", run: "{{ step }}", creates: "/srv/done" };
-  expect(await fleet.stage(fleet.role([command], { syntax: "jinja" }))).toMatchObject({ exit: 1 });
+  expect(await fleet.stage(fleet.role([command], {}))).toMatchObject({ exit: 1 });
   const corrected = { roles: ["web"], vars: { step: "true" } };
   fleet.merge({
     ...fleet.nodeFiles(corrected),

@@ -37,7 +37,7 @@ export class Staged {
   }
 
   merge(files) {
-    const fleet = { version: "2", generation: String(++this.generation), signatures: "off", ...this.fleet };
+    const fleet = { version: "3", generation: String(++this.generation), signatures: "off", ...this.fleet };
     this.desk.merge({ ...files, "roster/fleet.yaml": JSON.stringify(fleet) });
   }
 

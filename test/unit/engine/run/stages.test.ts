@@ -12,7 +12,6 @@ import { desiredFleet, file, World } from "./reconcile-world.ts";
 
 const MINUTE = 60_000;
 const WEB = {
-  syntax: "jinja",
   health: ["pg_isready"],
   resources: [
     file("/etc/app", "{{ text }}", { template: "true", owner: "{{ 'nosuch' if text == 'bad' else 'root' }}" }),

@@ -40,7 +40,7 @@ describe.each(["env", "age"])("with an %s secret", (kind) => {
     const desk = new FleetDesk(Object.keys(rolesOf), {});
     desk.secrets = { "env:B": "other-value" };
     const merge = (...files) => {
-      const settings = { version: 2, generation: ++generation, secrets: { env: ["PW", "B"] }, ...fleet };
+      const settings = { version: 3, generation: ++generation, secrets: { env: ["PW", "B"] }, ...fleet };
       desk.merge(Object.assign({ "roster/fleet.yaml": JSON.stringify(settings) }, ...files));
     };
     const roles = Object.entries({ db, app, ...others }).map(([name, keys]) => role(name, keys));

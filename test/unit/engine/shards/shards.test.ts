@@ -137,7 +137,7 @@ describe("a wave that is split into shard jobs", () => {
       textFiles({
         ...Object.fromEntries(NAMES.map((name) => [`roster/nodes/${name}.yaml`, node(name)])),
         ...parcelFiles({ steps, targets: NAMES }),
-        "roster/fleet.yaml": JSON.stringify({ version: "2", generation: "2", signatures: "off", stages }),
+        "roster/fleet.yaml": JSON.stringify({ version: "3", generation: "2", signatures: "off", stages }),
       }),
     );
     const world = new World(NAMES);

@@ -29,7 +29,7 @@ async function startPlainRole() {
     ];
     desk.merge({
       ...fleetFiles(["n1"], version, "", { resources, on_release: "remove", health: [`answers ${version}`] }),
-      "roster/fleet.yaml": JSON.stringify({ version: "2", generation: String(version), drift: { heal: "true" } }),
+      "roster/fleet.yaml": JSON.stringify({ version: "3", generation: String(version), drift: { heal: "true" } }),
     });
   };
   const heal = async (): Promise<void> => {

@@ -11,7 +11,7 @@ it.each(["env:PW", "file:pw"])(
     const state = desiredFleet({
       fleet: { secrets: { env: ["PW"], folder: "/run/secrets" } },
       nodes: { n1: { roles: ["app"] } },
-      roles: { app: { syntax: "jinja", health: ["pg_isready"], resources: [resource] } },
+      roles: { app: { health: ["pg_isready"], resources: [resource] } },
     });
     await reconcile(state);
     secrets[reference] = "bad-value";

@@ -16,7 +16,7 @@ function bridged(name: string, version: number, keys: object = {}): Record<strin
   };
 }
 
-const generation = (number: number) => ({ "roster/fleet.yaml": JSON.stringify({ version: "2", generation: number }) });
+const generation = (number: number) => ({ "roster/fleet.yaml": JSON.stringify({ version: "3", generation: number }) });
 const file = (path: string, content: string) => ({ type: "file", path, content });
 
 /** One converged node with the bridged roles `a` and `b`, and the ordinary role `plain`. */

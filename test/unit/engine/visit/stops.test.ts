@@ -85,7 +85,7 @@ describe("a role stops at an error", () => {
     desk.secrets = { "env:TOKEN": "a-new-secret-value" };
     merge([{ type: "compose", name: "shop", source: "shop", env: { TOKEN: { secret_ref: "env:TOKEN" } } }]);
     desk.merge({
-      "roster/fleet.yaml": JSON.stringify({ version: "2", generation: "1", secrets: { env: ["TOKEN"] } }),
+      "roster/fleet.yaml": JSON.stringify({ version: "3", generation: "1", secrets: { env: ["TOKEN"] } }),
       "host-roles/web/files/shop/compose.yaml": "services: { app: { image: 'app:1', env_file: .env } }",
     });
 

@@ -5,7 +5,7 @@ import type { DesiredEditor } from "../../../../src/ports/desired-editor.ts";
 import { node, textFiles } from "../../../support/desired/text-files.ts";
 
 const AGENT = "agents: [{ name: x, launch: { command: sh } }]\n";
-const fleetText = (generation: string) => `version: 2\nfleet: { id: 7c1f0a3b5d7e9f10 }\ngeneration: ${generation}\n`;
+const fleetText = (generation: string) => `version: 3\nfleet: { id: 7c1f0a3b5d7e9f10 }\ngeneration: ${generation}\n`;
 
 /** Runs an agent command, and returns its exit code and the files that it wrote. */
 async function edited(verb: "add" | "set" | "remove", agent: string, words: readonly string[], generation: number) {

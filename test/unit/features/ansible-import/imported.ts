@@ -7,7 +7,9 @@ import { readInventoryFiles } from "../../../../src/adapters/files/inventory-fil
 import { readDraft } from "../../../../src/desired/draft.ts";
 import { overlayWrites } from "../../../../src/desired/edit/overlay.ts";
 import { expandRoles } from "../../../../src/desired/expansion/expand-roles.ts";
+import { expandedOn } from "../../../../src/desired/expansion/expanded-role.ts";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
+import { nodesByRole } from "../../../../src/desired/rules/rule.ts";
 import { ansibleSource } from "../../../../src/features/ansible-import/adapters/ansible-source.ts";
 import { vaultReader } from "../../../../src/features/ansible-import/adapters/ansible-vault.ts";
 import { importInventory } from "../../../../src/features/ansible-import/inventory/import-inventory.ts";
@@ -65,17 +67,28 @@ export function imported(
   const { writes, report } = importPlaybooks(request, inventory, before);
   const files = overlayWrites(before, writes);
   expect(loadDesired(files).diagnostics.filter(({ severity }) => severity === "error")).toEqual([]);
-  const variants = [...expandRoles(readDraft(files)).variants.values()];
+  const draft = readDraft(files);
+  const { roles } = expandRoles(draft);
+  const rolesOn = (node: string) =>
+    [...roles].filter(([name]) =>
+      nodesByRole(draft)
+        .get(name)
+        ?.some(({ stem }) => stem === node),
+    );
   return {
     ...report,
     files,
     text: writes.map(({ text }) => Buffer.from(text).toString()).join(""),
     on: (node: string) =>
-      variants.flatMap((byNode) => byNode.get(node)?.role.value.resources ?? []).map(({ declared }) => declared.spec),
+      rolesOn(node)
+        .flatMap(([, role]) => expandedOn(role, node)?.value.resources ?? [])
+        .map(({ declared }) => declared.spec),
     file: (wanted: string) =>
       writes.flatMap(({ path, text }) => (path === wanted ? Buffer.from(text).toString() : []))[0],
     declared: (node: string) =>
-      variants.flatMap((byNode) => byNode.get(node)?.role.value.resources ?? []).map(({ declared }) => declared),
+      rolesOn(node)
+        .flatMap(([, role]) => expandedOn(role, node)?.value.resources ?? [])
+        .map(({ declared }) => declared),
     node: (name: string) => parse(String(writes.find(({ path }) => path === `roster/nodes/${name}.yaml`)?.text)),
     repeated: () => importPlaybooks(request, inventory, files),
   };

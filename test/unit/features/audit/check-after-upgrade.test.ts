@@ -10,7 +10,7 @@ resources: [{ type: compose, name: shop, source: shop, env: { VERSION: "${versio
 /** Returns a fleet whose `env_file` has the mode that version 0.4.0 gave it. */
 async function upgraded(): Promise<FleetDesk> {
   const desk = new FleetDesk(["n1"], {
-    "roster/fleet.yaml": "version: 2\ngeneration: 1\n",
+    "roster/fleet.yaml": "version: 3\ngeneration: 1\n",
     "roster/nodes/n1.yaml": "name: n1\nclass: web\naddress: 192.0.2.1\nroles: [shop]\n",
     "host-roles/shop.yaml": role(1),
     "host-roles/shop/files/shop/app.env": "A=1\n",

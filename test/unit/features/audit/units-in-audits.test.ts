@@ -4,7 +4,7 @@ import { startUnit } from "../../../../src/simulation/units/unit-operations.ts";
 import { FleetDesk } from "../../../support/workspace/fleet-desk.ts";
 
 const fleetFiles = (version: number, resources: readonly object[], drift = "heal: true") => ({
-  "roster/fleet.yaml": `version: 2\ngeneration: ${version}\ndrift: { ${drift} }\n`,
+  "roster/fleet.yaml": `version: 3\ngeneration: ${version}\ndrift: { ${drift} }\n`,
   "roster/nodes/n1.yaml": "name: n1\nclass: a\naddress: 192.0.2.1\n",
   "host-roles/host.yaml": JSON.stringify({ role: "host", version, description: "Base.", resources }),
 });

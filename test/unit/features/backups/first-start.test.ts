@@ -257,7 +257,7 @@ it("another role's file in a mount does not end the wait for an external backup"
 });
 
 it("a stack in a role with Jinja waits for its backup without observed state", async () => {
-  const { fleet, desk, node } = await start("a named volume", { keys: { syntax: "jinja" } });
+  const { fleet, desk, node } = await start("a named volume", { keys: {} });
   fleet.save(node);
   fleet.rebuild(node);
   fleet.loseObservedState();

@@ -400,7 +400,7 @@ it.each([
   ["a variable", "{{ key }}", "correct-horse"],
   ["a part of a text", "x-{{ key }}", "x-correct-horse"],
 ])("the password of a backup in a role with Jinja can be %s", async (_what, password, value) => {
-  const keys = { syntax: "jinja", vars: { key: { secret_ref: "env:KEY" }, host: "vault" } };
+  const keys = { vars: { key: { secret_ref: "env:KEY" }, host: "vault" } };
   const fleet = await started(["n1"], { keys, backup: { repository: "sftp:{{ host }}:backups", password } });
   const text = contentText(fleet.desk.nodes.get("n1").files.get("/etc/rollcall-backup.env").content);
   expect(text.replace(/["']/g, "")).toContain(`RESTIC_REPOSITORY=sftp:vault:backups\nRESTIC_PASSWORD=${value}\n`);

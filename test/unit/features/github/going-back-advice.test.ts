@@ -37,7 +37,6 @@ const incident = (team: Team): number => team.world.issue("octocat", { title: "I
 const login = (tag: string) => ({
   "host-roles/cart.yaml": `role: cart
 description: A cart.
-syntax: jinja
 vars: { pw: { secret_ref: "age:password" } }
 resources:
   - { type: file, path: /etc/cart, template: true, content: "${tag} {{ pw }} {{ nodes('role:cart') | length }}" }

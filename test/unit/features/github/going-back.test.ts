@@ -7,7 +7,6 @@ const EVE = "  - { type: user, name: eve }\n";
 const NO_EVE = "  - { type: user, name: eve, state: absent }\n";
 const LEVEL = `role: cart
 description: A cart.
-syntax: jinja
 vars: { level: good }
 resources:
   - { type: file, path: /etc/cart, template: true, content: "{{ level }} size=1" }
@@ -169,7 +168,7 @@ describe("the prepared revert", () => {
   });
 
   it("keeps an offboarding in a variable, and a variable of another role", async () => {
-    const more = '  - { type: user, for_each: "{{ admins }}", name: "{{ item }}" }\nsyntax: jinja\n';
+    const more = '  - { type: user, for_each: "{{ admins }}", name: "{{ item }}" }\n';
     const group = (limit, admins, other) => ({
       "roster/groups/shop.yaml": `match: [all]\nvars:\n  limit: l${limit}\n  admins: [${admins}]\n  other: o${other}\n`,
     });

@@ -4,7 +4,6 @@ import { Team } from "../../../support/github/team/team.ts";
 
 const MESH = `role: mesh
 description: Test.
-syntax: jinja
 resources:
   - type: file
     path: /etc/peers

@@ -259,7 +259,7 @@ it("a plan does not say that nothing has changed after a push that only changes 
 it("a pull request that changes a template is planned again after another changes the template's group variable", async () => {
   const group = (port: number) => ({ "roster/groups/web.yaml": `match: [class:server]\nvars: { port: ${port} }\n` });
   const template = (text: string) =>
-    role("api", { more: `  - { type: file, path: /etc/port, template: true, content: "${text}" }\nsyntax: jinja\n` });
+    role("api", { more: `  - { type: file, path: /etc/port, template: true, content: "${text}" }\n` });
   const team = await shop({ files: all(group(80), template("port={{ port }}")) });
   const [variable, text] = [await team.open(group(81)), await team.open(template("listen={{ port }}"))];
   team.merge(variable);

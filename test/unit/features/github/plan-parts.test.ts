@@ -245,7 +245,7 @@ it("a refactoring of a role that awaits promotion says that it only releases the
   const waiting = await team.land(role("cart", { db: "db2" }));
   const text = role("cart", { db: "db2", more: "    template: true\n" })["host-roles/cart.yaml"];
   const number = await team.open({
-    "host-roles/cart.yaml": `syntax: jinja\nvars: { store: db2 }\n${text.replace("db2", "{{ store }}")}`,
+    "host-roles/cart.yaml": `vars: { store: db2 }\n${text.replace("db2", "{{ store }}")}`,
   });
   expect(partsOf(team, number).headline).toContain(
     `Changes no node itself, but releases earlier work: changes 1 file on 2 nodes · ⚠️ releases #${waiting} too`,

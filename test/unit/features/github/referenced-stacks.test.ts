@@ -39,7 +39,7 @@ it("a direct push of a referenced file is held as unreviewed", async () => {
 it.each([
   [COPY, REFERENCE, ""],
   [REFERENCE, COPY, ""],
-  [COPY, REFERENCE, "syntax: jinja\n"],
+  [COPY, REFERENCE, ""],
   [{ source: "old", file: "host-roles/cart/files/old/compose.yaml" }, REFERENCE, ""],
 ])("a move from %j to %j changes no node, and a rollback and its revert cross it (%j)", async (from, to, more) => {
   const team = await teamWith(from, more);

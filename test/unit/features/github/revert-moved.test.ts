@@ -163,7 +163,6 @@ it("the revert of a held role offers that of the commit, if the release added a 
   const group = (...nodes) => ({ "roster/groups/small.yaml": JSON.stringify({ nodes, vars: { limit: "0" } }) });
   const cart = `role: cart
 description: Test.
-syntax: jinja
 vars: { limit: "1" }
 resources: [{ type: file, path: /etc/cart, template: true, content: "limit={{ limit }}" }]
 `;

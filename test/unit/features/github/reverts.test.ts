@@ -62,7 +62,7 @@ it("a revert returns a variable that the next release has changed too, and keeps
   const files = role("cart", {
     db: "{{ pool }}",
     limit: "{{ release }}",
-    more: "    template: true\nsyntax: jinja\n",
+    more: "    template: true\n",
   });
   const team = await shop({ files: all(files, group("2", "1")) });
   const before = team.git.main.slice(0, 12);

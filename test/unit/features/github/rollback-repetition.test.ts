@@ -7,7 +7,6 @@ const GITHUB = { allow_comments: ["rollback", "rollback-to"] };
 const cart = (limit, more = "") => role("cart", { limit, more });
 const limits = (team) => [STAGING, ...PRODUCTION].map((name) => valuesOn(team, name, "limit")[1]).join();
 const template = (content) => `  - { type: file, path: /etc/more, mode: "0600", template: true, content: "${content}" }
-syntax: jinja
 vars: { password: { secret_ref: "age:password" } }
 `;
 

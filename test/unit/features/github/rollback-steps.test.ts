@@ -167,7 +167,6 @@ it("after a force-push, a hold says that main cannot be compared", async () => {
 it("the refusal for a new peer names the role that has changed on the other nodes", async () => {
   const peers = `role: mail
 description: Test.
-syntax: jinja
 resources:
   - { type: file, path: /etc/mail, template: true, content: "{% for peer in nodes('all') %}{{ peer.name }} {% endfor %}" }
 `;
@@ -181,7 +180,6 @@ resources:
 
 it("a revert that needs a deleted secret advises secret set in its plan and its status, which then works", async () => {
   const using = (name) => `  - { type: file, path: /etc/key, mode: "0600", template: true, content: "{{ key }}" }
-syntax: jinja
 vars: { key: { secret_ref: "age:${name}" } }
 `;
   const team = await shop({ fleet: { stages: [] } });

@@ -44,7 +44,7 @@ it("the headline of a port that a firewall's variable opens names the port", asy
     "roster/groups/all.yaml": `match: [all]\nvars: { firewall_tcp_ports: [${ports}] }\n`,
   });
   const schema = "{ firewall_tcp_ports: { type: array, access: true } }";
-  const more = `    template: true\nsyntax: jinja\nvars_schema: ${schema}\n`;
+  const more = `    template: true\nvars_schema: ${schema}\n`;
   const team = await shop({ files: all(role("mail", { limit: "{{ firewall_tcp_ports }}", more }), group("443")) });
   expect(headline(team.plan(await team.open(group("443, 5432"))))).toMatch(
     /^### Adds `5432` to `firewall_tcp_ports` on 3 nodes · ⚠️ changes access/,
@@ -57,7 +57,7 @@ it.each([
 ] as const)("the headline %s", async (_title, before, after, expected) => {
   const files = ([ports, access]: readonly [string, boolean]) => {
     const schema = `{ firewall_tcp_ports: { type: array, access: ${access} } }`;
-    const more = `    template: true\nsyntax: jinja\nvars_schema: ${schema}\n`;
+    const more = `    template: true\nvars_schema: ${schema}\n`;
     const group = { "roster/groups/all.yaml": `match: [all]\nvars: { firewall_tcp_ports: [${ports}] }\n` };
     return all(role("mail", { limit: `{{ firewall_tcp_ports }} ${access}`, more }), group);
   };

@@ -2,6 +2,7 @@ import { expect, it } from "vitest";
 import { readDraft } from "../../../../src/desired/draft.ts";
 import { overlayWrites } from "../../../../src/desired/edit/overlay.ts";
 import { expandRoles } from "../../../../src/desired/expansion/expand-roles.ts";
+import { expandedOn } from "../../../../src/desired/expansion/expanded-role.ts";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
 import { machineQueries } from "../../../../src/features/machine-import/machine/machine-queries.ts";
 import { findMentionedPaths } from "../../../../src/features/machine-import/machine/named-paths.ts";
@@ -63,7 +64,7 @@ it("a role proposed from a machine skips secret files, and restarts a service wh
   const draft = readDraft(
     overlayWrites(files, [{ path: "roster/nodes/a.yaml", text: "{ name: a, class: b, address: c, roles: [web-01] }" }]),
   );
-  const role = expandRoles(draft).variants.get("web-01")?.get("a")?.role.value;
+  const role = expandedOn(expandRoles(draft).roles.get("web-01"), "a")?.value;
   expect(role).toMatchObject({ mode: "observe" });
   expect(role?.resources.map(({ declared }) => declared.spec)).toMatchObject([
     { id: "package:caddy" },

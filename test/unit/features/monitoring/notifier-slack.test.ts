@@ -6,7 +6,7 @@ import { givenSecrets } from "../../../support/engine/given-secrets.ts";
 
 async function posted(format: object, type: string, data: object) {
   const notify = { url: { secret_ref: "env:HOOK_URL" }, ...format };
-  const fleet = { version: "2", generation: "1", secrets: { env: ["HOOK_URL"] }, notify };
+  const fleet = { version: "3", generation: "1", secrets: { env: ["HOOK_URL"] }, notify };
   const { state } = loadDesired(textFiles({ "roster/fleet.yaml": JSON.stringify(fleet) }));
   const requests = [];
   const webhook = async (_url: string, body: object, mediaType: string) => {

@@ -9,7 +9,7 @@ import { givenSecrets } from "../../../support/engine/given-secrets.ts";
 
 function notifierWith(webhook: Webhook, nowMs = () => 0): Notifier {
   const notify = { url: { secret_ref: "env:HOOK_URL" }, on: ["failed", "phase_changed", "incident"] };
-  const fleet = { version: "2", generation: "1", secrets: { env: ["HOOK_URL"] }, notify };
+  const fleet = { version: "3", generation: "1", secrets: { env: ["HOOK_URL"] }, notify };
   const { state } = loadDesired(textFiles({ "roster/fleet.yaml": JSON.stringify(fleet) }));
   if (state === null) throw new Error("the fleet is not valid");
   const clock = { now: () => new Date(nowMs()) };

@@ -9,7 +9,7 @@ const FULL = { code: "write-failed", detail: "No space left on device", done: fa
 
 /** Returns the files of a fleet with a webhook at this generation. */
 function files(generation: number, text: string) {
-  const fleet = `version: 2\ngeneration: ${generation}\nsecrets: { env: [HOOK_URL] }\n${WEBHOOK}`;
+  const fleet = `version: 3\ngeneration: ${generation}\nsecrets: { env: [HOOK_URL] }\n${WEBHOOK}`;
   return { ...fleetFiles(NAMES, generation, text), "roster/fleet.yaml": fleet };
 }
 

@@ -38,7 +38,7 @@ it.each([
   "a plan shows a role whose observed requirement is unread, and follows the reading if that %s",
   async (_what, isInPlace) => {
     const desk = new FleetDesk(["n1"], {
-      "roster/fleet.yaml": "version: 2\ngeneration: 1\n",
+      "roster/fleet.yaml": "version: 3\ngeneration: 1\n",
       "roster/nodes/n1.yaml": "name: n1\nclass: a\naddress: 192.0.2.1\nroles: [engine, app]\n",
       "host-roles/engine.yaml": `role: engine\nversion: 1\ndescription: An engine.\nmode: observe
 resources: [{ type: file, path: /etc/engine.conf, content: a }]\n`,

@@ -4,7 +4,7 @@ import { putFile } from "../../../../src/simulation/files/file-operations.ts";
 import { FleetDesk } from "../../../support/workspace/fleet-desk.ts";
 
 const fleetFiles = (version: number) => ({
-  "roster/fleet.yaml": `version: 2\ngeneration: ${version}\nsecrets: { env: [P] }\n`,
+  "roster/fleet.yaml": `version: 3\ngeneration: ${version}\nsecrets: { env: [P] }\n`,
   "roster/nodes/n1.yaml": "name: n1\nclass: a\naddress: 192.0.2.1\n",
   "host-roles/host.yaml": `role: host\nversion: ${version}\ndescription: An application.\nresources:
   - { type: env, id: env, path: /etc/app.env, restarts: [app.service], vars: { A: "${version}", P: { secret_ref: "env:P" } } }
@@ -65,7 +65,7 @@ it("a manual edit is overwritten, and the command that it triggers is not", asyn
 
 describe("enforcing a stack that was only observed", () => {
   const stack = (version: number, mode: string, image = "app:1") => ({
-    "roster/fleet.yaml": `version: 2\ngeneration: ${version}\n`,
+    "roster/fleet.yaml": `version: 3\ngeneration: ${version}\n`,
     "roster/nodes/n1.yaml": "name: n1\nclass: a\naddress: 192.0.2.1\n",
     "host-roles/host.yaml": `role: host\nversion: ${version}\ndescription: A shop.\nmode: ${mode}
 resources: [{ type: compose, name: shop, source: shop }]\n`,

@@ -13,7 +13,7 @@ const text = readFileSync("test/fixtures/scenarios/plan/stale-generation.txt", "
 const unversioned = readScenario(text);
 const forgotten = readScenario(text.replace(/(--- head.*version: )7/s, "$18"));
 
-const BEFORE = textContent("version: 2\ngeneration: 41\n");
+const BEFORE = textContent("version: 3\ngeneration: 41\n");
 const NEWER: Lineage = { shallow: false, descends: true, same: false, newest: null, recordedFleetFile: BEFORE };
 const WISH = { base: null, scheduleMs: null };
 const VIEW = { diff: false };

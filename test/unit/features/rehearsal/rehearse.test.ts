@@ -15,7 +15,7 @@ const NODES = {
 };
 
 const jinjaRole = (name, resources, more = "") => ({
-  [`host-roles/${name}.yaml`]: role(name, `syntax: jinja\n${more}`, resources.map((one) => `\n  - ${one}`).join("")),
+  [`host-roles/${name}.yaml`]: role(name, `${more}`, resources.map((one) => `\n  - ${one}`).join("")),
 });
 const file = (text, path = "/etc/web") =>
   `{ type: file, path: ${path}, template: true, content: "${text} {{ size }}" }`;

@@ -41,7 +41,7 @@ class Shop {
       ...nodes[name],
     });
     const files = {
-      "roster/fleet.yaml": { version: "2", generation: version, ...this.fleet },
+      "roster/fleet.yaml": { version: "3", generation: version, ...this.fleet },
       "host-roles/web.yaml": { role: "web", version, description: "Web.", ...web },
       "host-roles/lb.yaml": { role: "lb", version: "1", description: "Balancer.", resources: [] },
       ...Object.fromEntries(["lb", ...WEB].map((name) => [`roster/nodes/${name}.yaml`, nodeFile(name)])),

@@ -4,7 +4,7 @@ import { file, Staged } from "../../engine/run/staged-fleet.ts";
 
 const WEB = "role:web";
 const TEMPLATE = { template: "true" };
-const JINJA = { syntax: "jinja", on_release: "remove" };
+const JINJA = { on_release: "remove" };
 const sites = (fleet, names = ["s", "p1", "p2"]) => names.map((name) => fleet.text(name, "/etc/site")).join(" ");
 const site = (fleet, text, ...more) => fleet.role([file("/etc/site", text, TEMPLATE), ...more], JINJA);
 

@@ -77,7 +77,7 @@ export class Shop {
     const role = parse(files[path]);
     for (const [id, run] of Object.entries(declared.commands))
       role.resources.push({ type: "command", id, run, creates: `/etc/done-${run.replace(SPACES_OUTSIDE_TAGS, "-")}` });
-    return { ...files, [path]: editableText({ ...role, ...declared.keys, syntax: "jinja" }) };
+    return { ...files, [path]: editableText({ ...role, ...declared.keys }) };
   }
 }
 

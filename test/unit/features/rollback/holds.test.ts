@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { file, Staged } from "../../engine/run/staged-fleet.ts";
 
-const JINJA = { syntax: "jinja" };
+const JINJA = {};
 const TEMPLATE = { template: "true" };
 const site = (content, ...more) => [file("/etc/site", content), ...more];
 const texts = (fleet, path = "/etc/site") => [...fleet.desk.nodes.keys()].map((name) => fleet.text(name, path));

@@ -66,8 +66,7 @@ describe("if main also has an unrelated edit, a rollback", () => {
   it("leaves no hold after a variable was set back in the nodes' own files", async () => {
     const tagged = (tag) => ({ roles: ["web"], vars: { tag } });
     const fleet = new Staged(APPROVAL, tagged("good"));
-    const role = (...more) =>
-      fleet.role([file("/etc/site", "{{ tag }}", { template: "true" }), ...more], { syntax: "jinja" });
+    const role = (...more) => fleet.role([file("/etc/site", "{{ tag }}", { template: "true" }), ...more], {});
     await fleet.release(role());
     await fleet.release(fleet.nodeFiles(tagged("bad")));
     await fleet.stage({ ...fleet.nodeFiles(tagged("good")), ...role(OTHER) });

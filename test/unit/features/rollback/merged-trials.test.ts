@@ -9,7 +9,7 @@ const DISK_FULL = { code: "write-failed", detail: "No space left on device", don
 /** n1 is staging, and n2 is production. */
 function release(version: number) {
   const stages = [{ name: "staging", match: ["label:env=staging"] }, { name: "production" }];
-  const fleet = JSON.stringify({ version: "2", generation: String(version), stages });
+  const fleet = JSON.stringify({ version: "3", generation: String(version), stages });
   const files = fleetFiles(NAMES, version, `v${version}`);
   const n1 = JSON.stringify({ ...JSON.parse(files["roster/nodes/n1.yaml"]), labels: { env: "staging" } });
   return { ...files, "roster/fleet.yaml": fleet, "roster/nodes/n1.yaml": n1 };

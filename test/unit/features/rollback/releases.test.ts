@@ -4,7 +4,7 @@ import { failsOn } from "../../../support/github/team/shop.ts";
 import { file, Staged } from "../../engine/run/staged-fleet.ts";
 
 const WEB = "role:web";
-const JINJA = { syntax: "jinja" };
+const JINJA = {};
 const TEMPLATE = { template: "true" };
 const BROKEN = file("/etc/broken", "x", { owner: "nosuch" });
 const site = (content, ...more) => [file("/etc/site", content), ...more];

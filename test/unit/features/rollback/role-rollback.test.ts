@@ -80,8 +80,7 @@ describe("a rollback", () => {
 
   it("moves only the node whose variable changed", async () => {
     const fleet = new Staged({ stages: undefined }, { roles: ["web"], vars: { tag: "1" } });
-    for (const name of ["a", "b"])
-      await fleet.stage(fleet.role([file("/etc/site", `${name}{{ tag }}`, TEMPLATE)], { syntax: "jinja" }));
+    for (const name of ["a", "b"]) await fleet.stage(fleet.role([file("/etc/site", `${name}{{ tag }}`, TEMPLATE)], {}));
     await fleet.stage(fleet.nodeFiles({ roles: ["web"], vars: { tag: "2" } }, ["p2"]));
     expect(sites(fleet)).toBe("b1 b1 b2");
     await rollBack(fleet);
@@ -422,7 +421,7 @@ describe("while the revert is merged and waits for approval, a rollback", () => 
 
 it("a node that joined with a released variable in its own file does not stop the rollback of the others", async () => {
   const fleet = new Staged({ stages: undefined }, { roles: ["web"], vars: { tag: "1" } });
-  await fleet.stage(fleet.role([file("/etc/site", "{{ tag }}", TEMPLATE)], { syntax: "jinja" }));
+  await fleet.stage(fleet.role([file("/etc/site", "{{ tag }}", TEMPLATE)], {}));
   await fleet.stage(fleet.nodeFiles({ roles: ["web"], vars: { tag: "2" } }));
   fleet.install("p3");
   await fleet.stage(fleet.nodeFiles({ roles: ["web"], vars: { tag: "2" } }, ["p3"]));
@@ -481,7 +480,7 @@ describe("after a rollback", () => {
 
   it("a new peer does not count as a correction, even before an unrelated edit", async () => {
     const peers = (text, ...more) => [file("/etc/site", `${text}{{ nodes("role:web") | length }}`, TEMPLATE), ...more];
-    const jinja = { syntax: "jinja" };
+    const jinja = {};
     const fleet = await released([peers("good"), peers("bad")], jinja);
     await rollBack(fleet);
     fleet.install("p3");

@@ -11,7 +11,6 @@ const texts = (fleet, names = ["s", "p1", "p2"], path = "/etc/site") =>
   names.map((name) => String(fleet.text(name, path))).join(" ");
 const site = (fleet, text, ...more) =>
   fleet.role([file("/etc/site", text, { template: "true" }), ...more], {
-    syntax: "jinja",
     on_release: "remove",
     vars: { db: "dev" },
   });

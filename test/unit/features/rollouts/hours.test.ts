@@ -13,7 +13,7 @@ const MORNING = Date.parse("2026-11-30T09:00:00Z");
 /** Returns three nodes with a one-file role, and `rollout.hours` set to weekday office hours. */
 function deskAt(nowMs: number, more: object = {}) {
   const desk = new FleetDesk(NODES, {
-    "roster/fleet.yaml": `version: 2\ngeneration: 1\nrollout: { hours: "Mon-Fri 09:00-17:00 UTC" }\n`,
+    "roster/fleet.yaml": `version: 3\ngeneration: 1\nrollout: { hours: "Mon-Fri 09:00-17:00 UTC" }\n`,
     ...Object.fromEntries(NODES.map((name) => [`roster/nodes/${name}.yaml`, nodeText(name)])),
     "host-roles/host.yaml": role("one", more),
   });
@@ -92,7 +92,7 @@ it("reboot: if-needed skips a node that needed no change, and completes an inter
 it("a role that may reboot changes at most a quarter of a node class at a time", () => {
   const names = Array.from({ length: 8 }, (_, index) => `n${index}`);
   const files = {
-    "roster/fleet.yaml": "version: 2\ngeneration: 1\n",
+    "roster/fleet.yaml": "version: 3\ngeneration: 1\n",
     ...Object.fromEntries(names.map((name) => [`roster/nodes/${name}.yaml`, nodeText(name)])),
   };
   const mostOf = (more: object) => {

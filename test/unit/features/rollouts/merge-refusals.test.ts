@@ -138,7 +138,7 @@ describe("reconcile", () => {
 
   it("refuses an invalid fleet, a missing main and a held lock, which only a reasoned takeover overrides", async () => {
     const world = await merged();
-    const invalid = textFiles({ "roster/fleet.yaml": "version: 2\n" });
+    const invalid = textFiles({ "roster/fleet.yaml": "version: 3\n" });
     expect((await reconcile(world, { at: async () => invalid }))?.exitCode).toBe(2);
     expect(codeOf(await reconcile(world, { main: async () => null }))).toBe("no-main-branch");
     const rival = new MemoryStore(world.refs, { now: () => new Date(world.nowMs + 3_600_000) });

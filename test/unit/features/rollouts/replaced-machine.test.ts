@@ -5,7 +5,7 @@ import { FleetDesk } from "../../../support/workspace/fleet-desk.ts";
 
 const KEYS = ["IB9Mlm5YezB3GTahABTRNR199Dsh5qgFgkgNQJft4YXP", "IAiPm+7f9/+Bk6A+8jfV5XvdTFCcDpiikdsv4DvY8IIm"];
 const keyOf = (node: string, key = KEYS[0]) => `${node}.example.org ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAA${key}\n`;
-const fleet = (generation: number) => ({ "roster/fleet.yaml": `version: 2\ngeneration: ${generation}\n` });
+const fleet = (generation: number) => ({ "roster/fleet.yaml": `version: 3\ngeneration: ${generation}\n` });
 
 it("replacing a node's host key makes plan treat it as a new machine, and reconcile configures it", async () => {
   const desk = new FleetDesk(["n1", "n2"], {

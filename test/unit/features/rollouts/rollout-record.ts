@@ -15,7 +15,7 @@ import { textFiles } from "../../../support/desired/text-files.ts";
 import { begin, created, fail, unplaced, wave } from "../../../support/plan/rollout/rollout-log.ts";
 
 const FILES = textFiles({
-  "roster/fleet.yaml": "version: 2\ngeneration: 7\n",
+  "roster/fleet.yaml": "version: 3\ngeneration: 7\n",
   "roster/nodes/a.yaml": "name: a\nclass: web\nos: linux\naddress: 192.0.2.1\nroles: [edge]\n",
   "host-roles/edge.yaml":
     "role: edge\nversion: 1\ndescription: d\nresources:\n  - { type: directory, path: /srv/edge }\n",

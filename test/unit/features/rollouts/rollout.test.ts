@@ -131,7 +131,9 @@ describe("an operator's signal to a rollout", () => {
       [OLD, [{ ...ROUND, digest: OLD }, wave(1)]],
       [CURRENT, [ROUND, wave(1), { event: "superseded", by: "x" }]],
     );
-    expect(documentOf(await runRolloutSignal(doorsTo(over), word("pause"))).id).toBe("role:edge@d9a5d5c68dc7");
+    expect(documentOf(await runRolloutSignal(doorsTo(over), word("pause"))).id).toBe(
+      `role:edge@${CURRENT.slice(0, 12)}`,
+    );
   });
 
   it("is recorded even when main cannot be read", async () => {

@@ -94,7 +94,7 @@ describe("a merged hotfix whose rollout has not ended", () => {
       { name: "staging", match: ["label:env=staging"] },
       { name: "production", approval: "manual" },
     ];
-    const fleet = JSON.stringify({ version: "2", generation: String(version), stages });
+    const fleet = JSON.stringify({ version: "3", generation: String(version), stages });
     const files = fleetFiles(names, version, `v${version}`);
     const n1 = JSON.stringify({ ...JSON.parse(files["roster/nodes/n1.yaml"]), labels: { env: "staging" } });
     return { ...files, "roster/fleet.yaml": fleet, "roster/nodes/n1.yaml": n1 };

@@ -31,7 +31,7 @@ it("the git command that bootstrap prints commits the new node, but not the user
 
 it("bootstrap warns when it replaces a node's existing host key", async () => {
   const files = {
-    "roster/fleet.yaml": "version: 2\ngeneration: 1\n",
+    "roster/fleet.yaml": "version: 3\ngeneration: 1\n",
     "roster/nodes/a.yaml": "name: a\nclass: x\naddress: a.example.org\n",
     "host-roles/host.yaml": "role: host\nversion: 1\ndescription: x\nresources: []\n",
   };

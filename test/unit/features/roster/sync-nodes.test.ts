@@ -12,7 +12,7 @@ import { MemoryTree, shown } from "../../../support/workspace/memory-editor.ts";
 const key = (number: number): string =>
   `ssh-ed25519 ${btoa(`\0\0\0\x0bssh-ed25519\0\0\0 ${String(number).repeat(32)}`)}`;
 const FLEET = {
-  "roster/fleet.yaml": `version: 2\nfleet: { id: "${"a".repeat(32)}" }\ngeneration: 1\n`,
+  "roster/fleet.yaml": `version: 3\nfleet: { id: "${"a".repeat(32)}" }\ngeneration: 1\n`,
   "roster/known_hosts": "# ours\n",
   "host-roles/host.yaml": role("host", "", '\n  - { type: file, path: /etc/x, content: "one" }'),
 };

@@ -12,7 +12,7 @@ interface Merge {
 
 const id = (index: number): string => `${index}`.padStart(40, "0");
 const fleet = ({ generation }: Merge) =>
-  textContent(`version: 2\n${generation === null ? "" : `generation: ${generation}\n`}`);
+  textContent(`version: 3\n${generation === null ? "" : `generation: ${generation}\n`}`);
 const is = (content: string, generation: number | null): Merge => ({ content, generation });
 
 /** Checks the newest commit of this history, given that the commit at index `recorded` was reconciled last. */

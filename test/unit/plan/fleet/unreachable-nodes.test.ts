@@ -11,7 +11,7 @@ import { heartbeat, NO_RECORD } from "../../../support/plan/recorded.ts";
 /** `inner` and `other` are behind the jump host `gate`, and `deep` is behind `inner`. `web` is reached directly. */
 const state = loadDesired(
   textFiles({
-    "roster/fleet.yaml": "version: 2\ngeneration: 1\n",
+    "roster/fleet.yaml": "version: 3\ngeneration: 1\n",
     "host-roles/host.yaml": "role: host\nversion: 1\ndescription: x\nresources: []\n",
     ...Object.fromEntries(
       Object.entries({ gate: "", inner: "jump: gate", deep: "jump: inner", other: "jump: gate", web: "" }).map(

@@ -11,13 +11,13 @@ import { textFiles } from "../../../support/desired/text-files.ts";
 
 const ID = { role: "web", resource: { type: "file", id: "file:/etc/a" } };
 const HEAD = "role: web\nversion: 1\ndescription: d\n";
-const JINJA = `${HEAD}syntax: jinja\nvars: { port: "80", mode: "0644", names: [a, b] }\n`;
+const JINJA = `${HEAD}vars: { port: "80", mode: "0644", names: [a, b] }\n`;
 const SOURCED = "resources:\n  - { type: file, path: /etc/a, source: a, template: true }\n";
 
 /** Keeps `/etc/a` from the node `a`, and returns the edited files and what each node would get. */
 function keep(manifest, found, source = null) {
   const files = textFiles({
-    "roster/fleet.yaml": "version: 2\ngeneration: 1\n",
+    "roster/fleet.yaml": "version: 3\ngeneration: 1\n",
     "roster/nodes/a.yaml": "name: a\nclass: web\naddress: 192.0.2.1\nroles: [web]\n",
     "roster/nodes/b.yaml": "name: b\nclass: web\naddress: 192.0.2.2\nroles: [web]\n",
     "host-roles/web.yaml": manifest,
@@ -90,13 +90,6 @@ describe("the edit that keeps a manual change", () => {
       { content: "y\nx\n" },
       "{% for n in names %}\nx\n{% endfor %}\n",
       /template computes|exactly/,
-    ],
-    [
-      "braces in a simple template",
-      HEAD + SOURCED,
-      { content: "a\n{{ node.name }}\n" },
-      "{{ node.name }}\n",
-      "template computes",
     ],
     [
       "a mode from a variable",

@@ -12,7 +12,7 @@ const FILES = { "compose.yaml": compose("proxy:1"), "conf/plain": "one\n", "conf
 
 /** Keeps one file of a stack from n1, and returns the edit of its source, or the refusal. */
 function keep(name: string, onNode: string, attributes: object = {}) {
-  const role = { syntax: "jinja", vars: { port: "80" } };
+  const role = { vars: { port: "80" } };
   const files = stackFiles({ files: FILES, role, stack: { templates: ["conf/site"] }, nodes: ["n1", "n2"] });
   const { state } = loadDesired(files);
   const id = { role: "shop", resource: { type: "file", id: `file:/srv/shop/${name}` } };

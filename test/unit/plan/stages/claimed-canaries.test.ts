@@ -9,7 +9,7 @@ it("a claimed canary of staging is no canary of production, and is never called 
   const steps = { apply: "touch /etc/t", verify: "cat /etc/t | head -3", rollback: "rm /etc/t" };
   const names = Object.keys(CLASSES);
   const desk = new FleetDesk(names, {
-    "roster/fleet.yaml": JSON.stringify({ version: "2", generation: "2", signatures: "off", stages }),
+    "roster/fleet.yaml": JSON.stringify({ version: "3", generation: "2", signatures: "off", stages }),
     ...Object.fromEntries(
       names.map((name) => [
         `roster/nodes/${name}.yaml`,

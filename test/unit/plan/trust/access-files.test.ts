@@ -263,7 +263,7 @@ describe("a changed file", () => {
   });
 
   it.each([
-    ["Jinja", "{{ admin }} ALL=ALL", { syntax: "jinja" }],
+    ["Jinja", "{{ admin }} ALL=ALL", {}],
     ["a simple template", "{{ node.vars.admin }} ALL=ALL", {}],
   ])("is listed when a variable changes it through %s", (_how, text, keys) => {
     const withAdmin = (admin) =>

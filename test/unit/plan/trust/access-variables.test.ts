@@ -9,7 +9,6 @@ import { revision, role } from "./access-changes.ts";
 function fleet(vars, { access = true, roles = "[web]" } = {}) {
   return revision([], {
     "host-roles/web.yaml": role([], {
-      syntax: "jinja",
       vars: { open: [] },
       vars_schema: { open: { access }, note: {} },
     }),

@@ -28,7 +28,7 @@ export function stackFiles({ files, stack, role, above = [], nodes = ["n1"], exe
     roles: ["shop"],
   });
   const all = {
-    "roster/fleet.yaml": { version: 2, generation: 1, secrets: { env: ["PASSWORD", "LOGIN"] }, ...fleet },
+    "roster/fleet.yaml": { version: 3, generation: 1, secrets: { env: ["PASSWORD", "LOGIN"] }, ...fleet },
     ...Object.fromEntries(nodes.map((name, index) => [`roster/nodes/${name}.yaml`, node(name, index)])),
     "host-roles/shop.yaml": { role: "shop", version: 1, description: "The shop.", resources, ...role },
     ...Object.fromEntries(Object.entries(files).map(([name, text]) => [`host-roles/shop/files/shop/${name}`, text])),

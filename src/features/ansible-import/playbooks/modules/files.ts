@@ -1,3 +1,4 @@
+import { isTemplateName } from "../../../../desired/roles/written-keys.ts";
 import { baseName } from "../../../../kit/paths.ts";
 import { isMap, type TemplateValue } from "../../../../templates/jinja/value.ts";
 import { STANDARD_DIRECTORY } from "../earlier-tasks.ts";
@@ -167,7 +168,7 @@ function copiedTree(args: ModuleArguments, source: string): readonly ImportedRes
       type: "file",
       path: path + name,
       source: String(shipped.source) + name,
-      template: name.endsWith(".j2") ? false : undefined,
+      template: isTemplateName(name) ? false : undefined,
       ...attributes,
     })),
   ];

@@ -11,7 +11,7 @@ const PUSH = "git push -qu origin HEAD";
 
 async function startEmptyFleet(branch = "main", directory = "."): Promise<BootstrapTrial> {
   const trial = await startBootstrapTrial({}, branch);
-  trial.write({ [`${directory}/roster/fleet.yaml`]: "version: 2\ngeneration: 1\n" });
+  trial.write({ [`${directory}/roster/fleet.yaml`]: "version: 3\ncounters: written\ngeneration: 1\n" });
   await trial.shell(`${COMMIT}; git remote add origin "$URL"`);
   return trial;
 }
@@ -269,7 +269,7 @@ if (isDeep)
       const { world } = trial;
       trial.write({
         "roster/fleet.yaml":
-          "version: 2\ngeneration: 2\nssh_signer: https://ca.example.org/1.0/ssh/sign\nsecrets: { env: [API_TOKEN] }\n",
+          "version: 3\ncounters: written\ngeneration: 2\nssh_signer: https://ca.example.org/1.0/ssh/sign\nsecrets: { env: [API_TOKEN] }\n",
         "host-roles/app.yaml": `role: app
 version: 1
 description: Uses a token.

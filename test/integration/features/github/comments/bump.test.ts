@@ -14,7 +14,9 @@ import { edge, PullRequestTrial } from "../plan/pull-request-trial.ts";
 
 closeServers();
 
-const fleet = (generation: number) => ({ "roster/fleet.yaml": `version: 2\ngeneration: ${generation}\n` });
+const fleet = (generation: number) => ({
+  "roster/fleet.yaml": `counters: written\nsignatures: required\nversion: 3\ngeneration: ${generation}\n`,
+});
 const clock = { now: () => new Date("2026-11-30T12:00:00Z") };
 
 /**
@@ -67,7 +69,7 @@ it("/rollcall bump leaves a branch unchanged when it conflicts in more than vers
 
 it("/rollcall bump commits nothing if main derives its counters", async () => {
   const { answer, trial, head } = await bumpAfter({
-    "roster/fleet.yaml": "counters: derived\nversion: 2\ngeneration: 1\n",
+    "roster/fleet.yaml": "counters: derived\nsignatures: required\nversion: 3\ngeneration: 1\n",
   });
   expect((await answer()).result).toMatchObject({ exitCode: 0, document: { changed: [] } });
   expect(trial.remote.refs()["refs/heads/topic"]).toBe(head);

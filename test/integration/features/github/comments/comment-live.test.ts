@@ -20,7 +20,7 @@ const node = (name: string, more: string) =>
 const role = (version: number, more: string) =>
   `role: edge\nversion: ${version}\ndescription: d\nresources:\n  - { type: directory, path: /srv/edge }\n${more}`;
 const MAIN = textFiles({
-  "roster/fleet.yaml": "version: 2\ngeneration: 7\nobserved_branch: record\n",
+  "roster/fleet.yaml": "version: 3\ncounters: written\ngeneration: 7\nobserved_branch: record\n",
   "roster/nodes/same.yaml": node("same", "labels: { a: b }\n"),
   "roster/nodes/moved.yaml": node("moved", ""),
   "roster/nodes/behind.yaml": node("behind", "jump: moved\n"),
@@ -29,7 +29,7 @@ const MAIN = textFiles({
 /** A malicious pull request that tries to read keys, secrets and files. */
 const CHANGE = textFiles({
   "roster/fleet.yaml":
-    "version: 2\ngeneration: 8\nobserved_branch: theirs\nsecrets: { env: [DEPLOY_KEY] }\nrollout: { parallel: 900 }\n",
+    "version: 3\ncounters: written\ngeneration: 8\nobserved_branch: theirs\nsecrets: { env: [DEPLOY_KEY] }\nrollout: { parallel: 900 }\n",
   "roster/nodes/same.yaml": node("same", "labels: { a: c }\n"),
   "roster/nodes/moved.yaml": node("moved", "").replace("192.0.2.1", "198.51.100.66"),
   "roster/nodes/behind.yaml": node("behind", "jump: moved\n"),

@@ -21,7 +21,7 @@ import { begin, created, fail, unplaced, wave } from "../../../../support/plan/r
 closeServers();
 
 const FILES = textFiles({
-  "roster/fleet.yaml": "version: 2\ngeneration: 7\n",
+  "roster/fleet.yaml": "version: 3\ncounters: written\ngeneration: 7\n",
   "roster/nodes/a.yaml": "name: a\nclass: web\nos: linux\naddress: 192.0.2.1\nroles: [edge]\n",
   "host-roles/edge.yaml":
     "role: edge\nversion: 1\ndescription: d\nresources:\n  - { type: directory, path: /srv/edge }\n",
@@ -185,7 +185,7 @@ describe("ci comment", () => {
     const reconciled = JSON.stringify({ v: 8, generation: 9, commit, missing_secrets: [] });
     refs.observed = { ...refs.observed, files: new Map([...refs.observed.files, [FLEET_STATE_FILE, reconciled]]) };
     const last = textFiles({
-      "roster/fleet.yaml": "version: 2\ngeneration: 9\n",
+      "roster/fleet.yaml": "version: 3\ncounters: written\ngeneration: 9\n",
       "host-roles/edge.yaml": "role: edge\nversion: 4\ndescription: d\nresources: []\n",
     });
     Object.assign(doors.repository, { at: async (ref: string) => (ref === commit ? last : FILES) });

@@ -10,7 +10,7 @@ import { FLEET_WORKFLOWS } from "../../../../support/workflows/written-workflows
 closeServers();
 const ADMIN = ["administration:read", "secrets:read", "environments:read", "actions:read", "metadata:read"];
 const FLEET = textFiles({
-  "roster/fleet.yaml": "version: 2\ngeneration: 1\nobserved_branch: record\n",
+  "roster/fleet.yaml": "version: 3\ncounters: written\ngeneration: 1\nobserved_branch: record\n",
   "roster/allowed_signers": 'ada namespaces="rollcall-parcel,git" ssh-ed25519 AAAA\n',
 });
 const OWN = [...FLEET_WORKFLOWS].map(([file, text]): WorkflowFile => ({ file, text }));
@@ -114,10 +114,11 @@ describe("doctor --repo", () => {
 
   it("compares the secrets that the fleet uses with those of the environment, the repository and the organization", async () => {
     const fleet = textFiles({
-      "roster/fleet.yaml": "version: 2\ngeneration: 1\nobserved_branch: record\nsecrets: { env: [API_TOKEN] }\n",
+      "roster/fleet.yaml":
+        "version: 3\ncounters: written\ngeneration: 1\nobserved_branch: record\nsecrets: { env: [API_TOKEN] }\n",
       "roster/nodes/web.yaml": "name: web\nclass: web\naddress: web.example.org\n",
       "host-roles/host.yaml":
-        'role: host\nversion: 1\ndescription: Base.\nsyntax: jinja\nresources: [{ type: file, path: /etc/a, content: { secret_ref: "env:API_TOKEN" } }]\n',
+        'role: host\nversion: 1\ndescription: Base.\nresources: [{ type: file, path: /etc/a, content: { secret_ref: "env:API_TOKEN" } }]\n',
     });
     const missing = await diagnosed(await sound(), OWN, fleet);
     expect([missing.problems, missing.result.exitCode]).toEqual([["fleet-secret"], 1]);

@@ -58,8 +58,11 @@ it("a run refuses a return to written counters whose generation is not above the
   expect((await world.reconcile()).result.exitCode).toBe(0);
 });
 
-it("with written counters, a Jinja role that was merged without a new version is still applied", async () => {
-  const world = await applied({ [FLEET]: fleet(1), ...web("one", { syntax: "jinja" }) });
-  world.commit({ [FLEET]: fleet(2), ...web("two", { syntax: "jinja" }) }, "merged by an earlier release");
+it("with written counters, a Jinja role of version 2 that was merged without a new version is still applied", async () => {
+  const world = await applied({ [FLEET]: fleet(1, { version: "2" }), ...web("one", { syntax: "jinja" }) });
+  world.commit(
+    { [FLEET]: fleet(2, { version: "2" }), ...web("two", { syntax: "jinja" }) },
+    "merged by an earlier release",
+  );
   expect([(await world.reconcile()).result.exitCode, world.site("web-01")]).toEqual([0, "two"]);
 });

@@ -455,7 +455,7 @@ export class MergeTrial {
 }
 
 export const fleet = (generation: number, more: object = {}): string =>
-  JSON.stringify({ version: "2", generation: String(generation), ...more });
+  JSON.stringify({ version: "3", counters: "written", generation: String(generation), ...more });
 
 export const node = (name: string, more: object = {}): string =>
   JSON.stringify({ name, class: "server", address: "192.0.2.1", roles: ["web"], ...more });

@@ -22,7 +22,7 @@ const MAIN = "refs/heads/main";
 
 /** The initial fleet, with two classes and one role. */
 const FIRST: Files = {
-  "roster/fleet.yaml": "version: 2\ngeneration: 1\n",
+  "roster/fleet.yaml": "counters: written\nsignatures: required\nversion: 3\ngeneration: 1\n",
   "host-roles/edge.yaml": edge(1, "one"),
   "roster/nodes/web-01.yaml": "name: web-01\nclass: server\naddress: web-01.example.org\nroles: [edge]\n",
   "roster/nodes/web-02.yaml": "name: web-02\nclass: server\naddress: web-02.example.org\nroles: [edge]\n",
@@ -35,7 +35,7 @@ export function edge(version: number, content: string): string {
 
 /** The files of a valid change. */
 export const CHANGE: Files = {
-  "roster/fleet.yaml": "version: 2\ngeneration: 2\n",
+  "roster/fleet.yaml": "counters: written\nsignatures: required\nversion: 3\ngeneration: 2\n",
   "host-roles/edge.yaml": edge(2, "two"),
 };
 

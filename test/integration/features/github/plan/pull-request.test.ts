@@ -48,7 +48,7 @@ describe("ci pull-request", () => {
       expect.objectContaining({
         level: "error",
         file: "roster/fleet.yaml",
-        line: 2,
+        line: 4,
         title: "rollcall: stale-generation",
       }),
     );
@@ -281,7 +281,7 @@ describe("ci pull-request with unexpected input", () => {
     trial.remote.git("update-ref", "refs/heads/mine", trial.remote.refs()["refs/heads/main"] ?? "");
     const change = trial.propose({
       ...CHANGE,
-      "roster/fleet.yaml": "version: 2\ngeneration: 2\nobserved_branch: mine\n",
+      "roster/fleet.yaml": "version: 3\ncounters: written\ngeneration: 2\nobserved_branch: mine\n",
     });
     await trial.own(change);
     expect(readPlanMark(trial.comments()[0] ?? "")?.observed).toBeNull();

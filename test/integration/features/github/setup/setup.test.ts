@@ -20,7 +20,7 @@ const OBSERVED = ["observed", "observed-live", "observed-lock"];
 async function newRepository(workflows = FLEET_WORKFLOWS, files: Record<string, string> = {}) {
   const made = await trial({ login: "octocat", permissions: ADMIN_PERMISSIONS });
   const fleet = gitFleet();
-  fleet.write({ "roster/fleet.yaml": "version: 2\ngeneration: 1\n", ...files });
+  fleet.write({ "roster/fleet.yaml": "version: 3\ncounters: written\ngeneration: 1\n", ...files });
   const ports = {
     ...openFleetRepository(fleet.root),
     forge: made.forge,
@@ -230,11 +230,11 @@ it("github setup stores an age key that can read the secrets, and warns of each 
   const withoutToken = FLEET_WORKFLOWS.get("reconcile.yml").replaceAll("API_TOKEN", "ROLLCALL_AGE_KEY");
   const workflows = new Map([...FLEET_WORKFLOWS, ["reconcile.yml", withoutToken]]);
   const { setup, world } = await newRepository(workflows, {
-    "roster/fleet.yaml": "version: 2\ngeneration: 1\nsecrets: { env: [API_TOKEN] }\n",
+    "roster/fleet.yaml": "version: 3\ncounters: written\ngeneration: 1\nsecrets: { env: [API_TOKEN] }\n",
     "roster/secrets/recipients": "age1listed\n",
     "roster/secrets/db.age": "encrypted\n",
     "host-roles/host.yaml":
-      'role: host\nversion: 1\ndescription: Base.\nsyntax: jinja\nresources: [{ type: file, path: /etc/db, content: { secret_ref: "age:db" } }]\n',
+      'role: host\nversion: 1\ndescription: Base.\nresources: [{ type: file, path: /etc/db, content: { secret_ref: "age:db" } }]\n',
     ...node("gate", "203.0.113.1"),
     ...node("six", "2001:db8::1"),
     ...node("inside", "10.0.0.2"),

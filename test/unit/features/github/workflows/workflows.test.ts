@@ -4,7 +4,7 @@ import { runWorkflows } from "../../../../../src/features/github/workflows/workf
 import { PLAIN } from "../../../../../src/output/text/colour.ts";
 import { textFiles } from "../../../../support/desired/text-files.ts";
 
-const FLEET = "version: 2\ngeneration: 1\nsecrets: { env: [SECRETS] }\n";
+const FLEET = "version: 3\ngeneration: 1\nsecrets: { env: [SECRETS] }\n";
 const at = (digit: string) => `acme/rollcall@${digit.repeat(40)}`;
 
 /** Simulates .github/workflows as `workflows --write` leaves it. */

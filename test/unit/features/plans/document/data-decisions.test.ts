@@ -12,7 +12,7 @@ function load({ volumes = ["data:/data"], stack = {}, backup = null as object | 
   const db = { image: "db:1", restart: "always", volumes };
   return loadDesired(
     textFiles({
-      "roster/fleet.yaml": "{ version: 2, generation: 1, secrets: { env: [KEY] } }",
+      "roster/fleet.yaml": "{ version: 3, generation: 1, secrets: { env: [KEY] } }",
       "roster/nodes/n1.yaml": "{ name: n1, class: a, address: n1.example.org, roles: [backup, shop] }",
       "host-roles/backup.yaml": role("backup", [...(backup ? [backup] : []), ...beside]),
       "host-roles/shop.yaml": role("shop", [{ type: "compose", name: "shop", source: "shop", ...stack }]),

@@ -20,7 +20,7 @@ const node = (name, roles) => ({
 const flat = ({ text }) => text.replace(/\s+/g, " ");
 
 const BESIDE = {
-  "roster/fleet.yaml": "version: 2\n",
+  "roster/fleet.yaml": "version: 3\n",
   ...role("base", []),
   ...role("own", []),
   ...role("other", []),
@@ -30,7 +30,7 @@ const BESIDE = {
 
 /** Deploys the stack on n2, and then merges a fleet without its role. */
 async function deleteRole(files: object = {}): Promise<FleetDesk> {
-  const fleet = (generation) => ({ ...BESIDE, "roster/fleet.yaml": `version: 2\ngeneration: ${generation}\n` });
+  const fleet = (generation) => ({ ...BESIDE, "roster/fleet.yaml": `version: 3\ngeneration: ${generation}\n` });
   const desk = new FleetDesk(["n1", "n2"], {
     ...fleet(1),
     ...role("whoami", [STACK]),
@@ -84,7 +84,7 @@ it.each([true, false])("the plan lists the removal by an enforced role (in the s
   const desk = await deleteRole(isOneMerge ? removing : {});
   if (!isOneMerge) {
     await desk.reconcile();
-    desk.merge({ ...removing, "roster/fleet.yaml": "version: 2\ngeneration: 3\n" });
+    desk.merge({ ...removing, "roster/fleet.yaml": "version: 3\ngeneration: 3\n" });
   }
 
   const plan = await desk.plan();
@@ -99,7 +99,7 @@ it("a grant of a role that only observes becomes a trust change when the role is
   expect((await desk.plan()).document.trust).toEqual([]);
 
   await desk.reconcile();
-  desk.merge({ ...role("seen", [ADMIN], { version: 3 }), "roster/fleet.yaml": "version: 2\ngeneration: 3\n" });
+  desk.merge({ ...role("seen", [ADMIN], { version: 3 }), "roster/fleet.yaml": "version: 3\ngeneration: 3\n" });
   expect((await desk.plan()).document.trust).toMatchObject([{ code: "account", from: null }]);
 });
 
@@ -113,7 +113,7 @@ it.each([
   const desk = await deleteRole(role("seen", [ending()], { mode: "observe", version: 2 }));
   await desk.reconcile();
   await desk.audit();
-  desk.merge({ ...files, "roster/fleet.yaml": "version: 2\ngeneration: 3\n" });
+  desk.merge({ ...files, "roster/fleet.yaml": "version: 3\ngeneration: 3\n" });
 
   expect(flat(await desk.plan())).toContain("Removes: compose:whoami (whoami removed");
   await desk.reconcile();

@@ -17,7 +17,7 @@ const SUDOERS = [
 function role(name: string, version = 1, more: readonly object[] = [], keys = {}) {
   const own = { type: "file", path: `/etc/${name}`, source: "conf", template: true };
   const vars = { token: { secret_ref: "env:TOKEN" } };
-  const manifest = { role: name, version, description: "Test.", syntax: "jinja", vars, resources: [own, ...more] };
+  const manifest = { role: name, version, description: "Test.", vars, resources: [own, ...more] };
   return {
     [`host-roles/${name}.yaml`]: JSON.stringify({ ...manifest, ...keys }),
     [`host-roles/${name}/files/conf`]: "{{ node.name }} {{ size }} {% include 'part' %}",
@@ -36,7 +36,7 @@ const node = (name: string, roles: readonly string[], more = {}) => ({
 });
 
 const fleet = (generation: number, size = "1") => ({
-  "roster/fleet.yaml": `version: 2\ngeneration: ${generation}\nsecrets: { env: [TOKEN] }\nvars: { size: ${size} }\n`,
+  "roster/fleet.yaml": `version: 3\ngeneration: ${generation}\nsecrets: { env: [TOKEN] }\nvars: { size: ${size} }\n`,
 });
 
 async function applied(more = {}) {

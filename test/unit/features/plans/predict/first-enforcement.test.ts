@@ -5,7 +5,7 @@ import { FleetDesk } from "../../../../support/workspace/fleet-desk.ts";
 function files(version: number, mode: string, content: string): Record<string, string> {
   const resources = [{ type: "file", path: "/etc/site", content }];
   return {
-    "roster/fleet.yaml": `{ version: 2, generation: ${version} }`,
+    "roster/fleet.yaml": `{ version: 3, generation: ${version} }`,
     "roster/nodes/n1.yaml": "{ name: n1, class: a, address: n1.example.org, roles: [site] }",
     "host-roles/site.yaml": JSON.stringify({ role: "site", description: "A site.", version, mode, resources }),
   };

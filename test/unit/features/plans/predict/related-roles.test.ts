@@ -111,7 +111,7 @@ const fleets = fc
 function load(roles: Record<string, readonly object[]>, nodes = { n1: {} }) {
   const manifests = Object.entries(roles).map(([name, resources]) => [
     `host-roles/${name}.yaml`,
-    JSON.stringify({ role: name, version: 1, description: "Test.", syntax: "jinja", on_release: "remove", resources }),
+    JSON.stringify({ role: name, version: 1, description: "Test.", on_release: "remove", resources }),
   ]);
   const roster = Object.entries(nodes).map(([name, vars]) => [
     `roster/nodes/${name}.yaml`,

@@ -9,7 +9,7 @@ import { provedRecord } from "../../../../support/features/plans/proved-record.t
 function stateOf(resources) {
   const { state, diagnostics } = loadDesired(
     textFiles({
-      "roster/fleet.yaml": "version: 2\ngeneration: 1\ndefaults: { user: ops }\n",
+      "roster/fleet.yaml": "version: 3\ngeneration: 1\ndefaults: { user: ops }\n",
       "roster/nodes/n1.yaml": "name: n1\nclass: test\naddress: 192.0.2.1\nroles: []\n",
       "host-roles/host.yaml": JSON.stringify({ role: "host", version: 1, description: "Base.", resources }),
     }),

@@ -11,7 +11,7 @@ const FLEET_FILE = "roster/fleet.yaml";
 const jinjaRole = (name, content, more = "") => ({
   [`host-roles/${name}.yaml`]: role(
     name,
-    `syntax: jinja\n${more}`,
+    `${more}`,
     `\n  - { type: file, path: /etc/${name}, template: true, content: "${content}" }`,
   ),
 });

@@ -12,7 +12,7 @@ const UNTIL = "2027-01-04T08:00:00.000Z";
 const SENTENCE = "the fleet is frozen by alice until 2027-01-04 08:00 UTC: holidays";
 
 async function appliedFleet(settings: object = {}): Promise<FleetDesk> {
-  const fleet = JSON.stringify({ version: "2", generation: "1", ...settings });
+  const fleet = JSON.stringify({ version: "3", generation: "1", ...settings });
   const desk = new FleetDesk(NAMES, { ...fleetFiles(NAMES, 1, "one\n"), "roster/fleet.yaml": fleet });
   expect((await desk.reconcile()).exit).toBe(0);
   return desk;

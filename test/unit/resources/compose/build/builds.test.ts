@@ -29,8 +29,7 @@ it("a new Dockerfile is built once, and the plan shows it", async () => {
 it.each<[string, Settings, number, string[]]>([
   ["a file of its context", { more: { ...FILES, "image/a": "b" } }, 2, ["web"]],
   ["an executable bit, with another change", { executable: ["image/a"], conf: "two" }, 2, ["proxy", "web"]],
-  ["a tracked executable bit", { executable: ["image/a"], fleet: { executable_bits: "tracked" } }, 2, ["web"]],
-  ["the setting that tracks bits", { fleet: { executable_bits: "tracked" } }, 1, []],
+  ["an executable bit", { executable: ["image/a"] }, 2, ["web"]],
   ["an argument", { services: { web: built({ context: "image", args: ["A=1"] }) } }, 2, ["web"]],
   ["an ignored file", { more: { ...FILES, "image/notes": "m" } }, 1, []],
   ["a file outside its context", { conf: "two" }, 1, ["proxy"]],
@@ -79,7 +78,7 @@ it.each<[string, object, Partial<StackText>]>([
     built(),
     {
       files: { "image/a": "{{ key }}" },
-      role: { syntax: "jinja", vars: { key: PASSWORD } },
+      role: { vars: { key: PASSWORD } },
       stack: { templates: ["image/a"] },
     },
   ],

@@ -64,7 +64,7 @@ services:
     };
     const text = {
       files,
-      role: { syntax: "jinja", vars: { tag: "7", key: PASSWORD } },
+      role: { vars: { tag: "7", key: PASSWORD } },
       stack: { templates: ["compose.yaml", "conf/key"], modes: { "conf/go": "0755" } },
     };
     expect(servicesOf(text).app).toMatchObject({ image: "app:7", secrets: [PASSWORD] });
@@ -106,7 +106,6 @@ it.each<[string, Partial<StackText>, string]>([
   ["COMPOSE_FILE", { stack: { env: { COMPOSE_FILE: "x" } } }, "COMPOSE_FILE would change how Compose runs"],
   ["an unknown job", { stack: { jobs: ["migrate"] } }, "the stack has no service migrate"],
   ["a job that restarts", { stack: { jobs: ["app"] } }, "compose.yaml:4 the job app would be started again"],
-  ["templates without Jinja", { stack: { templates: ["compose.yaml"] } }, "templates need Jinja"],
   [
     "a secret in a mount",
     { files: app({ volumes: ["/${P}:/x"] }), stack: { env: { P: PASSWORD } } },
@@ -169,7 +168,7 @@ it.each([
   expect(servicesOf({ files: app({ image, volumes }) }).app).toMatchObject({ holdsData });
 });
 
-it.each([{}, { syntax: "jinja" }])("an error about a variable points at its key in a role with %j", (role) => {
+it.each([{}, {}])("an error about a variable points at its key in a role with %j", (role) => {
   const env = { FINE: "1", DB_PASSWORD: "correct-horse", "NO-NAME": "1", COMPOSE_FILE: "x" };
   const files = stackFiles({ files: app({}), role, stack: { env } });
   const lines = new TextDecoder().decode(files.read("host-roles/shop.yaml")?.bytes()).split("\n");

@@ -1,12 +1,13 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: Compose has the same syntax for its variables
+
 import { describe, expect, it } from "vitest";
 import { loadDesired } from "../../../../../src/desired/load-desired.ts";
+import { roleNodeDigest } from "../../../../../src/units/node-digest.ts";
 import { repositoryFiles } from "../../../../support/desired/repository-files.ts";
 import { FLEET_WITH_SECRETS, node, role } from "../../../../support/desired/text-files.ts";
 import { installed } from "../memory-shop.ts";
 import { PASSWORD, service } from "../stack-fleet.ts";
 
-const JINJA = "syntax: jinja\n";
 const stack = (keys = "", name = "wiki") =>
   `{ type: compose, name: ${name}, source: /stacks/${name}, path: /opt/co/${name}, ${keys} }`;
 const app = (keys = "") => `services: { app: { image: "app:\${TAG:-1}", restart: always, ${keys} } }`;
@@ -26,10 +27,15 @@ function load(entries: string[], stacks: Record<string, string>, more = "", othe
   );
   const web = state?.roles.get("web");
   const specs = web?.resources.map(({ spec }) => spec) ?? [];
-  return { diagnostics, digest: web?.digest, specs, model: specs.findLast(({ type }) => type === "compose")?.derived };
+  return {
+    diagnostics,
+    digest: web && roleNodeDigest(web),
+    specs,
+    model: specs.findLast(({ type }) => type === "compose")?.derived,
+  };
 }
 
-describe.each(["", JINJA])("a file outside the stack (%j)", (syntax) => {
+describe("a file outside the stack", () => {
   const base = { "shared/base.yaml": app("env_file: ../common.env") };
   const built = (context: string) => `services: { app: { build: ${context}, restart: always } }`;
 
@@ -56,12 +62,12 @@ describe.each(["", JINJA])("a file outside the stack (%j)", (syntax) => {
   ])("deploys under %s with the printed entries, and its edit changes the service", (_, files, edited, keys) => {
     const entries = [stack(keys)];
     for (let round = 0; round < 3; round++)
-      for (const { hint } of load(entries, files, syntax).diagnostics) entries.unshift(/\{.*/.exec(hint)[0]);
+      for (const { hint } of load(entries, files).diagnostics) entries.unshift(/\{.*/.exec(hint)[0]);
 
-    const { diagnostics, model } = load(entries, files, syntax);
+    const { diagnostics, model } = load(entries, files);
     expect(diagnostics).toEqual([]);
     expect(model.shipped).toEqual(["/opt/co/wiki/compose.yaml"]);
-    const changed = load(entries, { ...files, [edited]: "A=2\n" }, syntax).model;
+    const changed = load(entries, { ...files, [edited]: "A=2\n" }).model;
     expect(changed.services[0].digest).not.toBe(model.services[0].digest);
   });
 
@@ -71,19 +77,19 @@ describe.each(["", JINJA])("a file outside the stack (%j)", (syntax) => {
     [["{ type: line, path: /opt/co/common.env, line: A=1 }", stack()], "does not know the content"],
     [["{ type: file, path: /opt/co/common.env, state: absent }", stack()], "does not know the content"],
   ])("is refused in %j", (entries, hint) => {
-    expect(load(entries, READER, syntax).diagnostics).toMatchObject([
+    expect(load(entries, READER).diagnostics).toMatchObject([
       { code: "compose-outside", severity: "error", hint: expect.stringContaining(hint) },
     ]);
   });
 
   it("cannot be declared by a second role of the node, unless it is only mounted", () => {
     const others = { "host-roles/host.yaml": role("host", "", ` [${COMMON}]`) };
-    expect(load([COMMON, stack()], READER, syntax, others).diagnostics).toMatchObject([
+    expect(load([COMMON, stack()], READER, "", others).diagnostics).toMatchObject([
       { code: "conflicting-resources", isErrorIfNew: true },
     ]);
 
     const mounting = { ...READER, "wiki/compose.yaml": app("volumes: ['../common.env:/a.env:ro']") };
-    const { diagnostics, model, specs } = load([COMMON, stack()], mounting, syntax, others);
+    const { diagnostics, model, specs } = load([COMMON, stack()], mounting, "", others);
     expect(diagnostics).toEqual([]);
     expect(model.services[0].mounts).toMatchObject([{ kind: "path" }]);
     expect(specs[0]).toMatchObject({ path: "/opt/co/common.env" });
@@ -92,14 +98,17 @@ describe.each(["", JINJA])("a file outside the stack (%j)", (syntax) => {
 
   it("can be the .env of a stack above", () => {
     const files = { "db/compose.yaml": app(), "wiki/compose.yaml": app("env_file: ../db/.env") };
-    const { model } = load([stack("env: { KEY: { secret_ref: 'env:KEY' } }", "db"), stack()], files, syntax);
+    const { model } = load([stack("env: { KEY: { secret_ref: 'env:KEY' } }", "db"), stack()], files);
     expect(model.services[0].secrets).toEqual([{ secret_ref: "env:KEY" }]);
   });
 });
 
-it("a file that only some of the stack's nodes may get is refused", () => {
-  const { diagnostics } = load([COMMON.replace("}", ", only: [a] }"), stack()], READER);
-  expect(diagnostics).toMatchObject([{ hint: expect.stringContaining("the same only") }]);
+it("a file with only is accepted if every node of the stack gets it, and refused if one does not", () => {
+  const problemsWith = (only) => load([COMMON.replace("}", `, only: [${only}] }`), stack()], READER).diagnostics;
+  expect(problemsWith("a")).toEqual([]);
+  expect(problemsWith('"class:other"')).toContainEqual(
+    expect.objectContaining({ severity: "error", hint: expect.stringContaining("common.env") }),
+  );
 });
 
 it("a secret in an outer context is refused", () => {
@@ -117,7 +126,7 @@ it.each([
   const shop = await installed({
     above: [{ ...entry, path: "/opt/co/common.env" }],
     env: { KEY: "1" },
-    role: { syntax: "jinja" },
+    role: {},
     stack: { path: "/opt/co/shop" },
     services: { worker: service("app:1", { env_file: "../common.env" }) },
   });
@@ -238,7 +247,7 @@ it("a service cannot be under both jobs and oneshots", () => {
   expect(diagnostics).toMatchObject([{ severity: "error", message: "a is under both jobs and oneshots" }]);
 });
 
-describe.each(["", JINJA])("a tracked file that Compose reads unasked (%j)", (syntax) => {
+describe("a tracked file that Compose reads unasked", () => {
   const files = {
     "wiki/docker-compose.yml": "include: [db/a.yaml, ../shared/b.yaml]",
     "wiki/db/a.yaml": app(),
@@ -254,8 +263,7 @@ describe.each(["", JINJA])("a tracked file that Compose reads unasked (%j)", (sy
     ["wiki/compose.override.yaml", app()],
     ["wiki/compose.yaml", app()],
   ])("is refused as new if %s is left out, and both printed cures work", (path, text) => {
-    const problemsOf = (...entries: string[]) =>
-      load([shared, ...entries], { ...files, [path]: text }, syntax).diagnostics;
+    const problemsOf = (...entries: string[]) => load([shared, ...entries], { ...files, [path]: text }).diagnostics;
     const [problem, ...others] = problemsOf(shipping());
     expect([problem, ...others]).toMatchObject([{ code: "mount-unshipped", severity: "warning", isErrorIfNew: true }]);
 

@@ -84,7 +84,7 @@ it.each([
   ["its environment has it too", ["KEY"], ["app", "proxy"]],
 ])("a rotated secret recreates a service unless a reload is enough: %s", async (_what, environment, expected) => {
   const shop = await installed({
-    role: { syntax: "jinja", vars: { token: PASSWORD } },
+    role: { vars: { token: PASSWORD } },
     stack: { ...stack, templates: ["conf/site"] },
     services: { proxy: proxy({ environment }) },
     conf: "token {{ token }}",

@@ -45,7 +45,7 @@ async function startedByHand(settings: Settings = {}): Promise<Shop> {
   return shop;
 }
 
-describe.each([{}, { syntax: "jinja" }])("in a role with %j", (role) => {
+describe.each([{}, {}])("in a role with %j", (role) => {
   it("a script is executable, and an env_file is private unless a container mounts it", async () => {
     const services = { tool: service("tool:1", { env_file: ["a.env", "conf/b.env"], volumes: ["./conf:/c:ro"] }) };
     const more = { "run.sh": "exit", "a.env": "A=1", "conf/b.env": "B=1" };

@@ -80,7 +80,7 @@ it("a service that version 0.4.0 created stays until it is edited, although its 
   expect(shop.imageOf("app")).toBe(simulatedImageId("app:2"));
 });
 
-describe.each([{}, { syntax: "jinja" }])("in a role with %j", (role) => {
+describe.each([{}, {}])("in a role with %j", (role) => {
   const directory = (path: string, more: object) => ({ type: "directory", path, ...more });
 
   it("a data directory and a secret file can be declared in the stack's directory", async () => {

@@ -1,33 +1,28 @@
-import { FLEET_FILE } from "../../../desired/layout.ts";
-import { plural } from "../../../kit/text.ts";
-import { formatCommand, formatStep } from "../../../model/next-step.ts";
-import { type CommandResult, EXIT } from "../../../output/result.ts";
-import type { Paint } from "../../../output/text/colour.ts";
-import { nextSteps } from "../../../output/text/next-steps.ts";
-import { escapeUnprintable } from "../../../output/text/printable.ts";
-import type { MigratedFile } from "./convert-files.ts";
-import type { ConvertedState } from "./convert-state.ts";
-import { BACKUP_PREFIX } from "./legacy-format.ts";
+import { plural } from "../../kit/text.ts";
+import { formatCommand, formatStep } from "../../model/next-step.ts";
+import { type CommandResult, EXIT } from "../../output/result.ts";
+import type { Paint } from "../../output/text/colour.ts";
+import { nextSteps } from "../../output/text/next-steps.ts";
+import { escapeUnprintable } from "../../output/text/printable.ts";
+import type { ConvertedState } from "./first-layout/convert-state.ts";
+import { BACKUP_PREFIX } from "./first-layout/legacy-format.ts";
 
-/** The outcome of a migration. `changes` or `state` is null if that part needed no conversion. */
 interface Migration {
   readonly dryRun: boolean;
-  readonly changes: readonly MigratedFile[] | null;
+  readonly files: readonly { readonly file: string; readonly change: string }[];
+  readonly notes: readonly string[];
+  /** Null unless observed state had the first layout. */
   readonly state: ConvertedState | null;
+  /** False if the files have another step to take, once this one is merged. */
+  readonly isComplete: boolean;
 }
 
-const MARKED = { file: FLEET_FILE, change: "record the migration and increment the generation" };
-
-export function migrationResult({ dryRun, changes, state }: Migration): CommandResult {
-  const files = changes === null ? [] : [MARKED, ...changes.map(({ file, change }) => ({ file, change }))];
-  const needed = changes !== null || state !== null;
-  const directories = files.some(({ file }) => file.startsWith("host-roles/")) ? "roster host-roles" : "roster";
+export function migrationResult({ dryRun, files, notes, state, isComplete }: Migration): CommandResult {
+  const needed = files.length > 0 || state !== null;
   const next = [
-    ...(changes === null
-      ? []
-      : [`git add ${directories} && git commit -m "Migrate to the current rollcall"   # then merge it`]),
     `${formatCommand("workflows", "--write")}   # if the fleet runs on GitHub Actions`,
-    formatCommand("board"),
+    ...(files.length === 0 ? [] : ['git add -A && git commit -m "Migrate to the current rollcall"   # then merge it']),
+    isComplete ? formatCommand("plan") : `${formatCommand("migrate")}   # after the merge, for version 3 of the files`,
   ];
 
   return {
@@ -36,7 +31,9 @@ export function migrationResult({ dryRun, changes, state }: Migration): CommandR
       ok: true,
       dry_run: dryRun,
       needed,
+      complete: isComplete,
       files,
+      notes,
       observed: state && {
         nodes: state.nodes,
         rollouts: state.rollouts,
@@ -53,6 +50,7 @@ export function migrationResult({ dryRun, changes, state }: Migration): CommandR
           : "Migrated. No node was contacted.",
         ...files.map(({ file, change }) => escapeUnprintable(`  ${file}: ${change}`)),
         ...(state === null ? [] : stateLines(state, paint)),
+        ...notes.map((note) => `${paint.yellow("note")} ${escapeUnprintable(note)}`),
         ...nextSteps(dryRun ? [formatCommand("migrate")] : next, paint),
         "",
       ].join("\n");

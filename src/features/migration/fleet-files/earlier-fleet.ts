@@ -1,0 +1,80 @@
+import { readTopLevelValue } from "../../../desired/counters/written-counters.ts";
+import { currentFiles } from "../../../desired/current-files.ts";
+import { readNodeEntry } from "../../../desired/draft.ts";
+import { FLEET_FILE, fileKind, nodeFile, nodeNamesInPaths, roleManifestPath } from "../../../desired/layout.ts";
+import { readVendorFile } from "../../../desired/vendor/vendor-file.ts";
+import { cached, once } from "../../../kit/cached.ts";
+import { readYaml } from "../../../model/yaml/read-yaml.ts";
+import type { DesiredFiles } from "../../../ports/desired-files.ts";
+import { convertJinjaRole } from "./convert-jinja-role.ts";
+import { convertPlainRole } from "./convert-plain-role.ts";
+import { convertFleet, convertNode, convertVariables } from "./convert-roster.ts";
+import type { EarlierRole, RoleConversion } from "./role-conversion.ts";
+import type { NodeValues } from "./simple-to-jinja.ts";
+import type { YamlMap } from "./yaml-values.ts";
+
+export const EARLIER_VERSION = 2;
+
+const ROSTER_CONVERSIONS: Readonly<Record<string, (value: YamlMap) => YamlMap>> = {
+  fleet: convertFleet,
+  node: convertNode,
+  group: convertVariables,
+};
+
+/** The parts of a fleet that are written in version 2. Loading and `migrate` both get their conversion from here. */
+export class EarlierFleet {
+  /** False if fleet.yaml is of the current version, and only vendored roles can be earlier. */
+  readonly isWhole: boolean;
+  readonly #files: DesiredFiles;
+  /** The vendored roles that state their language. */
+  readonly #languages: ReadonlyMap<string, number>;
+  readonly #values = new Map<string, ReadonlyMap<string, unknown>>();
+
+  constructor(files: DesiredFiles) {
+    const fleet = files.read(FLEET_FILE);
+    const roles = readVendorFile(files).entries.filter(({ section }) => section === "roles");
+
+    this.#files = files;
+    this.isWhole = fleet !== undefined && readTopLevelValue(fleet, "version") === String(EARLIER_VERSION);
+    this.#languages = new Map(roles.flatMap(({ name, record }) => (record.language ? [[name, record.language]] : [])));
+  }
+
+  get isEmpty(): boolean {
+    return !this.isWhole && ![...this.#languages.values()].includes(EARLIER_VERSION);
+  }
+
+  /** Returns the conversion of fleet.yaml, a node or a group, or undefined if the path needs none. */
+  rosterConversion(path: string): ((value: YamlMap) => YamlMap) | undefined {
+    return this.isWhole ? ROSTER_CONVERSIONS[fileKind(path).kind] : undefined;
+  }
+
+  /** Returns undefined for a role that is of the current version, missing or no YAML. */
+  role(name: string): EarlierRole | undefined {
+    const language = this.#languages.get(name);
+    if (language === undefined ? !this.isWhole : language !== EARLIER_VERSION) return undefined;
+
+    const path = roleManifestPath(name);
+    const content = this.#files.read(path);
+    const source = content === undefined ? null : readYaml(path, content).source;
+    return source === null ? undefined : { name, source, files: this.#files, valuesOf: this.valuesOf };
+  }
+
+  readonly valuesOf: NodeValues = (variable) =>
+    cached(this.#values, variable, () => {
+      const defining = this.#nodes().filter(({ value }) => Object.hasOwn(value.vars, variable));
+      return new Map(defining.map(({ stem, value }) => [stem, value.vars[variable]]));
+    });
+
+  readonly #nodes = once(() => {
+    const files = currentFiles(this.#files);
+    return nodeNamesInPaths(files.paths).flatMap((name) => readNodeEntry(files, nodeFile(name), name).value ?? []);
+  });
+}
+
+export function isJinjaRole({ source }: Pick<EarlierRole, "source">): boolean {
+  return source.value.syntax === "jinja";
+}
+
+export function convertRole(role: EarlierRole): RoleConversion {
+  return isJinjaRole(role) ? convertJinjaRole(role) : convertPlainRole(role);
+}

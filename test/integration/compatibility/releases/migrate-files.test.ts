@@ -1,0 +1,140 @@
+import { spawnSync } from "node:child_process";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { resolve } from "node:path";
+import { expect, it } from "vitest";
+import { desiredEditor } from "../../../../src/adapters/files/desired-editor.ts";
+import { openFleetRepository } from "../../../../src/cli/fleet-repository.ts";
+import { FILE_CONVERTER } from "../../../../src/features/migration/fleet-files/converter.ts";
+import { JOURNAL_FILE } from "../../../../src/features/migration/fleet-files/journal.ts";
+import { migrateFiles } from "../../../../src/features/migration/fleet-files/migrate-files.ts";
+import { NO_FILES } from "../../../../src/ports/no-files.ts";
+import { gitFleet } from "../../../support/desired/git-fleet.ts";
+import { node } from "../../../support/desired/text-files.ts";
+
+const WEB = "host-roles/web.yaml";
+const web = (version: number, word: string) => `# The site.
+role: web
+version: ${version}
+resources:
+  - type: file # literal
+    path: /etc/site
+    content: "{{ ${word} }}"
+  - { type: file, path: /etc/tls, source: tls, template: true }
+`;
+const fleetFile = (generation: number) => `version: 2\nfleet: { id: 0123456789abcdef }\ngeneration: ${generation}\n`;
+
+function earlierFleet() {
+  const fleet = gitFleet();
+  fleet.commit({
+    "roster/fleet.yaml": fleetFile(1),
+    "roster/nodes/a.yaml": node("a", "roles: [web]\nvars: { tls: true }\n"),
+    [WEB]: web(1, "one"),
+    "host-roles/web/files/tls": "{% {{ node.vars.tls }}\r\n",
+  });
+  const rollcall = (...words: string[]) => {
+    const { status, stdout, stderr } = spawnSync(process.execPath, [
+      resolve("dist/main.js"),
+      "-C",
+      fleet.root,
+      ...words,
+    ]);
+    return { status, said: `${stdout}${stderr}` };
+  };
+  const read = (path: string) => readFileSync(`${fleet.root}/${path}`, "utf8");
+  const contents = () =>
+    JSON.parse(rollcall("render", "a", "--json").said).roles[0].resources.map(({ content }) => content);
+  return { ...fleet, rollcall, read, contents };
+}
+
+it("migrate keeps comments, bytes, defaults and claims, and does nothing when it is run again", () => {
+  const fleet = earlierFleet();
+  expect(fleet.rollcall("node", "claim", "a", "role:web", "--note", "by hand").status).toBe(0);
+  fleet.commit({});
+  const standing = () => JSON.parse(fleet.rollcall("board", "--json").said).units.map((unit) => unit.standing);
+  expect(standing()).toEqual(["claimed"]);
+
+  expect(fleet.rollcall("migrate", "--dry-run").said).toContain(`${WEB}:7 looks like a template`);
+  expect(fleet.read(WEB)).toBe(web(1, "one"));
+
+  expect(fleet.rollcall("migrate").status).toBe(0);
+  expect(fleet.read(WEB)).toBe(web(2, "one").replace('}}"\n', '}}"\n    template: false\n'));
+  expect(fleet.read("roster/fleet.yaml")).toMatch(/^version: 3\n.*counters: written\nsignatures: required\n$/s);
+  expect(fleet.contents()).toEqual(["{{ one }}", "{% true\r\n"]);
+  expect(fleet.rollcall("validate").status).toBe(0);
+  expect(fleet.rollcall("migrate").said).toBe("There is nothing to migrate.\n");
+
+  fleet.commit({});
+  expect(standing()).toEqual(["claimed"]);
+});
+
+it("a revert restores the meaning of a version from before the migration", () => {
+  const fleet = earlierFleet();
+  fleet.commit({ "roster/fleet.yaml": fleetFile(2), [WEB]: web(2, "two") });
+  fleet.rollcall("migrate");
+  fleet.commit({});
+
+  expect(fleet.rollcall("revert", "HEAD~1")).toMatchObject({ status: 0 });
+  expect(fleet.contents()).toEqual(["{{ one }}", "{% true\r\n"]);
+});
+
+it("migrate refuses a role that copied a variable with braces as text, and an import waits for the migration", () => {
+  const fleet = earlierFleet();
+  fleet.commit({ "roster/nodes/a.yaml": node("a", "roles: [web]\nvars: { tls: '{{.Name}}' }\n") });
+  expect(fleet.contents()).toEqual(["{{ one }}", "{% {{.Name}}\r\n"]);
+  expect(fleet.rollcall("migrate")).toEqual({ status: 2, said: expect.stringContaining("copies the variable tls") });
+  expect(fleet.rollcall("node", "import", "127.0.0.1", "--json").said).toContain("migration-needed");
+  expect(fleet.read(WEB)).toBe(web(1, "one"));
+});
+
+/** Migrates with an editor that stops for good after it has replaced the first `count` files of the fleet. */
+async function interrupt(root: string, count: number): Promise<void> {
+  const { repository } = openFleetRepository(root);
+  const real = desiredEditor(root, { converter: FILE_CONVERTER });
+  let calls = 0;
+  const editor = {
+    exclusively: async (edit) => {
+      if (calls++ === 0) return real.exclusively(edit);
+      await real.exclusively((files, id) => ({ writes: edit(files, id).writes.slice(0, count), result: null }));
+      throw new Error("killed");
+    },
+  };
+  const store = () => ({ read: async () => ({ observed: NO_FILES, live: NO_FILES }) });
+  const ports = { repository, editor, store, clock: { now: () => new Date() } };
+  await expect(migrateFiles(ports, await repository.workingTree(), false)).rejects.toThrow("killed");
+}
+
+it.each([0, 1, 2, 3])(
+  "a migration that is killed after %i files leaves an invalid fleet, and the next one completes it",
+  async (count) => {
+    const fleet = earlierFleet();
+    await interrupt(fleet.root, count);
+    expect(fleet.rollcall("validate")).toEqual({
+      status: 1,
+      said: expect.stringContaining("A migration was interrupted"),
+    });
+
+    expect(fleet.rollcall("migrate").status).toBe(0);
+    expect(existsSync(`${fleet.root}/${JOURNAL_FILE}`)).toBe(false);
+    expect(fleet.read("roster/fleet.yaml")).toContain("version: 3");
+    expect(fleet.contents()).toEqual(["{{ one }}", "{% true\r\n"]);
+  },
+);
+
+it("an interrupted migration overwrites no later edit", async () => {
+  const fleet = earlierFleet();
+  await interrupt(fleet.root, 1);
+  writeFileSync(`${fleet.root}/${WEB}`, web(1, "edited"));
+  expect(fleet.rollcall("migrate")).toEqual({ status: 2, said: expect.stringContaining(`${WEB} has changed`) });
+  expect(fleet.read(WEB)).toBe(web(1, "edited"));
+});
+
+it("a role that the migration need not edit keeps its derived version", () => {
+  const fleet = earlierFleet();
+  fleet.commit({
+    "roster/fleet.yaml": `${fleetFile(1)}counters: derived\n`,
+    "host-roles/host.yaml": "role: host\nresources: []\n",
+  });
+  expect(fleet.rollcall("migrate").status).toBe(0);
+  expect(fleet.read("host-roles/host.yaml")).toBe("role: host\nresources: []\n");
+  expect(fleet.rollcall("validate")).toEqual({ status: 0, said: expect.not.stringContaining("role-version") });
+});
