@@ -11,8 +11,8 @@ export interface FileConverter<Files> {
   rewriteRole(files: Files, role: string): readonly { readonly path: string; readonly text: string }[];
   /** Returns what an earlier fleet.yaml says about counting, or null for one of the current version. */
   readCounting(fleetFile: FileContent): Counting | null;
-  /** Returns the version in which a role from another repository is written, if its manifest shows an earlier one. */
-  versionOfRole(path: string, manifest: FileContent): number | undefined;
+  /** Returns the version in which a role from another repository is written, if it or that fleet.yaml shows an earlier one. */
+  versionOfRole(path: string, manifest: FileContent, fleetFile: FileContent | undefined): number | undefined;
   /** Renders a config template of a parcel whose registration names no version. */
   renderRegistered(template: FileContent, variables: ConfigVariables): RenderedConfig;
 }

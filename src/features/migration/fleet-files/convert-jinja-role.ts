@@ -18,15 +18,25 @@ import { convertKey, convertMaps, convertTexts, isYamlMap, listOf, withoutKeys, 
 
 /** Converts a role with `syntax: jinja`. It rendered its fields, but content only with `template: true`. */
 export function convertJinjaRole(role: EarlierRole): RoleConversion {
-  const settings = convertVariables(withoutKeys(role.source.value, "syntax"));
-  const withHealth = convertKey(settings, "health", (health) => convertTexts(health, convertValue));
-  const manifest = convertKey(withHealth, "resources", (resources) => convertMaps(resources, convertEntry));
-
+  const originals = readTemplates(role);
   const texts = new Map<string, string>();
-  for (const [path, text] of readTemplates(role)) {
+  for (const [path, text] of originals) {
     const converted = convertJinja(text, false);
     if (converted !== text) texts.set(path, converted);
   }
+
+  // A file that is also shipped as it is would no longer be the same.
+  const keepLiteral = (entry: YamlMap): YamlMap => {
+    const path = entry.type === "file" && !statesTemplate(entry) ? sourcePathOf(entry, role.name) : undefined;
+    const content = path !== undefined && texts.has(path) ? originals.get(path) : undefined;
+    return content === undefined ? entry : { ...withoutKeys(entry, "source"), content };
+  };
+
+  const settings = convertVariables(withoutKeys(role.source.value, "syntax"));
+  const withHealth = convertKey(settings, "health", (health) => convertTexts(health, convertValue));
+  const manifest = convertKey(withHealth, "resources", (resources) =>
+    convertMaps(resources, (entry) => convertEntry(keepLiteral(entry))),
+  );
   return { manifest, texts, diagnostics: warnOfLiteralTemplates(role.source), notes: [], frozen: [] };
 }
 

@@ -7,7 +7,7 @@ import { readYaml, withConvertedValue } from "../../../model/yaml/read-yaml.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import type { ConvertedRole, FileConversion, FileConverter } from "../../../ports/file-converter.ts";
 import { readCounting } from "./convert-roster.ts";
-import { convertRole, EARLIER_VERSION, EarlierFleet, isJinjaRole } from "./earlier-fleet.ts";
+import { convertRole, EARLIER_VERSION, EarlierFleet, isEarlierFleetFile, isJinjaRole } from "./earlier-fleet.ts";
 import { renderRegistered } from "./render-simple-template.ts";
 import { rewriteFiles, rewriteRole } from "./rewrite-files.ts";
 import type { EarlierRole } from "./role-conversion.ts";
@@ -24,9 +24,10 @@ export const FILE_CONVERTER: FileConverter<DesiredFiles> = {
   },
   readCounting,
   renderRegistered,
-  versionOfRole(path, manifest) {
+  versionOfRole(path, manifest, fleetFile) {
     const { source } = readYaml(path, manifest);
-    return source !== null && isJinjaRole({ source }) ? EARLIER_VERSION : undefined;
+    const isEarlier = isEarlierFleetFile(fleetFile) || (source !== null && isJinjaRole({ source }));
+    return isEarlier ? EARLIER_VERSION : undefined;
   },
 };
 

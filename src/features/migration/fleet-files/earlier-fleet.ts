@@ -4,6 +4,7 @@ import { readNodeEntry } from "../../../desired/draft.ts";
 import { FLEET_FILE, fileKind, nodeFile, nodeNamesInPaths, roleManifestPath } from "../../../desired/layout.ts";
 import { readVendorFile } from "../../../desired/vendor/vendor-file.ts";
 import { cached, once } from "../../../kit/cached.ts";
+import type { FileContent } from "../../../model/file-content.ts";
 import { readYaml } from "../../../model/yaml/read-yaml.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import { convertJinjaRole } from "./convert-jinja-role.ts";
@@ -31,11 +32,10 @@ export class EarlierFleet {
   readonly #values = new Map<string, ReadonlyMap<string, unknown>>();
 
   constructor(files: DesiredFiles) {
-    const fleet = files.read(FLEET_FILE);
     const roles = readVendorFile(files).entries.filter(({ section }) => section === "roles");
 
     this.#files = files;
-    this.isWhole = fleet !== undefined && readTopLevelValue(fleet, "version") === String(EARLIER_VERSION);
+    this.isWhole = isEarlierFleetFile(files.read(FLEET_FILE));
     this.#languages = new Map(roles.flatMap(({ name, record }) => (record.language ? [[name, record.language]] : [])));
   }
 
@@ -69,6 +69,10 @@ export class EarlierFleet {
     const files = currentFiles(this.#files);
     return nodeNamesInPaths(files.paths).flatMap((name) => readNodeEntry(files, nodeFile(name), name).value ?? []);
   });
+}
+
+export function isEarlierFleetFile(content: FileContent | undefined): boolean {
+  return content !== undefined && readTopLevelValue(content, "version") === String(EARLIER_VERSION);
 }
 
 export function isJinjaRole({ source }: Pick<EarlierRole, "source">): boolean {

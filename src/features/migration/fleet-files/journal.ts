@@ -1,10 +1,11 @@
 import * as z from "zod";
 import { RefusedError } from "../../../kit/expected-error.ts";
 import { parseJson } from "../../../kit/parse-json.ts";
+import { decodeUtf8 } from "../../../kit/text.ts";
 import { formatCommand } from "../../../model/next-step.ts";
 import { contentText, textContent } from "../../../model/text-content.ts";
 import type { FileWrite } from "../../../ports/desired-editor.ts";
-import type { DesiredFiles } from "../../../ports/desired-files.ts";
+import { type DesiredFiles, findListedPaths } from "../../../ports/desired-files.ts";
 
 /**
  * Files are replaced one by one, and a half-converted fleet means something else. So all writes go into this file
@@ -19,8 +20,8 @@ const journalSchema = z.array(
 export function writeJournal(files: DesiredFiles, writes: readonly FileWrite[]): FileWrite {
   const entries = writes.map(({ path, text, isReferenced = false }) => ({
     path,
-    text,
-    before: files.read(path)?.sha256,
+    text: text instanceof Uint8Array ? decodeUtf8(text) : text,
+    before: hashAt(files, path),
     isReferenced,
   }));
   return { path: JOURNAL_FILE, text: `${JSON.stringify(entries, null, 1)}\n`, mayBeIgnored: true };
@@ -32,10 +33,16 @@ export function readJournal(files: DesiredFiles): readonly FileWrite[] {
   const { data: entries } = journalSchema.safeParse(parseJson(content && contentText(content)));
   if (entries === undefined) throw interrupted(`${JOURNAL_FILE} is damaged`);
 
-  const due = entries.filter(({ path, text }) => files.read(path)?.sha256 !== textContent(text).sha256);
-  const edited = due.find(({ path, before }) => files.read(path)?.sha256 !== before);
+  const due = entries.filter(({ path, text }) => hashAt(files, path) !== textContent(text).sha256);
+  const edited = due.find(({ path, before }) => hashAt(files, path) !== before);
   if (edited !== undefined) throw interrupted(`${edited.path} has changed since the migration was interrupted`);
   return due.map(({ path, text, isReferenced }) => ({ path, text, isReferenced }));
+}
+
+/** A write names a referenced file by its real path. */
+function hashAt(files: DesiredFiles, path: string): string | undefined {
+  const [listed = path] = findListedPaths(files, path);
+  return files.read(listed)?.sha256;
 }
 
 function interrupted(message: string): RefusedError {

@@ -1,4 +1,4 @@
-import { Composer, CST, type Document, isMap, isScalar, Parser, parseDocument, visit } from "yaml";
+import { Composer, CST, type Document, isMap, isScalar, type Node, Parser, parseDocument, visit } from "yaml";
 import {
   appendLine,
   appendToFlowCollection,
@@ -92,6 +92,14 @@ function changeKey(text: string, change: YamlChange): string | null {
 
 function formatAgain(text: string, changes: readonly YamlChange[]): string {
   const document: Document = parseDocument(text, { schema: "failsafe" });
+  visit(document, {
+    Alias(_key, alias) {
+      const value = alias.resolve(document)?.clone() as Node | undefined;
+      return (
+        value && Object.assign(value, { anchor: undefined, comment: alias.comment, commentBefore: alias.commentBefore })
+      );
+    },
+  });
   expandAliases(document.contents);
   // The expansion shares nodes, and a copy does not.
   const copy = document.clone();

@@ -8,6 +8,7 @@ import { nameChanges } from "../../../plan/rollback/role-rollback.ts";
 import { type LoggedRollback, rollbacksByUnit } from "../../../plan/rollback/rollback-log.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import { unitKindOf } from "../../../units/kinds.ts";
+import { isRewritten } from "../in-language-of.ts";
 import type { RevertedUnit } from "./ambiguity.ts";
 import {
   findChangeOutsideRoleFiles,
@@ -90,17 +91,18 @@ export async function prepareUnitRevert(
 /** Returns whether only the merge, or else only the unit's newest change, lies between two versions of its files. */
 async function undoesOneChange(
   { repository, history }: UnitPorts,
-  { name, earlier }: RevertedUnit,
+  reverted: RevertedUnit,
   { now, then }: { readonly now: DesiredFiles; readonly then: DesiredFiles },
   merge: CommitRange | null,
 ): Promise<boolean> {
+  const { name, earlier } = reverted;
   const hasContentOf = async (commit: string | null | undefined, files: DesiredFiles): Promise<boolean> => {
     const atCommit = commit ? await repository.at(commit) : undefined;
     return atCommit !== undefined && earlier.content(name, atCommit) === earlier.content(name, files);
   };
   if (merge !== null) return hasContentOf(merge.after, now);
 
-  const newest = await history.newestChange(earlier.files(name, now));
+  const newest = await findNewestEdit({ repository, history }, reverted, now);
   return newest !== null && hasContentOf((await history.commit(newest))?.firstParent, then);
 }
 
@@ -110,7 +112,7 @@ async function sourceOf(
   now: DesiredFiles,
   reverted: RevertedUnit,
 ): Promise<RevertSource | RevertRefusal> {
-  const { unit, name, earlier, observedState } = reverted;
+  const { unit, observedState } = reverted;
   const elsewhere =
     (await findFailureOutsideRoleFiles(reverted, now, ports)) ??
     (await findChangeOutsideRoleFiles(reverted, now, ports)) ??
@@ -128,8 +130,7 @@ async function sourceOf(
     };
   }
 
-  const paths = earlier.files(name, now);
-  const newest = paths.length === 0 ? null : await ports.history.newestChange(paths);
+  const newest = await findNewestEdit(ports, reverted, now);
   if (newest === null) return refuseUnknownName(unit, now);
 
   const parent = (await ports.history.commit(newest))?.firstParent ?? null;
@@ -137,6 +138,24 @@ async function sourceOf(
   return parent === null
     ? { commit: newest, why, subject: `${unit} as it was before ${newest.slice(0, 12)}`, isFirst: true }
     : { commit: parent, why, subject: backTo(unit, parent) };
+}
+
+/** Returns the newest commit that changed a unit's files. One that only migrated them does not count. */
+async function findNewestEdit(
+  { repository, history }: Pick<UnitPorts, "repository" | "history">,
+  { name, earlier }: RevertedUnit,
+  now: DesiredFiles,
+): Promise<string | null> {
+  const paths = earlier.files(name, now);
+  const newest = paths.length === 0 ? null : await history.newestChange(paths);
+  const parent = newest && (await history.commit(newest))?.firstParent;
+  if (!newest || !parent) return newest;
+
+  const before = await repository.at(parent);
+  const after = await repository.at(newest);
+  const isSame = before && after && earlier.content(name, before) === earlier.content(name, after);
+  const isMigration = isSame && isRewritten(before) && !isRewritten(after);
+  return isMigration ? history.newestChange(paths, parent) : newest;
 }
 
 async function sourceBefore(

@@ -67,13 +67,13 @@ it("migrate keeps comments, bytes, defaults and claims, and does nothing when it
   expect(standing()).toEqual(["claimed"]);
 });
 
-it("a revert restores the meaning of a version from before the migration", () => {
+it.each(["HEAD~1", "role:web"])("revert %s restores the meaning of a version from before the migration", (what) => {
   const fleet = earlierFleet();
   fleet.commit({ "roster/fleet.yaml": fleetFile(2), [WEB]: web(2, "two") });
   fleet.rollcall("migrate");
   fleet.commit({});
 
-  expect(fleet.rollcall("revert", "HEAD~1")).toMatchObject({ status: 0 });
+  expect(fleet.rollcall("revert", what)).toMatchObject({ status: 0 });
   expect(fleet.contents()).toEqual(["{{ one }}", "{% true\r\n"]);
 });
 
@@ -137,4 +137,29 @@ it("a role that the migration need not edit keeps its derived version", () => {
   expect(fleet.rollcall("migrate").status).toBe(0);
   expect(fleet.read("host-roles/host.yaml")).toBe("role: host\nresources: []\n");
   expect(fleet.rollcall("validate")).toEqual({ status: 0, said: expect.not.stringContaining("role-version") });
+});
+
+it("migrate converts a referenced template, and a copy that ships it as it is stays the same", () => {
+  const fleet = earlierFleet();
+  const entry = (path: string, keys = "") => `  - { type: file, path: ${path}, source: /shared/b.txt${keys} }\n`;
+  fleet.commit({
+    "shared/b.txt": "{{ vars }}\n",
+    [WEB]: `role: web\nversion: 1\nsyntax: jinja\nresources:\n${entry("/a", ", template: true")}${entry("/b")}`,
+    "host-roles/web/files/tls": null,
+  });
+  const expected = ["{'tls': True}\n", "{{ vars }}\n"];
+  expect(fleet.contents()).toEqual(expected);
+  expect(fleet.rollcall("migrate")).toMatchObject({ status: 0 });
+  expect(fleet.contents()).toEqual(expected);
+});
+
+it("a role from a source of version 2 keeps its meaning in a migrated fleet", () => {
+  const source = earlierFleet();
+  source.git("tag", "v1");
+  const fleet = earlierFleet();
+  fleet.rollcall("migrate");
+  fleet.commit({ [WEB]: null, "host-roles/web/files/tls": null });
+
+  expect(fleet.rollcall("vendor", "add", source.root, "--role", "web", "--ref", "v1")).toMatchObject({ status: 0 });
+  expect(fleet.contents()).toEqual(["{{ one }}", "{% true\r\n"]);
 });

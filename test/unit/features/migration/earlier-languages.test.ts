@@ -42,11 +42,13 @@ it("a role whose alias needs two different conversions is written out, with its 
   const stored = earlier(`# shared
 resources:
   - { type: file, path: /a, content: &text "{% {{ node.name }}", template: true }
-  - { type: file, path: /b, content: *text }
+  - type: file
+    path: /b
+    content: *text # literal
 `);
   const migrated = { ...FILE_CONVERTER.rewrite(stored), converter: undefined };
   expect(contentsOf(migrated)).toEqual(["{% a", "{% {{ node.name }}"]);
-  expect(contentText(migrated.read(WEB))).toContain("# shared");
+  expect(contentText(migrated.read(WEB))).toMatch(/# shared.*# literal/s);
 });
 
 it.each(["for_each: [a]", "when: a"])("a role of version 2 without Jinja is still refused with %s", (keys) => {
