@@ -131,7 +131,7 @@ const FLEET_KEYS: Readonly<Record<string, string | null>> = {
   rollout: '{ failure_threshold: "1" }',
   drift: '{ ignore: [{ host: web-01, resource: "file:/etc/motd", reason: x, until: 2027-01-01 }] }',
   secrets: "{ env: [API_TOKEN, OTHER] }",
-  signatures: "off",
+  signatures: "required",
   rehearsal: '{ hosts: ["apt.internal:3142"] }',
   ssh_signer: "https://ca.example.org/1.0/ssh/sign",
   notify: '{ url: { secret_ref: "env:API_TOKEN" } }',

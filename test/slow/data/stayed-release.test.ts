@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { buildRelease } from "../../compatibility/releases/build-release.ts";
 import { MAIN } from "../../fleet/command-line.ts";
 import { sh } from "../compose/support/docker-node.ts";
-import { FLEET_FILE } from "./support/data-fleet.ts";
+import { EARLIER_FLEET_FILE } from "./support/data-fleet.ts";
 import { Orders } from "./support/orders.ts";
 
 const OPTIONS = { migrates: "start", keys: "holds_data: [db, app]" } as const;
@@ -19,8 +19,8 @@ async function expectNoEarlierStart(): Promise<void> {
 }
 
 beforeAll(async () => {
-  orders = await Orders.start("stayed-release", OPTIONS);
-  orders.data.commit({ "roster/fleet.yaml": `${FLEET_FILE}drift: { heal: true }\n` });
+  orders = await Orders.start("stayed-release", { ...OPTIONS, fleetFile: EARLIER_FLEET_FILE });
+  orders.data.commit({ "roster/fleet.yaml": `${EARLIER_FLEET_FILE}drift: { heal: true }\n` });
 });
 afterAll(() => orders?.data.stop());
 

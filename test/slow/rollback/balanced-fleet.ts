@@ -15,7 +15,8 @@ import { offerDebianPackages } from "../debian-packages.ts";
 
 export const ROLLBACK = ["rollback", "role:web", "--reason", "checkout is broken"];
 
-const FLEET_FILE = `version: 3
+/** Version 2, because release 0.4.0 runs on this fleet too. */
+const FLEET_FILE = `version: 2
 counters: derived
 generation: 1
 defaults: { user: ops, connect_timeout: 10s, step_timeout: 120s }

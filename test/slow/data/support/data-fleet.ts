@@ -20,6 +20,9 @@ rollout: { health_wait: 300ms, health_timeout: 120s }
 secrets: { env: [BACKUP_KEY, NEXT_KEY] }
 `;
 
+/** For a fleet on which an earlier release runs too. */
+export const EARLIER_FLEET_FILE = FLEET_FILE.replace("version: 3", "version: 2");
+
 export function backupRole(keys = ""): string {
   const repository = keys.includes("repository:") ? "" : 'repository: "sftp:vault:backups",';
   const password = keys.includes("password:") ? "" : 'password: { secret_ref: "env:BACKUP_KEY" },';

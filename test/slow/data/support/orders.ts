@@ -16,6 +16,7 @@ export interface OrdersOptions {
   readonly rollout?: string;
   readonly databaseTag?: string;
   readonly volume?: string;
+  readonly fleetFile?: string;
 }
 
 /** The stack of orders-app.sh. It answers on port 80, and through the stack `edge` on port 81. */
@@ -94,6 +95,7 @@ export class Orders {
     const roles = Object.fromEntries(
       orders.data.nodes.map((_, index) => [`n${index + 1}`, ["backup", "edge", "orders"]]),
     );
+    if (options.fleetFile !== undefined) orders.data.repository.write({ "roster/fleet.yaml": options.fleetFile });
     orders.data.commit({ ...EDGE_FILES, ...ordersFiles("1", options) }, roles);
     if (options.hasDefaultWaits) orders.data.commit({ "roster/fleet.yaml": FLEET_FILE.replace(/^rollout.*\n/m, "") });
     await orders.data.run(0, "reconcile");

@@ -7,7 +7,7 @@ import type { FleetNode } from "../../../fleet/fleet-node.ts";
 import { sh } from "../../compose/support/docker-node.ts";
 import { REGISTRY } from "../../compose/support/registry.ts";
 import { useCheapKey } from "../support/cheap-key.ts";
-import { backupRole, DataFleet, PASSWORD, SCRIPT } from "../support/data-fleet.ts";
+import { backupRole, DataFleet, EARLIER_FLEET_FILE, PASSWORD, SCRIPT } from "../support/data-fleet.ts";
 import { breakSwaps } from "../support/faults.ts";
 import { trapRestic } from "../support/notes.ts";
 
@@ -81,6 +81,7 @@ function readAside(result: string, path: string): Promise<string> {
 beforeAll(async () => {
   data = await DataFleet.start("swap-callers", 1);
   [node] = data.nodes;
+  data.repository.write({ "roster/fleet.yaml": EARLIER_FLEET_FILE });
   released = buildRelease("0.7.0", join(data.repository.directory, ".git/0.7.0"));
 
   await sh(node, `mkdir -p ${FILES}; echo saved | tee ${FILES}/note >/srv/shop/single`);
