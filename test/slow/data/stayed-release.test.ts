@@ -1,15 +1,16 @@
-// A release converts a real PostgreSQL, fails and stays. Version 0.7.0 makes one of the visits, and so writes no record.
+// A release converts a real PostgreSQL, fails and stays. Version 0.7.0 makes the first visits, and so writes no record.
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { buildRelease } from "../../compatibility/releases/build-release.ts";
 import { MAIN } from "../../fleet/command-line.ts";
 import { sh } from "../compose/support/docker-node.ts";
-import { EARLIER_FLEET_FILE } from "./support/data-fleet.ts";
+import { type DataFleet, EARLIER_FLEET_FILE } from "./support/data-fleet.ts";
 import { Orders } from "./support/orders.ts";
 
 const OPTIONS = { migrates: "start", keys: "holds_data: [db, app]" } as const;
 const RESTORE = ["restore", "role:orders", "n1", "--snapshot", "latest", "--reason", "a test"];
 let orders: Orders;
+let released: string | undefined;
 
 const running = (): Promise<string> => sh(orders.node, "docker exec orders-app-1 sh -c 'echo $VERSION'");
 
@@ -18,8 +19,17 @@ async function expectNoEarlierStart(): Promise<void> {
   expect(starts).toEqual(starts.toSorted());
 }
 
+async function reconcileWithRelease({ repository }: DataFleet, code: number): Promise<void> {
+  released ??= buildRelease("0.7.0", join(repository.directory, ".git/0.7.0"));
+  repository.main = released;
+  const run = repository.start(join(repository.directory, ".git/pid"), "reconcile");
+  repository.main = MAIN;
+  expect(await run.ended).toMatchObject({ code });
+}
+
 beforeAll(async () => {
-  orders = await Orders.start("stayed-release", { ...OPTIONS, fleetFile: EARLIER_FLEET_FILE });
+  const setUp = (data: DataFleet) => reconcileWithRelease(data, 0);
+  orders = await Orders.start("stayed-release", { ...OPTIONS, fleetFile: EARLIER_FLEET_FILE, setUp });
   orders.data.commit({ "roster/fleet.yaml": `${EARLIER_FLEET_FILE}drift: { heal: true }\n` });
 });
 afterAll(() => orders?.data.stop());
@@ -28,10 +38,7 @@ it("a release that 0.7.0 has left keeps running after a further failure, a repai
   const { data } = orders;
   const { repository } = data;
   await orders.merge("2-late", OPTIONS);
-  repository.main = buildRelease("0.7.0", join(repository.directory, ".git/0.7.0"));
-  const released = repository.start(join(repository.directory, ".git/pid"), "reconcile");
-  repository.main = MAIN;
-  expect(await released.ended).toMatchObject({ code: 1 });
+  await reconcileWithRelease(data, 1);
   expect(await running()).toBe("2-late");
 
   const role = repository.read("host-roles/orders.yaml").replace("health: [", "health: [grep -q y /etc/orders, ");

@@ -17,6 +17,8 @@ export interface OrdersOptions {
   readonly databaseTag?: string;
   readonly volume?: string;
   readonly fleetFile?: string;
+  /** Replaces the first `reconcile`. */
+  readonly setUp?: (data: DataFleet) => Promise<void>;
 }
 
 /** The stack of orders-app.sh. It answers on port 80, and through the stack `edge` on port 81. */
@@ -98,7 +100,7 @@ export class Orders {
     if (options.fleetFile !== undefined) orders.data.repository.write({ "roster/fleet.yaml": options.fleetFile });
     orders.data.commit({ ...EDGE_FILES, ...ordersFiles("1", options) }, roles);
     if (options.hasDefaultWaits) orders.data.commit({ "roster/fleet.yaml": FLEET_FILE.replace(/^rollout.*\n/m, "") });
-    await orders.data.run(0, "reconcile");
+    await (options.setUp?.(orders.data) ?? orders.data.run(0, "reconcile"));
     await orders.writer.order(orders.node.address);
     return orders;
   }
