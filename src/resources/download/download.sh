@@ -140,8 +140,8 @@ rc_my_unshared() {
     awk '!listing { spared[$0] = 1; listing = $0 == "/"; next } !($0 in spared)'
 }
 
-# Prints the directories that the archive created. Releases before 0.3.0 did not store this list, so for their archives
-# it is known only if rollcall also created the target directory.
+# Prints the directories that the archive created. Without the list `made`, they are known only if rollcall also created
+# the target directory.
 rc_my_made() {
   local record="$1"
   if [ -e "$record/made" ]; then

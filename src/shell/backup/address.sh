@@ -10,7 +10,7 @@ locate_repository() {
   esac
 }
 
-# An empty path means the home directory. Version 0.7.0 used the server's root, and a repository there stays in use.
+# An empty path means the home directory. A repository that already exists in the server's root stays in use.
 locate_in_home() {
   local name="$1"
   case $(probe_address 60 "$RESTIC_REPOSITORY") in

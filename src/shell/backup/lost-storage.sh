@@ -84,13 +84,13 @@ find_recreated() {
     if [ -n "$former" ]; then
       [ "$former" = "$(print_identity "$path")" ] || printf '%s\n' "$key"
     elif list_filled_keys | grep -qxF -- "$key"; then
-      # Version 0.7.0 recorded no identity. A copy of the whole machine renews the record's ctime too, unlike its mtime.
+      # Without an identity, the birth time decides. A copy of the whole machine renews the record's ctime too, unlike its mtime.
       [ "$(stat -c %W -- "$path")" -le "$(stat -c %Z -- "$own/saved-record")" ] || printf '%s\n' "$key"
     fi
   done
 }
 
-# Succeeds if the newest listed backup is later than any that this node has begun. Version 0.7.0 notes only its result.
+# Succeeds if the newest listed backup is later than any that this node has begun. One that it has saved is its own.
 is_behind_repository() {
   local begun newest latest
   begun=$(values_of "$id" "$own/numbered")

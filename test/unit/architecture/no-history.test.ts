@@ -4,9 +4,6 @@ import { expect, it } from "vitest";
 /** The one place that knows what earlier releases have written. */
 const MIGRATION = "features/migration/";
 
-/** The paths that still name a release or a format. Remove each one once it is clean, and add none. */
-const PENDING = ["resources/download/download.sh", "shell/backup/address.sh", "shell/backup/lost-storage.sh"];
-
 const HISTORY = [
   // A number such as 0.7.0, but not the end of an address.
   /(?<![\w.])v?0\.[1-9]\d?\.0(?!\w|\.\d)/,
@@ -28,9 +25,8 @@ const core = readdirSync("src", { recursive: true, withFileTypes: true })
   .map((path) => ({ path, found: findHistory(readFileSync(`src/${path}`, "utf8")) }));
 
 it("the core names no earlier release or format", () => {
-  const checked = core.filter(({ path }) => !PENDING.some((start) => path.startsWith(start)));
-  expect(checked.length).toBeGreaterThan(1000);
-  expect(checked.flatMap(({ path, found }) => found.map((words) => `${path}: ${words}`))).toEqual([]);
+  expect(core.length).toBeGreaterThan(1000);
+  expect(core.flatMap(({ path, found }) => found.map((words) => `${path}: ${words}`))).toEqual([]);
 });
 
 it.each([
