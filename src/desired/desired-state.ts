@@ -41,6 +41,8 @@ export interface DesiredState {
   readonly codeHistories?: ReadonlyMap<string, CodeHistory>;
   /** The data that must not start empty, by node and name. Commands add it once they know observed state. */
   readonly expectedData?: ReadonlyMap<string, ReadonlyMap<string, ExpectedData>>;
+  /** The data that each node has, although main no longer gives it to that node. */
+  readonly leftData?: ReadonlyMap<string, readonly string[]>;
   /** The generation that main has while this unmerged state is applied. */
   readonly mainGeneration?: number | undefined;
   /** The node on which this run, a `restore`, may begin to replace data. */

@@ -60,6 +60,8 @@ export interface NodeWork {
    */
   readonly knownApplied?: ReadonlySet<string> | undefined;
   readonly exposedSecrets: DesiredState["exposedSecrets"];
+  /** The data that the node has, although main no longer gives it to the node. */
+  readonly leftData?: readonly string[] | undefined;
   /** The node's entries in `drift.ignore`. They affect its reports, and never its steps. */
   readonly ignoredDrift: readonly IgnoredDrift[];
   /**
@@ -161,6 +163,7 @@ export function nodeWork(
     ),
     earlierSecrets: secrets.earlier,
     exposedSecrets: state.exposedSecrets,
+    leftData: state.leftData?.get(node.name),
     ignoredDrift: state.fleet.drift.ignore.filter(({ host }) => host === node.name),
     removeOnRelease: state.fleet.removeOnRelease,
     queries: mergeQueries([

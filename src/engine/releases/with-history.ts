@@ -1,7 +1,7 @@
 import type { DesiredState, HoldCheck } from "../../desired/desired-state.ts";
 import { unitOfOwner } from "../../model/unit.ts";
 import { type ObservedState, withCurrentNodeNames } from "../../observed/observed-state.ts";
-import { expectedDataOf, listDataHolders } from "../../plan/data/data-ledger.ts";
+import { expectedDataOf, leftDataOf, listDataHolders } from "../../plan/data/data-ledger.ts";
 import { isPlainRevert } from "../../plan/releases/compare-release.ts";
 import { renderingOf } from "../../plan/releases/rendering.ts";
 import { rollbacksByUnit } from "../../plan/rollback/rollback-log.ts";
@@ -33,7 +33,7 @@ export async function withHistory<State extends DesiredState>(
 
   const holders = listDataHolders(state, fleet.observedState);
   const withCode = await withCodeHistories(fleet, depth);
-  const withData = holders.length === 0 ? withCode : { ...withCode, expectedData: expectedDataOf(holders) };
+  const withData = { ...withCode, expectedData: expectedDataOf(holders), leftData: leftDataOf(holders) };
   const withRules = await withEarlierRoles(
     await withDroppedSecrets(withData, fleet.observedState, commits),
     known,

@@ -30,8 +30,8 @@ import { showableOutput } from "../node/program-output.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { describeIneffectiveSettings } from "./changed-settings.ts";
 import { describeStoppedChanges, describeStoppedRevocations, nodeErrorOf } from "./describe-stop.ts";
-import { describeEmptyStarts } from "./empty-starts.ts";
 import { describeKeptFiles } from "./kept-files.ts";
+import { describeStayingData } from "./left-data.ts";
 import type { EarlierPasses } from "./passes.ts";
 import {
   describeBrokenDependent,
@@ -118,7 +118,7 @@ export function determineNodeOutcome(given: AppliedStepResults): NodeOutcome {
       ...listClosedPorts(after),
       describeKeptFiles(before),
       describeClaim(after),
-      ran.length === 0 ? "" : describeEmptyStarts(after.work, (earlier ?? before).facts),
+      describeStayingData(after.work),
       describeUnwatchedScript((earlier ?? before).facts, after),
       ...remarksOf(after).map((text) => given.redact(text)),
       ...settingsWarnings(done),

@@ -40,6 +40,8 @@ export const DECISION_CODES = [
   "other-storage",
   /** A node gets a role whose data is elsewhere, or was on a machine that is replaced. */
   "data-missing",
+  /** A stack or data directory leaves a node's roles, and its data stays on the node. */
+  "data-stays",
   /** A role cannot log in for a while, because another stage has the role that sets its password. */
   "locks-out",
   /** A manual change on a node is overwritten. */

@@ -8,12 +8,11 @@ const entrySchema = z.strictObject({
   data: storedMessage,
   /**
    * Set if the entry does not say who holds the data, but one of these:
-   * - `backup`: the node had a `backup`.
    * - `volumes`: the images of the stack declare volumes.
-   * - `stateless`: the stack has no known storage. It is `new` during its first rollout, and `held` once it has shown none.
+   * - `stateless`: a run has seen the stack without any storage.
    * - `renamed`: the stack waits, because it looks like the stack `former` of this node.
    */
-  note: z.enum(["backup", "volumes", "stateless", "renamed"]).optional(),
+  note: z.enum(["volumes", "stateless", "renamed"]).optional(),
   former: storedMessage.optional(),
   node: name,
   /** A node that has left may have its repository under one of these. */

@@ -99,7 +99,7 @@ function awaitingAdvice(
   }
   if (isUnknown) return [{ do: "reconcile", before: "get the backup to work, then " }, empty];
   if (lacksBackup && from !== null)
-    return [{ do: "follow", text: `give ${node} the same backup as ${from}, and merge` }, empty];
+    return [{ do: "follow", text: `to move the data, give ${node} and ${from} the same backup, and merge` }, empty];
   if (restorable !== true)
     return hasFiles ? [empty] : withLead("no restore can bring it here now; to do without it: ", [empty]);
 

@@ -2,19 +2,14 @@ import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { stageNameOf } from "../../desired/stage-of.ts";
 import { compareText } from "../../kit/compare-text.ts";
 import type { DataLedgerEntry as Entry } from "../../model/observed/data-ledger.ts";
+import { listVerifiedNames } from "../../model/observed/verified-names.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
-import {
-  BACKUP_ASSET,
-  type DataSet,
-  type ExpectedData,
-  lastingStorageOf,
-  storageOf,
-} from "../../resources/data/data-set.ts";
+import { type DataSet, type ExpectedData, lastingStorageOf, storageOf } from "../../resources/data/data-set.ts";
 import { comparedAssignmentsOf } from "../../units/index.ts";
-import { backupOf, dataOf, type RoleData } from "../../units/node-data.ts";
+import { dataOf, type RoleData } from "../../units/node-data.ts";
 import { isOpenRename, listFormerData, mayContinue, renameNote } from "./renamed-moves.ts";
 
-type Known = Pick<ObservedState, "states" | "reports" | "dataLedger" | "stackReadings">;
+export type Known = Pick<ObservedState, "states" | "reports" | "dataLedger" | "stackReadings">;
 
 /** An entry, and whether main still gives the data to that node. */
 export interface DataHolder extends Entry {
@@ -22,18 +17,19 @@ export interface DataHolder extends Entry {
 }
 
 /**
- * Returns which nodes have held which data, and which wait for it. It is empty until the fleet has a backup. A run stores it
- * before its first visit, because markers are lost with a replaced machine or a removed node, and because the first node of
- * a first rollout must not make the others wait. `imageVolumes` says which stacks the run has seen with and without volumes
- * that only their images declare.
+ * Returns which nodes have held which data, and which wait for it. A run stores it before its first visit, because markers
+ * are lost with a replaced machine or a removed node. `imageVolumes` says which stacks the run has seen with and without
+ * volumes that only their images declare.
  */
 export function listDataHolders(
   state: DesiredState,
   known: Known,
   imageVolumes: ReadonlyMap<string, boolean> = new Map(),
 ): readonly DataHolder[] {
-  const roles = new Map(state.nodes.map((node) => [node, comparedAssignmentsOf(node, state)]));
-  if (known.dataLedger === undefined && ![...roles.values()].some(backupOf)) return [];
+  const sets = state.nodes.flatMap((node) =>
+    dataOf(comparedAssignmentsOf(node, state)).map(({ set }) => ({ node, set })),
+  );
+  if (known.dataLedger === undefined && sets.length === 0) return [];
 
   const nodes = new Map(state.nodes.flatMap((node) => [...node.aliases, node.name].map((name) => [name, node])));
   const placeOf = (name: string, before?: Entry): Pick<Entry, "node" | "aliases" | "stage"> => {
@@ -45,7 +41,6 @@ export function listDataHolders(
   const put = (entry: Entry): void => void entries.set(keyOf(entry), entry);
 
   // Start from the stored entries, under the names that their nodes have today.
-  const sets = [...roles].flatMap(([node, own]) => dataOf(own).map(({ set }) => ({ node, set })));
   const lasting = new Set(sets.filter(({ node, set }) => isLasting(node, set, known)).map(({ set }) => set.name));
   const isDisposable = (data: string): boolean => imageVolumes.get(data) === false && !lasting.has(data);
   const earlier = (known.dataLedger ?? []).map((entry) => ({ ...entry, ...placeOf(entry.node, entry) }));
@@ -56,11 +51,6 @@ export function listDataHolders(
   const declared = sets
     .filter(({ set }) => isListed(set.name) || imageVolumes.get(set.name))
     .map(({ node, set }) => ({ data: set.name, ...placeOf(node.name) }));
-
-  // An image's volume shows only after the first node of its rollout.
-  const firstRollouts = listFirstRollouts(earlier);
-  const revealed = declared.filter((entry) => !isListed(entry.data) && firstRollouts.has(keyOf(entry)));
-  for (const entry of revealed) put({ ...entry, state: "new", machine_id: null });
 
   const names = new Set([...stored, ...declared.map(({ data }) => data)]);
   const wanted = new Set(declared.map(keyOf));
@@ -104,18 +94,13 @@ export function listDataHolders(
     // A renamed stack may get another node while it waits.
     const isNoted = earlier.some((note) => listFormerData(holder.data, [note]).length > 0 && sharesStage(holder, note));
     const isRenamed = renames.has(keyOf(holder)) || (isNoted && before === undefined && others.length === 0);
-    const state = isAwaited(before, others) || isRenamed ? "awaited" : "new";
+    // A node that joins others, none of which has left, is a replica.
+    const isMove = before === "awaited" || others.some(({ isDeclared }) => !isDeclared);
+    const state = isMove || isRenamed ? "awaited" : "new";
     return { ...holder, state, machine_id: null, ...(from !== undefined && { from }), isDeclared: true };
   });
 
-  // The remaining entries are notes: on backups, on the volumes of images, on stacks without storage, and on renames.
-  const withBackup = [...roles].filter(([, own]) => backupOf(own) !== null);
-  const backups = listBackups(
-    withBackup.map(([node]) => placeOf(node.name)),
-    earlier,
-    kept,
-  );
-
+  // The remaining entries are notes: on the volumes of images, on stacks without storage, and on renames.
   const undeclared = new Set(
     sets
       .filter(({ set }) => storageOf(set, "covered", "possible", "disposable").length === 0)
@@ -128,10 +113,13 @@ export function listDataHolders(
     .filter((holder) => holder.state === "held" && hasImageVolumes(holder))
     .map((holder): DataHolder => ({ ...holder, note: "volumes", isDeclared: false }));
 
-  const unlisted = sets
-    .filter(({ set }) => !names.has(set.name))
-    .map(({ node, set }) => ({ data: set.name, ...placeOf(node.name) }));
-  const stateless = listStateless(unlisted, { ...known, dataLedger: earlier }, imageVolumes);
+  const wasStateless = listStatelessData(earlier);
+  const stateless = sets
+    .filter(({ set }) => !names.has(set.name) && (wasStateless.has(set.name) || imageVolumes.get(set.name) === false))
+    .map(({ node, set }): DataHolder => {
+      const place = placeOf(node.name);
+      return { data: set.name, ...place, note: "stateless", state: "held", machine_id: null, isDeclared: false };
+    });
 
   const waiting = coming.filter(({ state }) => state === "awaited");
   const stillNoted = earlier.filter(
@@ -140,12 +128,7 @@ export function listDataHolders(
       (isOpenRename(note, kept) && !coming.some(({ data }) => listFormerData(data, [note]).length > 0)),
   );
   const renamed = new Map([...stillNoted, ...[...renames.values()].flat()].map((note) => [keyOf(note), note]));
-  const notes = [
-    ...backups,
-    ...volumes,
-    ...stateless,
-    ...[...renamed.values()].map((note) => ({ ...note, isDeclared: false })),
-  ];
+  const notes = [...volumes, ...stateless, ...[...renamed.values()].map((note) => ({ ...note, isDeclared: false }))];
 
   return [...kept, ...coming, ...notes].sort((a, b) => compareText(keyOf(a), keyOf(b)));
 }
@@ -184,35 +167,8 @@ function listRenames(
   return new Map(notes.filter(([, own]) => own.length > 0));
 }
 
-function selectStateless(entries: readonly Entry[], state: Entry["state"]): readonly Entry[] {
-  return entries
-    .filter((entry) => entry.note === "stateless" && entry.state === state)
-    .map(({ note: _note, ...entry }) => entry);
-}
-
-function listFirstRollouts(entries: readonly Entry[]): ReadonlySet<string> {
-  return new Set(selectStateless(entries, "new").map(keyOf));
-}
-
-function listStateless(
-  unlisted: readonly Omit<Entry, "state" | "machine_id">[],
-  known: Known,
-  imageVolumes: ReadonlyMap<string, boolean>,
-): readonly DataHolder[] {
-  const firstRollouts = listFirstRollouts(known.dataLedger ?? []);
-  const proven = new Set(selectStateless(known.dataLedger ?? [], "held").map(({ data }) => data));
-  const started = new Set(listVerified(known).map(({ data }) => data));
-  const isProven = (data: string): boolean => proven.has(data) || imageVolumes.get(data) === false;
-
-  return unlisted
-    .filter((place) => isProven(place.data) || !started.has(place.data) || firstRollouts.has(keyOf(place)))
-    .map((place) => ({
-      ...place,
-      note: "stateless",
-      state: isProven(place.data) ? "held" : "new",
-      machine_id: null,
-      isDeclared: false,
-    }));
+function listStatelessData(entries: readonly Entry[]): ReadonlySet<string> {
+  return new Set(entries.filter(({ note }) => note === "stateless").map(({ data }) => data));
 }
 
 export interface UnlistedMove {
@@ -223,52 +179,33 @@ export interface UnlistedMove {
   readonly wasStateless: boolean;
 }
 
-/** Lists the stacks without any known storage that have run on some node, and have yet to start on one that has joined since. */
+/** Lists the stacks without any known storage that have left one node, and have yet to start on another. */
 export function listUnlistedMoves(state: DesiredState, known: Known): readonly UnlistedMove[] {
   const holders = listDataHolders(state, known);
-  if (holders.length === 0) return [];
-
   const listed = new Set(holders.filter(({ note }) => note === undefined).map(({ data }) => data));
-  const stateless = new Set(selectStateless(holders, "held").map(({ data }) => data));
-  const firstRollouts = listFirstRollouts(holders);
-  const verified = new Set(listVerified(known).map(keyOf));
-  const isAmong = (keys: ReadonlySet<string>, { name, aliases }: Node, { set }: RoleData): boolean =>
-    [name, ...aliases].some((node) => keys.has(keyOf({ data: set.name, node })));
-  const declaredOn = (node: Node): readonly RoleData[] => dataOf(comparedAssignmentsOf(node, state));
+  const stateless = listStatelessData(holders);
+  const verified = Map.groupBy(listVerified(known), ({ data }) => data);
 
-  const coming = new Map<string, RoleData>();
-  for (const node of state.nodes)
-    for (const data of declaredOn(node).filter(({ set }) => !listed.has(set.name)))
-      if (!isAmong(verified, node, data) && !isAmong(firstRollouts, node, data)) coming.set(data.set.name, data);
-
-  return [...coming].map(([name, data]) => {
-    const having = state.nodes.filter((node) => node.inactive === undefined && isAmong(verified, node, data));
-    const leaving = having.filter((node) => !declaredOn(node).some(({ set }) => set.name === name));
-    const wasStateless = stateless.has(name);
-    return { data, sources: wasStateless ? leaving : having, wasStateless };
-  });
-}
-
-/** Lists the nodes with a `backup`, and those that had one when they left data behind. */
-function listBackups(
-  present: readonly Pick<Entry, "node" | "aliases" | "stage">[],
-  earlier: readonly Entry[],
-  holders: readonly DataHolder[],
-): readonly DataHolder[] {
-  const left = new Set(
-    holders.filter(({ state, isDeclared }) => state === "held" && !isDeclared).map(({ node }) => node),
+  const unlisted = state.nodes.flatMap((node) =>
+    dataOf(comparedAssignmentsOf(node, state))
+      .filter(({ set }) => !listed.has(set.name))
+      .map((data) => ({ node, data })),
   );
-  const former = earlier.filter(({ note, node }) => note === "backup" && left.has(node));
-  const places = new Map([...former, ...present].map((place) => [place.node, place]));
+  const namesOf = ({ name, aliases }: Node): readonly string[] => [name, ...aliases];
 
-  return [...places.values()].map((place) => ({
-    ...place,
-    data: BACKUP_ASSET,
-    note: "backup",
-    state: "held",
-    machine_id: null,
-    isDeclared: false,
-  }));
+  return [...Map.groupBy(unlisted, ({ data }) => data.set.name)].flatMap(([name, places]): UnlistedMove | [] => {
+    const having = new Set(verified.get(name)?.map(({ node }) => node));
+    const left = having.difference(new Set(places.flatMap(({ node }) => namesOf(node))));
+    const coming = places.find(({ node }) => !namesOf(node).some((own) => having.has(own)));
+    if (coming === undefined || left.size === 0) return [];
+
+    const wasStateless = stateless.has(name);
+    const asked = wasStateless ? left : having;
+    const sources = state.nodes.filter(
+      (node) => node.inactive === undefined && namesOf(node).some((own) => asked.has(own)),
+    );
+    return { data: coming.data, sources, wasStateless };
+  });
 }
 
 /** The target of a move may have started, and taken writes, without ever being verified. Its source's copy is then outdated. */
@@ -283,12 +220,6 @@ function listAbandonedMoves(entries: readonly Entry[], wanted: ReadonlySet<strin
     );
     return [{ ...target, state: "held" }, ...sources.map((source): Entry => ({ ...source, state: "succeeded" }))];
   });
-}
-
-/** A node that joins two others, none of which has left, is a replica. Otherwise this may be a move. */
-function isAwaited(before: Entry["state"] | undefined, holders: readonly DataHolder[]): boolean {
-  if (before === "awaited" || holders.some(({ isDeclared }) => !isDeclared)) return true;
-  return before !== "new" && holders.length === 1;
 }
 
 /** Each node that has waited takes the place of one that has left: the one that its restore named, or else the one that was offered. */
@@ -330,19 +261,15 @@ function hasHandedOver(node: string, data: string, { reports }: Known): boolean 
 
 function listVerified({ states }: Known): readonly Pick<Entry, "data" | "node" | "machine_id">[] {
   return [...states.values()].flatMap(({ node, markers }) =>
-    markers
-      .filter(({ result }) => result !== "released")
-      .flatMap(({ result, proved, machine_id }) => {
-        // An unfinished visit may be the first on another machine.
-        const machine = result === "converged" ? machine_id : null;
-        return (proved?.resources ?? []).flatMap(({ type, removal }) =>
-          removal ? { data: `${type}:${removal.name ?? removal.path}`, node, machine_id: machine } : [],
-        );
-      }),
+    markers.flatMap((marker) => {
+      // An unfinished visit may be the first on another machine.
+      const machine_id = marker.result === "converged" ? marker.machine_id : null;
+      return listVerifiedNames(marker).map((data) => ({ data, node, machine_id }));
+    }),
   );
 }
 
-/** Returns the data that each node must not start without, by node and name. It or the other holder must have a `backup`. */
+/** Returns the data that each node must not start without, by node and name. */
 export function expectedDataOf(holders: readonly DataHolder[]): ReadonlyMap<string, ReadonlyMap<string, ExpectedData>> {
   const byData = Map.groupBy(
     holders.filter(({ note }) => note === undefined),
@@ -372,10 +299,13 @@ export function expectedDataOf(holders: readonly DataHolder[]): ReadonlyMap<stri
     ({ node }) => node,
   );
 
-  const withBackup = new Set(holders.filter(({ note }) => note === "backup").map(({ node }) => node));
-  const expectationsOn = (node: string, own: readonly DataHolder[]): ReadonlyMap<string, ExpectedData> =>
-    new Map(own.map(expectation).filter(([, { from }]) => withBackup.has(node) || withBackup.has(from?.node ?? node)));
-  return new Map([...byNode].map(([node, own]) => [node, expectationsOn(node, own)]));
+  return new Map([...byNode].map(([node, own]) => [node, new Map(own.map(expectation))]));
+}
+
+/** Returns the data that each node has, although main no longer gives it to that node. */
+export function leftDataOf(holders: readonly DataHolder[]): ReadonlyMap<string, readonly string[]> {
+  const left = holders.filter(({ note, isDeclared }) => note === undefined && !isDeclared);
+  return new Map([...Map.groupBy(left, ({ node }) => node)].map(([node, own]) => [node, own.map(({ data }) => data)]));
 }
 
 export function ledgerEntriesOf(holders: readonly DataHolder[]): readonly Entry[] {

@@ -27,6 +27,7 @@ export interface UnreadChange {
 const STORAGE_DECISIONS: readonly DecisionCode[] = [
   "other-storage",
   "data-missing",
+  "data-stays",
   "not-backed-up",
   "backed-up",
   "first-backup",

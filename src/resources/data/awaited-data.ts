@@ -108,7 +108,7 @@ export function findAwaitedData<Resource extends DeclaredResource>(
   return objection.isUnknown ? { ...finding, params: { ...finding.params, is_unknown: true } } : finding;
 }
 
-/** Returns whether a resource can wait for data, because its node or the one that had the data has a `backup`. */
+/** Returns whether a resource can wait for data, because its node has a `backup` or the ledger knows of the data. */
 export function mayAwaitData({ data, expectedData }: PlacedResource): boolean {
   return data !== undefined || expectedData !== undefined;
 }

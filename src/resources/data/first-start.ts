@@ -91,8 +91,9 @@ export class FirstStart<Resource extends PlacedResource> {
     // Any package may have put a file there, so files end the wait only where no restore could bring others.
     const isOtherMachine = expected.from !== null || (expected.machineId !== null && !this.#isSameMachine);
     const backup = this.#resource.data?.backup;
-    const isExternal = backup !== undefined && !hasRepository(backup);
-    const isRestorable = !isExternal && (this.#saved.length > 0 || expected.hasImageVolumes);
+    // Both nodes of a move can still be given a backup.
+    const mayHaveRepository = backup === undefined ? expected.from !== null : hasRepository(backup);
+    const isRestorable = mayHaveRepository && (this.#saved.length > 0 || expected.hasImageVolumes);
     if (declared.hasFiles && !(isOtherMachine && isRestorable)) return null;
 
     const { risk, hasFiles } = declared.hasFiles && covered.length === 0 ? this.#describeRisk(this.#saved) : declared;

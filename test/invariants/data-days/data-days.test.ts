@@ -111,7 +111,7 @@ class Days {
     this.#takeOrders();
   }
 
-  /** Each shop that answers takes an order, and is saved at night. Only a replica beside two others may begin empty. */
+  /** Each shop that answers takes an order, and is saved at night. Only a replica may begin empty. */
   #takeOrders(): void {
     const fleet = this.#fleet;
     const serving = fleet.nodes.filter((node) => node.hasRole && fleet.serves(node));
@@ -122,7 +122,7 @@ class Days {
       );
       const left = [...this.#holders].filter((one) => one.stage === node.stage && !others.includes(one));
       expect(left.length, `${node.name} has started empty, although the data of another node has no place`).toBe(0);
-      expect(others.length, `${node.name} has started empty, although this may be a move`).toBeGreaterThan(1);
+      expect(others.length, `${node.name} has started empty, and is no replica`).toBeGreaterThan(0);
     }
     for (const node of serving) {
       fleet.setOrders(node, `${fleet.orders(node)}${++this.#count} `);

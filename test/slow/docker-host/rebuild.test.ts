@@ -129,8 +129,8 @@ it("with its data and what the report named, a new machine serves every site aft
   expect(await sh(host.node, psql("table kept"))).toBe("42");
 });
 
-it("without its data, the run names the database that started empty", async () => {
+it("without its data, the database waits instead of starting empty", async () => {
   await replaceMachine();
-  const said = await host.run(0, "reconcile");
-  expect(said).toContain("shop/db started without data, because this machine had none in shop_data");
+  expect(await host.run(1, "reconcile")).toContain("rollcall restore role:shop n1 --empty");
+  expect(await sh(host.node, "docker ps -aq --filter name=shop-db")).toBe("");
 });

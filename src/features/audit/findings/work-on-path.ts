@@ -10,7 +10,7 @@ export function worksOnPaths(
   secrets: SecretValues,
   now: Date,
 ): readonly NodeWork[] {
-  if (state.upgradePaths === undefined && state.expectedData === undefined) return works;
+  if (state.upgradePaths === undefined && !state.expectedData?.size) return works;
   return works.map(({ node, only }) =>
     nodeWork(state, node, only, secrets, (assignment) => isWithinRecheckPeriod(assignment, null, now)),
   );

@@ -1,7 +1,10 @@
 import type { DesiredState, Node } from "../../../desired/desired-state.ts";
+import { stageNameOf } from "../../../desired/stage-of.ts";
 import { abbreviateList } from "../../../kit/text.ts";
 import { affectedNodes } from "../../../model/document/affected-nodes.ts";
 import type { PlanDecision, PlannedUnit } from "../../../model/document/plan-document.ts";
+import type { Known } from "../../../plan/data/data-ledger.ts";
+import { listUnmovedData, type UnmovedData } from "../../../plan/data/unmoved-data.ts";
 import {
   type DataSet,
   type DeclaredStorage,
@@ -10,6 +13,7 @@ import {
   lastingStorageOf,
   storageOf,
 } from "../../../resources/data/data-set.ts";
+import { resourceType } from "../../../resources/index.ts";
 import type { Assignment } from "../../../units/contract.ts";
 import { enforcedOf } from "../../../units/enforced.ts";
 import { assignmentsOf, comparedAssignmentsOf } from "../../../units/index.ts";
@@ -18,22 +22,27 @@ import { backupOf, dataOf, repositoryAddressOf } from "../../../units/node-data.
 export interface DataChange {
   readonly state: DesiredState;
   readonly baseState: DesiredState | null;
+  readonly observedState: Known;
   /** The nodes that the change gives another machine. */
   readonly replaced: ReadonlySet<string>;
 }
 
 type Statement = readonly [code: PlanDecision["code"], text: string];
 
-/** Lists what a change means for the data on the nodes that it reaches. It reads only the declarations. */
+/** Lists what a change means for the data on the nodes that it reaches. */
 export function dataDecisions(units: readonly PlannedUnit[], change: DataChange): readonly PlanDecision[] {
   const reached = new Set(units.flatMap(affectedNodes));
   const former = new Map(change.baseState?.nodes.map((node) => [node.name, node]));
-  const found = change.state.nodes
-    .filter(({ name }) => reached.has(name))
-    .flatMap((node) => {
-      const before = [node.name, ...node.aliases].map((name) => former.get(name)).find(Boolean);
-      return decisionsOn(node, before, change);
-    });
+  const formerOf = (node: Node): Node | undefined =>
+    [node.name, ...node.aliases].map((name) => former.get(name)).find(Boolean);
+
+  // A node whose data moves is not reached until the move ends.
+  const planned = new Set<string>(units.map(({ unit }) => unit));
+  const moves = listUnmovedData(change.state, change.observedState);
+  const found = change.state.nodes.flatMap((node) => [
+    ...(reached.has(node.name) ? decisionsOn(node, formerOf(node), change) : []),
+    ...listStayingData(node, formerOf(node), moves, change).filter(({ unit }) => planned.has(unit ?? "")),
+  ]);
 
   const alike = Map.groupBy(found, ({ code, unit, subject, text }) => JSON.stringify([code, unit, subject, text]));
   return [...alike.values()].flatMap((those) =>
@@ -65,6 +74,35 @@ function decisionsOn(node: Node, before: Node | undefined, change: DataChange): 
     return statements.map(([code, text]) => ({ code, unit: role.unit, subject: set.name, nodes: [node.name], text }));
   });
   return [...ofData, ...announceFirstBackup(node, roles, enforcedOf(formerRoles))];
+}
+
+/** A resource that is still declared, as absent or without `data`, has its own line in the plan. */
+function listStayingData(
+  node: Node,
+  before: Node | undefined,
+  moves: readonly UnmovedData[],
+  { state, baseState }: DataChange,
+): readonly PlanDecision[] {
+  const formerData = before && baseState ? dataOf(comparedAssignmentsOf(before, baseState)) : [];
+  if (formerData.length === 0) return [];
+
+  const roles = comparedAssignmentsOf(node, state);
+  const resources = roles.flatMap((role) => role.resources);
+  const declared = new Set(resources.map((resource) => resourceType(resource.spec.type).data?.nameOf(resource)));
+  const used = new Set(dataOf(roles).flatMap(({ set }) => set.storage.flatMap(({ source }) => source ?? [])));
+
+  return formerData.flatMap(({ role, set }): PlanDecision | [] => {
+    const lasting = lastingStorageOf(set);
+    const left = lasting.filter(({ source }) => !used.has(source ?? ""));
+    const hasImageVolumes = lasting.length === 0 && state.leftData?.get(node.name)?.includes(set.name) === true;
+    if (declared.has(set.name) || (left.length === 0 && !hasImageVolumes)) return [];
+
+    const places = abbreviateList(left.map(({ source, key }) => source ?? key)) || "the volumes of its images";
+    const move = moves.find(({ data, from }) => data === set.name && from === node.name);
+    const end = move === undefined ? "" : `, and ${abbreviateList(move.to)} gets a copy only from a restore`;
+    const text = `its data stays on the node, in ${places}${end}`;
+    return { code: "data-stays", unit: role.unit, subject: set.name, nodes: [node.name], text };
+  });
 }
 
 function announceFirstBackup(
@@ -129,12 +167,7 @@ function describeDroppedData(dropped: readonly DataSet[], set: DataSet): readonl
 function describeMissingData(node: string, set: DataSet, hasBackup: boolean, change: DataChange): readonly Statement[] {
   const expected = change.state.expectedData?.get(node)?.get(set.name);
   const isNewMachine = change.replaced.has(node);
-  if (expected === undefined) {
-    const keys = abbreviateList(storageOf(set, "covered").map(({ key }) => key));
-    const startsEmpty = isNewMachine && !hasBackup && keys !== "";
-    if (!startsEmpty) return [];
-    return [["data-missing", `a new machine starts with empty ${keys}, because the node has no backup`]];
-  }
+  if (expected === undefined) return describeReplica(node, set, change);
   if (expected.from === null && !isNewMachine) return [];
 
   // No restore brings data under another name.
@@ -150,6 +183,20 @@ function describeMissingData(node: string, set: DataSet, hasBackup: boolean, cha
   const source = expected.from === null ? "" : ` from ${expected.from.node}`;
   const need = hasBackup ? "" : "; the node has no backup to restore with";
   const text = `with empty storage, it waits until a restore brings its data${source}, or starts it empty${need}`;
+  return [["data-missing", text]];
+}
+
+/** The first half of a move in two changes looks the same. */
+function describeReplica(node: string, set: DataSet, { state }: DataChange): readonly Statement[] {
+  const own = state.nodes.find(({ name }) => name === node);
+  const others = state.nodes.filter((other) => {
+    const hasHeldIt = state.expectedData?.get(other.name)?.get(set.name)?.from === null;
+    return hasHeldIt && own !== undefined && stageNameOf(other, state) === stageNameOf(own, state);
+  });
+  if (others.length === 0) return [];
+
+  const names = abbreviateList(others.map(({ name }) => name));
+  const text = `it starts as a replica, without the data of ${names}; for a move, take the role off the old node in this change`;
   return [["data-missing", text]];
 }
 

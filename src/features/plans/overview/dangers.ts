@@ -148,6 +148,7 @@ const LABELS: Readonly<Record<DecisionCode, string>> = {
   removes: "Removes",
   "other-storage": "Other storage",
   "data-missing": "Data missing",
+  "data-stays": "Data stays",
   "locks-out": "Locks out",
   "not-backed-up": "Not backed up",
   "backed-up": "Backed up",
@@ -181,6 +182,7 @@ function decisionLine(decision: PlanDecision, item: PlannedItem | undefined, par
     case "escape":
     case "other-storage":
     case "data-missing":
+    case "data-stays":
     case "not-backed-up":
     case "backed-up":
     case "first-backup":

@@ -1,6 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
 import { contentText } from "../../../../src/model/text-content.ts";
+import { readObservedState } from "../../../../src/observed/read-observed-state.ts";
+import { listUnmovedData } from "../../../../src/plan/data/unmoved-data.ts";
+import { snapshotBranch } from "../../../../src/simulation/adapters/observed/memory-refs.ts";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
 import { SAVED_STORAGE, ShopFleet, type Storage } from "../../../invariants/data-days/shop-fleet.ts";
 import { textFiles } from "../../../support/desired/text-files.ts";
@@ -72,7 +75,7 @@ describe.each(sampled(SAVED_STORAGE, (storage) => /image|git/.test(storage)))(
       node.hasRole = false;
       fleet.merge();
       expect(await exits(0, desk.plan())).toContain("brings its data from n1");
-      expect(await exits(1, desk.reconcile())).toContain("give n2 the same backup as n1");
+      expect(await exits(1, desk.reconcile())).toContain("give n2 and n1 the same backup");
 
       target.lacksBackup = false;
       expect(await ship(fleet, 1)).toContain("restore role:app n2 --from n1");
@@ -169,15 +172,79 @@ describe("a stack that is renamed and moved in one commit", () => {
   });
 });
 
-it("a move between two nodes without a backup does not wait, although a third has one", async () => {
-  const { fleet, node } = declare("a named volume");
-  node.lacksBackup = true;
-  fleet.add("n3", false);
-  await ship(fleet, 0);
+describe.each(["a data directory", "a named volume", "an image's volume"] as const)(
+  "without any backup, a role with %s",
+  (storage) => {
+    const name = storage === "a data directory" ? "directory:/var/lib/shop" : "compose:shop";
+    const unmovedData = ({ desk }: ShopFleet) =>
+      listUnmovedData(
+        loadDesired(textFiles(desk.files)).state,
+        readObservedState(snapshotBranch(desk.refs.observed), snapshotBranch(desk.refs.live)),
+      );
 
+    it("waits in a move until it is started empty, and runs on the old node meanwhile", async () => {
+      const { fleet, desk, node } = await start(storage, { backup: null });
+      const target = fleet.add("n2", true);
+      node.hasRole = false;
+      fleet.merge();
+      const plan = await exits(0, desk.plan());
+      expect(plan).toContain("brings its data from n1, or starts it empty");
+      expect(plan).toMatch(/its data stays on the node, in .*, and n2 gets a copy only from a restore/);
+
+      const [command] = /rollcall restore \S+ n2 --empty/.exec(await exits(1, desk.reconcile()));
+      await exits(1, desk.audit());
+      expect([fleet.serves(node), fleet.serves(target)]).toEqual([true, false]);
+      expect(unmovedData(fleet)).toEqual([{ data: name, from: "n1", units: ["role:app"], to: ["n2"] }]);
+
+      await exits(0, fleet.type(command));
+      expect(unmovedData(fleet)).toEqual([]);
+      await exits(0, desk.reconcile());
+      expect([fleet.serves(target), fleet.orders(node)]).toEqual([true, "orders"]);
+    });
+
+    it("waits on a new machine", async () => {
+      const { fleet, desk, node } = await start(storage, { backup: null });
+      fleet.rebuild(node);
+      fleet.release++;
+      expect(await ship(fleet, 1)).toContain("this node had it");
+      expect(fleet.serves(node)).toBe(false);
+
+      await exits(0, desk.restore("n1", { unit: "role:app", isEmpty: true }));
+      expect(fleet.serves(node)).toBe(true);
+    });
+
+    it("says in the plan and in the result that its data stays on a node that loses it", async () => {
+      const { fleet, desk, node } = await start(storage, { backup: null });
+      node.hasRole = false;
+      fleet.merge();
+
+      expect(await exits(0, desk.plan())).toContain("its data stays on the node, in ");
+      expect(unmovedData(fleet)).toEqual([]);
+      expect(await exits(0, desk.reconcile())).toContain(`the data of ${name} stays on the node`);
+      expect(fleet.orders(node)).toBe("orders");
+    });
+  },
+);
+
+it.each([true, false])("a replica beside the old node is no move (with a backup: %s)", async (hasBackup) => {
+  const { fleet, desk } = await start("a named volume", hasBackup ? {} : { backup: null });
+  const replica = fleet.add("n2", true);
+  fleet.merge();
+
+  expect(await exits(0, desk.plan())).toContain("it starts as a replica, without the data of n1");
+  await exits(0, desk.reconcile());
+  expect(fleet.serves(replica)).toBe(true);
+});
+
+it("files that were copied by hand need --as-is", async () => {
+  const { fleet, node } = await start("a mount", { backup: null });
+  const target = fleet.add("n2", true);
   node.hasRole = false;
-  fleet.add("n2", true).lacksBackup = true;
-  await ship(fleet, 0);
+  fleet.setOrders(target, "copied");
+
+  const [command] = /rollcall restore \S+ n2 --as-is/.exec(await ship(fleet, 1));
+  await exits(0, fleet.type(command));
+  expect([fleet.serves(target), fleet.orders(target)]).toEqual([true, "copied"]);
 });
 
 it.each([null, "n1"])("a path that no backup covers waits until it is filled (moved from %s)", async (from) => {
@@ -364,13 +431,19 @@ it("a new machine waits, although its engine answers only once the role has conf
   expect([fleet.serves(node), fleet.orders(node)]).toEqual([true, "orders"]);
 });
 
+/** A killed run, or a release that kept no ledger without a backup, has not noted the image's volume. */
+async function startUnrecorded() {
+  const started = await start("an image's volume");
+  await started.desk.editObserved("data.json", null);
+  return started;
+}
+
 it.each(["reconcile", "audit"])(
   "a move brings an image's volume that no run has recorded, if %s comes first",
   async (first) => {
-    const { fleet, desk, node } = await start("an image's volume", { backup: null });
+    const { fleet, desk, node } = await startUnrecorded();
     const target = fleet.add("n2", true);
     node.hasRole = false;
-    fleet.backup = new ShopFleet().backup;
     fleet.merge();
 
     await desk[first]();
@@ -383,7 +456,6 @@ it.each(["reconcile", "audit"])(
 );
 
 const OLD_NODES = Object.entries({
-  "keeps the role": () => {},
   "is unreachable": ({ desk, nodes }: ShopFleet) => {
     nodes[0].hasRole = false;
     desk.faults = [{ node: "n1", fault: "unreachable" }];
@@ -399,7 +471,6 @@ describe.each(OLD_NODES)("if a stack's first node %s", (_, change) => {
   async function startsOnSecondNode(fleet: ShopFleet): Promise<boolean> {
     const target = fleet.add("n2", true);
     change(fleet);
-    fleet.backup = new ShopFleet().backup;
     fleet.merge();
     await fleet.desk.reconcile();
     await fleet.desk.reconcile();
@@ -407,7 +478,7 @@ describe.each(OLD_NODES)("if a stack's first node %s", (_, change) => {
   }
 
   it("the second waits for an image's volume that no run has recorded, until --empty", async () => {
-    const { fleet, desk } = await start("an image's volume", { backup: null });
+    const { fleet, desk } = await startUnrecorded();
     expect(await startsOnSecondNode(fleet)).toBe(false);
 
     await exits(0, desk.restore("n2", { unit: "role:app", isEmpty: true }));
@@ -475,11 +546,13 @@ it("a move from a node that observed state does not know starts nothing", async 
   expect(fleet.serves(node)).toBe(false);
 });
 
-it("a second replica stops waiting once the first runs with disposable storage", async () => {
-  const { fleet, desk } = await start("a mount with a file from git");
+it("a canceled move stops waiting once the old node runs with disposable storage", async () => {
+  const { fleet, desk, node } = await start("a mount with a file from git");
   const replica = fleet.add("n2", true);
+  node.hasRole = false;
   await ship(fleet, 1);
 
+  node.hasRole = true;
   fleet.stack = { data: { "./kept": "disposable" } };
   fleet.merge();
   await desk.reconcile();

@@ -38,15 +38,16 @@ it("a stage that waits for a node without its data advises that node's restore",
   expect(await fleet.type(move)).toMatchObject({ exit: 0 });
 });
 
-it("a freeze refuses an empty start of a replica, and no later run starts it empty", async () => {
+it("a freeze refuses an empty start in a move, and no later run starts it empty", async () => {
   const fleet = await started();
-  const replica = fleet.add("n2", true);
+  const target = fleet.add("n2", true);
+  fleet.nodes[0].hasRole = false;
   await mergeInFreeze(fleet);
   const start = "rollcall restore role:shop n2 --empty";
   expect(await fleet.type(start)).toMatchObject(HELD);
   await fleet.desk.unfreeze();
   await fleet.desk.reconcile(true);
-  expect(fleet.serves(replica)).toBe(false);
+  expect(fleet.serves(target)).toBe(false);
   expect(await fleet.type(start)).toMatchObject({ exit: 0 });
 });
 

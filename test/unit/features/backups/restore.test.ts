@@ -78,19 +78,17 @@ describe("a rebuilt node", () => {
     expect(fleet.nodes.map((node) => fleet.releaseOn(node))).toEqual([null, "release 2", "release 2"]);
   });
 
-  it("starts as before in a fleet without a backup, which stores nothing about data", async () => {
+  it("waits in a fleet without a backup, until its storage has files", async () => {
     const fleet = await started(["n1"], { backup: null });
-    fleet.rebuild(fleet.nodes[0]);
+    const [node] = fleet.nodes;
+    fleet.rebuild(node);
     const { exit, text } = await fleet.desk.apply();
-    expect([exit, fleet.serves(fleet.nodes[0])]).toEqual([0, true]);
-    expect(text.replace(/\s+/g, " ")).toContain(
-      `${DATA} may have started without data, because this is another machine`,
-    );
-    fleet.release = 2;
-    expect(await ship(fleet, 0)).not.toContain("another machine");
-    expect(
-      JSON.stringify(fleet.desk.refs.observed, (_, value) => (value instanceof Map ? [...value] : value)),
-    ).not.toContain("data.json");
+    expect([exit, fleet.serves(node)]).toEqual([1, false]);
+    expect(text).toContain(DATA);
+
+    fleet.setOrders(node, "copied");
+    await ship(fleet, 0);
+    expect(fleet.serves(node)).toBe(true);
   });
 
   it.each([
@@ -150,7 +148,7 @@ it.each([
   await ship(fleet, 0);
   for (const one of holders) fleet.setOrders(one, "orders");
   fleet.add("n2", true);
-  await ship(fleet, 1);
+  await ship(fleet, 0);
   fleet.desk.sent.length = 0;
   expect(await fleet.desk.restore(node, options)).toMatchObject({ document: { error: { code } } });
   expect(fleet.desk.sent).toEqual([]);
@@ -233,7 +231,7 @@ it("a move back before any other run gets the later data, and not the node's own
   expect([fleet.orders(first), fleet.serves(first), fleet.serves(second)]).toEqual(["later orders", true, false]);
   await ship(fleet, 0);
   fleet.add("n3", true);
-  expect(await ship(fleet, 1)).not.toContain("--from n2");
+  expect(await ship(fleet, 0)).not.toContain("--from n2");
 });
 
 it("a move whose new node has started and failed can be reverted, with what that node has taken", async () => {

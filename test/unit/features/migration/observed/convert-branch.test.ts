@@ -228,7 +228,6 @@ it("the tables of the live branch get a version, also if a node is named like on
 it.each([
   ["compose:shop", { data: "compose:shop" }],
   ["directory:/srv/volumes:a b", { data: "directory:/srv/volumes:a b" }],
-  ["backup:node", { data: "backup:node", note: "backup" }],
   ["volumes:compose:shop", { data: "compose:shop", note: "volumes" }],
   ["stateless:compose:shop", { data: "compose:shop", note: "stateless" }],
   ["renamed:compose:kb compose:wiki", { data: "compose:kb", note: "renamed", former: "compose:wiki" }],
@@ -236,4 +235,12 @@ it.each([
   const holder = { node: "n1", aliases: [], stage: null, state: "held", machine_id: null };
   const { dataLedger } = convert({ "data.json": { v: 7, entries: [{ ...holder, data }] } });
   expect(dataLedger).toEqual([{ ...holder, ...expected }]);
+});
+
+it.each([
+  ["backup:node", "held"],
+  ["stateless:compose:shop", "new"],
+])("the ledger's note %s is dropped if it is %s", (data, state) => {
+  const entry = { data, node: "n1", aliases: [], stage: null, state, machine_id: null };
+  expect(convert({ "data.json": { v: 7, entries: [entry] } }).dataLedger).toEqual([]);
 });

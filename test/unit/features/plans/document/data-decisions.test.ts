@@ -2,6 +2,7 @@ import { expect, it } from "vitest";
 import { loadDesired } from "../../../../../src/desired/load-desired.ts";
 import { dataDecisions } from "../../../../../src/features/plans/document/data-decisions.ts";
 import { rehearsedState } from "../../../../../src/features/rehearsal/plan/rehearsed-state.ts";
+import { EMPTY_OBSERVED_STATE } from "../../../../../src/observed/observed-state.ts";
 import { assignmentsOf } from "../../../../../src/units/index.ts";
 import { textFiles } from "../../../../support/desired/text-files.ts";
 
@@ -21,9 +22,14 @@ function load({ volumes = ["data:/data"], stack = {}, backup = null as object | 
   );
 }
 
-function decide(before, after, replaced: string[] = []): string[] {
+function decide(before, after): string[] {
   const units = [{ waves: [{ nodes: ["n1"] }], next: { kind: "start" } }];
-  const change = { state: load(after).state, baseState: load(before).state, replaced: new Set(replaced) };
+  const change = {
+    state: load(after).state,
+    baseState: load(before).state,
+    replaced: new Set(),
+    observedState: EMPTY_OBSERVED_STATE,
+  };
   return dataDecisions(units, change).map(({ code, text }) => `${code}: ${text}`);
 }
 
@@ -86,10 +92,6 @@ it("exclude is not taken for a misspelling of include", () => {
   const [{ hint }] = load({ stack: { data: { data: "exclude" } } }).diagnostics;
   expect(hint).toContain("disposable");
   expect(load({ stack: { data: { data: "inclde" } } }).diagnostics[0].hint).toBe("Did you mean include?");
-});
-
-it("a plan names what a new machine lacks in a fleet without a backup", () => {
-  expect(decide({}, {}, ["n1"])).toEqual([expect.stringContaining("starts with empty data")]);
 });
 
 it.each([
