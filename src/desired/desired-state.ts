@@ -167,7 +167,7 @@ export interface IgnoredDrift {
 }
 
 export interface Node extends Omit<NodeTarget, "jump" | "connectTimeoutMs" | "stepTimeoutMs" | "visitTimeoutMs"> {
-  /** Set by the deprecated keys `enabled` and `state`. Such a node is never contacted, and a retired one is no target either. */
+  /** Set by the keys `enabled` and `state`. Such a node is never contacted, and a retired one is no target either. */
   readonly inactive?: "disabled" | "retired";
   /** The name of the list from which `node sync` maintains it. */
   readonly source?: string;

@@ -18,7 +18,6 @@ import { readParcel } from "./parcels/read-parcel.ts";
 import { fileDiagnostic, problemAt } from "./problem-at.ts";
 import { type RoleFile, readManifest, withRoleFiles } from "./roles/read-role.ts";
 import { type ValidationResult, validateAgainstSchema } from "./schema/check.ts";
-import { withNodeDeprecations } from "./schema/deprecated.ts";
 import { fleetSchema } from "./schema/fleet.ts";
 import type { NodeGroup } from "./schema/group.ts";
 import { nodeGroupSchema } from "./schema/group.ts";
@@ -149,7 +148,7 @@ function checkFleet(source: YamlSource): ValidationResult<Fleet> {
 /** Reads one node's file, without its groups. */
 export function readNodeEntry(files: DesiredFiles, path: string, name: string): Read<NodeFile> {
   return readCached(files, path, name, (source) =>
-    withNodeDeprecations(withTypedVariables(validateAgainstSchema(nodeSchema, source.value, source), source), source),
+    withTypedVariables(validateAgainstSchema(nodeSchema, source.value, source), source),
   );
 }
 

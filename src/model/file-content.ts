@@ -2,11 +2,8 @@
 export interface FileContent {
   /** The SHA-256 of the content, in lower-case hex. */
   readonly sha256: string;
-  /**
-   * For a generated file, the hashes of the forms that earlier releases wrote. A node that has one of them shows no
-   * drift.
-   */
-  readonly earlierForms?: readonly string[];
+  /** For a generated file, the hashes of other forms that work too. A node that has one of them shows no drift. */
+  readonly acceptedForms?: readonly string[];
   /** The size in bytes. */
   readonly size: number;
   readonly bytes: () => Uint8Array;

@@ -5,8 +5,11 @@ import type { FileContent } from "../model/file-content.ts";
 export interface FileConverter<Files> {
   /** Returns the files as the current version states them, or null if they need no conversion. Nothing is written. */
   convert(files: Files): FileConversion | null;
-  /** Returns the same files with their text converted too, so that an edit can copy it into a current fleet. */
-  rewrite(files: Files): Files;
+  /**
+   * Returns the same files with their text converted too, so that an edit can copy it into the current fleet `now`. With
+   * `undone`, that edit also undoes what has changed from `files` to that later commit.
+   */
+  rewrite(files: Files, now: Files, undone?: Files): Files;
   /** Returns the new text of the files of a vendored role that is to lose its record, and with it its earlier language. */
   rewriteRole(files: Files, role: string): readonly { readonly path: string; readonly text: string }[];
   /** Returns what an earlier fleet.yaml says about counting, or null for one of the current version. */
@@ -34,6 +37,8 @@ export interface ConvertedRole {
   readonly wasPartlyChecked: boolean;
   /** What the earlier version refused or warned of, and the current one would read differently. */
   readonly diagnostics: readonly Diagnostic[];
+  /** The lists such as `restart_on` by the index of their entry, if they keep the ids that `only` excludes on a node. */
+  readonly watchedIds?: ReadonlyMap<number, Readonly<Record<string, readonly string[]>>> | undefined;
   /** Returns the `spec` of the role's unit. */
   specOf(targets: readonly ConvertedTarget[]): string;
 }

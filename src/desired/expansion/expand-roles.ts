@@ -98,8 +98,9 @@ function expandedRole(
   { resources, health }: Omit<ExpandedEntries, "diagnostics">,
   complete: boolean,
 ): DraftEntry<ExpandedRole> {
-  const { written: _written, files: _files, converted: _converted, ...settings } = role.value;
-  return { ...role, value: { ...settings, resources, health, complete } };
+  const { written: _written, files: _files, converted, ...settings } = role.value;
+  const hasCheckedIds = converted?.watchedIds !== undefined;
+  return { ...role, value: { ...settings, resources, health, complete, hasCheckedIds } };
 }
 
 const NO_ENTRIES = { resources: [], health: [] };

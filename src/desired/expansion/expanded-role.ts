@@ -10,6 +10,8 @@ export interface ExpandedRole extends ManifestSettings {
   readonly health: RoleKeys["health"];
   /** False if a resource was left out, in which case a reference to a missing resource may still be correct. */
   readonly complete: boolean;
+  /** Set if a converter has checked lists such as `restart_on`, which may then name what only other nodes get. */
+  readonly hasCheckedIds?: boolean;
 }
 
 /** A role as a set of nodes gets it. */

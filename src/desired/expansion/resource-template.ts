@@ -230,9 +230,10 @@ export class ResourceTemplate {
     const type = writtenTypeOf(rendered);
     // `restart_on`, `reload_on` and `run_on` refer to other entries, so each id is replaced by the ids of that entry's
     // instances.
+    const whole = this.#role.value.converted?.watchedIds?.get(this.#index);
     const fields = mapValues(rendered, (value, key) =>
       type?.triggers?.keys?.includes(key) && isList(value)
-        ? this.#renderer.shared(value.flatMap((id) => aliases.get(String(id)) ?? id))
+        ? this.#renderer.shared(whole?.[key] ?? value.flatMap((id) => aliases.get(String(id)) ?? id))
         : value,
     );
 
@@ -318,7 +319,23 @@ export class ResourceTemplate {
 
     const loaded = loadResources([value], source, stem, this.#files);
     if (loaded.diagnostics.length > 0) throw new ExpansionError(loaded.diagnostics);
+    if (this.#template === undefined && !this.#rendersContent(fields)) this.#refuseUnrendered(loaded.resources);
     return loaded.resources;
+  }
+
+  /** In a directory that is shipped, such a file may be a forgotten template, or one that an application renders. */
+  #refuseUnrendered(parts: readonly IndexedResource[]): void {
+    const unrendered = parts
+      .filter(({ declared }) => declared.content !== null && !isTemplate(declared.spec))
+      .map(({ declared }) => declaredSource(declared.spec))
+      .find(isTemplateName);
+    if (unrendered === undefined) return;
+
+    throw expansionErrorAt(childOrigin(this.#origin, "source"), {
+      code: "jinja-not-enabled",
+      message: `${unrendered} ends in .j2, but would reach the node unrendered`,
+      hint: "To render it, list it under a stack's templates, or under a directory's exclude and declare it as a file. To ship it as it is, add template: false.",
+    });
   }
 }
 

@@ -15,6 +15,7 @@ import { type ValidationResult, validateAgainstSchema } from "../schema/check.ts
 import { expansionKeysSchema, type RoleKeys, roleSchema } from "../schema/role.ts";
 import { inferScalarTypes, withTypedVariables } from "../schema/variables.ts";
 import { readVarsSchema } from "../vars-schema/read-vars-schema.ts";
+import { renderDrain } from "./drain-commands.ts";
 import { warnOfImportTodos } from "./import-todos.ts";
 import { contentKeysOf, typedKeysOf } from "./written-keys.ts";
 
@@ -57,7 +58,8 @@ export function readManifest(source: YamlSource): ValidationResult<RoleManifest>
     return validateAgainstSchema(schema, value as YamlValue, source, ["resources", index]);
   });
   const varsSchema = rest.vars_schema === undefined ? undefined : readVarsSchema(source);
-  const diagnostics = [...read, varsSchema].flatMap((result) => result?.diagnostics ?? []);
+  const drain = rest.drain && renderDrain(rest.drain, source);
+  const diagnostics = [...read, varsSchema, drain].flatMap((result) => result?.diagnostics ?? []);
   if (diagnostics.length > 0) return { value: null, diagnostics };
 
   const resources = read.map(({ value }, index) =>
@@ -67,7 +69,11 @@ export function readManifest(source: YamlSource): ValidationResult<RoleManifest>
         : field,
     ),
   );
-  const settings = varsSchema?.value ? { ...rest, vars_schema: varsSchema.value } : rest;
+  const settings = {
+    ...rest,
+    ...(varsSchema?.value && { vars_schema: varsSchema.value }),
+    ...(drain?.value && { drain: drain.value }),
+  };
   return {
     value: { ...settings, role, written: { resources, health } },
     diagnostics: rest.mode === "enforce" ? warnOfImportTodos(source, role) : [],

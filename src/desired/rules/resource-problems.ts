@@ -22,13 +22,13 @@ const ABOUT_MISSING_SIBLINGS = new Set(["broken-unit-file", "unknown-resource"])
 /** Runs each resource type's own validation on the resources of that type. */
 export const checkResourcesByType: ResourceRule = ({ roles, files }) =>
   roles.flatMap((entry) => {
-    const { resources, complete } = entry.value;
+    const { resources, complete, hasCheckedIds } = entry.value;
     if (validRoles.has(entry.value)) return [];
 
     const siblings = resources.map(({ declared }) => declared);
     const problems = resources.flatMap(({ index, declared }) =>
       problemsOf(declared, siblings)
-        .filter(({ code }) => complete || !ABOUT_MISSING_SIBLINGS.has(code))
+        .filter(({ code }) => (complete && !hasCheckedIds) || !ABOUT_MISSING_SIBLINGS.has(code))
         .map((problem) => withMissingFileAdvice(problem, { role: entry, index, declared }, files))
         .map(({ key, place, ...problem }) =>
           place === undefined

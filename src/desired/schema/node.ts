@@ -16,8 +16,13 @@ import type { Fleet, Node } from "../desired-state.ts";
 import { agentSchema } from "./agent.ts";
 import { declaredFactsSchema, variablesSchema } from "./variables.ts";
 
+/** The `digest` of a claim that covers every version of its unit. */
+export const ANY_DIGEST = "any";
+
 /** The schema of the digest prefix that ties a claim to one version of a unit. */
-const unitDigest = z.string().regex(/^[0-9a-f]{12,64}$/, "must be at least the first 12 digits of the unit's digest");
+const unitDigest = z
+  .string()
+  .regex(/^([0-9a-f]{12,64}|any)$/, "must be at least the first 12 digits of the unit's digest, or any");
 
 const nodeKeys = z.strictObject({
   name: name.describe("Must equal the file name without its extension."),
@@ -46,17 +51,24 @@ const nodeKeys = z.strictObject({
   ),
   facts: declaredFactsSchema,
   machine_id: sha256.optional().describe("SHA-256 of its /etc/machine-id: another machine at its address is refused."),
-  enabled: boolean.optional().meta({ deprecated: true }),
-  state: z.enum(["active", "retired"]).optional().meta({ deprecated: true }),
+  enabled: boolean
+    .optional()
+    .describe("`false`: no command contacts it, and its changes stay pending. Unlike `down`, this does not end."),
+  state: z
+    .enum(["active", "retired"])
+    .optional()
+    .describe("`retired`: it stays in the roster, but no command contacts it, and no unit targets it."),
   agents: z.array(agentSchema).default([]).describe("Long-running programs with a terminal, see below."),
   declines: z
     .array(z.strictObject({ unit: unitIdSchema, reason: text, by: text, at: moment }))
     .default([])
     .describe("Units that it does not get: `rollcall node decline`."),
   claims: z
-    .array(z.strictObject({ unit: unitIdSchema, digest: unitDigest.optional(), note: text, by: text, at: moment }))
+    .array(z.strictObject({ unit: unitIdSchema, digest: unitDigest, note: text, by: text, at: moment }))
     .default([])
-    .describe("Versions of units that were applied by hand: `rollcall node claim`."),
+    .describe(
+      "Versions of units that were applied by hand: `rollcall node claim`. `digest: any` covers every version.",
+    ),
   adopt: z
     .strictObject({ reason: text, by: text, at: moment })
     .optional()
@@ -117,7 +129,7 @@ function toNodeFile(keys: z.output<typeof nodeKeys>): NodeFile {
     agents: keys.agents,
     declines: keys.declines,
     // Claims match by prefix, so an empty digest covers every version.
-    claims: keys.claims.map((claim) => ({ ...claim, digest: claim.digest ?? "" })),
+    claims: keys.claims.map((claim) => ({ ...claim, digest: claim.digest === ANY_DIGEST ? "" : claim.digest })),
     ...(keys.enabled === false && { inactive: "disabled" }),
     ...(keys.state === "retired" && { inactive: "retired" }),
     adopt: keys.adopt ?? null,

@@ -26,7 +26,6 @@ interface Property {
   readonly default?: unknown;
   readonly description?: string;
   readonly readOnly?: boolean;
-  readonly deprecated?: boolean;
   readonly items?: Property;
 }
 
@@ -46,7 +45,7 @@ export function resourceFields(type: Pick<ResourceType, "schema" | "docs">): rea
 export function fileFields(schema: z.ZodType): readonly ResourceField[] {
   const { properties = {}, required = [] } = z.toJSONSchema(schema, OPTIONS) as Property;
   return Object.entries(properties).flatMap(([key, property]) => {
-    if (property.deprecated === true || property.readOnly === true) return [];
+    if (property.readOnly === true) return [];
 
     const isOptional = !required.includes(key) || property.anyOf !== undefined;
     const inner = mapsIn(property).flatMap((map) =>
@@ -75,7 +74,7 @@ function rank(siblings: readonly ResourceField[], { key }: ResourceField): numbe
 function itemFields(key: string, { items }: Property): readonly ResourceField[] {
   if (key === "agents") return [];
   return Object.entries(items?.properties ?? {})
-    .filter(([, value]) => value.description !== undefined && value.deprecated !== true)
+    .filter(([, value]) => value.description !== undefined)
     .map(([child, value]) => fieldOf(`${key}[].${child}`, value, items?.required?.includes(child) === true));
 }
 

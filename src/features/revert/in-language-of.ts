@@ -2,7 +2,8 @@ import { needsMigration } from "../../desired/current-files.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { Ports } from "../../workspace/ports.ts";
 
-const rewritten = new WeakSet<DesiredFiles>();
+/** The stored files behind each converted commit, and the fleet for which it was converted. */
+const rewritten = new WeakMap<DesiredFiles, { readonly stored: DesiredFiles; readonly now: DesiredFiles }>();
 
 /** Returns whether `inLanguageOf` has converted these files, because their commit precedes the migration. */
 export function isRewritten(files: DesiredFiles): boolean {
@@ -18,9 +19,19 @@ export function inLanguageOf<Some extends Pick<Ports, "repository">>(now: Desire
 
   const at = async (ref: string): Promise<DesiredFiles | undefined> => {
     const files = await ports.repository.at(ref);
-    const current = files?.converter?.rewrite(files) ?? files;
-    if (current !== undefined && current !== files) rewritten.add(current);
-    return current;
+    return files && rewrite(files, now);
   };
   return { ...ports, repository: { ...ports.repository, at } };
+}
+
+/** The text of a converted template depends on the types of variables, and a revert of a range may restore those too. */
+export function forUndoing(before: DesiredFiles, after: DesiredFiles): DesiredFiles {
+  const origin = rewritten.get(before);
+  return origin === undefined ? before : rewrite(origin.stored, origin.now, after);
+}
+
+function rewrite(stored: DesiredFiles, now: DesiredFiles, undone?: DesiredFiles): DesiredFiles {
+  const current = stored.converter?.rewrite(stored, now, undone) ?? stored;
+  if (current !== stored) rewritten.set(current, { stored, now });
+  return current;
 }

@@ -70,7 +70,8 @@ const schema = z
     ...optionalOwnerKeys,
     preserve: preserveSchema,
     template: boolean
-      .prefault("false")
+      .optional()
+      .transform((isTemplate) => isTemplate ?? false)
       .describe(
         "Whether the content is [Jinja](../templates.md). Without this key, inline content and a source that ends in `.j2` are, and any other source is not.",
       ),
@@ -214,7 +215,7 @@ function comparePresent(spec: OwnedPath, content: FileContent, found: Found): Re
   const obstacle = nonRegularFileFinding(found);
   if (obstacle !== null) return obstacle;
   if (found.sha256 === null) return unsatisfiableFinding("unreadable");
-  if (found.sha256 === content.sha256 || content.earlierForms?.includes(found.sha256))
+  if (found.sha256 === content.sha256 || content.acceptedForms?.includes(found.sha256))
     return attributeFinding(spec, found);
   return write(spec, content, ["content", ...differingAttributes(spec, found)]);
 }

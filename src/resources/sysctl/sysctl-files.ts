@@ -53,7 +53,7 @@ function plainFile(parameter: Parameter): RegularFile {
 
 /**
  * Returns the files that may hold the parameter, starting with the one that is written. Some parameters must be loaded
- * before others, and have an early file. Earlier releases wrote the plain file for these too.
+ * before others, and have an early file. Their plain file would override that at boot, so a write removes it.
  */
 export function parameterFiles(parameter: Parameter): readonly [RegularFile, ...RegularFile[]] {
   const { name, value } = parameter;

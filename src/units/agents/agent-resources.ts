@@ -116,5 +116,5 @@ function contentOf(text: string): FileContent {
 
 const SESSION_CONTENT: FileContent = {
   ...textContent(SESSION_SCRIPT),
-  earlierForms: [sha256Hex(RELEASED_SESSION_SCRIPT)],
+  acceptedForms: [sha256Hex(RELEASED_SESSION_SCRIPT)],
 };

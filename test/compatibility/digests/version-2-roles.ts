@@ -18,6 +18,7 @@ version: 2
 description: Reads nothing of its nodes.
 vars: { unused: 1 }
 on_release: remove
+drain: { out: "docker ps -f '{{.ID}}' {{ x }}", in: "echo {% {#" }
 health: ["docker inspect -f '{{.State.Running}}' a | grep -qx true"]
 resources:
   - { type: package, names: [curl, jq] }
@@ -48,8 +49,11 @@ resources:
   - { type: file, path: /etc/selective, content: db, only: ["class:db"] }
   - { type: file, path: /etc/web-only, content: web, only: [n1] }
   - { type: package, names: [htop, less], only: [n1] }
-  - { type: systemd_unit, name: selective.service, state: started, restart_on: ["file:/etc/selective"] }
+  - { type: systemd_unit, name: selective.service, state: started, restart_on: ["file:/etc/selective", "file:/etc/web-only"] }
+  - { type: directory, path: /etc/selective.d, source: tree, only: [n2] }
+  - { type: command, id: rebuild, run: rebuild, run_on: ["file:/etc/web-only", "directory:/etc/selective.d"] }
 `,
+  "host-roles/selective/files/tree/a": "a\n",
   "host-roles/stack.yaml": `role: stack
 version: 1
 description: Has a stack.
@@ -64,6 +68,7 @@ resources:
 version: 1
 description: Was Jinja already.
 syntax: jinja
+drain: { out: "leave {{ port }}", in: "join {{json .}}" }
 resources:
   - { type: file, path: /etc/jinja, content: "{{ port }} \${# gone #}\\n", template: true }
   - { type: file, path: /etc/forgotten, content: "{{ pw }}\\n" }
@@ -75,6 +80,7 @@ resources:
   "host-roles/jinja/files/whole.j2": "{{ vars }} {% include 'part' %}\n",
   "host-roles/jinja/files/part": "${# gone #}",
   "host-roles/jinja/files/wiki/compose.yaml": "services: { app: { image: wiki:1, restart: always } }\n",
+  "host-roles/jinja/files/wiki/page.j2": "{{ title }}\n",
   "host-roles/jinja/files/wiki/run.sh": "#!/bin/sh\n",
   "host-roles/constant.yaml":
     "role: constant\nversion: 1\ndescription: Jinja without a tag.\nsyntax: jinja\nresources: [{ type: package, name: rsync }]\n",

@@ -99,6 +99,12 @@ function outerFileLines(files: readonly OuterFile[]): readonly string[] {
   ];
 }
 
+/** The node has such a file as it is. */
+function shipsTemplateNames({ source, tracked, templates }: ProposedStack): boolean {
+  const names = [...source.keys(), ...(tracked?.files.keys() ?? [])].filter((name) => !templates.includes(name));
+  return [tracked?.source, ...names].some(isTemplateName);
+}
+
 function stackLines(stack: ProposedStack, findings: StackFindings): readonly string[] {
   const variable = (value: string | { readonly secret: string }): string =>
     typeof value === "string" ? literal(value) : secretReference(value.secret);
@@ -106,7 +112,7 @@ function stackLines(stack: ProposedStack, findings: StackFindings): readonly str
     `${INDENT}name: ${literal(stack.name)}`,
     `${INDENT}path: ${literal(stack.directory)}`,
     `${INDENT}source: ${literal(stack.tracked?.source ?? stack.name)}`,
-    ...(isTemplateName(stack.tracked?.source) ? [`${INDENT}template: false`] : []),
+    ...(shipsTemplateNames(stack) ? [`${INDENT}template: false`] : []),
     ...listLines("ship", stack.tracked?.ship ?? []),
     ...(stack.tracked?.omitted.includes(".env") ? [`${INDENT}dotenv: false`] : []),
     ...listLines("files", stack.files ?? []),

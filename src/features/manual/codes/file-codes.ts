@@ -28,8 +28,7 @@ export const FILE_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "only-tested-without-stages":
     "A patch parcel has only_tested, but no stage can test for it. Add stages: to roster/fleet.yaml.",
   "stage-not-ready": "An earlier stage is not applied, or its soak has not ended. Wait, or promote with --reason.",
-  "jinja-not-enabled":
-    "A role of a fleet that is not migrated yet has Jinja where nothing renders it. Follow the hint.",
+  "jinja-not-enabled": "A role has Jinja where nothing renders it. Follow the hint.",
   "missing-fact":
     "A template reads a fact that the roster lacks, so the role waits there: rollcall node facts --write.",
   "rekey-differs":
@@ -51,7 +50,6 @@ export const FILE_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "conflicting-resources": "Two roles of one node want the same thing differently. Declare it in one of them.",
   "creates-missing": "Nothing says when the command must run. Add unless:, creates: or run_on:.",
   "cut-by-comment": "YAML takes ' #' for a comment, and the rest of the line was lost. Quote the line.",
-  deprecated: "The key still works, but has a replacement. Follow the hint.",
   "duplicate-id": "Two resources of a role have the same id. Rename one.",
   "duplicate-key": "A key appears twice, often left by a merge. Keep one.",
   "duplicate-machine-id": "Two nodes have one machine_id: a clone, or an old file of a renamed node.",

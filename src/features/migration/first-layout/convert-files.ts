@@ -8,7 +8,6 @@ import { parseYamlRoot } from "../../../desired/edit/yaml-text.ts";
 import { FLEET_FILE, fileKind } from "../../../desired/layout.ts";
 import { roleDigest } from "../../../desired/roles/role-digest.ts";
 import { findSecretReferences } from "../../../desired/rules/resource-problems.ts";
-import { itemPaths, yamlValueAtPath } from "../../../desired/schema/deprecated.ts";
 import { RESERVED_TMUX_SESSION } from "../../../model/node/terminals.ts";
 import { probe } from "../../../model/scalar.ts";
 import { parseUnit, unitId } from "../../../model/unit.ts";
@@ -16,6 +15,7 @@ import { readYaml, type YamlSource } from "../../../model/yaml/read-yaml.ts";
 import type { YamlValue } from "../../../model/yaml/values.ts";
 import type { FileWrite } from "../../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
+import { itemPaths, yamlValueAtPath } from "./yaml-paths.ts";
 
 type Path = readonly (string | number)[];
 

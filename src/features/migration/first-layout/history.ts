@@ -1,7 +1,6 @@
 import { readDraft } from "../../../desired/draft.ts";
 import { FLEET_FILE } from "../../../desired/layout.ts";
 import { assembleDesiredState } from "../../../desired/load-desired.ts";
-import { yamlValueAtPath } from "../../../desired/schema/deprecated.ts";
 import { reconciledSchema } from "../../../model/observed/node-record.ts";
 import { FLEET_STATE_FILE } from "../../../model/observed/observed-layout.ts";
 import { textContent } from "../../../model/text-content.ts";
@@ -14,6 +13,7 @@ import type { Repository } from "../../../ports/repository.ts";
 import { parseLoose, raiseFormat } from "../observed/older-document.ts";
 import { convertFiles, yamlSourceOf } from "./convert-files.ts";
 import { convertState } from "./convert-state.ts";
+import { yamlValueAtPath } from "./yaml-paths.ts";
 
 /** Converts a commit's files if the commit precedes the migration that `fleetFile` records. */
 export function convertedCommit(files: DesiredFiles, fleetFile: string): DesiredFiles {

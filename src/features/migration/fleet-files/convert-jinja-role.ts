@@ -7,8 +7,9 @@ import { convertJinja } from "./convert-jinja.ts";
 import { convertVariables } from "./convert-roster.ts";
 import { warnOfLiteralTemplates } from "./literal-templates.ts";
 import {
-  becomesTemplate,
+  convertDrain,
   type EarlierRole,
+  needsLiteralMark,
   type RoleConversion,
   readText,
   sourcePathOf,
@@ -32,10 +33,10 @@ export function convertJinjaRole(role: EarlierRole): RoleConversion {
     return content === undefined ? entry : { ...withoutKeys(entry, "source"), content };
   };
 
-  const settings = convertVariables(withoutKeys(role.source.value, "syntax"));
+  const settings = convertDrain(convertVariables(withoutKeys(role.source.value, "syntax")));
   const withHealth = convertKey(settings, "health", (health) => convertTexts(health, convertValue));
   const manifest = convertKey(withHealth, "resources", (resources) =>
-    convertMaps(resources, (entry) => convertEntry(keepLiteral(entry))),
+    convertMaps(resources, (entry) => convertEntry(keepLiteral(entry), role)),
   );
   return { manifest, texts, diagnostics: warnOfLiteralTemplates(role.source), notes: [], frozen: [] };
 }
@@ -44,7 +45,7 @@ function convertValue(text: string): string {
   return convertJinja(text, true);
 }
 
-function convertEntry(entry: YamlMap): YamlMap {
+function convertEntry(entry: YamlMap, role: EarlierRole): YamlMap {
   const { template, content, source } = contentKeysOf(entry);
   const fields = convertTexts(entry, convertValue) as YamlMap;
   const inline =
@@ -52,7 +53,7 @@ function convertEntry(entry: YamlMap): YamlMap {
 
   // Any entry could have the key, also one with nothing to render.
   if (template !== undefined && (content ?? source) === undefined) return withoutKeys(fields, "template");
-  return { ...fields, ...inline, ...(becomesTemplate(entry, hasJinja) && { template: "false" }) };
+  return { ...fields, ...inline, ...(needsLiteralMark(entry, role, true) && { template: "false" }) };
 }
 
 const INCLUDED = /\{%[-+]?\s*(?:include|import|from|extends)\s+["'](?:\.\/)?([^"']+)/g;

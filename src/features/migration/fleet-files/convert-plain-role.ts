@@ -7,12 +7,12 @@ import { formatCommand } from "../../../model/next-step.ts";
 import type { YamlPath } from "../../../model/yaml/place.ts";
 import type { YamlSource } from "../../../model/yaml/read-yaml.ts";
 import { realPathOf, referencedPathOf } from "../../../ports/desired-files.ts";
-import { hasJinja } from "../../../templates/jinja/template.ts";
 import { warnOfLiteralTemplates } from "./literal-templates.ts";
 import { parseSimpleTemplate } from "./parse-simple-template.ts";
 import {
-  becomesTemplate,
+  convertDrain,
   type EarlierRole,
+  needsLiteralMark,
   type RoleConversion,
   readText,
   sourcePathOf,
@@ -31,7 +31,7 @@ export function convertPlainRole(role: EarlierRole): RoleConversion {
     const { content } = contentKeysOf(entry);
     const fields = { ...(convertTexts(entry, literalToJinja) as YamlMap), ...(content !== undefined && { content }) };
     const template = simpleTemplateOf(entry, role);
-    if (template === undefined) return becomesTemplate(fields, hasJinja) ? { ...fields, template: "false" } : fields;
+    if (template === undefined) return needsLiteralMark(entry, role, false) ? { ...fields, template: "false" } : fields;
 
     const converted = simpleToJinja(template.text, role.valuesOf);
     for (const variable of converted.frozen) frozen.add(variable);
@@ -48,7 +48,9 @@ export function convertPlainRole(role: EarlierRole): RoleConversion {
     return { ...withoutKeys(fields, "source"), content: converted.text };
   };
 
-  const withHealth = convertKey(role.source.value, "health", (health) => convertTexts(health, literalToJinja));
+  const withHealth = convertKey(convertDrain(role.source.value), "health", (health) =>
+    convertTexts(health, literalToJinja),
+  );
   const manifest = convertKey(withHealth, "resources", (resources) => convertMaps(resources, convertEntry));
   const diagnostics = [
     ...refuseJinjaKeys(role.source),

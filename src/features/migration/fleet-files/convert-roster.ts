@@ -1,6 +1,7 @@
 import { readTopLevelValue } from "../../../desired/counters/written-counters.ts";
 import { FILES_VERSION } from "../../../desired/current-files.ts";
 import { FLEET_FILE } from "../../../desired/layout.ts";
+import { ANY_DIGEST } from "../../../desired/schema/node.ts";
 import type { FileContent } from "../../../model/file-content.ts";
 import { positiveInteger } from "../../../model/scalar.ts";
 import { readYaml } from "../../../model/yaml/read-yaml.ts";
@@ -37,7 +38,10 @@ export function convertNode(node: YamlMap): YamlMap {
   const convertLaunch = (launch: YamlValue): YamlValue =>
     isYamlMap(launch) && launch.restart === "no" ? { ...launch, restart: "never" } : launch;
 
-  return convertKey(convertVariables(node), "agents", (agents) =>
+  const withClaims = convertKey(convertVariables(node), "claims", (claims) =>
+    convertMaps(claims, (claim) => ({ ...claim, digest: claim.digest ?? ANY_DIGEST })),
+  );
+  return convertKey(withClaims, "agents", (agents) =>
     convertMaps(agents, (agent) => convertKey(agent, "launch", convertLaunch)),
   );
 }

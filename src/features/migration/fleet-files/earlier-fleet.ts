@@ -1,17 +1,14 @@
 import { readTopLevelValue } from "../../../desired/counters/written-counters.ts";
-import { currentFiles } from "../../../desired/current-files.ts";
-import { readNodeEntry } from "../../../desired/draft.ts";
-import { FLEET_FILE, fileKind, nodeFile, nodeNamesInPaths, roleManifestPath } from "../../../desired/layout.ts";
+import { FLEET_FILE, fileKind, roleManifestPath } from "../../../desired/layout.ts";
 import { readVendorFile } from "../../../desired/vendor/vendor-file.ts";
-import { cached, once } from "../../../kit/cached.ts";
 import type { FileContent } from "../../../model/file-content.ts";
 import { readYaml } from "../../../model/yaml/read-yaml.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import { convertJinjaRole } from "./convert-jinja-role.ts";
 import { convertPlainRole } from "./convert-plain-role.ts";
 import { convertFleet, convertNode, convertVariables } from "./convert-roster.ts";
+import { type NodeValues, readNodeValues } from "./node-values.ts";
 import type { EarlierRole, RoleConversion } from "./role-conversion.ts";
-import type { NodeValues } from "./simple-to-jinja.ts";
 import type { YamlMap } from "./yaml-values.ts";
 
 export const EARLIER_VERSION = 2;
@@ -26,15 +23,16 @@ const ROSTER_CONVERSIONS: Readonly<Record<string, (value: YamlMap) => YamlMap>> 
 export class EarlierFleet {
   /** False if fleet.yaml is of the current version, and only vendored roles can be earlier. */
   readonly isWhole: boolean;
+  readonly valuesOf: NodeValues;
   readonly #files: DesiredFiles;
   /** The vendored roles that state their language. */
   readonly #languages: ReadonlyMap<string, number>;
-  readonly #values = new Map<string, ReadonlyMap<string, unknown>>();
 
-  constructor(files: DesiredFiles) {
+  constructor(files: DesiredFiles, valuesOf: NodeValues = readNodeValues(files)) {
     const roles = readVendorFile(files).entries.filter(({ section }) => section === "roles");
 
     this.#files = files;
+    this.valuesOf = valuesOf;
     this.isWhole = isEarlierFleetFile(files.read(FLEET_FILE));
     this.#languages = new Map(roles.flatMap(({ name, record }) => (record.language ? [[name, record.language]] : [])));
   }
@@ -58,17 +56,6 @@ export class EarlierFleet {
     const source = content === undefined ? null : readYaml(path, content).source;
     return source === null ? undefined : { name, source, files: this.#files, valuesOf: this.valuesOf };
   }
-
-  readonly valuesOf: NodeValues = (variable) =>
-    cached(this.#values, variable, () => {
-      const defining = this.#nodes().filter(({ value }) => Object.hasOwn(value.vars, variable));
-      return new Map(defining.map(({ stem, value }) => [stem, value.vars[variable]]));
-    });
-
-  readonly #nodes = once(() => {
-    const files = currentFiles(this.#files);
-    return nodeNamesInPaths(files.paths).flatMap((name) => readNodeEntry(files, nodeFile(name), name).value ?? []);
-  });
 }
 
 export function isEarlierFleetFile(content: FileContent | undefined): boolean {

@@ -11,6 +11,8 @@ import { parseUnit, unitId } from "../../../model/unit.ts";
 import { readYaml } from "../../../model/yaml/read-yaml.ts";
 import type { FileWrite } from "../../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
+import type { ResourceSpec } from "../../../resources/contract.ts";
+import { watchedLists } from "../../../resources/watched-resources.ts";
 import { roleNodeDigest } from "../../../units/node-digest.ts";
 import { roleOnNode } from "../../../units/role.ts";
 import { convertRole, EarlierFleet } from "./earlier-fleet.ts";
@@ -109,14 +111,21 @@ function describeRoles(files: DesiredFiles, names: readonly string[]): Findings 
   return { notes: [...literal, ...conversions.flatMap(({ notes }) => notes)], obstacles };
 }
 
-/** Compares what each node gets. Its digest may change with the same bytes, because executable bits now count. */
+/** Compares what each node gets. Its digest may change with the same bytes: executable bits now count, and ids that it lacks do not. */
 function compareNodes(before: DesiredState, after: DesiredState): Findings {
   const changed = before.nodes.flatMap((node) =>
     rolesOf(node, before).flatMap((role) => {
       const earlier = roleOnNode(role, node);
       const later = roleOnNode(after.roles.get(role.name) ?? role, node);
       if (roleNodeDigest(earlier, node) === roleNodeDigest(later, node)) return [];
-      return [{ role: role.name, node, hasSameBytes: declaredText(earlier) === declaredText(later) }];
+      return [
+        {
+          role: role.name,
+          node,
+          hasSameBytes: declaredText(earlier) === declaredText(later),
+          hasBits: later.resources?.some(({ hasTrackedBit }) => hasTrackedBit),
+        },
+      ];
     }),
   );
 
@@ -125,7 +134,7 @@ function compareNodes(before: DesiredState, after: DesiredState): Findings {
       role,
       abbreviateList(own.map(({ node }) => node.name)),
     ]);
-  const released = listByRole(changed.filter(({ hasSameBytes }) => hasSameBytes));
+  const released = listByRole(changed.filter(({ hasSameBytes, hasBits }) => hasSameBytes && hasBits));
   const differing = listByRole(changed.filter(({ hasSameBytes }) => !hasSameBytes));
   return {
     notes: released.map(
@@ -138,5 +147,11 @@ function compareNodes(before: DesiredState, after: DesiredState): Findings {
 
 function declaredText({ resources = [] }: Role): string {
   const written = { content: undefined, source: undefined, template: undefined, derived: undefined };
-  return stableJson(resources.map(({ spec, content }) => [{ ...spec, ...written }, content?.sha256 ?? null]));
+  const own = new Set(resources.map(({ spec }) => spec.id));
+  const watchedBy = (spec: ResourceSpec): object =>
+    Object.fromEntries(watchedLists(spec).map(([key, ids]) => [key, ids.filter((id) => own.has(id))]));
+
+  return stableJson(
+    resources.map(({ spec, content }) => [{ ...spec, ...written, ...watchedBy(spec) }, content?.sha256 ?? null]),
+  );
 }

@@ -3,12 +3,12 @@ import { overlayWrites } from "../../../desired/edit/overlay.ts";
 import { fileKind, parcelDirectory, registrationFile } from "../../../desired/layout.ts";
 import { listParcelFiles } from "../../../desired/parcels/read-parcel.ts";
 import { editVendorFile, readVendorFile } from "../../../desired/vendor/vendor-file.ts";
-import { cached } from "../../../kit/cached.ts";
 import { decodeUtf8 } from "../../../kit/text.ts";
 import { readYaml, type YamlSource } from "../../../model/yaml/read-yaml.ts";
 import type { FileWrite } from "../../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import { convertRole, EARLIER_VERSION, EarlierFleet } from "./earlier-fleet.ts";
+import { type NodeValues, readNodeValues, valuesAfterUndoing } from "./node-values.ts";
 import { listYamlChanges, rewriteYaml, type YamlChange } from "./rewrite-yaml.ts";
 import type { EarlierRole } from "./role-conversion.ts";
 import { simpleToJinja } from "./simple-to-jinja.ts";
@@ -24,8 +24,8 @@ export interface FileRewrite extends FileWrite {
  * Returns the writes that turn the files of version 2 into those of version 3. Vendored roles keep their text, so that
  * they can still be updated, and so do registered parcels, because their signatures cover it.
  */
-export function listRewrites(files: DesiredFiles): readonly FileRewrite[] {
-  const fleet = new EarlierFleet(files);
+export function listRewrites(files: DesiredFiles, valuesOf?: NodeValues): readonly FileRewrite[] {
+  const fleet = new EarlierFleet(files, valuesOf);
   if (!fleet.isWhole) return [];
 
   const vendored = readVendorFile(files).entries.filter(({ section }) => section === "roles");
@@ -51,14 +51,11 @@ export function listRewrites(files: DesiredFiles): readonly FileRewrite[] {
   return [...rewrites, { path, text: String(text), change }];
 }
 
-const rewritten = new WeakMap<DesiredFiles, DesiredFiles>();
-
-/** Returns the files as `migrate` would write them. */
-export function rewriteFiles(files: DesiredFiles): DesiredFiles {
-  return cached(rewritten, storedFiles(files), () => {
-    const writes = listRewrites(storedFiles(files));
-    return writes.length === 0 ? files : overlayWrites(files, writes);
-  });
+/** Returns the files as `migrate` would write them for the variables that the nodes have after the edit. */
+export function rewriteFiles(files: DesiredFiles, now: DesiredFiles, undone: DesiredFiles = files): DesiredFiles {
+  const valuesOf = valuesAfterUndoing(readNodeValues(files), readNodeValues(undone), readNodeValues(now));
+  const writes = listRewrites(storedFiles(files), valuesOf);
+  return writes.length === 0 ? files : overlayWrites(files, writes);
 }
 
 export function rewriteRole(role: EarlierRole): readonly FileRewrite[] {

@@ -1,4 +1,17 @@
-import { Composer, CST, type Document, isMap, isScalar, type Node, Parser, parseDocument, visit } from "yaml";
+import {
+  Composer,
+  CST,
+  type Document,
+  isMap,
+  isScalar,
+  Lexer,
+  type Node,
+  type Pair,
+  Parser,
+  parseDocument,
+  visit,
+  type YAMLMap,
+} from "yaml";
 import {
   appendLine,
   appendToFlowCollection,
@@ -83,11 +96,24 @@ function changeKey(text: string, change: YamlChange): string | null {
   if (!isMap(map)) return text;
 
   const pair = findYamlPair(map, key);
-  if (change.kind === "remove") return pair === undefined ? text : removeItem(text, map, map.items.indexOf(pair));
+  if (change.kind === "remove") return pair === undefined ? text : removeKey(text, map, pair);
 
   const written = formatYamlScalar(change.text);
   if (map.flow) return appendToFlowCollection(text, map, `${key}: ${written}`);
   return map === root ? insertKey(text, key, written, FLEET_KEY_ORDER) : appendLine(text, map, `${key}: ${written}`);
+}
+
+/** The comments on the lines of a removed key stay in its place. */
+function removeKey(text: string, map: YAMLMap, pair: Pair): string | null {
+  const edited = removeItem(text, map, map.items.indexOf(pair));
+  if (edited === null || map.flow || !isScalar(pair.key) || !pair.key.range) return edited;
+
+  const [keyStart] = pair.key.range;
+  const start = text.lastIndexOf("\n", keyStart) + 1;
+  const removed = text.slice(start, start + text.length - edited.length);
+  const comments = [...new Lexer().lex(removed)].filter((token) => CST.tokenType(token) === "comment");
+  const lines = comments.map((comment) => `${" ".repeat(keyStart - start)}${comment}\n`);
+  return edited.slice(0, start) + lines.join("") + edited.slice(start);
 }
 
 function formatAgain(text: string, changes: readonly YamlChange[]): string {

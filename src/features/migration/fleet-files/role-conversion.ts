@@ -1,13 +1,16 @@
 import { roleFilesDirectory } from "../../../desired/layout.ts";
-import { contentKeysOf, isTemplateName } from "../../../desired/roles/written-keys.ts";
+import { DRAIN_COMMANDS } from "../../../desired/roles/drain-commands.ts";
+import { contentKeysOf, isTemplateName, writtenTypeOf } from "../../../desired/roles/written-keys.ts";
 import type { Diagnostic } from "../../../kit/diagnostic.ts";
 import { decodeUtf8 } from "../../../kit/text.ts";
 import { listedSourceOf } from "../../../model/desired-paths.ts";
 import { boolean } from "../../../model/scalar.ts";
 import type { YamlSource } from "../../../model/yaml/read-yaml.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
-import type { NodeValues } from "./simple-to-jinja.ts";
-import type { YamlMap } from "./yaml-values.ts";
+import { hasJinja } from "../../../templates/jinja/template.ts";
+import type { NodeValues } from "./node-values.ts";
+import { literalToJinja } from "./simple-to-jinja.ts";
+import { convertKey, convertTexts, isYamlMap, listOf, type YamlMap } from "./yaml-values.ts";
 
 /** A role of version 2, as it is stored. */
 export interface EarlierRole {
@@ -43,12 +46,34 @@ export function readText(files: DesiredFiles, path: string): string | undefined 
   return content === undefined ? undefined : decodeUtf8(content.bytes());
 }
 
-/** Version 3 renders inline content, and a source whose name says so, unless the entry has `template: false`. */
-export function becomesTemplate(entry: YamlMap, isComputed: (text: string) => boolean): boolean {
+/**
+ * Returns whether an entry needs `template: false` to ship the same bytes. Version 3 renders inline content and a source that
+ * ends in `.j2`, and asks about such a file in a directory. `wasRendered` says whether its fields may be computed.
+ */
+export function needsLiteralMark(entry: YamlMap, role: EarlierRole, wasRendered: boolean): boolean {
   const { template, content, source } = contentKeysOf(entry);
   if (template !== undefined) return false;
-  if (typeof content === "string") return isComputed(content);
+  if (typeof content === "string") return hasJinja(content);
 
-  const mayEndSo = typeof source === "string" && isComputed(source) && /[}%#]\}(\.?j)?2?$/.test(source);
-  return isTemplateName(source) || mayEndSo;
+  const isComputed = wasRendered && typeof source === "string" && hasJinja(source);
+  const mayEndSo = isComputed && /[}%#]\}(\.?j)?2?$/.test(source);
+  return isTemplateName(source) || mayEndSo || shipsTemplateNames(entry, role, isComputed);
+}
+
+/** Version 2 never rendered the commands of a drain. */
+export function convertDrain(manifest: YamlMap): YamlMap {
+  const keepLiteral = (drain: YamlMap, key: string): YamlMap =>
+    convertKey(drain, key, (command) => convertTexts(command, literalToJinja));
+  return convertKey(manifest, "drain", (drain) =>
+    isYamlMap(drain) ? DRAIN_COMMANDS.reduce(keepLiteral, drain) : drain,
+  );
+}
+
+function shipsTemplateNames(entry: YamlMap, { name, files }: EarlierRole, isComputed: boolean): boolean {
+  const source = sourcePathOf(entry, name);
+  if (source === undefined || writtenTypeOf(entry)?.composite === undefined) return false;
+
+  const start = isComputed ? source.slice(0, source.indexOf("{")) : `${source}/`;
+  const rendered = listOf(entry.templates).map((template) => `${source}/${template}`);
+  return files.paths.some((path) => path.startsWith(start) && isTemplateName(path) && !rendered.includes(path));
 }

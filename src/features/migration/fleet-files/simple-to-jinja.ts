@@ -1,9 +1,7 @@
 import { escapeJinjaTags } from "../../../templates/jinja/escape-tags.ts";
 import { hasJinja } from "../../../templates/jinja/template.ts";
+import type { NodeValues } from "./node-values.ts";
 import { parseSimpleTemplate, type SimpleTag } from "./parse-simple-template.ts";
-
-/** Returns the value that each node's own file gives a variable, by the node's name. */
-export type NodeValues = (variable: string) => ReadonlyMap<string, unknown>;
 
 export interface JinjaText {
   readonly text: string;

@@ -9,17 +9,18 @@ import { sha256Hex } from "../../../kit/digest.ts";
 import { stableJson } from "../../../kit/stable-json.ts";
 import type { ConvertedRole, ConvertedTarget } from "../../../ports/file-converter.ts";
 import { declaredSource } from "../../../resources/declared-content.ts";
+import { watchedLists } from "../../../resources/watched-resources.ts";
 import { simpleTemplateOf } from "./convert-plain-role.ts";
 import { nodeScope, renderSimpleTemplate } from "./render-simple-template.ts";
-import type { EarlierRole } from "./role-conversion.ts";
+import { convertDrain, type EarlierRole } from "./role-conversion.ts";
 import { isYamlMap, listOf, withoutKeys } from "./yaml-values.ts";
 
 // These are the digests that 0.10.0 computes. Markers, claims and promotions store them, so they must never change.
 
-type StoredDigests = Pick<ConvertedRole, "digest" | "contentDigest" | "specOf">;
+type StoredDigests = Pick<ConvertedRole, "digest" | "contentDigest" | "watchedIds" | "specOf">;
 
 export function jinjaRoleDigests({ name, source, files }: EarlierRole): StoredDigests | undefined {
-  const { value: manifest } = readManifest({ ...source, value: withoutKeys(source.value, "syntax") });
+  const { value: manifest } = readManifest({ ...source, value: convertDrain(withoutKeys(source.value, "syntax")) });
   if (manifest === null) return undefined;
 
   const role = withRoleFiles(manifest, name, files);
@@ -55,8 +56,21 @@ export function plainRoleDigests(role: EarlierRole): StoredDigests | undefined {
   return {
     digest: sha256Hex(stableJson(digested)),
     contentDigest: sha256Hex(stableJson({ ...digested, version: null })),
+    watchedIds: entries.some(({ only }) => only !== undefined) ? listWatchedIds(resources) : undefined,
     specOf: (targets) => digestOfSet(targets.map((target) => digestWithoutIdentity(target, personal))),
   };
+}
+
+/** A plain role was checked as a whole, and each node got whole lists. One with an unknown id is left for validation to report. */
+function listWatchedIds(resources: readonly IndexedResource[]): ConvertedRole["watchedIds"] {
+  const known = new Set(resources.map(({ declared }) => declared.spec.id));
+  const watching = resources
+    .map(({ index, declared }) => ({ index, lists: watchedLists(declared.spec).filter(([, ids]) => ids.length > 0) }))
+    .filter(({ lists }) => lists.length > 0);
+
+  const isValid = watching.every(({ lists }) => lists.every(([, ids]) => ids.every((id) => known.has(id))));
+  if (!isValid || watching.length === 0) return undefined;
+  return new Map(watching.map(({ index, lists }) => [index, Object.fromEntries(lists)]));
 }
 
 function readPlainResources({ name, source, files }: EarlierRole): readonly IndexedResource[] {

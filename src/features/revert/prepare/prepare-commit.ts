@@ -1,6 +1,7 @@
 import type { LoggedRollback } from "../../../plan/rollback/rollback-log.ts";
 import { type DesiredFiles, realPathOf, referencedPathOf } from "../../../ports/desired-files.ts";
 import type { RangeFiles } from "../edit/revert-commit.ts";
+import { forUndoing } from "../in-language-of.ts";
 import type { GitPorts } from "./git-ports.ts";
 import {
   type RevertRefusal,
@@ -53,7 +54,7 @@ export async function readRange({ repository }: GitPorts, range: CommitRange): P
   const before = range.before === null ? NO_FILES : await repository.at(range.before);
   return after === undefined || before === undefined
     ? refuseShallowClone(range.before ?? range.after)
-    : { before, after };
+    : { before: forUndoing(before, after), after };
 }
 
 export async function prepareRangeRevert(

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import type { Board } from "../../../../src/model/document/board.ts";
 import { ClonedFleet } from "../../../compatibility/releases/cloned-fleet.ts";
 
-it("the deprecated keys enabled and state keep commands off the node", () => {
+it("the keys enabled and state keep commands off the node", () => {
   const fleet = new ClonedFleet("c8a4ab4a");
   fleet.edit("roster/nodes/n1.yaml", /$/, "enabled: false\n");
   fleet.edit("roster/nodes/n2.yaml", /$/, "state: retired\n");

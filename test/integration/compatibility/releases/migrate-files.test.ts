@@ -77,6 +77,26 @@ it.each(["HEAD~1", "role:web"])("revert %s restores the meaning of a version fro
   expect(fleet.contents()).toEqual(["{{ one }}", "{% true\r\n"]);
 });
 
+it.each([
+  ["the template", "HEAD~2", "{% true\r\n"],
+  ["the variable", "HEAD~1", "tls = true"],
+  ["the role", "role:web", "{% true\r\n"],
+])("revert of %s works across a migration before which a variable's type changed", (what, name, expected) => {
+  const fleet = earlierFleet();
+  const withValue = (value: string) => ({
+    "roster/nodes/a.yaml": node("a", `roles: [web]\nvars: { tls: ${value} }\n`),
+  });
+  const [first, last] = what === "the variable" ? ["true", "auto"] : ["auto", "true"];
+  fleet.commit(withValue(first));
+  fleet.commit({ [WEB]: web(2, "one"), "host-roles/web/files/tls": "tls = {{ node.vars.tls }}" });
+  fleet.commit(withValue(last));
+  fleet.rollcall("migrate");
+  fleet.commit({});
+
+  expect(fleet.rollcall("revert", name)).toMatchObject({ status: 0 });
+  expect(fleet.contents()).toEqual(["{{ one }}", expected]);
+});
+
 it("migrate refuses a role that copied a variable with braces as text, and an import waits for the migration", () => {
   const fleet = earlierFleet();
   fleet.commit({ "roster/nodes/a.yaml": node("a", "roles: [web]\nvars: { tls: '{{.Name}}' }\n") });

@@ -30,14 +30,14 @@ it.each(["ignored", "tracked"])("roles of version 2 with executable bits %s keep
   expect(digestsOf(filesWith(bits))).toEqual(RECORDED[bits]);
 });
 
-it("a migration changes the node digests of only those roles whose stacks have executable files, and names them", () => {
+it("a migration changes the node digests only for executable files, which it names, and for watched ids that a node lacks", () => {
   const files = overlayWrites(filesWith("ignored"), [{ path: "host-roles/unassigned.yaml", text: null }]);
   const { writes, notes, obstacles } = planMigration(files, loadDesired(files).state);
   const after = Object.entries(digestsOf(overlayWrites(files, writes)));
 
   const changed = after.filter(([id, { nodes }]) => String(nodes) !== String(RECORDED.ignored[id].nodes));
-  expect(changed.map(([id]) => id)).toEqual(["role:jinja", "role:stack"]);
+  expect(changed.map(([id]) => id)).toEqual(["role:jinja", "role:selective", "role:stack"]);
   expect(notes.filter((note) => note.includes("gets a release on n1, n2"))).toHaveLength(2);
-  expect(notes).toContainEqual(expect.stringMatching(/^host-roles\/jinja.yaml:7 looks like a template/));
+  expect(notes).toContainEqual(expect.stringMatching(/^host-roles\/jinja.yaml:8 looks like a template/));
   expect(obstacles).toEqual([]);
 });

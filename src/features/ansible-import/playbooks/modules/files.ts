@@ -156,7 +156,9 @@ function copiedTree(args: ModuleArguments, source: string): readonly ImportedRes
       "the owner and mode of directories that exist are now managed too",
       "Check that the destination and its subdirectories may get them.",
     );
-  if (statesNothing || names.length > MAX_LISTED_FILES) return [{ ...directory, ...shipped, file_mode: mode }];
+  const literal = names.some(isTemplateName) && { template: false };
+  if (statesNothing || names.length > MAX_LISTED_FILES)
+    return [{ ...directory, ...shipped, ...literal, file_mode: mode }];
 
   return [
     ...[...new Set(["", ...names.map(parentDirectoryOf)])].map((name) => ({

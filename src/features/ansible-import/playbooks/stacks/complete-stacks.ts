@@ -1,3 +1,4 @@
+import { isTemplateName } from "../../../../desired/roles/written-keys.ts";
 import { baseName } from "../../../../kit/paths.ts";
 import { normalizeProjectName } from "../../../../resources/compose/project/project-name.ts";
 import type { TemplateValue } from "../../../../templates/jinja/value.ts";
@@ -101,6 +102,7 @@ function declareStack(
     ...fields,
     name,
     source,
+    ...([...files].some(([file, { isTemplate }]) => !isTemplate && isTemplateName(file)) && { template: false }),
     templates: templates.length === 0 ? undefined : templates,
     modes: modes.length === 0 ? undefined : Object.fromEntries(modes),
     env: Object.keys(variables).length === 0 ? undefined : variables,
