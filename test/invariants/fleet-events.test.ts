@@ -16,7 +16,7 @@ const READING = `node list, node show, vendor list, doctor, validate, render, va
   completion, manual, explain, help`;
 /** These set a fleet up, or change how it is reached. */
 const SETTING_UP = `init, import ansible, bootstrap, workflows, github setup, github bootstrap, key rotate, fleet identity, secret keygen,
-  secret rekey, migrate`;
+  secret rekey`;
 /** These run other commands in a workflow. */
 const WRAPPING = "ci pull-request, ci rehearse, ci reconcile, ci audit, ci comment";
 /** These write a node's file, and so give it a new version of a role or an agent. */

@@ -2,6 +2,7 @@ import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import type { FleetEvent } from "../fleet-events.ts";
 import { drainOperations, hasDrains, newNameOf } from "./availability.ts";
 import { applyAsPreviewed } from "./dry-runs.ts";
+import { MIGRATE } from "./file-migration.ts";
 import { FREEZE_OPERATIONS } from "./freezes.ts";
 import { BY_HAND } from "./honesty.ts";
 import { restartOperations } from "./restarts.ts";
@@ -56,6 +57,7 @@ export function operationsOf(fleet: Declared): readonly Operation[] {
     ...(hasDrains(fleet) ? [...drainOperations(roles[0]), ...FREEZE_OPERATIONS] : []),
     ...(fleet.options.includes("gated") ? gatedOperations(fleet) : []),
     ...(fleet.options.includes("regretted") ? rollbackOperations(fleet) : []),
+    ...(fleet.options.includes("earlier") ? [MIGRATE] : []),
     ...(fleet.options.includes("obstructed")
       ? [of("versions", "stopping a", (world) => editRole(world, "a", "stops"))]
       : []),

@@ -111,6 +111,11 @@ export const SEARCHES: readonly NamedSearch[] = [
     "edit a",
     search("going back after killed runs", "n1 n2 | a | regretted healthy drained", "rollbacks killed", 2, 5),
   ),
+  search("a migration", "n1 n2 d1 | a | earlier", "runs versions file-migrations signals", 4, 50),
+  after(
+    "edit a, reconcile",
+    search("going back across a migration", "n1 n2 | a | earlier regretted", "runs rollbacks file-migrations", 4, 10),
+  ),
   search("rounds and a moved clock", "n1 n2 | a | recurring", "runs clock rounds", 4, 20),
   after(
     "a night passes, reconcile",
@@ -179,6 +184,12 @@ export const DAYS: readonly Days[] = [
   },
   { fleet: "n1 n2 d1 | a b | healthy secret paired", without: ["roles"], length: 10, seeds: 20 },
   { fleet: "n1 n2 | a | healthy looping secret age", length: 10, seeds: 10 },
+  {
+    fleet: "n1 n2 d1 | a | earlier named secret healthy staged gated",
+    without: ["roster", "addresses", "unmerged"],
+    length: 14,
+    seeds: 20,
+  },
 ];
 
 interface Days {

@@ -44,6 +44,7 @@ export function keyOf(world: World): string {
     ]),
     ...recordParts(observedState, world),
     [world.refs.lock?.holder === undefined, world.isFrozen],
+    declared.isMigrated,
     declared.options.includes("regretted") && rollbackKey(world),
     declared.options.includes("recurring") && roundsKey(world),
   ];

@@ -80,7 +80,6 @@ it.each(["HEAD~1", "role:web"])("revert %s restores the meaning of a version fro
 it.each([
   ["the template", "HEAD~2", "{% true\r\n"],
   ["the variable", "HEAD~1", "tls = true"],
-  ["the role", "role:web", "{% true\r\n"],
 ])("revert of %s works across a migration before which a variable's type changed", (what, name, expected) => {
   const fleet = earlierFleet();
   const withValue = (value: string) => ({

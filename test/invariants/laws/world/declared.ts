@@ -75,6 +75,7 @@ const FLEET_OPTIONS = [
   "only",
   "clients",
   "obstructed",
+  "earlier",
 ] as const;
 type FleetOption = (typeof FLEET_OPTIONS)[number];
 
@@ -86,6 +87,8 @@ export interface Declared {
   readonly options: readonly FleetOption[];
   /** The value of the secret, if it is stored in the repository. */
   readonly encrypted?: string;
+  /** Set once a fleet with the option `earlier`, whose files are of version 2, has been migrated. */
+  readonly isMigrated?: true;
   /** A role is null if its manifest was deleted. */
   readonly roles: Readonly<Record<string, RoleRequest | null>>;
   readonly nodes: Readonly<Record<string, NodeRequest>>;
@@ -186,7 +189,9 @@ export function textsOf(declared: Declared, commands = COMMANDS): Record<string,
   const secrets = options.includes("file") ? "{ folder: /run/secrets }" : "{ env: [TOKEN] }";
   // No command of a test runs in this minute.
   const hours = options.includes("hours") ? ', hours: "Sun 05:58-05:59 UTC"' : "";
-  const fleet = `version: 3\ngeneration: ${generation}\nrollout: { parallel: 3${hours} }\nsecrets: ${secrets}\n${heal}${stages}`;
+  const earlier = declared.isMigrated ? "version: 3\ncounters: written" : "version: 2";
+  const version = options.includes("earlier") ? earlier : "version: 3";
+  const fleet = `${version}\ngeneration: ${generation}\nrollout: { parallel: 3${hours} }\nsecrets: ${secrets}\n${heal}${stages}`;
   const encrypted = declared.encrypted && {
     "roster/secrets/token.age": `age-encryption.org/v1\n${declared.encrypted}\n`,
   };

@@ -14,15 +14,16 @@ const HEAD = "role: web\nversion: 1\ndescription: d\n";
 const JINJA = `${HEAD}vars: { port: "80", mode: "0644", names: [a, b] }\n`;
 const SOURCED = "resources:\n  - { type: file, path: /etc/a, source: a, template: true }\n";
 
-/** Keeps `/etc/a` from the node `a`, and returns the edited files and what each node would get. */
-function keep(manifest, found, source = null) {
-  const files = textFiles({
-    "roster/fleet.yaml": "version: 3\ngeneration: 1\n",
+/** Keeps `/etc/a` from the node `a`, and returns the edited files and what each node would get. With `prepare`, the fleet starts in version 2. */
+function keep(manifest, found, source = null, prepare = null) {
+  const stored = textFiles({
+    "roster/fleet.yaml": `version: ${prepare === null ? 3 : 2}\ngeneration: 1\n`,
     "roster/nodes/a.yaml": "name: a\nclass: web\naddress: 192.0.2.1\nroles: [web]\n",
     "roster/nodes/b.yaml": "name: b\nclass: web\naddress: 192.0.2.2\nroles: [web]\n",
     "host-roles/web.yaml": manifest,
     ...(source !== null && { "host-roles/web/files/a": source }),
   });
+  const files = prepare?.(stored) ?? stored;
   const { state, diagnostics } = loadDesired(files);
   expect(state, JSON.stringify(diagnostics)).not.toBeNull();
   const on = (fleet, index) => renderedFor(fleet.nodes[index], findResource(fleet, fleet.nodes[index].name, ID));
@@ -45,6 +46,28 @@ function keep(manifest, found, source = null) {
   const [a, b] = [0, 1].map((index) => contentText(on(after, index).content));
   return { ...kept, a, b, manifest: read("host-roles/web.yaml"), source: read("host-roles/web/files/a") };
 }
+
+describe.each([
+  ["before", (files) => files],
+  ["after", (files) => files.converter.rewrite(files, files)],
+])("keep in a fleet of version 2 %s its migration", (when, prepare) => {
+  const inline = (content) =>
+    `${HEAD}resources:\n  - { type: file, path: /etc/a, content: ${JSON.stringify(content)} }\n`;
+
+  it.each([
+    ["braces that were literal", inline("{{ a }}\n"), null, "{{ b }}\n", "{{ b }}\n"],
+    ["new braces", inline("a\n"), null, "{{ b }} {%\n", "{{ b }} {%\n"],
+    ["a template's line", HEAD + SOURCED, "{% {{ node.name }}\n1\n", "{% a\n{{ 2 }}\n", "{% b\n{{ 2 }}\n"],
+  ])("keeps %s", (_what, manifest, source, a, b) => {
+    expect(keep(manifest, { content: a }, source, prepare)).toMatchObject({ a, b });
+  });
+
+  // Jinja drops a carriage return, so the converted template computes each of them.
+  it("keeps a line of a template with CRLF, or refuses it once that is computed", () => {
+    const kept = keep(HEAD + SOURCED, { content: "a\r\n2\r\n" }, "{{ node.name }}\r\n1\r\n", prepare);
+    expect(kept).toMatchObject(when === "before" ? { b: "b\r\n2\r\n" } : { kind: "refused" });
+  });
+});
 
 describe("the edit that keeps a manual change", () => {
   it("changes only the edited line of a block, and keeps comments and the following keys", () => {
