@@ -189,9 +189,7 @@ export function textsOf(declared: Declared, commands = COMMANDS): Record<string,
   const secrets = options.includes("file") ? "{ folder: /run/secrets }" : "{ env: [TOKEN] }";
   // No command of a test runs in this minute.
   const hours = options.includes("hours") ? ', hours: "Sun 05:58-05:59 UTC"' : "";
-  const earlier = declared.isMigrated ? "version: 3\ncounters: written" : "version: 2";
-  const version = options.includes("earlier") ? earlier : "version: 3";
-  const fleet = `${version}\ngeneration: ${generation}\nrollout: { parallel: 3${hours} }\nsecrets: ${secrets}\n${heal}${stages}`;
+  const fleet = `${versionOf(declared)}\ngeneration: ${generation}\nrollout: { parallel: 3${hours} }\nsecrets: ${secrets}\n${heal}${stages}`;
   const encrypted = declared.encrypted && {
     "roster/secrets/token.age": `age-encryption.org/v1\n${declared.encrypted}\n`,
   };
@@ -201,6 +199,11 @@ export function textsOf(declared: Declared, commands = COMMANDS): Record<string,
     "roster/fleet.yaml": `${fleet}signatures: off\n`,
   };
   return { "roster/fleet.yaml": fleet, ...parcel, ...encrypted, ...Object.fromEntries(texts) };
+}
+
+function versionOf({ options, isMigrated }: Declared): string {
+  if (!options.includes("earlier")) return "version: 3";
+  return isMigrated ? "version: 3\ncounters: written" : "version: 2";
 }
 
 type Content = ReturnType<typeof filled>;
