@@ -4,9 +4,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, test } from "vitest";
+import { MAIN } from "../fleet/command-line.ts";
 import { manyStacks, stackFile, stackNames } from "../support/desired/many-stacks.ts";
 import { node } from "../support/desired/text-files.ts";
-import { listBuilds } from "./builds.ts";
 import { addEarlierUpdates } from "./growth/earlier-updates.ts";
 import { BENCH_TIMEOUT_MS, BenchRepository, medianUsage, RUNS, usageOf } from "./measured-fleet.ts";
 
@@ -45,14 +45,13 @@ test.each(UPDATES)("a plan after %i updates", { timeout: BENCH_TIMEOUT_MS }, asy
   repository.commit();
   repository.git("gc", "-q");
 
-  for (const { name, main } of listBuilds(directory))
-    for (const clone of ["fresh", "used"]) {
-      const usages = [];
-      for (let run = 0; run < RUNS; run++) {
-        if (clone === "fresh") rmSync(join(repository.directory, ".git/rollcall"), { recursive: true, force: true });
-        usages.push(await usageOf(main, repository.directory, ["plan"]));
-      }
-      const { cpu, memory } = medianUsage(usages);
-      console.log(`| ${updates} updates | ${name} | ${clone} clone | ${cpu.toFixed(2)} s | ${memory.toFixed(0)} MB |`);
+  for (const clone of ["fresh", "used"]) {
+    const usages = [];
+    for (let run = 0; run < RUNS; run++) {
+      if (clone === "fresh") rmSync(join(repository.directory, ".git/rollcall"), { recursive: true, force: true });
+      usages.push(await usageOf(MAIN, repository.directory, ["plan"]));
     }
+    const { cpu, memory } = medianUsage(usages);
+    console.log(`| ${updates} updates | ${clone} clone | ${cpu.toFixed(2)} s | ${memory.toFixed(0)} MB |`);
+  }
 });

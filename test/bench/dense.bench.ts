@@ -6,7 +6,7 @@ import { afterAll, expect, test } from "vitest";
 import { DataFleet, SCRIPT } from "../slow/data/support/data-fleet.ts";
 import { type Cost, DenseServer, volumeOf } from "../slow/dense/dense-server.ts";
 import { stackFile, stackNames } from "../support/desired/many-stacks.ts";
-import { listBuilds } from "./builds.ts";
+import { listBuilds, SHARED_FILES_VERSION } from "./builds.ts";
 import { BENCH_TIMEOUT_MS, median, RUNS } from "./measured-fleet.ts";
 
 DataFleet.usesCheapKeys = false;
@@ -67,7 +67,7 @@ class Trial {
 }
 
 async function withTrial(count: number, tool: string, act: (trial: Trial) => Promise<void>): Promise<void> {
-  const server = await DenseServer.start("bench-dense");
+  const server = await DenseServer.start("bench-dense", SHARED_FILES_VERSION);
   try {
     await act(new Trial(server, count, tool));
   } finally {

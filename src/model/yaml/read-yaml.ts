@@ -64,7 +64,16 @@ const conversions = new WeakMap<FileContent, ValueConversion>();
 
 /** Returns content that reads as converted values. It keeps its text, so that diagnostics name the lines of the real file. */
 export function withConvertedValue(content: FileContent, convert: ValueConversion): FileContent {
-  const converted = { sha256: content.sha256, size: content.size, bytes: () => content.bytes() };
+  // Most files are never hashed.
+  const converted = {
+    get sha256() {
+      return content.sha256;
+    },
+    get size() {
+      return content.size;
+    },
+    bytes: () => content.bytes(),
+  };
   conversions.set(converted, convert);
   return converted;
 }

@@ -1,6 +1,6 @@
 import { expect } from "vitest";
 import { FleetRepository, MAIN } from "../../fleet/command-line.ts";
-import type { Build } from "../builds.ts";
+import { type Build, SHARED_FILES_VERSION } from "../builds.ts";
 import { LOGIN } from "../measured-fleet.ts";
 
 /** Returns rollcall with its default settings, and without the canary and waits that the other tools lack. */
@@ -44,7 +44,7 @@ function rollcallTool(fleet, name: string, roleKeys: object, main: string) {
       generation += 1;
       repository.writeFleet(Object.fromEntries(roles));
       repository.write({
-        "roster/fleet.yaml": `version: 3\ncounters: written\ngeneration: ${generation}\ndefaults: { user: ${LOGIN}, become: ${LOGIN === "root" ? "none" : "sudo"} }\n`,
+        "roster/fleet.yaml": `version: ${SHARED_FILES_VERSION}\ncounters: written\ngeneration: ${generation}\ndefaults: { user: ${LOGIN}, become: ${LOGIN === "root" ? "none" : "sudo"} }\n`,
       });
       repository.commit();
       return () => run("reconcile");

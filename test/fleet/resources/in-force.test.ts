@@ -98,12 +98,15 @@ describe("kernel parameters", () => {
     host.sh(`cd /proc/sys/net/ipv4; echo 0 >ip_forward; /lib/systemd/systemd-sysctl --prefix=/net/ipv4
       cat ip_forward conf/lo/forwarding`);
 
-  it("a parameter that resets another is loaded first, also after a release that named its file otherwise", async () => {
+  it("a parameter that resets another is loaded first, and its file under the other name is drift", async () => {
     await host.applies(forwarding);
     expect(await afterLoading()).toBe("1\n0");
 
     await host.sh("cd /etc/sysctl.d; mv zz-rollcall-0-net.ipv4.ip_forward.conf zz-rollcall-net.ipv4.ip_forward.conf");
-    await auditWarns("may reset net.ipv4.conf.lo.forwarding at the next boot");
+    expect(await host.rollcall("check", "--json")).toMatchObject({
+      code: 1,
+      text: expect.stringContaining("boot-order"),
+    });
     await host.applies([...forwarding, { type: "file", path: "/srv/other", content: "" }]);
     expect(await afterLoading()).toBe("1\n0");
     expect(await host.sh("ls /etc/sysctl.d | grep -c ip_forward")).toBe("1");

@@ -41,14 +41,16 @@ export interface Cost {
 export class DenseServer {
   readonly data: DataFleet;
   readonly node: FleetNode;
+  readonly #fleetFile: string;
 
-  private constructor(data: DataFleet) {
+  private constructor(data: DataFleet, filesVersion: number) {
+    this.#fleetFile = FLEET_FILE.replace("version: 3", `version: ${filesVersion}`);
     this.data = data;
     [this.node] = data.nodes;
   }
 
-  static async start(id: string): Promise<DenseServer> {
-    const server = new DenseServer(await DataFleet.start(id, 1));
+  static async start(id: string, filesVersion = 3): Promise<DenseServer> {
+    const server = new DenseServer(await DataFleet.start(id, 1), filesVersion);
     for (const tag of ["1", "2", "3"]) await server.data.registry.pushApp(tag);
     await server.#provide();
     server.setRollout("");
@@ -57,7 +59,7 @@ export class DenseServer {
 
   /** Commits the keys of the fleet's `rollout`. */
   setRollout(keys: string): void {
-    this.data.commit({ "roster/fleet.yaml": FLEET_FILE.replace(/^rollout: .*/m, `rollout: { ${keys} }`) });
+    this.data.commit({ "roster/fleet.yaml": this.#fleetFile.replace(/^rollout: .*/m, `rollout: { ${keys} }`) });
   }
 
   /** Gives the node a role for each of these stacks. `files` replace the usual ones. */
