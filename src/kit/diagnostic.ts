@@ -1,6 +1,6 @@
 import { compareText } from "./compare-text.ts";
 
-/** Marks a warning that earlier releases did not report, and tells it apart from those that are merged already. */
+/** Marks a warning that a change may not introduce, and tells it apart from those that are merged already. */
 export interface RefusalIfNew {
   /** Set on a warning that is an error in a change that introduces it. */
   readonly isErrorIfNew?: true;

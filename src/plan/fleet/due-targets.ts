@@ -196,7 +196,7 @@ function mayRepair(proof: ProofStatus, { heal, isExplicit }: Pick<DueOptions, "h
 
 function hadSameSpec({ spec }: Unit, { cohort, digest }: UnitTarget, proof: ProofStatus): boolean {
   if (proof.kind !== "lost" && proof.kind !== "unread" && proof.kind !== "unfinished") return false;
-  // The spec of a Jinja role changes with the values of any node, which must not delay a repair on this one.
+  // The spec of a role that reads its nodes changes with the values of any node, which must not delay a repair on this one.
   return proof.marker.proved?.spec === spec || (cohort !== undefined && proof.marker.proved?.digest === digest);
 }
 

@@ -9,7 +9,7 @@ import { unitId } from "../../model/unit.ts";
 import { type DesiredFiles, findListedPaths } from "../../ports/desired-files.ts";
 import { unitDigestsOf } from "./changed-units.ts";
 
-/** Describes a loaded fleet for later plans. Returns null if it has no Jinja role, since they could skip nothing. */
+/** Describes a loaded fleet for later plans. Returns null if no role reads its nodes, since they could skip nothing. */
 export function describeRenderedRoles(
   state: DesiredState,
   files: DesiredFiles,

@@ -71,10 +71,9 @@ function linesOf(unit: string, node: string, state: DesiredState | null): LineCo
   if (state === null || assignment === undefined || assignment.mode === "observe") return new Map();
 
   return cached(counted, assignment, () => {
-    const variables = Object.entries(nodeIn(state, node)?.vars ?? {});
     const counts = new Map<string, number>();
     for (const resource of assignment.resources)
-      for (const line of declaredLines(resource, variables)) {
+      for (const line of declaredLines(resource)) {
         const key = `${resource.spec.id}\n${line}`;
         counts.set(key, (counts.get(key) ?? 0) + 1);
       }
@@ -85,14 +84,12 @@ function linesOf(unit: string, node: string, state: DesiredState | null): LineCo
   });
 }
 
-/** A simple template is rendered only during a run, so the variables that it reads count as its lines. */
-function declaredLines({ spec, content }: DeclaredResource, variables: readonly [string, unknown][]): string[] {
+function declaredLines({ spec, content }: DeclaredResource): string[] {
   const text = content === null || content.size > MAX_TEXT_BYTES ? undefined : decodeUtf8(content.bytes());
-  const read = variables.filter(([name]) => text?.includes(`vars.${name}`));
   const keys = Object.entries(spec).filter(([key]) => key !== "content" || content === null);
 
   const lines = [
-    ...[...keys, ...read].flatMap(([key, value]) =>
+    ...keys.flatMap(([key, value]) =>
       (Array.isArray(value) ? value : [value]).map((member) => JSON.stringify([key, member])),
     ),
     ...(text?.split("\n") ?? (content === null ? [] : [content.sha256])),

@@ -2,7 +2,7 @@
  * For a resource with content. The loader asks it through `declared-content.ts`, to fill `DeclaredResource.content`, and
  * validation and plans ask it to name the file that the content comes from.
  *
- * A Jinja role is rendered before it is parsed, so a type with this capability must call its keys `content`, `source`
+ * A role is rendered before it is parsed, so a type with this capability must call its keys `content`, `source`
  * and `template`. In any other type, these names have no meaning.
  */
 export interface ContentCapability<Spec> {

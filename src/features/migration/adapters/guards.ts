@@ -11,7 +11,6 @@ import { isLegacyState, MIGRATION_RECORD } from "../first-layout/legacy-format.t
 // Every command passes through these wrappers, so they load the converters only for a fleet that needs them.
 
 /** A function that computes writes to observed state from its current files. */
-
 type Edit = (files: ObservedFiles) => ObservedWrites;
 
 /** Wraps a repository so that commits from before the migration are converted when they are read. */
@@ -36,7 +35,7 @@ export function withMigrationGuard<Store extends ObservedStore & Partial<Observe
   const check = (files: ObservedFiles): void => {
     refuseLegacy(files);
     if (files.paths.includes(MIGRATION_RECORD) && migratedFleetFile(directory) === null)
-      throw needsMigration(
+      throw migrationNeeded(
         "the observed state is migrated, but these files are not",
         `pull the commit of the migration, or run: ${formatCommand("migrate")}`,
       );
@@ -80,10 +79,10 @@ export function withMigrationGuard<Store extends ObservedStore & Partial<Observe
 
 function refuseLegacy(files: ObservedFiles): void {
   if (isLegacyState(files))
-    throw needsMigration("the observed state was written by the early 0.1.0 of rollcall", formatCommand("migrate"));
+    throw migrationNeeded("the observed state was written by the early 0.1.0 of rollcall", formatCommand("migrate"));
 }
 
-function needsMigration(message: string, hint: string): RefusedError {
+function migrationNeeded(message: string, hint: string): RefusedError {
   return new RefusedError({ code: "migration-needed", message, hint });
 }
 

@@ -11,9 +11,10 @@ import type { CommandResult } from "../../../output/result.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import type { Ports } from "../../../workspace/ports.ts";
 import { validationResult } from "../../../workspace/validate.ts";
-import { convertFiles, yamlSourceOf } from "../first-layout/convert-files.ts";
+import { convertFiles } from "../first-layout/convert-files.ts";
 import { MIGRATION_RECORD } from "../first-layout/legacy-format.ts";
 import { JOURNAL_FILE } from "../fleet-files/journal.ts";
+import { yamlSourceOf } from "../fleet-files/yaml-values.ts";
 
 /**
  * The top-level keys of fleet.yaml in the first release. Later releases add `fleet` on `init` and on the first edit.

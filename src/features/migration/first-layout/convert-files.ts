@@ -11,10 +11,11 @@ import { findSecretReferences } from "../../../desired/rules/resource-problems.t
 import { RESERVED_TMUX_SESSION } from "../../../model/node/terminals.ts";
 import { probe } from "../../../model/scalar.ts";
 import { parseUnit, unitId } from "../../../model/unit.ts";
-import { readYaml, type YamlSource } from "../../../model/yaml/read-yaml.ts";
+import type { YamlSource } from "../../../model/yaml/read-yaml.ts";
 import type { YamlValue } from "../../../model/yaml/values.ts";
 import type { FileWrite } from "../../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
+import { yamlSourceOf } from "../fleet-files/yaml-values.ts";
 import { itemPaths, yamlValueAtPath } from "./yaml-paths.ts";
 
 type Path = readonly (string | number)[];
@@ -32,7 +33,7 @@ export interface ConvertedFiles {
   readonly changes: readonly MigratedFile[];
 }
 
-export interface FileConversion {
+export interface ConversionOptions {
   readonly now: Date;
   /** The `secrets.folder` of the migrated fleet. Older commits must use the same one, or equal roles would get different digests. */
   readonly secretDirectory?: string | null;
@@ -48,7 +49,7 @@ const OLD_DEFAULTS = [
 const ABSOLUTE_SECRET = "file:/";
 
 /** Rewrites the files of a first-release fleet so that they keep their meaning. The conversion is idempotent. */
-export function convertFiles(files: DesiredFiles, { now, secretDirectory }: FileConversion): ConvertedFiles {
+export function convertFiles(files: DesiredFiles, { now, secretDirectory }: ConversionOptions): ConvertedFiles {
   const editorsOf = (kind: string): readonly FileEditor[] =>
     files.paths.flatMap((path) => {
       const source = fileKind(path).kind === kind ? yamlSourceOf(files, path) : null;
@@ -85,11 +86,6 @@ export function markMigrated(files: DesiredFiles): FileWrite | null {
   );
   const line = `migrated: { generation: ${source.value.generation}, remove_on_release: [${removing.join(", ")}] }`;
   return { path: FLEET_FILE, text: `${source.text.replace(/\n?$/, "\n")}${line}\n` };
-}
-
-export function yamlSourceOf(files: DesiredFiles, path: string): YamlSource | null {
-  const content = files.read(path);
-  return content === undefined ? null : readYaml(path, content).source;
 }
 
 function convertFleet(fleet: FileEditor): void {

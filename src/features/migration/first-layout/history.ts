@@ -10,8 +10,9 @@ import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import { NO_FILES } from "../../../ports/no-files.ts";
 import type { ObservedFiles } from "../../../ports/observed-store.ts";
 import type { Repository } from "../../../ports/repository.ts";
+import { yamlSourceOf } from "../fleet-files/yaml-values.ts";
 import { parseLoose, raiseFormat } from "../observed/older-document.ts";
-import { convertFiles, yamlSourceOf } from "./convert-files.ts";
+import { convertFiles } from "./convert-files.ts";
 import { convertState } from "./convert-state.ts";
 import { yamlValueAtPath } from "./yaml-paths.ts";
 

@@ -2,14 +2,13 @@ import { readTopLevelValue } from "../../../desired/counters/written-counters.ts
 import { FLEET_FILE, fileKind, roleManifestPath } from "../../../desired/layout.ts";
 import { readVendorFile } from "../../../desired/vendor/vendor-file.ts";
 import type { FileContent } from "../../../model/file-content.ts";
-import { readYaml } from "../../../model/yaml/read-yaml.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import { convertJinjaRole } from "./convert-jinja-role.ts";
 import { convertPlainRole } from "./convert-plain-role.ts";
 import { convertFleet, convertNode, convertVariables } from "./convert-roster.ts";
 import { type NodeValues, readNodeValues } from "./node-values.ts";
 import type { EarlierRole, RoleConversion } from "./role-conversion.ts";
-import type { YamlMap } from "./yaml-values.ts";
+import { type YamlMap, yamlSourceOf } from "./yaml-values.ts";
 
 export const EARLIER_VERSION = 2;
 
@@ -51,9 +50,7 @@ export class EarlierFleet {
     const language = this.#languages.get(name);
     if (language === undefined ? !this.isWhole : language !== EARLIER_VERSION) return undefined;
 
-    const path = roleManifestPath(name);
-    const content = this.#files.read(path);
-    const source = content === undefined ? null : readYaml(path, content).source;
+    const source = yamlSourceOf(this.#files, roleManifestPath(name));
     return source === null ? undefined : { name, source, files: this.#files, valuesOf: this.valuesOf };
   }
 }

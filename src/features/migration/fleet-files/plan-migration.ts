@@ -8,7 +8,6 @@ import type { Diagnostic } from "../../../kit/diagnostic.ts";
 import { stableJson } from "../../../kit/stable-json.ts";
 import { abbreviateList } from "../../../kit/text.ts";
 import { parseUnit, unitId } from "../../../model/unit.ts";
-import { readYaml } from "../../../model/yaml/read-yaml.ts";
 import type { FileWrite } from "../../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import type { ResourceSpec } from "../../../resources/contract.ts";
@@ -18,7 +17,7 @@ import { roleOnNode } from "../../../units/role.ts";
 import { convertRole, EarlierFleet } from "./earlier-fleet.ts";
 import { type FileRewrite, listRewrites } from "./rewrite-files.ts";
 import { rewriteYaml } from "./rewrite-yaml.ts";
-import { convertKey, convertMaps, type YamlMap } from "./yaml-values.ts";
+import { convertKey, convertMaps, type YamlMap, yamlSourceOf } from "./yaml-values.ts";
 
 export interface FileMigration {
   /** The writes, with the increments of versions, but without that of the generation. */
@@ -77,8 +76,7 @@ function rewriteClaims(files: DesiredFiles, before: DesiredState, after: Desired
 
   return after.nodes.flatMap(({ name, claims }) => {
     const path = nodeFile(name);
-    const content = claims.length === 0 ? undefined : files.read(path);
-    const source = content === undefined ? null : readYaml(path, content).source;
+    const source = claims.length === 0 ? null : yamlSourceOf(files, path);
     if (source === null) return [];
 
     const text = rewriteYaml(

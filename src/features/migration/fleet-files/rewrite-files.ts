@@ -4,7 +4,7 @@ import { fileKind, parcelDirectory, registrationFile } from "../../../desired/la
 import { listParcelFiles } from "../../../desired/parcels/read-parcel.ts";
 import { editVendorFile, readVendorFile } from "../../../desired/vendor/vendor-file.ts";
 import { decodeUtf8 } from "../../../kit/text.ts";
-import { readYaml, type YamlSource } from "../../../model/yaml/read-yaml.ts";
+import type { YamlSource } from "../../../model/yaml/read-yaml.ts";
 import type { FileWrite } from "../../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import { convertRole, EARLIER_VERSION, EarlierFleet } from "./earlier-fleet.ts";
@@ -12,7 +12,7 @@ import { type NodeValues, readNodeValues, valuesAfterUndoing } from "./node-valu
 import { listYamlChanges, rewriteYaml, type YamlChange } from "./rewrite-yaml.ts";
 import type { EarlierRole } from "./role-conversion.ts";
 import { simpleToJinja } from "./simple-to-jinja.ts";
-import type { YamlMap } from "./yaml-values.ts";
+import { type YamlMap, yamlSourceOf } from "./yaml-values.ts";
 
 export interface FileRewrite extends FileWrite {
   readonly text: string;
@@ -31,14 +31,14 @@ export function listRewrites(files: DesiredFiles, valuesOf?: NodeValues): readon
   const vendored = readVendorFile(files).entries.filter(({ section }) => section === "roles");
   const rewrites = files.paths.flatMap((path) => {
     const file = fileKind(path);
-    if (file.kind === "parcel") return rewriteDraft(file.name, sourceOf(files, path), files, fleet);
+    if (file.kind === "parcel") return rewriteDraft(file.name, yamlSourceOf(files, path), files, fleet);
     if (file.kind === "role") {
       const role = vendored.some(({ name }) => name === file.name) ? undefined : fleet.role(file.name);
       return role === undefined ? [] : rewriteRole(role);
     }
 
     const convert = fleet.rosterConversion(path);
-    const source = convert === undefined ? null : sourceOf(files, path);
+    const source = convert === undefined ? null : yamlSourceOf(files, path);
     return convert === undefined || source === null ? [] : rewriteManifest(source, convert(source.value));
   });
 
@@ -93,9 +93,4 @@ function describeChange(change: YamlChange): string {
   const key = change.path.join(".");
   if (change.kind === "remove") return `remove ${key}`;
   return /^\w+$/.test(change.text) ? `set ${key} to ${change.text}` : `rewrite the braces in ${key}`;
-}
-
-function sourceOf(files: DesiredFiles, path: string): YamlSource | null {
-  const content = files.read(path);
-  return content === undefined ? null : readYaml(path, content).source;
 }

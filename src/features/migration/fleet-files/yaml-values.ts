@@ -1,5 +1,6 @@
-import type { YamlSource } from "../../../model/yaml/read-yaml.ts";
+import { readYaml, type YamlSource } from "../../../model/yaml/read-yaml.ts";
 import type { YamlValue } from "../../../model/yaml/values.ts";
+import type { DesiredFiles } from "../../../ports/desired-files.ts";
 
 export type YamlMap = YamlSource["value"];
 
@@ -30,4 +31,9 @@ export function convertTexts(value: YamlValue, convert: (text: string) => string
   if (typeof value === "string") return convert(value);
   if (!isYamlMap(value)) return value.map((item) => convertTexts(item, convert));
   return Object.fromEntries(Object.entries(value).map(([key, member]) => [key, convertTexts(member, convert)]));
+}
+
+export function yamlSourceOf(files: DesiredFiles, path: string): YamlSource | null {
+  const content = files.read(path);
+  return content === undefined ? null : readYaml(path, content).source;
 }

@@ -178,3 +178,14 @@ it.each([
   expect(reports.at(-1)).toMatchObject({ status: "untranslated", reason: expect.stringContaining(reason) });
   expect([stacks(), content("/opt/My.Shop/docker-compose.yml")]).toEqual([[], COMPOSE]);
 });
+
+it.each([
+  ["a directory", ["copy: { src: site/, dest: /opt/shop }"]],
+  ["a stack", ["copy: { src: site/, dest: /opt/shop }", `${UP}: { project_src: /opt/shop }`]],
+])("a .j2 file that Ansible copies into %s stays as it is", (_what, tasks) => {
+  const { content } = importStack(tasks, {
+    "roles/app/files/site/compose.yaml": "services: { app: { image: app:1, restart: always } }\n",
+    "roles/app/files/site/page.j2": "{{ title }}",
+  });
+  expect(content("/opt/shop/page.j2")).toBe("{{ title }}");
+});

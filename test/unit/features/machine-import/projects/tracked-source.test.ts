@@ -171,3 +171,9 @@ it.each(["kimdre/doco-cd:1", "moghtech/komodo-periphery:1"])("no role would star
   const { projects } = await importInto(below("shop/", files), { files, containers: [{ service: "app", image }] });
   expect(projects[0]).toMatchObject({ status: "left", reason: "updater" });
 });
+
+it.each([true, false])("a .j2 file in a project stays as it is, tracked: %s", async (isTracked) => {
+  const files = { ...FILES, "conf/page.j2": "{{ title }}\n" };
+  const { stack } = await importWith(files, isTracked ? below("shop/", files) : {});
+  expect(String(stack().template)).toBe("false");
+});
