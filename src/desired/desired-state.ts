@@ -43,6 +43,8 @@ export interface DesiredState {
   readonly expectedData?: ReadonlyMap<string, ReadonlyMap<string, ExpectedData>>;
   /** The data that each node has, although main no longer gives it to that node. */
   readonly leftData?: ReadonlyMap<string, readonly string[]>;
+  /** The units that each node may get without a data policy, because they are as at the admitted commit. */
+  readonly admitted?: ReadonlyMap<string, ReadonlySet<string>>;
   /** The generation that main has while this unmerged state is applied. */
   readonly mainGeneration?: number | undefined;
   /** The node on which this run, a `restore`, may begin to replace data. */

@@ -73,6 +73,8 @@ export interface PlacedResource<R extends ResourceSpec = ResourceSpec> extends D
   readonly data?: DataContext;
   /** Set if the ledger says that its data existed before this machine was given it. */
   readonly expectedData?: ExpectedData;
+  /** Set if its role is as it was at the commit that observed state has admitted, so that it needs no data policy. */
+  readonly isAdmitted?: true;
 }
 
 /** A resource with the secret values of one run, ready to be compared with a node. `bindResource` produces it. */

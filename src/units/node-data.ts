@@ -98,11 +98,13 @@ export function withDataContext(roles: readonly Assignment[], node: Node, state:
   return roles.map((role) => {
     const isEarlier = "pinned" in state && role.unitDigest !== state.roles.get(role.name)?.digest;
     const own = data !== null && isEarlier ? { ...data, generation: 0 } : data;
+    const isAdmitted = state.admitted?.get(node.name)?.has(role.unit) === true;
     const resources = role.resources.map((resource) => {
       const name = all.find((held) => held.resource === resource)?.set.name;
       const expectedData = name === undefined ? undefined : state.expectedData?.get(node.name)?.get(name);
       const expecting = expectedData === undefined ? resource : { ...resource, expectedData };
-      const known = own === null ? expecting : { ...expecting, data: own };
+      const admitted = isAdmitted && name !== undefined ? { ...expecting, isAdmitted: true as const } : expecting;
+      const known = own === null ? admitted : { ...admitted, data: own };
       const completed = resourceType(resource.spec.type).data?.withSiblings?.(known, role.resources) ?? known;
       return data === null && role.mode === "observe" ? { ...completed, isDataUndeclared: true as const } : completed;
     });

@@ -77,7 +77,8 @@ export function withMissingBackup(unit: Unit, { node, everyRole }: NodeWork, fac
   const starting = listUnstartedData(everyRole, facts).filter(({ role }) => role.unit === unit.id);
   // A stack that the backup follows keeps its place, unless it declares storage.
   const mustWait = starting.some(
-    ({ set }) => followedBackupsOf(unit).includes(backup.unit) || storageOf(set, "covered", "possible").length > 0,
+    ({ set }) =>
+      followedBackupsOf(unit).includes(backup.unit) || storageOf(set, "covered", "possible", "presumed").length > 0,
   );
   return mustWait ? withProblem(facts, `${backup.unit} is not applied`) : null;
 }

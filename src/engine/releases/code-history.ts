@@ -5,6 +5,7 @@ import type { Code, Writer } from "../../model/node/release-record.ts";
 import { ownerOf, parseUnit } from "../../model/unit.ts";
 import { listPendingMoves } from "../../plan/record/fleet-moves.ts";
 import { listConflicts, type Move } from "../../plan/record/judge-move.ts";
+import { roleWithPresentPolicy } from "../../plan/record/present-policy.ts";
 import { releaseOn } from "../../plan/record/release-on.ts";
 import { canConvert, codeOfRole, convertAlike } from "../../plan/record/role-code.ts";
 import { commitOfWriter, listWriters } from "../../plan/record/writers.ts";
@@ -135,7 +136,10 @@ async function readCommitOfWriter(
   );
   const then = changed.length === 0 ? null : await commits.load(commit, unit);
   if (then === null) return today;
-  return { ...today, byNode: new Map([...today.byNode, ...describeCommit(commit, then, [unit], changed).byNode]) };
+  return {
+    ...today,
+    byNode: new Map([...today.byNode, ...describeCommit(commit, then, [unit], state, changed).byNode]),
+  };
 }
 
 /** Lists the roles that a node has had, and that main no longer gives it. */
@@ -150,7 +154,7 @@ async function readWithTodaysPeers(
   { state, commits }: FleetHistory,
 ): Promise<CommitCode | null> {
   const then = await commits.load(commit, unit, TODAY);
-  return then && describeCommit(commit, then, [unit], state.nodes);
+  return then && describeCommit(commit, then, [unit], state);
 }
 
 async function readEarlierCommits(
@@ -173,10 +177,10 @@ async function readEarlierCommits(
   const read: CommitCode[] = [];
   for (const commit of new Set(candidates)) {
     const then = await commits.load(commit, unit, TODAY);
-    const own = then?.roles.has(ownerOf(unit)) ? describeCommit(commit, then, [unit], state.nodes) : null;
+    const own = then?.roles.has(ownerOf(unit)) ? describeCommit(commit, then, [unit], state) : null;
     // Before a rename or a split, other roles had the code.
     const whole = then !== null && own === null ? await commits.load(commit, unit) : null;
-    const declared = whole === null ? own : describeCommit(commit, whole, units, state.nodes);
+    const declared = whole === null ? own : describeCommit(commit, whole, units, state);
     if (declared !== null) read.push(declared);
   }
   return read.sort((a, b) => a.generation - b.generation);
@@ -199,12 +203,14 @@ function describeCommit(
   commit: string,
   then: DesiredState,
   units: readonly string[],
-  nodes: readonly Node[],
+  main: DesiredState,
+  nodes: readonly Node[] = main.nodes,
 ): CommitCode {
   const byNode = new Map<string, readonly Code[]>();
   for (const { name, aliases } of nodes) {
     const roles = units.flatMap((unit) => [name, ...aliases].flatMap((known) => assignmentIn(then, unit, known) ?? []));
-    if (roles.length > 0) byNode.set(name, roles.flatMap(codeOfRole));
+    const code = roles.flatMap((role) => codeOfRole(roleWithPresentPolicy(role, name, main)));
+    if (roles.length > 0) byNode.set(name, code);
   }
   return { commit, generation: then.fleet.generation, byNode };
 }

@@ -9,6 +9,7 @@ import { assignmentIn } from "../../units/assignment-in.ts";
 import { withDroppedSecrets } from "../deployed/dropped-secrets.ts";
 import { type EarlierCommits, TODAY } from "../deployed/earlier-commits.ts";
 import { withEarlierRoles } from "../deployed/earlier-roles.ts";
+import { findAdmittedUnits } from "./admitted-units.ts";
 import { checkHold } from "./check-hold.ts";
 import { type HistoryDepth, withCodeHistories } from "./code-history.ts";
 import type { FleetHistory } from "./fleet-history.ts";
@@ -33,7 +34,12 @@ export async function withHistory<State extends DesiredState>(
 
   const holders = listDataHolders(state, fleet.observedState);
   const withCode = await withCodeHistories(fleet, depth);
-  const withData = { ...withCode, expectedData: expectedDataOf(holders), leftData: leftDataOf(holders) };
+  const withData = {
+    ...withCode,
+    expectedData: expectedDataOf(holders),
+    leftData: leftDataOf(holders),
+    admitted: await findAdmittedUnits(fleet),
+  };
   const withRules = await withEarlierRoles(
     await withDroppedSecrets(withData, fleet.observedState, commits),
     known,

@@ -133,5 +133,6 @@ function markReconciled(
     ...merged,
     ...(unreviewed && { unreviewed }),
     ...(hasHadRules && { has_had_rules: true }),
+    ...(before?.admitted_commit && { admitted_commit: before.admitted_commit }),
   });
 }

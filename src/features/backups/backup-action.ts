@@ -7,6 +7,7 @@ import { unitId } from "../../model/unit.ts";
 import { describeSkippedDrill } from "../../resources/data/backup-facts.ts";
 import { type DataSet, storageOf } from "../../resources/data/data-set.ts";
 import { dataStatusOf, installedBackup, listCoveredData } from "../../resources/data/node-records.ts";
+import { describeUnclassifiedStorage } from "../../resources/data/unclassified-storage.ts";
 import { updateEmptiness } from "../../resources/data/update-emptiness.ts";
 import { runBackupCommand, TRANSFER_MS } from "../../shell/backup/backup-operations.ts";
 import type { Assignment } from "../../units/contract.ts";
@@ -82,12 +83,17 @@ async function runScript(
   if (result?.state !== "done") return { outcome: outcome("failed", result?.detail || "it was interrupted"), after };
 
   const unsaved = names.filter((name) => dataStatusOf(name, after.facts).saved === undefined);
+  const unclassified = (isDrill ? [] : sets).flatMap((set) => {
+    const text = describeUnclassifiedStorage(set, dataStatusOf(set.name, after.facts));
+    return text === null ? [] : `${set.name}: ${text}`;
+  });
   const gaps = isDrill ? describeSkippedDrills(after) : describeUnsaved(unsaved, after);
-  const hasFailed = isDrill ? gaps !== "" : unsaved.length === names.length;
+  const hasFailed = isDrill ? gaps !== "" : unsaved.length === names.length || unclassified.length > 0;
+  const rest = unclassified.length > 0 && unsaved.length < names.length ? "the rest is saved" : "";
   const failedAgain = done.results
     .slice(1)
     .flatMap(({ state, detail }) => (state === "failed" ? `an earlier failure remains: ${detail}` : []));
-  const message = [gaps, ...failedAgain].filter(Boolean).join("; ");
+  const message = [gaps, ...unclassified, rest, ...failedAgain].filter(Boolean).join("; ");
   return { outcome: outcome(hasFailed ? "failed" : "converged", message), after };
 }
 

@@ -20,7 +20,7 @@ export function withStacks(board: Board, state: DesiredState, readings: Readonly
 
     if (backupOf(assignmentsOf(node, state)) !== null) continue;
     for (const { role, set } of dataOf(roles))
-      if (storageOf(set, "covered", "uncovered").length > 0)
+      if (storageOf(set, "covered", "presumed", "uncovered").length > 0)
         addToGroup(unsaved, role.unit, { node: node.name, name: set.name });
   }
 

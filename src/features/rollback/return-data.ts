@@ -7,7 +7,7 @@ import { unreadableVersion } from "../../engine/releases/unreadable-version.ts";
 import { isWithin } from "../../kit/paths.ts";
 import { type DataStatus, IS_CLOSED, SKIPS_JOBS } from "../../model/data/data-status.ts";
 import { unreportedRestore } from "../../model/data/restore-record.ts";
-import { type Snapshot, shortSnapshotId } from "../../model/data/snapshot.ts";
+import { describeUnreadableSnapshot, type Snapshot, shortSnapshotId } from "../../model/data/snapshot.ts";
 import { recommendCommand } from "../../model/next-step.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { markerOf } from "../../plan/fleet/plan-context.ts";
@@ -23,7 +23,7 @@ import { NodeRepository, type SnapshotContents } from "../backups/node-repositor
 import { judgePresentData, judgeSnapshot } from "../backups/restore/plan/judge-snapshot.ts";
 import { type RestoreFlags, refusal } from "../backups/restore/restore-order.ts";
 import { historyOf, type RestoreFleet, RestoreRun } from "../backups/restore/restore-run.ts";
-import { describeOtherImages } from "../backups/snapshots/choose-snapshot.ts";
+import { describeOtherImages, REPAIR_SNAPSHOT } from "../backups/snapshots/choose-snapshot.ts";
 
 /** The data of one stack on one node that goes back with its role. */
 export interface ReturningData {
@@ -130,6 +130,13 @@ async function planOne(
 
   const list = await repository.listSnapshots(set.name);
   const snapshot = list.snapshots.find(({ id }) => id === wanted);
+  if (snapshot === undefined && list.hasUnreadable) {
+    const message = `${describeUnreadableSnapshot(list)}, and may be ${shortSnapshotId(wanted)} of ${set.name}, from before the release`;
+    throw refusal("unreadable-snapshot", message, [
+      { do: "follow", text: `${REPAIR_SNAPSHOT}repeat the command` },
+      listing,
+    ]);
+  }
   if (snapshot === undefined) {
     const message = `the repository of ${node.name} no longer has snapshot ${shortSnapshotId(wanted)} of ${set.name}, from before the release`;
     throw refusal("unknown-snapshot", message, [listing]);
@@ -185,7 +192,7 @@ function describeMisfit(set: DataSet, { images, storage }: SnapshotContents): st
   const changes = describeOtherImages(images, set.images);
   if (changes.length > 0) return changes.join(", ");
 
-  const saved = storageOf(set, "covered", "possible").filter(({ source, places }) =>
+  const saved = storageOf(set, "covered", "possible", "presumed").filter(({ source, places }) =>
     storage.some((name) => name === source || places.includes(name)),
   );
   const isInsideSaved = (path: string | null): boolean =>

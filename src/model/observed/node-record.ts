@@ -101,5 +101,10 @@ export const reconciledSchema = z.strictObject({
   unreviewed: unreviewedSchema.optional(),
   /** Set once a role has had `drain` or `max_unavailable`, which may apply to a node after main has removed them. */
   has_had_rules: z.literal(true).optional(),
+  /** A commit whose images were merged without the question of a data policy. Its rollouts finish without an answer. */
+  admitted_commit: z
+    .string()
+    .regex(/^[0-9a-f]{40}([0-9a-f]{24})?$/)
+    .optional(),
 });
 export type ReconciledRevision = z.output<typeof reconciledSchema>;

@@ -103,7 +103,7 @@ export function listDataHolders(
   // The remaining entries are notes: on the volumes of images, on stacks without storage, and on renames.
   const undeclared = new Set(
     sets
-      .filter(({ set }) => storageOf(set, "covered", "possible", "disposable").length === 0)
+      .filter(({ set }) => storageOf(set, "covered", "possible", "presumed", "disposable").length === 0)
       .map(({ set }) => set.name),
   );
   const noted = listDataWithVolumes(earlier);

@@ -15,7 +15,7 @@ export function describeUnrecordedCode(earlier: Assignment, later: Assignment): 
   return dataOf([later]).flatMap(({ resource, set }) => {
     const before = dataOf([earlier]).find((data) => data.set.name === set.name)?.resource;
     const { data } = resourceType(resource.spec.type);
-    const names = (before && data?.listUnrecordedCode(resource, before, changed, later.resources)) ?? [];
+    const names = (before && data?.listUnrecordedCode?.(resource, changed, later.resources)) ?? [];
     return names.length === 0
       ? []
       : [`the data of ${set.name}, which the later ${abbreviateList(names)} may have converted`];
@@ -26,10 +26,8 @@ export function describeUnrecordedCode(earlier: Assignment, later: Assignment): 
 export function describeProgramDowngrades(role: Assignment, changedIds: readonly string[]): readonly string[] {
   const changed = role.resources.filter(({ spec }) => changedIds.includes(spec.id));
 
-  // A stack warns of its own images, so each resource is compared with itself.
   return dataOf([role]).flatMap(({ resource, set }) => {
-    const names =
-      resourceType(resource.spec.type).data?.listUnrecordedCode(resource, resource, changed, role.resources) ?? [];
+    const names = resourceType(resource.spec.type).data?.listUnrecordedCode?.(resource, changed, role.resources) ?? [];
     if (names.length === 0) return [];
     return `a rollback would downgrade ${abbreviateList(names)}, which may have migrated the data of ${set.name} by then; to prevent that, give the role rollout: { on_failure: print }`;
   });
@@ -49,7 +47,7 @@ export function withReplacedProgram(
 
   const warnings = siblings.flatMap((resource) => {
     const { data } = resourceType(resource.spec.type);
-    const names = data?.listUnrecordedCode(resource, resource, [program], siblings) ?? [];
+    const names = data?.listUnrecordedCode?.(resource, [program], siblings) ?? [];
     if (data === undefined || names.length === 0) return [];
     return `${abbreviateList(names)} loses a program that was installed by hand, and that may have converted the data of ${data.nameOf(resource)}`;
   });
@@ -64,7 +62,7 @@ export function withReplacedProgram(
 /** Warns that a merged release replaces such code of an unmerged change, and so may be older than the data. */
 export function describeUnmergedCode(
   role: Assignment,
-  { present, writers }: ReleaseRecord,
+  { present }: ReleaseRecord,
   changedIds: readonly string[],
 ): readonly string[] {
   if (present?.commit !== null || present.digest === role.digest) return [];
@@ -72,12 +70,7 @@ export function describeUnmergedCode(
   const changed = role.resources.filter(({ spec }) => changedIds.includes(spec.id));
   return dataOf([role]).flatMap(({ resource, set }) => {
     const { data } = resourceType(resource.spec.type);
-    const ran = writers.flatMap(({ code }) => (code?.data === set.name ? [code.parts] : []));
-    const images = (data?.listUnrecordedImages?.(resource) ?? [])
-      .filter(({ hash }) => ran.some((parts) => parts.every((part) => part.hash !== hash)))
-      .map(({ name }) => name);
-
-    const names = [...images, ...(data?.listUnrecordedCode(resource, resource, changed, role.resources) ?? [])];
+    const names = data?.listUnrecordedCode?.(resource, changed, role.resources) ?? [];
     if (names.length === 0) return [];
     return `this release may downgrade ${abbreviateList(names)}: it replaces an unmerged change, which may have converted the data of ${set.name}; to keep that change, merge it`;
   });

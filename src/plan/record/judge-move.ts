@@ -129,7 +129,10 @@ function findReplacedParts(move: Move, writer: Writer, state: DesiredState): rea
   const withTodaysPeers = commitOfWriter(writer, state)?.byNode.get(move.node);
   if (withTodaysPeers && convertAlike(partsFor(data, withTodaysPeers), wanted)) return [];
 
-  const dropped = withoutParts(parts, wanted).filter(canConvert);
+  // Main may have said since that a service holds data.
+  const converting = partsFor(data, withTodaysPeers ?? []).filter(({ kind }) => kind === "image");
+  const mayConvert = (part: CodePart): boolean => canConvert(part) || converting.some(({ name }) => name === part.name);
+  const dropped = withoutParts(parts, wanted).filter(mayConvert);
   if (data === COMMANDS) return dropped.length === 0 ? [] : withoutParts(dropped, commandsOfOtherRoles(move, state));
 
   // Nothing reads the data of a service that is only removed, whereas the result of a job remains.

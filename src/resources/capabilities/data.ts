@@ -1,6 +1,5 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { ProbeQuery } from "../../model/node/probe.ts";
-import type { Code } from "../../model/node/release-record.ts";
 import type { DeclaredResource } from "../contract.ts";
 import type { DataSet, Filling } from "../data/data-set.ts";
 
@@ -21,15 +20,12 @@ export interface DataCapability<Resource> {
   hasImageVolumes?(resource: Resource, facts: NodeFacts): boolean | null;
   /** Returns whether rollcall has deployed the resource on this machine. */
   isDeployed(resource: Resource, facts: NodeFacts): boolean;
-  /** Names the code that may have converted its data since an earlier version, and that no record lists. `changed` is of its role. */
-  listUnrecordedCode(
+  /** Names the writers whose programs these resources of its role replace. No record lists such code. */
+  listUnrecordedCode?(
     resource: Resource,
-    earlier: Resource,
     changed: readonly DeclaredResource[],
     siblings: readonly DeclaredResource[],
   ): readonly string[];
-  /** Returns the images that may convert its data, although records do not count them as code. */
-  listUnrecordedImages?(resource: Resource): Code["parts"];
   /** Returns the queries that `describeLeftData` needs. */
   leftDataQueries(resource: Resource): readonly ProbeQuery[];
   /** Describes the undeclared data beside which its first start would be empty, as after a rename, or returns null. */

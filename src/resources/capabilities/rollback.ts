@@ -6,4 +6,6 @@ export interface RollbackCapability<Spec> {
   whyIrreversible(spec: Spec, earlier: Spec | undefined, isChanged: boolean): string | null;
   /** Returns the part of a declaration that can change data for good. */
   codeOf?(spec: Spec): Code | null;
+  /** Gives an earlier declaration that does not say what may convert its data the answer that main has now. */
+  withPresentPolicy?(earlier: Spec, present: Spec): Spec;
 }

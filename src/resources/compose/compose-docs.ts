@@ -172,6 +172,12 @@ export const COMPOSE_DOCS: ResourceDocs = {
       means: "its data may no longer suit the earlier image, so nothing of the role is changed",
     },
     {
+      codes: ["data-undeclared"],
+      severity: "error",
+      means:
+        "a new image may convert data, and the stack has neither `holds_data` nor `rollback_data`, so nothing of the role is changed",
+    },
+    {
       codes: ["data-would-move"],
       severity: "error",
       means: "a service would start without its data, so nothing of the role is changed",

@@ -132,7 +132,7 @@ export const composeSchema = z
       "Services that must exit 0 too, but start together with the others, as with `docker compose up`.",
     ),
     holds_data: names.describe(
-      "Services whose new image cannot be rolled back, and that never start without their storage. Default: those with a well-known database image. Without this key, any other service with a writable mount also [may hold data](../rollback.md#code-and-data), so `rollback` needs a flag to downgrade it.",
+      "Services whose new image cannot be rolled back, and that never start without their storage. Default: those with a well-known database image. Without this key or `rollback_data`, any other service that [may convert data](../rollback.md#data-policies) gets no new image.",
     ),
     data: z
       .record(

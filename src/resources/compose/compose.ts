@@ -16,6 +16,7 @@ import { pathProblems } from "../paths/path-problems.ts";
 import type { ResourceType } from "../resource-type.ts";
 import { COMPOSE_DOCS } from "./compose-docs.ts";
 import { type ComposeSpec, composeSchema, modelOf, placeOf, stackServiceName } from "./compose-spec.ts";
+import { withPresentPolicy } from "./data/data-policy.ts";
 import { describeHiddenFiles } from "./data/hidden-files.ts";
 import { codeOfStack, whyReleaseIsIrreversible } from "./data/irreversible-release.ts";
 import { missingMountProblems } from "./data/mounted-files.ts";
@@ -100,7 +101,7 @@ const stack: ResourceType<ComposeSpec> = {
       return params.reload === true ? "reload" : null;
     },
   },
-  rollback: { whyIrreversible: whyReleaseIsIrreversible, codeOf: codeOfStack },
+  rollback: { whyIrreversible: whyReleaseIsIrreversible, codeOf: codeOfStack, withPresentPolicy },
 };
 
 /** The `compose` resource type, which runs a Compose project from the repository's files. */

@@ -7,6 +7,7 @@ import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { isAnonymousVolume } from "../compose/data/moved-data.ts";
 import { type BackupSettings, type DataSet, type DeclaredStorage, storageOf } from "./data-set.ts";
 import { dataStatusOf, installedBackup } from "./node-records.ts";
+import { describeUnclassifiedStorage } from "./unclassified-storage.ts";
 
 /** The second of two missed backups starts up to half an hour late, and takes some time. */
 const GRACE_MS = 3_600_000;
@@ -29,16 +30,18 @@ export function backupFacts(
     { kind: "backups", name: set.name.slice(0, 200), details, overdue_at },
   ];
   const claim = (note: string): readonly StatedFact[] => fact({ ...NO_BACKUP, state: "claimed", note });
-  if ("external" in backup) return has("covered", "uncovered", "external") ? claim(backup.external) : [];
+  if ("external" in backup) return has("covered", "presumed", "uncovered", "external") ? claim(backup.external) : [];
 
   const keys = status.uncovered?.filter(Boolean) ?? storageOf(set, "uncovered").map(({ key }) => key);
   const uncovered = [...new Set(keys)].map(limited);
   const wasTried = status.saved !== undefined || status.failure !== undefined;
-  if (has("covered") || wasTried || hasUnseenVolume(set.name, status, facts)) {
+  const unclassified = describeUnclassifiedStorage(set, status);
+  const isAwaited = has("presumed") && status.uncovered === undefined;
+  if (has("covered") || isAwaited || unclassified !== null || wasTried || hasUnseenVolume(set.name, status, facts)) {
     const recorded = recordedDetails(status);
     const details = {
       ...recorded,
-      failure: recorded.failure ?? describeEmptyHolder(set.holders, keys),
+      failure: recorded.failure ?? describeEmptyHolder(set.holders, keys) ?? (unclassified && limited(unclassified)),
       note: describeRemarks(status, status.declared !== undefined || hasStackRecord(set.name, facts), facts),
       uncovered,
     };

@@ -24,12 +24,19 @@ export interface DeclaredStorage {
   readonly key: string;
   /** A volume or a path of the node, or null for a volume without a name. */
   readonly source: string | null;
+  /** The name by which the node lists it. */
+  readonly nodeKey?: string;
+  /** What the role says about it, if anything. */
+  readonly stated?: "include" | "external" | "disposable" | undefined;
   /** Where services have it, as `SERVICE:TARGET`. */
   readonly places: readonly string[];
   /** Set if it is saved as a dump, which this service writes and loads. */
   readonly dump?: { readonly service: string } | undefined;
-  /** `possible` is covered too, but may hold nothing except settings that the role ships. */
-  readonly use: "covered" | "possible" | "disposable" | "external" | "uncovered";
+  /**
+   * `possible` is covered too, but may hold nothing except settings that the role ships. `presumed` is a path outside the
+   * stack's directory, which is covered unless the node finds a share or too much there.
+   */
+  readonly use: "covered" | "possible" | "presumed" | "disposable" | "external" | "uncovered";
   /** Set if no service of the stack can write to it. */
   readonly isOnlyRead?: boolean;
 }
@@ -97,7 +104,12 @@ export function selectTelling(storage: readonly DeclaredStorage[]): readonly Dec
 
 /** Returns the storage that is lost with a machine, and that is not `disposable`. A share has no source, and outlives it. */
 export function lastingStorageOf(set: Pick<DataSet, "storage">): readonly DeclaredStorage[] {
-  return [...storageOf(set, "covered", "possible"), ...unsavedStorageOf(set)];
+  return [...savedStorageOf(set), ...unsavedStorageOf(set)];
+}
+
+/** Returns the part of that which a backup may have. */
+export function savedStorageOf(set: Pick<DataSet, "storage">): readonly DeclaredStorage[] {
+  return storageOf(set, "covered", "possible", "presumed");
 }
 
 /** Returns the part of that which no restore brings. */

@@ -9,6 +9,7 @@ import {
   type ExpectedData,
   hasRepository,
   lastingStorageOf,
+  savedStorageOf,
   selectTelling,
   storageOf,
   unsavedStorageOf,
@@ -77,7 +78,8 @@ export class FirstStart<Resource extends PlacedResource> {
 
     // A directory that has only now been marked as data may always have been empty.
     const covered = storageOf(this.#set, "covered");
-    const required = covered.length > 0 ? covered : unsavedStorageOf(this.#set);
+    const required =
+      covered.length > 0 ? covered : [...storageOf(this.#set, "presumed"), ...unsavedStorageOf(this.#set)];
     const exists = selectTelling(required).some(
       ({ source }) => source !== null && this.#fillingOf(source) !== "missing",
     );
@@ -138,7 +140,7 @@ export class FirstStart<Resource extends PlacedResource> {
   }
 
   get #saved(): readonly DeclaredStorage[] {
-    return storageOf(this.#set, "covered", "possible");
+    return savedStorageOf(this.#set);
   }
 
   #fillingOf(source: string): ReturnType<DataCapability<Resource>["fillingOf"]> {

@@ -91,7 +91,7 @@ export const DIRECTORY_DATA: DataCapability<Placed> = {
   describeLeftData,
   describePossibleRename,
   // A program with its version in its path comes with a new unit file or link, and only that restarts the unit.
-  listUnrecordedCode: ({ spec }, _earlier, changed, siblings) =>
+  listUnrecordedCode: ({ spec }, changed, siblings) =>
     (spec.data?.written_by ?? []).filter(
       (unit) => changed.some(isProgram) && changed.some((other) => restartsUnit(other, unit, siblings)),
     ),

@@ -1,3 +1,4 @@
+import { HOST_PATH, MAX_UNASKED_GIB } from "../../model/data/unasked-storage.ts";
 import runHooksScript from "../compose/run-hooks.sh";
 import followUnitsScript from "../services/follow-units.sh";
 import addressScript from "./address.sh";
@@ -38,6 +39,8 @@ import writersScript from "./writers.sh";
 /** The script that a node's timer runs. It is in no digest, so only a change of the backup or of data, or an operator's command, replaces it. */
 export const BACKUP_SCRIPT = [
   frameScript,
+  `host_paths='${HOST_PATH.source.replaceAll("\\/", "/")}'`,
+  `max_unasked_gib=${MAX_UNASKED_GIB}`,
   followUnitsScript,
   runHooksScript,
   watchResticScript,

@@ -1,6 +1,6 @@
 # Backs up, drills and restores the data of this node with restic. rollcall installs this file; do not edit it.
 # `sh backup restic ARGUMENT...` runs restic on the node's repository.
-# Its global variables: home, state, work, tab, problem, cause, is_step, is_reopening, declared_address, repositories, host, listing, restic_minor, restic_cause, restic_frame, restic_input, restic_feeder, data, own, stack, id, number, snapshot, wanted, proof, skipped, shared_units, restored_count, swap, swap_name, staging_root, is_before_release.
+# Its global variables: home, state, work, tab, problem, cause, is_step, is_reopening, declared_address, repositories, host, listing, restic_minor, restic_cause, restic_frame, restic_input, restic_feeder, data, own, stack, id, number, snapshot, wanted, proof, skipped, shared_units, restored_count, swap, swap_name, staging_root, is_before_release, host_paths, max_unasked_gib.
 # Version: 2
 set -u
 umask 077

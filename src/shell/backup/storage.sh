@@ -37,8 +37,8 @@ list_storage() {
   else
     cover "${data#directory:}" - - "${data#directory:}" || return
   fi
-  exclude_shares
   list_skipped_subdirectories >>"$work/others"
+  exclude_shares
   awk -F "$tab" '
     NR == FNR { paths[NR] = $4; count = NR; next }
     { for (i = 1; i <= count; i++) if (index($4, paths[i] "/") == 1 || (paths[i] == $4 && i < FNR)) next; print }
@@ -107,6 +107,7 @@ exclude_shares() {
   cut -f 4 "$work/covered" >"$work/paths"
   while IFS= read -r share; do
     if grep -qxF -- "$share" "$work/paths" || ! is_within_any "$share" "$work/paths"; then continue; fi
+    if list_skipped_subdirectories | grep -qxF -- "$share"; then continue; fi
     printf '%s\n' "$share" | tee -a "$work/uncovered" >>"$work/others"
   done <"$work/shares"
 }
@@ -157,6 +158,8 @@ classify_mounts() {
   directory=$(values_of path "$state/stack-$stack")
   list_shipped "$stack" >"$work/shipped"
   cat -- "$work/shipped" >>"$work/others"
+  # What git, other data or the repository has.
+  cp -- "$work/others" "$work/elsewhere" || fail_to_write || return
   awk -F "$tab" -v stack="$stack" '$3 == stack && $5 == "volume" && !seen[$7]++ { print $7 }' "$work/mounts" |
     locate_volumes >"$work/volume-paths" || fail "Docker does not answer" || return
   while IFS=$tab read -r _ _ project service type is_writable volume source target; do
@@ -167,11 +170,12 @@ classify_mounts() {
         key=$volume
         if printf '%s\n' "$volume" | grep -qE '^[0-9a-f]{64}$'; then key=$service:$target; fi
         path=$(awk -F "$tab" -v volume="$volume" '$1 "" == volume { print $2 }' "$work/volume-paths")
-        [ "$path" != "$source" ] || use=include
+        if [ "$path" = "$source" ]; then use=include; elif [ -n "$path" ]; then use=presumed; fi
         ;;
       bind)
         is_storage "$source" || continue
         path=$(readlink -m -- "$source")
+        use=presumed
         if is_within "$path" "$(readlink -m -- "$directory")" && ! is_within_any "$path" "$work/shares"; then use=include; fi
         ;;
       *) continue ;;
@@ -185,6 +189,7 @@ classify_mounts() {
     if values_of include "$own/declared" | grep -qxF -- "$key"; then use=include; fi
     if values_of skip "$own/declared" | grep -qxF -- "$key"; then use=skip; fi
     if values_of saved "$work/added" | grep -qxF -- "$key"; then use=include; fi
+    [ "$use" != presumed ] || use=$(presume_use "$key" "$path")
     case "$use $path" in
       'include /'*) cover "$key" "$service:$target" "$source" "$path" || return ;;
       'none '*) ;;
@@ -192,6 +197,34 @@ classify_mounts() {
       *) printf '%s\n' "$key" >>"$work/uncovered" ;;
     esac
   done <"$work/mounts"
+}
+
+# Prints what becomes of a writable path outside the stack's directory, about which the role says nothing.
+presume_use() {
+  local key="$1" path="$2" real
+  real=$(readlink -m -- "$path")
+  if printf '%s\n' "$path" "$real" | grep -qE -- "$host_paths" || is_within "$state" "$real" || is_within_any "$real" "$work/shares"; then
+    echo uncovered
+  elif is_within_any "$path" "$work/elsewhere" || is_within_any "$real" "$work/elsewhere"; then
+    echo none
+  elif was_saved "$key" || ! is_too_large "$real"; then
+    echo include
+  else
+    echo uncovered
+  fi
+}
+
+# Succeeds if the last backup has files of it, or the snapshot that is being restored.
+was_saved() {
+  local key="$1"
+  { list_filled_keys && values_of filled "$own/lists/$(values_of snapshot "$own/request").record"; } | grep -qxF -- "$key"
+}
+
+# It stops reading at the limit, because a disk of media may have millions of files.
+is_too_large() {
+  local path="$1"
+  find "$path" -type f -printf '%s\n' 2>/dev/null |
+    awk -v limit="$max_unasked_gib" '{ sum += $1 } sum > limit * 2 ^ 30 { is_over = 1; exit } END { exit !is_over }'
 }
 
 is_mounted_writable() {

@@ -15,7 +15,8 @@ export const STORAGE = {
   "a mount": { directory: "/srv/shop/data", volumes: ["./data:/data"] },
   "a mount with a file from git": { directory: "/srv/shop/kept", volumes: ["./kept:/data"] },
   "the stack's directory": { directory: "/srv/shop", volumes: [".:/data"] },
-  "an uncovered path": { directory: "/opt/shop", volumes: ["/opt/shop:/data"] },
+  "a path outside the stack": { directory: "/opt/shop", volumes: ["/opt/shop:/data"] },
+  "an uncovered path": { directory: "/etc/shop.d", volumes: ["/etc/shop.d:/data"] },
   "no storage": { directory: "/tmp", volumes: [] },
 } as const;
 export type Storage = keyof typeof STORAGE;
@@ -101,7 +102,7 @@ export class ShopFleet {
     configure("saved", {
       replicas: 0,
       ports: [],
-      mounts: ["shop_data", "/srv/shop"].map((source) => ({ source, target: "" })),
+      mounts: ["shop_data", "/srv/shop", "/opt/shop"].map((source) => ({ source, target: "" })),
     });
   }
 

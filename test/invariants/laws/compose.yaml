@@ -24,6 +24,7 @@ always:
         name: NAME
         path: /opt/NAME
         source: stack
+        holds_data: [db]
         start_first: [web]
         oneshots: [seed]
         build: [proxy]

@@ -6,17 +6,7 @@ import { simulatedImageId } from "../../../src/simulation/stacks/memory-engine.t
 import { upgradeFromEarlierRelease } from "../../support/workspace/earlier-release.ts";
 import { type Answer, FleetDesk } from "../../support/workspace/fleet-desk.ts";
 import { advisedCommands, typeCommand } from "../../support/workspace/type-command.ts";
-import {
-  type Converter,
-  FLEETS,
-  filesOf,
-  inspect,
-  isStack,
-  newMachine,
-  type Release,
-  savedRecords,
-  UNDECLARED,
-} from "./shop.ts";
+import { type Converter, FLEETS, filesOf, inspect, isStack, newMachine, type Release, savedRecords } from "./shop.ts";
 
 export type History = readonly [keyof typeof FLEETS, Converter, ...string[]];
 
@@ -184,8 +174,7 @@ export class RecordDays {
   /** Merging is a person's word only if the plan has warned. */
   async shipPlanned(change: Partial<Release>): Promise<void> {
     this.merge({ ...this.newSetting("good"), ...change });
-    const warning = this.#isUnrecorded ? /may\s+have\s+migrated/ : /May start older code on newer data/;
-    const hasWarned = warning.test((await this.desk.plan()).text);
+    const hasWarned = /May start older code on newer data/.test((await this.desk.plan()).text);
     if (this.#converter === "nothing") expect(hasWarned, "a role without data got a warning").toBe(false);
     if (hasWarned) this.#accept([this.head.code]);
     await this.#run(() => this.#reconcile());
@@ -206,15 +195,12 @@ export class RecordDays {
     const generation = this.#generation + (this.#generation % 2);
 
     await this.#run(() => this.desk.applyUnmerged(filesOf(release, this.#converter, this.#history[0], generation)));
-    // Nothing records that code, so main may follow it.
-    if (this.#isUnrecorded) this.#acceptMergedCode();
     return release;
   }
 
   async dropLastCommit(): Promise<void> {
     if (this.main.size < 2) return;
 
-    if (this.#isUnrecorded) this.#acceptMergedCode();
     const dropped = this.desk.commitBefore(0);
     this.desk.foreign.add(dropped);
     this.main.delete(dropped);
@@ -273,19 +259,6 @@ export class RecordDays {
     this.#accept([...this.main.values()].map(({ code }) => code));
   }
 
-  /** Without `holds_data`, a failed release goes back, and an application without a volume only gets warnings. */
-  #acceptWhatPolicyAllows(printed: string): void {
-    const text = printed.replace(/\s+/g, " ");
-    const runsByHand = [...this.running.values()].some((code) => this.byHand.has(code));
-    const hasGoneBack = UNDECLARED.includes(this.#converter) && !runsByHand && text.includes("was rolled back");
-    const hasWarned = this.#isUnrecorded && /stays: the data of|loses an image|may start older code/.test(text);
-    if (hasGoneBack || hasWarned) this.#acceptMergedCode();
-  }
-
-  get #isUnrecorded(): boolean {
-    return this.#converter === "undeclared image without a volume";
-  }
-
   #reconcile(isScheduled = false): Promise<Answer> {
     return this.desk.reconcile(
       isScheduled,
@@ -305,7 +278,6 @@ export class RecordDays {
     this.desk.nowMs += 3 * 3_600_000;
     for (const node of this.desk.nodes.values()) node.undoFails = false;
 
-    this.#acceptWhatPolicyAllows(answer?.text ?? "");
     this.#checkData();
     if (this.#converter === "nothing")
       expect(answer?.text ?? "", "a role without data got a question").not.toMatch(/step without rollback|older than/);

@@ -26,8 +26,7 @@ export const FLEETS = {
 /** What converts the data. A `command` has its database outside the node, and `nothing` is a role without data. */
 export const CONVERTERS = ["command", "command and directory", "job", "image", "nothing"] as const;
 /** These have no `holds_data`, so a failed release goes back. The second has no volume, and migrates the database beside it. */
-export const UNDECLARED = ["undeclared image", "undeclared image without a volume"] as const;
-export const STACKS = ["job", "image", "image without a volume", ...UNDECLARED] as const;
+export const STACKS = ["job", "image", "image without a volume"] as const;
 export type Converter = (typeof CONVERTERS)[number] | (typeof STACKS)[number];
 
 export function isStack(converter: Converter): boolean {
@@ -100,7 +99,6 @@ function resourcesOf(
     job: [{ ...stack, jobs: ["migrate"], holds_data: [] }],
     image: [{ ...stack, holds_data: [service] }],
     "image without a volume": [{ ...stack, holds_data: [service, "db"] }],
-    ...Object.fromEntries(UNDECLARED.map((kind) => [kind, [stack]])),
     nothing: [program],
   };
   return [

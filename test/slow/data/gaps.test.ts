@@ -103,7 +103,7 @@ it.each([
   expect(await sh(node, "ls /var/lib/rollcall/data/compose:notes")).not.toContain("request");
 });
 
-it("a backup has the storage of a pruned container, and neither a declared secret nor what is behind a link", async () => {
+it("a backup has the storage of a pruned container and what is behind a mounted link, but no declared secret", async () => {
   await data.run(0, "backup", "role:notes");
   const first = await savedOf("compose:notes");
   await sh(node, `docker rm -f notes-app-1; echo late >${NOTES}/late`);
@@ -111,7 +111,8 @@ it("a backup has the storage of a pruned container, and neither a declared secre
   expect(await savedOf("compose:notes")).not.toBe(first);
   const files = await filesOf("compose:notes");
   expect(files).toMatch(/uploads\/first.*_data\/late/s);
-  expect(files).not.toMatch(/app\.env|film/);
+  expect(files).toContain("/mnt/nas/film");
+  expect(files).not.toContain("app.env");
 });
 
 it("a restore replaces no file that an unlisted program has open", async () => {

@@ -23,7 +23,7 @@ notify: { url: { secret_ref: "env:HOOK" }, format: slack, on: [incident] }\n`,
 
   for (const name of stacks) {
     files[`host-roles/${name}.yaml`] =
-      `role: ${name}\nversion: ${version}\nresources: [{ type: compose, name: ${name}, source: stack, ${stackKeys} }]\n`;
+      `role: ${name}\nversion: ${version}\nresources: [{ type: compose, name: ${name}, source: stack, holds_data: [db], ${stackKeys} }]\n`;
     files[`host-roles/${name}/files/stack/compose.yaml`] = `services:
   app: { image: "${name}:1.${version}", restart: always }
   db: { image: "postgres:17.2", restart: always, volumes: ["db:/var/lib/postgresql/data"] }

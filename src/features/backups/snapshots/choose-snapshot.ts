@@ -7,6 +7,9 @@ export type SnapshotChoice = { readonly id: string } | { readonly time: number }
 /** Names the newest backup, which for a move is the last one that the other node takes. */
 export const LATEST = "latest";
 
+/** Precedes the repetition of a command that a damaged snapshot has stopped. */
+export const REPAIR_SNAPSHOT = "find its file with restic check, replace that with a good copy, then ";
+
 const TIME = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d)(?::(\d\d)(?:[.,]\d+)?)? ?(?:Z|UTC|([+-]\d\d)(?::?(\d\d))?)?)?$/;
 
 /** The clock from which a time was copied may be a little ahead. */

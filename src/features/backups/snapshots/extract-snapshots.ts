@@ -2,7 +2,12 @@ import type { NodeWork } from "../../../engine/node/node-work.ts";
 import { validateObservation } from "../../../engine/node/observe-node.ts";
 import type { RunContext } from "../../../engine/node/run-context.ts";
 import { isWithin } from "../../../kit/paths.ts";
-import type { Snapshot } from "../../../model/data/snapshot.ts";
+import {
+  describeUnreadableSnapshot,
+  type Snapshot,
+  type SnapshotList,
+  shortSnapshotId,
+} from "../../../model/data/snapshot.ts";
 import { recommendCommand } from "../../../model/next-step.ts";
 import { NO_QUERIES } from "../../../model/node/node-query.ts";
 import type { DataSet } from "../../../resources/data/data-set.ts";
@@ -10,7 +15,7 @@ import { copySnapshots } from "../../../shell/backup/backup-operations.ts";
 import { dataOf } from "../../../units/node-data.ts";
 import { NodeRepository } from "../node-repository.ts";
 import { refusal } from "../restore/restore-order.ts";
-import { chooseSnapshot, parseSnapshotChoice } from "./choose-snapshot.ts";
+import { chooseSnapshot, describeSnapshot, parseSnapshotChoice, REPAIR_SNAPSHOT } from "./choose-snapshot.ts";
 
 export interface ExtractOrder {
   readonly unit: string;
@@ -42,9 +47,35 @@ export async function extractSnapshots(
 
   const repository = new NodeRepository(target, run);
   const chosen: { set: DataSet; snapshot: Snapshot }[] = [];
+  const choice = parseSnapshotChoice(asked);
+  let damaged: SnapshotList | undefined;
   for (const { set } of dataOf(everyRole.filter((role) => role.unit === unit))) {
-    const snapshot = chooseSnapshot((await repository.listSnapshots(set.name)).snapshots, parseSnapshotChoice(asked));
+    const list = await repository.listSnapshots(set.name);
+    const snapshot = chooseSnapshot(list.snapshots, choice);
     if (snapshot !== undefined) chosen.push({ set, snapshot });
+    if (list.hasUnreadable) damaged = list;
+  }
+
+  // Nothing says to which data or time an unreadable snapshot belongs, so only an id can pass it over.
+  const isFoundById = choice !== null && "id" in choice && chosen.length > 0;
+  if (damaged !== undefined && !isFoundById) {
+    const within = path === null ? [] : ["--path", path];
+    const readable = chosen.map(({ set, snapshot }) => ({
+      ...recommendCommand(
+        "restore",
+        unit,
+        node.name,
+        "--snapshot",
+        shortSnapshotId(snapshot.id),
+        "--into",
+        into,
+        ...within,
+      ),
+      effect: `extracts ${set.name} from ${describeSnapshot(snapshot)}`,
+    }));
+    const repair = { do: "follow", text: `${REPAIR_SNAPSHOT}repeat the command` } as const;
+    const message = `${describeUnreadableSnapshot(damaged)}, and may be the snapshot ${asked} of ${unit}`;
+    throw refusal("unreadable-snapshot", message, [repair, ...readable]);
   }
   if (chosen.length === 0) {
     const listing = recommendCommand("backup", unit, node.name, "--list");

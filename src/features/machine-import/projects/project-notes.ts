@@ -90,7 +90,7 @@ export function summarizeStack({ directory, source, secrets, tracked }: Proposed
 }
 
 const SHARED = {
-  data: "Uncomment holds_data in the role of %. Until then, a failed update is rolled back even if it has migrated data.",
+  data: "Review holds_data in the role of %. A failed update of a listed service is not rolled back.",
   health: "Uncomment health in the role of %. Until then, a release that runs but does not answer counts as applied.",
   healthcheck: "Add a healthcheck to the Compose file of %, so that a release must answer.",
 };
@@ -140,7 +140,7 @@ export function stackNotes(
     ),
     ...note(
       findings.possibleWriters,
-      "A failed update of % is rolled back, even if it has migrated data. To prevent that, uncomment holds_data in the role.",
+      "A failed update of % is not rolled back, because it may have migrated data. If it never does, remove it from holds_data in the role.",
     ).map((text) => ({ text, shared: SHARED.data })),
     ...note(
       stack.outer.filter(({ content }) => stack.tracked && typeof content === "string").map(({ path }) => path),

@@ -41,8 +41,10 @@ export function toStackFindings(
   const canWrite = ({ mounts }: ServiceModel): boolean =>
     mounts.some(({ kind, source, isWritable }) => isWritable && kind !== "shipped" && !isSystemPath(source));
   const applications = services.filter(({ name }) => typeof reloads.get(name) !== "object");
-  const possibleWriters = applications
-    .filter((service) => !service.holdsData && !service.isJob && (canWrite(service) || databases.length > 0))
+  // A proxy only passes requests on to the application that migrates the database.
+  const mayMigrate = (service: ServiceModel): boolean => databases.length > 0 && applications.includes(service);
+  const possibleWriters = services
+    .filter((service) => !service.holdsData && !service.isJob && (canWrite(service) || mayMigrate(service)))
     .map(({ name }) => name);
 
   return { ...needs, databases, possibleWriters, reloads, unchecked: findUncheckedServices(applications, processes) };

@@ -151,21 +151,20 @@ function reloadLines({ reloads }: StackFindings): readonly string[] {
   return [...comments, ...(entries.length === 0 ? [] : ["reload_with:", ...entries])].map((line) => INDENT + line);
 }
 
-/** Listing an application would end the rollback of its bad tags, and leaving it out would call its data disposable. */
+/** The import cannot know which applications convert data, so it lists all that may. */
 function dataLines({ databases, possibleWriters }: StackFindings): readonly string[] {
-  const suggestion = [
-    `${INDENT}# With a backup and health checks, a failed migration can go back together with its data.`,
-    `${INDENT}# A database outside the stack does not go back: if you have one, use holds_data alone.`,
-    `${INDENT}# rollback_data: true`,
-  ];
-  if (possibleWriters.length === 0)
-    return [...listLines("holds_data", databases), ...(databases.length > 0 ? suggestion : [])];
+  const services = [...databases, ...possibleWriters];
+  if (services.length === 0) return [];
 
+  const removal = "# To have a failed image rolled back automatically, remove each service that never converts data.";
   return [
-    `${INDENT}# Listed services are never downgraded. Uncomment the list, and remove the services that never migrate data.`,
-    `${INDENT}# holds_data: [${[...databases, ...possibleWriters].map(literal).join(", ")}]`,
-    ...suggestion,
-  ];
+    "# A new image of these services may convert data, so it stays if it fails.",
+    ...(possibleWriters.length === 0 ? [] : [removal]),
+    `holds_data: [${services.map(literal).join(", ")}]`,
+    "# With a backup and health checks, a failed migration can go back together with its data.",
+    "# A database outside the stack does not go back: if you have one, use holds_data alone.",
+    "# rollback_data: true",
+  ].map((line) => INDENT + line);
 }
 
 function includedLines(stack: ProposedStack): readonly string[] {

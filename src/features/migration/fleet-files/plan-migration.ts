@@ -17,6 +17,7 @@ import { roleOnNode } from "../../../units/role.ts";
 import { convertRole, EarlierFleet } from "./earlier-fleet.ts";
 import { type FileRewrite, listRewrites } from "./rewrite-files.ts";
 import { rewriteYaml } from "./rewrite-yaml.ts";
+import { describeUndeclaredStacks } from "./undeclared-stacks.ts";
 import { convertKey, convertMaps, type YamlMap, yamlSourceOf } from "./yaml-values.ts";
 
 export interface FileMigration {
@@ -57,7 +58,7 @@ export function planMigration(
     rewrites: [...converted, ...claims],
     convertedRoles: [...new Set([...edited, ...renamedRoles])],
     renamedRoles,
-    notes: [...roles.notes, ...nodes.notes],
+    notes: [...roles.notes, ...nodes.notes, ...describeUndeclaredStacks(after)],
     obstacles: [...roles.obstacles, ...nodes.obstacles],
   };
 }

@@ -54,7 +54,9 @@ function convertDocument(files: ObservedFiles, path: string): string | null {
   // Before the first reconcile, `fleet.json` only declared the format of the branch.
   if (Object.keys(document).length === 1) return null;
   const hasHadRules = files.paths.includes(DRAIN_BASELINE_FILE);
-  return `${stableJson({ ...document, ...(hasHadRules && { has_had_rules: true }) }, 1)}\n`;
+  // Releases up to 0.10.0 accepted a new image for a stack without a data policy.
+  const added = { admitted_commit: document.commit, ...(hasHadRules && { has_had_rules: true }) };
+  return `${stableJson({ ...document, ...added }, 1)}\n`;
 }
 
 /** What cannot be read is dropped, because the node's next report would replace it anyway. */

@@ -1,6 +1,7 @@
 import type { DesiredState, Node } from "../../../desired/desired-state.ts";
 import { stageNameOf } from "../../../desired/stage-of.ts";
 import { abbreviateList } from "../../../kit/text.ts";
+import { MAX_UNASKED_GIB } from "../../../model/data/unasked-storage.ts";
 import { affectedNodes } from "../../../model/document/affected-nodes.ts";
 import type { PlanDecision, PlannedUnit } from "../../../model/document/plan-document.ts";
 import type { Known } from "../../../plan/data/data-ledger.ts";
@@ -124,7 +125,7 @@ function describeOtherStorage(former: DataSet, set: DataSet): readonly Statement
   const isKept = (storage: DeclaredStorage, place: string): boolean =>
     set.storage.some(({ source, places }) => source === storage.source && (source !== null || places.includes(place)));
 
-  return storageOf(former, "covered", "uncovered", "external").flatMap((storage) =>
+  return storageOf(former, "covered", "presumed", "uncovered", "external").flatMap((storage) =>
     storage.places.flatMap((place): Statement[] => {
       const now = set.storage.find(({ places }) => places.includes(place));
       const isUnchanged = now === undefined ? isKept(storage, place) : now.source === storage.source;
@@ -226,13 +227,27 @@ function describeCoverage(former: DataSet | undefined, set: DataSet): readonly S
       ", as a dump without a stall; the dump and the other files are saved at different times",
     ),
     ...describeNew("backed-up", storageOf(set, "possible"), `, if it gets files that git does not have${stall}`),
-    ...describeNew("not-backed-up", storageOf(set, "uncovered"), "; to decide that, name it under data"),
+    ...describeNew(
+      "backed-up",
+      storageOf(set, "presumed"),
+      `, unless it is a share or already has over ${MAX_UNASKED_GIB} GiB${stall}`,
+    ),
+    ...describeNew(
+      "not-backed-up",
+      storageOf(set, "uncovered").filter(({ source }) => source === null),
+      "; backups and audits fail until you name it under data",
+    ),
+    ...describeNew(
+      "not-backed-up",
+      storageOf(set, "uncovered").filter(({ source }) => source !== null),
+      ", as a path of the system; to save it, include it under data",
+    ),
     ...describeNew("not-backed-up", storageOf(set, "disposable", "external"), ", as data declares"),
   ];
 }
 
 function describeEndOfBackups(former: DataSet): readonly Statement[] {
-  return storageOf(former, "covered", "possible").length === 0
+  return storageOf(former, "covered", "possible", "presumed").length === 0
     ? []
     : [["not-backed-up", "its backups end; the snapshots stay"]];
 }

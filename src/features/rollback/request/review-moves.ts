@@ -17,6 +17,7 @@ import { pathsOf } from "../../../plan/drift/drift.ts";
 import { purgedDirectories } from "../../../plan/drift/ownership.ts";
 import { moveTo } from "../../../plan/record/fleet-moves.ts";
 import { judgeCrossing, type Objection } from "../../../plan/record/judge-move.ts";
+import { roleWithPresentPolicy, withPresentPolicy } from "../../../plan/record/present-policy.ts";
 import { codeOfResource } from "../../../plan/record/role-code.ts";
 import type { RunningVersion } from "../../../plan/releases/running-versions.ts";
 import { hasMoved, isRemovedByRollback } from "../../../plan/rollback/additions.ts";
@@ -268,10 +269,18 @@ async function judgeReturns(
   crossed: readonly ResourcePair[],
   fleet: MergedFleet,
 ): Promise<Pick<ReviewedMoves, "irreversible" | "irreversibleWithData">> {
-  const moves = loaded.map(({ assignment, version, source }) => moveTo(assignment, version.node, "return", source));
+  const moves = loaded.map(({ assignment, version: { node }, source }) =>
+    moveTo(roleWithPresentPolicy(assignment, node, fleet.state), node, "return", source),
+  );
+  const nodes = moves.map(({ node }) => node);
+  const answered = crossed.map((pair) => ({
+    ...pair,
+    later: pair.later && withPresentPolicy(pair.later, nodes, fleet.state),
+  }));
+
   const named = { ...fleet, observedState: withCurrentNodeNames(fleet.observedState, fleet.state.nodes) };
   const state = { ...fleet.state, codeHistories: await readWriters(moves, named) };
-  const objections = judgeCrossing(moves, crossed, { ...named, state });
+  const objections = judgeCrossing(moves, answered, { ...named, state });
 
   const saved = new Set(crossed.filter(savesData).map(({ later }) => later && codeOfResource(later)?.data));
   const isSaved = ({ data, pair }: Objection): boolean => (pair ? savesData(pair) : saved.has(data ?? ""));

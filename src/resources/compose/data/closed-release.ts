@@ -83,7 +83,7 @@ export function whyNotClosed(
   if (other !== undefined)
     return `${other.spec.id} gets a release in the same change, and only one stack of a role can go back with its data; merge one after the other`;
 
-  const saved = storageOf(modelOf(spec), "covered", "possible").flatMap(({ source }) => source ?? []);
+  const saved = storageOf(modelOf(spec), "covered", "possible", "presumed").flatMap(({ source }) => source ?? []);
   const edited = editedPathsIn(saved, changing);
   if (edited.length > 0)
     return `the role would change ${abbreviateList(edited)} before the data is saved; merge that on its own, or leave it out of the role until this release is done`;
@@ -137,7 +137,7 @@ export function describeClosing(spec: ComposeSpec, carried: readonly CarriedStor
     storageOf(modelOf(spec), ...uses)
       .filter(({ source }) => !carried.some((storage) => storage.source === source))
       .map(({ key }) => key);
-  const saved = keysOf("covered", "possible");
+  const saved = keysOf("covered", "possible", "presumed");
   const outside = [...keysOf("disposable", "external", "uncovered"), "what the stack does outside"];
 
   return [

@@ -79,7 +79,7 @@ export function rollbackDataProblems(
   for (const service of services) {
     const key = findUnsavedData(service, storage)?.key;
     const way = "Include it under data. If it need not go back, mount it read-only or mark it external";
-    if (key) problems.push(refuse(`${service.name} writes to ${key}, which no backup covers`, way));
+    if (key) problems.push(refuse(`${service.name} writes to ${key}, which a backup may lack`, way));
   }
 
   const usesData = ({ name, dependsOn }: ServiceModel): boolean =>
@@ -106,5 +106,5 @@ function findUnsavedData(
 
   const isExternalDatabase = (entry: StackStorage): boolean =>
     entry.use === "external" && (holdsData || isDatabase) && isMain(entry);
-  return own.find((entry) => entry.use === "uncovered" || isExternalDatabase(entry));
+  return own.find((entry) => entry.use === "presumed" || entry.use === "uncovered" || isExternalDatabase(entry));
 }

@@ -1,6 +1,7 @@
 import { repositoryName } from "../../../model/node/servers.ts";
 import { type ComposeSpec, modelOf } from "../compose-spec.ts";
-import type { ServiceModel } from "../project/stack-model.ts";
+import type { Mount, ServiceModel } from "../project/stack-model.ts";
+import { isSystemPath } from "./moved-data.ts";
 
 /** Whether a service's new image may convert data. The judge, repairs, rollbacks, unattended merges and plans all ask this. */
 export interface DataPolicy {
@@ -11,21 +12,18 @@ export interface DataPolicy {
   readonly doubts: readonly string[];
   /** Whether the data may be in its own storage, and not only in a database beside it. */
   readonly hasOwnData: boolean;
-  /**
-   * Whether records list its image as code, so that going below it is refused. Nodes and snapshots have records without the
-   * services that only stand beside a database, so those get warnings.
-   */
-  readonly isRecorded: boolean;
 }
 
+/** An `undeclared` service gets no new image. If it has got one before, it counts as one that `stays`. */
 type OpenPolicy = "stays" | "undeclared" | "stateless";
 
 const CACHES = ["redis", "valkey"];
 
 /** It is no part of any digest. */
 export function dataPolicyOf(spec: ComposeSpec, service: ServiceModel): DataPolicy {
-  const isUndecided = spec.holds_data === undefined && !service.holdsData;
-  const mounts = service.mounts.filter(({ kind, isWritable }) => isUndecided && isWritable && kind !== "shipped");
+  const holdsData = spec.holds_data?.includes(service.name) ?? service.holdsData;
+  const isUndecided = spec.holds_data === undefined && !holdsData;
+  const mounts = isUndecided ? service.mounts.filter(mayHaveData) : [];
   const databases = isUndecided && !service.isJob ? modelOf(spec).services.filter(hasSchema) : [];
   const doubts = [
     ...mounts.map(({ target }) => `may hold data in ${target}; set holds_data`),
@@ -33,16 +31,41 @@ export function dataPolicyOf(spec: ComposeSpec, service: ServiceModel): DataPoli
   ];
 
   const unlisted = doubts.length > 0 ? "undeclared" : "stateless";
-  const whileOpen = service.holdsData ? "stays" : unlisted;
-  const hasOwnData = service.holdsData || mounts.length > 0;
-  const returns = spec.rollback_data === true;
+  const whileOpen = holdsData ? "stays" : unlisted;
   return {
-    kind: returns ? "returns-with-data" : whileOpen,
+    kind: spec.rollback_data === true ? "returns-with-data" : whileOpen,
     whileOpen,
     doubts,
-    hasOwnData,
-    isRecorded: returns || hasOwnData,
+    hasOwnData: holdsData || mounts.length > 0,
   };
+}
+
+/** Lists the services that get no new image until the stack has `holds_data` or `rollback_data`. A job has its own key. */
+export function listUndeclaredServices(spec: ComposeSpec): readonly ServiceModel[] {
+  return modelOf(spec).services.filter(
+    (service) => !service.isJob && dataPolicyOf(spec, service).kind === "undeclared",
+  );
+}
+
+/** Lists the services of the most careful `holds_data`: all that may convert data. */
+export function listConvertingServices(spec: ComposeSpec): readonly string[] {
+  const undeclared = listUndeclaredServices(spec);
+  return modelOf(spec)
+    .services.filter((service) => service.holdsData || undeclared.includes(service))
+    .map(({ name }) => name);
+}
+
+/** Gives an earlier declaration without `holds_data` the one that main has. It says nothing of a service that is gone. */
+export function withPresentPolicy(earlier: ComposeSpec, present: ComposeSpec): ComposeSpec {
+  const answer = present.holds_data;
+  if (earlier.holds_data !== undefined || answer === undefined) return earlier;
+
+  const known = new Set(modelOf(present).services.map(({ name }) => name));
+  return { ...earlier, holds_data: [...answer, ...listConvertingServices(earlier).filter((name) => !known.has(name))] };
+}
+
+function mayHaveData({ kind, source, isWritable }: Mount): boolean {
+  return isWritable && kind !== "shipped" && !isSystemPath(source);
 }
 
 function hasSchema({ isDatabase, isJob, image }: ServiceModel): boolean {

@@ -5,7 +5,7 @@ import { asText, composeMap } from "../project/compose-value.ts";
 import type { Project } from "../project/service-inputs.ts";
 import type { Mount, ServiceModel } from "../project/stack-model.ts";
 import type { StackOnNode } from "../release/stack-state.ts";
-import { dataPolicyOf } from "./data-policy.ts";
+import { dataPolicyOf, listConvertingServices, listUndeclaredServices } from "./data-policy.ts";
 import { replacesRenamedImage } from "./former-services.ts";
 
 /** The images that convert their data when a newer version starts, and that an older one may then be unable to read. */
@@ -25,33 +25,54 @@ export function isDatabase(image: string, mounts: readonly Mount[]): boolean {
 
 const SUGGESTION = "to roll a failed release back together with its data, set rollback_data: true";
 
-/** Warns that a failure would return a service to its older image, although the new one may have converted its data. */
-export function describeDowngradeRisk(
+function getsOtherImage(
+  spec: ComposeSpec,
+  service: ServiceModel,
+  planned: readonly PlannedContainer[],
+  stack: StackOnNode,
+): boolean {
+  const isReplaced = planned.some((container) => container.service === service.name && container.from && container.to);
+  return isReplaced || replacesRenamedImage(spec, service, stack);
+}
+
+/** Asks what a failed release is to do, if it gives an undeclared service a new image. Either guess could do harm. */
+export function describeUndeclaredImages(
+  spec: ComposeSpec,
+  planned: readonly PlannedContainer[],
+  stack: StackOnNode,
+): string | null {
+  const changed = listUndeclaredServices(spec).filter((service) => getsOtherImage(spec, service, planned, stack));
+  if (changed.length === 0) return null;
+
+  const names = changed.map(({ name }) => name);
+  const all = listConvertingServices(spec);
+  const others = all.filter((name) => !names.includes(name));
+  return [
+    `a new image of ${names.join(", ")} may convert data, so give the stack one of these`,
+    `holds_data: [${all.join(", ")}], and a failed image stays`,
+    `holds_data: [${others.join(", ")}] if it never converts data, and the old image returns`,
+    "or rollback_data: true, and the old image returns with its data",
+  ].join("; ");
+}
+
+/** Suggests a closed release for a change that may convert data, and so has no rollback. */
+export function describeConversionRisk(
   spec: ComposeSpec,
   planned: readonly PlannedContainer[],
   stack: StackOnNode,
 ): string | undefined {
   const { services, storage } = modelOf(spec);
   const getsImage = (name: string): boolean =>
-    planned.some((container) => container.service === name && container.from && container.to) ||
-    services.some((service) => service.name === name && replacesRenamedImage(spec, service, stack));
-  const stays = (service: ServiceModel): boolean => dataPolicyOf(spec, service).whileOpen === "stays";
+    services.some((service) => service.name === name && getsOtherImage(spec, service, planned, stack));
 
-  const unknown = services.filter(
-    (service) => !service.isJob && getsImage(service.name) && dataPolicyOf(spec, service).whileOpen === "undeclared",
-  );
-  const known = services.filter(stays);
-  const names = (those: readonly ServiceModel[]): string => those.map(({ name }) => name).join(", ");
-  const downgrade = `a rollback would downgrade ${names(unknown)}, which may have migrated its data by then. In the role, give the stack holds_data: [${names([...known, ...unknown])}] to prevent that, or holds_data: [${names(known)}] if it never migrates, or rollback_data: true to roll its data back too`;
   const volumes = storage
     .filter(({ dump }) => dump && getsImage(dump.service))
     .map(({ key }) => `${key} stays in use, and a new major version may need a new volume in its place`);
-  if (unknown.length > 0) return [...volumes, downgrade].join("; ");
   if (volumes.length > 0) return [...volumes, SUGGESTION].join("; ");
 
   const mayConvert = (service: ServiceModel): boolean => {
     const { name, isJob } = service;
-    if (!isJob) return stays(service) && getsImage(name);
+    if (!isJob) return dataPolicyOf(spec, service).whileOpen !== "stateless" && getsImage(name);
     return !spec.rollback_after_jobs && planned.some((container) => container.service === name && container.from);
   };
   return storage.length > 0 && services.some(mayConvert) ? SUGGESTION : undefined;

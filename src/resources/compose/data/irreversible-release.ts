@@ -13,38 +13,19 @@ export interface ChangedService {
 
 /** Returns why a change of these services has no rollback, or null if it has one. */
 export function whyChangeIsIrreversible(spec: ComposeSpec, changed: readonly ChangedService[]): string | null {
-  const databases = changed
-    .filter(({ service, replacesImage }) => replacesImage && dataPolicyOf(spec, service).whileOpen === "stays")
+  const converting = changed
+    .filter(({ service, replacesImage }) => replacesImage && keepsNewImage(spec, service))
     .map(({ service }) => service.name);
-  if (databases.length > 0) return `gives ${abbreviateList(databases)} a new image, which may convert its data`;
+  if (converting.length > 0) return `gives ${abbreviateList(converting)} a new image, which may convert its data`;
 
   const jobs = changed.filter(({ service }) => service.isJob).map(({ service }) => service.name);
   if (jobs.length === 0 || spec.rollback_after_jobs) return null;
   return `runs the ${jobs.length === 1 ? "job" : "jobs"} ${abbreviateList(jobs)}`;
 }
 
-/** Names the services that get another image, and that may have converted data although no record lists them. */
-export function listUnrecordedChanges(spec: ComposeSpec, earlier: ComposeSpec): readonly string[] {
-  if (spec.state !== "present" || earlier.state !== "present") return [];
-
-  return modelOf(spec).services.flatMap((service) => {
-    const former = selectFormerServices(spec, service, modelOf(earlier).services);
-    const isChanged = former.some(({ image }) => image !== service.image);
-    return isChanged && isUnrecorded(spec, service) ? [service.name] : [];
-  });
-}
-
-export function listUnrecordedImages(spec: ComposeSpec): Code["parts"] {
-  if (spec.state !== "present") return [];
-
-  return modelOf(spec)
-    .services.filter((service) => isUnrecorded(spec, service))
-    .map(({ name, image }) => codePart("other-image", name, image));
-}
-
-function isUnrecorded(spec: ComposeSpec, service: ServiceModel): boolean {
-  const { kind, isRecorded } = dataPolicyOf(spec, service);
-  return kind === "undeclared" && !isRecorded;
+function keepsNewImage(spec: ComposeSpec, service: ServiceModel): boolean {
+  const { whileOpen } = dataPolicyOf(spec, service);
+  return whileOpen === "stays" || (whileOpen === "undeclared" && !service.isJob);
 }
 
 /** Judges the change from one declaration of a stack to a later one, without knowing the node. */
@@ -69,16 +50,10 @@ export function whyReleaseIsIrreversible(spec: ComposeSpec, earlier: ComposeSpec
   const changed = services
     .filter((service) => edited.includes(service) || isPulledAgain(service))
     .map((service) => {
-      const image = before.get(service.name)?.image;
-      return { service, replacesImage: image !== undefined && (image !== service.image || isPulledAgain(service)) };
+      const former = selectFormerServices(spec, service, [...before.values()]);
+      return { service, replacesImage: former.some(({ image }) => image !== service.image || isPulledAgain(service)) };
     });
-
-  const doubts = changed
-    .filter(({ service, replacesImage }) => replacesImage && dataPolicyOf(spec, service).hasOwnData)
-    .flatMap(({ service }) =>
-      dataPolicyOf(spec, service).doubts.map((text) => `gives ${service.name} a new image, and it ${text}`),
-    );
-  return whyChangeIsIrreversible(spec, changed) ?? doubts[0] ?? null;
+  return whyChangeIsIrreversible(spec, changed);
 }
 
 export function codeOfStack(spec: ComposeSpec): Code | null {
@@ -87,7 +62,7 @@ export function codeOfStack(spec: ComposeSpec): Code | null {
   const { services } = modelOf(spec);
   const jobs = services.filter(({ isJob }) => isJob && !spec.rollback_after_jobs);
   const mayConvert = (service: ServiceModel): boolean =>
-    jobs.includes(service) || dataPolicyOf(spec, service).isRecorded;
+    jobs.includes(service) || dataPolicyOf(spec, service).kind !== "stateless";
 
   const images = services.map((service) =>
     codePart(mayConvert(service) ? "image" : "other-image", service.name, service.image),

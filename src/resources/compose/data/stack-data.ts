@@ -7,12 +7,11 @@ import { MOUNT_FILLING } from "../../../shell/backup/backup-queries.ts";
 import { encodeBase64Lines, quoteWords } from "../../../shell/text.ts";
 import type { DataCapability } from "../../capabilities/data.ts";
 import type { PlacedResource, ReviewableScript } from "../../contract.ts";
-import { FILLINGS, lastingStorageOf } from "../../data/data-set.ts";
+import { FILLINGS, lastingStorageOf, savedStorageOf } from "../../data/data-set.ts";
 import { declaredFilesIn } from "../../data/declared-files.ts";
 import { dataStatuses, dataStatusOf, hasRecordOf } from "../../data/node-records.ts";
 import { type ComposeSpec, modelOf, stackServiceName } from "../compose-spec.ts";
 import { type ContainerCommand, dependenciesOf, type Mount, type ServiceModel } from "../project/stack-model.ts";
-import { listUnrecordedChanges, listUnrecordedImages } from "./irreversible-release.ts";
 import { describeLeftData, leftDataQueries } from "./left-data.ts";
 import { isAnonymousVolume, isSystemPath } from "./moved-data.ts";
 
@@ -24,7 +23,7 @@ export const STACK_DATA: DataCapability<Stack> = {
     if (spec.state === "absent") return null;
 
     const { storage, services } = modelOf(spec);
-    const saved = storage.filter(({ use }) => use === "covered" || use === "possible");
+    const saved = savedStorageOf({ storage });
     const stalledPlaces = saved.filter(({ dump }) => !dump).flatMap(({ places }) => places);
     const written = saved.filter(({ isOnlyRead }) => !isOnlyRead);
     // A database without a volume of its own is usually a cache.
@@ -75,8 +74,6 @@ export const STACK_DATA: DataCapability<Stack> = {
     const isComplete = services.every(({ name }) => containers.some(({ service }) => service === name));
     return isComplete ? false : null;
   },
-  listUnrecordedImages: ({ spec }) => listUnrecordedImages(spec),
-  listUnrecordedCode: ({ spec }, earlier) => listUnrecordedChanges(spec, earlier.spec),
   leftDataQueries: ({ spec }) => leftDataQueries(spec),
   describeLeftData: ({ spec }, facts, isDeclared) => describeLeftData(spec, facts, isDeclared),
   isDeployed: ({ spec }, facts) => {

@@ -1,4 +1,5 @@
 import { isWithin } from "../../../kit/paths.ts";
+import { HOST_PATH } from "../../../model/data/unasked-storage.ts";
 import type { ResourceProblem } from "../../contract.ts";
 import { resourceError } from "../../paths/path-problems.ts";
 import type { ComposeSpec } from "../compose-spec.ts";
@@ -112,16 +113,23 @@ function ofVolume({ source }: Mount, key: string | undefined, definition: Return
   if (driver === "local" && options === undefined)
     return { key: key ?? source, nodeKey: source, source, use: "covered" };
   const isDirectory = driver === "local" && (type === "none" || type === "bind") && typeof device === "string";
-  return { key: key ?? source, nodeKey: source, source: isDirectory ? device : null, use: "uncovered" };
+  const named = { key: key ?? source, nodeKey: source };
+  return isDirectory
+    ? { ...named, source: device, use: useOutside(device) }
+    : { ...named, source: null, use: "uncovered" };
 }
 
 function ofPath(mount: Mount, service: ServiceModel, { directory }: ComposeSpec): Unstated {
   const { kind, source, target } = mount;
   const place = `${service.name}:${target}`;
   if (kind === "anonymous") return { key: place, nodeKey: place, source: null, use: "possible" };
-  if (!isWithin(source, directory)) return { key: source, nodeKey: source, source, use: "uncovered" };
+  if (!isWithin(source, directory)) return { key: source, nodeKey: source, source, use: useOutside(source) };
   const use = service.storage.includes(mount) ? "covered" : "possible";
   return { key: `.${source.slice(directory.length)}`, nodeKey: source, source, use };
+}
+
+function useOutside(path: string): Unstated["use"] {
+  return HOST_PATH.test(path) ? "uncovered" : "presumed";
 }
 
 /** A key that names no known variable is taken literally, because a path may contain a dollar sign. */
@@ -137,7 +145,7 @@ function findParent(nodeKey: string, mounted: readonly StackStorage[]): StackSto
 }
 
 function isSavedAsFiles({ use, dump }: StackStorage): boolean {
-  return (use === "covered" || use === "possible") && dump === undefined;
+  return ["covered", "possible", "presumed"].includes(use) && dump === undefined;
 }
 
 function nodeKeyOf(key: string, { directory }: ComposeSpec, project: Project): string {

@@ -27,7 +27,7 @@ import {
   withClosing,
 } from "../data/closed-release.ts";
 import { dataPolicyOf } from "../data/data-policy.ts";
-import { describeDowngradeRisk } from "../data/data-services.ts";
+import { describeConversionRisk, describeUndeclaredImages } from "../data/data-services.ts";
 import { formerServicesOnNode } from "../data/former-services.ts";
 import { describeIgnoredPasswords } from "../data/ignored-passwords.ts";
 import { describeMovedData } from "../data/moved-data.ts";
@@ -41,7 +41,7 @@ import { withReloads, withStartFirst } from "../proxy/start-first.ts";
 import { describeDifferingNetwork, missingNetworks } from "./ensured-networks.ts";
 import { isListDue } from "./former-files.ts";
 import { networkFollowers } from "./network-followers.ts";
-import { DECLARED_REASONS, isCreating, planContainers, planRepairsInPlace } from "./service-changes.ts";
+import { isCreating, planContainers, planRepairsInPlace } from "./service-changes.ts";
 import {
   existsOnNode,
   hasRestartedAfterCrash,
@@ -244,23 +244,22 @@ function decideAboutData(
 
   const switched = withStartFirst(spec, stack, planned, around);
   const containers = switched.map((container) => asStoppedWithEngine(container, facts));
-  const downgrades = listDowngrades(spec, stack, planned).map(
-    ({ service }) =>
-      `${service} loses an image that was started by hand, and that may have converted the data; to keep it, declare it`,
-  );
   const updates = describeLostUpdates(spec, stack, planned);
   const replaces = updates.length === 0 ? {} : { replaces_image: true };
-  const params = withDataWarnings(replaces, [...downgrades, ...updates], { isRepeated: true });
+  const params = withDataWarnings(replaces, updates, { isRepeated: true });
   if (returning) return { containers, params };
 
+  const question = resource.isAdmitted ? null : describeUndeclaredImages(spec, planned, stack);
+  if (question !== null) return unsatisfiableFinding("data-undeclared", question);
+
   const returnsWithData = modelOf(spec).services.some((one) => dataPolicyOf(spec, one).kind === "returns-with-data");
-  const whyOpen = returnsWithData && downgrades.length === 0 ? whyNoRecordedImageFits(spec, planned, stack) : null;
+  const whyOpen = returnsWithData ? whyNoRecordedImageFits(spec, planned, stack) : null;
   if (whyOpen !== null) {
     const text = `${stackServiceName(spec.name)} gets a backup first, but no closed start and no rollback, because it ${whyOpen}`;
     return { containers, params: withDataWarnings({ ...params, backs_up: true }, [text], { isRepeated: true }) };
   }
 
-  const risks = [describeDowngradeRisk(spec, planned, stack), describeUnsavedRestart(spec, planned)];
+  const risks = [describeConversionRisk(spec, planned, stack), describeUnsavedRestart(spec, planned)];
   return { containers, params: withDataWarnings(params, risks) };
 }
 
@@ -339,9 +338,8 @@ function refuseDataLoss(
   const outdated = describeOutdatedStorage(resource, facts);
   if (outdated !== null) return unsatisfiableFinding("data-would-move", outdated);
 
-  const downgraded = listDowngrades(spec, stackOnNode(spec.name, facts), planned).find(({ isRefused }) => isRefused);
-  if (downgraded !== undefined)
-    return unsatisfiableFinding("image-replaced", describeReplacedImage(spec, downgraded.service));
+  const [downgraded] = listDowngrades(spec, stackOnNode(spec.name, facts), planned);
+  if (downgraded !== undefined) return unsatisfiableFinding("image-replaced", describeReplacedImage(spec, downgraded));
 
   const lost = neededStorage(resource, planned, facts).filter(
     (need) => isStorageLost(need, facts) && !mayProvideStorage(need, facts, context),
@@ -419,7 +417,7 @@ function listDowngrades(
   spec: ComposeSpec,
   stack: StackOnNode,
   planned: readonly PlannedContainer[],
-): readonly { readonly service: string; readonly isRefused: boolean }[] {
+): readonly string[] {
   return modelOf(spec).services.flatMap((service) => {
     const change = planned.find((container) => container.service === service.name);
     if (change === undefined || !isCreating(change) || !keepsReplacedImage(spec, service, stack)) return [];
@@ -427,10 +425,7 @@ function listDowngrades(
     const unchanged = formerServicesOnNode(spec, service, stack).find(({ name, image }) =>
       name === service.name ? change.to === undefined : image === service.image,
     );
-    if (unchanged === undefined) return [];
-
-    const isRepair = !planned.some(({ reason }) => DECLARED_REASONS.has(reason));
-    return { service: unchanged.name, isRefused: isRepair || dataPolicyOf(spec, service).isRecorded };
+    return unchanged?.name ?? [];
   });
 }
 

@@ -163,14 +163,7 @@ const REREAD: Change = { action: "recreate", reason: "compose-differs" };
 const KEEPS_RUNNING: ReadonlySet<Change["action"]> = new Set(["adopt", "scale", "reload"]);
 
 /** The reasons that come from a change in git or in a secret. Only these pull a tag again, or run a job. */
-export const DECLARED_REASONS = new Set([
-  "new-service",
-  "image",
-  "definition",
-  "secret-rotated",
-  "same-tag",
-  "adopted",
-]);
+const DECLARED_REASONS = new Set(["new-service", "image", "definition", "secret-rotated", "same-tag", "adopted"]);
 
 export function isDeclaredChange({ reason }: PlannedContainer): boolean {
   return DECLARED_REASONS.has(reason) || reason === "service-removed";

@@ -78,7 +78,7 @@ function imageOf(
   const writes = ({ places }: StackStorage): boolean => places.some((place) => place.startsWith(`${name}:`));
   const dataRisks = isJudgedClosed
     ? modelOf(spec)
-        .storage.filter((storage) => writes(storage) && ["uncovered", "external"].includes(storage.use))
+        .storage.filter((storage) => writes(storage) && ["presumed", "uncovered", "external"].includes(storage.use))
         .map((storage) => `writes to ${storage.key}, which does not go back`)
     : [...(isJob ? ["is a job"] : []), ...(policy.kind === "stays" ? ["holds data"] : []), ...policy.doubts];
 

@@ -86,6 +86,7 @@ resources:
     source: shop
     env: { TAG: "${tag}", GREETING: ${greeting}, DB_PASSWORD: { secret_ref: "env:DB_PASSWORD" } }
     registries: { "${REGISTRY}": { user: ${LOGIN.user}, password: { secret_ref: "env:REGISTRY_PASSWORD" } } }
+    ${/holds_data|rollback_data/.test(stack) ? "" : "holds_data: [db]"}
     ${stack}
 `;
   }

@@ -29,11 +29,16 @@ export function backupRole(keys = ""): string {
   return `role: backup\ndescription: Backups.\nresources: [{ type: backup, ${repository} ${password} ${keys} }]\n`;
 }
 
+/** Lets a stack get new images, and has the failed ones rolled back, unless its keys decide that. */
+export function withPolicy(keys: string): string {
+  return /holds_data|rollback_data/.test(keys) ? keys : `holds_data: [], ${keys}`;
+}
+
 export function shopRole(keys = "", role = "shop"): string {
   return `role: ${role}
 description: The shop.
 health: [{ http_ok: "http://127.0.0.1/cgi-bin/index.cgi" }]
-resources: [{ type: compose, name: shop, source: shop, ${keys} }]
+resources: [{ type: compose, name: shop, source: shop, ${withPolicy(keys)} }]
 `;
 }
 

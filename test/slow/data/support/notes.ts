@@ -2,13 +2,14 @@ import { setTimeout as pause } from "node:timers/promises";
 import type { FleetNode } from "../../../fleet/fleet-node.ts";
 import { sh } from "../../compose/support/docker-node.ts";
 import { REGISTRY } from "../../compose/support/registry.ts";
+import { withPolicy } from "./data-fleet.ts";
 
 export const NOTES = "/var/lib/docker/volumes/notes_notes/_data";
 
 /** A stack that starts in a second. It appends to `log` all the time, and to `starts` what it finds at each start. */
 export function notesFiles(keys = "", volumes = ""): Record<string, string> {
   return {
-    "host-roles/notes.yaml": `role: notes\ndescription: Notes.\nresources: [{ type: compose, name: notes, source: notes, ${keys} }]\n`,
+    "host-roles/notes.yaml": `role: notes\ndescription: Notes.\nresources: [{ type: compose, name: notes, source: notes, ${withPolicy(keys)} }]\n`,
     "host-roles/notes/files/notes/compose.yaml": `services:
   app:
     image: ${REGISTRY}/app:1.0

@@ -252,8 +252,8 @@ it.each([null, "n1"])("a path that no backup covers waits until it is filled (mo
   const target = from === null ? node : fleet.add("n2", true);
   node.hasRole = from === null;
   fleet.rebuild(target);
-  expect(await ship(fleet, 1)).toContain("/opt/shop would start empty");
-  expect(await exits(2, desk.restore(target.name, { from }))).toContain("no backup covers /opt/shop");
+  expect(await ship(fleet, 1)).toContain("/etc/shop.d would start empty");
+  expect(await exits(2, desk.restore(target.name, { from }))).toContain("no backup covers /etc/shop.d");
   expect(fleet.serves(target)).toBe(false);
 
   fleet.setOrders(target, "copied");

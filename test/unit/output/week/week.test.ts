@@ -20,9 +20,9 @@ async function changeStacks(fleet: ImportedFleet): Promise<void> {
   await fleet.deploy();
   await fleet.show("board", desk.board());
 
-  fleet.merge("An upgrade with holds_data", ["gitea"], {
+  fleet.merge("An upgrade without a conversion", ["gitea"], {
     "gitea/compose.yaml": ["1.25.5", "1.25.6"],
-    "host-roles/gitea.yaml": ["# holds_data:", "holds_data:"],
+    "host-roles/gitea.yaml": [", gitea]", "]"],
   });
   await fleet.deploy();
 

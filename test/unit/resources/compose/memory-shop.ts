@@ -54,7 +54,7 @@ export class Shop {
     this.state = stackFleet({
       ...rest,
       files: { "compose.yaml": compose, "conf/site": conf, ...more },
-      stack: { env: { KEY: PASSWORD, ...env }, ...stack },
+      stack: { env: { KEY: PASSWORD, ...env }, ...(compose.services.db && { holds_data: ["db"] }), ...stack },
       role: { version: ++this.#version, ...role },
     });
     const { result } = await this.world.reconcile(this.state);

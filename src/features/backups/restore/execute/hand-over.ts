@@ -1,16 +1,21 @@
 import { ExpectedError } from "../../../../kit/expected-error.ts";
+import { describeUnreadableSnapshot } from "../../../../model/data/snapshot.ts";
 import type { DataLedgerEntry } from "../../../../model/observed/data-ledger.ts";
 import { ledgerEntriesOf, listDataHolders } from "../../../../plan/data/data-ledger.ts";
 import { storageOf } from "../../../../resources/data/data-set.ts";
 import { runBackupCommand } from "../../../../shell/backup/backup-operations.ts";
-import { chooseSnapshot, LATEST } from "../../snapshots/choose-snapshot.ts";
+import { chooseSnapshot, LATEST, REPAIR_SNAPSHOT } from "../../snapshots/choose-snapshot.ts";
 import type { NodeSelection, Restore, RestorePlan } from "../contract.ts";
 import type { AnsweringSource, DataSource } from "../plan/data-source.ts";
+import { refuseLackingStorage } from "../plan/plan-restore.ts";
 import type { PlannedRestore } from "../planned-restore.ts";
 import { withoutSnapshot } from "../planned-restore.ts";
-import { type RestoreOrder, refusal, stepAfterFailure } from "../restore-order.ts";
+import { type RestoreOrder, refusal, stepAfterFailure, stepOf } from "../restore-order.ts";
 import { SourceDrain } from "./drain-source.ts";
 import { flushRecords } from "./restore-log.ts";
+
+/** What a node notes if it has handed over a stack without any data. */
+const NO_BACKUP = "none";
 
 /** Takes the data from the other node of a move. Returns the plan with the last backups, if that node could take any. */
 export async function handOver(restore: Restore, plan: RestorePlan, source: DataSource): Promise<RestorePlan> {
@@ -69,12 +74,19 @@ async function withLastSnapshot(
   order: RestoreOrder,
   entry: PlannedRestore,
   source: AnsweringSource,
-  { repository }: NodeSelection,
+  { repository, observed }: NodeSelection,
 ): Promise<PlannedRestore> {
   const { set } = entry.data;
-  const last = chooseSnapshot((await repository.listSnapshots(set.name, source.names)).snapshots, null);
+  const list = await repository.listSnapshots(set.name, source.names);
+  const last = chooseSnapshot(list.snapshots, null);
   // The two nodes may see different storage at one address, as with a directory of their own.
   const lastOnSource = chooseSnapshot((await source.repository.listSnapshots(set.name)).snapshots, null);
+
+  if (list.hasUnreadable && (await source.readLastBackup(set.name)) !== (last?.id ?? NO_BACKUP)) {
+    const message = `${source.from} has stopped ${set.name}, but ${describeUnreadableSnapshot(list)}, and may be its last backup`;
+    const back = { do: "follow", text: `or give ${source.from} the role again, which still has the data` } as const;
+    throw refusal("unreadable-snapshot", message, [{ ...stepOf(order), before: REPAIR_SNAPSHOT }, back]);
+  }
 
   const hasNoData = last === undefined && lastOnSource === undefined && storageOf(set, "covered").length === 0;
   if (hasNoData) return { ...withoutSnapshot(entry.data), isMissing: true };
@@ -82,6 +94,12 @@ async function withLastSnapshot(
   if (last === undefined || last.id !== lastOnSource?.id) {
     const message = `${source.from} has stopped ${set.name}, but ${order.node.name} does not see its last backup`;
     throw refusal("no-backup", message, "give both nodes the same repository, and repeat the command");
+  }
+
+  // Only this backup shows whether the other node saves a path outside the stack.
+  if (!entry.overwrites && storageOf(set, "presumed").length > 0) {
+    const { storage } = await repository.readContents(set.name, list.repository, last.id);
+    refuseLackingStorage(order, entry.data, storage, observed);
   }
   return last.id === entry.snapshot?.id ? entry : { ...entry, snapshot: last, isRequested: false };
 }

@@ -30,6 +30,10 @@ export interface AnsweringSource {
   readonly hasHandedOver: boolean;
   /** Returns the images that a stack runs there. */
   imagesOf(data: string): ReadonlyMap<string, string>;
+  /** Returns the storage that its last backup of this data has left out. */
+  leftOutOf(data: string): readonly string[];
+  /** Reads the id of the backup with which it has handed this data over, if it answers. */
+  readLastBackup(data: string): Promise<string | undefined>;
   /** Reads and records the containers that it has now, if it answers. */
   recordContainers(): Promise<void>;
 }
@@ -125,6 +129,11 @@ export async function openDataSource(
     );
   };
 
+  const readLastBackup = async (data: string): Promise<string | undefined> => {
+    const later = await run.transport.observe(target, { ...NO_QUERIES, probes: [DATA_STATUSES] });
+    return later.kind === "failure" ? undefined : dataStatusOf(data, later.facts)["handed-over"]?.[0];
+  };
+
   const hasHandedOver = selected.every(({ set }) => dataStatusOf(set.name, facts)["handed-over"] !== undefined);
   return {
     from,
@@ -134,6 +143,8 @@ export async function openDataSource(
     repository: new NodeRepository(target, run),
     sharedUnits,
     imagesOf,
+    leftOutOf: (data) => dataStatusOf(data, facts).uncovered ?? [],
+    readLastBackup,
     recordContainers,
   };
 }

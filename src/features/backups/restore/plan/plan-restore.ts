@@ -12,7 +12,12 @@ import {
 } from "../../../../model/data/snapshot.ts";
 import { type Advice, type Discarding, discarding, recommendCommand } from "../../../../model/next-step.ts";
 import { describeObjections } from "../../../../plan/record/judge-move.ts";
-import { selectTelling, storageOf, unsavedStorageOf } from "../../../../resources/data/data-set.ts";
+import {
+  type DeclaredStorage,
+  selectTelling,
+  storageOf,
+  unsavedStorageOf,
+} from "../../../../resources/data/data-set.ts";
 import { dataStatusOf, requestedSnapshot } from "../../../../resources/data/node-records.ts";
 import { resourceType } from "../../../../resources/index.ts";
 import { dataOf, firstStartOf, type RoleData } from "../../../../units/node-data.ts";
@@ -25,6 +30,7 @@ import {
   describeSnapshot,
   LATEST,
   parseSnapshotChoice,
+  REPAIR_SNAPSHOT,
 } from "../../snapshots/choose-snapshot.ts";
 import { findOtherRepositories, type KnownRepositories } from "../../snapshots/other-repositories.ts";
 import type { NodeSelection, Restore, RestorePlan } from "../contract.ts";
@@ -139,7 +145,7 @@ async function planDueData(
   // A source that answers still takes a last backup.
   const needsBackups = !isNamed && !source?.isAnswering;
   const missing = due.filter((entry) => needsBackups && !hasBackup(entry, observed));
-  const unsaved = due.flatMap(({ data }) => listUnsavedStorage(data, observed));
+  const unsaved = due.flatMap(({ data }) => listUnsavedStorage(data, observed, source));
   if (missing.length > 0 && !order.allowsMissing)
     throw (
       refuseUnreadable(order, missing, due) ??
@@ -166,10 +172,15 @@ function hasBackup({ data, list }: DataWithSnapshots, { facts }: ObservedNode): 
 }
 
 /** Names the storage that would start empty, because no backup covers it. */
-function listUnsavedStorage(data: RoleData, { facts }: ObservedNode): readonly string[] {
+function listUnsavedStorage(data: RoleData, { facts }: ObservedNode, source: DataSource | null): readonly string[] {
   const start = firstStartOf(data, facts);
-  const empty = start.isUndecided ? start.selectEmpty(unsavedStorageOf(data.set)) : [];
+  const leftOut = storageOf(data.set, "presumed").filter((storage) => isLeftOut(storage, data, source));
+  const empty = start.isUndecided ? start.selectEmpty([...leftOut, ...unsavedStorageOf(data.set)]) : [];
   return empty.map(({ key }) => `${key} of ${data.set.name}`);
+}
+
+function isLeftOut({ nodeKey = "" }: DeclaredStorage, { set }: RoleData, source: DataSource | null): boolean {
+  return source?.isAnswering === true && source.leftOutOf(set.name).includes(nodeKey);
 }
 
 function refuseUnsaved(order: RestoreOrder, unsaved: readonly string[]): Error {
@@ -194,7 +205,6 @@ async function planOne(
   const status = dataStatusOf(name, observed.facts);
 
   const choice = order.snapshot === null ? null : parseSnapshotChoice(order.snapshot);
-  const snapshot = chooseSnapshot(list.snapshots, choice) ?? null;
   const requested = parseRestoreRecord(status.request);
   const continuesRequest = requested !== null && (choice === null || isSameRestore(order, requested, list));
   if (continuesRequest) return planRequested(order, data, list, setting);
@@ -204,32 +214,47 @@ async function planOne(
   const finished = hasNewSource ? null : findRepeatedRestore(order, data, observed, list);
   if (finished !== null) return planVerification(order, data, list, finished, observed.finishedAt);
 
-  const overwrites = hasData(data, observed);
   const own = { ...order, unit: data.role.unit };
   const takesLastBackup = source?.isAnswering === true && (choice === null || order.snapshot === LATEST);
-  if (snapshot === null && !takesLastBackup)
-    throw (
-      refuseUnreadable(order, [{ data, list }], []) ??
-      refuseUnknownSnapshot(order, data, list, await findOtherRepositories(observed, setting.history))
-    );
+  const snapshot = takesLastBackup ? null : await requireSnapshot(order, { data, list }, setting);
   if (status["handed-over"] !== undefined && source === null && choice === null) throw refuseOutdated(own, data);
+
+  const contents = snapshot && (await setting.repository.readContents(name, list.repository, snapshot.id));
+  const brought = storageOf(data.set, "presumed").filter((storage) =>
+    contents === null ? !isLeftOut(storage, data, source) : isSavedIn(storage, contents.storage),
+  );
+  const overwrites = hasData(data, brought, observed);
 
   const hasOthers = dataOf([data.role]).length > 1;
   if (choice === null) refuseUnnamed(own, { name, list, overwrites, hasOthers }, source);
 
   const planned = { data, repository: list.repository, snapshot, isRequested: false, overwrites };
-  if (takesLastBackup) {
-    await refuseOtherImages(order, data, source.imagesOf(name), setting);
-    return { ...planned, snapshot: null };
-  }
-
-  if (snapshot !== null) {
-    const { images, records, storage } = await setting.repository.readContents(name, list.repository, snapshot.id);
-    if (!overwrites) refuseLackingStorage(order, data, storage);
-    await refuseOtherImages(order, data, images, setting);
-    await refuseLaterWriter(order, data, records, setting);
+  if (takesLastBackup) await refuseOtherImages(order, data, source.imagesOf(name), setting);
+  if (contents !== null) {
+    if (!overwrites) refuseLackingStorage(order, data, contents.storage, observed);
+    await refuseOtherImages(order, data, contents.images, setting);
+    await refuseLaterWriter(order, data, contents.records, setting);
   }
   return planned;
+}
+
+async function requireSnapshot(
+  order: RestoreOrder,
+  { data, list }: DataWithSnapshots,
+  { observed, history }: RestoreSetting,
+): Promise<Snapshot> {
+  const choice = order.snapshot === null ? null : parseSnapshotChoice(order.snapshot);
+  const snapshot = chooseSnapshot(list.snapshots, choice);
+  if (snapshot === undefined)
+    throw (
+      refuseUnreadable(order, [{ data, list }], []) ??
+      refuseUnknownSnapshot(order, data, list, await findOtherRepositories(observed, history))
+    );
+
+  const namesId = choice !== null && "id" in choice;
+  if (list.hasUnreadable && !namesId && !order.allowsMissing)
+    throw refuseEarlierSnapshot({ ...order, unit: data.role.unit }, data.set.name, list, snapshot);
+  return snapshot;
 }
 
 /** Finishes what the node has been asked for. The rollback that has left such a request may have been given up since. */
@@ -253,21 +278,34 @@ async function planRequested(
   return { data, repository, snapshot, overwrites, isRequested: !needsNewRequest };
 }
 
-/** Storage may have been added since the backup, or may have had no container then. */
-function refuseLackingStorage(order: RestoreOrder, { set }: RoleData, saved: readonly string[]): void {
-  const lacking = storageOf(set, "covered").filter(
-    ({ source, places }) =>
-      !saved.some((storage) => places.includes(storage) || (source !== null && isWithin(source, storage))),
-  );
+function isSavedIn({ source, places }: DeclaredStorage, saved: readonly string[]): boolean {
+  return saved.some((storage) => places.includes(storage) || (source !== null && isWithin(source, storage)));
+}
+
+/** Storage may have been added since the backup, or may have had no container then. A disk of media may be in place again. */
+export function refuseLackingStorage(
+  order: RestoreOrder,
+  data: RoleData,
+  saved: readonly string[],
+  { facts }: ObservedNode,
+): void {
+  const { set } = data;
+  const start = firstStartOf(data, facts);
+  const empty = start.isUndecided ? start.selectEmpty(storageOf(set, "presumed")) : [];
+  const lacking = [...storageOf(set, "covered"), ...empty].filter((storage) => !isSavedIn(storage, saved));
   if (lacking.length === 0 || order.allowsMissing) return;
 
   const keys = abbreviateList(lacking.map(({ key }) => key));
   const rest = stepOf({ ...order, allowsMissing: true }, discarding(`restores the rest, and starts without ${keys}`));
-  throw refusal("no-backup", `the snapshot of ${set.name} lacks ${keys}`, [rest]);
+  throw refusal(
+    "no-backup",
+    `the snapshot of ${set.name} lacks ${keys}`,
+    empty.some((storage) => lacking.includes(storage)) ? [FILL_STORAGE, rest] : [rest],
+  );
 }
 
 /** Half a restore is no data, and neither is a copy that was handed over or that a package has just created. */
-function hasData({ resource, set }: RoleData, { facts }: ObservedNode): boolean {
+function hasData({ resource, set }: RoleData, brought: readonly DeclaredStorage[], { facts }: ObservedNode): boolean {
   const status = dataStatusOf(set.name, facts);
   if (status["handed-over"] !== undefined) return false;
   if (status.request !== undefined) return status.request.includes("overwrites yes");
@@ -278,7 +316,7 @@ function hasData({ resource, set }: RoleData, { facts }: ObservedNode): boolean 
   if (covered.length === 0 && isDeployed) return true;
 
   const saved = isDeployed ? covered : storageOf(set, "covered", "possible");
-  return selectTelling(saved).some(
+  return selectTelling([...saved, ...brought]).some(
     ({ source }) => source !== null && data?.fillingOf(source, facts, resource) === "filled",
   );
 }
@@ -445,8 +483,17 @@ function refuseUnreadable(
   const units = new Set(due.map(({ data }) => data.role.unit));
   const whole = [...units].filter((unit) => !missing.some(({ data }) => data.role.unit === unit));
   return refusal("unreadable-snapshot", `${describeUnreadableSnapshot(list)}, and may be the backup of ${names}`, [
-    { ...stepOf(order), before: "find its file with restic check, replace that with a good copy, then " },
+    { ...stepOf(order), before: REPAIR_SNAPSHOT },
     ...whole.slice(0, OFFERED).map((unit) => stepOf({ ...order, unit }, `restores ${unit} meanwhile`)),
+  ]);
+}
+
+/** Nothing says to which data or time an unreadable snapshot belongs, so only an id can pass it over. */
+function refuseEarlierSnapshot(order: RestoreOrder, name: string, list: SnapshotList, readable: Snapshot): Error {
+  const effect = discarding(`restores ${describeSnapshot(readable)}, without what the damaged one has`);
+  return refusal("unreadable-snapshot", `${describeUnreadableSnapshot(list)}, and may be a newer backup of ${name}`, [
+    { ...stepOf(order), before: REPAIR_SNAPSHOT },
+    stepOf({ ...order, snapshot: shortSnapshotId(readable.id) }, effect),
   ]);
 }
 

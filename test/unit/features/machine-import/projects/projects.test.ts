@@ -167,8 +167,8 @@ it("holds_data is written for a database alone, and only suggested beside an app
       containers,
     });
     expect(stack().holds_data).toBeUndefined();
-    expect(after["host-roles/shop.yaml"]).toContain("# holds_data: [db, app]");
-    expect(text).toContain("uncomment holds_data");
+    expect(after["host-roles/shop.yaml"]).toContain("\n    holds_data: [db, app]\n");
+    expect(text).toContain("remove it from holds_data");
   }
 });
 

@@ -66,10 +66,17 @@ it("a plan announces the first backup to another repository, and says where the 
 });
 
 it("a plan says what a backup covers, what it leaves out, and when it ends", () => {
-  const volumes = ["data:/data", "next:/cache", "/mnt/media:/media", "/run/docker.sock:/run/docker.sock"];
+  const volumes = [
+    "data:/data",
+    "next:/cache",
+    "/mnt/media:/media",
+    "/etc/passwd:/etc/passwd",
+    "/run/docker.sock:/run/docker.sock",
+  ];
   expect(decide({ volumes }, { volumes, backup: BACKUP, stack: { data: { next: "disposable" } } })).toEqual([
     "backed-up: data; each backup stalls db for a moment",
-    "not-backed-up: /mnt/media; to decide that, name it under data",
+    "backed-up: /mnt/media, unless it is a share or already has over 10 GiB; each backup stalls db for a moment",
+    "not-backed-up: /etc/passwd, as a path of the system; to save it, include it under data",
     "not-backed-up: next, as data declares",
     expect.stringContaining("a first backup starts"),
   ]);

@@ -42,15 +42,13 @@ const volumes = ["data:/data"];
 describe.each([
   ["with rollback_data", { volumes, stack: { rollback_data: true } }, { failed: 1, rolledBack: 2, repaired: 2 }],
   ["under holds_data", { volumes, stack: { holds_data: ["app"] } }, { failed: 2, rolledBack: 2, repaired: 2 }],
-  ["with a volume", { volumes }, { failed: 1, rolledBack: 2, repaired: 2 }],
-  ["beside PostgreSQL", { neighbor: "postgres:17" }, { failed: 1, rolledBack: 1, repaired: 2, warns: true }],
   ["beside Redis", { neighbor: "redis:8" }, { failed: 1, rolledBack: 1, repaired: 1 }],
   [
     "that holds_data leaves out",
     { volumes, neighbor: "postgres:17", stack: { holds_data: ["other"] } },
     { failed: 1, rolledBack: 1, repaired: 1 },
   ],
-])("an application %s", (_, shape, { failed, rolledBack, repaired, warns = false }) => {
+])("an application %s", (_, shape, { failed, rolledBack, repaired }) => {
   it(`has image ${failed} after image 2 has failed`, async () => {
     const { release, tag, crash } = await started(shape);
     crash();
@@ -60,8 +58,8 @@ describe.each([
   it(`has image ${rolledBack} after a plain rollback of image 2`, async () => {
     const { desk, release, tag } = await started(shape);
     await release(2);
-    const text = flat(await desk.rollBack("role:shop"));
-    expect([tag(), text.includes("stays: the data of compose:shop")], text).toEqual([rolledBack, warns]);
+    const { text } = await desk.rollBack("role:shop");
+    expect(tag(), text).toBe(rolledBack);
   });
 
   it(`has image ${repaired} if image 2 was started by hand, and fails once it is declared`, async () => {
@@ -81,8 +79,7 @@ describe.each([
     expect(tag()).toBe(repaired);
 
     const merged = flat(await release(1, { environment: ["A=1"] }));
-    expect(merged.includes("loses an image"), merged).toBe(warns);
-    expect(tag()).toBe(rolledBack);
+    expect(tag(), merged).toBe(rolledBack);
     expect([(await release(2)).exit, tag()]).toEqual([0, 2]);
   });
 
@@ -104,19 +101,112 @@ describe("a service that gets a new name", () => {
   });
 
   it("keeps an image that was started by hand, and the refusal names its container", async () => {
-    const { release, container, tag } = await started({ volumes });
+    const { fleet, release, container, tag } = await started({ volumes, stack: { holds_data: ["app"] } });
+    fleet.stack = { holds_data: ["web"] };
     container().imageId = simulatedImageId("app:2");
     expect([flat(await release(1, {}, "web")), tag()]).toEqual([expect.stringContaining("rm -sf app"), 2]);
     expect((await release(2, {}, "web")).exit).toBe(0);
   });
 
-  it("beside PostgreSQL has its data named by the plan and by the rollback", async () => {
-    const { desk, merge } = await started({ neighbor: "postgres:17" });
-    merge(2, {}, "web");
-    expect(flat(await desk.plan())).toContain("rollback would downgrade web");
-    await desk.reconcile();
-    expect(flat(await desk.rollBack("role:shop"))).toContain("stays: the data of compose:shop");
+  it("gets no new image without a policy", async () => {
+    const { release, tag } = await started({ neighbor: "postgres:17" });
+    expect([flat(await release(2, {}, "web")), tag()]).toEqual([
+      expect.stringContaining("holds_data: [other, web]"),
+      1,
+    ]);
   });
+});
+
+describe.each([
+  ["with a volume", { volumes }, []],
+  ["with a directory outside its stack", { volumes: ["/opt/uploads:/uploads"] }, []],
+  ["beside PostgreSQL", { neighbor: "postgres:17" }, ["other"]],
+])("an undeclared application %s", (_, shape, databases) => {
+  const withApp = { holds_data: ["app", ...databases] };
+  const withoutApp = { holds_data: databases };
+
+  /** The previous release has reconciled image 2 during a freeze. */
+  async function upgradedWithDueImage() {
+    const shop = await started(shape);
+    const { desk } = shop;
+    await desk.freeze("an upgrade");
+    await shop.release(2);
+
+    const reconciled = JSON.parse(desk.refs.observed.files.get("fleet.json"));
+    await desk.editObserved("fleet.json", JSON.stringify({ ...reconciled, v: 7 }));
+    await desk.convertObserved();
+    await desk.unfreeze();
+    return shop;
+  }
+
+  it("gets no new image, and the plan and the run print the answers", async () => {
+    const { desk, merge, tag } = await started(shape);
+    merge(2);
+    for (const answer of [await desk.plan(), await desk.clone().apply(), await desk.reconcile()]) {
+      expect(answer.exit, answer.text).not.toBe(0);
+      for (const list of [withApp, withoutApp])
+        expect(flat(answer)).toContain(`holds_data: [${list.holds_data.join(", ")}]`);
+      expect(flat(answer)).toContain("rollback_data: true");
+    }
+    expect(tag()).toBe(1);
+  });
+
+  it("gets other changes", async () => {
+    const { release } = await started(shape);
+    expect(await release(1, { environment: ["A=1"] })).toMatchObject({ exit: 0 });
+  });
+
+  it.each([
+    [withApp, 2],
+    [withoutApp, 1],
+  ])("with the answer %j has image %i after a rollback to a release without one", async (stack, expected) => {
+    const { fleet, desk, release, tag } = await started(shape);
+    await release(2);
+    fleet.stack = stack;
+    expect([(await release(2)).exit, tag()]).toEqual([0, 2]);
+
+    const { text } = await desk.rollBack("role:shop");
+    expect(tag(), text).toBe(expected);
+  });
+
+  it("keeps an image that was started by hand", async () => {
+    const { desk, release, container, tag } = await started(shape);
+    container().imageId = simulatedImageId("app:2");
+    await desk.apply();
+    expect([flat(await release(1, { environment: ["A=1"] })), tag()]).toEqual([expect.stringContaining("rm -sf"), 2]);
+  });
+
+  it("gets an image that was merged before the upgrade, but not the next", async () => {
+    const { desk, release, tag } = await upgradedWithDueImage();
+    const { exit, text } = await desk.reconcile();
+    expect([exit, tag()], text).toEqual([0, 2]);
+    expect([flat(await release(3)), tag()]).toEqual([expect.stringContaining("may convert data, so give"), 2]);
+  });
+
+  it("keeps such an image if it fails", async () => {
+    const { desk, crash, tag } = await upgradedWithDueImage();
+    crash();
+    expect([(await desk.reconcile()).exit, tag()]).toEqual([1, 2]);
+  });
+
+  it.each([
+    [{}, 2],
+    [withApp, 2],
+    [withoutApp, 1],
+  ])("with main's answer %j has image %i after a rollback between earlier releases", async (stack, expected) => {
+    const { fleet, desk, merge, tag } = await upgradedWithDueImage();
+    await desk.reconcile();
+    fleet.stack = stack;
+    merge(2);
+
+    const { text } = await desk.rollBack("role:shop");
+    expect([tag(), text.includes("--allow-irreversible")], text).toEqual([expected, expected === 2]);
+  });
+});
+
+it("a service that mounts only Docker's socket gets a new image without a policy", async () => {
+  const { release, tag } = await started({ volumes: ["/var/run/docker.sock:/var/run/docker.sock"] });
+  expect([(await release(2)).exit, tag()]).toEqual([0, 2]);
 });
 
 it.each([
@@ -160,20 +250,19 @@ it("with rollback_data, the release after an upgrade by hand takes one backup fi
 });
 
 it.each([
-  ["an image beside PostgreSQL", "postgres:17", ["app:1", "app:2"], true],
-  ["an image under another name", "postgres:17", [/"app"(.*)app:1/, '"web"$1app:2'], true],
-  ["a setting beside PostgreSQL", "postgres:17", ["always", "unless-stopped"], false],
-  ["an image beside Redis", "redis:8", ["app:1", "app:2"], false],
-])("main replaces %s that was not merged, and names any data at risk", async (_, neighbor, edit, warns) => {
+  ["an image beside PostgreSQL", "postgres:17", ["app:1", "app:2"], 2],
+  ["a setting beside PostgreSQL", "postgres:17", ["always", "unless-stopped"], 1],
+  ["an image beside Redis", "redis:8", ["app:1", "app:2"], 1],
+])("main replaces a trial of %s only if that cannot have converted data", async (_, neighbor, edit, expected) => {
   const { desk, tag } = await started({ neighbor });
   const path = "host-roles/shop/files/shop/compose.yaml";
-  await desk.applyUnmerged({ ...desk.files, [path]: desk.files[path].replace(...edit) });
+  const role = JSON.parse(desk.files["host-roles/shop.yaml"]);
+  role.resources[0].holds_data = expected === 2 ? ["app", "other"] : ["other"];
+  const trial = { [path]: desk.files[path].replace(...edit), "host-roles/shop.yaml": JSON.stringify(role) };
+  await desk.applyUnmerged({ ...desk.files, ...trial });
 
-  for (const answer of [await desk.plan(), await desk.clone().apply(), await desk.reconcile()]) {
-    const hasWarning = /may downgrade app: .* the data of compose:shop/.test(flat(answer));
-    expect([answer.exit, hasWarning], answer.text).toEqual([0, warns]);
-  }
-  expect(tag()).toBe(1);
+  const { text } = await desk.reconcile();
+  expect(tag(), text).toBe(expected);
 });
 
 async function startedWriter() {

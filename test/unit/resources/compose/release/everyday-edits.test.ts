@@ -189,12 +189,12 @@ it("a file that leaves the source is removed as the plan says, and comes back wi
   expect([attributesOf(shop, "conf/old"), attributesOf(shop, "kept.conf")]).toEqual([undefined, "root 0644"]);
 });
 
-it("a new image for a service with unknown data gets a warning that suggests holds_data", async () => {
-  const shop = await installed({ services: { app: service("app:${TAG:-1}", { volumes: ["/srv/uploads:/up"] }) } });
-  expect((await shop.planned({ env: { TAG: "2" } })).plan.at(-1)).toMatch(
-    /a rollback would downgrade app.*holds_data: \[db, app\] to prevent that, or holds_data: \[db\]/,
-  );
-  expect((await shop.planned({ env: { TAG: "3" }, stack: { holds_data: ["db"] } })).plan.join()).not.toContain(
-    "downgrade",
-  );
+it("a new image for a service with unknown data is refused until the stack has holds_data", async () => {
+  const services = { app: service("app:${TAG:-1}", { volumes: ["/srv/uploads:/up"] }) };
+  const shop = await installed({ services, stack: { holds_data: undefined } });
+  expect(await shop.change({ env: { TAG: "2" } })).toMatchObject({
+    message: expect.stringMatching(/holds_data: \[db, app\], and a failed image stays; holds_data: \[db\] if/),
+    touched: [],
+  });
+  expect(await shop.change({ stack: { holds_data: ["db"] } })).toMatchObject({ touched: ["app"] });
 });
