@@ -59,6 +59,8 @@ export interface DesiredState {
   readonly secretFiles: ReadonlyMap<string, FileContent | undefined>;
   /** Values of variables that look like passwords. No diff shows them. */
   readonly exposedSecrets: readonly string[];
+  /** Those of them that the roster has, with their places. */
+  readonly plaintextVariables?: readonly { readonly file: string; readonly key: string; readonly value: string }[];
 }
 
 export interface HoldCheck {

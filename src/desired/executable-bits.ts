@@ -2,6 +2,7 @@ import { cached } from "../kit/cached.ts";
 import { isShippedByRole } from "../model/desired-paths.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
 import { countingOf } from "./counters/written-counters.ts";
+import { digestWithinLimit } from "./limits.ts";
 
 const tracking = new WeakMap<DesiredFiles, boolean>();
 
@@ -13,7 +14,8 @@ export function tracksExecutableBits(files: DesiredFiles): boolean {
 /** Returns the digest of a file's content, with its executable bit if that is tracked. */
 export function fileDigest(files: DesiredFiles, path: string): string | undefined {
   const content = files.read(path);
-  return tracksExecutableBits(files) && content?.isExecutable ? `${content.sha256}+x` : content?.sha256;
+  const digest = content && digestWithinLimit(content);
+  return tracksExecutableBits(files) && content?.isExecutable ? `${digest}+x` : digest;
 }
 
 /** Returns the paths that both sets of files have, with different executable bits. */

@@ -1,3 +1,4 @@
+import type { Diagnostic } from "../kit/diagnostic.ts";
 import { firstBytesOf } from "../model/file-content.ts";
 import { formatCommand } from "../model/next-step.ts";
 import { MAX_TEXT_BYTES } from "../model/node/node-query.ts";
@@ -16,6 +17,8 @@ interface ExposedValue {
   readonly path: YamlPath;
   readonly value: string;
   readonly reason: string;
+  /** A role may come from elsewhere, and its default may be a placeholder. */
+  readonly isInRoster: boolean;
 }
 
 /** Finds variables that look like secrets and are stored in plaintext. */
@@ -28,7 +31,7 @@ export function findPlaintextSecrets({ fleet, roles, groups, nodes }: FleetDraft
       );
     if (typeof value !== "string" || hasJinja(value)) return [];
     const reason = secretReason(String(path.findLast((step) => typeof step === "string")).toUpperCase(), value);
-    return reason === null ? [] : [{ entry, path, value, reason }];
+    return reason === null ? [] : [{ entry, path, value, reason, isInRoster: !roles.some((role) => role === entry) }];
   };
   return [...(fleet === null ? [] : [fleet]), ...roles, ...groups, ...nodes].flatMap((entry) =>
     search(entry, entry.value.vars, ["vars"]),
@@ -51,9 +54,15 @@ export const checkPlaintextSecrets: ValidationRule = (draft) => {
     return withoutPrivateKeys(text) !== text;
   });
   return [
-    ...findPlaintextSecrets(draft).map(({ entry, path, reason }) =>
-      diagnosticAtEntry(entry, path, { ...WARNING, message: `${path.join(".")} looks like a secret: ${reason}` }),
-    ),
+    ...findPlaintextSecrets(draft).map(({ entry, path, reason, isInRoster }) => {
+      const problem = { ...WARNING, message: `${path.join(".")} looks like a secret: ${reason}` };
+      const refusal = isInRoster && ({ isErrorIfNew: true, about: path.join(".") } as const);
+      return diagnosticAtEntry(entry, path, { ...problem, ...refusal });
+    }),
     ...keys.map((path) => fileDiagnostic(path, { ...WARNING, message: "this file contains a private key" })),
   ];
 };
+
+export function isPlaintextVariable({ code, isErrorIfNew }: Diagnostic): boolean {
+  return code === WARNING.code && isErrorIfNew === true;
+}

@@ -1,5 +1,4 @@
 import { type Diagnostic, hasErrors, sortDiagnostics } from "../kit/diagnostic.ts";
-import { SECRETS_DIRECTORY } from "../model/secret/managed-secret.ts";
 import { type DesiredFiles, findListedPaths } from "../ports/desired-files.ts";
 import type { DesiredState, Fleet, Node } from "./desired-state.ts";
 import { type FleetDraft, readDraft } from "./draft.ts";
@@ -13,6 +12,7 @@ import { checkRolesAlone, checkRules } from "./rules/index.ts";
 import { checkExpandedLimits, checkSizeLimits } from "./rules/limits.ts";
 import type { ResourceRule } from "./rules/rule.ts";
 import { type NodeFile, withFleetDefaults } from "./schema/node.ts";
+import { secretFilesOf } from "./secret-readers.ts";
 
 export interface LoadedDesired {
   /** The desired state, or null if any file has an error. */
@@ -77,13 +77,17 @@ export function assembleDesiredState(draft: FleetDraft, expansion = expandRoles(
     warning: withStoredPath(warning, files),
   }));
 
+  const plaintext = findPlaintextSecrets(draft);
+  const plaintextVariables = plaintext
+    .filter(({ isInRoster }) => isInRoster)
+    .map(({ entry, path, value }) => ({ file: entry.source.file, key: path.join("."), value }));
+
   return {
     fleet: withListedCertificates(fleet.value, files),
     ...(ambiguousUses.length > 0 && { ambiguousUses }),
-    secretFiles: new Map(
-      files.paths.filter((path) => path.startsWith(SECRETS_DIRECTORY)).map((path) => [path, files.read(path)]),
-    ),
-    exposedSecrets: listExposedSecrets(draft),
+    secretFiles: secretFilesOf(files),
+    exposedSecrets: listExposedSecrets(plaintext),
+    ...(plaintextVariables.length > 0 && { plaintextVariables }),
     nodes: nodes.map(({ value }) => {
       const known = nodeCache.get(value);
       if (known?.defaults === defaults) return known.node;
@@ -105,8 +109,8 @@ export function assembleDesiredState(draft: FleetDraft, expansion = expandRoles(
 }
 
 /** Lists only single words, so that calling a variable a password cannot hide a script from the plan. */
-function listExposedSecrets(draft: FleetDraft): string[] {
-  const values = findPlaintextSecrets(draft).map(({ value }) => value);
+function listExposedSecrets(found: readonly { readonly value: string }[]): string[] {
+  const values = found.map(({ value }) => value);
   return [...new Set(values.filter((value) => /^\S{4,}$/.test(value)))];
 }
 

@@ -84,8 +84,8 @@ export interface BoundResource<R extends ResourceSpec = ResourceSpec> extends Pl
   readonly usersOfSecret?: ResourceBinding["usersOfSecret"];
   /** A copy of the bound resource with `<secret NAME>` in place of each secret value, for display and storage. */
   readonly shown?: PlacedResource;
-  /** True if a deferred template filter failed on the value of one of the resource's secrets. */
-  readonly hasUnfitSecret?: true;
+  /** Names a secret whose value does not fit its place, and says why. */
+  readonly unfitSecret?: string;
 }
 
 /** Access to the secret values that are available in one run. */

@@ -1,6 +1,7 @@
+import { withoutRevision } from "../model/secret/managed-secret.ts";
 import { secretPlaceholder } from "../model/secret/secret-placeholder.ts";
 import { textContent } from "../model/text-content.ts";
-import { insertSecrets } from "../templates/jinja/functions/index.ts";
+import { insertSecrets, UnfitSecretError } from "../templates/jinja/functions/index.ts";
 import { displaySecretMarks } from "../templates/jinja/secret-marks.ts";
 import type {
   BoundResource,
@@ -43,9 +44,9 @@ function withSecretValues(resource: PlacedResource, secrets: SecretValues): Boun
       secrets,
       shown,
     };
-  } catch {
-    // The filter's error is discarded, because it might contain the secret.
-    return { ...shown, secrets, shown, hasUnfitSecret: true };
+  } catch (error) {
+    const why = error instanceof UnfitSecretError ? error.message : "its value cannot be inserted";
+    return { ...shown, secrets, shown, unfitSecret: `${resource.marked.map(withoutRevision).join(" or ")}: ${why}` };
   }
 }
 
@@ -77,8 +78,8 @@ function mapStrings(value: unknown, key: string, convert: (text: string, key: st
  * Returns a finding if a resource cannot be compared because one of its secrets is missing or unusable, and otherwise
  * null.
  */
-export function missingSecretFinding({ marked = [], secrets, hasUnfitSecret }: BoundResource): ResourceFinding | null {
-  if (hasUnfitSecret) return unsatisfiableFinding("secret-unfit");
+export function missingSecretFinding({ marked = [], secrets, unfitSecret }: BoundResource): ResourceFinding | null {
+  if (unfitSecret !== undefined) return unsatisfiableFinding("secret-unfit", unfitSecret);
   const absent = marked.filter((reference) => secrets?.valueOf(reference) === null);
   return absent.length === 0
     ? null

@@ -8,6 +8,7 @@ import { checkParcelsImmutable } from "../desired/parcels/parcel-fence.ts";
 import { fileDiagnostic } from "../desired/problem-at.ts";
 import { checkRoleVersions } from "../desired/roles/role-versions.ts";
 import { checkUntrackedBits } from "../desired/roles/untracked-bits.ts";
+import { checkChangedReaders } from "../desired/secret-readers.ts";
 import { signatureProblems } from "../engine/parcels/signature-problems.ts";
 import type { Diagnostic } from "../kit/diagnostic.ts";
 import { startsWithCommand } from "../model/combine-advice.ts";
@@ -33,6 +34,7 @@ export async function validateAgainstBase(
     ...checkRoleVersions(base, files, stage),
     ...checkUntrackedBits(base, files),
     ...checkParcelsImmutable(base, files),
+    ...checkChangedReaders(base, files),
     ...validateNewRegistrations(base, draft),
   ];
 

@@ -1,9 +1,10 @@
 import { mkdir, realpath, writeFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import { basename, dirname, join, resolve, sep } from "node:path";
-import { armor, Encrypter, generateIdentity, identityToRecipient } from "age-encryption";
+import { armor, Encrypter, generateIdentity, identityToRecipient, Stanza } from "age-encryption";
 import { RefusedError } from "../../kit/expected-error.ts";
 import { RECIPIENTS_FILE } from "../../model/secret/managed-secret.ts";
+import { formatReaders, READERS_STANZA } from "../../model/secret/secret-readers.ts";
 import type { SecretCipher } from "../../ports/secret-cipher.ts";
 import { workTreeOf } from "../git/git-directory.ts";
 import type { AgeSourceOptions } from "./age.ts";
@@ -50,6 +51,9 @@ export function ageCipher(options: AgeSourceOptions): SecretCipher {
           message: `key ${wrong + 1} of ${RECIPIENTS_FILE} is not an age public key`,
           hint: "each line is a comment or begins with age1",
         });
+
+      const readers = new Stanza([READERS_STANZA], new TextEncoder().encode(formatReaders(recipients)));
+      encrypter.addRecipient({ wrapFileKey: () => [readers] });
 
       // A newline is appended because reading a secret strips one.
       return armor.encode(await encrypter.encrypt(`${value}\n`));

@@ -77,7 +77,7 @@ const NOT_ENCRYPTED: Failure = {
 const WRONG_KEY: Failure = {
   code: "undecryptable",
   message: "cannot be decrypted with the identities here, or its header is damaged",
-  hint: "Encrypt it for the recipient of ROLLCALL_AGE_KEY (`age-keygen -y` prints it).",
+  hint: "List this key in roster/secrets/recipients (`age-keygen -y` prints it), and run `rollcall secret rekey` with a key that can read the file.",
 };
 const DAMAGED: Failure = {
   code: "undecryptable",

@@ -43,6 +43,8 @@ export interface EditGuard {
   readonly isBump?: boolean;
   /** Selects the new errors that do not refuse the edit, because they can be corrected only after it. */
   readonly tolerates?: (error: Diagnostic, before: DesiredFiles) => boolean;
+  /** Selects the new warnings that refuse the edit, because they must not even be written. */
+  readonly forbids?: (warning: Diagnostic) => boolean;
 }
 
 /**
@@ -90,7 +92,9 @@ export function guardedEdit(
   const occupied = checkOccupiedSources(files, edited, writes);
   if (occupied.length > 0) return refusal(current.generation, occupied);
 
-  const after = loadDesired(edited).diagnostics;
+  const after = loadDesired(edited).diagnostics.map(
+    (diagnostic): Diagnostic => (guard.forbids?.(diagnostic) ? { ...diagnostic, severity: "error" } : diagnostic),
+  );
   const fresh = hasErrors(after) ? newErrors(loadDesired(files).diagnostics, after) : [];
   if (fresh.some((error) => !guard.tolerates?.(error, files))) return refusal(current.generation, fresh);
   return { ok: true, generation: next, writes: toRealWrites(files, edited, writes), diagnostics: fresh };

@@ -9,6 +9,7 @@ import { checkDraftParcels } from "../parcels/drafts.ts";
 import { checkOnlyTestedParcels } from "../parcels/only-tested.ts";
 import { checkRecurringParcels } from "../parcels/recurrence.ts";
 import { checkRegisteredUpgrades } from "../parcels/upgrade-fit.ts";
+import { checkSecretReaders } from "../secret-readers.ts";
 import { checkMisspelledVariables } from "../vars-schema/misspelled-variables.ts";
 import { checkAliases } from "./aliases.ts";
 import { checkBackupOrder } from "./backup-order.ts";
@@ -71,6 +72,7 @@ const RULES: readonly ValidationRule[] = [
   checkGroupConflicts,
   checkEmptyGroups,
   checkPlaintextSecrets,
+  checkSecretReaders,
   checkOnlyTestedParcels,
   checkDraftParcels,
   checkRecurringParcels,

@@ -33,6 +33,7 @@ export function auditJson(result: AuditResult, leftOut: UncheckedScope): JsonObj
     full_disks: result.fullDisks.map((disk) => pickJsonFields(disk, "node", "path", "bytes", "percent")),
     leftover_files: result.leftoverFiles.map((file) => pickJsonFields(file, "node", "resource", "detail")),
     failed_jobs: result.failedJobs.map((job) => pickJsonFields(job, "node", "unit", "detail")),
+    exposed_secrets: result.exposedSecrets.map((secret) => pickJsonFields(secret, "node", "unit", "detail")),
     revoked_access: result.revoked.map(revokedAccessJson),
     behind: result.behind.map((node) => pickJsonFields(node, "node", "unit", "detail")),
     at_work: result.atWork.map((node) => pickJsonFields(node, "node", "unit", "run_id")),

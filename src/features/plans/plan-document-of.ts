@@ -5,6 +5,7 @@ import { formerNames } from "../../desired/former-names.ts";
 import { generationOf } from "../../desired/generation-fence.ts";
 import { loadDesired, validateDraft } from "../../desired/load-desired.ts";
 import { refuseNewWarnings } from "../../desired/refuse-new-warnings.ts";
+import { checkChangedReaders } from "../../desired/secret-readers.ts";
 import type { EarlierCommits } from "../../engine/deployed/earlier-commits.ts";
 import { secretValues } from "../../engine/node/secret-values.ts";
 import { withHistory } from "../../engine/releases/with-history.ts";
@@ -172,7 +173,8 @@ async function planChange(
   const checked = await checkImmutableContent(repository, { files: headFiles, state }, observedState, diagnostics);
   const hasNewFinding = checked.some((diagnostic) => !diagnostics.includes(diagnostic));
   const isExempt = hasNewFinding && (await isExemptFromImmutability(repository, repositoryStatus, observedState));
-  const { blocks, warnings } = findingsOf(isExempt ? diagnostics : checked);
+  const readers = checkReadersOnMain(change, base.side);
+  const { blocks, warnings } = findingsOf([...(isExempt ? diagnostics : checked), ...readers]);
 
   const keyless = missingHostKeyWarnings(base.side, { state, files: headFiles });
   const source = {
@@ -408,4 +410,12 @@ function findingsOf(diagnostics: readonly Diagnostic[]) {
 
 function findingOf({ code, message, hint, file, line }: Diagnostic): PlanFinding {
   return { code, message, hint, file, line };
+}
+
+/** A plan of main has no base to validate against, so it compares with what was last reconciled. */
+function checkReadersOnMain(
+  { draft, baseFiles }: PlannedChange,
+  reconciled: { readonly files: DesiredFiles } | null | undefined,
+): readonly Diagnostic[] {
+  return baseFiles === undefined && reconciled ? checkChangedReaders(reconciled.files, storedFiles(draft.files)) : [];
 }

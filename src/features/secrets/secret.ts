@@ -9,8 +9,8 @@ import {
   recipientsIn,
   revisionOf,
   SECRET_NAME,
-  SECRETS_DIRECTORY,
   secretFile,
+  secretNames,
   withoutRevision,
 } from "../../model/secret/managed-secret.ts";
 import { formatRekeyedSecrets, REKEYED_FILE, readRekeyedSecrets } from "../../model/secret/rekeyed-secrets.ts";
@@ -43,7 +43,7 @@ export async function runSecretKeygen(
   // A refusal must leave no key behind, which would stop the next attempt.
   await editor.refuseIgnored?.([RECIPIENTS_FILE]);
   const { file, recipient } = await cipher.generateKey(output);
-  const hasSecrets = secretNames(await repository.workingTree()).length > 0;
+  const hasSecrets = secretNames((await repository.workingTree()).paths).length > 0;
   const next = hasSecrets
     ? [`${formatCommand("secret rekey")}, with a key that can already read the secrets`]
     : [`export ROLLCALL_AGE_KEY_FILE=${quote(file)}`, formatCommand("secret set", "NAME")];
@@ -109,7 +109,7 @@ export async function rekeySecrets(cipher: SecretCipher, files: DesiredFiles): P
   const recipients = recipientsOf(files);
   const known = readRekeyedSecrets({ get: (path) => files.read(path) });
   const secrets = await Promise.all(
-    secretNames(files).map(async (name) => {
+    secretNames(files.paths).map(async (name) => {
       const text = await cipher.encrypt(await cipher.decrypt(name), recipients);
       const replaced = revisionOf(files.read(secretFile(name))?.sha256 ?? "");
       const earlier = [replaced, ...(known.get(name)?.earlier ?? [])].slice(0, MAX_EARLIER_REVISIONS);
@@ -130,7 +130,7 @@ export async function runSecretList({ repository }: Pick<Ports, "repository">): 
 
   const uses = secretUses(state);
   const all = new Set([
-    ...secretNames(files).map((name) => `age:${name}`),
+    ...secretNames(files.paths).map((name) => `age:${name}`),
     ...uses.flatMap(({ references }) => references),
   ]);
 
@@ -159,16 +159,6 @@ export function secretUses(
     unit: unitOfOwner(name),
     references: resources.flatMap(secretRefsOf).map(withoutRevision),
   }));
-}
-
-function secretNames({ paths }: DesiredFiles): readonly string[] {
-  return paths
-    .flatMap((path) =>
-      path.startsWith(SECRETS_DIRECTORY) && path.endsWith(".age")
-        ? path.slice(SECRETS_DIRECTORY.length, -".age".length)
-        : [],
-    )
-    .filter((name) => SECRET_NAME.test(name));
 }
 
 function recipientsText(files: DesiredFiles): string {

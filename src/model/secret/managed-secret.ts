@@ -43,3 +43,10 @@ export function recipientsIn(text: string): readonly string[] {
     .map((line) => line.replace(/#.*/, "").trim())
     .filter((line) => line !== "");
 }
+
+export function secretNames(paths: Iterable<string>): readonly string[] {
+  return [...paths]
+    .filter((path) => path.startsWith(SECRETS_DIRECTORY) && path.endsWith(".age"))
+    .map((path) => path.slice(SECRETS_DIRECTORY.length, -".age".length))
+    .filter((name) => SECRET_NAME.test(name));
+}

@@ -24,6 +24,7 @@ import {
   secretFacts,
   type TrustFact,
   unrevokedGrantFacts,
+  unrevokedReaderFacts,
 } from "./trust-facts.ts";
 import { maskVariableChange, variableFacts } from "./variable-facts.ts";
 
@@ -58,7 +59,11 @@ export function trustChanges(base: TrustSource | null, head: TrustSource): Trust
   const kept =
     base === null
       ? []
-      : [...unrevokedGrantFacts(base.state, head.state), ...unrevokedContainerFacts(base.state, head.state)];
+      : [
+          ...unrevokedGrantFacts(base.state, head.state),
+          ...unrevokedContainerFacts(base.state, head.state),
+          ...unrevokedReaderFacts(base.state, head.state),
+        ];
   const after = trustedIn([...factsOf(head, hosts, same), ...kept], renamed);
   const places = new Set([...before.keys(), ...after.keys()]);
   const changes = [...places].flatMap((place): Changed[] => {

@@ -1,7 +1,7 @@
 import type { DesiredState, Fleet, Node } from "../../desired/desired-state.ts";
+import { listReaders, listRemainingReaders } from "../../desired/secret-readers.ts";
 import type { TrustChange, TrustCode } from "../../model/document/trust-change.ts";
 import { resourceName } from "../../model/node/resource-name.ts";
-import { RECIPIENTS_FILE, recipientsIn } from "../../model/secret/managed-secret.ts";
 import { backupSettingsOf } from "../../resources/backup/backup-spec.ts";
 import { resourceType } from "../../resources/index.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
@@ -204,15 +204,16 @@ export function unrevokedGrantFacts(base: DesiredState, head: DesiredState): rea
 
 /** Returns the keys that can decrypt secrets, and the resources that each secret is written to. */
 export function secretFacts(state: DesiredState): readonly TrustFact[] {
-  const readers = recipientsIn(
-    new TextDecoder().decode(state.secretFiles.get(RECIPIENTS_FILE)?.bytes() ?? new Uint8Array()),
-  );
-  return [
-    ...readers.map(
-      (value): TrustFact => ({ code: "setting", node: null, subject: "key that can read all secrets", value }),
-    ),
-    ...secretUses(state),
-  ];
+  return [...listReaders(state.secretFiles).map(readerFact), ...secretUses(state)];
+}
+
+/** A key keeps its access until the secrets are encrypted again. */
+export function unrevokedReaderFacts(base: DesiredState, head: DesiredState): readonly TrustFact[] {
+  return listRemainingReaders(base.secretFiles, head.secretFiles).map(readerFact);
+}
+
+function readerFact(value: string): TrustFact {
+  return { code: "setting", node: null, subject: "key that can read all secrets", value };
 }
 
 /** A role that only observes still sends its secrets to the node, for its checks. */

@@ -174,8 +174,7 @@ export const COMPOSE_DOCS: ResourceDocs = {
     {
       codes: ["data-undeclared"],
       severity: "error",
-      means:
-        "a new image may convert data, and the stack has neither `holds_data` nor `rollback_data`, so nothing of the role is changed",
+      means: "the stack has no data policy, so nothing of the role is changed",
     },
     {
       codes: ["data-would-move"],

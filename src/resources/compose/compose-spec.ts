@@ -143,7 +143,7 @@ export const composeSchema = z
       )
       .optional()
       .describe(
-        "Volume or path, as the Compose file writes it → `include`, `external` (another tool saves it), `disposable`, or `{ service, dump, load }`: the commands with which that service prints and reads a [dump](../../guides/migrations.md#dumps). A subdirectory, such as `uploads/cache`, can be `external` or `disposable`. By default, a [backup](../../guides/backups.md) has the stack's local volumes and its mounts below `path`.",
+        "Volume or path, as the Compose file writes it → `include`, `external` (another tool saves it), `disposable`, or `{ service, dump, load }`: the commands with which that service prints and reads a [dump](../../guides/migrations.md#dumps). A subdirectory, such as `uploads/cache`, can be `external` or `disposable`. By default, a [backup](../../guides/backups.md) has the stack's local volumes and writable mounts.",
       ),
     data_check: z
       .record(serviceName, command)

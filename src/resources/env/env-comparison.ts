@@ -132,7 +132,7 @@ export function assignedNames(path: string, facts: NodeFacts): readonly string[]
 }
 
 /**
- * Compares an environment file when a secret is unavailable or unusable. A missing secret alone is only a warning, but
+ * Compares an environment file when a secret is unavailable. A missing secret alone is only a warning, but
  * all other differences are still reported as drift.
  */
 function withoutContent(
@@ -142,7 +142,6 @@ function withoutContent(
 ): ResourceFinding {
   const references = Object.values(spec.vars).flatMap((value) => (typeof value === "string" ? [] : value.secret_ref));
   const absent = references.filter((reference) => (secrets?.valueOf(reference) ?? null) === null);
-  if (absent.length === 0) return unsatisfiableFinding("secret-unfit");
   const differing = found === null ? ["missing"] : differingInClear(spec, facts, found);
   const params = { secrets: absent };
   return differing.length === 0

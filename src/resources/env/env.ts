@@ -131,7 +131,14 @@ function bind(resource: DeclaredResource<EnvSpec>, { secrets }: ResourceBinding)
 
   const formatted = envFormatOf(resource.spec).write(vars);
   // Validation has checked the declared values, so only a secret's value can be invalid here.
-  if (formatted.kind === "problems") return { ...resource, secrets };
+  if (formatted.kind === "problems") {
+    // The messages about sizes have the value's length, which would help to guess it.
+    const causes = formatted.problems.map(({ code, name, message }) => {
+      const isSize = code === "too-long" || code === "too-large";
+      return `${name || "vars"}: ${isSize ? "too long for the environment of a process; use a file" : message}`;
+    });
+    return { ...resource, secrets, unfitSecret: causes.join("; ") };
+  }
   return { ...resource, secrets, content: textContent(formatted.text) };
 }
 

@@ -1,4 +1,6 @@
-rc_my_step() {
+rc_my_step() { rc_my_bounded rc_my_start_step "$@"; }
+
+rc_my_start_step() {
   local seconds="$1" shell="$2" login="$3" parcel="$4" node="$5" digest="$6" round_start="$7" home uid
   PARCEL=$parcel NODE=$node STATE=${rc_my_backup_copy:-$rc_state/undo/parcel:$parcel} PAYLOAD=''
   [ "$digest" = none ] || PAYLOAD=$rc_payloads/$digest
@@ -21,3 +23,32 @@ rc_my_step() {
 }
 
 rc_my_reader='step=$(cat <&5); exec 5<&-; cd -- "${PAYLOAD:-/}" && eval "$step"'
+
+# COMMAND...: runs it, and keeps only the end of its output if that goes to a file. A program that the command leaves running
+# may go on writing, so the copier is a process of its own, and is awaited only briefly.
+rc_my_bounded() {
+  local pipe="${TMPDIR:-/tmp}/rollcall-output-$$" copier status tries=0
+  # shellcheck disable=SC3013 # Every shell on Linux has -ef.
+  if [ ! -f /proc/self/fd/1 ] || [ ! /proc/self/fd/1 -ef /proc/self/fd/2 ] || ! mkfifo -m 600 "$pipe" 2>/dev/null; then
+    "$@"
+    return
+  fi
+
+  /bin/sh -c "$rc_my_copier" <"$pipe" 4>&1 >/dev/null 2>&1 3>&- 5<&- 6>&- 7>&- 8>&- 9>&- &
+  copier=$!
+  # shellcheck disable=SC2094 # Both ends are open by then.
+  { rm -f -- "$pipe" && "$@"; } >"$pipe" 2>&1
+  status=$?
+  while [ "$tries" -lt 100 ] && kill -0 "$copier" 2>/dev/null; do
+    sleep 0.02
+    tries=$((tries + 1))
+  done
+  return "$status"
+}
+
+# Copies its input to descriptor 4, and cuts that file to 256 KiB once it exceeds 1 MiB. dd passes on each read at once.
+rc_my_copier='file=/proc/$$/fd/4
+while :; do
+  case $(LC_ALL=C dd bs=4096 count=256 2>&1 >&4) in 0+0*) exit ;; *"records in"*) ;; *) exec cat ;; esac
+  [ $(($(wc -c <"$file"))) -le 1048576 ] || { end=$(tail -c 262144 "$file"; echo .); printf %s "${end%.}" >"$file"; }
+done'

@@ -6,13 +6,13 @@ import { hereDocumentOnFd5 } from "./steps.ts";
  * taken.
  */
 export function runValidation(command: string): string {
-  return `{ rc_timed /bin/sh -c "$rc_my_reader" ${hereDocumentOnFd5(command)}\n} || rc_fail config-refused`;
+  return `{ rc_my_bounded rc_timed /bin/sh -c "$rc_my_reader" ${hereDocumentOnFd5(command)}\n} || rc_fail config-refused`;
 }
 
 /** The same for a server that stops together with the changed unit. A command that cannot be started has refused nothing. */
 export function runValidationOfDependent(command: string, server: string): string {
   const cause = quote(`${server} would stop with it, and could not start again with these files`);
-  return `{ rc_timed /bin/sh -c "$rc_my_reader" ${hereDocumentOnFd5(command)}\n}
+  return `{ rc_my_bounded rc_timed /bin/sh -c "$rc_my_reader" ${hereDocumentOnFd5(command)}\n}
 case $? in 0 | 126 | 127) ;; *) printf '%s\\n' ${cause}; rc_fail config-refused ;; esac`;
 }
 

@@ -21,7 +21,7 @@ import { RUNS_COMMAND, undeclaredRollback } from "./contract.ts";
  * script. It is skipped if `creates` exists, even as a dangling link.
  */
 const runCommand: OperationBlock<"run-command"> = ({ run, creates }) => {
-  const timed = `rc_timed /bin/sh -c "$rc_my_reader" ${hereDocumentOnFd5(run)}`;
+  const timed = `rc_my_bounded rc_timed /bin/sh -c "$rc_my_reader" ${hereDocumentOnFd5(run)}`;
   if (creates === null) return timed;
   const path = quote(creates);
   return `${discardUnfinishedResult(creates)}

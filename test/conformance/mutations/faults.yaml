@@ -449,10 +449,10 @@
 # The core: empty starts and lost writes
 - name: core-move-without-backup-starts-empty
   test: test/unit/features/backups/first-start.test.ts
-  title: a node without a backup keeps waiting
+  title: waits in a move until it is started empty
   file: src/plan/data/data-ledger.ts
-  find: withBackup.has(from?.node ?? node)
-  replace: "false"
+  find: others.some(({ isDeclared }) => !isDeclared);
+  replace: "false;"
 - name: core-lost-observed-state-starts-empty
   test: test/unit/features/backups/first-start.test.ts
   title: git, before any audit one restore is enough without observed state
@@ -475,7 +475,7 @@
   test: test/unit/features/backups/first-start.test.ts
   title: a path that no backup covers waits until it is filled
   file: src/features/backups/restore/plan/plan-restore.ts
-  find: start.selectEmpty(unsavedStorageOf(data.set))
+  find: start.selectEmpty([...leftOut, ...unsavedStorageOf(data.set)])
   replace: "[]"
 - name: core-move-back-takes-outdated-backup
   test: test/unit/features/backups/restore.test.ts
@@ -517,7 +517,7 @@
   test: test/unit/resources/compose/data/closed-release.test.ts
   title: a failed release keeps its database
   file: src/resources/compose/data/irreversible-release.ts
-  find: databases.length > 0
+  find: converting.length > 0
   replace: "false"
 
 # The core: rollbacks and holds
@@ -663,3 +663,28 @@
   file: src/features/plans/parts/plan-parts.ts
   find: const drainer = isVisited ?
   replace: const drainer = when !== "in-place" ?
+# Unsafe defaults
+- name: default-undeclared-image-is-deployed
+  test: test/unit/resources/compose/data/data-policy.test.ts
+  title: gets no new image without a policy
+  file: src/resources/compose/release/compare-stack.ts
+  find: resource.isAdmitted ? null
+  replace: "true ? null"
+- name: default-unsaved-mount-is-green
+  test: test/unit/features/backups/unclassified-storage.test.ts
+  title: a path outside the stack that a backup leaves out
+  file: src/resources/data/unclassified-storage.ts
+  find: uncovered.filter(isLeftOut)
+  replace: "[]"
+- name: default-damaged-snapshot-is-skipped
+  test: test/unit/features/backups/unreadable-snapshot.test.ts
+  title: prints the id of the newest readable backup
+  file: src/features/backups/restore/plan/plan-restore.ts
+  find: list.hasUnreadable && !namesId
+  replace: "false"
+- name: default-secret-in-unit-is-deployed
+  test: test/unit/resources/published-secrets.test.ts
+  title: first run deploys no secret in a unit
+  file: src/workspace/published-secrets.ts
+  find: if (!publishesAny) return null;
+  replace: return null;

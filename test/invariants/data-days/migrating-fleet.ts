@@ -92,7 +92,8 @@ export class MigratingFleet {
       volumes: { [volume]: {} },
     };
     const env = { TOKEN: { secret_ref: "env:TOKEN" } };
-    const resource = { type: "compose", name: "shop", source: "shop", jobs: ["migrate"], env, ...stack };
+    const policy = "rollback_data" in stack ? {} : { holds_data: ["db"] };
+    const resource = { type: "compose", name: "shop", source: "shop", jobs: ["migrate"], env, ...policy, ...stack };
     const manifest = (name: string, keys: object, resources: readonly object[]) => ({
       [`host-roles/${name}.yaml`]: editableText({
         role: name,

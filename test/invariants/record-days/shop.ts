@@ -25,7 +25,6 @@ export const FLEETS = {
 
 /** What converts the data. A `command` has its database outside the node, and `nothing` is a role without data. */
 export const CONVERTERS = ["command", "command and directory", "job", "image", "nothing"] as const;
-/** These have no `holds_data`, so a failed release goes back. The second has no volume, and migrates the database beside it. */
 export const STACKS = ["job", "image", "image without a volume"] as const;
 export type Converter = (typeof CONVERTERS)[number] | (typeof STACKS)[number];
 

@@ -125,9 +125,9 @@ it("warns of a directory that a reboot removes, unless systemd creates it again"
 
 // It comes last, because a node that may still hold a former secret has all output withheld.
 it("names only the line of a unit that has a secret, because systemd quotes single words of it", async () => {
-  const unit = file(`${UNITS}/private.service`, `${SERVICE}Environment=KEY={{ key }}\n`);
+  const unit = file(`${UNITS}/private.service`, `${SERVICE}# {{ key }}\nRestart=horse battery\n`);
   const result = await run("reconcile", { ...unit, template: true, mode: "0600" });
 
   expect(result).not.toMatch(/horse|battery/);
-  expect(result).toContain(`${UNITS}/private.service:3`);
+  expect(result).toContain(`${UNITS}/private.service:4`);
 });

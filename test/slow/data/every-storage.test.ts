@@ -11,7 +11,7 @@ import { backupRole, DataFleet } from "./support/data-fleet.ts";
 
 /** The mounts of each stack. The image has a `VOLUME` at /data. */
 const SAVED = { named: "data:/data", image: "", mount: "./data:/data", kept: "./kept:/data", own: ".:/data" };
-const STACKS = { ...SAVED, uncovered: "/opt/wiki:/data" };
+const STACKS = { ...SAVED, uncovered: "/etc/wiki:/data" };
 
 /** By its name, it would come before the backup. */
 const ROLE = `role: apps
@@ -94,7 +94,7 @@ it("a restore creates no repository, and says that it has found none", async () 
 it("the first rollout waits for nothing", async () => {
   await data.run(0, "apply", "n1");
   await inStorage(node, "echo saved >record");
-  await sh(node, "echo saved >/opt/wiki/record");
+  await sh(node, "echo saved >/etc/wiki/record");
   expect(await data.night(node)).toBe("success");
 });
 
@@ -128,8 +128,8 @@ it("without observed state, the repository makes each backed-up kind wait", asyn
 });
 
 it("a restore stops at the uncovered path, and then brings everything back and names the changed secret", async () => {
-  expect.soft(await data.run(2, ...RESTORE)).toContain("no backup covers /opt/wiki of compose:uncovered");
-  await sh(node, "mkdir /opt/wiki && echo saved >/opt/wiki/record");
+  expect.soft(await data.run(2, ...RESTORE)).toContain("no backup covers /etc/wiki of compose:uncovered");
+  await sh(node, "mkdir /etc/wiki && echo saved >/etc/wiki/record");
 
   const result = await data.run(0, ...RESTORE);
   await expectRecords(node, "saved");
@@ -149,5 +149,5 @@ it("a move waits for each kind, even on a node without a backup, and brings the 
   const refusal = await data.run(2, "restore", "role:apps", "n2", "--from", "n1", "--reason", "larger");
   await data.runPrinted(0, refusal, /--allow-missing/);
   await expectRecords(target, "later");
-  expect(await sh(node, "docker ps -aq; cat /opt/wiki/record")).toBe("saved");
+  expect(await sh(node, "docker ps -aq; cat /etc/wiki/record")).toBe("saved");
 });

@@ -9,7 +9,7 @@ import { backupRole, DataFleet, PASSWORD, SCRIPT, shopStack } from "./support/da
 import { isWriting, NOTES, notesFiles, sumNotes, trapRestic, writeNotes } from "./support/notes.ts";
 
 const KEYS = 'data: { ./cache: disposable, /opt/uploads: include }, data_check: { app: "rm /data/note1" }';
-const MOUNTS = '"./cache:/cache", "/opt/uploads:/uploads", "/opt/media:/media"';
+const MOUNTS = '"./cache:/cache", "/opt/uploads:/uploads", "/etc/media:/media"';
 
 /** Its service copies the page that it finds at its start. */
 const WIKI = `role: wiki
@@ -34,7 +34,7 @@ beforeAll(async () => {
   data = await DataFleet.start("data-guide", 2);
   [node] = data.nodes;
   await data.fleet.registry.pushApp("1.0");
-  await sh(node, "mkdir /opt/uploads /opt/media; echo photo >/opt/uploads/photo; echo film >/opt/media/film");
+  await sh(node, "mkdir /opt/uploads /etc/media; echo photo >/opt/uploads/photo; echo film >/etc/media/film");
   data.commit({ ...notesFiles(KEYS, MOUNTS), "host-roles/wiki.yaml": WIKI }, { n1: ["backup", "notes", "wiki"] });
   await data.run(0, "reconcile");
   await sh(node, "echo warm >/srv/notes/cache/page; echo first | runuser -u deploy tee /var/lib/wiki/page");
@@ -48,7 +48,7 @@ it("a drill runs data_check on a copy, and the board names the mount that no bac
   expect(await sumNotes(node)).toBe(saved);
   const board = await data.run(0, "board");
   expect(board).toMatch(/compose:notes on n1 was backed up [^,]*, and checked/);
-  expect(board).toContain("not backed up: /opt/media");
+  expect(board).toContain("not backed up: /etc/media");
 });
 
 it("restic alone restores the volume and the included mount on another machine, and no other mount", async () => {
@@ -90,10 +90,10 @@ it("a moved role waits on its new node, and then gets everything that the old on
   const latest = await writeNotes(from);
   // Numbers continue until the container stops, so a backup from before that would lack the last ones.
   await sh(from, "docker exec -d notes-app-1 sh -c 'while sleep 0.2; do echo $((n += 1)) >>/data/numbers; done'");
-  expect(await data.runPrinted(2, waiting, /--from n1/)).toContain("no backup covers /opt/media");
+  expect(await data.runPrinted(2, waiting, /--from n1/)).toContain("no backup covers /etc/media");
   expect([await isWriting(from), await sh(to, "docker ps -aq")]).toEqual([true, ""]);
 
-  await sh(to, "mkdir /opt/media; echo film >/opt/media/film");
+  await sh(to, "mkdir /etc/media; echo film >/etc/media/film");
   await data.runPrinted(0, waiting, /--from n1/);
   expect([await sumNotes(to), await isWriting(to)]).toEqual([latest, true]);
   expect(await sh(to, `cat ${NOTES}/numbers`)).toBe(await sh(from, `cat ${NOTES}/numbers`));

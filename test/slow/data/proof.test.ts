@@ -5,7 +5,7 @@ import { sh } from "../compose/support/docker-node.ts";
 import { backupRole, DataFleet, PASSWORD, SCRIPT } from "./support/data-fleet.ts";
 import { isWriting, NOTES, notesFiles, sumNotes, trapRestic, writeNotes } from "./support/notes.ts";
 
-const MOUNTS = '"/opt/media:/media", "./cache:/cache"';
+const MOUNTS = '"/etc/media:/media", "./cache:/cache"';
 
 let data: DataFleet;
 let node: FleetNode;
@@ -24,28 +24,28 @@ beforeAll(async () => {
   data = await DataFleet.start("data-proof", 1);
   [node] = data.nodes;
   await data.fleet.registry.pushApp("1.0");
-  await sh(node, "mkdir /opt/media; echo film >/opt/media/film");
+  await sh(node, "mkdir /etc/media; echo film >/etc/media/film");
 });
 afterAll(() => data?.stop());
 
 it("names a mount that no backup covers, until data decides", async () => {
   const plan = await merge("data: { ./cache: disposable }");
-  expect(plan).toMatch(/Not backed up.*\/opt\/media; to decide that/);
+  expect(plan).toMatch(/Not backed up.*\/etc\/media, as a path of the system/);
   expect(plan).toMatch(/notes; each backup stalls app/);
   await writeNotes(node);
   await sh(node, "echo warm >/srv/notes/cache/page");
   await data.run(0, "backup", "role:notes");
-  expect(await data.run(0, "board")).toContain("not backed up: /opt/media");
-  await merge("data: { ./cache: disposable, /opt/media: include }");
+  expect(await data.run(0, "board")).toContain("not backed up: /etc/media");
+  await merge("data: { ./cache: disposable, /etc/media: include }");
   await data.run(0, "backup", "role:notes");
   expect(await data.run(0, "board")).not.toContain("not backed up");
   const files = await sh(node, `${SCRIPT} restic ls ${await newest()}`);
-  expect(files).toContain("/opt/media/film");
+  expect(files).toContain("/etc/media/film");
   expect(files).not.toContain("/cache/page");
 });
 
 it("refuses a data_check that passes on empty storage, and runs a good one in isolation", async () => {
-  const keys = "data: { ./cache: disposable, /opt/media: include }, data_check:";
+  const keys = "data: { ./cache: disposable, /etc/media: include }, data_check:";
   await merge(`${keys} { app: "true" }`);
   expect(await data.run(1, "backup", "role:notes", "--drill")).toContain("also passes on empty storage");
   await data.run(1, "audit");
@@ -54,7 +54,7 @@ it("refuses a data_check that passes on empty storage, and runs a good one in is
   const sum = await sumNotes(node);
   await data.run(0, "backup", "role:notes", "--drill");
   expect(await sumNotes(node)).toBe(sum);
-  expect(await sh(node, "cat /opt/media/film; docker ps -a --format '{{.Names}}'")).toBe("film\nnotes-app-1");
+  expect(await sh(node, "cat /etc/media/film; docker ps -a --format '{{.Names}}'")).toBe("film\nnotes-app-1");
   await data.run(0, "audit");
   expect(await data.run(0, "board")).toContain(", and checked");
   expect(await data.run(0, "metrics")).toMatch(/rollcall_backup_timestamp_seconds\{.*state="checked"\} 1\d{9}/);
@@ -62,12 +62,12 @@ it("refuses a data_check that passes on empty storage, and runs a good one in is
 
 it("fails the audit for storage that has become empty, and keeps the last backup the newest", async () => {
   const before = await newest();
-  await sh(node, "rm /opt/media/film");
+  await sh(node, "rm /etc/media/film");
   expect(await data.night(node)).toBe("exit-code");
-  expect(await data.run(1, "audit")).toContain("/opt/media is missing or has become empty");
+  expect(await data.run(1, "audit")).toContain("/etc/media is missing or has become empty");
   expect(await newest()).toBe(before);
   await data.run(0, "restore", "role:notes", "n1", "--snapshot", before, "--reason", "a test");
-  expect(await sh(node, "cat /opt/media/film /srv/notes/cache/page")).toBe("film\nwarm");
+  expect(await sh(node, "cat /etc/media/film /srv/notes/cache/page")).toBe("film\nwarm");
   await data.run(0, "audit");
 });
 
@@ -88,7 +88,7 @@ it("writes only the declared paths, whatever a snapshot contains", async () => {
   const made = await sh(
     node,
     `echo forged >/etc/motd; printf 'storage x\\tx:/x\\tfile\\t1\\t7\\t4\\t/etc/motd\\n' >>${record}
-${SCRIPT} restic backup --tag ${tags} ${record} ${NOTES} /opt/media /etc/motd; echo own >/etc/motd`,
+${SCRIPT} restic backup --tag ${tags} ${record} ${NOTES} /etc/media /etc/motd; echo own >/etc/motd`,
   );
   const [, snapshot] = /snapshot (\w+) saved/.exec(made);
   await data.run(0, "restore", "role:notes", "n1", "--snapshot", snapshot, "--reason", "a test");

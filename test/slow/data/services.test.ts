@@ -214,10 +214,10 @@ it("only the timer removes expired snapshots, and it frees their space", async (
 
 it("a backup that saves nothing fails", async () => {
   await data.fleet.registry.pushApp("1.0");
-  const stack = `services: { app: { image: "${REGISTRY}/app:1.0", command: [sleep, "600"], volumes: ["/mnt/photos:/data"] } }\n`;
+  const stack = `services: { app: { image: "${REGISTRY}/app:1.0", command: [sleep, "600"], volumes: ["/etc/photos:/data"] } }\n`;
   data.commit({ ...BARE, "host-roles/bare/files/bare/compose.yaml": stack }, { n1: ["backup", "site", "bare"] });
   await data.run(0, "reconcile");
-  expect(await data.run(1, "backup", "role:bare")).toContain("no snapshot, because data does not include /mnt/photos");
+  expect(await data.run(1, "backup", "role:bare")).toContain("no snapshot, because data does not include /etc/photos");
 });
 
 it("an empty volume without a name fails no night, unless a service under holds_data needs it", async () => {

@@ -82,8 +82,9 @@ it("the next tag rolls out, and leaves the database alone", async () => {
   expect((await listContainers(node, "shop"))[1]).toEqual(database);
 });
 
-it("a bad tag is rolled back, and the backup still works", async () => {
+it("a bad tag is rolled back once holds_data leaves the application out, and the backup still works", async () => {
   const [node] = fleet.nodes;
+  await inFleet("sed -i 's/holds_data: .*/holds_data: [db]/' host-roles/shop.yaml");
   const { code, output } = await deploy("app:1.1", "app:1.2");
   expect([code, output]).toEqual([1, expect.stringMatching(/cannot load module payments.*was rolled back/s)]);
   expect(await sh(node, "curl -sS 127.0.0.1:8080")).toBe("version=1.1 greeting=hello file=uploaded rows=1");

@@ -5,7 +5,7 @@ export function stackNames(count: number): string[] {
 
 /** Returns a role with one stack, which it references in `stacks/`. */
 export function stackRole(name: string, roleKeys = "", stackKeys = ""): Record<string, string> {
-  const stack = `{ type: compose, name: ${name}, source: /stacks/${name}, ship: [compose.yaml], ${stackKeys} }`;
+  const stack = `{ type: compose, name: ${name}, source: /stacks/${name}, ship: [compose.yaml], holds_data: [], ${stackKeys} }`;
   return { [`host-roles/${name}.yaml`]: `role: ${name}\ndescription: A stack.\n${roleKeys}\nresources: [${stack}]\n` };
 }
 

@@ -64,6 +64,7 @@ import { observedUpdates, withUpdateQueries } from "./audit-updates.ts";
 import { activeRun, type BusyNode, findBusyNodes } from "./busy-nodes.ts";
 import type { DriftCounts } from "./delay-alerts.ts";
 import { delayAlerts } from "./delay-alerts.ts";
+import { type ExposedSecret, findExposedSecrets } from "./exposed-secrets.ts";
 import { withCauses } from "./finding-causes.ts";
 import { findFullDisks, withUsageQuery } from "./full-disks.ts";
 import { differingImages } from "./image-versions.ts";
@@ -94,6 +95,7 @@ export interface AuditResult extends AuditFindings {
   /** The audited nodes that a run has taken out of service and not put back. */
   readonly drained: readonly (DrainCause & { readonly unit: string })[];
   readonly failedJobs: readonly FailedJob[];
+  readonly exposedSecrets: readonly ExposedSecret[];
   readonly revoked: readonly RevokedAccess[];
   readonly behind: readonly NodeBehind[];
   /** The nodes that run another image under a tag than others do. */
@@ -249,6 +251,7 @@ export async function audit(all: readonly NodeWork[], run: RunContext, asked: Au
     ),
     leftoverFiles: await findLeftoverFiles(checked, leftovers),
     undeclaredStacks: checked.flatMap((node) => findUndeclaredStacks(node, state)),
+    exposedSecrets: checked.flatMap((node) => findExposedSecrets(node, state, observedState)),
     fullDisks: checked.flatMap(findFullDisks),
     damaged: observedState.damaged,
     hadObservedState: observedState.commit !== null,

@@ -68,6 +68,9 @@ function problemSections(view: AuditView, suspects: readonly Suspect[], adviceOn
 
   return sectionsOf("problem", {
     "revoked access that still works": unitCauses(revoked, () => revocationSteps),
+    "exposed secrets": unitCauses(view.exposedSecrets ?? [], () => [
+      { ...recommendCommand("validate"), effect: "names the safe form; rotate each secret afterwards" },
+    ]),
     "failing health checks": unhealthyCauses(corrective, suspects, adviceOn),
     "out of service": unitCauses(view.drained, ({ advice }) => advice),
     "failed jobs": unitCauses(view.failedJobs, jobAdvice),

@@ -13,6 +13,7 @@ import type { FailedJob } from "../../../plan/status/failed-jobs.ts";
 import type { RevokedAccess } from "../../../plan/status/revoked-access.ts";
 import type { NodeBehind } from "../../../plan/upgrades/nodes-behind.ts";
 import type { BusyNode } from "../findings/busy-nodes.ts";
+import type { ExposedSecret } from "../findings/exposed-secrets.ts";
 import type { NodeWarning } from "../findings/node-warnings.ts";
 
 /** The findings of an audit, prepared for display. */
@@ -26,6 +27,7 @@ export interface AuditView extends AuditFindings {
   readonly plans: readonly UnitPlan[];
   readonly drained: readonly (DrainCause & { readonly unit: string })[];
   readonly failedJobs: readonly FailedJob[];
+  readonly exposedSecrets?: readonly ExposedSecret[];
   readonly revoked?: readonly RevokedAccess[];
   readonly behind?: readonly NodeBehind[];
   readonly differingImages?: readonly NodeWarning[];

@@ -79,6 +79,7 @@ function summaryLine(view: AuditView): string {
   const awaiting = new Set<string>(view.plans.flatMap((plan) => (awaitsData(plan) ? plan.unit.id : [])));
   const counted = Object.entries({
     "with revoked access that still works": revoked,
+    "with an exposed secret": view.exposedSecrets ?? [],
     "out of service": view.drained,
     "with a failed job": view.failedJobs,
     "behind on upgrades": behind,

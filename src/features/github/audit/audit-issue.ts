@@ -55,6 +55,7 @@ export function needsAuditIssue(view: AuditView): boolean {
   return (
     corrective.length > 0 ||
     (view.revoked?.length ?? 0) > 0 ||
+    (view.exposedSecrets?.length ?? 0) > 0 ||
     view.drained.length > 0 ||
     view.failedJobs.length > 0 ||
     (view.behind?.length ?? 0) > 0 ||
@@ -78,6 +79,7 @@ export function auditTitle(view: AuditView, suspects: readonly Suspect[] = []): 
   const parts = [
     ...unhealthyTitle(view.corrective, suspects),
     ...(revoked === 0 ? [] : [`revoked access still works on ${plural(revoked, "node")}`]),
+    ...(view.exposedSecrets?.length ? ["secrets are exposed"] : []),
     ...(drained === 0 ? [] : [`${plural(drained, "node")} out of service`]),
     ...(view.failedJobs.length === 0 ? [] : [plural(view.failedJobs.length, "failed job")]),
     ...(behind === 0 ? [] : [`${plural(behind, "node")} behind on upgrades`]),

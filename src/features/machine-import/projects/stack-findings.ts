@@ -11,6 +11,8 @@ export interface StackFindings extends StackNeeds {
   readonly databases: readonly string[];
   /** The other services that could migrate data: in a mount of their own, or in one of the databases. */
   readonly possibleWriters: readonly string[];
+  /** Whether the stack needs `holds_data`, even if that lists nothing. */
+  readonly needsPolicy: boolean;
   readonly reloads: ReadonlyMap<string, ProposedReload>;
   readonly unchecked: readonly UncheckedService[];
 }
@@ -19,6 +21,7 @@ export const NO_FINDINGS: StackFindings = {
   ...NO_NEEDS,
   databases: [],
   possibleWriters: [],
+  needsPolicy: false,
   reloads: new Map(),
   unchecked: [],
 };
@@ -41,11 +44,18 @@ export function toStackFindings(
   const canWrite = ({ mounts }: ServiceModel): boolean =>
     mounts.some(({ kind, source, isWritable }) => isWritable && kind !== "shipped" && !isSystemPath(source));
   const applications = services.filter(({ name }) => typeof reloads.get(name) !== "object");
-  // A proxy only passes requests on to the application that migrates the database.
-  const mayMigrate = (service: ServiceModel): boolean => databases.length > 0 && applications.includes(service);
-  const possibleWriters = services
-    .filter((service) => !service.holdsData && !service.isJob && (canWrite(service) || mayMigrate(service)))
-    .map(({ name }) => name);
+  const mayWrite = (service: ServiceModel): boolean =>
+    !service.holdsData && !service.isJob && (canWrite(service) || databases.length > 0);
+  // A well-known proxy keeps only certificates and caches, and its failed image would take every site down.
+  const possibleWriters = applications.filter(mayWrite).map(({ name }) => name);
+  const needsPolicy = databases.length > 0 || services.some(mayWrite);
 
-  return { ...needs, databases, possibleWriters, reloads, unchecked: findUncheckedServices(applications, processes) };
+  return {
+    ...needs,
+    databases,
+    possibleWriters,
+    needsPolicy,
+    reloads,
+    unchecked: findUncheckedServices(applications, processes),
+  };
 }

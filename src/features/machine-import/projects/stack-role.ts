@@ -152,9 +152,9 @@ function reloadLines({ reloads }: StackFindings): readonly string[] {
 }
 
 /** The import cannot know which applications convert data, so it lists all that may. */
-function dataLines({ databases, possibleWriters }: StackFindings): readonly string[] {
+function dataLines({ databases, possibleWriters, needsPolicy }: StackFindings): readonly string[] {
   const services = [...databases, ...possibleWriters];
-  if (services.length === 0) return [];
+  if (services.length === 0) return needsPolicy ? [`${INDENT}holds_data: []`] : [];
 
   const removal = "# To have a failed image rolled back automatically, remove each service that never converts data.";
   return [

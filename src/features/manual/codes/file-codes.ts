@@ -34,6 +34,12 @@ export const FILE_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "rekey-differs":
     "A secret that roster/secrets/rekeyed lists as unchanged has another value. The run changes no node.",
   "secret-not-set": "A role refers to age:NAME, and roster/secrets/ has no such secret: rollcall secret set NAME.",
+  "secret-published":
+    "A systemd unit has a secret in a setting or a command line, which every account can read. Use an env resource with EnvironmentFile=.",
+  "secret-readers":
+    "A secret is encrypted for other keys than roster/secrets/recipients lists. Run rollcall secret rekey.",
+  "secret-not-rotated":
+    "A key has left roster/secrets/recipients, but still decrypts the present values from git's history. Rotate them.",
   "secret-misuse":
     "A template uses a secret in a condition, path, command or filter. Its value is inserted only after rendering.",
   "template-limit":

@@ -7,6 +7,8 @@ export const PLAN_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   canary: "The canary is a weak test of this change; the plan says why.",
   claim: "An operator claims that a unit was applied by hand. It is not verified.",
   "damaged-record": "A file of the observed state cannot be read. The hint says how to repair it.",
+  "data-undeclared":
+    "A new image may convert data. Give its stack holds_data, with or without that service, or rollback_data: true.",
   "stack-stays": "A stack that no role declares any more keeps running. Declare it as stopped or absent to end it.",
   rekeyed: "Secrets were only encrypted again. Nothing restarts, unless a value differs.",
   "stack-unused": "The repository has a new Compose file that no role uses. Give it a role to deploy it.",

@@ -1,4 +1,5 @@
 import { roleFilesDirectory } from "../../../desired/layout.ts";
+import { MEMORY_LIMIT } from "../../../desired/limits.ts";
 import { DRAIN_COMMANDS } from "../../../desired/roles/drain-commands.ts";
 import { contentKeysOf, isTemplateName, writtenTypeOf } from "../../../desired/roles/written-keys.ts";
 import type { Diagnostic } from "../../../kit/diagnostic.ts";
@@ -43,7 +44,7 @@ export function sourcePathOf(entry: YamlMap, role: string): string | undefined {
 
 export function readText(files: DesiredFiles, path: string): string | undefined {
   const content = files.read(path);
-  return content === undefined ? undefined : decodeUtf8(content.bytes());
+  return content === undefined || content.size > MEMORY_LIMIT ? undefined : decodeUtf8(content.bytes());
 }
 
 /**

@@ -1,3 +1,4 @@
+import { digestWithinLimit } from "../../../desired/limits.ts";
 import { completeEntry, placeImpliedDirectories } from "../../../desired/roles/complete-composites.ts";
 import { specForDigest } from "../../../desired/roles/digest-form.ts";
 import { preserveMountedAttributes } from "../../../desired/roles/mounted-attributes.ts";
@@ -40,7 +41,7 @@ export function plainRoleDigests(role: EarlierRole): StoredDigests | undefined {
   const resources = readPlainResources(role);
   const files = resources.flatMap(({ declared: { spec, content } }) => {
     const source = declaredSource(spec);
-    return content === null || source === undefined ? [] : [{ source, sha256: content.sha256 }];
+    return content === null || source === undefined ? [] : [{ source, sha256: digestWithinLimit(content) }];
   });
   const digested = {
     ...settingsForDigest(keys),

@@ -42,6 +42,7 @@ import { plannedSchedules } from "./planned-schedules.ts";
 import { NO_ITEMS, plannedUnit, type UnitContext } from "./planned-unit.ts";
 import { withRoutineChecks } from "./routine-checks.ts";
 import { stackWarnings } from "./stack-warnings.ts";
+import { undeclaredDataBlocks } from "./undeclared-data.ts";
 import { withOrigins, withOwnLines } from "./unit-origins.ts";
 
 /** The inputs of a plan document. The current time is used for decisions but does not appear in the document. */
@@ -99,7 +100,7 @@ export function assemblePlan(source: PlanSource): PlanDocument {
     observed: { commit: observedState.commit, at: latestObservationTime(observedState) },
     live: source.asked !== null,
     ...(freeze !== null && { freeze }),
-    blocks: [...source.blocks],
+    blocks: [...source.blocks, ...undeclaredDataBlocks(source)],
     warnings: [
       ...source.warnings,
       ...loginWarnings(source),

@@ -17,6 +17,7 @@ import type { SignatureVerifier } from "../../../ports/parcel-signatures.ts";
 import type { Repository } from "../../../ports/repository.ts";
 import { checkMergeFence } from "../../../workspace/check-merge-fence.ts";
 import type { RunFactory } from "../../../workspace/ports.ts";
+import { refuseNewlyPublishedSecrets } from "../../../workspace/published-secrets.ts";
 import { loadSelectedFleet, type SelectedFleet } from "../../../workspace/selected-fleet.ts";
 import type { Selection } from "../../../workspace/selectors.ts";
 import { withFleetLock } from "../../../workspace/under-lock.ts";
@@ -100,6 +101,13 @@ async function run(apply: LockedApply, { fleet, source }: Current, held: Held): 
       ? newerStateRefusal(recorder.observedState, fleet.state.fleet.observedBranch)
       : (await checkMergeFence(repository, { state: fleet.state, commit, files }, recorder.observedState)).refusal;
   if (stale !== null) return refused(stale, EXIT.refused);
+
+  const published = await refuseNewlyPublishedSecrets(
+    repository,
+    { state: fleet.state, files },
+    recorder.observedState,
+  );
+  if (published !== null) return refused(published, EXIT.refused);
 
   const state = withRecordedRounds(opened.state, recorder.observedState);
   const barred = refusedParcel(selection.unit, state);

@@ -11,6 +11,7 @@ import type { SecretValues } from "../../../resources/contract.ts";
 import { checkMergeFence } from "../../../workspace/check-merge-fence.ts";
 import type { MergedState } from "../../../workspace/merged-state.ts";
 import { howToReachMainHint } from "../../../workspace/next-step-to-main.ts";
+import { refuseNewlyPublishedSecrets } from "../../../workspace/published-secrets.ts";
 import { refuseMissingState } from "./missing-state.ts";
 import type { MergeApproval, ReconcileOptions, ReconcilePorts } from "./reconcile-options.ts";
 
@@ -46,6 +47,9 @@ export async function admitMerge(
     const localGeneration = generationOf(await repository.workingTree())?.generation ?? 0;
     return withLocalAdvice(refusal, repositoryStatus, localGeneration > state.fleet.generation);
   }
+
+  const published = await refuseNewlyPublishedSecrets(repository, main, observedState);
+  if (published !== null) return published;
 
   const secrets = await secretValues(state, run.secrets);
   if ("kind" in secrets) return secrets;

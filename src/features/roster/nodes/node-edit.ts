@@ -3,6 +3,7 @@ import type { EditRequest } from "../../../desired/edit/guarded-edit.ts";
 import { isUndefinedVariable, previewEdit } from "../../../desired/edit/guarded-edit.ts";
 import { parseNodeChanges } from "../../../desired/edit/node-change.ts";
 import { addNode, removeNode, renameNode, setNode, withHostKeys } from "../../../desired/edit/node-edits.ts";
+import { isPlaintextVariable } from "../../../desired/exposed-secrets.ts";
 import { loadDesired } from "../../../desired/load-desired.ts";
 import type { Diagnostic } from "../../../kit/diagnostic.ts";
 import { formatCommand } from "../../../model/next-step.ts";
@@ -34,7 +35,7 @@ export async function runNodeAdd(
   const changes = parseNodeChanges(words);
   if ("code" in changes) return refused(changes, EXIT.usage);
 
-  const guard = { generation, tolerates: isMissingNodeSecret };
+  const guard = { generation, tolerates: isMissingNodeSecret, forbids: isPlaintextVariable };
   const add = addNode(name, changes);
   let scans: readonly NodeScan[] = [];
   if (scanner !== null) {
@@ -77,7 +78,7 @@ export async function runNodeSet(editor: DesiredEditor, { name, words, generatio
   if ("code" in changes) return refused(changes, EXIT.usage);
   const tolerates = (error: Diagnostic, before: DesiredFiles): boolean =>
     isMissingNodeSecret(error, before) || (isUndefinedVariable(error) && lacksVariables(before));
-  return runEdit(editor, { generation, tolerates }, withHostKeys(setNode(name, changes)));
+  return runEdit(editor, { generation, tolerates, forbids: isPlaintextVariable }, withHostKeys(setNode(name, changes)));
 }
 
 /** Only the first node that lacks a variable is reported, so the next one's error looks new. */

@@ -17,6 +17,8 @@ export interface DataPolicy {
 /** An `undeclared` service gets no new image. If it has got one before, it counts as one that `stays`. */
 type OpenPolicy = "stays" | "undeclared" | "stateless";
 
+export const DATA_UNDECLARED = "data-undeclared";
+
 const CACHES = ["redis", "valkey"];
 
 /** It is no part of any digest. */

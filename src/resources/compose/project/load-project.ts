@@ -1,6 +1,7 @@
 import { cached } from "../../../kit/cached.ts";
 import { directoryOf, relativePath } from "../../../kit/paths.ts";
 import { stableJson } from "../../../kit/stable-json.ts";
+import { MAX_YAML_SIZE } from "../../../kit/yaml-text.ts";
 import type { ResourceProblem } from "../../contract.ts";
 import { type Ambiguity, findAmbiguities, isSettled } from "./ambiguities.ts";
 import { type ComposeDocument, readComposeFile } from "./compose-file.ts";
@@ -134,6 +135,8 @@ export class ProjectLoader {
       const found = this.#files.get(path);
       if (found === undefined) return [];
       this.problems.push(...composeTextProblems(found));
+      if (found.content.size > MAX_YAML_SIZE) return [];
+
       const text = new TextDecoder().decode(found.content.bytes());
       const documents = readComposeFile(
         { file: found.file, text },

@@ -71,7 +71,7 @@ function textProblems(file: StackFile, lineBreak: RegExp): readonly ResourceProb
   if (content.size > MAX_YAML_SIZE) {
     const message = `the file has ${content.size} bytes; the limit is ${MAX_YAML_SIZE}`;
     const hint = "Split it, or move large content into a file that the service mounts.";
-    return [problemAt(file, "", { code: "file-too-large", message, hint })];
+    return [{ code: "file-too-large", severity: "error", key: "", message, hint, place: placeAfter(file, "") }];
   }
 
   const text = decodePlainText(content.bytes());

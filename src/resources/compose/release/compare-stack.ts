@@ -26,7 +26,7 @@ import {
   whyNotClosed,
   withClosing,
 } from "../data/closed-release.ts";
-import { dataPolicyOf } from "../data/data-policy.ts";
+import { DATA_UNDECLARED, dataPolicyOf } from "../data/data-policy.ts";
 import { describeConversionRisk, describeUndeclaredImages } from "../data/data-services.ts";
 import { formerServicesOnNode } from "../data/former-services.ts";
 import { describeIgnoredPasswords } from "../data/ignored-passwords.ts";
@@ -250,7 +250,7 @@ function decideAboutData(
   if (returning) return { containers, params };
 
   const question = resource.isAdmitted ? null : describeUndeclaredImages(spec, planned, stack);
-  if (question !== null) return unsatisfiableFinding("data-undeclared", question);
+  if (question !== null) return unsatisfiableFinding(DATA_UNDECLARED, question);
 
   const returnsWithData = modelOf(spec).services.some((one) => dataPolicyOf(spec, one).kind === "returns-with-data");
   const whyOpen = returnsWithData ? whyNoRecordedImageFits(spec, planned, stack) : null;

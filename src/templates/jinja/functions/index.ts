@@ -111,6 +111,27 @@ export function callTemplateFunction(
   return filterMark([name, ...written], input);
 }
 
+/** Says why a filter cannot take the value of a secret. Its message has no part of that value. */
+export class UnfitSecretError extends Error {}
+
+function runDeferredFilter(name: string, input: string, args: readonly string[]): string {
+  try {
+    return pythonText(callTemplateFunction(name, [input, ...args.map((word) => JSON.parse(word) ?? undefined)], {}));
+  } catch {
+    // biome-ignore lint/style/useErrorCause: the filter's own error might contain the secret
+    throw new UnfitSecretError(name === "b64decode" ? whyNotDecoded(input) : `${name} cannot take its value`);
+  }
+}
+
+function whyNotDecoded(input: string): string {
+  try {
+    atob(input);
+  } catch {
+    return "b64decode needs base64, and its value is not";
+  }
+  return "what b64decode makes of it is not UTF-8 text; ship the base64, and decode it with a command";
+}
+
 /** Replaces the secret placeholders in rendered text with their values, and runs the deferred filters on them. */
 export function insertSecrets(
   text: string,
@@ -118,9 +139,7 @@ export function insertSecrets(
   onForm?: (form: string) => void,
 ): string {
   return replaceMarks(text, valueFor, ([name = "", ...args], input) => {
-    const form = pythonText(
-      callTemplateFunction(name, [input, ...args.map((word) => JSON.parse(word) ?? undefined)], {}),
-    );
+    const form = runDeferredFilter(name, input, args);
     onForm?.(form);
     return form;
   });

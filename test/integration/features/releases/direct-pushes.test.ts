@@ -6,7 +6,9 @@ import { role } from "../../../support/github/team/shop.ts";
 
 closeServers();
 const ALLOWED = fleetSettings({}, { direct_pushes: "restart" });
-const tag = (number: number, more = ""): Edits => ({ [MANIFEST]: SHOP.replace('"0"', `"${number}"`) + more });
+const tag = (number: number, holders = "[]"): Edits => ({
+  [MANIFEST]: SHOP.replace('"0"', `"${number}"`).replace("holds_data: []", `holds_data: ${holders}`),
+});
 const stack = (text: string): Edits => ({ "host-roles/shop/files/shop/compose.yaml": text });
 
 async function push({ team }: ApplicationCi, edits: Edits): Promise<string> {
@@ -44,7 +46,7 @@ it.each([
 });
 
 it("neither a build nor a push starts older code on newer data", async () => {
-  const holding = "    holds_data: [app]\n";
+  const holding = "[app]";
   const ci = await ApplicationCi.start({ ...ALLOWED, ...tag(1, holding) });
   await push(ci, tag(2, holding));
   expect((await ci.release(1)).ending).toBe("2 needs-person below-data");

@@ -26,6 +26,7 @@ resources:
   - type: compose
     name: shop
     source: shop
+    holds_data: []
     env:
       TAG: "0"
       COLOR: red

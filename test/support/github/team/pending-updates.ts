@@ -13,7 +13,10 @@ volumes: { data: {} }
 export function dataStacks(count: number): Edits {
   const names = Array.from({ length: count }, (_, index) => `data${index}`);
   const roles = names.map((name, index) =>
-    all(role(name, { more: `  - { type: compose, name: ${name}, source: stack }\n` }), dataImage(index, 0)),
+    all(
+      role(name, { more: `  - { type: compose, name: ${name}, source: stack, holds_data: [app] }\n` }),
+      dataImage(index, 0),
+    ),
   );
   return all(...roles, node(STAGING, ["api", "cart", "mail", ...names]));
 }

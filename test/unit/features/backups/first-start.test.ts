@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
+import { dataFilePath } from "../../../../src/model/data/data-status.ts";
 import { contentText } from "../../../../src/model/text-content.ts";
 import { readObservedState } from "../../../../src/observed/read-observed-state.ts";
 import { listUnmovedData } from "../../../../src/plan/data/unmoved-data.ts";
@@ -355,6 +356,7 @@ it.each(["an image's volume", "a mount with a file from git"] as const)(
     const { fleet, desk, node } = await start(storage, { mounts: ["/mnt/media:/media"] });
     const target = fleet.add("n2", true);
     putFile(desk.nodes.get("n2"), "/mnt/media/film", "shared");
+    putFile(desk.nodes.get("n1"), dataFilePath("compose:shop", "uncovered"), "/mnt/media\n");
     node.hasRole = false;
 
     for (const lacksBackup of [true, false]) {

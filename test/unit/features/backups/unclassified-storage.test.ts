@@ -10,6 +10,7 @@ const flat = ({ text }) => text.replace(/\s+/g, " ");
 async function started(mounts: string[], leftOut: string[]) {
   const fleet = Object.assign(new ShopFleet(), { storage: "a named volume", mounts });
   const node = fleet.add("n1", true);
+  fleet.desk.nodes.get("n1").nowMs = fleet.desk.nowMs;
   fleet.merge();
   expect(await fleet.desk.reconcile()).toMatchObject({ exit: 0 });
   fleet.setOrders(node, "orders");

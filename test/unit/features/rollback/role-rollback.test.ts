@@ -547,7 +547,11 @@ describe("the rollback of a stack", () => {
 
   it.each([
     ["a database", (tag) => ({ db: { image: `postgres:1${tag}`, restart: "always" } }), {}],
-    ["a service with a volume", (tag) => ({ app: app(tag, { volumes: ["/var/lib/app:/data"] }) }), {}],
+    [
+      "a service with a volume",
+      (tag) => ({ app: app(tag, { volumes: ["/var/lib/app:/data"] }) }),
+      { holds_data: ["app"] },
+    ],
     ["a job", (tag) => ({ app: app(tag), migrate: { image: `app:${tag}` } }), { jobs: ["migrate"] }],
   ])("is refused across a new image of %s", async (_, services, resource) => {
     const fleet = new Staged();

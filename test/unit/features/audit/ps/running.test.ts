@@ -56,7 +56,7 @@ describe("the board", () => {
   });
 
   it("does not give the deployed tag to an image that was started by hand", async () => {
-    const desk = await startStackDesk({ stackKeys: "holds_data: [db]" });
+    const desk = await startStackDesk();
     appOf(desk).imageId = `sha256:${"ab".repeat(32)}`;
     expect((await desk.audit()).text).toContain("someone replaced on n1: shop/app");
     expect((await desk.board()).text).toMatch(/n1 .* app abababababab,.*\n.*n2 +applied +app 1\.1,/);

@@ -155,7 +155,7 @@ it("PWD and variables that are not set are written out", async () => {
   expect(source("compose.yaml")).toBe(composeFile(service.replace("${PWD}", "/opt/shop").replace("T}", "T:-}")));
 });
 
-it("holds_data is written for a database alone, and only suggested beside an application, even one without storage", async () => {
+it("holds_data lists a database, and an application beside it, even one without storage", async () => {
   const db = "  db: { image: postgres:17, restart: always, volumes: [./db:/data] }\n";
   const alone = await importMachine({ files: { "compose.yaml": `services:\n${db}` }, containers: [{ service: "db" }] });
   expect(alone.stack().holds_data).toEqual(["db"]);
@@ -166,9 +166,9 @@ it("holds_data is written for a database alone, and only suggested beside an app
       files: { "compose.yaml": composeFile(more) + db },
       containers,
     });
-    expect(stack().holds_data).toBeUndefined();
-    expect(after["host-roles/shop.yaml"]).toContain("\n    holds_data: [db, app]\n");
-    expect(text).toContain("remove it from holds_data");
+    expect(stack().holds_data).toEqual(["db", "app"]);
+    expect(after["host-roles/shop.yaml"]).toContain("# To have a failed image rolled back automatically, remove");
+    expect(text).toMatch(/remove\s+it\s+from\s+holds_data/);
   }
 });
 

@@ -57,7 +57,8 @@ it.each([
   const { stack, plain } = await importProxy(line, setting);
   const commands = Object.values(stack().reload_with.app).map((command) => [command].flat().join(" "));
   expect(commands).toEqual([validate, run]);
-  expect(plain).not.toContain("holds_data");
+  expect(stack().holds_data).toEqual([]);
+  expect(plain).not.toContain("remove it from");
 });
 
 it.each([

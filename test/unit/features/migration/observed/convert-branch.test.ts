@@ -183,11 +183,11 @@ it.each([
   expect([reconciled, files.read("fleet.json")]).toEqual([null, text]);
 });
 
-it("only a fleet with a drain baseline has had rules", () => {
-  expect(convert({ "fleet.json": FLEET }).reconciled).toEqual({ ...FLEET, v: 8 });
+it("the reconciled commit is admitted, and only a fleet with a drain baseline has had rules", () => {
+  const converted = { ...FLEET, v: 8, admitted_commit: FLEET.commit };
+  expect(convert({ "fleet.json": FLEET }).reconciled).toEqual(converted);
   expect(convert({ "fleet.json": FLEET, "drain-baseline": "\n" }).reconciled).toEqual({
-    ...FLEET,
-    v: 8,
+    ...converted,
     has_had_rules: true,
   });
 });

@@ -84,7 +84,7 @@ it("the plan says that the stack stops, what is saved and what is not, and other
   expect(plan).toMatch(/Containers: .* the stack stops.* by a rollback: pg\. Not restored: .\/cache/);
   expect(plan).toContain("If it fails, the node is rolled back");
   expect(await planOf(await started({ stack: {} }), { tag: "2" })).toContain(
-    "rollback_data: true to roll its data back",
+    "together with its data, set rollback_data: true",
   );
 });
 
@@ -359,7 +359,7 @@ it.each([
 });
 
 it("no repair downgrades a failed release whose command has migrated the data", async () => {
-  const stack = { ...STACK, rollback_data: "false", rollback_after_jobs: "true" };
+  const stack = { ...STACK, rollback_data: "false", rollback_after_jobs: "true", holds_data: ["db"] };
   const command = { type: "command", id: "migrate", run: "migrate", run_on: ["compose:shop"] };
   const fleet = await started({ role: { resources: [stack, command] } });
   fleet.late.add("2");

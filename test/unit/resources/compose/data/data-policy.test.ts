@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { contentText } from "../../../../../src/model/text-content.ts";
 import { putFile, removeFile } from "../../../../../src/simulation/files/file-operations.ts";
 import { simulatedImageId } from "../../../../../src/simulation/stacks/memory-engine.ts";
 import { ShopFleet } from "../../../../invariants/data-days/shop-fleet.ts";
@@ -111,7 +112,7 @@ describe("a service that gets a new name", () => {
   it("gets no new image without a policy", async () => {
     const { release, tag } = await started({ neighbor: "postgres:17" });
     expect([flat(await release(2, {}, "web")), tag()]).toEqual([
-      expect.stringContaining("holds_data: [other, web]"),
+      expect.stringContaining("holds_data: [web, other]"),
       1,
     ]);
   });
@@ -141,6 +142,7 @@ describe.each([
 
   it("gets no new image, and the plan and the run print the answers", async () => {
     const { desk, merge, tag } = await started(shape);
+    desk.earlier = desk.files;
     merge(2);
     for (const answer of [await desk.plan(), await desk.clone().apply(), await desk.reconcile()]) {
       expect(answer.exit, answer.text).not.toBe(0);
@@ -149,6 +151,7 @@ describe.each([
       expect(flat(answer)).toContain("rollback_data: true");
     }
     expect(tag()).toBe(1);
+    expect(contentText(desk.nodes.get("n1").files.get("/srv/shop/compose.yaml").content)).toContain("app:1");
   });
 
   it("gets other changes", async () => {

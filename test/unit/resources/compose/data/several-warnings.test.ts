@@ -15,7 +15,8 @@ it("the plan names the ignored password of each database", async () => {
 
 it("a check names each service whose image was replaced", async () => {
   const database = (volume) => service("postgres:17", { volumes: [`./${volume}:/data`] });
-  const shop = await installed({ services: { db: database("one"), second: database("two") } });
+  const services = { db: database("one"), second: database("two") };
+  const shop = await installed({ services, stack: { holds_data: ["db", "second"] } });
   shop.engine.containers = shop.engine.containers.map((one) =>
     ["db", "second"].includes(one.service) ? { ...one, imageId: `sha256:${"f".repeat(64)}` } : one,
   );
@@ -40,7 +41,7 @@ it("warnings of one resource keep their codes, texts and parameters", () => {
 });
 
 it("the audit says that a repair puts the earlier image back, and how to keep the new one", async () => {
-  const desk = await startStackDesk({ stackKeys: "holds_data: [db]" });
+  const desk = await startStackDesk();
   const { engine } = desk.nodes.get("n1");
   const pulled = `sha256:${"f".repeat(64)}`;
   engine.containers = engine.containers.map((one) => (one.service === "app" ? { ...one, imageId: pulled } : one));

@@ -28,17 +28,22 @@ it.each<[string, Files, string]>([
     "override.yaml:2 the file has U+2028",
   ],
   ["Latin-1", override(Buffer.from("# größe\n", "latin1")), "override.yaml:1 the file is not UTF-8"],
-  ["a file over 1 MiB", override(`#${"x".repeat(1 << 20)}\n`), "the limit is 1048576"],
   ["100 levels", override(`x-a: ${"[".repeat(100)}${"]".repeat(100)}`), "nested more than 64 deep"],
   ["a binary value", override("services: { app: { pid: !!binary aG9zdA== } }"), "the tag !!binary is not supported"],
   ["two override files", { ...override("{}"), "compose.override.yml": "{}" }, "Compose would read only one"],
   ["an env_file in Latin-1", envFile(Buffer.from("A=größe\n", "latin1")), "vars:1 the file is not UTF-8"],
   ["an env_file with CR line ends", envFile("A=1\rB=2\r"), "vars:1 the file has a CR without LF"],
-  ["an env_file over 1 MiB", envFile(`A=${"x".repeat(1 << 21)}`), "the limit is 1048576"],
   ["a variable over 128 KiB", envFile(`A=1\nB="${"x\n".repeat(1 << 16)}"`), "vars:2 B: name and value have"],
 ])("a stack with %s is refused, unless it is merged already", (_what, files, expected) => {
   expect(errorsOf(files)).toEqual([expect.stringContaining(expected)]);
   expect(errorsOf(files, files)).toEqual([]);
+});
+
+it.each<[string, Files]>([
+  ["a file", override(`#${"x".repeat(1 << 20)}\n`)],
+  ["an env_file", envFile(`A=${"x".repeat(1 << 21)}`)],
+])("a stack with %s over 1 MiB is refused, even if it is merged already", (_what, files) => {
+  expect(errorsOf(files, files)).toEqual([expect.stringContaining("the limit is 1048576")]);
 });
 
 it("a service that only a tag in an anchor activates is part of the stack, as it is for Compose", () => {

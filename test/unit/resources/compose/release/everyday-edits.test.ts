@@ -193,7 +193,9 @@ it("a new image for a service with unknown data is refused until the stack has h
   const services = { app: service("app:${TAG:-1}", { volumes: ["/srv/uploads:/up"] }) };
   const shop = await installed({ services, stack: { holds_data: undefined } });
   expect(await shop.change({ env: { TAG: "2" } })).toMatchObject({
-    message: expect.stringMatching(/holds_data: \[db, app\], and a failed image stays; holds_data: \[db\] if/),
+    message: expect.stringMatching(
+      /holds_data: \[db, app, proxy\], and a failed image stays; holds_data: \[db, proxy\] if/,
+    ),
     touched: [],
   });
   expect(await shop.change({ stack: { holds_data: ["db"] } })).toMatchObject({ touched: ["app"] });

@@ -145,7 +145,8 @@ describe("a failed change", () => {
     const shop = await installed();
     const node = shop.world.node("n1");
     node.journal = [];
-    await shop.change({ conf: "two", env: { POSTGRES: "18" }, services: { cache: service("redis:7") } });
+    const stack = { holds_data: ["db", "cache"] };
+    await shop.change({ conf: "two", env: { POSTGRES: "18" }, services: { cache: service("redis:7") }, stack });
     const { operation } = node.journal.find(
       ({ operation }) => operation.do === "own" && operation.name === "change-stack",
     );

@@ -1,0 +1,49 @@
+import { execFileSync } from "node:child_process";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { STEP_FUNCTIONS } from "../../../src/shell/functions/steps.ts";
+
+let directory: string;
+beforeEach(() => {
+  directory = mkdtempSync(join(tmpdir(), "rollcall-output-"));
+});
+afterEach(() => rmSync(directory, { recursive: true }));
+
+describe.runIf(process.platform === "linux").each(["sh", "bash"])("in %s", (shell) => {
+  /** Runs a command as a step does. No file may exceed 4 MiB meanwhile, which is 8,192 blocks of at least 512 bytes. */
+  function run(command: string, redirection = ">>") {
+    const script = `${STEP_FUNCTIONS}
+${redirection === ">>" ? "ulimit -f 8192" : ""}
+said=$(rc_my_bounded sh -c "$1" ${redirection}log 2>&1; echo $?)
+echo "$said"`;
+    const options = {
+      cwd: directory,
+      env: { ...process.env, TMPDIR: directory },
+      encoding: "utf8",
+      timeout: 120_000,
+    } as const;
+    const status = Number(execFileSync(shell, ["-c", script, "step", command], options));
+    return { status, log: readFileSync(join(directory, "log"), "utf8") };
+  }
+
+  it("short output is kept whole and in order, with the command's status", () => {
+    expect(run("echo one; echo two >&2; printf three; exit 3")).toEqual({ status: 3, log: "one\ntwo\nthree" });
+    expect(readdirSync(directory)).toEqual(["log"]);
+  });
+
+  it.each([">>", ">"])("only the end of 20 MB is kept in a file that is opened with %s", (redirection) => {
+    const { status, log } = run("yes 'Continue? [y/n]' | head -c 20000000; echo gave up; exit 1", redirection);
+    expect([status, log.slice(-24)]).toEqual([1, "Continue? [y/n]\ngave up\n"]);
+    expect(statSync(join(directory, "log")).blocks * 512).toBeLessThan(2.1 * 2 ** 20);
+  });
+
+  it("a program that is left running does not hold the step, and can still write", async () => {
+    const later = "until [ -e ended ]; do sleep 0.1; done; echo late && touch survived";
+    expect(run(`(${later}) & echo started`)).toEqual({ status: 0, log: "started\n" });
+
+    execFileSync("touch", [join(directory, "ended")]);
+    await expect.poll(() => readdirSync(directory), { timeout: 60_000 }).toContain("survived");
+  });
+});

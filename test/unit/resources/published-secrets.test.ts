@@ -1,0 +1,143 @@
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: systemd has the same syntax for its variables
+import { expect, it } from "vitest";
+import { loadDesired } from "../../../src/desired/load-desired.ts";
+import { runNodeAdd, runNodeSet } from "../../../src/features/roster/nodes/node-edit.ts";
+import { textFiles } from "../../support/desired/text-files.ts";
+import { FleetDesk } from "../../support/workspace/fleet-desk.ts";
+import { MemoryTree } from "../../support/workspace/memory-editor.ts";
+
+const VALUE = "Vq7hLm29xZp4";
+const UNIT = "/etc/systemd/system/api.service";
+const ENV = { type: "env", path: "/etc/api.env", vars: { TOKEN: { secret_ref: "env:TOKEN" }, PORT: "80" } };
+
+const flat = ({ text }) => text.replace(/\s+/g, " ");
+const file = (path: string, content: string) => ({ type: "file", path, content });
+const starting = (command: string) => [
+  ENV,
+  file(UNIT, `[Service]\nEnvironmentFile=-/etc/api.env\nExecStart=${command}\n`),
+];
+
+function filesOf(resources: readonly object[], version = 1, vars = "") {
+  const role = { version, vars: { token: { secret_ref: "env:TOKEN" } }, resources };
+  return {
+    "roster/fleet.yaml": `version: 3\ncounters: written\ngeneration: ${version}\nsecrets: { env: [TOKEN] }\n`,
+    "roster/nodes/n1.yaml": `name: n1\nclass: server\naddress: n1.example.org\nroles: [api]\n${vars}`,
+    "host-roles/api.yaml": JSON.stringify(role),
+  };
+}
+
+/** Applies a role as if the run before had already reconciled it. */
+async function applied(resources: readonly object[], vars = "") {
+  const desk = new FleetDesk(["n1"], filesOf([], 1, vars));
+  desk.secrets = { "env:TOKEN": VALUE };
+  await desk.reconcile();
+
+  desk.merge(filesOf(resources, 2, vars));
+  desk.earlier = filesOf(resources, 1, vars);
+  expect(await desk.reconcile()).toMatchObject({ exit: 0 });
+  desk.earlier = null;
+  return desk;
+}
+
+it.each([
+  ["Environment=", [file(UNIT, "[Service]\nEnvironment=TOKEN={{ token }}\n")], true],
+  ["a command line", [file(UNIT, "[Service]\nExecStart=/bin/api \\\n --token {{ token | quote }}\n")], true],
+  ["a drop-in", [file(`${UNIT}.d/token.conf`, "[Service]\nEnvironment=T={{ token }}\n")], true],
+  [
+    "a line of a unit",
+    [{ type: "line", path: UNIT, match: "^Environment=T=", line: "Environment=T={{ token }}" }],
+    true,
+  ],
+  ["a block of a unit", [{ type: "block", path: UNIT, name: "token", content: "Environment=T={{ token }}" }], true],
+  ["a mount's options", [file("/etc/systemd/system/mnt.mount", "[Mount]\nOptions=password={{ token }}\n")], true],
+  ["a quadlet", [file("/etc/containers/systemd/api.container", "[Container]\nEnvironment=T={{ token }}\n")], true],
+  ["the manager's defaults", [file("/etc/systemd/system.conf.d/t.conf", "DefaultEnvironment=T={{ token }}\n")], true],
+  ["a linked unit", [file("/opt/api/api.service", "[Service]\nEnvironment=T={{ token }}\n")], true],
+  ["an expanded argument", starting("/bin/api --token=${TOKEN}"), true],
+  ["an expanded word", starting("/bin/api --token $TOKEN"), true],
+  ["a variable that a shell reads", starting("/bin/sh -c 'login $TOKEN && echo $${TOKEN} | api'"), false],
+  ["an argument that is no secret", starting("/bin/api --port ${PORT}"), false],
+  ["an environment file beside a drop-in", [file(`${UNIT}.d/token.env`, "T={{ token }}\n")], false],
+  ["a WireGuard device", [file("/etc/systemd/network/wg0.netdev", "[WireGuard]\nPrivateKey={{ token }}\n")], false],
+  ["another program's .service", [file("/etc/api/db.service", "password={{ token }}\n")], false],
+])("a secret in %s is published to every account or not", (_, resources, isPublished) => {
+  const { state, diagnostics } = loadDesired(textFiles(filesOf(resources)));
+  expect(state, JSON.stringify(diagnostics)).not.toBeNull();
+  expect(diagnostics.filter(({ code }) => code === "secret-published")).toHaveLength(isPublished ? 1 : 0);
+});
+
+it("a new use fails the plan and the run, which name the safe form", async () => {
+  const desk = await applied([ENV]);
+  desk.earlier = desk.files;
+  desk.merge(filesOf([ENV, file(UNIT, "[Service]\nEnvironment=TOKEN={{ token }}\n")], 3));
+  for (const answer of [await desk.plan(), await desk.apply(), await desk.reconcile()]) {
+    expect(answer.exit, answer.text).not.toBe(0);
+    expect(flat(answer)).toContain("EnvironmentFile=");
+  }
+  expect(desk.nodes.get("n1").files.get(UNIT)).toBeUndefined();
+});
+
+it.each([
+  ["a unit", [file(UNIT, "[Service]\nEnvironment=TOKEN={{ token }}\n")], "", "env:TOKEN with systemctl show"],
+  [
+    "the roster",
+    [file("/etc/api", "{{ db_password }}")],
+    `vars: { db_password: ${VALUE} }\n`,
+    "vars.db_password in roster/nodes/n1.yaml",
+  ],
+])(
+  "a deployed secret in %s fails the audit until it has moved, and holds no other change",
+  async (_, resources, vars, words) => {
+    const desk = await applied(resources, vars);
+    desk.merge(filesOf([...resources, ENV], 3, vars));
+    expect(await desk.reconcile()).toMatchObject({ exit: 0 });
+
+    const audit = await desk.audit();
+    expect([audit.exit, flat(audit)]).toEqual([1, expect.stringContaining(words)]);
+    expect(audit.document.exposed_secrets).toEqual([
+      { node: "n1", unit: "role:api", detail: expect.stringContaining(words) },
+    ]);
+
+    desk.merge(filesOf([ENV, ...resources.map((resource) => ({ ...resource, content: "[Service]\n" }))], 4));
+    await desk.reconcile();
+    expect(await desk.audit()).toMatchObject({ exit: 0 });
+  },
+);
+
+it.each([
+  ["node set", (tree, words) => runNodeSet(tree.editor, { name: "n1", words, generation: null })],
+  [
+    "node add",
+    (tree, words) =>
+      runNodeAdd(tree, { name: "n2", words: ["class=a", "address=n2.example.org", ...words], generation: null }),
+  ],
+])("%s writes no password to the roster, and does not repeat it", async (_, run) => {
+  const tree = new MemoryTree(filesOf([ENV]));
+  const { exitCode, document } = await run(tree, [`vars.db_password=${VALUE}`]);
+  expect([exitCode, JSON.stringify(document)]).toEqual([1, expect.stringContaining("secret set")]);
+  expect(JSON.stringify([document, tree.all])).not.toContain(VALUE);
+  expect(await run(tree, ["vars.db_user=shop"])).toMatchObject({ exitCode: 0 });
+});
+
+it.each([
+  ["is no base64", "not base64!", "b64decode needs base64"],
+  ["is a keystore", "/u3+7QAAAAI=", "is not UTF-8 text"],
+])("a secret that %s says why b64decode cannot take it", async (_, value, words) => {
+  const desk = new FleetDesk(["n1"], filesOf([file("/etc/app.jks", "{{ token | b64decode }}")]));
+  desk.secrets = { "env:TOKEN": value };
+  const answer = await desk.reconcile();
+  expect([answer.exit, flat(answer)]).toEqual([1, expect.stringMatching(`env:TOKEN: .*${words}`)]);
+  expect(answer.text).not.toContain(value);
+});
+
+it("a secret that an environment file cannot hold is named with the reason", async () => {
+  const desk = new FleetDesk(["n1"], filesOf([ENV]));
+  desk.secrets = { "env:TOKEN": "a-value-with-\uFFFF" };
+  expect(flat(await desk.reconcile())).toContain("TOKEN: the value holds code points that are no characters");
+});
+
+it("a fleet's first run deploys no secret in a unit", async () => {
+  const desk = new FleetDesk(["n1"], filesOf([file(UNIT, "[Service]\nEnvironment=TOKEN={{ token }}\n")]));
+  desk.secrets = { "env:TOKEN": VALUE };
+  expect(await desk.reconcile()).toMatchObject({ exit: 2, document: { error: { code: "secret-published" } } });
+});
