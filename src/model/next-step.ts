@@ -158,8 +158,8 @@ export function withdrawStep(unit: string): NextStep {
   return { do: "withdraw", unit, effect: "gives up the parcel; what it has done stays" };
 }
 
-export function rollBackUpgradeStep(unit: string): NextStep {
-  return { do: "rollback", unit, effect: "undoes the upgrade" };
+export function rollBackParcelStep(unit: string): NextStep {
+  return { do: "rollback", unit, effect: "undoes the parcel" };
 }
 
 /** Formats advice for a terminal. The `hint` fields of JSON documents have the same text. */

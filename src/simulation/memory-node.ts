@@ -78,6 +78,8 @@ export class MemoryNode {
   readonly passing = new Set<string>();
   /** The output of each check, by key. A check that is not listed prints nothing. */
   readonly saying = new Map<string, string>();
+  /** For each parcel whose `apply` has started, the checksums with which its last step left the files of `backup`. */
+  readonly parcelRecords = new Map<string, { readonly left: readonly string[]; readonly isRolledBack: boolean }>();
   /** The backups of upgrades, keyed by `<parcel>/<direction>`. */
   readonly backups = new Map<string, Backup>();
   /** The backup names of the upgrades that have stopped their service. */
@@ -118,6 +120,7 @@ export class MemoryNode {
     Object.assign(this, { fence: null, authority: null, lastRun: null, owned: [], owner: null, rejectedLines: 0 });
     for (const record of [this.pending, this.undone, this.undo, this.payloads, this.written, this.savedCopies])
       record.clear();
+    this.parcelRecords.clear();
     this.baselines.clear();
     this.releases.clear();
   }

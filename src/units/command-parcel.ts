@@ -6,7 +6,7 @@ import type { ProcedureSpec } from "../resources/procedure/procedure-spec.ts";
 import { verificationOf } from "../resources/procedure/verify.ts";
 import { quote } from "../shell/text.ts";
 import { analyzeShellStep, type StepVerdict } from "../shell-analysis/analyze-shell-step.ts";
-import type { CommandUnit, ParcelBase } from "./contract.ts";
+import type { CommandUnit, ParcelBase, Reversal } from "./contract.ts";
 
 export function commandUnit(base: ParcelBase, parcel: Parcel, steps: ParcelSteps): CommandUnit {
   const { provable, byHand } = proofOf(steps);
@@ -15,12 +15,19 @@ export function commandUnit(base: ParcelBase, parcel: Parcel, steps: ParcelSteps
     kind: "command",
     provable,
     byHand,
+    reversal: reversalOf(parcel, steps),
     // In many rounds there is nothing to do, which says nothing against `verify`.
     mustFailFirst: provable && parcel.recurrence === undefined,
     rollback: steps.rollback,
     notes: [],
     onFailure: steps.onFailure,
   };
+}
+
+export function reversalOf({ recurrence }: Parcel, steps: ParcelSteps): Reversal {
+  if (recurrence !== undefined) return "recurring";
+  if (steps.rollback === null) return "no-step";
+  return proofOf(steps).rollsBackByHand ? "by-hand" : "runs";
 }
 
 export function commandParcelResources(
@@ -72,6 +79,7 @@ interface ParcelProof {
   readonly verifies: boolean;
   /** What a person has to do on each node, or null if runs apply it. */
   readonly byHand: string | null;
+  readonly rollsBackByHand: boolean;
 }
 
 /** The verdicts of steps that are not valid commands or never finish. Such steps are never sent to a node. */
@@ -89,7 +97,7 @@ function proofOf(steps: ParcelSteps): ParcelProof {
   return proof;
 }
 
-function judge({ shell, apply, verify }: ParcelSteps): ParcelProof {
+function judge({ shell, apply, verify, rollback }: ParcelSteps): ParcelProof {
   const delivers = analyzeShellStep({ text: apply, field: "apply", shell });
   const verification = verificationOf(verify);
   const reads =
@@ -103,5 +111,7 @@ function judge({ shell, apply, verify }: ParcelSteps): ParcelProof {
       ? ""
       : ` (no run does it, because of its ${wrong === delivers ? "apply" : "verify"}: ${wrong.reason})`;
   const byHand = NEVER_RUN.has(wrong.verdict) ? instruction + cause : null;
-  return { provable: delivers.provable && reads.provable, verifies: reads.provable, byHand };
+  const undoes = analyzeShellStep({ text: rollback ?? "", field: "rollback", shell });
+  const rollsBackByHand = byHand !== null || NEVER_RUN.has(undoes.verdict);
+  return { provable: delivers.provable && reads.provable, verifies: reads.provable, byHand, rollsBackByHand };
 }

@@ -186,10 +186,15 @@ interface CommonParcelFields extends CommonUnitFields {
   readonly escapes: readonly GateOverride[];
   /** The parcels that this one supersedes. */
   readonly supersedes: readonly string[];
+  /** Whether its rollback was forced, so that it replaces files that were edited after the parcel. */
+  readonly overwritesEdits?: boolean;
 }
 
 /** The fields of a parcel's unit that are known before its kind is considered. */
 export type ParcelBase = Omit<CommonParcelFields, "rollback" | "notes" | "onFailure">;
+
+/** Whether `rollback parcel:ID` runs a command parcel's rollback step, and otherwise why not. */
+export type Reversal = "runs" | "recurring" | "no-step" | "by-hand";
 
 /** A parcel of shell steps. It needs only SSH and a POSIX shell, so it also runs on `os: macos`. */
 export interface CommandUnit extends CommonParcelFields {
@@ -203,6 +208,7 @@ export interface CommandUnit extends CommonParcelFields {
   readonly mustFailFirst: boolean;
   /** What a person has to do on each node, or null if runs apply it. */
   readonly byHand: string | null;
+  readonly reversal: Reversal;
   /** Set if the parcel recurs. The unit then stands for the newest round, whose digest and nodes it has. */
   readonly recurrence?: Recurrence;
 }
@@ -216,7 +222,7 @@ export interface PatchUnit extends CommonParcelFields {
   readonly recurrence?: Recurrence;
 }
 
-/** A parcel that upgrades a service. It is the only kind that `rollback parcel:ID` can undo on every node. */
+/** A parcel that upgrades a service. */
 export interface UpgradeUnit extends CommonParcelFields {
   readonly kind: "upgrade";
   /** Other upgrades of the same service. Whichever was applied last is the one in effect on a node. */
@@ -229,8 +235,8 @@ export interface UpgradeUnit extends CommonParcelFields {
   readonly recovery: string;
   /** Its position in an upgrade group, if it belongs to one. */
   readonly group?: UpgradeGroupPosition;
-  /** Whether its rollback was forced, so that it replaces files that were edited after the upgrade. */
-  readonly overwritesEdits?: boolean;
+  /** Whether the earlier version may be unable to read its data. */
+  readonly isBreaking: boolean;
 }
 
 /** An operator's action, such as `restart`, which is rolled out although no file declares it. */

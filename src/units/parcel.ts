@@ -50,9 +50,11 @@ function activeParcels(state: DesiredState): readonly ActiveParcel[] {
   if (known !== undefined) return known;
 
   const withdrawn = new Set(state.fleet.withdrawn.map(({ parcel }) => parcel));
+  const returning = new Set(state.upgradePaths?.returning);
   const all = [...state.parcels.values()].filter(
     (parcel): parcel is Enlisted =>
-      parcel.registration !== null && (!withdrawn.has(parcel.id) || isStepOfSomeNode(parcel, state)),
+      parcel.registration !== null &&
+      (!withdrawn.has(parcel.id) || isStepOfSomeNode(parcel, state) || returning.has(parcel.id)),
   );
   all.sort((a, b) => compareRegistrations(a, b) || (a.id < b.id ? -1 : 1));
 

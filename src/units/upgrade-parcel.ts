@@ -84,6 +84,7 @@ export function upgradeUnit(base: ParcelBase, parcel: Parcel, upgrade: Upgrade, 
     kin: isStep ? earlierUpgrades : all.filter((id) => id !== own),
     earlierUpgrades,
     isStep,
+    isBreaking: migration === "breaking",
     onFailure: "rollback",
   };
 }

@@ -3,6 +3,7 @@ import type { Parcel } from "../desired/parcels/parcel.ts";
 import { signatureProblems } from "../engine/parcels/signature-problems.ts";
 import { unitId } from "../model/unit.ts";
 import type { ObservedState } from "../observed/observed-state.ts";
+import { listReturningParcels } from "../plan/rollout/rolled-back.ts";
 import { parcelProofStatus } from "../plan/status/proof-status.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
 import type { SignatureVerifier } from "../ports/parcel-signatures.ts";
@@ -33,8 +34,9 @@ export async function withTrustedParcels(state: DesiredState, trust: Trust): Pro
     PARCEL_KIND.units(state).map(({ id, targets }) => [id, new Set(targets.map(({ node }) => node))]),
   );
 
+  const returning = observedState === null ? [] : listReturningParcels(state, observedState);
   const isAsked = ({ id, digest, registration, change, recurrence }: Parcel): boolean => {
-    if (unitId("parcel", id) === named) return true;
+    if (unitId("parcel", id) === named || returning.includes(id)) return true;
     // A signature that was good at the merge must also hold for every later round.
     if (recurrence !== undefined) return observedState !== null;
     if (change.kind === "group") {

@@ -5,6 +5,8 @@
 export interface UpgradePaths {
   /** The upgrades that an operator has rolled back. */
   readonly rolledBack: readonly string[];
+  /** The withdrawn command parcels that stay units, like an upgrade on a path, until their rollback is finished. */
+  readonly returning?: readonly string[];
   /** The upgrades that an earlier release rolled out with the configs of rolled-back ones, which they keep. */
   readonly inheritingAll: readonly string[];
   /** For an upgrade that crosses the breaking migration of a skipped one, the id of that one. */

@@ -129,7 +129,7 @@ export class WaveResults {
   #countResult(node: string, isApplied: boolean, outcome: OutcomeCode): void {
     const { unit, rollout } = this.#plan;
     const target = unit.targets.find((candidate) => candidate.node === node);
-    if (target === undefined || rollout?.forced === true) return;
+    if (target === undefined || (rollout?.forced === true && !unit.policy.stopsAtFailure)) return;
 
     if (isApplied) this.#succeeded.push(target);
     else if (isFinalOutcome(outcome)) this.#failed.push(target);

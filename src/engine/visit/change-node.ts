@@ -134,7 +134,7 @@ export class NodeChange {
     const change = { unit, digest: target.digest, earlier: attempt.earlier };
     const outcome = withReplacedFiles(withOpening(ended.outcome, ended.after, change), before.facts, ended.after);
     const restored = await judgeRollback({ ...ended, outcome, saved }, this.#visit, run);
-    return visitKind(unit, target, false).undoes ? { ...restored, ...withFailedReversal(restored) } : restored;
+    return visitKind(unit, target, false).undoes ? { ...restored, ...withFailedReversal(restored, unit) } : restored;
   }
 
   /** Lets another due role of the node cure what a change has broken, and judges the change again. */

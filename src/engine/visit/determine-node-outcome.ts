@@ -390,6 +390,7 @@ export function explainError({ resource, finding }: DriftEntry): string {
 /** Explanations for drift reasons that remain after every step succeeded. */
 const AFTER_STEPS: Readonly<Record<string, string>> = {
   "verify-fails": "verify-fails; either apply does something else, or verify reads the wrong place",
+  "verify-passes": "verify-passes; the rollback ran, but has not undone what verify reads",
   "unless-fails":
     "unless-fails; either run does not make the check pass, or the check reads a changed resource that run_on must list",
   "live-value": "live-value; the kernel adjusted the value, or a later parameter reset it",

@@ -145,7 +145,9 @@ function provedMarker(
   };
 
   const known = provedBefore(before);
-  const proved = known !== null && isSameProof(known, proof) ? known : proof;
+  // The grade of a command parcel says whether its `apply` has ever run here.
+  const hasFirstRun = unit.kind === "command" && known?.grade === "already-true" && grade === "transition";
+  const proved = known !== null && isSameProof(known, proof) && !hasFirstRun ? known : proof;
   return { ...marker(before, "converged", visited, 0), proved };
 }
 
@@ -285,7 +287,7 @@ export function verificationGradeOfVisit(
 
 /** Describes a visit to resource types. Releasing a one-time unit, such as a parcel, means undoing it. */
 export function visitKind(unit: Unit, { action }: RolloutTarget, isCanary: boolean): VisitOptions {
-  const overwritesEdits = unit.kind === "upgrade" && unit.overwritesEdits === true;
+  const overwritesEdits = isParcel(unit) && unit.overwritesEdits === true;
   return { undoes: action === "release" && isParcel(unit), isCanary, overwritesEdits };
 }
 

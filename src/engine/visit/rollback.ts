@@ -1,4 +1,5 @@
 import { abbreviateList } from "../../kit/text.ts";
+import { formatCommand } from "../../model/next-step.ts";
 import { withCause } from "../../model/node/failure-cause.ts";
 import type { NodeTarget } from "../../model/node/node.ts";
 import type { UnitRollback } from "../../model/node/node-operation.ts";
@@ -9,8 +10,9 @@ import type { RollbackOutcome, UndoRecord } from "../../model/node/rollback-stat
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import { storedAttempts } from "../../plan/drift/stored-attempts.ts";
+import { NOT_RECOVERED } from "../../resources/upgrade/upgrade-spec.ts";
 import { undoDirectory } from "../../shell/undo/undo-directory.ts";
-import type { Unit, UpgradeUnit } from "../../units/contract.ts";
+import type { CommandUnit, Unit, UpgradeUnit } from "../../units/contract.ts";
 import type { Isolation } from "../isolation/isolation.ts";
 import { restoreNeighbors } from "../isolation/restore-neighbors.ts";
 import { withNotedHealth } from "../node/health-expectation.ts";
@@ -20,7 +22,7 @@ import { applySteps, type ConvergeResult } from "./converge-node.ts";
 import { describeLostHealth } from "./restored-health.ts";
 import { waitForHealth } from "./waits.ts";
 
-type Undoable = Pick<Unit, "id"> & Partial<Pick<UpgradeUnit, "recovery">>;
+type Undoable = Pick<Unit, "id"> & Partial<Pick<UpgradeUnit, "recovery"> & Pick<CommandUnit, "reversal">>;
 
 /** The time allowed for a rollback to run, in addition to `confirm_wait`. */
 const ROLLBACK_TIME_MS = 120_000;
@@ -50,7 +52,7 @@ export async function settleChange(
   run: RunContext,
 ): Promise<ConvergeResult> {
   const { outcome, after, undo } = ended;
-  const { id, onFailure } = unit;
+  const { id } = unit;
   const [rollback = null] = ended.rollbacks;
 
   if (undo !== null) return { ...ended, outcome: withRollbackResult(outcome, undo, unit, run) };
@@ -67,7 +69,7 @@ export async function settleChange(
       return openUnlessAnswered(await runRollback(ended, after, unit, run));
 
     const why = hasAutomaticRollback ? { withheld: "its health is unknown" } : {};
-    const stays = { ...ended, outcome: withMessage(outcome, describeKeptChange({ ...ended, ...why }, onFailure, run)) };
+    const stays = { ...ended, outcome: withMessage(outcome, describeKeptChange({ ...ended, ...why }, unit, run)) };
     // Keep the failed change, provided that an operator can still log in to fix it.
     return isArmed ? confirmChange(stays, after, unit, run) : stays;
   }
@@ -287,20 +289,32 @@ function withRestoredHealth(
   return withCause({ ...outcome, outcome: "failed-rollback", message }, { isForwardOnly: true });
 }
 
-/** Words the outcome of a `rollback parcel:ID` that failed and was undone, where `rolled-back` would say the opposite. */
-export function withFailedReversal(ended: ConvergeResult): ConvergeResult {
-  if (ended.outcome.outcome !== "rolled-back") return ended;
-  return { ...ended, outcome: withMessage({ ...ended.outcome, outcome: "failed" }, "the node still has the upgrade") };
+/**
+ * Words the outcome of an upgrade's `rollback parcel:ID` that failed. If it was undone, `rolled-back` would say the
+ * opposite. If the old files were already in place, the earlier rollback is the one that has failed.
+ */
+export function withFailedReversal(ended: ConvergeResult, unit: Unit): ConvergeResult {
+  const { outcome, after } = ended;
+  if (unit.kind !== "upgrade") return ended;
+  if (outcome.outcome === "rolled-back")
+    return { ...ended, outcome: withMessage({ ...outcome, outcome: "failed" }, "the node still has the upgrade") };
+
+  const isDown = after?.entries.some(({ finding }) => finding.reasons.includes(NOT_RECOVERED)) === true;
+  if (outcome.outcome !== "not-converged" || !isDown) return ended;
+  const message = `restored, but the service is down or unhealthy; ${unit.recovery}; start it before you retry`;
+  return { ...ended, outcome: { ...outcome, outcome: "failed-rollback", message } };
 }
 
-/** Says why a failed change stays, or how to roll it back by hand. */
+/** Says why a failed change stays, or how to roll it back. */
 function describeKeptChange(
-  { rollbacks: [rollback], irreversible, withheld }: ConvergeResult,
-  onFailure: Unit["onFailure"],
+  { rollbacks: [rollback], irreversible, withheld, outcome }: ConvergeResult,
+  { id, onFailure, reversal }: Undoable & Pick<Unit, "onFailure">,
   run: RunContext,
 ): string {
-  const hint = rollback !== undefined && onFailure === "print" ? manualRollbackHint(rollback, run) : "";
-  return whyNotRolledBack(irreversible, withheld) ?? hint;
+  const why = whyNotRolledBack(irreversible, withheld);
+  if (why !== null || rollback === undefined || onFailure !== "print") return why ?? "";
+  if (reversal !== "runs") return manualRollbackHint(rollback, run);
+  return `to roll back: ${formatCommand("rollback", id, outcome.node)}`;
 }
 
 function whyNotRolledBack(commands: readonly string[] = [], withheld?: string): string | null {

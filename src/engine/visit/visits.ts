@@ -326,6 +326,7 @@ function visitOptions(
     ...visitKind(unit, target, attempt.isCanary),
     earlierResults: attempt.earlierResults ?? [],
     isResumed: isResumed(attempt, target),
+    hasChanged: isSameMachine && earlier.result !== "released" && earlier.proved?.grade === "transition",
     isRepair: isSameMachine && earlier.result !== "released" && earlier.proved?.digest === target.digest,
   };
 }

@@ -1,5 +1,5 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
-import { rollBackUpgradeStep } from "../../model/next-step.ts";
+import { rollBackParcelStep } from "../../model/next-step.ts";
 import type { RolloutEventBody } from "../../model/observed/rollout-event.ts";
 import { parseUnit, unitOfOwner } from "../../model/unit.ts";
 import { appendEvents } from "../../observed/append-events.ts";
@@ -101,7 +101,7 @@ function findUnknownRole(
   const near = didYouMeanHint(kind ? unit : unitOfOwner(unit), ids, [
     { do: "show-board", before: "write role:NAME; ", after: " lists the roles" },
   ] as const);
-  const hint = kind === "parcel" ? [rollBackUpgradeStep(unit)] : near;
+  const hint = kind === "parcel" ? [rollBackParcelStep(unit)] : near;
   return { unit, refusal: { code: "unknown-unit", message: `${unit} is not a role of this fleet`, hint } };
 }
 

@@ -163,7 +163,9 @@ export type NodeOperation =
   | {
       readonly do: "run-step";
       readonly step: StepText;
-      /** The paths that are first copied to `$STATE/before`, unless an earlier run of the step already copied them. */
+      /** `undo` is the rollback step within a failed visit, and `rollback` the one that an operator has asked for. */
+      readonly purpose: "apply" | "undo" | "rollback";
+      /** The paths that `apply` first copies to `$STATE/before`, and that `rollback` checks. */
       readonly backup: readonly string[];
       /**
        * The key of the check that this step affects. A simulated node sets that check's result instead of running the
@@ -172,8 +174,8 @@ export type NodeOperation =
       readonly check: string;
       /** Whether the payload is uploaded with this step, because no earlier check uploaded it. */
       readonly ships: boolean;
-      /** Whether `check` passes after the step. */
-      readonly passes: boolean;
+      /** Set if the rollback runs although a file has changed since `apply`. */
+      readonly overwritesEdits?: true;
     };
 
 export type PackageChange =

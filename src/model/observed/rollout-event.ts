@@ -193,11 +193,13 @@ const BODIES = [
   z.strictObject({
     event: z.literal("signal"),
     signal: z.enum(SIGNALS),
-    /** The nodes that a `skip` or `retry` applies to. Empty means all eligible nodes. */
+    /** The nodes that a `skip`, `retry` or `rollback` applies to. Empty means all eligible nodes. */
     nodes: z.array(name),
     reason: storedMessage.nullable(),
     /** For `resume`, whether a change that was already in place counts as verified. */
     accept_already_true: z.boolean(),
+    /** For a `rollback` that no operator has sent, the group whose `rollback_all` has. */
+    group: label.optional(),
   }),
 ] as const;
 

@@ -1,8 +1,8 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { withLead } from "../../model/combine-advice.ts";
-import type { Advice, NextStep } from "../../model/next-step.ts";
-import { rollBackUpgradeStep, withdrawStep } from "../../model/next-step.ts";
+import type { Advice, NextStep, RolloutCommand } from "../../model/next-step.ts";
+import { withdrawStep } from "../../model/next-step.ts";
 import { rolloutId, unitOfOwner } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { ParcelUnit, Unit } from "../../units/contract.ts";
@@ -18,6 +18,7 @@ import {
 import { attemptsOf } from "../releases/attempts.ts";
 import { conflictingUnits } from "../rollout/conflicts.ts";
 import { acceptAlreadyTrueStep } from "../rollout/fold-rollout-signal.ts";
+import { rollBackStep } from "../rollout/rolled-back.ts";
 import type { Rollout } from "../rollout/rollout.ts";
 import type { DueTarget } from "./due-targets.ts";
 import { markerOf } from "./plan-context.ts";
@@ -77,7 +78,7 @@ function usualRemedies(
   const { id, digest, rollback } = unit;
   if (rollout?.reason?.code === "inconclusive") return [acceptAlreadyTrueStep(id)];
   const retry: NextStep = { do: "retry", unit: id };
-  if (rollout?.rolledBack) return [retry, { do: "force", unit: id, needsReason: true }];
+  if (rollout?.rolledBack) return rollbackRemedies(id, failed, rollout);
   // A retry checks the health again while the service keeps running.
   if (rollout?.reason?.code === "health-unknown") return [retry];
   const causes = failed.map(({ candidate: { node } }) => rollout?.failures.get(node)?.cause);
@@ -100,6 +101,17 @@ function usualRemedies(
   const isForwardOnly = failed.some(({ candidate }) => rollout?.failures.get(candidate.node)?.cause.isForwardOnly);
   const correction = isForwardOnly ? CORRECT_RELEASE : adviseRevertOfFailure(id, surroundings);
   return correction.do === "revert" ? [retryUnchanged(id), correction] : [correction, retry];
+}
+
+/** `force` overwrites edited files, which does not bring a service back. */
+function rollbackRemedies(unit: string, failed: readonly DueTarget[], { failures, forced }: Rollout): Advice {
+  const nodes = failed.map(({ candidate }) => candidate.node);
+  const isDown = nodes.some((node) => failures.get(node)?.outcome === "failed-rollback");
+  const other: RolloutCommand = isDown || forced ? { do: "skip", unit, nodes } : { do: "force", unit };
+  return [
+    { do: "retry", unit },
+    { ...other, needsReason: true },
+  ];
 }
 
 /** It comes before the step that undoes the change, although the change is the likelier cause. */
@@ -163,6 +175,7 @@ function parcelRemedies(unit: ParcelUnit, isSomewhere: boolean, retry: NextStep)
   if (kind === "patch") return [retry, withdrawStep(id)];
   // Withdrawing a step that works on other nodes would strand those that still need it.
   if (isUpgradeStep(unit) && isSomewhere) return [retry];
-  // Withdrawing an upgrade would leave it installed, so suggest a rollback instead.
-  return [retryUnchanged(id), kind === "upgrade" && isSomewhere ? rollBackUpgradeStep(id) : withdrawStep(id)];
+  // Withdrawing a parcel would leave what it has done, so suggest a rollback instead.
+  const canGoBack = kind === "upgrade" || (unit.kind === "command" && unit.reversal === "runs");
+  return [retryUnchanged(id), canGoBack && isSomewhere ? rollBackStep(unit) : withdrawStep(id)];
 }

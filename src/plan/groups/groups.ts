@@ -27,7 +27,7 @@ export function applyGroupOrder(unit: Unit, next: NextUnitAction, context: Surro
   const first = isBack(id)
     ? group.components
         .slice(group.index + 1)
-        .find((component) => isBack(component.unit) && isThere(component.unit, context.observedState))?.unit
+        .find((component) => isBack(component.unit) && isThere(component.unit, context))?.unit
     : context.unfinished.get(group.id);
 
   const isSkipped = next.kind === "no-node" && (context.current.get(id)?.skipped.size ?? 0) > 0;
@@ -43,11 +43,21 @@ export function applyGroupOrder(unit: Unit, next: NextUnitAction, context: Surro
   return { ...next, reasons: { ...next.reasons, warnings: [...next.reasons.warnings, mixed] } };
 }
 
-/** Returns whether a unit is still installed on a reachable node. Unreachable nodes do not delay a rollback. */
-function isThere(unit: string, { states, heartbeats }: Surroundings["observedState"]): boolean {
+/**
+ * Returns whether a unit is still installed on a reachable node. Unreachable nodes do not delay a rollback.
+ * Neither does one whose restored service is down, because it may need the earlier components in their old versions.
+ */
+function isThere(unit: string, { observedState: { states, heartbeats }, current }: Surroundings): boolean {
+  const { failures, skipped, digest } = current.get(unit) ?? {};
+  const isGivenUp = (node: string): boolean => {
+    const failure = failures?.get(node);
+    return skipped?.has(node) === true || (failure?.outcome === "failed-rollback" && failure.digest !== digest);
+  };
+
   return [...states].some(
     ([node, { markers }]) =>
       (heartbeats.get(node)?.failing_since ?? null) === null &&
+      !isGivenUp(node) &&
       markers.some((marker) => marker.unit === unit && marker.result !== "released"),
   );
 }
@@ -70,7 +80,8 @@ export function groupRollbackSignals(plans: readonly UnitPlan[]): readonly Group
     if (isStep) return [];
     if (group?.policy !== "rollback_all" || next.kind !== "stopped" || next.state !== "failed") return [];
 
-    const reason = `${group.id}: ${id} failed`;
+    const reason = `${id} failed`;
+    const event = { event: "signal", signal: "rollback", reason, accept_already_true: false } as const;
     return plans
       .filter(({ unit }) => unit.kind === "upgrade" && unit.group?.id === group.id && !unit.isStep)
       .filter(({ rollout }) => rollout !== null && rollout.rolledBack === null)
@@ -78,7 +89,7 @@ export function groupRollbackSignals(plans: readonly UnitPlan[]): readonly Group
       .map(({ unit }) => ({
         unit: unit.id,
         digest: unit.digest,
-        event: { event: "signal", signal: "rollback", nodes: [], reason, accept_already_true: false } as const,
+        event: { ...event, nodes: [], group: group.id },
       }));
   });
 }

@@ -58,15 +58,19 @@ const GUARDS: Readonly<
       ? refuse("no-gate", "no gate holds it back", nextSignal(rollout))
       : null;
   },
-  rollback: (rollout) => {
+  rollback: (rollout, { nodes }) => {
     if (parseUnit(rollout.unit)?.kind === "role")
-      return refuse("revert-instead", "this signal is for upgrades", [
+      return refuse("revert-instead", "this signal is for parcels", [
         redirectToRollback(rollout.unit),
         redirectToRevert(rollout.unit),
       ]);
     if (isContinuousUnit(rollout.unit))
       return refuse("revert-instead", "it is rolled back through git", [redirectToRevert(rollout.unit)]);
-    return rollout.rolledBack === null ? null : wrongState(rollout, "rollback");
+    if (rollout.rolledBack === null) return null;
+
+    const covered = rollout.rolledBack.nodes;
+    const addsNodes = covered.length > 0 && (nodes.length === 0 || nodes.some((node) => !covered.includes(node)));
+    return addsNodes ? null : wrongState(rollout, "rollback");
   },
   "approve-canary": (rollout, wanted) => {
     if (hasUnapprovedClaim(rollout, wanted)) return null;
@@ -124,9 +128,16 @@ export function applySignal(draft: RolloutDraft, event: SignalEvent): void {
       draft.approvedNodes = new Set(draft.succeeded.keys());
       return;
     case "rollback":
-      Object.assign(draft, { hold: null, forced: false, rolledBack: { by: actor, at, reason: reason ?? "" } });
+      requestRollback(draft, event);
       return;
   }
+}
+
+/** A request for further nodes adds them, and one without nodes covers all. */
+function requestRollback(draft: RolloutDraft, { nodes, reason, actor, group, at }: SignalEvent): void {
+  const covered = nodes.length === 0 ? [] : [...(draft.rolledBack?.nodes ?? []), ...nodes];
+  const rolledBack = { by: group ?? actor, at, reason: reason ?? "", nodes: covered };
+  Object.assign(draft, { hold: null, forced: false, rolledBack });
 }
 
 function retry(draft: RolloutDraft, nodes: readonly string[]): void {

@@ -285,8 +285,11 @@ export function rolloutState(draft: RolloutDraft, supersededBy: string | null): 
   return { state: progressOf(draft), reason: null };
 }
 
-/** Returns `rolled_back` once every node has been restored, and `running` until then. */
-function backState({ targets, nodes }: RolloutDraft): RolloutState {
+/** Returns `rolled_back` once every node has been restored, `failed` while one cannot be, and otherwise `running`. */
+function backState({ targets, nodes, failures, skipped, digest }: RolloutDraft): RolloutState {
+  // The visits of a rollback have other digests than the parcel.
+  if ([...failures.values()].some((failure) => failure.digest !== digest && !skipped.has(failure.node)))
+    return "failed";
   const isBack = targets.every(({ action }) => action === "release");
   return isBack && [...nodes.values()].every(({ state }) => state === "succeeded") ? "rolled_back" : "running";
 }

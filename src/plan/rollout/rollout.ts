@@ -38,13 +38,22 @@ export interface Rollout extends RolloutHistory {
   /** The nodes that had finished when an operator last sent `approve-canary`. */
   readonly approvedNodes: ReadonlySet<string>;
   /** The operator's `rollback` request, which lasts until `rollout start`, or null if there is none. */
-  readonly rolledBack: { readonly by: string; readonly at: string; readonly reason: string } | null;
+  readonly rolledBack: RollbackRequest | null;
   /** The nodes that an operator skipped. They stay excluded until `rollout start` or a `retry` that names them. */
   readonly skipped: ReadonlySet<string>;
   /** The failures since the last `retry`, keyed by node. */
   readonly failures: ReadonlyMap<string, RolloutFailure>;
   /** The visits with an unknown result since the last `retry`, keyed by address. */
   readonly openVisits: ReadonlyMap<string, OpenVisit>;
+}
+
+interface RollbackRequest {
+  /** The operator, or the group whose `rollback_all` has asked for it. */
+  readonly by: string;
+  readonly at: string;
+  readonly reason: string;
+  /** The nodes to roll back. Empty means all. */
+  readonly nodes: readonly string[];
 }
 
 /** A visit that started and has no known result, so that the change may have made the machine unreachable. */

@@ -113,7 +113,7 @@ const WHY_NOT: ReadonlyMap<string, string> = new Map([
 
 function rolledBack({ unit, target, rollout }: PendingTargetContext): PendingCause | null {
   if (target.action === "release" || rollout === null || rollout.rolledBack === null) return null;
-  const advice = recoveryAdvice(unit.id);
+  const advice = recoveryAdvice(unit);
   return { reason: "rolled-back", since: rollout.rolledBack.at, detail: describeRollback(rollout.rolledBack), advice };
 }
 
@@ -127,7 +127,10 @@ function byHand({ node, unit, target, generation }: PendingTargetContext): Pendi
 /** Explains a failed visit that has not been retried. */
 function failed({ unit, target, node, rollout, damage, proof }: PendingTargetContext): PendingCause | null {
   const failure = rollout?.failures.get(node.name);
-  if (failure === undefined || failure.digest !== target.digest || damage !== null) return null;
+  if (failure === undefined || damage !== null) return null;
+  // A service that did not recover is still down when an operator or a group asks for the rollback.
+  const isStillBroken = unit.kind === "upgrade" && failure.outcome === "failed-rollback";
+  if (failure.digest !== target.digest && !isStillBroken) return null;
 
   const { outcome, message, at } = failure;
   if (outcome === "inconclusive")

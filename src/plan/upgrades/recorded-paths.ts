@@ -4,7 +4,8 @@ import type { Profile } from "../../desired/schema/profile.ts";
 import { stageOf } from "../../desired/stage-of.ts";
 import { addToGroup } from "../../kit/add-to-group.ts";
 import { type ObservedState, withCurrentNodeNames } from "../../observed/observed-state.ts";
-import { newestUpgrade, upgradesByProfile } from "../../units/earlier-upgrades.ts";
+import { newestUpgrade } from "../../units/earlier-upgrades.ts";
+import { listReturningParcels } from "../rollout/rolled-back.ts";
 import { summarizeObservedNode } from "../status/proof-status.ts";
 import { nodePath } from "./node-path.ts";
 import { isVerified, upgradeVisits } from "./node-position.ts";
@@ -15,7 +16,7 @@ const lastResults = new WeakMap<DesiredState, DesiredState>();
 
 /** Returns the desired state with each node's path through the upgrades, as of this observed state. */
 export function withUpgradePaths<State extends DesiredState>(state: State, known: ObservedState): State {
-  if (upgradesByProfile(state).size === 0) return state;
+  if (state.parcels.size === 0) return state;
   const paths = recordedPaths(state, withCurrentNodeNames(known, state.nodes));
   const key = keyOf(paths);
   const same = [state, lastResults.get(state)].find(
@@ -40,10 +41,12 @@ function recordedPaths(state: DesiredState, observedState: ObservedState): Upgra
   });
   const rolledBack = all.flatMap(({ parcel, isRolledBack }) => (isRolledBack ? parcel.id : []));
   const crossings = new Map(all.flatMap(({ parcel, crosses }) => (crosses ? [[parcel.id, crosses.id] as const] : [])));
-  if (nodes.size + rolledBack.length + crossings.size === 0) return undefined;
+  const withdrawn = new Set(state.fleet.withdrawn.map(({ parcel }) => parcel));
+  const returning = listReturningParcels(state, observedState).filter((id) => withdrawn.has(id));
+  if (nodes.size + rolledBack.length + crossings.size + returning.length === 0) return undefined;
 
   const inheritingAll = all.flatMap(({ parcel, ignoresSkipped }) => (ignoresSkipped ? parcel.id : []));
-  return { rolledBack, inheritingAll, crossings, nodes };
+  return { rolledBack, returning, inheritingAll, crossings, nodes };
 }
 
 function pathsOfProfile(

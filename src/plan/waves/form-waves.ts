@@ -123,7 +123,8 @@ function orderNodes(request: WaveRequest): StartAction {
   const now = isLeaving ? leaving : coming;
   const afterwards = isLeaving ? [] : leaving;
 
-  const needsNoCanary = rollout?.forced === true || request.atOnce || restoresVersion(purpose);
+  const isForced = rollout?.forced === true && !unit.policy.stopsAtFailure;
+  const needsNoCanary = isForced || request.atOnce || restoresVersion(purpose);
   const name = needsNoCanary ? "safe" : unit.strategy;
   const { waves: first, reasons, concurrent } = wavesOf(request, now, { name, isLeaving });
   const last = afterwards.length === 0 ? [] : wavesOf(request, afterwards, { name, isLeaving: true }).waves;
@@ -171,7 +172,7 @@ function wavesOf(
     name === "safe"
       ? formed.waves
       : withCohortCanaries(formed.waves, unprovenCohorts(unit, proofs), unit.policy.concurrent ? 2 : 1);
-  if (purpose === "rollback") {
+  if (purpose === "rollback" && !unit.policy.stopsAtFailure) {
     const canary = "none, a rollback takes a quarter of each class at a time";
     return { waves, reasons: { ...formed.reasons, canary, warnings: [] } };
   }

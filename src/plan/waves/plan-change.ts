@@ -1,6 +1,5 @@
 import { abbreviateList } from "../../kit/text.ts";
 import type { Advice, NextStep } from "../../model/next-step.ts";
-import { rollBackUpgradeStep } from "../../model/next-step.ts";
 import type { OutcomeCode } from "../../model/node/node-outcome.ts";
 import { strategy } from "../../strategies/index.ts";
 import type { Unit } from "../../units/contract.ts";
@@ -8,7 +7,7 @@ import { isParcel, isUpgradeStep } from "../../units/unit-predicates.ts";
 import type { DueTarget } from "../fleet/due-targets.ts";
 import type { NextUnitAction, UnitPlan } from "../fleet/fleet-plan.ts";
 import { describeFailure, describeRollback } from "../rollout/fold-rollout.ts";
-import { recoveryAdvice } from "../rollout/rolled-back.ts";
+import { recoveryAdvice, rollBackStep } from "../rollout/rolled-back.ts";
 import type { Rollout, RolloutFailure } from "../rollout/rollout.ts";
 import { claimedCanary, listAcceptedCanaries, type UnverifiedNode } from "./claimed-canary.ts";
 import { unprovenCohorts } from "./cohorts.ts";
@@ -40,7 +39,7 @@ export function planChange(given: ChangeInput, fleet: WaveFleet): NextUnitAction
   if (!unit.enforced) return { kind: "observe" };
 
   const due = situation.due.filter(({ candidate: { node } }) => rollout?.skipped.has(node) !== true);
-  if (due.length === 0) return afterRollback(rollout) ?? settled(situation);
+  if (due.length === 0) return afterRollback(situation) ?? settled(situation);
   if (isParcel(unit) && unit.refusal !== null) return { kind: "stopped", state: "paused", ...unit.refusal };
   if (given.hold === null || given.hold.postpones) return planDueTargets(situation, due, fleet);
 
@@ -58,7 +57,7 @@ function planDueTargets(situation: ChangeInput, due: readonly DueTarget[], fleet
   );
 
   const isUnclear = [...failures.values()].some(({ outcome }) => stopsWholeRollout(outcome, unit));
-  const isForced = rollout?.forced === true;
+  const isForced = rollout?.forced === true && !unit.policy.stopsAtFailure;
   const hold = isForced ? null : isUnclear ? "unproved" : failureHold([...failures.keys(), ...unreachable], situation);
 
   // A node that had this spec before needs no canary, and is stopped only by the failure threshold.
@@ -79,7 +78,9 @@ function planDueTargets(situation: ChangeInput, due: readonly DueTarget[], fleet
     const quoted = [...failures.values()].slice(0, 3);
     const words = quoted.map(describeFailure).join("; ");
     const detail =
-      hold === "threshold" ? `${failures.size} nodes failed, more than failure_threshold: ${words}` : words;
+      hold === "threshold" && !unit.policy.stopsAtFailure
+        ? `${failures.size} nodes failed, more than failure_threshold: ${words}`
+        : words;
     const advice = situation.remedies([...failures.keys()]);
     return { kind: "stopped", state: rollout.state, detail, advice, quotedNodes: quoted.map(({ node }) => node) };
   }
@@ -116,10 +117,13 @@ export function stopsWholeRollout(outcome: OutcomeCode, { policy }: Pick<Unit, "
 }
 
 /** Stops a rolled-back unit. Main still declares it, so an operator must decide whether to apply it again. */
-function afterRollback(rollout: Rollout | null): NextUnitAction | null {
+function afterRollback({ unit, rollout, cells }: ChangeInput): NextUnitAction | null {
   if (rollout === null || rollout.rolledBack === null) return null;
-  const detail = `${describeRollback(rollout.rolledBack)}; main still declares it`;
-  return { kind: "stopped", state: "rolled_back", detail, advice: recoveryAdvice(rollout.unit) };
+
+  const left = cells.filter(({ state }) => state === "applied" || state === "claimed").map(({ node }) => node);
+  const stays = left.length === 0 ? "" : `; it stays on ${abbreviateList(left)}`;
+  const detail = `${describeRollback(rollout.rolledBack)}${stays}; main still declares it`;
+  return { kind: "stopped", state: "rolled_back", detail, advice: recoveryAdvice(unit) };
 }
 
 /** Forms the waves. During a hold, they have only the visits that an earlier run left unfinished. */
@@ -173,7 +177,7 @@ function needsApproval({ candidate }: DueTarget, { unit, rollout, upgraded = [] 
 function unapproved({ unit, upgraded = [] }: ChangeInput): NextUnitAction {
   const detail = `the canary ${upgraded.join(", ")} has it; the others wait for an approval`;
   const approve: NextStep = { do: "approve-canary", unit: unit.id };
-  const advice: Advice = isUpgradeStep(unit) ? [approve] : [approve, rollBackUpgradeStep(unit.id)];
+  const advice: Advice = isUpgradeStep(unit) ? [approve] : [approve, rollBackStep(unit)];
   return { kind: "stopped", state: "paused", detail, advice };
 }
 

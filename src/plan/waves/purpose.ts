@@ -7,7 +7,7 @@ export const PURPOSES = {
   change: "Applies the version on main, also to repair drift on a node that already has it",
   repair: "Repairs drift with the deployed version, on a node where a newer one waits",
   round: "Runs a round of a recurring parcel",
-  rollback: "Reverses an upgrade after `rollback parcel:ID`",
+  rollback: "Reverses a parcel after `rollback parcel:ID`",
   "role-rollback": "Returns a role to an earlier release after `rollcall rollback`",
   restart: "Restarts the services of a role",
   reboot: "Reboots nodes",

@@ -37,8 +37,10 @@ export interface VisitOptions {
   readonly undoes: boolean;
   /** True if the node is a canary, which is monitored twice as long. */
   readonly isCanary: boolean;
-  /** True if an operator has allowed a rollback to overwrite files that were edited after the upgrade. */
+  /** True if an operator has allowed a rollback to overwrite files that were edited after the parcel. */
   readonly overwritesEdits?: boolean;
+  /** For a rollback, whether the parcel is known to have changed this machine. A plan assumes that it has. */
+  readonly hasChanged?: boolean;
   /** What a patch with `only_tested` did in the stages before the node's own. */
   readonly earlierResults?: readonly PatchResult[];
   /** True if an earlier attempt at the same change began, and no run has seen its end. */

@@ -18,4 +18,10 @@ export interface ProcedureSpec {
   readonly payload: Payload | null;
   /** When the round of a recurring parcel began, in seconds since 1970. */
   readonly round_start?: number;
+  /** Set for the visit of `rollback parcel:ID`. */
+  readonly back?: {
+    /** Whether observed state says that `apply` has changed this machine, whose own record may have expired. */
+    readonly hasChanged: boolean;
+    readonly overwritesEdits: boolean;
+  };
 }

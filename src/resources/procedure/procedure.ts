@@ -1,8 +1,10 @@
 import * as z from "zod";
 import { type CheckFact, MAX_CHECK_OUTPUT_BYTES, type NodeFacts } from "../../model/node/node-facts.ts";
-import { NO_QUERIES } from "../../model/node/node-query.ts";
+import type { NodeOperation } from "../../model/node/node-operation.ts";
+import { NO_QUERIES, type NodeQueries } from "../../model/node/node-query.ts";
 import type { StepText } from "../../model/node/step.ts";
-import type { ObservedResourceState, ResourceFinding, ReviewableScript } from "../contract.ts";
+import { parcelRecordQuery, readParcelRecord } from "../../shell/parcels/parcel-record.ts";
+import type { Action, ObservedResourceState, ResourceFinding, ReviewableScript } from "../contract.ts";
 import type { ResourceType } from "../resource-type.ts";
 import { scriptWrites } from "../script-writes.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
@@ -25,39 +27,63 @@ export const procedure: ResourceType<ProcedureSpec> = {
   removal: () => null,
   writes: ({ spec }) => scriptWrites([spec.apply, spec.rollback ?? "", ...spec.backup].join("\n"), spec.payload?.files),
   queries: (spec) => {
-    if (spec.verify === null) return NO_QUERIES;
-    const verification = verificationOf(spec.verify);
-    if (verification.kind === "facts") return verification.queries;
-    return { ...NO_QUERIES, checks: [{ key: spec.id, step: stepOf(spec, verification.run) }] };
+    const canGoBack = spec.rollback !== null && spec.round_start === undefined;
+    return { ...verifyQueries(spec), ...(canGoBack && { probes: [parcelRecordQuery(spec.parcel)] }) };
   },
   observe: ({ spec }, facts) => observe(spec, facts),
-  compare: ({ spec }, facts) => compare(spec, facts),
-  actions: ({ spec }) => [
-    {
-      name: "apply",
-      operations: [runStep(spec, spec.apply, true)],
-      timeoutMs: null,
-      undo: spec.rollback === null ? null : [runStep(spec, spec.rollback, false)],
-    },
-  ],
-  parcel: { runsOnMacos: true, reportsOutput: true, evidence: ({ spec }, facts) => evidence(spec, facts) },
+  compare: ({ spec }, facts) => (spec.back ? compareRollback(spec, facts) : compare(spec, facts)),
+  actions: ({ spec }) => [spec.back ? rollbackAction(spec) : applyAction(spec)],
+  parcel: {
+    runsOnMacos: true,
+    reportsOutput: true,
+    evidence: ({ spec }, facts) => evidence(spec, facts),
+    forVisit: (spec, { undoes, hasChanged = true, overwritesEdits = false }) =>
+      undoes ? { ...spec, back: { hasChanged, overwritesEdits } } : spec,
+  },
   scripts: { runs },
 };
 
-function runs({ apply, verify, rollback, run_as }: ProcedureSpec): readonly ReviewableScript[] {
+function runs({ apply, verify, rollback, run_as, back }: ProcedureSpec): readonly ReviewableScript[] {
   const as = run_as ?? "root";
   const verification = verify === null ? null : verificationOf(verify);
   return [
-    { step: "apply", text: apply, as },
+    ...(back ? [] : [{ step: "apply" as const, text: apply, as }]),
     ...(verification?.kind === "step" ? [{ step: "verify" as const, text: verification.run, as }] : []),
     ...(rollback === null ? [] : [{ step: "rollback" as const, text: rollback, as }]),
   ];
 }
 
-function runStep(spec: ProcedureSpec, run: string, passes: boolean) {
-  const { id: check, backup, verify } = spec;
-  const ships = verify === null || verificationOf(verify).kind === "facts";
-  return { do: "run-step", step: stepOf(spec, run), backup: passes ? backup : [], check, passes, ships } as const;
+function verifyQueries(spec: ProcedureSpec): NodeQueries {
+  if (spec.verify === null) return NO_QUERIES;
+  const verification = verificationOf(spec.verify);
+  if (verification.kind === "facts") return verification.queries;
+  return { ...NO_QUERIES, checks: [{ key: spec.id, step: stepOf(spec, verification.run) }] };
+}
+
+function applyAction(spec: ProcedureSpec): Action {
+  const undo = spec.rollback === null ? null : [runStep(spec, spec.rollback, "undo")];
+  return { name: "apply", operations: [runStep(spec, spec.apply, "apply")], timeoutMs: null, undo };
+}
+
+/** A rollback that fails is not undone, because `apply` may be what did the harm. */
+function rollbackAction(spec: ProcedureSpec): Action {
+  const operations = spec.rollback === null ? [] : [runStep(spec, spec.rollback, "rollback")];
+  return { name: "rollback", operations, timeoutMs: null, undo: [] };
+}
+
+type RunStep = Extract<NodeOperation, { do: "run-step" }>;
+
+function runStep(spec: ProcedureSpec, run: string, purpose: RunStep["purpose"]): RunStep {
+  const { id: check, backup, verify, back } = spec;
+  return {
+    do: "run-step",
+    step: stepOf(spec, run),
+    purpose,
+    backup,
+    check,
+    ships: verify === null || verificationOf(verify).kind === "facts",
+    ...(back?.overwritesEdits && { overwritesEdits: true }),
+  };
 }
 
 function stepOf({ shell, run_as: runAs, parcel, node, payload, round_start }: ProcedureSpec, run: string): StepText {
@@ -93,6 +119,31 @@ function compare(spec: ProcedureSpec, facts: NodeFacts): ResourceFinding | null 
   if (reading.kind === "payload-missing") return run("payload-missing", {});
   if (reading.exit === 0) return null;
   return run("verify-fails", { verify_exit: reading.exit });
+}
+
+/** The exit statuses of a `verify` that was ended before it could answer. */
+const CUT_OFF: ReadonlySet<number> = new Set([124, 137]);
+
+/** A parcel is rolled back where `apply` never ran, or where its rollback has succeeded and `verify` has failed since. */
+function compareRollback(spec: ProcedureSpec, facts: NodeFacts): ResourceFinding | null {
+  const record = readParcelRecord(spec.parcel, facts);
+  if (record === "unused" || (record === "none" && !spec.back?.hasChanged)) return null;
+
+  const run = (reason: string): ResourceFinding => ({
+    verb: "run",
+    severity: "drift",
+    reasons: [reason],
+    params: { run: spec.rollback },
+  });
+  if (record !== "rolled-back") return run("to-roll-back");
+  if (spec.verify === null) return null;
+
+  const reading = readingOf(spec, facts);
+  if (reading === undefined) return unsatisfiableFinding("not-observed");
+  if ("holds" in reading) return reading.holds ? run("verify-passes") : null;
+  if (reading.kind === "payload-missing") return unsatisfiableFinding("not-observed");
+  if (CUT_OFF.has(reading.exit)) return unsatisfiableFinding("verify-unknown");
+  return reading.exit === 0 ? run("verify-passes") : null;
 }
 
 function evidence(spec: ProcedureSpec, facts: NodeFacts): string {

@@ -1,8 +1,9 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { healthPendingPath } from "./backup-files.ts";
+import { isServiceUnhealthy } from "./current-health.ts";
 import type { ReportedVersion } from "./running-version.ts";
 import type { ServiceStatus } from "./runtimes/contract.ts";
-import { HEALTH_UNKNOWN, OTHER_VERSION, type UpgradeSpec } from "./upgrade-spec.ts";
+import { HEALTH_UNKNOWN, NOT_RECOVERED, OTHER_VERSION, type UpgradeSpec } from "./upgrade-spec.ts";
 import { extractVersion, outputHasVersion } from "./version-text.ts";
 
 /** The facts about a service that a runtime has read from a node. */
@@ -29,7 +30,8 @@ export function serviceStatus(upgrade: UpgradeSpec, seen: ObservedService, facts
     const isUpgraded =
       ((isReplaced || seen.isForeign === true) && !isConfigOnly) ||
       written.some((config) => config.inheritedFrom === undefined && !isAsBefore(config, upgrade));
-    return of(null, isUpgraded ? ["upgraded"] : []);
+    if (isUpgraded) return of(null, ["upgraded"]);
+    return of(whyNotRecovered(upgrade, seen, facts), []);
   }
 
   const isInstalled = isConfigOnly || isReplaced;
@@ -46,6 +48,11 @@ export function serviceStatus(upgrade: UpgradeSpec, seen: ObservedService, facts
     ...(said?.process === "old" ? ["old-process"] : isOther ? ["version"] : []),
     ...(isUnseen ? [HEALTH_UNKNOWN] : []),
   ]);
+}
+
+/** The old files alone are no rollback, because the old version may not start on the new data. */
+function whyNotRecovered(upgrade: UpgradeSpec, { isRunning }: ObservedService, facts: NodeFacts): string | null {
+  return isRunning && !isServiceUnhealthy(upgrade, facts) ? null : NOT_RECOVERED;
 }
 
 /** A config that the previous version had too says nothing about which of the two is installed. */

@@ -37,6 +37,7 @@ export const UPGRADE_DOCS: ResourceDocs = {
     { codes: ["upgraded"], severity: "drift", means: "it is to be rolled back, and something of it is still there" },
     { codes: ["no-service", "no-program"], severity: "error", means: "the node does not run the profile" },
     { codes: ["unhealthy"], severity: "error", means: "a health check of the profile fails" },
+    { codes: ["not-recovered"], severity: "error", means: "it is rolled back, but the service is down or unhealthy" },
     { codes: ["backup-running"], severity: "error", means: "the old container, NAME.bak, runs beside the new one" },
     { codes: ["other-version"], severity: "error", means: "it runs a version that the upgrade does not start from" },
     NOT_OBSERVED,

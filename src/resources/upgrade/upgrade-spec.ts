@@ -108,3 +108,6 @@ export interface UpgradeSpec extends ServiceSpec {
   /** The profile's timeouts for individual actions, in milliseconds. */
   readonly timeouts: Readonly<Partial<Record<ActionName, number>>>;
 }
+
+/** The reason for a node that has the files from before an upgrade again, and whose service does not work. */
+export const NOT_RECOVERED = "not-recovered";

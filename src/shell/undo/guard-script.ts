@@ -9,7 +9,7 @@ import { quote } from "../text.ts";
 import guardLoop from "./guard.sh";
 import startGuard from "./start-guard.sh";
 import { guardName, undoDirectoryShellPath } from "./undo-directory.ts";
-import { DROP_ROLLBACKS, ROLL_BACK } from "./undo-script.ts";
+import { END_ROLLBACKS, ROLL_BACK } from "./undo-script.ts";
 
 /**
  * Defines `rc_read_state`, which reads the guard's state and run id from `$rc_stack/state` into `rc_word` and
@@ -62,7 +62,7 @@ export function renderConfirm({ units, runId, forget }: ConfirmedVisit): string 
   return `${operationLibrary(10)}
 ${READ_FENCE}
 ${READ_STATE}
-${DROP_ROLLBACKS}
+${END_ROLLBACKS}
 rc_answer=confirmed rc_fence_run=''
 ${forget ? 'exec 9>>"$rc_state/lock"\n{ flock -n 9 || timeout 5 flock 9; } && rc_read_fence' : ""}
 for rc_stack in ${units.map(undoDirectoryShellPath).join(" ")}; do
@@ -79,10 +79,11 @@ esac
 exec 7>&-
 fi
 case $rc_word in
-'' | confirmed) [ "$rc_fence_run" != ${quote(runId)} ] || rc_drop_rollbacks ;;
+'' | confirmed) [ "$rc_fence_run" != ${quote(runId)} ] || rc_end_rollbacks ;;
 *) rc_answer=late ;;
 esac
 done
+[ "$rc_fence_run" != ${quote(runId)} ] || rc_drop_old_parcels
 rc_section confirm
 printf '%s\\n' "$rc_answer"`;
 }

@@ -20,5 +20,5 @@ rc_roll_back() {
     [ "$rc_why" != command-failed ] || rc_why=$(tail -n 1 "$attempt/log")
     [ "$rc_undone" != stays ] || return 1
   done
-  [ "$rc_undone" = undone ] && rm -rf -- "$rc_stack/before"
+  [ "$rc_undone" = undone ] && rm -rf -- "$rc_stack/before" "$rc_stack/.record"
 }

@@ -12,6 +12,7 @@ import { quote } from "../text.ts";
  *     <depth>-<run>/notes: one line of words from `rollbackNote`
  *     <depth>-<run>/log: the output of `do`
  *     before/: the files in a parcel's `backup` list; `$STATE` is the unit's directory
+ *     .record/: how far a parcel's steps have got, and how they left those files; see `parcel-record.sh`
  *     state: `STATE RUN WHY`, the latest status of the rollback (`UndoRecord`)
  *     guard, lock: the guard script and its lock
  *

@@ -99,10 +99,29 @@ const READ_BEGUN = readBegunScript;
  * Defines `rc_drop_rollback DIRECTORY`, and `rc_drop_rollbacks` for all of `$rc_stack` except an active guard's files.
  * `do` is removed first, because without its saved files it would delete what it should restore.
  */
-export const DROP_ROLLBACKS = `rc_drop_rollback() { rm -f -- "$1/do" && rm -rf -- "$1"; }
+const DROP_ROLLBACKS = `rc_drop_rollback() { rm -f -- "$1/do" && rm -rf -- "$1"; }
 rc_drop_rollbacks() {
-if [ -e "$rc_stack/state" ]; then set -- "$rc_stack"/[0-9]* "$rc_stack/before"; else set -- "$rc_stack"; fi
+if [ -e "$rc_stack/state" ]; then set -- "$rc_stack"/[0-9]* "$rc_stack/before" "$rc_stack/.record"; else set -- "$rc_stack"; fi
 rm -rf -- "$rc_stack"/[0-9]*/do "$@"
+}`;
+
+/** How long a node keeps what a parcel's rollback needs. */
+const PARCEL_STATE_DAYS = 30;
+
+/**
+ * Defines `rc_end_rollbacks` for a change that has succeeded, and `rc_drop_old_parcels`. A parcel keeps its `$STATE` for
+ * `rollback parcel:ID`, and loses only the scripts.
+ */
+export const END_ROLLBACKS = `${DROP_ROLLBACKS}
+rc_end_rollbacks() {
+if [ ! -d "$rc_stack/.record" ]; then rc_drop_rollbacks; return; fi
+for rc_old in "$rc_stack"/[0-9]*/do; do [ ! -e "$rc_old" ] || rc_drop_rollback "\${rc_old%/do}"; done
+true >"$rc_stack/.record/verified"
+}
+rc_drop_old_parcels() {
+for rc_old in "$rc_state"/undo/parcel:*/.record/verified "$rc_state"/undo/parcel:*/.record/rolled-back; do
+[ ! -e "$rc_old" ] || [ -z "$(find "$rc_old" -mtime +${PARCEL_STATE_DAYS})" ] || rm -rf -- "\${rc_old%/.record/*}"
+done
 }`;
 
 /**

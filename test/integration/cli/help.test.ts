@@ -31,7 +31,7 @@ it("doctor without --repo is wrong usage", () => {
   expect(rollcall("doctor")).toEqual({ status: 64, text: expect.stringContaining("--repo") });
 });
 
-it.each(["--dry-run", "--to=v1", "role:web"])("the rollback of an upgrade refuses %s", (word) => {
+it.each(["--dry-run", "--to=v1", "role:web"])("the rollback of a parcel refuses %s", (word) => {
   expect(rollcall("rollback", "parcel:api-2", word)).toEqual({
     status: 64,
     text: expect.stringContaining("takes no other unit, and no option but --reason"),

@@ -91,7 +91,7 @@ export class UpgradeStory {
   }
 
   async rollBack(version: string) {
-    await this.desk.signal("rollback", `parcel:${version}`, { reason: "bad" });
+    await this.desk.signal("rollback", `parcel:${version}`, { reason: "bad", allowIrreversible: true });
     return this.desk.reconcile();
   }
 

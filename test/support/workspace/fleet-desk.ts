@@ -15,6 +15,7 @@ import { type ActionOptions, runActionCommand } from "../../../src/features/rest
 import { REBOOT_ACTION } from "../../../src/features/restarts/reboot-action.ts";
 import { restartAction } from "../../../src/features/restarts/restart-action.ts";
 import { runRevert } from "../../../src/features/revert/revert.ts";
+import { type ParcelRollbackOptions, runParcelRollback } from "../../../src/features/rollback/parcel-rollback.ts";
 import { runRestoreToRelease } from "../../../src/features/rollback/restore-to-release.ts";
 import { type RollbackOptions, runRollbackCommand } from "../../../src/features/rollback/rollback.ts";
 import { runApply } from "../../../src/features/rollouts/apply/apply.ts";
@@ -319,6 +320,13 @@ export class FleetDesk {
     return this.#answer(
       runRollbackCommand(ports, { ...options, dryRun: false, actor: "octocat", holder: "octocat", ...more }),
     );
+  }
+
+  rollBackParcel(operands: readonly string[], more: Partial<ParcelRollbackOptions> = {}): Promise<Answer> {
+    const ports = { ...this.#doors(), interrupted: () => this.isInterrupted };
+    const caller = { actor: "octocat", holder: "octocat", runId: `word-${++this.#runs}` };
+    const options = { operands, reason: "it is wrong", allowsIrreversible: false, hasRoleFlags: false, ...caller };
+    return this.#answer(runParcelRollback(ports, (work) => work(ports), { ...options, ...more }));
   }
 
   /** Runs `revert`, and merges what it has written. */

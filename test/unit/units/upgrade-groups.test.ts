@@ -3,6 +3,7 @@ import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { sha256Hex } from "../../../src/kit/digest.ts";
 import { unitKey } from "../../../src/model/node/node-query.ts";
 import { EMPTY_OBSERVED_STATE } from "../../../src/observed/observed-state.ts";
+import { simulateOperation } from "../../../src/shell/operations/index.ts";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { unitsOf } from "../../../src/units/index.ts";
 import { textFiles } from "../../support/desired/text-files.ts";
@@ -293,3 +294,25 @@ function order(first: string, second: string, upgrade = "db-v1.5.0") {
     ],
   };
 }
+
+describe("a rollback_all group whose service stays down after the rollback", () => {
+  it("is failed in every status until the service is back", async () => {
+    const desk = await failing("rollback_all");
+    const n2 = desk.nodes.get("n2") as MemoryNode;
+    expect(versions(desk)).toBe("old/old old/old old/old");
+    expect(await desk.status(GROUP)).toMatchObject({ exit: 1, document: { state: "failed" } });
+    expect(await desk.status("parcel:db-v1.5.0")).toMatchObject({
+      exit: 1,
+      document: { rollout: { state: "failed" } },
+    });
+    const board = await desk.board();
+    expect([board.exit, board.text]).toEqual([1, expect.stringContaining("failed-rollback")]);
+    expect((await desk.status("parcel:api-v1.5.0")).text).toContain(`rolled back by ${GROUP}`);
+
+    n2.crashing.clear();
+    expect(simulateOperation(n2, { do: "start-unit", unit: DB })).toBeNull();
+    await desk.signal("retry", "parcel:db-v1.5.0");
+    await desk.reconcile();
+    expect((await desk.status(GROUP)).document).toMatchObject({ state: "rolled_back" });
+  });
+});

@@ -108,8 +108,8 @@ export const COMMENT_SYNTAX = {
   ),
   rollback: {
     usage:
-      'rollback [UNIT…] [--to RELEASE] [--stage NAME] [--without NODE…] [--allow-irreversible] [--dry-run] [--reason "…"]',
-    does: "return to the previous release now, or to `v3`, `pr:5` or a commit; roles need a reason, and `rollback` in `github.allow_comments`",
+      'rollback [UNIT…] [NODE…] [--to RELEASE] [--stage NAME] [--without NODE…] [--allow-irreversible] [--dry-run] [--reason "…"]',
+    does: "return to the previous release now, or to `v3`, `pr:5` or a commit; roles need a reason, and `rollback` in `github.allow_comments`; a command parcel takes nodes",
     flags: ["reason", "to", "stage", "without", "allow-irreversible", "dry-run"],
     read: ({ operands, beforeExcept, flags, reason, stage, to }: CommentArguments) => {
       const units = [...new Set(operands.slice(0, beforeExcept))];

@@ -15,7 +15,7 @@ import { refuseUnlistedOrLate } from "./action-comment.ts";
 import { type CiCommentPorts, type CommentEvent, resultFromError } from "./comment-event.ts";
 import { type CommentOutcome, printedOutcome, refusedOutcome } from "./comment-outcome.ts";
 import { type CommentScope, pinMain, readCommentScope } from "./comment-scope.ts";
-import type { CommandOfKind } from "./comment-syntax.ts";
+import { type CommandOfKind, isUnitOperand } from "./comment-syntax.ts";
 import { dispatchFromComment } from "./dispatch-comment.ts";
 import { RECONCILE_WORKFLOW } from "./dispatch-workflow.ts";
 import { prepareRevert, type RevertPorts } from "./revert-comment.ts";
@@ -24,8 +24,8 @@ import { recordSignals } from "./signal-comment.ts";
 type RollbackCommand = CommandOfKind<"rollback">;
 
 /**
- * Records the rollback of roles, which also stops a run that is releasing them, and starts the job that carries it out. An
- * upgrade is rolled back by a signal instead.
+ * Records the rollback of roles, which also stops a run that is releasing them, and starts the job that carries it out. A
+ * parcel is rolled back by a signal instead.
  */
 export async function requestRollback(
   given: CiCommentPorts,
@@ -33,12 +33,13 @@ export async function requestRollback(
   command: RollbackCommand,
 ): Promise<CommentOutcome> {
   const { main, ports } = await pinMain(given);
-  const { wanted, reversible, store } = await readRollouts(ports);
+  const { wanted, units: declared, store } = await readRollouts(ports);
   const scope = await readCommentScope(ports, event, main, wanted);
   const listed = command.units.length > 0 ? command.units : (scope?.units ?? []);
   const roles = listed.filter((unit) => parseUnit(unit)?.kind === "role");
-  if (roles.length === 0 || listed.some((unit) => reversible?.has(unit)))
-    return signalUpgrades(ports, event, command, roles);
+  const namesParcel = command.units.some((unit) => parseUnit(unit)?.kind === "parcel");
+  if (roles.length === 0 || namesParcel || listed.some((unit) => declared.get(unit)?.kind === "upgrade"))
+    return signalParcels(ports, event, command, roles);
 
   const refusal = await refuseUnlistedOrLate(ports, command, event.writtenAt ?? ports.clock.now().toISOString());
   const merged = refusal ?? (await loadMergedState(ports.repository));
@@ -97,21 +98,26 @@ function orderOf(
   };
 }
 
-async function signalUpgrades(
+async function signalParcels(
   ports: CiCommentPorts,
   event: CommentEvent,
-  { units, reason, to, stage, without, allowsIrreversible, dryRun }: RollbackCommand,
+  { units: operands, reason, to, stage, without, allowsIrreversible, dryRun }: RollbackCommand,
   roles: readonly string[],
 ): Promise<CommentOutcome> {
-  if (to !== null || stage !== null || without.length > 0 || allowsIrreversible || dryRun)
+  if (to !== null || stage !== null || without.length > 0 || dryRun)
     return refusedOutcome({
       code: "unclear",
       message: "only the rollback of a role takes these options",
       hint: "name the role",
     });
 
-  const signal = { kind: "signal", say: "rollback", units, nodes: [], reason, acceptAlreadyTrue: false } as const;
-  const outcome = await recordSignals(ports, event, signal);
+  const units = operands.filter(isUnitOperand);
+  const nodes = operands.filter((operand) => !isUnitOperand(operand));
+  const signal = { kind: "signal", say: "rollback", units, nodes, reason, acceptAlreadyTrue: false } as const;
+  const outcome = await recordSignals(ports, event, {
+    ...signal,
+    ...(allowsIrreversible && { allowIrreversible: true }),
+  });
   if (roles.length === 0) return outcome;
 
   const note = `Roles go back with a comment of their own: ${markdownCode(`/rollcall rollback ${roles.join(" ")} --reason "…"`)}`;

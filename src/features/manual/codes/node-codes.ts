@@ -52,12 +52,13 @@ export const OUTCOME_EXPLANATIONS: Readonly<Record<OutcomeCode, string>> = {
 /** Explanations of the codes for a step that failed on a node. */
 export const FAILURE_EXPLANATIONS: Readonly<Record<OperationFailure, string>> = {
   "edited-since":
-    "A rollback would overwrite files that changed after the upgrade. Save what you need, then: rollcall rollout force UNIT --reason R.",
+    "A rollback would overwrite files that changed after the parcel. Save what you need, then: rollcall rollout force UNIT --reason R.",
   "backup-damaged":
     "An upgrade's backup is corrupt, so nothing was restored. Inspect /var/lib/rollcall/upgrade-backup.",
   "backup-failed":
     "A backup, a drill or a restore did not finish, and the message says why. /var/lib/rollcall/backup/errors on the node has restic's messages.",
-  "backup-missing": "The node has no backup of that upgrade to restore.",
+  "backup-missing":
+    "The node has no backup of that upgrade, or no copy of a file under a parcel's backup. Copies stay for 30 days.",
   "boot-unsafe":
     "The node was not rebooted, because it would probably not come back. Fix what the message names, then retry.",
   "checkout-damaged": "git cannot read the checkout's .git directory. Move the checkout away, and apply again.",

@@ -65,7 +65,7 @@ export const RUN_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "keep-waiting": "A change of this item has not reached all its nodes. Finish or revert it first.",
   "no-terminal": "An agent's terminal can be opened only from a terminal.",
   "not-a-state": "A parcel is an event, and cannot be reverted. Withdraw it, or undo it with another one.",
-  "not-an-upgrade": "Only roles and service upgrades can be rolled back. For other units, use rollcall revert UNIT.",
+  "no-rollback": "The parcel has no rollback step that a run can execute. Undo it by hand, or with a new parcel.",
   "not-asked": "Main no longer declares the unit, so no run would roll it back. Register what should run instead.",
   "not-answering": "The machine did not answer, so nothing was removed there. Try again when it does.",
   "not-attached": "The agent's terminal could not be opened. rollcall agent doctor NODE says how the agent is.",

@@ -1,4 +1,4 @@
-import { type Advice, formatAdvice, type Hint, rollBackUpgradeStep, withdrawStep } from "../../../model/next-step.ts";
+import { type Advice, formatAdvice, type Hint, withdrawStep } from "../../../model/next-step.ts";
 import type { NewRolloutEvent, Signal } from "../../../model/observed/rollout-event.ts";
 import { parseUnit, rolloutId } from "../../../model/unit.ts";
 import { appendEvents } from "../../../observed/append-events.ts";
@@ -13,8 +13,7 @@ import { findPausedOrCancelledRollout } from "../../../plan/rollout/holder.ts";
 import { FINAL_ROLLOUT_STATES, type Rollout } from "../../../plan/rollout/rollout.ts";
 import type { ObservedFiles, ObservedWrites, WriteResult } from "../../../ports/observed-store.ts";
 import type { Unit } from "../../../units/contract.ts";
-import { isContinuousUnit } from "../../../units/kinds.ts";
-import { isParcel, isProvable, isRecurring, isUpgradeStep } from "../../../units/unit-predicates.ts";
+import { isParcel, isProvable, isRecurring } from "../../../units/unit-predicates.ts";
 import { checkReason } from "../../../workspace/check-reason.ts";
 import { componentToSkip, signalGroup } from "../status/group.ts";
 import { renderRecordedSignal } from "../status/render-rollout.ts";
@@ -32,6 +31,7 @@ import {
 } from "../status/rollout-view.ts";
 import { endRollback } from "./end-rollback.ts";
 import { promoteStage } from "./promote.ts";
+import { refuseRollback } from "./refuse-rollback.ts";
 import { maySetNewValue, releaseRotation } from "./release-rotation.ts";
 import { asksForNewRound, requestRound } from "./request-round.ts";
 
@@ -44,7 +44,7 @@ export interface OperatorSignal {
   readonly nodes: readonly string[];
   readonly reason: string | null;
   readonly acceptAlreadyTrue: boolean;
-  /** For `start`, lets main's release run on data that other code has written. */
+  /** Lets code run on data that other code has written: main's release for `start`, or the old version for `rollback`. */
   readonly allowIrreversible?: true | undefined;
   /** Set if the same request ends the hold of a rollback. One reason must not also release a rotation. */
   readonly endsHold?: boolean;
@@ -74,6 +74,8 @@ export async function runRolloutSignal(
   const group = view.groups.get(operatorSignal.unit);
   const skipped = group && say === "skip" ? componentToSkip(group, request.nodes, view.plans ?? []) : null;
   if (skipped !== null) return runRolloutSignal(ports, { ...operatorSignal, ...skipped });
+  const noRollback = say === "rollback" ? findRollbackRefusal(operatorSignal, view) : null;
+  if (noRollback !== null) return refused(noRollback, noRollback.code === "usage" ? EXIT.usage : EXIT.refused);
   if (group !== undefined)
     return signalGroup(group, operatorSignal.say, (unit) => runRolloutSignal(ports, { ...operatorSignal, unit }));
 
@@ -81,12 +83,34 @@ export async function runRolloutSignal(
   if (isRefusal(named)) return refused(named, EXIT.refused);
 
   const plan = view.plans?.find(({ unit }) => unit.id === named.unit);
-  if (request.allowIrreversible && !isStoppedBelowData(plan?.rollout))
+  if (say !== "rollback" && request.allowIrreversible && !isStoppedBelowData(plan?.rollout))
     return refused(notBelowData(named.unit), EXIT.refused);
   if (say === "start" && plan !== undefined) return startUnit(ports, operatorSignal, { named, plan, view });
 
   const { logged, verdict, record } = await logSignal(ports, operatorSignal, named, view);
   return answerOf(logged, verdict, record, view);
+}
+
+/** A group goes back as a whole, so each of its started components is checked before the first is recorded. */
+function findRollbackRefusal(signal: OperatorSignal, view: RolloutView): Refusal | null {
+  const group = view.groups.get(signal.unit);
+  if (group === undefined) {
+    const named = parseUnitArgument(signal.unit, view);
+    return isRefusal(named) ? named : refuseRollback({ ...signal, unit: named.unit }, view);
+  }
+
+  const started = (view.plans ?? []).filter(
+    ({ unit, rollout }) =>
+      group.components.some((component) => component.unit === unit.id) && rollout?.rolledBack === null,
+  );
+  const refusals = started.flatMap(({ unit }) => refuseRollback({ ...signal, unit: unit.id }, view) ?? []);
+  const refusal = refusals.find(({ code }) => code !== "not-asked");
+  if (refusal === undefined) return null;
+  const flags = refusal.code === "irreversible-release" && ({ allowsIrreversible: true, needsReason: true } as const);
+  return {
+    ...refusal,
+    hint: [{ do: "rollback", unit: group.id, ...flags, effect: "undoes all upgrades of the group" }],
+  };
 }
 
 /** Runs `start`, which does only the first of these things that applies to the unit. */
@@ -127,8 +151,7 @@ async function logSignal(
     (files) => {
       const targetRollout = targetRolloutOf(signal, named, readUnitRollouts(files, named.unit), view.wanted);
       logged = asLogged(signal, targetRollout, view);
-      const oneWay = refuseIrreversible(signal, named, view);
-      verdict = oneWay ? { kind: "refused", refusal: oneWay } : verdictOn(logged, targetRollout, view, named.unit);
+      verdict = verdictOn(logged, targetRollout, view, named.unit);
       if (verdict.kind === "start-early") return signalWrites(files, verdict, logged, ports.clock.now());
       return verdict.kind === "say" ? signalWrites(files, verdict.rollout, logged, ports.clock.now()) : new Map();
     },
@@ -163,36 +186,6 @@ function asLogged(
 function mayBeClaimed(unit: Unit): boolean {
   return unit.kind === "role" ? unit.verifiability !== undefined : !isProvable(unit);
 }
-
-function refuseIrreversible(
-  { say }: OperatorSignal,
-  { unit }: NamedUnit,
-  { reversible, wanted, units }: RolloutView,
-): Refusal | null {
-  const declared = units.get(unit);
-  if (say === "rollback" && declared !== undefined && isUpgradeStep(declared)) return notNewest(unit);
-  if (say !== "rollback" || isContinuousUnit(unit) || reversible?.has(unit) !== false) return null;
-  return wanted?.has(unit) === true ? ONE_WAY : notAsked(unit);
-}
-
-/** The refusal to roll back a command parcel, since only its author knows how to undo it on every node. */
-const ONE_WAY: Refusal = {
-  code: "not-an-upgrade",
-  message: "only upgrades keep a backup on every node",
-  hint: [{ do: "create-parcel", before: "create a parcel that undoes the change: " }],
-};
-
-const notNewest = (unit: string): Refusal => ({
-  code: "not-asked",
-  message: `${unit} is not the newest upgrade of its profile, and only that one can be rolled back`,
-  hint: [{ ...withdrawStep(unit), before: "to keep it from further nodes: " }],
-});
-
-const notAsked = (unit: string): Refusal => ({
-  code: "not-asked",
-  message: `main no longer declares ${unit}: the parcel was withdrawn or superseded; nodes keep the changes that were already applied`,
-  hint: [{ do: "create-parcel", before: "create and register a parcel for the state that you need: " }],
-});
 
 /**
  * Selects the rollout that receives a signal. Hold signals go to the rollout that holds the unit, even if main has a
@@ -375,7 +368,7 @@ function effectOf(
   current: boolean | null,
   isPatch: boolean,
 ): Hint {
-  if (current === false && !HOLDS.has(say))
+  if (current === false && !HOLDS.has(say) && say !== "rollback")
     return "main has another version: the next run ends this rollout, unless a run is working on it";
   const [failed] = nodes.length > 0 ? nodes : failures.keys();
   if (say !== "retry" || failed === undefined || isPatch) return EFFECTS[say];
@@ -393,16 +386,16 @@ const EFFECTS: Readonly<Record<OperatorSignal["say"], string>> = {
   skip: `${ON_ITS_WAY} without these nodes`,
   retry: "the next wave or run tries again",
   start: "the next run starts again with all nodes that are due",
-  rollback: "the next reconcile restores the previous version on every node, and the upgrade is held until start",
+  rollback: "the next run rolls it back, and it is held until start",
   "approve-canary": ON_ITS_WAY,
 };
 
 function usageOf({ say, nodes, reason, acceptAlreadyTrue, allowIrreversible }: OperatorCommand): Refusal | null {
-  if (nodes.length > 0 && say !== "skip" && say !== "retry")
+  if (nodes.length > 0 && say !== "skip" && say !== "retry" && say !== "rollback")
     return {
       code: "usage",
       message: `${say} applies to the whole rollout; only skip and retry take nodes`,
-      hint: [say === "rollback" ? rollBackUpgradeStep("UNIT") : { do: say, unit: "UNIT" }],
+      hint: [{ do: say, unit: "UNIT" }],
     };
 
   if (reason !== null) return checkReason(reason);

@@ -40,12 +40,14 @@ function statusOf({ id, policy, components }: UpgradeGroupPosition, plans: reado
   const open = all.filter(({ unit }) => !plans.some((plan) => plan.unit.id === unit && isSkipped(plan)));
   const isPartial = open.length < all.length || components.some(({ isWithdrawn }) => isWithdrawn);
 
-  const rest = stateOf(open, policy);
+  const own = plans.filter(({ unit }) => all.some((component) => component.unit === unit.id));
+  const isGoingBack = own.some(({ rollout }) => rollout?.rolledBack);
+  const rest = isGoingBack ? rollbackStateOf(own) : stateOf(open, policy);
   const state = rest === "completed" && isPartial ? "partial" : rest;
   const failed = open.find(({ status }) => status?.standing === "failed");
   const cells = plans.find(({ unit }) => unit.id === failed?.unit)?.cells ?? [];
   const nodes = cells.flatMap((cell) => (cell.state === "pending" && IN_THE_WAY.has(cell.reason) ? [cell.node] : []));
-  const next = failed === undefined ? continueAdvice(id, state) : failureAdvice(id, failed.unit, nodes);
+  const next = failed === undefined ? continueAdvice(id, state) : failureAdvice(id, failed.unit, nodes, own);
   return { id, state, failure_policy: policy, components: all, next };
 }
 
@@ -54,13 +56,22 @@ function continueAdvice(group: string, state: GroupStatus["state"]): Advice {
   return state === "rolled_back" || state === "canceled" ? [{ do: "start", unit: group }] : [];
 }
 
-function failureAdvice(group: string, unit: string, nodes: readonly string[]): Advice {
+function failureAdvice(group: string, unit: string, nodes: readonly string[], plans: readonly UnitPlan[]): Advice {
   const skip: Advice = nodes.length === 0 ? [] : [{ do: "skip", unit, nodes, needsReason: true }];
-  return [
-    { do: "retry", unit },
-    ...skip,
-    { do: "rollback", unit: group, needsReason: true, effect: "undoes all upgrades of the group" },
+  const begun = plans.filter(({ rollout }) => rollout?.rolledBack === null);
+  const isBreaking = begun.some((plan) => plan.unit.kind === "upgrade" && plan.unit.isBreaking);
+  const effect = "undoes all upgrades of the group";
+  const rollback: Advice = [
+    { do: "rollback", unit: group, needsReason: true, ...(isBreaking && { allowsIrreversible: true }), effect },
   ];
+  return [{ do: "retry", unit }, ...skip, ...(begun.length === 0 ? [] : rollback)];
+}
+
+/** A group is rolled back only once all of its rollbacks have succeeded. */
+function rollbackStateOf(plans: readonly UnitPlan[]): GroupStatus["state"] {
+  const standings = plans.filter(({ rollout }) => rollout?.rolledBack).map((plan) => unitStatus(plan).standing);
+  if (standings.includes("failed")) return "failed";
+  return standings.every((standing) => standing === "rolled-back") ? "rolled_back" : "running";
 }
 
 /** Returns whether an operator has skipped the nodes that a component still lacks. */
@@ -76,7 +87,6 @@ function stateOf(all: GroupStatus["components"], policy: UpgradeGroupPosition["p
   const statuses = all.flatMap(({ status }) => status?.standing ?? []);
   const has = (...words: string[]) => statuses.some((standing) => words.includes(standing));
   const isBegun = all.some(({ applied }) => applied > 0);
-  if (has("rolled-back")) return "rolled_back";
   if (has("failed")) return policy === "manual" ? "paused" : policy === "partial_ok" && isBegun ? "partial" : "failed";
   if (has("paused")) return "paused";
   if (has("canceled")) return "canceled";

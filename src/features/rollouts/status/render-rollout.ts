@@ -78,20 +78,25 @@ function signalLines(signals: readonly AllowedSignal[], paint: Paint): readonly 
 }
 
 function waveLines(rollout: Rollout, paint: Paint): readonly string[] {
+  const done = doneWord(rollout);
   const rows = rollout.waves.map((names, index) => {
     const nodes = names.flatMap((name) => rollout.nodes.get(name) ?? []);
     const applied = nodes.filter(({ state }) => state === "succeeded").length;
     const here = index + 1 === rollout.wave ? paint.bold(`> wave ${index + 1}`) : `  wave ${index + 1}`;
     const forced = rollout.forced ? paint.red("forced") : "";
-    return [here, `${applied}/${nodes.length} applied`, [memberWords(nodes, paint), forced].filter(Boolean).join("  ")];
+    return [
+      here,
+      `${applied}/${nodes.length} ${done}`,
+      [memberWords(nodes, done, paint), forced].filter(Boolean).join("  "),
+    ];
   });
   return alignColumns(rows);
 }
 
 /** Lists a wave's nodes with their states. For a large wave, succeeded and pending nodes are omitted. */
-function memberWords(nodes: readonly RolloutNode[], paint: Paint): string {
+function memberWords(nodes: readonly RolloutNode[], done: string, paint: Paint): string {
   const telling = nodes.length > 4 ? nodes.filter(({ state }) => state !== "succeeded" && state !== "pending") : nodes;
-  const words = telling.slice(0, 6).map((node) => `${escapeUnprintable(node.node)} ${nodeWord(node, paint)}`);
+  const words = telling.slice(0, 6).map((node) => `${escapeUnprintable(node.node)} ${nodeWord(node, done, paint)}`);
   return [...words, ...(telling.length > 6 ? [`and ${telling.length - 6} more`] : [])].join(", ");
 }
 
@@ -100,7 +105,7 @@ export function renderRolloutNodes(rollout: Rollout, paint: Paint): string {
   const rows = [...rollout.nodes.values()].map((node) => [
     escapeUnprintable(node.node),
     `wave ${node.wave}`,
-    nodeWord(node, paint),
+    nodeWord(node, doneWord(rollout), paint),
     node.attempts === 0 ? "" : `${plural(node.attempts, "attempt")}`,
     node.at === null ? "" : formatTimestamp(node.at),
     escapeUnprintable(
@@ -144,8 +149,13 @@ const COLOURS: Readonly<Record<Rollout["state"], (paint: Paint) => Paint["bold"]
   superseded: ({ dim }) => dim,
 };
 
-function nodeWord({ state, outcome }: RolloutNode, paint: Paint): string {
-  if (state === "succeeded") return paint.green("applied");
+/** Says what a node that has succeeded in the latest waves has done. */
+function doneWord({ rolledBack, targets }: Rollout): string {
+  return rolledBack !== null && targets.every(({ action }) => action === "release") ? "rolled back" : "applied";
+}
+
+function nodeWord({ state, outcome }: RolloutNode, done: string, paint: Paint): string {
+  if (state === "succeeded") return paint.green(done);
   if (state === "failed" && isUnknownOutcome(outcome)) return paint.yellow(outcome ?? state);
   return state === "failed" ? paint.red("failed") : state;
 }

@@ -41,8 +41,6 @@ export interface RolloutView {
    * rollout.
    */
   readonly wanted: ReadonlyMap<string, string> | null;
-  /** The units on main that can be rolled back on every node, or null if main is missing or invalid. */
-  readonly reversible: ReadonlySet<string> | null;
   /** The status of each unit on main. It is empty if `wanted` is null. */
   readonly statuses: ReadonlyMap<string, UnitStatus>;
   /** The status of each upgrade group, by its ID. */
@@ -82,8 +80,6 @@ export async function readRollouts(ports: RolloutPorts): Promise<RolloutView> {
     // Restarts take no signals, and only `history` shows them.
     rollouts: foldAll(observedState.rollouts).filter(({ unit }) => !isActionUnit(unit)),
     wanted: plans === null ? null : new Map(plans.map(({ unit }) => [unit.id, unit.digest])),
-    reversible:
-      plans === null ? null : new Set(plans.filter(({ unit }) => unit.kind === "upgrade").map(({ unit }) => unit.id)),
     units: new Map(plans?.map(({ unit }) => [unit.id, unit])),
     statuses: new Map(plans?.map((plan) => [plan.unit.id, unitStatus(plan)])),
     aliases: new Map(state?.nodes.map(({ name, aliases }) => [name, aliases])),
