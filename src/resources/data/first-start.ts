@@ -139,8 +139,12 @@ export class FirstStart<Resource extends PlacedResource> {
     return machineId !== null && machineId === this.#facts.identity.machineId;
   }
 
+  /** A disk of media outlives its machine, so its files say nothing about an image's volume. */
   get #saved(): readonly DeclaredStorage[] {
-    return savedStorageOf(this.#set);
+    const saved = savedStorageOf(this.#set);
+    const mayHaveImageVolumes = this.#resource.expectedData?.hasImageVolumes !== false;
+    const empty = this.selectEmpty(saved);
+    return saved.filter((storage) => storage.use !== "presumed" || !mayHaveImageVolumes || empty.includes(storage));
   }
 
   #fillingOf(source: string): ReturnType<DataCapability<Resource>["fillingOf"]> {
