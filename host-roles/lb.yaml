@@ -3,8 +3,8 @@ description: haproxy in front of the web nodes of its environment.
 rollout: { after: [role:web] }
 health:
   - { http_ok: "http://127.0.0.1/lb-health" }
-  # A request must reach a web node, unless one is drained: it may be the only one.
-  - curl -fsS -m 10 -o /dev/null http://127.0.0.1/ || lbctl draining
+  # A request must reach a web node, unless all are drained, as the only one is during its change.
+  - curl -fsS -m 10 -o /dev/null http://127.0.0.1/ || lbctl empty
 resources:
   - { type: package, names: [haproxy, socat] }
   - { type: file, path: /usr/local/sbin/lbctl, source: lbctl, mode: "0755" }

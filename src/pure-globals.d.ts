@@ -40,3 +40,14 @@ declare module "node:vm" {
 declare module "node:process" {
   export function cpuUsage(before?: { user: number; system: number }): { user: number; system: number };
 }
+
+// Plans only parse certificates with it.
+declare module "node:crypto" {
+  export class X509Certificate {
+    constructor(pem: string);
+    readonly subject: string | undefined;
+    readonly subjectAltName: string | undefined;
+    readonly validToDate: Date;
+    readonly fingerprint256: string;
+  }
+}

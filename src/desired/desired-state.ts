@@ -37,6 +37,8 @@ export interface DesiredState {
   readonly holdChecks?: ReadonlyMap<string, HoldCheck>;
   /** For the roles that `after` or a freeze may hold, the nodes to which this state gives their previous release. */
   readonly reverts?: ReadonlyMap<string, ReadonlySet<string>>;
+  /** The `visitKey` of each role and node that has another digest only because a secret was encrypted again. */
+  readonly unchanged?: ReadonlySet<string>;
   /** For the roles whose data may have other writers than this state declares. Commands add it with `earlierRoles`. */
   readonly codeHistories?: ReadonlyMap<string, CodeHistory>;
   /** The data that must not start empty, by node and name. Commands add it once they know observed state. */
@@ -101,6 +103,8 @@ export interface Fleet {
   };
   /** The secrets that a `secret_ref` is allowed to refer to. */
   readonly secrets: AllowedSecretSources;
+  /** The references of the secrets for whose new values no role waits for another. */
+  readonly independentSecrets?: readonly string[];
   /** The signer that certifies the SSH key of a GitHub run, or null if the key is stored as a GitHub secret. */
   readonly sshSigner: string | null;
   /** The most nodes that one GitHub job handles when a wave is split, or null if one job handles all nodes. */

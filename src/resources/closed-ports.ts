@@ -1,4 +1,4 @@
-// A port that went only causes a warning, because a deliberate move and a slow start look just like a mistake.
+// A port that went is only named, because a deliberate move looks just like a mistake. Listening on nothing is a fault.
 
 import type { ListenerRecord, PartListeners } from "../model/node/listeners.ts";
 import type { NodeFacts } from "../model/node/node-facts.ts";
@@ -52,13 +52,30 @@ export function describeClosedPorts(resource: DeclaredResource, visit: string, f
   return listeners.parts.flatMap((listening) => {
     const { part, was, now } = withoutPassing(service, listening);
     const gone = was.filter((address) => !isServed(address, now) && !isRenumbered(address, was, now));
-    if (gone[0] === undefined) return [];
+    if (gone.length === 0) return [];
 
     const added = now.filter((address) => !was.includes(address) && !isEphemeral(address));
     const instead = added.length === 0 ? "" : `, but on ${added.join(", ")}`;
-    const check = suggestCheck(service, part, gone.find((address) => address.endsWith("/tcp")) ?? gone[0]);
-    return `${nameOf(service, part)} no longer listens on ${gone.join(", ")}${instead} (to make that fail a change, ${check})`;
+    return `${nameOf(service, part)} no longer listens on ${gone.join(", ")}${instead}`;
   });
+}
+
+/** Describes each part of a service that has lost all its addresses since they were recorded, or that of a published port. */
+export function describeSilencedParts(resource: DeclaredResource, facts: NodeFacts): ReadonlyMap<string, string> {
+  const service = listeningServiceOf(resource);
+  if (service === null) return new Map();
+
+  const silenced = (readListeners(service.key, facts)?.parts ?? []).flatMap((listening): [string, string][] => {
+    const { part, was, now, open } = withoutPassing(service, listening);
+    const name = nameOf(service, part);
+    if (was.length > 0 && now.length === 0) return [[name, `${name} listens on nothing, and had ${was.join(", ")}`]];
+
+    const lost = publishedPortsOf(service, part).find(
+      ({ target }) => was.includes(`${target}/tcp`) && !open.includes(`${target}/tcp`),
+    );
+    return lost ? [[name, `${name} publishes its port ${lost.target}, on which nothing listens any more`]] : [];
+  });
+  return new Map(silenced);
 }
 
 /** Warns of a service that has listened before its last change and no longer does, and of a published port without a listener. */
@@ -91,10 +108,7 @@ function nameOf({ key }: DeclaredService, part: string): string {
 }
 
 /** The kernel itself may answer on a UDP port, as for WireGuard, and a range is rarely all in use. */
-function publishedPortsOf(
-  { stack }: DeclaredService,
-  part: string,
-): readonly { published: string; target: string; address: string }[] {
+function publishedPortsOf({ stack }: DeclaredService, part: string): readonly { target: string }[] {
   const { ports = [] } = stack?.services.find(({ name, isJob }) => name === part && !isJob) ?? {};
   return ports.filter(({ protocol, target }) => protocol === "tcp" && /^\d+$/.test(target));
 }
@@ -127,20 +141,4 @@ function isRenumbered(address: string, was: readonly string[], now: readonly str
 
   const shapeOf = (other: string): string => (isEphemeral(other) ? "ephemeral" : other.replace(/\d{2,}/g, "0"));
   return now.some((other) => !was.includes(other) && shapeOf(other) === shapeOf(address));
-}
-
-/** A published port always has Docker's proxy behind it, so only a request shows whether it is served. */
-function suggestCheck(service: DeclaredService, part: string, address: string): string {
-  const port = portOf(address);
-  const advise = (check: string): string => `give the role health: [${check}]`;
-  if (service.stack === undefined) {
-    if (address.startsWith("/")) return advise(`"ss -Hlx src ${address} | grep -q ."`);
-    return advise(`"ss -Hln${address.endsWith("/udp") ? "u" : "t"} sport = :${port} | grep -q ."`);
-  }
-
-  const published = publishedPortsOf(service, part).find(({ target }) => Number(target) === port);
-  if (published === undefined || !/^\d+$/.test(published.published)) return `give ${part} a healthcheck`;
-
-  const host = /^(|0\.0\.0\.0|.*:.*)$/.test(published.address) ? "localhost" : published.address;
-  return `${advise(`{ http_ok: "http://${host}:${published.published}/" }`)}, or ${part} a healthcheck`;
 }

@@ -1,5 +1,6 @@
 import { sha256Hex } from "../kit/digest.ts";
 import { stableJson } from "../kit/stable-json.ts";
+import type { CheckQuery } from "../model/node/node-query.ts";
 import { type BuiltinCheck, verificationOf } from "./procedure/verify.ts";
 
 /**
@@ -36,4 +37,9 @@ export function isHealthCheck(spec: { readonly type: string }): spec is HealthSp
 /** Returns a health check as a shell command, so that the node can retry it on its own until it passes. */
 export function healthCommand({ check }: HealthSpec): string {
   return verificationOf(check).run;
+}
+
+export function healthQuery(spec: HealthSpec): CheckQuery {
+  const step = { run: healthCommand(spec), shell: "sh", runAs: null, parcel: "", node: "", payload: null } as const;
+  return { key: spec.id, step, isHealth: true };
 }

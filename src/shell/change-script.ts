@@ -8,6 +8,7 @@ import { longestStepSeconds, renderRunner } from "./runner.ts";
 import { renderHealthWait, renderStartPatience } from "./services/health-wait.ts";
 import { quote } from "./text.ts";
 import { freeReservedSpace } from "./undo/prepare-undo.ts";
+import { renderStandIn } from "./undo/stand-in.ts";
 
 /** The names of the output sections of a change script. */
 const VERDICT = "verdict";
@@ -38,6 +39,7 @@ export type ChangeVerdict =
 export function renderChange(request: ChangeRequest, observation: string): string {
   const seconds = Math.ceil(request.stepTimeoutMs / 1000);
   const { epoch, seen, authority } = request.fence;
+  const standIn = renderStandIn(request);
   return `${READ_FENCE}
 ${READ_PROGRESS}
 ${operationLibrary(seconds)}
@@ -83,12 +85,14 @@ rc_clock
 rc_began=$rc_now
 rc_results=$(rc_perform 2>/dev/null)
 exec 9>&-
+${standIn.before}
 rc_section ${OUTCOME}
 printf '%s\\n' "$rc_results"
 case $rc_results in *'
 unflushed '*) rc_leave unflushed "\${rc_results##*unflushed }" ;; *'
 emptied '*) rc_leave emptied "\${rc_results#*emptied }" ;; esac
 ${renderHealthWait(request)}
+${standIn.after}
 rc_observe
 ${request.leaves ? `${LEAVE}\n` : ""}rc_leave ran`;
 }

@@ -41,6 +41,7 @@ import {
 import { excuseUnchecked, nodesByRole, type ResourceRule, type ValidationRule } from "./rule.ts";
 import { checkSchedules } from "./schedules.ts";
 import { checkSharedCertificates } from "./shared-certificates.ts";
+import { checkSharedSecrets } from "./shared-secrets.ts";
 import { checkImplicitFiles } from "./stacks/implicit-files.ts";
 import { checkNodeStacks } from "./stacks/node-stacks.ts";
 import { checkUnshippedMounts } from "./stacks/unshipped-mounts.ts";
@@ -123,6 +124,7 @@ export function checkRules(
     ...shared.map((diagnostic) => excuseWithoutNodes(diagnostic, draft)),
     ...further.values(),
     ...checkSharedCertificates(views),
+    ...checkSharedSecrets(views),
     ...checkUnusedFiles(draft, expansion),
     ...checkRegisteredUpgrades(draft, expansion),
   ];

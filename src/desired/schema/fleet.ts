@@ -75,7 +75,7 @@ const fleetKeys = z.strictObject({
       confirm_wait: durationWithin("24h")
         .prefault("3m")
         .describe(
-          "A node rolls back a change that could lock out SSH, unless a new connection confirms it within this time.",
+          "A node rolls back a change that could lock out SSH, unless a new connection confirms it within this time. It waits as long for a silent run if a restarted service has failed.",
         ),
       visit_timeout: durationWithin("24h")
         .prefault("10m")
@@ -95,6 +95,12 @@ const fleetKeys = z.strictObject({
         )
         .optional()
         .describe("Directory on the runner whose files `secret_ref: file:NAME` may name."),
+      independent: z
+        .array(secretRef)
+        .optional()
+        .describe(
+          "Secrets that several roles use, and that each may get [without waiting for the others](secrets.md#roles-that-share-a-secret), such as `env:API_TOKEN`.",
+        ),
     })
     .prefault({}),
   ssh_signer: z
@@ -221,6 +227,7 @@ function toFleet(keys: z.output<typeof fleetKeys>): Fleet {
       visitTimeoutMs: keys.defaults.visit_timeout,
     },
     secrets: { env: keys.secrets.env, folder: keys.secrets.folder ?? null },
+    ...(keys.secrets.independent && { independentSecrets: keys.secrets.independent.map(secretRefText) }),
     sshSigner: keys.ssh_signer ?? null,
     shardSize: keys.shard_size ?? null,
     rollout: keys.rollout,

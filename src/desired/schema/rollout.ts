@@ -65,7 +65,7 @@ export const roleRolloutSchema = z
       .array(z.string().refine((id) => parseUnit(id)?.kind === "role", "must name a role, such as role:db"))
       .optional()
       .describe(
-        "Roles that go first across the fleet: this one waits while they have due nodes, except nodes marked down.",
+        "Roles that go first: this one waits for their due nodes in its stage, or in all stages if its own has none of them. Nodes marked down do not count.",
       ),
     max_unavailable: positiveInteger
       .optional()

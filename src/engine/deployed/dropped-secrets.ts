@@ -4,7 +4,7 @@ import { withoutRevision } from "../../model/secret/managed-secret.ts";
 import { parseUnit, unitOfOwner } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
-import { followsRotation, maySetSecret } from "../../resources/sets-secret.ts";
+import { followsRotation } from "../../resources/sets-secret.ts";
 import { assignmentIn } from "../../units/assignment-in.ts";
 import type { Assignment } from "../../units/contract.ts";
 import type { EarlierCommits } from "./earlier-commits.ts";
@@ -49,10 +49,9 @@ function hasSetter(state: DesiredState): boolean {
   const followed = new Set<string>(
     roles.flatMap(({ requires, rollout }) => [...requires.map(unitOfOwner), ...(rollout.after ?? [])]),
   );
-  return roles.some(({ name, resources = [] }) =>
-    resources.some((resource) =>
-      secretRefsOf(resource).some((secret) => followed.has(unitOfOwner(name)) || maySetSecret(resource, secret)),
-    ),
+  return roles.some(
+    ({ name, resources = [] }) =>
+      followed.has(unitOfOwner(name)) && resources.some((resource) => secretRefsOf(resource).length > 0),
   );
 }
 

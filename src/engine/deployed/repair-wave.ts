@@ -148,6 +148,7 @@ async function announceRepair(
     moved: await findMovedNodes(versions, commits, context.state),
     visits,
     drains: { ...drains, visits },
+    isRepair: true,
     overrides: new Map(),
     reviews: [],
     visited: new Set(),

@@ -1,5 +1,7 @@
 import type { ListenerRecord } from "../../model/node/listeners.ts";
-import { describeClosedPorts, planListenerRecord } from "../../resources/closed-ports.ts";
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import { describeClosedPorts, describeSilencedParts, planListenerRecord } from "../../resources/closed-ports.ts";
+import { declaredService } from "../../resources/declared-services.ts";
 import { affectedRoles } from "./node-work.ts";
 import type { ObservedNode } from "./observe-node.ts";
 
@@ -23,4 +25,28 @@ export function listClosedPorts({ work, facts }: ObservedNode): readonly string[
 
   const resources = affectedRoles(work).flatMap((role) => role.resources);
   return [...new Set(resources.flatMap((resource) => describeClosedPorts(resource, baseline.id, facts)))];
+}
+
+export interface SilencedService {
+  readonly message: string;
+  /** The `health_timeout` of its role. */
+  readonly timeoutMs: number;
+}
+
+/** Lists those services that have stopped listening, unless they already had in the `earlier` facts. */
+export function listSilencedServices(
+  { work, facts }: ObservedNode,
+  earlier: NodeFacts | null,
+): readonly SilencedService[] {
+  const recorded = new Set(work.baseline?.listeners?.map(({ key }) => key));
+
+  return affectedRoles(work).flatMap(({ resources, healthTimeoutMs = 0 }) =>
+    resources
+      .filter(({ spec }) => recorded.has(declaredService(spec)?.key ?? ""))
+      .flatMap((resource) => {
+        const known = earlier && describeSilencedParts(resource, earlier);
+        const silenced = [...describeSilencedParts(resource, facts)].filter(([name]) => !known?.has(name));
+        return silenced.map(([, message]) => ({ message, timeoutMs: healthTimeoutMs }));
+      }),
+  );
 }

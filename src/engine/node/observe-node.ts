@@ -92,7 +92,7 @@ async function observeAll(work: NodeWork, run: RunContext): Promise<Observation>
  * Rejects an observation from the wrong machine, or from a node that another fleet manages. During a takeover, the
  * other fleet's list of managed resources is ignored.
  */
-export function validateObservation(work: NodeWork, observation: Observation): Observation {
+export function validateObservation(work: Pick<NodeWork, "node" | "fleet">, observation: Observation): Observation {
   if (observation.kind === "failure") return observation;
 
   const { node, fleet } = work;

@@ -9,6 +9,7 @@ import { assignmentIn } from "../../units/assignment-in.ts";
 import { withDroppedSecrets } from "../deployed/dropped-secrets.ts";
 import { type EarlierCommits, TODAY } from "../deployed/earlier-commits.ts";
 import { withEarlierRoles } from "../deployed/earlier-roles.ts";
+import { findUnchangedNodes } from "../deployed/unchanged-nodes.ts";
 import { findAdmittedUnits } from "./admitted-units.ts";
 import { checkHold } from "./check-hold.ts";
 import { type HistoryDepth, withCodeHistories } from "./code-history.ts";
@@ -45,7 +46,9 @@ export async function withHistory<State extends DesiredState>(
     known,
     commits,
   );
-  return holdChecks.size + reverts.size === 0 ? withRules : { ...withRules, holdChecks, reverts };
+  const unchanged = await findUnchangedNodes(fleet);
+  const isPlain = holdChecks.size + reverts.size + unchanged.size === 0;
+  return isPlain ? withRules : { ...withRules, holdChecks, reverts, unchanged };
 }
 
 /** Only `after` and a freeze treat a revert differently, so other roles need not be compared. */

@@ -13,7 +13,7 @@ import type { RolloutRun } from "./rollout-run.ts";
 export interface WavePlan extends Pick<UnitPlan, "unit" | "proved"> {
   /** The results of earlier stages, for a shard job, whose observed state has only its own nodes. */
   readonly stageResults?: readonly StageResult[];
-  readonly rollout: Pick<Rollout, "acceptsAlreadyTrue" | "forced"> | null;
+  readonly rollout: (Pick<Rollout, "acceptsAlreadyTrue" | "forced"> & Partial<Pick<Rollout, "acceptsSilence">>) | null;
   readonly next: Pick<ReadyUnitPlan["next"], "strategy" | "waves" | "targets" | "together" | "concurrent" | "finishes">;
   /**
    * The number of processes that share the wave. The others are assumed to fail at the same rate. Absent for a single

@@ -2,13 +2,13 @@ import type { Node, Role } from "../../desired/desired-state.ts";
 import type { FailureCause } from "../../model/node/failure-cause.ts";
 import { describeDrainFailure } from "../../model/node/failure-messages.ts";
 import { type Drain, mergeDrains } from "../../model/observed/drain.ts";
-import type { Availability } from "../../plan/waves/availability.ts";
+import { Availability } from "../../plan/waves/availability.ts";
 import { quote } from "../../shell/text.ts";
 import type { Unit } from "../../units/contract.ts";
 import type { CommandFailure } from "../visit/node-commands.ts";
 import type { DrainContext } from "./rollout-run.ts";
 
-type CommandContext = Pick<DrainContext, "visits" | "run" | "recorder">;
+type CommandContext = Pick<DrainContext, "state" | "visits" | "run" | "recorder">;
 
 /** One drain command, which `host` runs for `node`. */
 export interface DrainCommand {
@@ -41,13 +41,13 @@ export function drainsOfCommands(commands: readonly DrainCommand[]): Drain[] {
   );
 }
 
-/** Returns the commands that keep unhealthy nodes out of service. A load balancer may forget them when it is reloaded. */
+/** Returns the commands that keep unhealthy nodes, and those marked down, out of service. A load balancer may forget them when it is reloaded. */
 export function commandsOfNodesThatStayOut(
   availability: Availability,
   nodes: ReadonlyMap<string, Node>,
 ): DrainCommand[] {
-  const { drainedNodes, versions } = availability;
-  const stayingOut = drainedNodes.filter(({ isOut, hasFailed }) => isOut && !hasFailed);
+  const { drainedNodes, drainedDownNodes, versions } = availability;
+  const stayingOut = [...drainedNodes, ...drainedDownNodes].filter(({ isOut, hasFailed }) => isOut && !hasFailed);
 
   return stayingOut.flatMap(({ node: name, role: roleName, hosts }) => {
     const node = nodes.get(name);
@@ -87,7 +87,23 @@ export async function drainNode(
   return null;
 }
 
+/** Runs the command that the load balancer's stage has approved. Only if that fails, it runs that of the node's version. */
 export async function runDrainCommand(
+  command: DrainCommand,
+  direction: "out" | "in",
+  context: CommandContext,
+): Promise<FailedDrain | null> {
+  const { state, recorder, run } = context;
+  const { role, host, node } = command;
+  const approved = new Availability(state, recorder.observedState, run.clock.now()).approvedOn(host, role, node.name);
+  if (approved.drain !== undefined && approved.drain[direction] !== role.drain?.[direction]) {
+    const failure = await sendDrainCommand({ ...command, role: approved }, direction, context);
+    if (failure === null || !failure.wasSent) return failure;
+  }
+  return sendDrainCommand(command, direction, context);
+}
+
+async function sendDrainCommand(
   { role, host, node }: DrainCommand,
   direction: "out" | "in",
   { visits, run, recorder }: CommandContext,

@@ -42,10 +42,12 @@ export async function putBackNode(name: string, context: DrainContext): Promise<
     const hasLeft = hasLeftRole(drained, availability.versions);
     const versions = hasLeft ? [] : versionsToTry(drained, availability.versions, context);
     if (versions.length === 0) {
-      if (drained.isOut && !hasLeft) attempts.push(withoutCommand(drained));
+      attempts.push(...withoutCommand(drained, hasLeft));
       remaining.set(role, []);
       continue;
     }
+
+    if (drained.wasDown && context.owner.awaitsCatchUp(name)) continue;
 
     // A stopped role stays out without holding other nodes up. Its start drains the node again, and puts it back.
     const condition = await judgeRole(node, drained.servedRole, context);
@@ -98,10 +100,12 @@ function hasLeftRole({ node, role, servedRole }: DrainedNode, versions: RoleVers
   return isReleased && !versions.isOnlyForgotten(role, node);
 }
 
-function withoutCommand(drained: DrainedNode): PutBack {
-  const { node, role } = drained;
+function withoutCommand(drained: DrainedNode, hasLeft: boolean): readonly PutBack[] {
+  const { node, role, isOut } = drained;
+  if (!isOut || hasLeft) return [];
+
   const cause = { kind: "drain", direction: "in", role, host: node } as const;
-  return { drained, failure: { message: `${node} is still out of service`, wasSent: false, cause }, isLast: true };
+  return [{ drained, failure: { message: `${node} is still out of service`, wasSent: false, cause }, isLast: true }];
 }
 
 /**

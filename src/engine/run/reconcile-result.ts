@@ -1,5 +1,6 @@
 import type { DriftReport } from "../../model/node/drift-report.ts";
 import { type NodeOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
+import type { WitnessFinding } from "../../model/node/witness-finding.ts";
 import { type ReconciledUnit, summarizeUnitAfterRun, unfinishedNodes } from "../../plan/fleet/unit-after.ts";
 import { type RolloutSummary, summarizeRollout } from "../../plan/rollout/summarize-rollout.ts";
 import type { BoardCell } from "../../plan/status/cell.ts";
@@ -24,6 +25,8 @@ export interface ReconcileResult {
   /** Those of the outcomes that come from restoring a deployed version. */
   readonly repairs: readonly NodeOutcome[];
   readonly reports: readonly DriftReport[];
+  /** The health checks that failed during the run, or could no longer be read. */
+  readonly witnesses: readonly WitnessFinding[];
   /** Why the run ended early, or null if it finished. */
   readonly stopped: RunStopReason | null;
   /** The nodes on which each unit is still due. */
@@ -43,11 +46,12 @@ export interface RunHistory {
   readonly startedUnits: Set<string>;
   /** The nodes that did not answer a check. */
   readonly unreachable: Set<string>;
+  witnesses: readonly WitnessFinding[];
 }
 
 export function reconcileResult(
   { state, commit, recorder }: ReconcileRequest,
-  { visits, startedUnits, unreachable }: RunHistory,
+  { visits, startedUnits, unreachable, witnesses }: RunHistory,
   plans: RunPlans,
   end: { readonly runId: string; readonly stopped: RunStopReason | null; readonly published: WriteResult },
 ): ReconcileResult {
@@ -73,6 +77,7 @@ export function reconcileResult(
     outcomes: visits.map(({ unit, outcome }) => ({ unit, ...outcome })),
     repairs: visits.filter(({ isRepair }) => isRepair).map(({ outcome }) => outcome),
     reports: visits.flatMap(({ reports }) => reports),
+    witnesses,
     stopped,
     unfinished: plan.units.flatMap(unfinishedNodes),
     silent: [...new Set([...unreachable, ...unobserved])].sort(),

@@ -12,6 +12,7 @@ import { runRepairWaves } from "../deployed/repair-wave.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { shouldShardWave, startShardedWave } from "../shards/sharded-wave.ts";
 import type { NodeCheckResult } from "../visit/node-check.ts";
+import { Witnesses } from "../witnesses/witnesses.ts";
 import { deleteAbandonedRollbacks } from "./abandoned-rollbacks.ts";
 import { runPlans, selectJointPlans } from "./joint-waves.ts";
 import { logMergedTrials } from "./merged-trials.ts";
@@ -48,7 +49,12 @@ class Reconciliation {
     this.#request = request;
     this.#run = run;
     this.#plans = new RunPlans(request, run.clock);
-    this.#history = { visits: [...done], startedUnits: new Set(done.map(({ unit }) => unit)), unreachable: new Set() };
+    this.#history = {
+      visits: [...done],
+      startedUnits: new Set(done.map(({ unit }) => unit)),
+      unreachable: new Set(),
+      witnesses: [],
+    };
     const deadline = budgetMs === null ? null : new Date(run.clock.now().getTime() + budgetMs);
     this.#stopCheck = new StopCheck({ clock: run.clock, deadline, lock: run.lock ?? null, interrupted });
   }
@@ -99,9 +105,16 @@ class Reconciliation {
     const unreadNodes = new Set(this.#plans.current().units.flatMap(({ unread }) => unread));
     await this.#checkNodes([...unreadNodes]);
 
+    if (this.#request.marksReconciled) await drains.takeOutDownNodes();
+
+    const witnesses = new Witnesses(() => drains.context(), this.#plans);
     for (;;) {
       await drains.putBackFinished();
-      const isFinished = await this.#runRollouts(repairs, drains);
+      const isFinished = await this.#runRollouts(repairs, drains, witnesses);
+      await witnesses.finish();
+      await this.#request.visits.selfChecks.record(this.#run);
+      this.#history.witnesses = witnesses.findings;
+
       const signalsBefore = this.#signalCount;
       await this.#recordEnd(isFinished);
 
@@ -154,7 +167,7 @@ class Reconciliation {
   }
 
   /** Runs waves until nothing is due. Returns false if the run has to end while work remains. */
-  async #runRollouts(repairs: RepairQueue, drains: RunDrains): Promise<boolean> {
+  async #runRollouts(repairs: RepairQueue, drains: RunDrains, witnesses: Witnesses): Promise<boolean> {
     const { state, commit, actor, visits, recorder, overrides = new Map(), reviews = [] } = this.#request;
     const context = {
       state,
@@ -167,6 +180,7 @@ class Reconciliation {
       read: new Set<string>(),
       visited: this.#plans.visited,
       appliedVisits: new Map(),
+      witnesses,
       stopCheck: this.#stopCheck,
       run: this.#run,
       onNode: (visit: FinishedVisit): void => void this.#history.visits.push(visit),
@@ -185,17 +199,17 @@ class Reconciliation {
         drains: drains.context(),
         signalCount: this.#signalCount,
       };
-      const hasRepaired = await this.#repairNext(repairs, units, rolloutRun);
-      if (hasRepaired && this.#stopCheck.stop !== null) return false;
-      if (hasRepaired) continue;
+      const hasTurn =
+        (await this.#cureNext(witnesses, units, rolloutRun)) || (await this.#repairNext(repairs, units, rolloutRun));
+      if (hasTurn && this.#stopCheck.stop !== null) return false;
+      if (hasTurn) continue;
 
-      const plans = this.#selectNextPlans(units);
+      const plans = this.#noteStarts(selectJointPlans(units, recorder));
       // A node that comes back lets the others of its role continue.
       if (plans.length === 0 && !(await drains.putBackRemaining())) return true;
 
       const end = await this.#applyPlans(plans, rolloutRun);
       if (end === "handed-out" || this.#stopCheck.stop !== null) return false;
-      if (end === "unreachable") for (const plan of plans) await this.#skipUnreachableCandidates(plan);
     }
   }
 
@@ -220,6 +234,18 @@ class Reconciliation {
     return signals.length > 0;
   }
 
+  /** While checks fail after a change, runs the next wave that may cure them, or judges that change. Returns false if none fail. */
+  async #cureNext(witnesses: Witnesses, units: readonly UnitPlan[], context: RolloutRun): Promise<boolean> {
+    if (!witnesses.hasIncident) {
+      witnesses.forgetFinished(units);
+      return false;
+    }
+
+    const urgent = await witnesses.selectDuringIncident(units);
+    if (urgent !== null) await this.#applyPlans(this.#noteStarts([urgent]), context, false);
+    return true;
+  }
+
   /** Runs the next wave of repairs. Returns false if none is due before the next rollout. */
   async #repairNext(
     repairs: RepairQueue,
@@ -239,8 +265,9 @@ class Reconciliation {
   async #applyPlans(
     plans: readonly ReadyUnitPlan[],
     context: RolloutRun,
-  ): Promise<"ended" | "unreachable" | "handed-out"> {
-    const { shards } = this.#request;
+    mayShard = true,
+  ): Promise<"ended" | "handed-out"> {
+    const shards = mayShard ? this.#request.shards : undefined;
     const [first] = plans;
     if (first === undefined) return "ended";
 
@@ -257,7 +284,9 @@ class Reconciliation {
     if (!isSharded) {
       const waveCompanions = new WaveCompanions(first.unit.id, companions, readyUnitPlans(units), context);
       const hasAnswer = await runPlans(plans, { ...context, ...waveCompanions.hooks() });
-      return hasAnswer ? "ended" : "unreachable";
+      const isCutOff = !hasAnswer && this.#stopCheck.stop === null;
+      if (isCutOff) for (const plan of plans) await this.#skipUnreachableCandidates(plan);
+      return "ended";
     }
 
     const wave = await startShardedWave(first, shards.size, context);
@@ -267,10 +296,9 @@ class Reconciliation {
     return "handed-out";
   }
 
-  /** Selects the units whose waves run next, and ends the rollouts of their earlier versions. */
-  #selectNextPlans(units: readonly UnitPlan[]): readonly ReadyUnitPlan[] {
+  /** Notes that waves of these units run next, and ends the rollouts of their earlier versions. */
+  #noteStarts(plans: readonly ReadyUnitPlan[]): readonly ReadyUnitPlan[] {
     const { recorder, commit } = this.#request;
-    const plans = selectJointPlans(units, recorder);
     for (const plan of plans) {
       this.#history.startedUnits.add(plan.unit.id);
       if (commit !== null) endSupersededRollouts(plan, recorder);

@@ -4,10 +4,12 @@ import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
+import type { Unit } from "../../units/contract.ts";
 import type { EarlierCommits } from "../deployed/earlier-commits.ts";
 import type { RunContext } from "../node/run-context.ts";
 import type { CompanionRequest, CompanionResult, CompanionVisit } from "../visit/companion-visit.ts";
 import type { AppliedVisit } from "../visit/late-failures.ts";
+import type { VisitResult } from "../visit/markers.ts";
 import type { Visits } from "../visit/visits.ts";
 import type { RunRecorder } from "./run-recorder.ts";
 import type { StopCheck } from "./stop-check.ts";
@@ -22,6 +24,10 @@ export interface RolloutRun {
   readonly recorder: RunRecorder;
   /** Absent in the jobs of a sharded wave, which never drains. */
   readonly drains?: DrainContext;
+  /** Absent in those jobs too. */
+  readonly witnesses?: WaveWitnesses;
+  /** Set if the waves restore a deployed version, with visits of their own. */
+  readonly isRepair?: true;
   readonly stopCheck: StopCheck;
   readonly run: RunContext;
   /** Applies another due role to a node on which the wave's change has broken a health check or a resource. */
@@ -67,8 +73,44 @@ export interface DrainContext extends Pick<RolloutRun, "state" | "recorder" | "v
 export interface DrainOwner {
   /** Returns whether a drained node stays out of service after this unit, because the run has more to install on it. */
   keepsOut(node: string, unit: string): boolean;
+  /** Returns whether a node that was marked down stays out of service, because it still lacks what its stage runs. */
+  awaitsCatchUp(node: string): boolean;
   /** The versions that the nodes which were out of service ran when this run began, by node and role. */
   readonly versionsAtStart: ReadonlyMap<string, ReadonlyMap<string, Role | undefined>>;
+}
+
+/** What waves need of `Witnesses`. */
+export interface WaveWitnesses {
+  /** Fails a wave before it begins, and returns false, if a check that its rollout has broken still fails. */
+  admit(wave: WitnessedWave): Promise<boolean>;
+  /** Call it once the nodes are marked as `begun`, and before that is pushed. */
+  beforeWaves(waves: readonly WitnessedWave[]): Promise<void>;
+  /** Adds a companion to the change of the running waves. */
+  join(wave: WitnessedWave): void;
+  /** Call it once the nodes are back in service. */
+  afterWaves(): Promise<void>;
+}
+
+/** What `Witnesses` needs of a wave. */
+export interface WitnessedWave {
+  readonly unit: Unit;
+  readonly context: WaveContext;
+  /** An operator's rollback is never stopped, so failing checks are only `named`. A backup changes nothing. */
+  readonly guard: "judged" | "named" | "none";
+  readonly isRepair: boolean;
+  readonly nodes: readonly string[];
+  /** The nodes that get steps, or have had them in an attempt that did not succeed. */
+  readonly changing: readonly string[];
+  /** Whether an earlier run has left one of them without a result. */
+  readonly isResumed: boolean;
+  readonly hasDrained: boolean;
+  readonly changes: readonly AppliedVisit[];
+  /** The nodes that have failed, and whether the change is known to be still there. */
+  readonly failures: ReadonlyMap<string, { readonly hasStayed: boolean }>;
+  recordResult(node: string, result: VisitResult): void;
+  /** Records a rollback that is no failure of the unit. */
+  recordPostponed(node: string, result: VisitResult): void;
+  endRollout(): void;
 }
 
 export type WaveRecorder = Pick<

@@ -1,10 +1,13 @@
+import { stageNameOf } from "../../desired/stage-of.ts";
 import { unitOfOwner } from "../../model/unit.ts";
 import { isReturning } from "../../plan/deployed/deployed-version.ts";
 import { attemptedWaves } from "../../plan/fleet/attempts.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { Availability, type DrainedNode } from "../../plan/waves/availability.ts";
+import { nodeIn } from "../../units/assignment-in.ts";
 import type { RepairQueue } from "../deployed/repair-queue.ts";
 import type { RunContext } from "../node/run-context.ts";
+import { isBehindItsStage, recordDownDrain, takeOutDownNode } from "./down-drains.ts";
 import { type PutBack, putBackNode, putBackVisit, versionsOfDrainedNodes } from "./put-back.ts";
 import type { ReconcileRequest } from "./reconcile-request.ts";
 import type { DrainContext, DrainOwner, FinishedVisit } from "./rollout-run.ts";
@@ -49,6 +52,39 @@ export class RunDrains implements DrainOwner {
     if (stays) this.#leftDrained.add(node);
     else this.#leftDrained.delete(node);
     return stays;
+  }
+
+  awaitsCatchUp(name: string): boolean {
+    const context = this.context();
+    const stageOf = (other: string): string | null => {
+      const node = nodeIn(context.state, other);
+      return node === undefined ? null : stageNameOf(node, context.state);
+    };
+
+    const isBehind = isBehindItsStage(name, context.allPlans(), context, (other) => stageOf(other) === stageOf(name));
+    if (isBehind) this.#leftDrained.add(name);
+    return isBehind;
+  }
+
+  /** Takes the nodes that are marked down out of their load balancers, so that none returns with outdated settings. */
+  async takeOutDownNodes(): Promise<void> {
+    const { stopCheck, checkNode, onNode } = this.#run;
+    const { recorder } = this.#run.request();
+    const hosts = new Set(
+      this.#availability()
+        .listUndrainedDownNodes()
+        .flatMap((down) => down.hosts),
+    );
+    for (const host of hosts) await checkNode(host);
+
+    const due = this.#availability()
+      .listUndrainedDownNodes()
+      .filter((down) => recorder.mayAnswer(down.hosts));
+    if (due.length === 0 || !(await stopCheck.mayContinue())) return;
+
+    for (const down of due) recordDownDrain(down, this.context());
+    if (!stopCheck.recorded(await recorder.flush("chore(reconcile): nodes that are marked down leave service"))) return;
+    for (const down of due) onNode(await takeOutDownNode(down, this.context()));
   }
 
   /** Puts back the healthy nodes that are out of service, except those that the run changes again. */

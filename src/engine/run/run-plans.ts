@@ -34,6 +34,11 @@ export class RunPlans {
     this.#knownSteps = knownSteps(plan);
   }
 
+  /** Whether the run is an operator's `rollback` or `restore`. */
+  get isOperatorsRecovery(): boolean {
+    return this.#options.onlyRollsBack === true || this.#options.restores !== undefined;
+  }
+
   /** Plans the rest of this run. */
   current(): FleetPlan {
     return this.#cachedPlan(this.visited);

@@ -43,6 +43,7 @@ import type { Secrets } from "../../ports/secrets.ts";
 import { withRedactedText } from "../node/masked.ts";
 import { withMarkerIds, withRecordedDrift } from "../node/node-report.ts";
 import type { NodeCheckResult } from "../visit/node-check.ts";
+import { type WithheldEvent, WithheldSuccesses } from "./withheld-successes.ts";
 
 /** The identity and settings of the run that a recorder writes for. */
 export interface RecorderContext {
@@ -102,6 +103,7 @@ export class RunRecorder {
   #found: FoundDrift[] = [];
   /** The reports that the markers imply. They are stored with the next pages. */
   readonly #postponed = new Map<string, NewReport>();
+  #withheld: WithheldSuccesses | null = null;
   #known: WorkingState;
   #flushedAt: Date;
   #pagesAtMs = Number.NEGATIVE_INFINITY;
@@ -153,7 +155,6 @@ export class RunRecorder {
   }
 
   append(unit: string, digest: string, body: RolloutEventBody): void {
-    const id = rolloutId(unit, digest);
     const { runId, actor, clock, secrets } = this.#context;
     const event: NewRolloutEvent = {
       // The reason in a `run-ended` event is a fixed code, so it needs no redaction.
@@ -163,6 +164,25 @@ export class RunRecorder {
       actor,
     };
 
+    const entry = { unit, digest, event };
+    for (const due of this.#withheld?.replaceEvent(entry) ?? [entry]) this.#log(due);
+  }
+
+  /** From now on, this run knows its successes, but stores their nodes as unfinished. */
+  withholdSuccesses(): void {
+    this.#withheld ??= new WithheldSuccesses();
+  }
+
+  /** Lets the next flush store those successes. Unless they are `final`, they complete no rollout. */
+  releaseSuccesses(areFinal: boolean): void {
+    const { changes = [], events = [] } = this.#withheld ?? {};
+    this.#withheld = null;
+    for (const change of changes) this.#change(change);
+    for (const entry of events) if (areFinal || entry.event.event !== "completed") this.#log(entry);
+  }
+
+  #log({ unit, digest, event }: WithheldEvent): void {
+    const id = rolloutId(unit, digest);
     const log = this.#logs.get(id) ?? this.#openLog(unit, digest);
     this.#logs.set(id, log);
     log.events.push(event);
@@ -397,7 +417,9 @@ export class RunRecorder {
   }
 
   #change(change: RecordedChange): void {
-    this.#changes.push(change);
+    const stored =
+      change.kind === "marker" && this.#withheld?.replaceChange(change, this.markerOn(change.node, change.marker.unit));
+    this.#changes.push(stored || change);
     this.#revision += 1;
     applyChange(this.#known, change);
   }
@@ -405,7 +427,8 @@ export class RunRecorder {
   /** If nobody else has written, and only markers and events are pending, no file has to be parsed before or after. */
   #knowsResultOfWriting({ commit }: ObservedFiles): boolean {
     const hasOnlyMarkers = this.#found.length === 0 && this.#changes.every(({ kind }) => kind === "marker");
-    return hasOnlyMarkers && commit !== null && commit === this.#known.commit;
+    const knowsMore = (this.#withheld?.changes.length ?? 0) > 0;
+    return hasOnlyMarkers && !knowsMore && commit !== null && commit === this.#known.commit;
   }
 
   #affectedState(files: ObservedFiles, isKnown: boolean): MutableObservedParts {
@@ -468,7 +491,7 @@ export class RunRecorder {
     for (const [node, heartbeat] of own.heartbeats) this.#known.heartbeats.set(node, heartbeat);
     this.#restoreOwnReports(own);
 
-    for (const change of this.#changes) applyChange(this.#known, change);
+    for (const change of [...this.#changes, ...(this.#withheld?.changes ?? [])]) applyChange(this.#known, change);
     for (const [node, newReport] of this.#postponed) applyChange(this.#known, { kind: "looked", node, newReport });
     for (const [id, { unit, digest, events }] of this.#logs) {
       const recorded = linesIn(files, segmentPath(unit, digest, this.#context.runId));

@@ -22,10 +22,11 @@ interface Part {
  * no node answered.
  */
 export async function runWaves(waves: readonly RunningWave[], context: WaveContext): Promise<boolean> {
-  const { stopCheck, visits, run } = context;
+  const { stopCheck, visits, witnesses, run } = context;
   const parts: Part[] = [];
   for (const wave of waves) {
-    const targets = await wave.open();
+    const isAdmitted = (await witnesses?.admit(wave)) ?? true;
+    const targets = isAdmitted ? await wave.open() : null;
     if (targets === null && waves.length === 1) return true;
     for (const target of targets ?? []) parts.push({ wave, target });
   }
@@ -33,6 +34,7 @@ export async function runWaves(waves: readonly RunningWave[], context: WaveConte
   const byNode = [...Map.groupBy(parts, ({ target }) => target.node)].map(([node, own]) => ({ node, own }));
   const progress = new WaveProgress(waves, byNode.length, context);
   const begun = new Set<Part>();
+  await witnesses?.beforeWaves(waves);
   if (await progress.record("starts")) {
     const units = waves.map(({ unit }) => unit);
     const isSimultaneous = waves.some((wave) => wave.isSimultaneous);
@@ -59,6 +61,8 @@ export async function runWaves(waves: readonly RunningWave[], context: WaveConte
     const postponed = parts.filter((part) => part.wave === wave && !begun.has(part));
     wave.close(postponed.map(({ target }) => target));
   }
+
+  await witnesses?.afterWaves();
 
   // Successes need no push of their own, because the run pushes again before it changes another node.
   if (waves.some(({ hasFailed }) => hasFailed)) await progress.record("ends");

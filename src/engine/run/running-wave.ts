@@ -7,12 +7,20 @@ import { resultsBefore, type StageResult, stageResults } from "../../plan/stages
 import { hasWindowClosed } from "../../plan/waves/holds.ts";
 import { visitKey } from "../../plan/waves/purpose.ts";
 import type { Unit } from "../../units/contract.ts";
+import { isReturningRole } from "../../units/unit-predicates.ts";
 import type { CompanionRequest } from "../visit/companion-visit.ts";
 import { type AppliedVisit, lateCheckBaselineOf } from "../visit/late-failures.ts";
-import { type ApplyAttemptContext, begunMarker, nodeStartedEvent, type VisitResult } from "../visit/markers.ts";
+import {
+  type ApplyAttemptContext,
+  begunMarker,
+  isUnfinishedAttempt,
+  nodeStartedEvent,
+  type VisitResult,
+  visitKind,
+} from "../visit/markers.ts";
 import type { NodeCheckResult } from "../visit/node-check.ts";
 import type { AnnouncedWave, WavePlan } from "./announce-wave.ts";
-import type { WaveContext } from "./rollout-run.ts";
+import type { WaveContext, WitnessedWave } from "./rollout-run.ts";
 import { WaveDrains } from "./wave-drains.ts";
 import { WaveMoves } from "./wave-moves.ts";
 import { neighborsOfWave } from "./wave-neighbors.ts";
@@ -22,11 +30,14 @@ import { WaveResults } from "./wave-results.ts";
  * The first wave of one unit's plan. It checks all nodes of the wave, records the ones that will change as `begun`, and
  * then applies and verifies those that `runWaves` hands to it.
  */
-export class RunningWave {
+export class RunningWave implements WitnessedWave {
   readonly unit: Unit;
+  readonly context: WaveContext;
+  readonly changing: string[] = [];
+  readonly changes: AppliedVisit[] = [];
+  isResumed = false;
   readonly #plan: WavePlan;
   readonly #announced: AnnouncedWave;
-  readonly #context: WaveContext;
   readonly #results: WaveResults;
   readonly #moves: WaveMoves;
   readonly #plannedAt: Date;
@@ -43,7 +54,7 @@ export class RunningWave {
     this.unit = plan.unit;
     this.#plan = plan;
     this.#announced = announced;
-    this.#context = context;
+    this.context = context;
     this.#plannedAt = context.run.clock.now();
     this.#neighborsOn = neighborsOfWave(plan.unit.id, announced.nodes, context);
     this.#drains = context.drains && new WaveDrains(plan.unit, context.drains, context.onNode);
@@ -58,6 +69,42 @@ export class RunningWave {
 
   get hasFailed(): boolean {
     return this.#results.hasFailed;
+  }
+
+  get nodes(): readonly string[] {
+    return this.#announced.nodes;
+  }
+
+  get guard(): WitnessedWave["guard"] {
+    const { unit } = this;
+    if (unit.kind === "action" && unit.action !== "restart" && unit.action !== "reboot") return "none";
+
+    const isRollback = isReturningRole(unit) || this.#targets().some((target) => visitKind(unit, target, false).undoes);
+    return isRollback ? "named" : "judged";
+  }
+
+  get isRepair(): boolean {
+    return this.context.isRepair === true;
+  }
+
+  get hasDrained(): boolean {
+    return this.#results.drainedNodes.size > 0;
+  }
+
+  get failures(): WitnessedWave["failures"] {
+    return this.#results.failures;
+  }
+
+  recordResult(node: string, result: VisitResult): void {
+    this.#results.record(node, result);
+  }
+
+  recordPostponed(node: string, result: VisitResult): void {
+    this.#results.recordRolledBackCompanion(node, result);
+  }
+
+  endRollout(): void {
+    this.#results.hasFailed = true;
   }
 
   /** Whether all nodes of the wave start at the same time, whatever the limits on concurrency. */
@@ -75,7 +122,7 @@ export class RunningWave {
    * null if the run has to stop.
    */
   async open(): Promise<readonly RolloutTarget[] | null> {
-    const { stopCheck, visits, recorder, run } = this.#context;
+    const { stopCheck, visits, recorder, run } = this.context;
     if (!(await stopCheck.mayContinue())) {
       this.close([]);
       await this.record("ends");
@@ -102,6 +149,7 @@ export class RunningWave {
     );
     const refused = new Set(changing.filter((target) => this.#failIfBelowData(target)));
     const starting = changing.filter((target) => !refused.has(target));
+    for (const target of reachable) if (!refused.has(target)) this.#noteChange(target, starting.includes(target));
     this.#markBegun(starting, ({ node }) => nodeChecks.get(node)?.machineId ?? null);
     return reachable.filter((target) => !refused.has(target));
   }
@@ -111,7 +159,7 @@ export class RunningWave {
    * change. Returns false, and starts nothing, if the wave is held or could not be recorded.
    */
   async openForOthers(): Promise<boolean> {
-    const { stopCheck } = this.#context;
+    const { stopCheck } = this.context;
     // The other jobs know nothing about earlier canaries, so those are checked before the wave instead of after it.
     await this.recheckCanaries();
 
@@ -128,6 +176,12 @@ export class RunningWave {
     return false;
   }
 
+  #noteChange({ node, digest }: RolloutTarget, hasSteps: boolean): void {
+    const earlier = this.context.recorder.markerOn(node, this.unit.id);
+    if (hasSteps || isUnfinishedAttempt(earlier, digest)) this.changing.push(node);
+    this.isResumed ||= earlier?.result === "begun";
+  }
+
   #targets(): readonly RolloutTarget[] {
     const names = new Set(this.#announced.nodes);
     return this.#plan.next.targets.filter(({ node }) => names.has(node));
@@ -135,7 +189,7 @@ export class RunningWave {
 
   /** A node that begins to wait for a backup that comes later gets another turn in this run. */
   #requireBackup(check: NodeCheckResult): NodeCheckResult {
-    const { visits, visited, run } = this.#context;
+    const { visits, visited, run } = this.context;
     const required = visits.requireBackup(this.unit, check, run);
     const beginsToWait = required !== check && findAwaitingItem(this.unit.id, required.newReport?.report);
     if (beginsToWait) visited.delete(visitKey(this.unit.id, check.node));
@@ -154,7 +208,7 @@ export class RunningWave {
     const outcome = this.#moves.findRefusal(target);
     if (outcome === null) return false;
 
-    const { visits, run } = this.#context;
+    const { visits, run } = this.context;
     const { node, newReport } = visits.checks.latest(target.node, run);
     run.progress.event({ kind: "finished", node, outcome: outcome.outcome });
     this.#results.record(node, { outcome, marker: null, newReport, drift: [] });
@@ -163,7 +217,7 @@ export class RunningWave {
 
   /** Closes the visit that a killed run had only announced, if the unit is held now. Returns whether it did. */
   #postponeIfUntouched(target: RolloutTarget): boolean {
-    const { visits, recorder } = this.#context;
+    const { visits, recorder } = this.context;
     if (!this.#plan.next.finishes?.onlyIfBegun.includes(target.node)) return false;
     if (visits.hasBegun(this.unit, target, recorder.markerOn(target.node, this.unit.id))) return false;
     this.#postpone(target.node);
@@ -178,7 +232,7 @@ export class RunningWave {
   }
 
   #postpone(node: string): void {
-    const { visits, recorder, run } = this.#context;
+    const { visits, recorder, run } = this.context;
     const { newReport } = visits.checks.latest(node, run);
     if (newReport !== null) recorder.report(node, newReport);
     this.#results.append({ event: "node-postponed", node });
@@ -186,7 +240,7 @@ export class RunningWave {
 
   /** Marks the nodes as `begun` before their first step, so that an interrupted run leaves a trace. */
   #markBegun(targets: readonly RolloutTarget[], machineOn: (target: RolloutTarget) => string | null): void {
-    const { recorder, run, state, visits } = this.#context;
+    const { recorder, run, state, visits } = this.context;
     const { unit } = this.#plan;
     const nodes = new Map(state.nodes.map((node) => [node.name, node]));
     const names = targets.map(({ node }) => node);
@@ -228,7 +282,7 @@ export class RunningWave {
   }
 
   async #apply(target: RolloutTarget, attempt: ApplyAttemptContext): Promise<VisitResult> {
-    const { visits, run } = this.#context;
+    const { visits, run } = this.context;
     const warnings = this.#moves.listWarnings(target);
     const done = await visits.apply(this.unit, target, attempt, run);
     if (warnings.length === 0 || done.outcome.outcome !== "converged") return done;
@@ -238,7 +292,7 @@ export class RunningWave {
   }
 
   #attemptWithCompanions(target: RolloutTarget): ApplyAttemptContext {
-    const { applyCompanion, findCompanions } = this.#context;
+    const { applyCompanion, findCompanions } = this.context;
     return {
       ...this.attemptOn(target),
       applyCompanion: applyCompanion && ((request) => applyCompanion(target.node, request)),
@@ -248,7 +302,7 @@ export class RunningWave {
 
   /** Prepares the visit, and takes the node out of service if a role asks for that. Returns the result if either fails. */
   async #prepareAndDrain(target: RolloutTarget, { marker }: ApplyAttemptContext): Promise<VisitResult | null> {
-    const { visits, run } = this.#context;
+    const { visits, run } = this.context;
     const { node } = target;
     const unprepared = await visits.prepare(this.unit, target, run);
     if (unprepared !== null) return unprepared;
@@ -270,12 +324,14 @@ export class RunningWave {
    * null if nothing was tried.
    */
   async runAsCompanion(target: RolloutTarget, request: CompanionRequest): Promise<VisitResult | null> {
-    const { visits, run, recorder } = this.#context;
+    const { visits, run, recorder } = this.context;
     const { node } = target;
     const earlier = recorder.markerOn(node, this.unit.id);
     if (!visits.hasSteps(this.unit, target, earlier) && earlier?.result !== "begun") return null;
     if (this.#moves.findRefusal(target) !== null) return null;
 
+    this.#noteChange(target, true);
+    this.context.witnesses?.join(this);
     this.#markBegun([target], () => visits.checks.latest(node, run).machineId);
     const attempt = { ...this.#attemptWithCompanions(target), asCompanion: request };
     if (!(await this.record("continues"))) {
@@ -290,13 +346,14 @@ export class RunningWave {
     const isBlameless = done.outcome.outcome === "rolled-back" && done.isHealthFailure === true;
     if (isBlameless) this.#results.recordRolledBackCompanion(node, done);
     else this.#results.record(node, done);
+    if (done.marker?.result === "converged") this.changes.push(this.#appliedVisit(target, attempt, done));
     this.close([]);
     return done;
   }
 
   attemptOn(target: RolloutTarget): ApplyAttemptContext {
     const { node } = target;
-    const { commit, recorder, state } = this.#context;
+    const { commit, recorder, state } = this.context;
     const { unit, proved } = this.#plan;
     const marker = recorder.markerOn(node, unit.id);
     const isBegun = this.#results.earlierMarkers.has(node);
@@ -310,6 +367,7 @@ export class RunningWave {
       neighbors: this.#neighborsOn(node),
       record: isBegun ? marker?.record : this.#moves.beginRecord(target),
       earlier: isBegun ? this.#results.earlierMarkers.get(node) : marker,
+      acceptsSilence: this.#plan.rollout?.acceptsSilence === true,
       othersFollow: recorder.mayAnswer(this.#plan.next.waves.slice(1).flat()),
       isCanary: this.#plan.next.strategy === "canary" && proved.length < (unit.policy.batch?.canaries ?? 0),
     };
@@ -319,21 +377,20 @@ export class RunningWave {
     if (!this.#results.recordIfConclusive(target.node, done)) return;
 
     const { node, action } = target;
-    const isChanged = action === "converge" && this.#results.earlierMarkers.has(node);
-    const hasSucceeded = !done.isUnhealthy && done.marker?.result === "converged";
-    const canFailLate = isChanged && hasSucceeded && this.unit.pace.interrupts;
-    if (!canFailLate) return;
+    const isApplied = done.marker?.result === "converged" || done.marker?.result === "released";
+    if (!isApplied || !this.changing.includes(node)) return;
 
-    const { visits, run } = this.#context;
+    const visit = this.#appliedVisit(target, attempt, done);
+    this.changes.push(visit);
+
+    const isChanged = action === "converge" && this.#results.earlierMarkers.has(node);
+    if (isChanged && !done.isUnhealthy && this.unit.pace.interrupts) this.#applied.push(visit);
+  }
+
+  #appliedVisit(target: RolloutTarget, attempt: ApplyAttemptContext, done: VisitResult): AppliedVisit {
+    const { visits, run } = this.context;
     const { rollback = null, withheld, isolation = null } = done;
-    this.#applied.push({
-      target,
-      attempt,
-      rollback,
-      withheld,
-      isolation,
-      ...lateCheckBaselineOf(node, visits.checks, run),
-    });
+    return { target, attempt, rollback, withheld, isolation, ...lateCheckBaselineOf(target.node, visits.checks, run) };
   }
 
   /**
@@ -342,7 +399,7 @@ export class RunningWave {
    */
   async recheckCanaries(alreadyRead = new Set<string>()): Promise<void> {
     this.#results.recordAlreadyTrue();
-    const { appliedVisits, stopCheck, visits, run } = this.#context;
+    const { appliedVisits, stopCheck, visits, run } = this.context;
     const { id } = this.unit;
 
     // Nodes that were rolled back meanwhile should no longer have this version.
@@ -365,8 +422,8 @@ export class RunningWave {
 
   /** Ends the wave. `postponed` are the nodes that were marked as `begun` and then not visited. */
   close(postponed: readonly RolloutTarget[]): void {
-    const { visited } = this.#context;
-    const { stop } = this.#context.stopCheck;
+    const { visited } = this.context;
+    const { stop } = this.context.stopCheck;
     if (stop?.reason === "lock-lost") return;
 
     for (const { node } of postponed) {
@@ -384,7 +441,7 @@ export class RunningWave {
    * Returns whether every target now has the unit, so that `completed` is pushed together with the last node's result.
    */
   #isComplete(): boolean {
-    const { recorder } = this.#context;
+    const { recorder } = this.context;
     const isApplied = ({ node, digest, action }: RolloutTarget) => {
       const marker = recorder.markerOn(node, this.unit.id);
       return marker?.digest === digest && marker.result === (action === "release" ? "released" : "converged");
@@ -397,7 +454,7 @@ export class RunningWave {
    * stops the run.
    */
   async record(what: string, others = ""): Promise<boolean> {
-    const { recorder, stopCheck } = this.#context;
+    const { recorder, stopCheck } = this.context;
     if (stopCheck.stop?.reason === "lock-lost" || stopCheck.stop?.reason === "unrecorded") return false;
 
     while (this.#push !== null) await this.#push;
@@ -419,7 +476,7 @@ export class RunningWave {
    * run plans again.
    */
   applySignals(): void {
-    const { recorder, run, signalCount } = this.#context;
+    const { recorder, run, signalCount } = this.context;
     this.#isOutdated ||= countSignals(recorder.observedState, run.runId) !== signalCount;
     this.#isOutdated ||= hasWindowClosed(this.unit, this.#plannedAt, run.clock.now());
   }

@@ -72,7 +72,8 @@ export class WaveDrains {
     for (const result of reported) this.#onNode(putBackVisit(result, () => id));
 
     const records = readDrainRecords(recorder.observedState.states.get(node)?.markers ?? []);
-    this.#hasNodeLeftOut ||= this.plannedDrains(node).length > 0 && records.some(({ isOut }) => isOut);
+    this.#hasNodeLeftOut ||=
+      this.plannedDrains(node).length > 0 && records.some(({ isOut, wasDown }) => isOut && !wasDown);
   }
 
   async #repeatDrainsOn(host: string): Promise<void> {

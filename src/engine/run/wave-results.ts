@@ -23,6 +23,7 @@ export class WaveResults {
   readonly earlierMarkers = new Map<string, Marker | undefined>();
   /** The nodes that this wave has taken out of service. A `begun` marker only announces that. */
   readonly drainedNodes = new Set<string>();
+  readonly failures = new Map<string, { readonly hasStayed: boolean }>();
   hasFailed = false;
   /** Whether the failures forbid starting another node. */
   stopsWave = false;
@@ -73,7 +74,8 @@ export class WaveResults {
     }
   }
 
-  record(node: string, { outcome, marker, newReport, drift, saved = [], stopped: names = [] }: VisitResult): void {
+  record(node: string, result: VisitResult): void {
+    const { outcome, marker, newReport, drift, saved = [], stopped: names = [], closedPorts = [] } = result;
     const { recorder, onNode, run } = this.#context;
     const { unit } = this.#plan;
     if (marker !== null) recorder.mark(node, marker, marker.machine_id);
@@ -88,11 +90,14 @@ export class WaveResults {
     if (copies.length > 0) this.append({ event: "remark", node, kind: "saved", message: describeCopies(copies) });
 
     const stopped = names.map((name) => run.secrets.redact(name));
-    if (stopped.length > 0) this.append({ event: "remark", node, kind: "stopped", message: describeStopped(stopped) });
+    const ended = [describeStopped(stopped), ...closedPorts].filter(Boolean).join("; ");
+    if (ended !== "") this.append({ event: "remark", node, kind: "stopped", message: ended });
 
     if (isApplied) this.append({ event: "node-succeeded", node, grade: marker.proved?.grade ?? "already-true" });
     else this.append(nodeFailedEvent(outcome));
     this.hasFailed ||= !isApplied;
+    const isUndone = marker === null || result.isRestored === true || outcome.outcome === "rolled-back";
+    if (!isApplied) this.failures.set(node, { hasStayed: !isUndone });
     this.#countResult(node, isApplied, outcome.outcome);
 
     const exceptions = isApplied ? describePatchExceptions(marker.proved?.patch) : [];

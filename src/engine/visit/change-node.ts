@@ -2,6 +2,7 @@ import { isSecretChange } from "../../observed/recorded-items.ts";
 import { planRollback, whyWithheld } from "../../plan/drift/rollback.ts";
 import { isStoppingError } from "../../plan/drift/stops.ts";
 import { compareWithFacts } from "../node/observe-node.ts";
+import { awaitListeners } from "./await-listeners.ts";
 import type { CheckCache } from "./check-cache.ts";
 import {
   type CompanionRequest,
@@ -61,7 +62,8 @@ export class NodeChange {
     const reversible = findReversibleCompanions(this.#visit, this.#checks);
     const { sent, result } = await this.#send(companions);
     const { judged, isHealthFailure } = await this.#judgeHealth(result, companions, reversible);
-    const verdict = await judgeSideEffects(judged, this.#visit, this.#withCompanion);
+    const listening = await awaitListeners(judged, this.#visit);
+    const verdict = await judgeSideEffects(listening, this.#visit, this.#withCompanion);
     return { ...(await this.#settle(verdict, sent)), isHealthFailure };
   }
 

@@ -1,10 +1,10 @@
 import { inParallel } from "../../kit/in-parallel.ts";
 import type { UnitRollback } from "../../model/node/node-operation.ts";
+import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import { watchedProcesses, withReplacedProcesses } from "../../model/node/watched-processes.ts";
 import type { RolloutTarget } from "../../model/observed/rollout-event.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
 import { declaredService } from "../../resources/declared-services.ts";
-import { isHealthCheck } from "../../resources/health-check.ts";
 import type { Unit } from "../../units/contract.ts";
 import { confirmDamage } from "../isolation/confirm-damage.ts";
 import { withDamage } from "../isolation/describe-damage.ts";
@@ -149,7 +149,7 @@ async function findFailures(visits: readonly AppliedVisit[], { unit, cache, run 
   return failures.flat();
 }
 
-/** Only the services and health checks of other roles show that a change has failed late. Other new drift is not its doing. */
+/** Only the services of other roles show that a change has failed late. Their checks are witnesses, and other drift is not its doing. */
 async function judgeOtherRoles(own: LateFailure, run: RunContext): Promise<LateFailure> {
   const { visit, found } = own;
   const isolation = isolationOf(visit);
@@ -157,7 +157,7 @@ async function judgeOtherRoles(own: LateFailure, run: RunContext): Promise<LateF
 
   const { unit, before } = isolation;
   const counts = (entry: DriftEntry): boolean =>
-    (isHealthCheck(entry.resource.spec) || declaredService(entry.resource.spec) !== null) && !isolation.isDue(entry);
+    declaredService(entry.resource.spec) !== null && !isolation.isDue(entry);
   const first = { ...found, work: { ...found.work, queries: before.work.queries } };
   const damage = await confirmDamage(isolation, first, run, counts);
   const outcome = withDamage(own.outcome, damage, { unit, first }, run);
@@ -169,6 +169,19 @@ async function judgeOtherRoles(own: LateFailure, run: RunContext): Promise<LateF
 function isolationOf({ isolation, attempt, verifiedAt }: AppliedVisit): Isolation | null {
   const markers = attempt.neighbors?.markers() ?? [];
   return markers.some(({ at }) => Date.parse(at) > verifiedAt.getTime()) ? null : isolation;
+}
+
+/** Rolls back a visit that has succeeded on its node, but has caused this failure elsewhere. */
+export async function rollBackVisit(visit: AppliedVisit, failure: NodeOutcome, context: Context): Promise<VisitResult> {
+  const { unit, cache, run } = context;
+  const { node } = visit.target;
+  cache.forget([node]);
+  const [check] = await cache.check([node], run, rolesToCheck(unit));
+  const found = check?.outcome === null ? cache.observedFor(unit, node) : null;
+  if (found !== null) return rollBack({ visit, found, outcome: failure }, context);
+
+  const message = `${failure.message}; the next run judges it again: ${check?.outcome?.message}`;
+  return { outcome: { node, outcome: "unknown", message }, marker: null, newReport: null, drift: [] };
 }
 
 async function rollBack(

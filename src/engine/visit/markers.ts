@@ -39,6 +39,8 @@ export interface ApplyAttemptContext {
   readonly othersFollow: boolean;
   /** Whether the node is a canary, which is watched twice as long. */
   readonly isCanary: boolean;
+  /** Whether an operator has accepted that a service of this version listens on nothing. */
+  readonly acceptsSilence?: boolean;
   /** Applies another due role of the node if this change breaks a health check. */
   readonly applyCompanion?: ApplyCompanion | undefined;
   /** Lists the roles that could be applied in that way. */
@@ -74,6 +76,8 @@ export interface VisitResult {
   readonly saved?: readonly SavedCopy[];
   /** The undeclared services and containers that ran before the visit, and no longer do. */
   readonly stopped?: readonly string[] | undefined;
+  /** A sentence for each service that has lost a port in a successful change. */
+  readonly closedPorts?: readonly string[];
   readonly isolation?: Isolation | null;
   /** The full drift reports from before and after the visit. */
   readonly drift: readonly DriftReport[];

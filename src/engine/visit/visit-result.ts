@@ -2,6 +2,7 @@ import { OUTCOMES } from "../../model/node/node-outcome.ts";
 import type { NewReport } from "../../observed/merge-report.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
+import { listClosedPorts } from "../node/closed-ports.ts";
 import { driftReport } from "../node/observe-node.ts";
 import { withWayToOutput } from "../node/program-output.ts";
 import type { ConvergeResult } from "./converge-node.ts";
@@ -47,6 +48,7 @@ export function buildVisitResult(
     withheld,
     isRestored: ended.undo?.result === "undone" || (!ended.acted && !isResumed(attempt, target)),
     stopped,
+    closedPorts: outcome.outcome === "converged" ? listClosedPorts(after) : [],
     saved,
     drift: [first, driftReport(after, run, { dryRun: false, stage: "after" })],
     isUnhealthy: after.entries.some(({ resource }) => isHealthCheck(resource.spec)),

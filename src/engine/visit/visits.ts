@@ -1,4 +1,5 @@
 import { inParallel } from "../../kit/in-parallel.ts";
+import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import type { RolloutTarget } from "../../model/observed/rollout-event.ts";
 import { ownerOf } from "../../model/unit.ts";
@@ -24,8 +25,8 @@ import { selectJointGroup } from "./joint-group.ts";
 import { type JointVisitPart, ofUnit, runJointVisit } from "./joint-visit.ts";
 import { keepValidations } from "./keep-validations.ts";
 import { KeptStacks } from "./kept-stacks.ts";
-import type { LateCheckScope } from "./late-failures.ts";
-import { rollBackLateFailures } from "./late-failures.ts";
+import type { AppliedVisit, LateCheckScope } from "./late-failures.ts";
+import { rollBackLateFailures, rollBackVisit } from "./late-failures.ts";
 import { type ApplyAttemptContext, isResumed, isUnfinishedAttempt, type VisitResult, visitKind } from "./markers.ts";
 import { type NodeCheckResult, uncontactedNodeCheck } from "./node-check.ts";
 import type { CommandFailure, ServedRole } from "./node-commands.ts";
@@ -266,6 +267,13 @@ export class Visits {
     for (const { outcome } of results)
       if (outcome.outcome === "rolled-back") this.selfChecks.noteLateRollback(outcome.node, unit.id);
     return results;
+  }
+
+  /** Rolls back an earlier visit of this run, because of a failure elsewhere. */
+  async rollBack(unit: Unit, visit: AppliedVisit, failure: NodeOutcome, run: RunContext): Promise<VisitResult> {
+    const result = await rollBackVisit(visit, failure, { unit, cache: this.checks, run });
+    if (result.outcome.outcome === "rolled-back") this.selfChecks.noteLateRollback(failure.node, unit.id);
+    return result;
   }
 
   /** Whether a change of these units may interrupt anything there. A service that starts for the first time does not. */

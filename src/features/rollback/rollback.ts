@@ -1,5 +1,7 @@
 import { missingSecrets, secretValues } from "../../engine/node/secret-values.ts";
 import { Visits } from "../../engine/visit/visits.ts";
+import { findFailingWitnesses } from "../../engine/witnesses/failing-witnesses.ts";
+import { withFailingChecks } from "../../output/nodes/failing-checks.ts";
 import { type CommandResult, EXIT, refused } from "../../output/result.ts";
 import { currentPlan } from "../../plan/fleet/unit-status.ts";
 import { roleRollbacks } from "../../plan/rollback/role-rollback.ts";
@@ -170,5 +172,11 @@ async function runOpened(
     observedState: recorder.observedState,
   });
   if (result.exitCode === EXIT.ok) notify("completed");
-  return reportRestores(ports, await notifier.withDeliveryResult(result), returned.restores);
+
+  const failing = preview === null && ran.outcomes.length > 0 ? await findFailingWitnesses({ ...request, run }) : [];
+  return reportRestores(
+    ports,
+    await notifier.withDeliveryResult(withFailingChecks(result, failing)),
+    returned.restores,
+  );
 }

@@ -43,7 +43,6 @@ export const DECISION_CODES = [
   /** A stack or data directory leaves a node's roles, and its data stays on the node. */
   "data-stays",
   /** A role cannot log in for a while, because another stage has the role that sets its password. */
-  "locks-out",
   /** A manual change on a node is overwritten. */
   "overwrites",
   /** A class has no healthy node left while the wave runs. */
@@ -274,6 +273,8 @@ const plannedUnit = z.strictObject({
     /** Set if the change replaces code that has written data, which the earlier release may then be unable to use. */
     may_convert_data: z.literal(true).optional(),
   }),
+  /** The roles whose health checks must keep passing after each wave, on any node. Absent if there are none. */
+  witnesses: z.array(unitIdSchema).optional(),
   /** Notes for reviewers. */
   notes: z.array(storedMessage),
   /** The parts of the unit's plan that need no review, because any change to the unit has them. */

@@ -22,6 +22,10 @@ export const failureCauseSchema = z.discriminatedUnion("kind", [
   circumstances.extend({ kind: z.literal("conflict"), units: z.array(label) }),
   /** The change of a role broke resources of other roles. */
   circumstances.extend({ kind: z.literal("damage") }),
+  /** A health check elsewhere failed after the change. The change of the `unpromoted` role might have cured it. */
+  circumstances.extend({ kind: z.literal("witness"), unpromoted: label.optional() }),
+  /** A service has stopped listening. */
+  circumstances.extend({ kind: z.literal("not-listening") }),
   /** The node refused a reboot only because it was busy, and needs no repair. */
   circumstances.extend({ kind: z.literal("reboot-postponed") }),
   /** Nothing ran, because the release may be older than the node's data. */

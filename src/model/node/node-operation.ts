@@ -335,6 +335,14 @@ export interface UnitRollback {
   readonly onFailure: boolean;
   /** The condition under which the node rolls back by itself, or null if it does so only on request. */
   readonly guard: RollbackGuard | null;
+  /** Present if the node stands in for a run that falls silent, which it does only without a `guard`. */
+  readonly standIn?: StandIn;
+}
+
+/** The node rolls back if one of these system services has failed once the run has been silent for `waitMs`. */
+export interface StandIn {
+  readonly services: readonly string[];
+  readonly waitMs: number;
 }
 
 /** A step index that stands for all steps of earlier passes, which have already run. */

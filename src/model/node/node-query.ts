@@ -15,6 +15,8 @@ export interface NodeQueries {
   readonly texts: readonly string[];
   /** The commands to run for their exit status. */
   readonly checks: readonly CheckQuery[];
+  /** Set if the checks run at the same time, and only their exit status is read. Merged queries lose it. */
+  readonly areChecksConcurrent?: true;
   /** Whether to list the sessions of the agents' tmux server. */
   readonly terminals: boolean;
   /** The payloads to upload before the checks run, because an earlier answer reported them missing. */

@@ -12,6 +12,8 @@ export const drainSchema = z.strictObject({
   has_failed: z.boolean(),
   /** The names under which the node was taken out, if it has been renamed since. */
   former_names: z.array(label),
+  /** Set if the node was taken out because it was marked down. It then has to catch up first, and holds no other node. */
+  was_down: z.literal(true).optional(),
 });
 export type Drain = z.output<typeof drainSchema>;
 
@@ -23,6 +25,7 @@ export function mergeDrains(drains: readonly Drain[]): Drain[] {
     hosts: [...new Set(own.flatMap((drain) => drain.hosts))],
     has_failed: own.some((drain) => drain.has_failed),
     former_names: [...new Set(own.flatMap((drain) => drain.former_names))],
+    ...(own.some((drain) => drain.was_down) && { was_down: true as const }),
   }));
 }
 

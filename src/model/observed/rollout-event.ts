@@ -88,7 +88,7 @@ const NODE_RESULTS = [
    * empty if the drift is gone. The event is informational only.
    */
   z.strictObject({ event: z.literal("drift-found"), node: name, items: z.array(label), more: count }),
-  /** A visit has `saved` copies of files before it overwrote them, or has `stopped` something that no role declares. */
+  /** A visit has `saved` copies of files before it overwrote them, or has `stopped` a port or something undeclared. */
   z.strictObject({
     event: z.literal("remark"),
     node: name,
@@ -148,6 +148,15 @@ const BODIES = [
       .nullable(),
   }),
   ...NODE_RESULTS,
+  /** The health checks that must pass after the next wave, or those that `have_failed` after the last one. */
+  z.strictObject({
+    event: z.literal("witnesses"),
+    /** What the unit required of its nodes at that time. */
+    spec: digest,
+    /** For each node, short hashes of the checks' roles and ids. */
+    checks: z.record(name, z.array(label)),
+    have_failed: z.boolean(),
+  }),
   /** The unit is applied on every target. `revert` goes back to a version that has this event. */
   z.strictObject({ event: z.literal("completed") }),
   /** An operator opened a stage for the results with this digest, and for the nodes that release the unit. */

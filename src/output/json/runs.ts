@@ -20,6 +20,7 @@ export function reconcileJson(result: ReconcileResult): JsonObject {
     courses: result.courses.map(courseJson),
     outcomes: result.outcomes.map((outcome) => ({ unit: outcome.unit, ...outcomeJson(outcome) })),
     reports: result.reports.map(reportJson),
+    witnesses: result.witnesses.map(witnessJson),
     stopped: stopJson(result.stopped),
     unfinished: result.unfinished.map((unit) => pickJsonFields(unit, "unit", "nodes")),
     silent: result.silent,
@@ -27,6 +28,10 @@ export function reconcileJson(result: ReconcileResult): JsonObject {
     unpublished: result.unpublished && pickJsonFields(result.unpublished, "code", "message"),
     damaged: result.damaged.map(damagedLogJson),
   };
+}
+
+export function witnessJson(finding: ReconcileResult["witnesses"][number]): JsonObject {
+  return { ...pickJsonFields(finding, "result", "node", "unit", "check", "after"), failed_ms: finding.failedMs };
 }
 
 export function unitJson(unit: ReconciledUnit): JsonObject {

@@ -51,13 +51,15 @@ export function planAction(action: ActionRollout, fleet: Fleet): UnitPlan {
   const { state, observedState, now } = fleet;
   const holds = new Holds(state, observedState, now, fleet.ignoredHolds);
   const availability = new Availability(state, observedState, now);
-  const rollout = foldRollout(observedState.rollouts.get(rolloutId(unit.id, unit.digest)) ?? []);
+  const log = observedState.rollouts.get(rolloutId(unit.id, unit.digest)) ?? [];
+  const rollout = foldRollout(log);
   const proved = unit.targets.filter(({ node }) => isDone(node, rollout));
   const due = unit.targets.filter(({ node }) => !isDone(node, rollout));
 
   const work = actionWork(action);
   const hold = holds.find(work);
-  const request = { ...work, rollout, proved, due: dueTargetsOf(due, unsettledNodes(rollout), unit, fleet) };
+  const named = new Set(log.findLast((event) => event.event === "restart-requested")?.nodes);
+  const request = { ...work, rollout, proved, named, due: dueTargetsOf(due, unsettledNodes(rollout), unit, fleet) };
   const next: NextUnitAction =
     findFailure(action, rollout, observedState) ??
     findDrainedNode(unit, proved, availability) ??

@@ -4,8 +4,8 @@ import { restartsInsteadOfReloading } from "../drift/lockout.ts";
 
 type Wave = PlannedUnit["waves"][number];
 
-/** The names of the healthy nodes in each class: those that answered recently and are not marked as down. */
-export type HealthyByClass = ReadonlyMap<string, ReadonlySet<string>>;
+/** The healthy nodes of each class, in the fleet and in single stages. They answered recently and are not marked as down. */
+export type HealthyByClass = ReadonlyMap<string, readonly ReadonlySet<string>[]>;
 
 /** Annotates each wave with the services that restart in it. */
 export function wavesWithRestarts(waves: readonly (readonly string[])[], groups: readonly PlannedGroup[]): Wave[] {
@@ -20,12 +20,15 @@ export function blastRadius(
   waves: readonly Wave[],
   groups: readonly PlannedGroup[],
   healthy: HealthyByClass,
-): Omit<PlannedUnit["blast_radius"], "reboots"> {
+  reboots: boolean,
+): PlannedUnit["blast_radius"] {
+  const interrupting = groups.filter(({ items }) => reboots || items.some(isInterrupting));
   const [first] = waves;
   return {
     nodes: [...(first?.nodes ?? [])].sort(),
     restarts: (first?.restarts ?? []).map(({ unit }) => unit),
-    last_healthy: waves.flatMap((wave, index) => lastHealthy(wave, index, groups, healthy)),
+    last_healthy: waves.flatMap((wave, index) => lastHealthy(wave, index, interrupting, healthy)),
+    reboots,
   };
 }
 
@@ -56,15 +59,14 @@ function lastHealthy(
 ): PlannedUnit["blast_radius"]["last_healthy"] {
   const interrupted = new Map<string, string[]>();
   const own = new Set(wave.nodes);
-  for (const group of groups.filter(({ items }) => items.some(isInterrupting))) {
+  for (const group of groups) {
     const here = group.nodes.filter((node) => own.has(node));
     if (here.length > 0) interrupted.set(group.class, [...(interrupted.get(group.class) ?? []), ...here]);
   }
 
   return [...interrupted].flatMap(([name, nodes]) => {
-    const all = healthy.get(name) ?? new Set<string>();
     const unavailable = new Set(nodes);
-    const isLast = all.size > 0 && [...all].every((node) => unavailable.has(node));
+    const isLast = healthy.get(name)?.some((all) => all.size > 0 && [...all].every((node) => unavailable.has(node)));
     return isLast ? [{ class: name, wave: index, nodes: [...unavailable].sort() }] : [];
   });
 }

@@ -2,6 +2,7 @@ import { decodePlainText } from "../../kit/text.ts";
 import type { ContentComparison } from "../../model/node/content-diff.ts";
 import { withoutPrivateKeys } from "../../model/secret/private-keys.ts";
 import { secretInText } from "../../model/secret/secret-in-text.ts";
+import { withDescribedCertificates } from "./described-certificates.ts";
 import { unifiedDiff } from "./unified-diff.ts";
 
 /** The two versions of a file to compare. A side is null if the file does not exist there. */
@@ -42,14 +43,17 @@ export function compareContents(
   const secret = hidden ?? (labels.isSimulated ? null : secretOnNode(before, after));
   if (secret !== null && after === null) return { status: "withheld", message: secret };
 
+  // The diff of a real node stays one that `patch` can apply.
+  const show = (text: string): string =>
+    labels.isSimulated ? withDescribedCertificates(withoutPrivateKeys(text)) : withoutPrivateKeys(text);
   const side =
     secret === null
-      ? { text: before && withoutPrivateKeys(before), label: labels.before }
+      ? { text: before && show(before), label: labels.before }
       : {
           text: masked ?? "",
           label: `${labels.before}, ${typeof masked === "string" ? "values " : ""}not shown: ${secret}`,
         };
-  const diff = unifiedDiff(path, side, { text: after && withoutPrivateKeys(after), label: labels.after });
+  const diff = unifiedDiff(path, side, { text: after && show(after), label: labels.after });
   if (diff === null) return { status: "rewritten", from_lines: lineCount(before), to_lines: lineCount(after) };
   return { status: "text", diff };
 }

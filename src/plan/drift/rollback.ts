@@ -141,6 +141,7 @@ export function planRollback(steps: readonly Step[], facts: NodeFacts, policy: U
   const wouldCrossKeptChange = stored.some(
     (notes) => !notes.includes(change) && (hasKeptChange || hasRunCommand(notes) || notes.includes(OPENED_NOTE)),
   );
+  const services = restartedServices(plan);
   return {
     unit: unit.id,
     operations,
@@ -150,7 +151,16 @@ export function planRollback(steps: readonly Step[], facts: NodeFacts, policy: U
     // If a command may have run, the controller decides after it has read the notes.
     onFailure: needsNoDecision && !continues,
     guard: isGuarded && (operations.length > 0 || continues) ? { until: "confirm", waitMs: unit.confirmWaitMs } : dead,
+    ...(services.length > 0 && { standIn: { services, waitMs: unit.confirmWaitMs } }),
   };
+}
+
+/** Returns the system services that ran before the change, and that its rollback restarts or reloads. */
+function restartedServices({ operations }: RollbackPlan): readonly string[] {
+  const units = operations.flatMap(({ operation }) =>
+    operation.do === "restart-unit" || operation.do === "reload-unit" ? [operation.unit] : [],
+  );
+  return [...new Set(units.filter(({ user }) => user === null).map(({ name }) => name))];
 }
 
 /** Returns whether the node's present release came after all stored rollbacks, and has none of its own. */

@@ -30,8 +30,7 @@ export function reviewedNodes(plan: UnitPlan): readonly string[] {
 export function readyUnitPlans(plans: readonly UnitPlan[]): readonly ReadyUnitPlan[] {
   const due = withBackupsFirst(plans).filter((plan): plan is ReadyUnitPlan => plan.next.kind === "start");
   // Every unit finishes a stage before any goes on to the next.
-  const stageOfWave = ({ stages, next }: ReadyUnitPlan): number =>
-    stages.findIndex(({ nodes }) => nodes.includes(next.waves[0]?.[0] ?? ""));
+  const stageOfWave = ({ stages, turn = -1 }: ReadyUnitPlan): number => (stages.length === 0 ? -1 : turn);
   return [
     ...due.filter((plan) => !isLeaving(plan)).sort((a, b) => stageOfWave(a) - stageOfWave(b)),
     ...requiringFirst(due.filter(isLeaving).reverse()),

@@ -1,3 +1,5 @@
+import type { Advice } from "../../model/next-step.ts";
+
 /** Something that a unit waits for on a node. */
 export interface Blocker {
   /** A `unit` has to reach the same node first, and a `rotation` is a unit that needs the same new secret. */
@@ -6,6 +8,8 @@ export interface Blocker {
   readonly name: string;
   /** Completes "waits for". No decision reads it. */
   readonly text: string;
+  /** The promotion of another unit that ends the wait, if one is needed. */
+  readonly advice?: Advice;
 }
 
 export function blocker(kind: Blocker["kind"], name: string, text: string = name): Blocker {

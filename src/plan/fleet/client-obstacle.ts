@@ -1,11 +1,14 @@
 import { abbreviateList } from "../../kit/text.ts";
+import type { Advice } from "../../model/next-step.ts";
 import { withoutRevision } from "../../model/secret/managed-secret.ts";
 import { isSecretChange, isStaleSecret, unitOfItem } from "../../observed/recorded-items.ts";
 import type { Unit } from "../../units/contract.ts";
 import { isStoppingItem } from "../drift/stops.ts";
+import { isReadyForApproval } from "../stages/promotion-readiness.ts";
+import { firstClosedStage } from "../waves/plan-stages.ts";
 import { recoveryBlocker } from "../waves/within-budget.ts";
 import { type Blocker, blockerTexts } from "./blocker.ts";
-import type { UnitPlan } from "./fleet-plan.ts";
+import type { UnitPlan, UnitStage } from "./fleet-plan.ts";
 import { markerOf, type PlanContext } from "./plan-context.ts";
 
 export interface ObstacleQuery {
@@ -17,11 +20,32 @@ export interface ObstacleQuery {
   readonly context: PlanContext;
 }
 
-/** Says why a role could not follow the setter on these nodes of one stage, or returns null. */
+/** Says why a role could not follow the setter on these nodes, or returns null. */
 export function describeClientObstacle(plan: UnitPlan, nodes: readonly string[], query: ObstacleQuery): string | null {
   const reachable = nodes.filter((node) => !isUnreachable(node, query.context));
-  const own = describeOwnObstacle(plan, nodes, reachable.length === 0 ? nodes : [], query);
+  const stageOf = (node: string): number => query.context.staging.stageOf.get(node) ?? 0;
+  // One lost node keeps the later stages closed.
+  const lastStage = nodes.reduce((last, node) => Math.max(last, stageOf(node)), 0);
+  const blocking = nodes.filter((node) => isUnreachable(node, query.context) && stageOf(node) < lastStage);
+
+  const own = describeOwnObstacle(plan, nodes, reachable.length === 0 ? nodes : blocking, query);
   return own ?? describeAwaitedObstacle(plan, reachable, query);
+}
+
+/** Returns the promotion that lets a client follow on these nodes, if it needs one. */
+export function adviseClientPromotion(plan: UnitPlan, members: readonly { readonly node: string }[]): Advice {
+  const stage = closedStageOf(
+    plan.stages,
+    members.map(({ node }) => node),
+  );
+  if (stage === undefined || plan.next.kind === "stopped") return [];
+
+  const isPlain = stage.state === "approval" && isReadyForApproval(plan);
+  return [{ do: "promote", unit: plan.unit.id, ...(!isPlain && { needsReason: true }) }];
+}
+
+function closedStageOf(stages: readonly UnitStage[], nodes: readonly string[]): UnitStage | undefined {
+  return firstClosedStage(stages.filter((stage) => stage.nodes.some((node) => nodes.includes(node))));
 }
 
 function describeOwnObstacle(
@@ -39,7 +63,7 @@ function describeOwnObstacle(
   const missing = unit.secrets.filter((secret) => context.missingSecrets.has(secret));
   if (missing.length > 0) return `lacks the secret ${abbreviateList(missing.map(withoutRevision))}`;
 
-  const stage = stages.find((stage) => stage.nodes.some((node) => nodes.includes(node)));
+  const stage = closedStageOf(stages, nodes);
   if (stage?.state === "blocked") return stage.detail;
   const awaitsRelease = stage?.state === "approval" || stage?.state === "soaking";
   if (awaitsRelease && !assumesRelease) return `has not been released to ${stage.name}`;

@@ -97,6 +97,8 @@ export interface UndeclaredRollout {
 export interface UnitPlan {
   /** The unit's status in each stage. Empty if the fleet has no stages or nothing is due. */
   readonly stages: readonly UnitStage[];
+  /** The index of the stage with which the run takes the next wave. It is later than the wave's own if `after` waits for that. */
+  readonly turn?: number;
   /** For a patch with `only_tested`, what its stages installed and skipped. */
   readonly packageLists?: readonly PackageList[];
   readonly unit: Unit;

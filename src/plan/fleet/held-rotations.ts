@@ -7,6 +7,7 @@ import { type Blocker, blocker } from "./blocker.ts";
 import { changedNodes, hasHealthChecks, rotatedOn, shareSecret } from "./companions.ts";
 import type { UnitPlan } from "./fleet-plan.ts";
 import type { PlanContext } from "./plan-context.ts";
+import { isIndependent } from "./shared-secrets.ts";
 import { findWaitingSetters, type RotationWait, type RotationWaits } from "./waiting-setters.ts";
 
 export interface HeldRotations {
@@ -59,7 +60,7 @@ function findWaitingNeighbors(roles: readonly UnitPlan[], context: PlanContext):
     unread.push(...nodes.map((node) => ({ unit, node })));
 
     for (const node of nodes) {
-      const others = rotatedOn(node, held, context);
+      const others = rotatedOn(node, held, context).filter((reference) => !isIndependent(reference, context.state));
       const secret = rotatedOn(node, unit, context).find((reference) => others.includes(reference));
       if (secret === undefined || isRotationReleased({ unit, node, secret }, context)) continue;
       const why = `the change of ${held.id}, which needs the same new value of ${secret}`;

@@ -13,7 +13,9 @@ export function knownCombinations({ id }: Unit, context: PlanContext): RanBeside
   const lastChanges = new Map<string, number>();
   const lastChangeOf = (other: string, stage: number | undefined): number =>
     cached(lastChanges, `${other} ${stage}`, () => {
-      const nodes = units.get(other)?.targets.filter(({ node }) => staging.stageOf.get(node) === stage) ?? [];
+      const all = units.get(other)?.targets ?? [];
+      const near = all.filter(({ node }) => staging.stageOf.get(node) === stage);
+      const nodes = near.length > 0 ? near : all;
       const proofs = nodes.flatMap(({ node }) => markerOf(other, node, context)?.proved ?? []);
       return Math.max(0, ...proofs.map(({ at }) => Date.parse(at)));
     });

@@ -102,10 +102,11 @@ export function planUnit(declared: Unit, context: UnitPlanContext, earlier: Bloc
     leftOut: cells.flatMap((cell) => excludedTarget(cell) ?? []),
     visited: new Set(due.flatMap(({ candidate: { node } }) => (isVisited(unit, node, context) ? [node] : []))),
     atOnce: options.atOnce === true,
+    named: options.isExplicit && options.nodes,
     remedies: (failed) => suggestRemedies(unit, failed, rollout, { ...context, isSomewhere: proved.length > 0 }),
   };
 
-  const { next: alone, stages, witnesses } = planStages(change, all, context);
+  const { next: alone, stages, reliedOn } = planStages(change, all, context);
   const next = applyGroupOrder(unit, afterWaiting(unit, blockers, alone), context);
 
   const isRunFutile =
@@ -145,6 +146,7 @@ export function planUnit(declared: Unit, context: UnitPlanContext, earlier: Bloc
       ),
     }),
     stages,
+    ...(next.kind === "start" && { turn: context.order.turnOf(unit, next.waves[0]?.[0] ?? "") }),
     packageLists: packageLists(unit, stages, context.staging),
     uncompared: unit.targets
       .filter((_, index) => !isParcel(unit) && proofs[index]?.kind === "unread")
@@ -152,7 +154,7 @@ export function planUnit(declared: Unit, context: UnitPlanContext, earlier: Bloc
     supersedes: supersededRollouts(unit, holds.rollouts.get(unit.id) ?? [], rollout),
   };
   noteMissingNodes(plan, targets, all, context);
-  return { ...plan, unread: unreadNodes(plan, targets, witnesses, context) };
+  return { ...plan, unread: unreadNodes(plan, targets, reliedOn, context) };
 }
 
 /** An unmerged release cannot be installed again, so a restore takes main's, unless the machine still runs that release. */

@@ -49,6 +49,11 @@ export function suggestRemedies(
   if (failures.length === 0 && failed.some(({ isOpen }) => isOpen))
     return [...withLead("once it answers: ", [READ_RESULT]), ...withLead("if it stays cut off: ", steps)];
 
+  const witness = failures.map(({ cause }) => cause).find((cause) => cause.kind === "witness");
+  if (witness !== undefined) return adviseAfterWitness(unit.id, witness.unpromoted, steps);
+  if (failures.some(({ cause }) => cause.kind === "not-listening"))
+    return [...steps, { do: "start", unit: unit.id, needsReason: true, effect: "lets it stop listening" }];
+
   const others = steps.filter((step) => step.do !== "retry");
   if (others.length === steps.length || failures.length === 0) return steps;
 
@@ -65,6 +70,12 @@ export function suggestRemedies(
   // The change itself may be what does not fit.
   const before = `free disk space on ${abbreviateList(full)}, then `;
   return [{ ...retry, before }, ...others];
+}
+
+function adviseAfterWitness(unit: string, unpromoted: string | undefined, usual: Advice): Advice {
+  const waiver: NextStep = { do: "start", unit, needsReason: true, effect: "lets it break that check" };
+  if (unpromoted === undefined) return [...usual, waiver];
+  return [{ do: "promote", unit: unpromoted, needsReason: true, after: `, and then retry ${unit}` }, ...usual, waiver];
 }
 
 /** A retry helps if the node was at fault, which is likelier if it had this version before. */

@@ -20,10 +20,8 @@ export interface RotationForecast {
   readonly client: Unit;
   /** The client's nodes, except those on which the setter changes too. */
   readonly nodes: readonly string[];
-  /** The client's stage, or null in a fleet without stages. */
+  /** The stage in which the client counts, or null in a fleet without stages. */
   readonly stage: string | null;
-  /** The setter's stage, if the client's has no node of it. Neither waits for the other then. */
-  readonly otherStage: string | null;
   /** Why the client cannot follow, so that the setter will wait. */
   readonly obstacle: string | null;
 }
@@ -46,6 +44,20 @@ export function forecastRotations(input: ForecastInput): readonly RotationForeca
   return due.flatMap((shared) => forecastSecret(shared, input, context));
 }
 
+/** Lists the secrets that get a new value although the roles that share them do not say how. */
+export function forecastUndeclaredRotations(input: ForecastInput): readonly string[] {
+  const { plan, state, observedState, now } = input;
+  const due = listSharedSecrets(plan.units, state).filter(({ plans }) => plans.some(hasPendingNode));
+  if (due.length === 0) return [];
+
+  const context = planContext(state, observedState, now, { heal: false, missingSecrets: new Set() });
+  return due.flatMap((shared) => {
+    const holders = listHolders(shared, context);
+    const isNew = holders.some((holder) => hadOtherValue(holder, shared.secret, input));
+    return isNew && holders.some(({ part }) => part === "undeclared") ? withoutRevision(shared.secret) : [];
+  });
+}
+
 function hasPendingNode({ cells }: UnitPlan): boolean {
   return cells.some(({ state }) => state === "pending");
 }
@@ -57,34 +69,31 @@ function forecastSecret(shared: SharedSecret, input: ForecastInput, context: Pla
   const lacking = holders.filter((holder) => holder.isLeaving || isNew(holder) || lacksValue(holder, secret, context));
 
   const candidates = Map.groupBy(
-    lacking.filter(({ isSetter }) => isSetter),
+    lacking.filter(({ part }) => part === "setter"),
     ({ plan }) => plan,
   );
   const setters = [...candidates].filter(([plan, own]) => own.some(isNew) || changedNodes(plan, context).length > 0);
 
-  const stageOf = ({ node }: Holder): string | null =>
-    context.state.fleet.stages[context.staging.stageOf.get(node) ?? -1]?.name ?? null;
+  const stageOf = ({ stage = -1 }: Holder): string | null => context.state.fleet.stages[stage]?.name ?? null;
   return setters.flatMap(([{ unit: setter }, own]) => {
     const ownNodes = new Set(own.map(({ node }) => node));
-    const ownStages = holders.filter(({ plan }) => plan.unit === setter).map(stageOf);
     const mayBeClient = ({ unit }: UnitPlan): boolean => unit !== setter && !predecessorsOf(setter).includes(unit.id);
     const clients = lacking.filter(({ plan, node }) => mayBeClient(plan) && !ownNodes.has(node));
 
     return [...Map.groupBy(clients, stageOf)].flatMap(([stage, inStage]) =>
       [...Map.groupBy(inStage, ({ plan }) => plan)].map(([plan, members]) => {
         const nodes = members.map(({ node }) => node);
-        const isApart = !ownStages.includes(stage);
+        const isApart = members.some((holder) => holder.stage !== context.staging.stageOf.get(holder.node));
         const mayWait = own.some(
           (holder) => stageOf(holder) === stage && !isRotationReleased({ ...holder, unit: setter, secret }, context),
         );
-        const query = { setter, plans: input.plan.units, assumesRelease: true, context };
+        const query = { setter, plans: input.plan.units, assumesRelease: !isApart, context };
         return {
           secret: withoutRevision(secret),
           setter,
           client: plan.unit,
           nodes,
           stage,
-          otherStage: isApart ? (ownStages[0] ?? null) : null,
           obstacle: mayWait ? describeClientObstacle(plan, nodes, query) : null,
         };
       }),

@@ -1,6 +1,6 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
+import { listOrderedSecrets, partInSharing, type SecretUser, type SharingPart } from "../../desired/secret-sharing.ts";
 import { withoutRevision } from "../../model/secret/managed-secret.ts";
-import { followsRotation, maySetSecret } from "../../resources/sets-secret.ts";
 import { assignmentIn } from "../../units/assignment-in.ts";
 import type { Unit } from "../../units/contract.ts";
 import { predecessorsOf, rotatedOn } from "./companions.ts";
@@ -18,8 +18,9 @@ export interface Holder {
   readonly plan: UnitPlan;
   readonly node: string;
   readonly isDown: boolean;
-  /** Whether the role may set the secret, as a database does, instead of only presenting it. */
-  readonly isSetter: boolean;
+  readonly part: SharingPart;
+  /** The stage in which the node counts. A client whose own stage has no node of a setter counts in the setter's. */
+  readonly stage: number | undefined;
   /** Set if only the version that the node still runs uses the secret. It needs its pending change instead of the value. */
   readonly isLeaving?: true;
   /** When the node was last verified with the declared digest, whatever has drifted since. Null if it has another one. */
@@ -27,13 +28,18 @@ export interface Holder {
 }
 
 export function listSharedSecrets(plans: readonly UnitPlan[], state: DesiredState): readonly SharedSecret[] {
-  const roles = plans.filter(({ unit }) => unit.kind === "role" && unit.enforced);
+  const roles = plans.filter(({ unit }) => unit.kind === "role" && unit.enforced && unit.targets.length > 0);
   const usedBy = (secret: string): readonly UnitPlan[] =>
     roles.filter(({ unit }) => unit.secrets.includes(secret) || leavingNodes(unit, secret, state) !== undefined);
 
   return [...new Set(roles.flatMap(({ unit }) => unit.secrets))]
+    .filter((secret) => !isIndependent(secret, state))
     .map((secret) => ({ secret, plans: usedBy(secret) }))
     .filter((shared) => shared.plans.length > 1);
+}
+
+export function isIndependent(secret: string, { fleet }: DesiredState): boolean {
+  return fleet.independentSecrets?.includes(withoutRevision(secret)) === true;
 }
 
 function leavingNodes({ id }: Unit, secret: string, { droppedSecrets }: DesiredState): ReadonlySet<string> | undefined {
@@ -46,10 +52,20 @@ export function listHolders(shared: SharedSecret, context: PlanContext): readonl
 }
 
 export function listHoldersWithDown({ secret, plans }: SharedSecret, context: PlanContext): readonly Holder[] {
-  const { state, facts } = context;
-  const holders = plans.flatMap((plan) => {
+  const { state, facts, staging } = context;
+  const isUsedOn = ({ id }: Unit, node: string): boolean =>
+    (assignmentIn(state, id, node)?.resources ?? []).some((resource) =>
+      listOrderedSecrets(resource, []).includes(secret),
+    );
+  const using = plans.filter(
+    ({ unit }) => leavingNodes(unit, secret, state) || unit.targets.some(({ node }) => isUsedOn(unit, node)),
+  );
+  if (using.length < 2) return [];
+
+  const users = using.map(({ unit }) => userOf(unit));
+  const holders = using.flatMap((plan) => {
     const { unit, cells } = plan;
-    const isFollowed = plans.some((other) => predecessorsOf(other.unit).includes(unit.id));
+    const part = partInSharing(userOf(unit), users);
 
     return cells.flatMap(({ node, state: standing }): Holder | [] => {
       const isManaged = standing === "applied" || standing === "pending";
@@ -57,27 +73,26 @@ export function listHoldersWithDown({ secret, plans }: SharedSecret, context: Pl
       const isEmpty = plan.replaced?.includes(node) && !lacksValue({ plan, node }, secret, context);
       if (!isManaged || !markerOf(unit.id, node, context)?.proved || isEmpty) return [];
 
-      const isDown = facts.get(node)?.down === true;
+      const place = { plan, node, isDown: facts.get(node)?.down === true, stage: staging.stageOf.get(node) };
       if (leavingNodes(unit, secret, state)?.has(node))
-        return { plan, node, isDown, isSetter: false, isLeaving: true, verifiedAt: null };
-
-      const resources = assignmentIn(state, unit.id, node)?.resources ?? [];
-      if (!resources.some((resource) => followsRotation(resource, secret))) return [];
-
-      const isSetter = isFollowed || resources.some((resource) => maySetSecret(resource, secret));
-      return { plan, node, isDown, isSetter, verifiedAt: verificationTime(unit, node, context) };
+        return { ...place, part: "client", isLeaving: true, verifiedAt: null };
+      return isUsedOn(unit, node) ? { ...place, part, verifiedAt: verificationTime(unit, node, context) } : [];
     });
   });
-  const byStage = Map.groupBy(holders, ({ node }) => context.staging.stageOf.get(node));
-  return [...byStage.values()].flatMap(withFirstSettersOnly);
+  return inStagesOfSetters(holders);
 }
 
-/** A role that comes after a setter in its stage is its client, even if it has a command with the secret or clients of its own. */
-function withFirstSettersOnly(holders: readonly Holder[]): readonly Holder[] {
-  const setters = new Set(holders.filter(({ isSetter }) => isSetter).map(({ plan }) => plan.unit.id));
-  return holders.map((holder) =>
-    predecessorsOf(holder.plan.unit).some((id) => setters.has(id)) ? { ...holder, isSetter: false } : holder,
-  );
+function userOf(unit: Unit): SecretUser {
+  return { id: unit.id, predecessors: predecessorsOf(unit) };
+}
+
+/** If setters are in several other stages, the first of them locks a client out first. */
+function inStagesOfSetters(holders: readonly Holder[]): readonly Holder[] {
+  const stages = new Set(holders.flatMap(({ part, stage }) => (part === "setter" && stage !== undefined ? stage : [])));
+  if (stages.size === 0) return holders;
+
+  const first = Math.min(...stages);
+  return holders.map((holder) => (stages.has(holder.stage ?? first) ? holder : { ...holder, stage: first }));
 }
 
 function verificationTime({ id }: Unit, node: string, context: PlanContext): number | null {

@@ -80,11 +80,12 @@ export function afterWaiting({ enforced }: Unit, waiting: BlockersByNode, next: 
 
 /** Tells the later units on which nodes this one will be missing. */
 export function noteMissingNodes(
-  { unit, next, asked, repairs, rollout }: Pick<UnitPlan, "unit" | "next" | "asked" | "repairs" | "rollout">,
+  plan: Pick<UnitPlan, "unit" | "next" | "asked" | "repairs" | "rollout" | "stages">,
   targets: TargetStates,
   due: readonly DueTarget[],
   context: UnitPlanContext,
 ): void {
+  const { unit, next, asked, repairs, rollout } = plan;
   const coming = new Set(asked?.attempt ?? (next.kind === "start" ? next.waves.flat() : []));
   const isExpected = context.options.visited === undefined && context.options.units?.has(unit.id) !== false;
   if (isUpgradeStep(unit) && isExpected) for (const node of coming) context.comingSteps.add(visitKey(unit.id, node));
@@ -93,7 +94,7 @@ export function noteMissingNodes(
     ...[...(rollout?.failures.values() ?? [])].flatMap(({ cause }) => (cause.kind === "drain" ? cause.host : [])),
     ...(context.drained.get(unit.id) ?? []).flatMap(({ hasFailed, hosts }) => (hasFailed ? hosts : [])),
   ];
-  context.order.add(unit.id, leftBehind(unit, due, coming, context), awaitedHosts);
+  context.order.add(plan, leftBehind(unit, due, coming, context), awaitedHosts);
   if (!context.required.has(unit.id)) return;
 
   const served = new Set([...coming, ...repairs.map(({ node }) => node)]);

@@ -169,7 +169,10 @@ export function rolloutStatus({ unit, cells, next }: Pick<UnitPlan, "unit" | "ce
       return {
         standing: "waiting",
         detail: `${waitsFor(next.on)}${besideNote(unit, next)}`,
-        advice: adviseSettingSecrets(blockerNames(next.on, "secret")),
+        advice: firstAdvice(
+          adviseSettingSecrets(blockerNames(next.on, "secret")),
+          ...next.on.map(({ advice = [] }) => advice),
+        ),
       };
     default:
       return settled(unit.id, cells);

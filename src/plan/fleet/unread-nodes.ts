@@ -14,7 +14,7 @@ import { lastComparedItems, markerOf } from "./plan-context.ts";
 export function unreadNodes(
   { unit, next, open, repairs, firstInstalls = [] }: Omit<UnitPlan, "unread">,
   { cells, proofs }: TargetStates,
-  witnesses: readonly string[],
+  reliedOn: readonly string[],
   context: PlanContext,
 ): readonly string[] {
   const { availability, facts } = context;
@@ -28,7 +28,7 @@ export function unreadNodes(
     ...unreadOn(unit, cells, context),
     ...holdersOfOutsideSecrets(unit, { cells, proofs }, context),
     ...nodesNotReadAtNewAddress(open, context),
-    ...witnesses,
+    ...reliedOn,
     // An availability budget needs current health data.
     ...availability.peers(unit, [...due, ...repairs.map(({ node }) => node)]),
     // Unhealthy nodes go back first.

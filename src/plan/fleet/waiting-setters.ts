@@ -1,3 +1,4 @@
+import { describeSharingAnswers } from "../../desired/secret-sharing.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { managedSecret, withoutRevision } from "../../model/secret/managed-secret.ts";
 import { rolloutId } from "../../model/unit.ts";
@@ -5,7 +6,7 @@ import { rotatedSecrets } from "../../observed/recorded-items.ts";
 import type { Unit } from "../../units/contract.ts";
 import { isRotationReleased } from "../record/overridden-gate.ts";
 import { type Blocker, blocker } from "./blocker.ts";
-import { describeClientObstacle } from "./client-obstacle.ts";
+import { adviseClientPromotion, describeClientObstacle } from "./client-obstacle.ts";
 import { changedNodes, predecessorsOf } from "./companions.ts";
 import type { UnitPlan } from "./fleet-plan.ts";
 import type { PlanContext } from "./plan-context.ts";
@@ -44,18 +45,21 @@ export function findWaitingSetters(plans: readonly UnitPlan[], context: PlanCont
     if (!shared.plans.some(({ cells }) => cells.some(({ state }) => state === "pending"))) return [];
 
     const due = new Map(shared.plans.map((plan) => [plan, new Set(changedNodes(plan, context))]));
-    const byStage = Map.groupBy(listHoldersWithDown(shared, context), ({ node }) => context.staging.stageOf.get(node));
+    const everywhere = listHoldersWithDown(shared, context);
+    if (everywhere.some(({ part }) => part === "undeclared")) return [holdUndeclared(secret, everywhere, context)];
+
+    const byStage = Map.groupBy(everywhere, ({ stage }) => stage);
     return [...byStage.values()].flatMap((all) => {
       const holders = all.filter(({ isDown }) => !isDown);
       // A visit that a run left unfinished has to be judged, whatever else waits.
       const changing = holders.filter(({ plan, node }) => due.get(plan)?.has(node) && !plan.open.has(node));
       const circle = { secret, holders, changing, plans };
-      const setters = new Set(all.filter(({ isSetter }) => isSetter).map(({ plan }) => plan.unit));
+      const setters = new Set(all.filter(isSetter).map(({ plan }) => plan.unit));
 
       return [...setters].map((unit) => {
         if (!holders.some(({ plan }) => plan.unit === unit)) return holdClientsOfDownSetter(unit, all, circle, context);
 
-        const own = changing.filter(({ plan, isSetter }) => isSetter && plan.unit === unit);
+        const own = changing.filter(({ plan }) => plan.unit === unit);
         // A run reads nodes only at its start, when it knows neither which of them answer nor an outside secret's value.
         const mayRotate = own.length > 0 || managedSecret(secret) === null;
         return {
@@ -66,6 +70,30 @@ export function findWaitingSetters(plans: readonly UnitPlan[], context: PlanCont
     });
   });
   return { waits: found.flatMap(({ waits }) => waits), unread: found.flatMap(({ unread }) => unread) };
+}
+
+function isSetter({ part }: Holder): boolean {
+  return part === "setter";
+}
+
+/** A database's password and a provider's token look alike, and need opposite things. So all roles wait for the answer. */
+function holdUndeclared(secret: string, all: readonly Holder[], context: PlanContext): RotationWaits {
+  const holders = all.filter(({ isDown }) => !isDown);
+  const unread = holders.map(({ plan, node }) => ({ unit: plan.unit, node }));
+  const since = findFirstSighting(holders, secret, context);
+  // Once a role has replaced the old value, waiting could only prolong an outage.
+  const hasBegun = holders.some(
+    (holder) => hasValue(holder, { secret, since }, context) && hasRotated(holder, secret, context),
+  );
+
+  const reference = withoutRevision(secret);
+  const roles = abbreviateList([...new Set(all.map(({ plan }) => plan.unit.id))]);
+  const text = `a commit that says how ${roles} share ${reference}: ${describeSharingAnswers(reference)}`;
+  const waits = holders
+    .filter((holder) => !hasBegun && !holder.plan.open.has(holder.node) && lacksValue(holder, secret, context))
+    .map(({ plan, node }) => ({ unit: plan.unit, node, blocker: blocker("rotation", reference, text) }))
+    .filter(({ unit, node }) => !isRotationReleased({ unit, node, secret }, context));
+  return { waits, unread };
 }
 
 /** A database whose nodes are all marked down may still serve, with the old value. */
@@ -104,7 +132,7 @@ function judgeSetter(
     ({ members }) => !members.some(hasNew) && members.some((holder) => needsValue(holder, secret, context)),
   );
   const isSetElsewhere = clients.some(
-    (holder) => holder.isSetter && hasNew(holder) && hasRotated(holder, secret, context),
+    (holder) => isSetter(holder) && hasNew(holder) && hasRotated(holder, secret, context),
   );
   if (client === undefined || isSetElsewhere) return [];
 
@@ -116,21 +144,12 @@ function judgeSetter(
 
   const name = client.plan.unit.id;
   const need = client.members.every(({ isLeaving }) => isLeaving) ? "still uses" : "needs the new value of";
-  const text = `${name}, which ${need} ${withoutRevision(secret)} but ${client.why}; the old value still works${adviseOrder(client.plan, unit)}`;
+  const text = `${name}, which ${need} ${withoutRevision(secret)} but ${client.why}; the old value still works`;
+  const waitsFor = { ...blocker("rotation", name, text), advice: adviseClientPromotion(client.plan, client.members) };
   const followers = changing
-    .filter(({ plan, isSetter }) => !isSetter && plan.unit !== unit && !stuck.some((other) => other.plan === plan))
+    .filter(({ plan, part }) => part === "client" && !stuck.some((other) => other.plan === plan))
     .filter((holder) => !holder.isLeaving && lacksValue(holder, secret, context));
-  return [
-    ...waiting.map((node) => ({ unit, node, blocker: blocker("rotation", name, text) })),
-    ...waitForSetter(followers, unit, waiting),
-  ];
-}
-
-/** A client that goes first fails on the new value, and would do so in every retry. */
-function adviseOrder({ unit, next }: UnitPlan, setter: Unit): string {
-  const mayHaveGoneFirst =
-    next.kind === "stopped" && next.state === "failed" && !predecessorsOf(unit).includes(setter.id);
-  return mayHaveGoneFirst ? `; if the new value made it fail, add ${setter.id} to its rollout.after, and retry it` : "";
+  return [...waiting.map((node) => ({ unit, node, blocker: waitsFor })), ...waitForSetter(followers, unit, waiting)];
 }
 
 /**
@@ -155,8 +174,8 @@ function findEarlyClients(
   const since = findFirstSighting(holders, secret, context);
   const involved = holders.filter(({ plan }) => plan.unit === unit || clients.some((client) => client.plan === plan));
   // A new or rebuilt client gets the new value although the setter does not have it.
-  const witnesses = involved.filter((holder) => holder.plan.unit === unit || hasRotated(holder, secret, context));
-  if (witnesses.some((holder) => hasValue(holder, { secret, since }, context))) return [];
+  const telling = involved.filter((holder) => holder.plan.unit === unit || hasRotated(holder, secret, context));
+  if (telling.some((holder) => hasValue(holder, { secret, since }, context))) return [];
 
   const nodes = own.filter((holder) => needsValue(holder, secret, context)).map(({ node }) => node);
   return nodes.length === 0 ? [] : waitForSetter(clients, unit, nodes);

@@ -37,10 +37,11 @@ function fold(events: readonly RolloutEvent[]): Rollout | null {
   return { ...rollout, ...rolloutState(draft, supersededBy) };
 }
 
-type InformationalEvent = Extract<RolloutEvent, { event: "drift-found" | "remark" | "secrets-rotated" }>;
+const INFORMATIONAL = ["drift-found", "remark", "secrets-rotated", "witnesses"] as const;
+type InformationalEvent = Extract<RolloutEvent, { event: (typeof INFORMATIONAL)[number] }>;
 
 function isInformational(event: RolloutEvent): event is InformationalEvent {
-  return event.event === "drift-found" || event.event === "remark" || event.event === "secrets-rotated";
+  return INFORMATIONAL.some((name) => name === event.event);
 }
 
 /** Applies one event to a rollout draft, modifying the draft in place. */
@@ -107,6 +108,7 @@ type CarriedOver = Pick<
   | "hold"
   | "forced"
   | "acceptsAlreadyTrue"
+  | "acceptsSilence"
   | "approved"
   | "succeeded"
   | "approvedNodes"
@@ -123,6 +125,7 @@ function carriedOver(before: RolloutDraft | null): CarriedOver {
     hold: before?.hold ?? null,
     forced: before?.forced ?? false,
     acceptsAlreadyTrue: before?.acceptsAlreadyTrue ?? false,
+    acceptsSilence: before?.acceptsSilence ?? false,
     approved: before?.approved ?? false,
     succeeded: before?.succeeded ?? new Map(),
     approvedNodes: before?.approvedNodes ?? new Set(),
@@ -158,6 +161,8 @@ function advance(draft: RolloutDraft, event: Exclude<RolloutEvent, Created | Inf
       return;
     }
     case "start-requested":
+      draft.acceptsSilence ||=
+        event.reason !== null && [...draft.failures.values()].some(({ cause }) => cause.kind === "not-listening");
       for (const node of namesToRetry(draft)) draft.due.add(node);
       Object.assign(draft, { hold: null, rolledBack: null, forced: false, skipped: new Set() });
       Object.assign(draft, { failures: new Map(), openVisits: new Map(), supersededBy: null, restartRequested: true });
@@ -183,8 +188,10 @@ function advance(draft: RolloutDraft, event: Exclude<RolloutEvent, Created | Inf
     case "rollback-ended":
     case "round-started":
     case "round-requested":
-    case "completed":
     case "run-ended":
+      return;
+    case "completed":
+      draft.acceptsSilence = false;
       return;
   }
 }

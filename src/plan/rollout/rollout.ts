@@ -31,6 +31,8 @@ export interface Rollout extends RolloutHistory {
   readonly forced: boolean;
   /** Whether an operator sent `resume --accept-already-true`, so that a change already in place counts as verified. */
   readonly acceptsAlreadyTrue: boolean;
+  /** Whether an operator sent `start --reason` after a service had stopped listening. */
+  readonly acceptsSilence: boolean;
   /** Whether an operator sent `approve-canary`, which releases the nodes after the canary. */
   readonly approved: boolean;
   /** Every node that succeeded in any round, mapped to its address at the time, or to null if it needed no change. */
@@ -95,7 +97,7 @@ export interface RolloutHistory {
   }[];
   /** The signals that were not valid when they arrived. They are shown but never applied. */
   readonly ignored: readonly { readonly seq: number; readonly event: string; readonly why: string }[];
-  /** For each node, a sentence about the undeclared services and containers that the change has stopped. */
+  /** For each node, a sentence about the ports, and the undeclared services and containers, that the change has stopped. */
   readonly stopped: ReadonlyMap<string, string>;
   readonly lastSeq: number;
   readonly lastAt: string;

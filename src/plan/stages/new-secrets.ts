@@ -8,6 +8,8 @@ export interface NewSecret {
   readonly reference: string;
   /** When rollcall learned of the value, in RFC 3339 format. An earlier approval cannot have meant it. */
   readonly at: string;
+  /** When a check first found it missing, if only one run has brought a value to earlier stages since. */
+  readonly seenAt?: string | undefined;
 }
 
 /** Returns the secrets of a unit that can change without a commit, and so without another digest. */
@@ -46,6 +48,7 @@ export function findNewSecrets(
     // A node that was unreachable is only late if the rest of its stage has the value already.
     const isLate = deliveries.some(({ node }) => stageOf.get(node) === index);
     const at = inOrder(earlier.map((event) => event.at)).at(-1) ?? (isLate ? undefined : inOrder(sightings)[0]);
-    return at === undefined ? [] : { reference, at };
+    const isOneValue = new Set(earlier.map(({ run_id }) => run_id)).size === 1;
+    return at === undefined ? [] : { reference, at, ...(isOneValue && { seenAt: inOrder(sightings)[0] }) };
   });
 }

@@ -80,7 +80,10 @@ export function findPromotion(
     (event): event is Promotion => event.event === "promoted" && event.stage === stages[index]?.name,
   );
   if (last === undefined || lapsedApprovals.has(last.run_id)) return undefined;
-  if (newSecrets.some(({ at }) => Date.parse(at) > Date.parse(last.at))) return undefined;
+
+  // An early promotion is meant to come before the earlier stages get the value.
+  const knownSince = newSecrets.map(({ at, seenAt = at }) => (last.overrides ? seenAt : at));
+  if (knownSince.some((at) => Date.parse(at) > Date.parse(last.at))) return undefined;
 
   // The log shows which nodes have used the promotion, even if its clock was ahead of theirs.
   const used = new Set(

@@ -66,7 +66,7 @@ export interface GateInput extends Pick<UnitPlan, "unit" | "cells"> {
 export interface StageGate
   extends Pick<UnitStage, "state" | "detail" | "version" | "awaitsApproval" | "newSecrets" | "blockers"> {
   /** The nodes whose state the gate relies on, such as the health of earlier stages. */
-  readonly witnesses: readonly string[];
+  readonly reliedOn: readonly string[];
 }
 
 /** Decides whether a stage may receive a unit's change. */
@@ -80,12 +80,12 @@ export function stageGate(input: GateInput, context: StageContext): StageGate {
   // Only a read shows that a value has changed since the promotion, if no earlier stage uses the secret.
   const promoted = promotion !== undefined && outsideSecretsOf(unit).length > 0 ? input.waiting : [];
   if (promotion?.overrides)
-    return { state: "open", detail: `promoted early by ${promotion.actor}`, version, witnesses: promoted };
+    return { state: "open", detail: `promoted early by ${promotion.actor}`, version, reliedOn: promoted };
 
   const earlier = changedEarlier(input, context);
   // A node that has drifted is read again too, because it may have recovered.
-  const witnesses = earlier.filter(({ isDone, problem }) => isDone || problem === DRIFTED).map(({ node }) => node);
-  const gate = { version, witnesses, ...(newSecrets.length > 0 && { newSecrets }) };
+  const reliedOn = earlier.filter(({ isDone, problem }) => isDone || problem === DRIFTED).map(({ node }) => node);
+  const gate = { version, reliedOn, ...(newSecrets.length > 0 && { newSecrets }) };
 
   const missing = earlier.filter(({ node, isDone, problem }) => problem !== null && (isDone || !coming.has(node)));
   if (missing[0] !== undefined)
@@ -110,7 +110,7 @@ export function stageGate(input: GateInput, context: StageContext): StageGate {
   if (soak !== null)
     return {
       ...gate,
-      witnesses: [],
+      reliedOn: [],
       state: "soaking",
       detail: `waits ${soak}${approval ? `, and then for approval${subject}` : promotion ? `, approved by ${promotion.actor}` : ""}`,
       ...(approval && { awaitsApproval: true }),
@@ -118,7 +118,7 @@ export function stageGate(input: GateInput, context: StageContext): StageGate {
   if (approval) return { ...gate, state: "approval", detail: `waits for approval${subject}`, awaitsApproval: true };
 
   const detail = promotion === undefined ? "" : `approved by ${promotion.actor}`;
-  return { ...gate, witnesses: [...witnesses, ...promoted], state: "open", detail };
+  return { ...gate, reliedOn: [...reliedOn, ...promoted], state: "open", detail };
 }
 
 /** Returns the nodes that ran an `only_tested` patch, if all of their package lists were removed with them. */

@@ -36,11 +36,11 @@ export function drainCause(
   { isCorrected, unblock }: RoleSituation,
 ): DrainCause {
   const { heartbeats, reports, states } = observedState;
-  const { node, role, servedRole, hosts, idleHosts, isOut, hasFailed, markers } = drained;
+  const { node, role, servedRole, hosts, idleHosts, isOut, hasFailed, wasDown, markers } = drained;
   const [{ unit, run_id: runId, at: since }] = markers;
   const cause = { node, runId, since };
 
-  const start = `out of service since ${isActionUnit(unit) ? "" : "a change of "}${unit}`;
+  const start = `out of service since ${wasDown ? "it was marked down" : describeChange(unit)}`;
   const isUnreachable = (name: string): boolean => (heartbeats.get(name)?.failing_since ?? null) !== null;
   const isBroken = ({ role: own, resource, observed }: RecordedItem): boolean =>
     own === servedRole && (isHealthCheck(resource) || asReportedFields(observed).active === false);
@@ -66,7 +66,12 @@ export function drainCause(
   const resume = hasLost || isReplaced ? (unblock ?? command) : command;
   const run = needsRepair ? afterRepairOf(node, resume) : resume;
   const advice = silent !== undefined ? auditAdvice(silent) : isOut || idle === "" ? run : [];
-  return { ...cause, detail: `${start}; a run puts it back once it is healthy${idle}`, advice };
+  const current = wasDown ? " and has what its stage runs" : "";
+  return { ...cause, detail: `${start}; a run puts it back once it is healthy${current}${idle}`, advice };
+}
+
+function describeChange(unit: DrainedNode["markers"][number]["unit"]): string {
+  return isActionUnit(unit) ? unit : `a change of ${unit}`;
 }
 
 export function correctDrainStep({ direction, role }: Pick<DrainFailure, "direction" | "role">): string {

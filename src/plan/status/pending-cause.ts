@@ -243,7 +243,7 @@ function unproved(pendingTarget: PendingTargetContext): PendingCause | null {
       return { reason: "not-qualified", since: proof.by.at, detail, advice: [withdrawStep(unit.id)] };
     }
     case "unfinished":
-      return of("unfinished", proof.marker.at, UNFINISHED[proof.marker.result === "begun" ? "begun" : "differs"]);
+      return of("unfinished", proof.marker.at, describeUnfinished(unit, proof.marker.result === "begun"));
     case "unread":
       return of("unread", proof.marker.at, proof.why);
     case "secret-changed":
@@ -298,10 +298,10 @@ function applyByName({ id }: Pick<Unit, "id">, { name }: PendingTargetContext["n
   return [{ do: "apply", unit: id, nodes: [name] }];
 }
 
-const UNFINISHED = {
-  begun: "a change started and its result is unknown",
-  differs: "the last change did not succeed there",
-} as const;
+function describeUnfinished({ kind }: Unit, isOpen: boolean): string {
+  if (!isOpen) return "the last change did not succeed there";
+  return `a change started and its result is unknown${kind === "role" ? ", so a service may be down" : ""}`;
+}
 
 function otherMachine(
   { node, generation }: PendingTargetContext,

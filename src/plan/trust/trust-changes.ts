@@ -51,7 +51,7 @@ export function trustChanges(base: TrustSource | null, head: TrustSource): Trust
   const rekeyed = readRekeyedSecrets(head.state.secretFiles);
   // A new fleet has no parcels yet, so no choice of signatures weakens anything.
   const unwritten = { ...NO_FLEET, signatures: head.state.fleet.signatures };
-  const earlier = (base === null ? fleetFacts(unwritten) : factsOf(base, hosts, same)).map((fact) =>
+  const earlier = (base === null ? fleetFacts(unwritten) : factsOf(base, hosts, same, head.state)).map((fact) =>
     fact.code === "secret" ? { ...fact, subject: rekeyedReference(fact.subject, rekeyed) } : fact,
   );
   const before = trustedIn(earlier, renamed);
@@ -118,7 +118,7 @@ function sameOf(base: TrustSource | null, head: TrustSource): Same {
   };
 }
 
-function factsOf({ state, files }: TrustSource, hosts: NodesByHost, same: Same) {
+function factsOf({ state, files }: TrustSource, hosts: NodesByHost, same: Same, head = state) {
   return [
     ...(same.hostKeys ? [] : hostKeyFacts(textOf(files, KNOWN_HOSTS), hosts)),
     ...signerFacts(textOf(files, ALLOWED_SIGNERS)),
@@ -126,7 +126,7 @@ function factsOf({ state, files }: TrustSource, hosts: NodesByHost, same: Same) 
       same.nodes.has(node) ? [] : [...connectionFacts(node), ...operatorStatementFacts(node)],
     ),
     ...fleetFacts(state.fleet),
-    ...grantFacts(state),
+    ...grantFacts(state, head),
     ...backupFacts(state),
     ...containerFacts(state),
     ...variableFacts(state),

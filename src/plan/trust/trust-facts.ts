@@ -1,4 +1,5 @@
 import type { DesiredState, Fleet, Node } from "../../desired/desired-state.ts";
+import { roleNamesOf } from "../../desired/roles/roles-of.ts";
 import { listReaders, listRemainingReaders } from "../../desired/secret-readers.ts";
 import type { TrustChange, TrustCode } from "../../model/document/trust-change.ts";
 import { resourceName } from "../../model/node/resource-name.ts";
@@ -150,17 +151,27 @@ function rolloutSettings(rollout: Fleet["rollout"]): Readonly<Record<string, str
 }
 
 /** Returns the logins and privileges that roles grant. */
-export function grantFacts(state: DesiredState): readonly TrustFact[] {
+export function grantFacts(state: DesiredState, head: DesiredState = state): readonly TrustFact[] {
   return [...declarationsOf(state).values()].flatMap(({ name, resources }) =>
-    resources.flatMap(({ spec }) =>
-      (resourceType(spec.type).access?.grants(spec) ?? []).map((value) => ({
-        code: "account" as const,
-        node: null,
-        subject: `${resourceName(spec, spec)} (${name})`,
-        value,
-      })),
-    ),
+    resources.flatMap(({ spec }) => {
+      const grants = resourceType(spec.type).access?.grants(spec) ?? [];
+      const account = resourceName(spec, spec);
+      const owner = grants.length === 0 || head === state ? name : findHeir(account, name, state, head);
+      return grants.map((value) => ({ code: "account" as const, node: null, subject: `${account} (${owner})`, value }));
+    }),
   );
+}
+
+/** Returns the role under which `head` has an account. Moving it to another role of the same nodes changes no access. */
+function findHeir(account: string, role: string, base: DesiredState, head: DesiredState): string {
+  const declaring = [...declarationsOf(head).values()]
+    .filter(({ resources }) => resources.some(({ spec }) => resourceName(spec, spec) === account))
+    .map(({ name }) => name);
+  if (declaring.includes(role)) return role;
+
+  const nodesOf = (name: string, { nodes, roles }: DesiredState): string =>
+    nodes.flatMap((node) => (roleNamesOf(node, roles).includes(name) ? node.name : [])).join();
+  return declaring.find((name) => head.roles.has(name) && nodesOf(name, head) === nodesOf(role, base)) ?? role;
 }
 
 /** Returns where each role sends the data of its nodes. */

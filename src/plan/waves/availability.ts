@@ -33,6 +33,7 @@ export class Availability {
   readonly #interrupts = new Map<string, boolean>();
   readonly #outdated = new Map<string, boolean>();
   readonly #hosts = new Map<string, readonly string[]>();
+  readonly #capacities = new Map<string, { readonly members: number; readonly live: readonly string[] }>();
   readonly #stages = new Map<string, number>();
   #drainedNodes: readonly DrainedNode[] | undefined;
 
@@ -65,13 +66,66 @@ export class Availability {
   }
 
   drained(unit: Unit, node: string): readonly Role[] {
-    return this.disturbed(unit, node).filter((role) => this.#drains(role, node));
+    const isSpared = (role: Role): boolean => isBalanced(role) && this.isLastLive(role.name, node);
+    return this.disturbed(unit, node).filter((role) => this.#drains(role, node) && !isSpared(role));
   }
 
-  /** Returns all nodes that share a `max_unavailable` budget with the given nodes. */
+  /** Returns whether a role has other nodes in this node's stage, and only this one serves. */
+  isLastLive(role: string, node: string): boolean {
+    const { members, live } = this.#capacity(role, node);
+    return members > 1 && live.length === 1 && live[0] === node;
+  }
+
+  /** Lists the roles for which nodes that are marked down are still in their load balancers, as long as another node serves. */
+  listUndrainedDownNodes(): readonly { readonly node: Node; readonly role: Role; readonly hosts: readonly string[] }[] {
+    const down = [...this.#nodes.values()].filter((node) => node.inactive === undefined && this.#isDown(node));
+
+    return down.flatMap((node) =>
+      this.versions.names.flatMap((name) => {
+        const role = this.versions.isInstalled(name, node) ? this.versions.running(name, node.name) : undefined;
+        if (role?.mode !== "enforce" || !isBalanced(role) || this.versions.isUnreadable(name, node.name)) return [];
+
+        const isOut = this.drainsOf(node).some((drain) => drain.servedRole === name && drain.isOut);
+        const hosts = isOut ? [] : this.hosts(role, node.name);
+        return hosts.length > 0 && this.#capacity(name, node.name).live.length > 0 ? { node, role, hosts } : [];
+      }),
+    );
+  }
+
+  /** The drains of the nodes that are marked down. */
+  get drainedDownNodes(): readonly DrainedNode[] {
+    return [...this.#nodes.values()].filter((node) => this.#isDown(node)).flatMap((node) => this.drainsOf(node));
+  }
+
+  /**
+   * Returns the version whose commands a load balancer runs for a node. A balancer of a later stage has approved only the
+   * version that the role's nodes run there.
+   */
+  approvedOn(host: string, role: Role, node: string): Role {
+    const stage = this.#stageOf(host);
+    if (stage <= this.#stageOf(node)) return role;
+
+    const [near] = this.#capacity(role.name, host).live.concat(this.pool(role.name, host));
+    return (near === undefined ? undefined : this.versions.verified(role.name, near)) ?? role;
+  }
+
+  #capacity(role: string, node: string): { readonly members: number; readonly live: readonly string[] } {
+    const stage = this.#stageOf(node);
+    return cached(this.#capacities, `${role} ${stage}`, () => {
+      const members = [...this.#nodes.values()].filter(
+        (other) => other.inactive === undefined && this.#stageOf(other.name) === stage && this.#serves(role, other),
+      );
+      const isOut = (name: string): boolean =>
+        this.drainedNodes.some((drain) => drain.node === name && drain.servedRole === role && drain.isOut);
+      const live = this.pool(role, node).filter((name) => !this.isFailing(role, name) && !isOut(name));
+      return { members: members.length, live };
+    });
+  }
+
+  /** Returns all nodes that share a `max_unavailable` budget or a load balancer with the given nodes. */
   peers(unit: Unit, nodes: readonly string[]): readonly string[] {
     const roles = [...new Set(nodes.flatMap((node) => this.disturbed(unit, node)))].filter(
-      ({ rollout }) => rollout.maxUnavailable !== undefined,
+      (role) => role.rollout.maxUnavailable !== undefined || isBalanced(role),
     );
     return [...this.#nodes.values()]
       .filter((node) => roles.some((role) => this.#serves(role.name, node)) && !this.#isDown(node))
@@ -90,7 +144,7 @@ export class Availability {
       const isWorking = (host: Node): boolean =>
         !this.#isIdle(host) && on.every((selector) => !this.#awaitsInstall(selector, host));
       return preferStage(this.#select(on), this.#stageOf(node), this.#state)
-        .filter(isWorking)
+        .filter((host) => isWorking(host) && this.approvedOn(host.name, role, node).drain !== undefined)
         .map((host) => host.name);
     });
   }
@@ -144,7 +198,7 @@ export class Availability {
    */
   outOfService(role: string, node: string): readonly string[] {
     return this.drainedNodes
-      .filter((node) => node.isOut && (node.role === role || node.servedRole === role))
+      .filter((node) => node.isOut && !node.wasDown && (node.role === role || node.servedRole === role))
       .filter((drainedNode) => this.#stageOf(drainedNode.node) <= this.#stageOf(node))
       .map((drainedNode) => drainedNode.node);
   }
@@ -210,6 +264,10 @@ export class Availability {
       return node === undefined ? 0 : stageOf(node, this.#state.fleet.stages, this.#state.roles);
     });
   }
+}
+
+function isBalanced({ drain }: Role): boolean {
+  return (drain?.on ?? []).length > 0;
 }
 
 /**

@@ -9,6 +9,7 @@ export interface DrainRecord {
   readonly isOut: boolean;
   readonly hosts: readonly string[];
   readonly hasFailed: boolean;
+  readonly wasDown: boolean;
   readonly formerNames: readonly string[];
   /** The markers of the units that drained the node. */
   readonly markers: readonly [Marker, ...Marker[]];
@@ -20,6 +21,7 @@ export function readDrainRecords(all: readonly Marker[]): readonly DrainRecord[]
     isOut: drain.is_out,
     hosts: drain.hosts,
     hasFailed: drain.has_failed,
+    wasDown: drain.was_down === true,
     formerNames: drain.former_names,
     markers: all.filter(({ drained }) => drained?.some(({ role }) => role === drain.role)) as [Marker, ...Marker[]],
   }));

@@ -27,6 +27,8 @@ export interface WaveRequest extends Work {
   readonly leftOut?: readonly LeftOutTarget[];
   /** Whether to use a single wave, as when an operator applies unmerged changes. */
   readonly atOnce?: boolean;
+  /** The nodes that an operator has named in the command. */
+  readonly named?: ReadonlySet<string> | undefined;
   readonly firstInstalls?: FirstInstalls;
   /** What each of the other due nodes waits for, such as a required role or a secret. */
   readonly blockers?: ReadonlyMap<string, readonly Blocker[]>;
@@ -38,6 +40,8 @@ export interface WaveFleet {
   readonly availability: Availability;
 }
 
+const RECOVERIES: readonly Work["purpose"][] = ["rollback", "role-rollback", "restore"];
+
 /** Forms the waves of one stage, for any purpose: canaries first, and each wave within the limits of availability. */
 export function formWaves(request: WaveRequest, { state, holds, availability }: WaveFleet): NextUnitAction {
   const { unit, firstInstalls = [], blockers } = request;
@@ -47,6 +51,7 @@ export function formWaves(request: WaveRequest, { state, holds, availability }: 
     startTogether(start, firstInstalls, { unit, availability, blockers }) ??
     splitWavesByAvailability(start, unit, availability, {
       assumesPutBack: !holds.obeys("out-of-service", request),
+      mayRebootLast: (node) => RECOVERIES.includes(request.purpose) || request.named?.has(node) === true,
       without: request.purpose === "role-rollback" ? (holds.rollbacks.get(unit.id)?.request.without ?? []) : [],
     })
   );

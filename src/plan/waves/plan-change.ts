@@ -56,7 +56,9 @@ function planDueTargets(situation: ChangeInput, due: readonly DueTarget[], fleet
     (target) => isCutOff(target, visited) || (byShare && visited.has(target.candidate.node) && !failures.has(target)),
   );
 
-  const isUnclear = [...failures.values()].some(({ outcome }) => stopsWholeRollout(outcome, unit));
+  const isUnclear = [...failures.values()].some(
+    ({ outcome, cause }) => stopsWholeRollout(outcome, unit) || cause.kind === "witness",
+  );
   const isForced = rollout?.forced === true && !unit.policy.stopsAtFailure;
   const hold = isForced ? null : isUnclear ? "unproved" : failureHold([...failures.keys(), ...unreachable], situation);
 

@@ -1,6 +1,7 @@
 import type { UnitTarget } from "../../units/contract.ts";
 import { isParcel, isProvable } from "../../units/unit-predicates.ts";
 import { blocker } from "../fleet/blocker.ts";
+import { rotatedOn } from "../fleet/companions.ts";
 import type { DueTarget } from "../fleet/due-targets.ts";
 import type { NextUnitAction, UnitStage } from "../fleet/fleet-plan.ts";
 import type { StageContext, StageGate } from "../stages/stage-gate.ts";
@@ -10,12 +11,13 @@ import { joinStages } from "./form-waves.ts";
 import { heldBy } from "./holds.ts";
 import type { ChangeInput } from "./plan-change.ts";
 import { planChange } from "./plan-change.ts";
+import { visitKey } from "./purpose.ts";
 
 export interface StagedChange {
   readonly next: NextUnitAction;
   readonly stages: readonly UnitStage[];
   /** The nodes to check before a stage opens. */
-  readonly witnesses: readonly string[];
+  readonly reliedOn: readonly string[];
 }
 
 /**
@@ -31,13 +33,13 @@ export function planStages(
   const { unit, cells } = situation;
   if (situation.hold?.kind === "rolled-back" && unit.enforced) {
     const next = planChange(situation, fleet);
-    return { next: next.kind === "start" ? next : heldBy(situation.hold, []), stages: [], witnesses: [] };
+    return { next: next.kind === "start" ? next : heldBy(situation.hold, []), stages: [], reliedOn: [] };
   }
   if (context.stages.length === 0 || situation.atOnce || !unit.enforced || all.length === 0)
-    return { next: planChange(situation, fleet), stages: [], witnesses: [] };
+    return { next: planChange(situation, fleet), stages: [], reliedOn: [] };
 
   const coming = new Set<string>();
-  const witnesses = new Set<string>();
+  const reliedOn = new Set<string>();
   const nexts: NextUnitAction[] = [];
   const stages = context.stages.map(({ name }, index): UnitStage => {
     const isOwn = ({ node }: { node: string }): boolean => context.stageOf.get(node) === index;
@@ -46,10 +48,14 @@ export function planStages(
     if (own.length === 0) return { name, nodes, state: "skipped", detail: "nothing to change", version: "" };
 
     const exempt = fleet.holds.obeys("stage-gate", situation) ? exemptions(situation, own, isOwn) : new Set(nodes);
+    // Only a read shows whether a value really is the same.
+    const unchanged = nodes.filter((node) => context.state.unchanged?.has(visitKey(unit.id, node)));
+    for (const node of unchanged.filter((name) => rotatedOn(name, unit, context).length === 0)) exempt.add(node);
+
     const waiting = nodes.filter((node) => !exempt.has(node));
-    const { witnesses: relied, ...gate } =
+    const { reliedOn: relied, ...gate } =
       waiting.length === 0 ? OPEN : stageGate({ unit, cells, index, waiting, coming }, context);
-    for (const node of relied) witnesses.add(node);
+    for (const node of [...unchanged, ...relied]) reliedOn.add(node);
 
     const due = situation.due.filter(
       ({ candidate }) => isOwn(candidate) && (gate.state === "open" || exempt.has(candidate.node)),
@@ -79,10 +85,10 @@ export function planStages(
     nexts.find(({ kind }) => kind !== "nothing" && kind !== "no-node") ??
     waitingAt(stages, situation, fleet) ??
     planChange({ ...situation, due: [] }, fleet);
-  return { next, stages, witnesses: [...witnesses] };
+  return { next, stages, reliedOn: [...reliedOn] };
 }
 
-const OPEN: StageGate = { state: "open", detail: "", version: "", witnesses: [] };
+const OPEN: StageGate = { state: "open", detail: "", version: "", reliedOn: [] };
 
 /**
  * Returns the nodes that bypass the stage gate: repairs, reverts to a node's last applied content,
@@ -92,7 +98,7 @@ function exemptions(
   { unit, cells, rollout, deployed }: ChangeInput,
   due: readonly DueTarget[],
   isOwn: (target: UnitTarget) => boolean,
-): ReadonlySet<string> {
+): Set<string> {
   const cohorts = new Map(unit.targets.map(({ node, cohort }) => [node, cohort]));
   const running = new Set(
     unit.targets

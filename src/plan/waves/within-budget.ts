@@ -24,6 +24,8 @@ interface Assumptions {
   readonly assumesPutBack: boolean;
   /** The nodes whose loss the operator has accepted. */
   readonly without: readonly string[];
+  /** Returns whether the last live node of a role may be rebooted. */
+  readonly mayRebootLast: (node: string) => boolean;
 }
 
 /**
@@ -65,6 +67,7 @@ class Budget {
   readonly #unit: Unit;
   readonly #availability: Availability;
   readonly #pair: readonly string[];
+  readonly #mayRebootLast: Assumptions["mayRebootLast"];
   readonly #roles = new Map<string, readonly Role[]>();
   readonly #pools = new Map<string, Pool>();
 
@@ -72,11 +75,12 @@ class Budget {
     { waves, concurrent = [] }: StartAction,
     unit: Unit,
     availability: Availability,
-    { assumesPutBack, without }: Assumptions,
+    { assumesPutBack, without, mayRebootLast }: Assumptions,
   ) {
     this.#unit = unit;
     this.#availability = availability;
     this.#pair = concurrent;
+    this.#mayRebootLast = mayRebootLast;
 
     const counts = (node: string): boolean => !without.includes(node);
     for (const node of waves.flat()) {
@@ -85,7 +89,11 @@ class Budget {
         cached(this.#pools, name, () => {
           const members = availability.pool(name, node).filter(counts);
           const drained = new Set(assumesPutBack ? [] : availability.outOfService(name, node).filter(counts));
-          const unavailable = members.filter((member) => drained.has(member) || availability.isFailing(name, member));
+          const isCatchingUp = (member: string): boolean =>
+            availability.drainedNodes.some((drain) => drain.node === member && drain.wasDown);
+          const unavailable = members.filter(
+            (member) => drained.has(member) || isCatchingUp(member) || availability.isFailing(name, member),
+          );
           return { size: members.length, unavailable: new Set(unavailable), drained };
         });
     }
@@ -135,6 +143,8 @@ class Budget {
 
         if (role.rollout.maxUnavailable !== undefined && unavailable.size >= role.rollout.maxUnavailable)
           return recoveryBlocker([...unavailable], role.name);
+        if (this.#wouldRebootLast(role, node))
+          return nodesBlocker([node], `be named in the command, because its reboot would leave no live node of ${id}`);
         return drained.size === 0 ? [] : nodesBlocker([...drained], `be back in service (drain of ${id})`);
       }),
     );
@@ -169,7 +179,7 @@ class Budget {
 
   #admits(role: Role, node: string, taken: readonly string[]): boolean {
     const { size, unavailable, drained } = this.#poolOf(role);
-    if (this.#lacksRules(role, node)) return false;
+    if (this.#lacksRules(role, node) || this.#wouldRebootLast(role, node)) return false;
     if (drained.has(node)) return true;
     if (role.drain !== undefined && drained.size > 0) return false;
     const { maxUnavailable } = role.rollout;
@@ -177,6 +187,10 @@ class Budget {
     return (
       unavailable.has(node) || unavailable.size + taken.filter((name) => !unavailable.has(name)).length < maxUnavailable
     );
+  }
+
+  #wouldRebootLast({ name }: Role, node: string): boolean {
+    return this.#unit.reboot !== "never" && this.#availability.isLastLive(name, node) && !this.#mayRebootLast(node);
   }
 
   /** Without the commit of its version, a node could only be drained with commands that nobody has approved for it. */

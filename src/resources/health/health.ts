@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { NO_QUERIES } from "../../model/node/node-query.ts";
 import type { HealthSpec } from "../health-check.ts";
-import { healthCommand } from "../health-check.ts";
+import { healthCommand, healthQuery } from "../health-check.ts";
 import type { ResourceType } from "../resource-type.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 
@@ -21,10 +21,7 @@ export const health: ResourceType<HealthSpec> = {
   assets: () => [],
   stands: () => true,
   removal: () => "stays",
-  queries(spec) {
-    const step = { run: healthCommand(spec), shell: "sh", runAs: null, parcel: "", node: "", payload: null } as const;
-    return { ...NO_QUERIES, checks: [{ key: spec.id, step, isHealth: true }] };
-  },
+  queries: (spec) => ({ ...NO_QUERIES, checks: [healthQuery(spec)] }),
   // The output is left out: it often contains a time, which would add a commit to observed state on every audit.
   observe({ spec }, { checks }) {
     const result = checks.get(spec.id);

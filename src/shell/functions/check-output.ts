@@ -10,7 +10,8 @@ export function withOutputFile(commands: readonly string[]): string {
     `trap '${REMOVE}; exit 1' HUP PIPE TERM`,
     ...commands,
     REMOVE,
-    "trap - HUP PIPE TERM",
+    // A signal without a trap would skip the caller's EXIT trap.
+    "trap 'exit 1' HUP PIPE; trap - TERM",
   ].join("\n");
 }
 

@@ -28,6 +28,18 @@ export function renderChecks(
   ].join("\n");
 }
 
+/** Renders checks that run at the same time. Each prints only its status, in a single write, so that no lines mix. */
+export function renderConcurrentChecks(checks: readonly CheckQuery[]): string {
+  const jobs = checks.map(
+    ({ step, timeoutSeconds = CHECK_TIMEOUT_SECONDS }, index) => `{
+{ ${renderStepCall(step, String(timeoutSeconds))}
+} >/dev/null 2>&1
+printf 'check ${index} %s\\n' "$?"
+} &`,
+  );
+  return [STEP_FUNCTIONS, "(", ...jobs, "wait", ")"].join("\n");
+}
+
 /** A stack trace would fill the allowance before its cause. */
 function printHealthOutput(check: CheckQuery, keepsFailures: boolean): string {
   const kept = outputFile("check", checkName(check.key));

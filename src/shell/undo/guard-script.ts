@@ -22,7 +22,7 @@ const READ_STATE = `rc_read_state() { rc_word='' rc_whose=''; { read -r rc_word 
  * then counts down without relying on the clock, and starts over after a boot. `state` changes only under `lock`, so a
  * late confirmation is detected.
  */
-function guardScript(name: string, seconds: number, until: RollbackGuard["until"]): string {
+function guardScript(name: string, seconds: number, until: RollbackGuard["until"], isNeeded: string): string {
   return `{ main() {
 PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C
 export PATH LC_ALL
@@ -35,6 +35,7 @@ ${SWEEP_STAGING_FUNCTION}
 ${ROLL_BACK}
 ${READ_STATE}
 rc_is_booting() { ${IS_BOOTING}; }
+rc_is_needed() { ${isNeeded}; }
 ${guardLoop}
 }
 main "$@"; }`;
@@ -42,12 +43,13 @@ main "$@"; }`;
 
 /**
  * Returns shell that installs and starts the guard. Its script is replaced by a rename, because a running shell would
- * read an overwritten file. The unit file is only for the next boot, so the slow daemon-reload is skipped.
+ * read an overwritten file. The unit file is only for the next boot, so the slow daemon-reload is skipped. If the command
+ * `isNeeded` fails when the time is up, the change stays.
  */
-export function armGuard(unit: string, { waitMs, until }: RollbackGuard): string {
+export function armGuard(unit: string, { waitMs, until }: RollbackGuard, isNeeded = ":"): string {
   const name = guardName(unit);
   return `cat >"$rc_stack/guard.new" <<'RC_GUARD' && sync "$rc_stack/guard.new" && mv -f -- "$rc_stack/guard.new" "$rc_stack/guard" || return 1
-${guardScript(name, Math.ceil(waitMs / 1000), until)}
+${guardScript(name, Math.ceil(waitMs / 1000), until, isNeeded)}
 RC_GUARD
 rc_guard=${name} rc_guard_does='Takes back what rollcall changed unless it is confirmed'
 rc_store "undo/\${rc_stack##*/}/state" "armed $rc_run" || return 1

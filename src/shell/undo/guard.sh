@@ -12,9 +12,10 @@ do
   fi
   flock -u 8
   if [ "$rc_left" -le 0 ]; then
+    if rc_is_needed; then rc_next=undoing; else rc_next=confirmed; fi
     flock 7
     rc_read_state
-    [ "$rc_word" != armed ] || rc_say "undoing $rc_whose"
+    [ "$rc_word" != armed ] || rc_say "$rc_next $rc_whose"
     flock -u 7
     # On a full disk, the state stays as it is until there is room.
     rc_read_state

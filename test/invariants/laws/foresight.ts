@@ -15,8 +15,9 @@ export function unplanned(plan: PlanDocument, sent: readonly SentSteps[]): strin
   return sent.flatMap(({ node: host, steps }) => {
     // A plan lists the commands of a load balancer with the node that it drains.
     const node = /^drain (?:in|out) (\S+)$/.exec(steps[0]?.role ?? "")?.[1] ?? host;
-    const isPutBack = plan.warnings.some(({ code, message }) => code === "drained" && message.startsWith(`${node} `));
-    if (isPutBack && steps[0]?.role.startsWith("drain in")) return [];
+    const isAnnounced = plan.warnings.some(({ code, message }) => code === "drained" && message.startsWith(`${node} `));
+    const isDown = plan.warnings.some(({ message }) => message.startsWith(`${node} is marked down, so the run takes`));
+    if (isAnnounced && steps[0]?.role.startsWith(isDown ? "drain out" : "drain in")) return [];
     const items = plan.units
       .flatMap(({ groups, repairs = [], stages = [] }) => {
         // What a plan shows for a stage that waits for approval is not part of this run.

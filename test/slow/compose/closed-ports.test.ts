@@ -1,7 +1,6 @@
-// A service that stays up and no longer listens is named by the result and the audit, and fails neither.
+// A service that stays up and no longer listens is named by the result. If it listens on nothing, the change fails.
 import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { parse } from "yaml";
 import { StackNode, service } from "./support/stack-node.ts";
 
 let node: StackNode;
@@ -19,7 +18,7 @@ function mergeSite(code: number, listens: readonly string[], keys: object = {}):
   return node.merge(code);
 }
 
-it("every port and socket that nginx has lost is named, and the suggested check then fails such a change", async () => {
+it("every port and socket that nginx has lost is named, and a health check fails such a change", async () => {
   const all = ["80", "81", "127.0.0.1:82", "unix:/run/site.sock"];
   expect(await mergeSite(0, all)).not.toContain("no longer listens");
 
@@ -30,15 +29,19 @@ it("every port and socket that nginx has lost is named, and the suggested check 
   expect(await node.run(0, "audit")).not.toContain("listens on nothing");
   expect(await node.run(0, "apply")).not.toContain("no longer listens");
 
-  const keys = { ...parse(/health: \[.*?\]/.exec(result)[0]), rollout: { health_timeout: "1s" } };
+  const keys = { health: [{ http_ok: "http://127.0.0.1/" }], rollout: { health_timeout: "1s" } };
   await mergeSite(0, ["80"], keys);
   await mergeSite(1, ["8080"], keys);
   await node.sh("curl -fsS http://127.0.0.1/");
 });
 
-it("the audit warns while nginx listens on nothing, also after a restart, until the role's next change", async () => {
+it("nginx may listen on nothing only for a reason, and the audit then warns until the role's next change", async () => {
   await mergeSite(0, ["80", "81"]);
-  expect(await mergeSite(0, [])).toContain("nginx.service no longer listens on 80/tcp, 81/tcp");
+  expect(await mergeSite(1, [], { rollout: { health_timeout: "1s" } })).toContain("listens on nothing, and had 80/tcp");
+  await node.sh("curl -fsS http://127.0.0.1/");
+
+  await node.run(0, "rollout", "start", "role:web", "--reason", "the site has closed");
+  expect(await node.run(0, "reconcile")).toContain("nginx.service no longer listens on 80/tcp, 81/tcp");
   expect(await node.run(0, "audit")).toContain("nginx.service listens on nothing, and had 80/tcp, 81/tcp");
 
   expect(await node.run(0, "restart", "role:web")).toContain("no longer listens on 80/tcp");
@@ -69,24 +72,29 @@ it("a unit keeps an activated socket and a port that the kernel chose, and loses
   await node.sh("mv /usr/bin/ss /usr/bin/no-ss");
   await mergeUnit(listen(9200), 1);
   expect(await mergeUnit(listen(9200), 2)).not.toContain("no longer listens");
-  expect(await mergeUnit(listen(9201), 3)).toContain("worker.service no longer listens on 9200/tcp, but on 9201/tcp (");
+  expect(await mergeUnit(listen(9201), 3)).toContain("worker.service no longer listens on 9200/tcp, but on 9201/tcp");
   await node.sh("mv /usr/bin/no-ss /usr/bin/ss");
 });
 
-function mergeStack(script: string): Promise<string> {
+function mergeStack(script: string, code = 0): Promise<string> {
   const command = ["sh", "-c", `httpd -p 2222; ${script}; exec sleep 999`];
   const app = service({ command, init: true, ports: ["8001:8000"] });
-  node.writeRole("shop", [{ type: "compose", name: "shop", source: "/stacks/shop" }]);
-  return node.merge(0, { "shop/compose.yaml": { services: { app } } });
+  node.writeRole("shop", [{ type: "compose", name: "shop", source: "/stacks/shop" }], {
+    rollout: { health_timeout: "5s" },
+  });
+  return node.merge(code, { "shop/compose.yaml": { services: { app } } });
 }
 
-it("a container that keeps its second server is read from inside, and the audit names its published port", async () => {
+it("a container that keeps its second server is read from inside, and fails if its published port has no listener", async () => {
   await mergeStack("httpd -p 8000");
   expect(await node.run(0, "audit")).not.toContain("nothing listens");
 
-  const result = await mergeStack("httpd -p 127.0.0.1:8000");
+  const failure = await mergeStack("httpd -p 127.0.0.1:8000", 1);
+  expect(failure).toContain("compose:shop/app publishes its port 8000, on which nothing listens any more");
+
+  await node.run(0, "rollout", "start", "role:shop", "--reason", "only for itself");
+  const result = await node.run(0, "reconcile");
   expect(result).toContain("compose:shop/app no longer listens on 8000/tcp, but on 127.0.0.1:8000/tcp");
-  expect(result).toContain('health: [{ http_ok: "http://localhost:8001/" }]');
   expect(await node.run(0, "audit")).toContain("compose:shop/app publishes its port 8000, on which nothing listens");
 
   await node.sh("docker exec shop-app-1 sh -c 'kill $(pidof httpd); sleep 0.2; httpd -p 8000'");

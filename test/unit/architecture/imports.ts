@@ -45,6 +45,7 @@ const PURE_PACKAGES: Readonly<Record<string, readonly string[]>> = {
   "@noble/hashes": ["kit", "templates"],
   "ipaddr.js": ["templates"],
   "minijinja-js": ["templates"],
+  "node:crypto": ["plan/drift"],
   "node:vm": ["templates"],
   "node:process": ["templates"],
   "node:timers": ["features/sessions", "features/backups/restore"],

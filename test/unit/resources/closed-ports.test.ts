@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { describeClosedPorts, warnOfSilence } from "../../../src/resources/closed-ports.ts";
+import { describeClosedPorts, describeSilencedParts, warnOfSilence } from "../../../src/resources/closed-ports.ts";
 import { service, stackFleet } from "./compose/stack-fleet.ts";
 
 const unit = (name: string) => ({
@@ -32,9 +32,7 @@ it.each([
   ["docker.service", "8080/tcp", "", null],
 ])("%s that had %s and has %s has lost: %s", (name, was, now, lost) => {
   const lines = describeClosedPorts(unit(name), "one", answer(name, "-", { was, now }));
-  expect(lines.map((line) => line.replace(/ \(.*/, ""))).toEqual(
-    lost === null ? [] : [`${name} no longer listens on ${lost}`],
-  );
+  expect(lines).toEqual(lost === null ? [] : [`${name} no longer listens on ${lost}`]);
 });
 
 it("a later visit does not repeat what went, and the audit does while nothing listens", () => {
@@ -57,4 +55,18 @@ it.each([
   const files = { "compose.yaml": { services: { vpn: service("vpn:1", { ports: [port] }) } } };
   const stack = stackFleet({ files }).roles.get("shop").resources.at(-1);
   expect(warnOfSilence(stack, answer("compose:shop", "vpn", { open }))?.params.warning).toBe(warning);
+});
+
+it.each([
+  [{ was: "80/tcp" }, "listens on nothing, and had 80/tcp"],
+  [{ was: "80/tcp 22/tcp", now: "22/tcp", open: "22/tcp" }, "publishes its port 80, on which nothing listens any more"],
+  [{ was: "80/tcp", now: "127.0.0.1:80/tcp" }, "publishes its port 80, on which nothing listens any more"],
+  [{ was: "22/tcp", now: "23/tcp", open: "23/tcp" }, null],
+  [{ was: "41000/udp" }, null],
+  [{}, null],
+])("a change after which a container with a published port has %j fails with: %s", (lists, failure) => {
+  const files = { "compose.yaml": { services: { app: service("app:1", { ports: ["8080:80"] }) } } };
+  const stack = stackFleet({ files }).roles.get("shop").resources.at(-1);
+  const parts = describeSilencedParts(stack, answer("compose:shop", "app", lists));
+  expect([...parts.values()]).toEqual(failure === null ? [] : [`compose:shop/app ${failure}`]);
 });

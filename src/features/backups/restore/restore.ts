@@ -1,8 +1,11 @@
 import type { Node } from "../../../desired/desired-state.ts";
 import { secretValues } from "../../../engine/node/secret-values.ts";
+import { Visits } from "../../../engine/visit/visits.ts";
+import { findFailingWitnesses } from "../../../engine/witnesses/failing-witnesses.ts";
 import { ExpectedError } from "../../../kit/expected-error.ts";
 import { shortSnapshotId } from "../../../model/data/snapshot.ts";
 import { isOpenOutcome, OUTCOMES } from "../../../model/node/node-outcome.ts";
+import { withFailingChecks } from "../../../output/nodes/failing-checks.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../../../output/result.ts";
 import { checkReason } from "../../../workspace/check-reason.ts";
 import { refuseCopiedFleet } from "../../../workspace/copied-fleet.ts";
@@ -130,7 +133,10 @@ async function runOpened(
     }
   }
 
-  return reportRestores(ports, await notifier.withDeliveryResult(resultOf(order, result)), [result]);
+  const visits = new Visits({ state, secrets, observedState: recorder.observedState, now: run.clock.now() });
+  const failing = options.dryRun ? [] : await findFailingWitnesses({ ...fleet, visits, run });
+  const answer = withFailingChecks(resultOf(order, result), failing);
+  return reportRestores(ports, await notifier.withDeliveryResult(answer), [result]);
 }
 
 function resultOf(

@@ -15,8 +15,9 @@ export const PLAN_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "checks-remain": "A role that stops a stack and runs other services keeps all of its health checks.",
   "restart-unfinished": "A restart or reboot is running or has stopped. Only the same command continues it.",
   "rotation-waits": "The role that sets a password will wait, because a role that needs the new value cannot get it.",
+  "split-variable":
+    "One variable changes two roles on different nodes. If they must agree on it, requests fail in between.",
   "rotation-gap": "Nodes get a new password one after the other, so some logins fail in between.",
-  "locks-out": "A password is set in one stage and used in another, so logins fail until both have the change.",
   "drain-renamed": "Drain commands get a node's new name at once, and fail until the load balancer knows it.",
   "login-stays": "An account that is no longer declared can still log in, or a removed one still has processes.",
   "no-host-key": "The change adds a node whose host key is not pinned, so no run can connect to it.",

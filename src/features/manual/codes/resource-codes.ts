@@ -53,6 +53,8 @@ export const RESOURCE_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "reserved-variable": "rollcall sets this variable itself. Choose another name.",
   "round-blocked": "The current targets of a recurring parcel fail a registration check, so no round starts.",
   "same-version": "The upgrade ends with the version that it starts from.",
+  "undeclared-sharing":
+    "Roles share a secret without saying how. Name the role that sets it in rollout.after of the others, or list the secret under secrets.independent.",
   "shared-certificate":
     "Several nodes order a certificate for one name. Use dns instead of webroot, and above five nodes, add each node's own name.",
   "shared-secret": "Agents that share a user can read each other's secrets. Give each its own user.",

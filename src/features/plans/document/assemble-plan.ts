@@ -1,5 +1,6 @@
 import type { DesiredState, Node } from "../../../desired/desired-state.ts";
 import { formerNames } from "../../../desired/former-names.ts";
+import { stageOf } from "../../../desired/stage-of.ts";
 import { addToGroup } from "../../../kit/add-to-group.ts";
 import { abbreviateList } from "../../../kit/text.ts";
 import { affectedNodes } from "../../../model/document/affected-nodes.ts";
@@ -20,6 +21,7 @@ import { activeFreeze } from "../../../observed/freeze.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
 import { actionCommand } from "../../../plan/actions/action-command.ts";
 import { actionLogs, isExpired } from "../../../plan/actions/action-logs.ts";
+import type { HealthyByClass } from "../../../plan/document/blast-radius.ts";
 import { attemptedWaves, readyUnitPlans, sharedVisitKey } from "../../../plan/fleet/attempts.ts";
 import { companionsOf } from "../../../plan/fleet/companions.ts";
 import type { FleetPlan, UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
@@ -27,12 +29,13 @@ import { isMarkedDown } from "../../../plan/status/down-verdict.ts";
 import { unreachabilityOf } from "../../../plan/status/reachability.ts";
 import { unmanagedLogins } from "../../../plan/trust/unmanaged-logins.ts";
 import { Availability } from "../../../plan/waves/availability.ts";
+import { listWitnesses } from "../../../plan/witnesses/witness.ts";
 import { declarationOf } from "../../../units/index.ts";
 import { isPerformed } from "../parts/performed-work.ts";
 import { planParts } from "../parts/plan-parts.ts";
 import { planStatements, type StatementSource } from "../parts/plan-statements.ts";
 import type { PredictedChange } from "../parts/predict-change.ts";
-import { crossNodeFindings } from "./cross-node-findings.ts";
+import { crossNodeWarnings } from "./cross-node-findings.ts";
 import { dataDecisions } from "./data-decisions.ts";
 import { nodeDurations } from "./expected-duration.ts";
 import { failedBackupDecisions } from "./failed-backups.ts";
@@ -41,6 +44,7 @@ import { type LeavingNode, planDecisions } from "./plan-decisions.ts";
 import { plannedSchedules } from "./planned-schedules.ts";
 import { NO_ITEMS, plannedUnit, type UnitContext } from "./planned-unit.ts";
 import { withRoutineChecks } from "./routine-checks.ts";
+import { splitVariableWarnings } from "./split-variables.ts";
 import { stackWarnings } from "./stack-warnings.ts";
 import { undeclaredDataBlocks } from "./undeclared-data.ts";
 import { withOrigins, withOwnLines } from "./unit-origins.ts";
@@ -91,7 +95,6 @@ export function assemblePlan(source: PlanSource): PlanDocument {
   const causes = (source.causes ?? []).filter(({ kind }) => kind === "setting" || units.length + parts.length > 0);
 
   const unseen = units.length === 0 ? unseenSecrets(plan) : [];
-  const crossNode = crossNodeFindings(source);
   const freeze = activeFreeze(observedState, source.now);
   return {
     plan_version: 1,
@@ -104,17 +107,17 @@ export function assemblePlan(source: PlanSource): PlanDocument {
     warnings: [
       ...source.warnings,
       ...loginWarnings(source),
-      ...drainWarnings(source),
+      ...drainWarnings(availability),
       ...actionWarnings(source),
       ...exclusiveRoleWarnings(shown, source),
       ...stackWarnings(source),
-      ...crossNode.warnings,
+      ...crossNodeWarnings(source),
+      ...splitVariableWarnings(causes, units),
     ],
     trust: [...source.trust],
     decisions: planDecisions(decided, leavingNodes(source), [
       ...dataDecisions(decided, source),
       ...failedBackupDecisions(decided, source),
-      ...crossNode.decisions,
     ]),
     ...(causes.length > 0 && { causes }),
     ...(unseen.length > 0 && { unseen_secrets: unseen }),
@@ -174,15 +177,21 @@ function actionWarnings({ observedState, now }: PlanSource): readonly PlanFindin
   }));
 }
 
-/** Announces the `drain.in` commands that a run owes to nodes which an earlier run left out of service. */
-function drainWarnings({ observedState, state, now }: PlanSource): readonly PlanFinding[] {
-  return new Availability(state, observedState, now).drainedNodes.map(({ node, role, isOut }) => ({
-    code: "drained",
-    message: `${node} is out of service; the run puts it back with drain.in of role:${role} once it is healthy${isOut ? ", and until then drains no other node of that role" : ""}`,
-    hint: `${formatCommand("board")} shows why it was taken out.`,
-    file: null,
-    line: null,
+/** Announces the drain commands that belong to no change: for nodes that are marked down, or were left out of service. */
+function drainWarnings(availability: Availability): readonly PlanFinding[] {
+  const leaving = availability.listUndrainedDownNodes().map(({ node, role, hosts }) => ({
+    message: `${node.name} is marked down, so the run takes it out of service with drain.out of role:${role.name} on ${abbreviateList(hosts)}`,
+    hint: "It is put back once the mark has ended and it has caught up.",
   }));
+
+  const returning = availability.drainedNodes.map(({ node, role, isOut, wasDown }) => {
+    const holding = isOut ? ", and until then drains no other node of that role" : "";
+    return {
+      message: `${node} is out of service; the run puts it back with drain.in of role:${role} once it is healthy${wasDown ? " and has caught up" : holding}`,
+      hint: `${formatCommand("board")} shows why it was taken out.`,
+    };
+  });
+  return [...leaving, ...returning].map((warning) => ({ code: "drained", ...warning, file: null, line: null }));
 }
 
 /** Returns the nodes that are in observed state or the base revision but no longer in the roster. */
@@ -268,6 +277,9 @@ function unitsOf(
     items: source.items,
     repairs: source.repairs,
     availability: source.availability,
+    witnesses: [
+      ...new Set(listWitnesses(source.state, source.observedState, source.now).map(({ unit }) => unit)),
+    ].sort(),
     nodeDurations: nodeDurations(source.observedState),
     scheduleMs: source.scheduleMs,
   };
@@ -323,17 +335,23 @@ function nodeFacts(node: Node, { observedState, now, state, asked }: PlanSource)
   };
 }
 
-/** Groups the healthy nodes of the whole fleet by class, reusing the facts already computed for target nodes. */
-function healthyByClass(source: PlanSource, nodes: readonly PlannedNode[]): Map<string, Set<string>> {
+/** Groups the healthy nodes that can stand in for each other: those of a class, and of a stage if it has several of them. */
+function healthyByClass(source: PlanSource, nodes: readonly PlannedNode[]): HealthyByClass {
+  const { fleet, roles } = source.state;
   const known = new Map(nodes.map((node) => [node.node, node]));
-  const healthy = new Map<string, Set<string>>();
-  for (const node of source.state.nodes) {
-    const facts = known.get(node.name) ?? nodeFacts(node, source);
-    if (node.inactive !== undefined || facts.down !== null || facts.silent || facts.basis === "never") continue;
-    const names = healthy.get(node.class) ?? new Set<string>();
-    healthy.set(node.class, names.add(node.name));
-  }
-  return healthy;
+  const healthyOf = (members: readonly Node[]): ReadonlySet<string> => {
+    const facts = members.map((node) => known.get(node.name) ?? nodeFacts(node, source));
+    return new Set(
+      facts.flatMap(({ node, down, silent, basis }) => (down !== null || silent || basis === "never" ? [] : node)),
+    );
+  };
+
+  const active = source.state.nodes.filter(({ inactive }) => inactive === undefined);
+  const byClass = [...Map.groupBy(active, (node) => node.class)].map(([name, members]) => {
+    const stages = [...Map.groupBy(members, (node) => stageOf(node, fleet.stages, roles)).values()];
+    return [name, [members, ...stages.filter(({ length }) => length > 1)].map(healthyOf)] as const;
+  });
+  return new Map(byClass);
 }
 
 function countsOf(units: readonly PlannedUnit[], state: DesiredState): PlanDocument["counts"] {

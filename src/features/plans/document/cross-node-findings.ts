@@ -1,34 +1,41 @@
+import { describeSharingAnswers } from "../../../desired/secret-sharing.ts";
 import { abbreviateList } from "../../../kit/text.ts";
-import type { PlanDecision, PlanFinding } from "../../../model/document/plan-document.ts";
+import type { PlanFinding } from "../../../model/document/plan-document.ts";
 import { formatAdvice, formatCommand } from "../../../model/next-step.ts";
 import { ownerOf, unitOfOwner } from "../../../model/unit.ts";
-import { type ForecastInput, forecastRotations, type RotationForecast } from "../../../plan/fleet/rotation-forecast.ts";
+import {
+  type ForecastInput,
+  forecastRotations,
+  forecastUndeclaredRotations,
+  type RotationForecast,
+} from "../../../plan/fleet/rotation-forecast.ts";
 import { Availability } from "../../../plan/waves/availability.ts";
 import { listRenamedDrains } from "../../../plan/waves/renamed-drains.ts";
 import { waveConcurrency } from "../../../plan/waves/wave-concurrency.ts";
 import { assignmentIn } from "../../../units/assignment-in.ts";
 import { nodeDurations } from "./expected-duration.ts";
 
-export interface CrossNodeFindings {
-  readonly warnings: readonly PlanFinding[];
-  readonly decisions: readonly PlanDecision[];
-}
-
 /** Says where a change on one node breaks another until that follows: a shared password, or a name in a load balancer. */
-export function crossNodeFindings(source: ForecastInput): CrossNodeFindings {
+export function crossNodeWarnings(source: ForecastInput): readonly PlanFinding[] {
   const forecasts = forecastRotations(source);
-  const together = forecasts.filter(({ otherStage }) => otherStage === null);
-  return {
-    warnings: [
-      ...together.filter(({ obstacle }) => obstacle !== null).map(waitWarning),
-      ...together.map((forecast) => gapWarning(forecast, source)),
-      ...renameWarnings(source),
-    ],
-    decisions: forecasts.filter(({ otherStage }) => otherStage !== null).map(lockOutDecision),
-  };
+  return [
+    ...forecastUndeclaredRotations(source).map(undeclaredWarning),
+    ...forecasts.filter(({ obstacle }) => obstacle !== null).map(waitWarning),
+    ...forecasts.map((forecast) => gapWarning(forecast, source)),
+    ...renameWarnings(source),
+  ];
 }
 
 const NO_PLACE = { file: null, line: null };
+
+function undeclaredWarning(secret: string): PlanFinding {
+  return {
+    code: "rotation-waits",
+    message: `no role gets the new value of ${secret} until the fleet says how they share it`,
+    hint: `Say how: ${describeSharingAnswers(secret)}.`,
+    ...NO_PLACE,
+  };
+}
 
 function waitWarning({ secret, setter, client, stage, obstacle }: RotationForecast): PlanFinding {
   const where = stage === null ? "" : ` in ${stage}`;
@@ -64,16 +71,6 @@ function estimateGapSeconds({ setter, client, nodes }: RotationForecast, source:
   // The canary has a turn of its own.
   const turns = 1 + Math.ceil((nodes.length - 1) / atOnce);
   return Math.ceil((turnMs(setter) + turns * turnMs(client)) / 1000);
-}
-
-function lockOutDecision({ secret, setter, client, nodes, stage, otherStage }: RotationForecast): PlanDecision {
-  return {
-    code: "locks-out",
-    unit: client.id,
-    subject: secret,
-    nodes: [...nodes],
-    text: `${setter.id} sets the new value of ${secret} in ${otherStage}, and ${client.id} gets it in ${stage}; it cannot log in until both stages have the change`,
-  };
 }
 
 function renameWarnings({ plan, state, baseState, observedState, now }: ForecastInput): readonly PlanFinding[] {

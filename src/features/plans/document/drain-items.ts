@@ -25,7 +25,11 @@ export function withDrainItems(group: PlannedGroup, unit: Unit, availability: Av
     const staysOut =
       unit.id === unitOfOwner(name) &&
       unit.targets.some(({ node, action }) => action === "release" && node === drained[0]?.node);
-    const back = staysOut ? [] : [...new Set([drain.in, ...fallbacks])];
+    const approved = drained.flatMap(({ node }) =>
+      availability.hosts(role, node).flatMap((host) => availability.approvedOn(host, role, node).drain ?? []),
+    );
+    const out = [...new Set([...approved.map((version) => version.out), drain.out])];
+    const back = staysOut ? [] : [...new Set([...approved.map((version) => version.in), drain.in, ...fallbacks])];
     const as = drain.on.length === 0 ? "root" : `root on ${abbreviateList(hosts)}`;
     return [
       {
@@ -36,7 +40,7 @@ export function withDrainItems(group: PlannedGroup, unit: Unit, availability: Av
         verb: "run",
         params: { on: hosts },
         runs: [
-          { step: "drain out", text: drain.out, as },
+          ...out.map((text) => ({ step: "drain out" as const, text, as })),
           ...back.map((text) => ({ step: "drain in" as const, text, as })),
         ],
         severity: "warn",
@@ -67,5 +71,17 @@ export function crossingDrainNotes(groups: readonly PlannedGroup[], state: Desir
 
     const stage = state.fleet.stages[hostStage]?.name;
     return `the drain of ${abbreviateList(drained)} runs on ${host}, which is in the stage ${stage}; if that balancer does not serve them, set drain.only in the role ${role.name}`;
+  });
+}
+
+/** Names the nodes that are changed in service, because a drain would leave their role without any. */
+export function lastLiveNotes(unit: Unit, nodes: readonly string[], availability: Availability): readonly string[] {
+  return nodes.flatMap((node) => {
+    const drained = availability.drained(unit, node);
+    return availability
+      .disturbed(unit, node)
+      .filter((role) => availability.isLastLive(role.name, node) && !drained.includes(role))
+      .filter((role) => availability.hosts(role, node).some((host) => host !== node))
+      .map(({ name }) => `${node} is the last live node of ${unitOfOwner(name)}, so it is changed without a drain`);
   });
 }

@@ -26,7 +26,7 @@ import { isParcel, isProvable, roundOf, storedKindOf } from "../../../units/unit
 import { adoptionNotes } from "./adoption-notes.ts";
 import { companionNotes } from "./companion-notes.ts";
 import { describeFailurePolicy, rollsBackAutomatically } from "./describe-failure-policy.ts";
-import { crossingDrainNotes, withDrainItems } from "./drain-items.ts";
+import { crossingDrainNotes, lastLiveNotes, withDrainItems } from "./drain-items.ts";
 import { expectedDuration } from "./expected-duration.ts";
 import { groupsOf } from "./item-groups.ts";
 import { missingRestartWarnings } from "./missing-restart-warnings.ts";
@@ -48,6 +48,8 @@ export interface UnitContext {
   readonly observedState: ObservedState;
   readonly healthy: HealthyByClass;
   readonly availability: Availability;
+  /** The roles that have a health check on some node. */
+  readonly witnesses: readonly string[];
   /** Returns a unit's version in the base revision, or null if the base lacks the unit. */
   readonly versionBefore: (plan: UnitPlan) => number | null;
   /** The planned items, keyed by unit and then by node. */
@@ -136,12 +138,13 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
         ...(unit.isRolledBack && { held: true as const }),
       })),
     }),
-    blast_radius: { ...blastRadius(waves, groups, context.healthy), reboots: unit.reboot !== "never" },
+    blast_radius: blastRadius(waves, groups, context.healthy, unit.reboot !== "never"),
     rollback: {
       ...rollbackOf(unit, changesOnlyValues(plan, context) ? "COMMIT" : unit.id),
       on_failure: describeFailurePolicy(unit, next, groups),
       automatic: rollsBackAutomatically(unit, next, groups),
     },
+    ...(context.witnesses.length > 0 && { witnesses: [...context.witnesses] }),
     ...(plan.stages.length === 0 ? {} : { stages: plannedStages(plan, context.state) }),
     ...(rechecked.length === 0 ? {} : { rechecked }),
     ...(repairs.length > 0 && {
@@ -156,6 +159,7 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
       ...unknownStateNotes(plan, rechecked),
       ...changedRulesNotes(plan, context),
       ...crossingDrainNotes(groups, context.state),
+      ...lastLiveNotes(unit, reviewedNodes(plan), context.availability),
       ...unit.notes,
       ...missingRestartWarnings(unit.id, context.state, groups),
       ...engineRestartNotes(plan, context),

@@ -34,7 +34,10 @@ export function clausesOf(units: readonly ShownUnit[], values = NO_VALUES): read
 
   // A stack that gets a new image is restarted as a matter of course.
   const updated = new Set(stacks.flatMap(({ hasNewImage, stack }) => (hasNewImage ? stack : [])));
-  const services = edited.flatMap(({ statements }) => statements).filter(({ subject }) => !updated.has(subject));
+  // A new role starts its own services as a matter of course, so a certain restart is that of one which already runs.
+  const services = units
+    .flatMap((unit) => unit.statements.filter(({ certainty }) => edited.includes(unit) || certainty === "certain"))
+    .filter(({ subject }) => !updated.has(subject));
 
   const clauses = [
     ...removalClauses(units.flatMap(({ statements }) => statements)),

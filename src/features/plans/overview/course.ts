@@ -221,20 +221,18 @@ export function checkSentences(units: readonly ShownUnit[], commands: readonly P
   );
   const isBrief = validators.length <= 2 && validators.every((text) => /^.{1,60}$/.test(text));
 
-  const checked = active.filter(({ routine }) => routine?.health);
+  const checked = distinct(
+    active.flatMap(({ unit, routine, witnesses = [] }) => [...(routine?.health ? [unit] : []), ...witnesses]),
+  );
+  const before = isBrief ? list(validators.map(code)) : plural(validators.length, "validator");
   const checks = [
-    ...(validators.length === 0
-      ? []
-      : [phrase`${isBrief ? list(validators.map(code)) : plural(validators.length, "validator")} before the change`]),
-    ...(checked.length === 0
-      ? []
-      : [
-          phrase`health checks${checked.length < active.length ? phrase` of ${unitNames(checked.map(({ unit }) => unit))}` : []} after ${validators.length === 0 ? "the change" : "it"}`,
-        ]),
+    ...(validators.length === 0 ? [] : [phrase`${before} before the change`]),
+    ...(checked.length === 0 ? [] : [phrase`the health checks of ${unitNames(checked)} after each wave`]),
   ];
 
   return [
     ...drainSentences(units),
     ...(checks.length === 0 ? [] : [phrase`Checked by ${joinPhrases(checks, ", and ")}.`]),
+    ...(active.length > 0 && checked.length === 0 ? [phrase`No health check guards it.`] : []),
   ];
 }

@@ -149,7 +149,6 @@ const LABELS: Readonly<Record<DecisionCode, string>> = {
   "other-storage": "Other storage",
   "data-missing": "Data missing",
   "data-stays": "Data stays",
-  "locks-out": "Locks out",
   "not-backed-up": "Not backed up",
   "backed-up": "Backed up",
   "first-backup": "New repository",

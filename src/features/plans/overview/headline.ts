@@ -84,7 +84,6 @@ function removedSubjects(units: readonly ShownUnit[]): readonly string[] {
 
 function alarmsOf({ document, units, commands, earlier }: HeadlineSource, newNodes: number): readonly Phrase[] {
   const { blocks, decisions, warnings, schedules = [] } = document;
-  const locksOut = decisions.some((decision) => decision.code === "locks-out");
   const { others } = separateNewNodes(document.trust);
   const removed = removedSubjects(units);
   const reboots = units.some(({ statements }) => statements.some(({ kind }) => kind === "reboots"));
@@ -105,8 +104,8 @@ function alarmsOf({ document, units, commands, earlier }: HeadlineSource, newNod
     schedules.length > 0 && "recurs without further review",
     units.some((unit) => unit.groups.length > 0 && isIrreversible(unit)) && "irreversible",
     decisions.some((decision) => decision.code === "overwrites") && "overwrites manual changes",
-    locksOut && "locks clients out until a later stage",
-    !locksOut && warnings.some((warning) => warning.code === "rotation-gap") && "interrupts logins",
+    warnings.some((warning) => warning.code === "rotation-gap") && "interrupts logins",
+    warnings.some((warning) => warning.code === "split-variable") && "may interrupt requests",
     others.some(dropsApproval) && "drops an approval",
     others.some((change) => change.code === "signatures" && change.to === "off") && "turns signatures off",
     others.some(isAccessChange) && "changes access",
@@ -137,7 +136,7 @@ function assurancesOf({ document, units, commands }: HeadlineSource): readonly s
     .some(({ item }) => item.kind === "remove" && resourceType(item.type).provides?.kind === "account");
   return [
     removedSubjects(units).length === 0 && "nothing removed",
-    document.trust.length === 0 && !removesAccount && "no access changed",
+    document.trust.length === 0 && !removesAccount && "no logins changed",
   ].filter((assurance) => assurance !== false);
 }
 

@@ -150,7 +150,7 @@ export function carriedWarning(units: readonly PlannedUnit[], earlier: EarlierCh
   return [
     phrase`${strong("Promoting this")} ${describeCarried(carried)}.`,
     ...describeRest(carried),
-    phrase`To ship this change alone, ${describeRevert(carried)} before you promote.`,
+    phrase`Only if the earlier work must not ship, ${describeRevert(carried)} before you promote.`,
     ...describeRevertRisk(carried),
   ];
 }

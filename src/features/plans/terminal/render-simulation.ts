@@ -65,6 +65,8 @@ function line(event: RolloutEvent): string {
       return `merged with ${event.pull_requests.map(({ number }) => `#${number}`).join(", ")}`;
     case "wave-started":
       return `wave ${event.wave} starts`;
+    case "witnesses":
+      return `  health checks on ${formatNames(Object.keys(event.checks))} ${event.have_failed ? "fail" : "guard it"}`;
     case "node-started":
       return `  ${event.node} starts`;
     case "node-postponed":

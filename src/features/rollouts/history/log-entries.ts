@@ -100,6 +100,7 @@ function describeEvent(event: RolloutEvent, left: "unassigned" | "rolled back" |
       return describeRollbackEvent(event);
     case "restart-requested":
     case "wave-started":
+    case "witnesses":
     case "node-started":
     case "node-postponed":
       return null;

@@ -2,6 +2,7 @@ import { abbreviateList, plural } from "../../../kit/text.ts";
 import { isSameAdvice } from "../../../model/combine-advice.ts";
 import { type Advice, RECONCILE } from "../../../model/next-step.ts";
 import { OUTCOMES } from "../../../model/node/node-outcome.ts";
+import { failingCheckLines } from "../../../output/nodes/failing-checks.ts";
 import { failureLines, remarksOf, type UnitOutcome } from "../../../output/nodes/visit-lines.ts";
 import type { Paint } from "../../../output/text/colour.ts";
 import { fitText } from "../../../output/text/fit-lines.ts";
@@ -51,6 +52,7 @@ export function renderBriefReconcile(view: RunView, local: LocalChanges, paint: 
     ...failureLines(failed, paint),
     ...openLines(open, failed, next, paint),
     ...revokedLines(view.revoked, paint),
+    ...failingCheckLines(view.witnesses, paint),
     ...[...new Set(courses.flatMap(({ waves, warnings }) => (waves.flat().length > 1 ? warnings : [])))].map(
       (warning) => `${paint.yellow("warning")}: ${escapeUnprintable(warning)}`,
     ),

@@ -4,7 +4,9 @@ import type { UnitStatusCode } from "../../../model/document/unit-status-code.ts
 import { type Advice, adviceOf, RECONCILE } from "../../../model/next-step.ts";
 import { offerFailedLogs } from "../../../model/node/failure-logs.ts";
 import { type NodeOutcome, OUTCOMES } from "../../../model/node/node-outcome.ts";
+import type { WitnessFinding } from "../../../model/node/witness-finding.ts";
 import { describeOutcome } from "../../../output/nodes/describe-outcome.ts";
+import { failingCheckLines } from "../../../output/nodes/failing-checks.ts";
 import type { Paint } from "../../../output/text/colour.ts";
 import { alignColumns } from "../../../output/text/columns.ts";
 import { adviceText, nextLines } from "../../../output/text/next-steps.ts";
@@ -59,6 +61,7 @@ export interface ReconcileView {
   /** The names of the nodes that were unreachable. */
   readonly silent: readonly string[];
   readonly revoked?: readonly RevokedAccess[];
+  readonly witnesses?: readonly WitnessFinding[];
   readonly stopped: StopView | null;
   readonly unrecorded: readonly string[];
   readonly unpublished: { readonly code: string; readonly message: string } | null;
@@ -93,6 +96,7 @@ export function renderReconcile(view: ReconcileView, paint: Paint): string {
     ...unmanagedLines(view, paint),
     ...quietLines(quiet, paint),
     ...revokedLines(view.revoked, paint),
+    ...failingCheckLines(view.witnesses, paint),
     "",
     summary(view),
     ...stoppedLines(view, paint),

@@ -1,5 +1,6 @@
 import type { FleetOnMain, Merge, MergeHistory } from "../../../engine/releases/merge-history.ts";
 import { cached } from "../../../kit/cached.ts";
+import type { Blocker } from "../../../plan/fleet/blocker.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
 import { rolledBackChanges } from "../../../plan/rollback/role-rollback.ts";
 import { isLive, verifiedProof } from "../../../plan/stages/carried-change.ts";
@@ -124,7 +125,17 @@ export class PromotionScopes {
     return [...changes, ...reverted.map((change): EarlierChange => ({ ...change, isUndone: true }))];
   }
 
-  #choiceOf(waiting: readonly WaitingUnit[]): PromotionChoice {
+  #choiceOf(all: readonly WaitingUnit[]): PromotionChoice {
+    // A unit that needs another's promotion to finish an earlier stage gets its own promotion afterwards.
+    const needsOther = ({ unit }: WaitingUnit): boolean => {
+      const plan = this.#plans.get(unit);
+      const awaited = plan?.next.kind === "waiting" && staysBehind(plan) ? plan.next.on : [];
+      const isPromoted = ({ kind, name, advice }: Blocker): boolean =>
+        kind === "unit-elsewhere" && advice !== undefined && all.some((other) => other.unit === name);
+      return awaited.some(isPromoted);
+    };
+
+    const waiting = all.filter((unit) => !needsOther(unit));
     const unready = waiting.filter(({ unit, stage }) => {
       const plan = this.#plans.get(unit);
       return plan === undefined || staysBehind(plan) || firstClosedStage(plan.stages)?.name !== stage;

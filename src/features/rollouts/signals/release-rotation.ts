@@ -29,7 +29,7 @@ export async function maySetNewValue(
 
   const context = planContext(state, observedState, clock.now(), { heal: false });
   for (const candidate of shared) {
-    const own = listHolders(candidate, context).filter((holder) => holder.plan === plan && holder.isSetter);
+    const own = listHolders(candidate, context).filter((holder) => holder.plan === plan && holder.part !== "client");
     const managed = managedSecret(candidate.secret);
     if (managed === null && own.length > 0) return true;
     if (managed === null) continue;

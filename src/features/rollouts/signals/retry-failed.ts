@@ -48,7 +48,7 @@ export function failedUnits(plan: FleetPlan, { nodes, units }: RetryScope): read
 function isHarmlessToRetry({ kind, policy }: Unit, failure: RolloutFailure | undefined): boolean {
   if (failure === undefined) return true;
   if (kind === "upgrade" && (policy.batch?.approval === true || failure.outcome === "failed-rollback")) return false;
-  return failure.cause.kind !== "damage";
+  return failure.cause.kind !== "damage" && failure.cause.kind !== "witness";
 }
 
 /** Logs a `retry` signal for the failed nodes that are selected and reachable, since a manual apply implies a retry. */

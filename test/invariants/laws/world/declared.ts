@@ -186,10 +186,9 @@ export function textsOf(declared: Declared, commands = COMMANDS): Record<string,
   const stages = options.includes("staged")
     ? `stages: [{ name: first, match: [class:desktop] }, { name: rest${approval} }]\n`
     : "";
-  const secrets = options.includes("file") ? "{ folder: /run/secrets }" : "{ env: [TOKEN] }";
   // No command of a test runs in this minute.
   const hours = options.includes("hours") ? ', hours: "Sun 05:58-05:59 UTC"' : "";
-  const fleet = `${versionOf(declared)}\ngeneration: ${generation}\nrollout: { parallel: 3${hours} }\nsecrets: ${secrets}\n${heal}${stages}`;
+  const fleet = `${versionOf(declared)}\ngeneration: ${generation}\nrollout: { parallel: 3${hours} }\nsecrets: ${secretsOf(declared)}\n${heal}${stages}`;
   const encrypted = declared.encrypted && {
     "roster/secrets/token.age": `age-encryption.org/v1\n${declared.encrypted}\n`,
   };
@@ -199,6 +198,13 @@ export function textsOf(declared: Declared, commands = COMMANDS): Record<string,
     "roster/fleet.yaml": `${fleet}signatures: off\n`,
   };
   return { "roster/fleet.yaml": fleet, ...parcel, ...encrypted, ...Object.fromEntries(texts) };
+}
+
+function secretsOf({ options }: Declared): string {
+  if (options.includes("file")) return "{ folder: /run/secrets }";
+
+  const isOrdered = options.includes("paired") || options.includes("clients");
+  return options.includes("secret") && !isOrdered ? `{ env: [TOKEN], independent: ["${SECRET}"] }` : "{ env: [TOKEN] }";
 }
 
 function versionOf({ options, isMigrated }: Declared): string {

@@ -80,7 +80,7 @@ it.each([
 });
 
 it("a client that runs before its database brings the database along when their shared secret is rotated", async () => {
-  const shop = new Shop();
+  const shop = new Shop(["app"], { secrets: { env: ["PW"], independent: ["env:PW"] } });
   await shop.merge((role) => [password(role)]).desk.reconcile();
   await shop.merge((role) => [password(role)], {}).desk.reconcile();
   shop.desk.secrets = { "env:PW": "second" };

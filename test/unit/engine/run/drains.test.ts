@@ -99,7 +99,7 @@ it("a node that is marked down does not count against max_unavailable", async ()
   const { run } = await settled();
   const down = { reason: "disk", by: "octocat", since: "2026-12-01T10:05:00Z" };
   expect(await run(fleet("two"), W3_OFF)).toBe("");
-  expect(await run(fleet("two", {}, { w3: { down } }), W3_OFF)).toBe(around("w1", "w2"));
+  expect(await run(fleet("two", {}, { w3: { down } }), W3_OFF)).toBe(`out w3, ${around("w1", "w2")}`);
 });
 
 it("a node that blocks max_unavailable is checked again even if it declines the role", async () => {

@@ -47,6 +47,7 @@ const GOOD_CHANGES = [
   },
   {
     title: "a token that is shared with a paused role",
+    fleet: { secrets: { independent: ["age:a"] } },
     nodes: { m1: ["mail"], w1: ["app"], k1: ["worker"] },
     roles: Object.fromEntries(["mail", "app", "worker"].map((name) => [name, { resources: [login("a")] }])),
     happens: (desk) => desk.signal("pause", "role:mail"),

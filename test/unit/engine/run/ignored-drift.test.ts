@@ -239,7 +239,7 @@ describe("a secret that an ignored file shares with another role", () => {
     const staged = new Staged({ drift: { ignore } }, { roles: ["db", "web"] });
     const db = JSON.stringify({ role: "db", version: "1", description: "Database.", resources: [env("users")] });
     staged.desk.secrets = { "env:PW": "first-value" };
-    const web = staged.role([env("login")], { health: ["ask-web"] });
+    const web = staged.role([env("login")], { health: ["ask-web"], rollout: { after: ["role:db"] } });
     await staged.release({ ...web, "host-roles/db.yaml": db }, "role:db", "role:web");
     staged.desk.secrets = { "env:PW": "second-value" };
     await staged.desk.audit();

@@ -124,7 +124,7 @@ describe.each(["login", "users"])("if a role comes after another with its secret
 
 it.each([
   ["a chain", ["role:api"]],
-  ["an unordered role", []],
+  ["one of two clients", ["role:db"]],
 ])("an ignored file of %s holds all three roles on every node", async (_what, after) => {
   const staged = new Staged({ ...NO_STAGES, drift: ignoring("p2", "web") }, { roles: ["db", "api", "web"] });
   const role = (name, earlier) => ({

@@ -16,6 +16,7 @@ describe.each(["env", "age"])("with an %s secret", (kind) => {
   const PW = { secret_ref: `${kind}:PW` };
   const holding = (vars = { PW }) => ({ type: "env", path: "/etc/login", vars });
   const command = { type: "command", id: "set", run: "set-password", unless: "test -e /etc/login", env: { PW } };
+  const INDEPENDENT = { secrets: { env: ["PW", "B"], independent: [`${kind}:PW`] } };
   const SETTING = { resources: [holding(), command] };
 
   async function start({ db = {}, app = LIMITED, fleet = {}, others = {}, rolesOf = ROLES_OF } = {}) {
@@ -62,7 +63,7 @@ describe.each(["env", "age"])("with an %s secret", (kind) => {
       status: async (name) => (await desk.status(`role:${name}`)).text.replace(/\s+/g, " "),
       async findings() {
         const { warnings, decisions } = (await desk.plan()).document;
-        const own = [...warnings, ...decisions].filter(({ code }) => /^rotation-|locks-out/.test(code));
+        const own = [...warnings, ...decisions].filter(({ code }) => /^rotation-/.test(code));
         return own.map(({ code, message, text }) => `${code}: ${message ?? text}`);
       },
       values: () =>
@@ -118,17 +119,19 @@ describe.each(["env", "age"])("with an %s secret", (kind) => {
       expect(team.values()).toEqual(["new", "new", "old", "old", "old"]);
     });
 
-    it("although it follows a role that has the password only in another stage, until start releases it", async () => {
-      const db = { rollout: { after: ["role:seed"] } };
-      const rolesOf = { s1: ["seed"], db: ["db"], w1: ["app"] };
-      const team = await start({ db, app: AFTER, others: { seed: {} }, fleet: { stages: STAGES }, rolesOf });
-      await team.desk.signal("pause", "role:app");
-      await team.rotate("new");
-      expect(team.values()).toEqual(["new", "old", "old"]);
-
-      await team.desk.signal("start", "role:db", { reason: "leaked" });
+    it("for a client in a stage without its nodes, and prints that client's promotion", async () => {
+      const stages = [STAGES[0], { name: "production", approval: "manual" }];
+      const team = await start({ app: AFTER, fleet: { stages }, rolesOf: { sdb: ["db"], sw: ["app"], w1: ["app"] } });
+      await team.desk.signal("promote", "role:app");
       await team.desk.reconcile();
-      expect(team.values()).toEqual(["new", "new", "old"]);
+
+      await team.rotate("new");
+      expect(team.values()).toEqual(["old", "old", "old"]);
+      expect(await team.status("db")).toContain('rollcall rollout promote role:app --reason "…"');
+
+      await team.desk.signal("promote", "role:app", { reason: "it shares the database" });
+      await team.desk.reconcile();
+      expect(team.values()).toEqual(["new", "new", "new"]);
     });
 
     it("while max_unavailable blocks its client, although that has a node to install", async () => {
@@ -154,12 +157,16 @@ describe.each(["env", "age"])("with an %s secret", (kind) => {
     it.each([
       [
         "has had a second release",
-        (team) => team.edit("x", { resources: [command, holding({ TAG: "2" })] }),
+        (team) => team.edit("x", { ...AFTER, resources: [command, holding({ TAG: "2" })] }),
         [command, holding({ TAG: "1" })],
       ],
       ["is rebuilt", (team) => team.desk.nodes.set("x1", debianNode({ name: "another" })), SETTING.resources],
     ])("although a client with a command %s", async (_, happen, resources) => {
-      const team = await start({ app: AFTER, others: { x: { resources } }, rolesOf: { ...ROLES_OF, x1: ["x"] } });
+      const team = await start({
+        app: AFTER,
+        others: { x: { ...AFTER, resources } },
+        rolesOf: { ...ROLES_OF, x1: ["x"] },
+      });
       await team.desk.signal("pause", "role:app");
       await team.rotate("new");
       happen(team);
@@ -222,25 +229,6 @@ describe.each(["env", "age"])("with an %s secret", (kind) => {
       expect(team.values()).toEqual(["new", "other", "other"]);
     });
 
-    it("for a client that went first and failed on the new value, and says how to order them", async () => {
-      const health = ["pg_isready"];
-      const team = await start({ db: SETTING, app: { health } });
-      for (const name of ["w1", "w2"])
-        team.desk.nodes.get(name).program = (node) => {
-          const [own, accepted] = [node, team.desk.nodes.get("db")].map(({ files }) =>
-            contentText(files.get("/etc/login").content),
-          );
-          return { exitCode: Number(own !== accepted), output: "" };
-        };
-      await team.rotate("new");
-      expect(await team.status("db")).toContain("add role:db to its rollout.after, and retry it");
-
-      team.edit("app", { health, ...AFTER });
-      await team.desk.signal("retry", "role:app");
-      await team.desk.reconcile();
-      expect(team.values()).toEqual(["new", "new", "new"]);
-    });
-
     it("while no node of its client answers", async () => {
       const team = await start({ app: AFTER });
       team.cutOff("w1", "w2");
@@ -249,17 +237,6 @@ describe.each(["env", "age"])("with an %s secret", (kind) => {
 
       team.cutOff();
       expect((await team.desk.reconcile()).exit).toBe(0);
-      expect(team.values()).toEqual(["new", "new", "new"]);
-    });
-
-    it("while its client is paused, if it passes the password to a command", async () => {
-      const team = await start({ db: SETTING, app: {} });
-      await team.desk.signal("pause", "role:app");
-      await team.rotate("new");
-      expect(team.values()).toEqual(["old", "old", "old"]);
-
-      await team.desk.signal("resume", "role:app");
-      await team.desk.reconcile();
       expect(team.values()).toEqual(["new", "new", "new"]);
     });
 
@@ -345,11 +322,8 @@ describe.each(["env", "age"])("with an %s secret", (kind) => {
       expect(team.values()).toEqual(["new", "new", "new", "new"]);
     });
 
-    it.each([
-      ["does not follow it", {}],
-      ["follows it", AFTER],
-    ])("and so does a second client that %s", async (_, worker) => {
-      const team = await start({ others: { worker }, rolesOf: { ...ROLES_OF, k1: ["worker"] } });
+    it("and so does a second client", async () => {
+      const team = await start({ others: { worker: AFTER }, rolesOf: { ...ROLES_OF, k1: ["worker"] } });
       team.cutOff("w2");
       await team.rotate("new");
       await team.desk.reconcile();
@@ -375,6 +349,48 @@ describe.each(["env", "age"])("with an %s secret", (kind) => {
       team.cutOff("w2");
       await team.rotate("third");
       expect(team.values()).toEqual(["new", "new", "new"]);
+    });
+  });
+
+  describe("roles that do not say how they share a secret", () => {
+    it.each([
+      ["neither names the other", { db: SETTING, app: {} }],
+      ["a third role names none", { app: AFTER, others: { x: {} }, rolesOf: { db: ["db"], w1: ["app"], x1: ["x"] } }],
+    ])("keep the old value if %s, and get both answers", async (_, fleet) => {
+      const team = await start(fleet);
+      expect([(await team.rotate("new")).exit, team.values()]).toEqual([1, ["old", "old", "old"]]);
+      expect(await team.status("db")).toMatch(/name that role in rollout.after.*add \w+:PW to secrets.independent/);
+    });
+
+    it("get it once the client names the setter", async () => {
+      const team = await start({ app: {} });
+      await team.rotate("new");
+      team.edit("app", AFTER);
+      expect([(await team.desk.reconcile()).exit, team.values()]).toEqual([0, ["new", "new", "new"]]);
+    });
+
+    it("all get it once start has released one of them", async () => {
+      const team = await start({ app: {} });
+      await team.rotate("new");
+      await team.desk.signal("start", "role:db", { reason: "leaked" });
+      await team.desk.reconcile();
+      expect(team.values()).toEqual(["new", "new", "new"]);
+    });
+
+    it("are refused by the plan that adds such a role, and only warned of afterwards", async () => {
+      const others = { x: { resources: [{ type: "file", path: "/etc/other", content: "x" }] } };
+      const team = await start({ app: AFTER, others, rolesOf: { ...ROLES_OF, x1: ["x"] } });
+      team.desk.earlier = team.desk.files;
+      team.edit("x", {});
+      const codes = async (list) => (await team.desk.plan()).document[list].map(({ code }) => code);
+      expect(await codes("blocks")).toEqual(["undeclared-sharing"]);
+
+      team.desk.earlier = team.desk.files;
+      team.merge();
+      expect([await codes("blocks"), await codes("warnings")]).toEqual([
+        [],
+        expect.arrayContaining(["undeclared-sharing"]),
+      ]);
     });
   });
 
@@ -529,11 +545,10 @@ describe.each(["env", "age"])("with an %s secret", (kind) => {
         expect(await team.findings()).toEqual([]);
       });
 
-      it("does not take a client with a command for the database of another stage", async () => {
-        const rolesOf = { db: ["db"], sk: ["worker"] };
-        const team = await start({ others: { worker: { ...SETTING, ...AFTER } }, fleet: { stages: STAGES }, rolesOf });
+      it("predicts the wait of roles that do not say how they share it", async () => {
+        const team = await start({ app: {} });
         team.store("new");
-        expect(await team.findings()).toEqual([expect.stringContaining("locks-out: role:db sets the new value")]);
+        expect(await team.findings()).toEqual([expect.stringContaining("until the fleet says how they share it")]);
       });
 
       it("predicts the wait for a client that cannot follow", async () => {
@@ -546,17 +561,17 @@ describe.each(["env", "age"])("with an %s secret", (kind) => {
         );
       });
 
-      it.each([
-        ["an earlier", { sdb: ["db"], w1: ["app"] }, "role:db sets the new value of age:PW in staging, and role:app"],
-        ["a later", { db: ["db"], sw: ["app"] }, "role:db sets the new value of age:PW in production, and role:app"],
-      ])("needs a decision if the database is in %s stage than its clients", async (_, rolesOf, text) => {
-        const team = await start({ fleet: { stages: STAGES }, rolesOf });
+      it("predicts the wait for a client whose stage has no database and needs an approval", async () => {
+        const stages = [STAGES[0], { name: "production", approval: "manual" }];
+        const team = await start({ fleet: { stages }, rolesOf: { sdb: ["db"], w1: ["app"] } });
+        await team.desk.signal("promote", "role:app");
+        await team.desk.reconcile();
         team.store("new");
-        expect(await team.findings()).toEqual([expect.stringContaining(`locks-out: ${text}`)]);
+        expect(await team.findings()).toContainEqual(expect.stringContaining("has not been released to production"));
       });
 
       it.each([
-        ["roles only share a token", { app: {} }],
+        ["roles only share a token", { app: {}, fleet: INDEPENDENT }],
         ["both roles are on one node", { rolesOf: { db: ["db", "app"] } }],
         ["the clients use another login", { app: { ...AFTER, resources: [holding({ PW: { secret_ref: "env:B" } })] } }],
       ])("says nothing if %s", async (_, fleet) => {
@@ -583,6 +598,18 @@ describe.each(["env", "age"])("with an %s secret", (kind) => {
         expect(await team.findings()).toEqual([]);
       });
 
+      it("needs no approval, unless it comes with another change", async () => {
+        const team = await start({ fleet: { stages: [{ name: "production", approval: "manual" }] } });
+        for (const unit of ["role:db", "role:app"]) await team.desk.signal("promote", unit);
+        await team.desk.reconcile();
+
+        rekey(team);
+        team.edit("app", { ...LIMITED, resources: [holding({ PW, TAG: "2" })] });
+        const { units } = (await team.desk.reconcile()).document;
+        const standings = units.filter(({ targets }) => targets > 0).map(({ unit, standing }) => `${unit} ${standing}`);
+        expect(standings).toEqual(["role:db applied", "role:app staged"]);
+      });
+
       it("does not stand in the way of a rollback", async () => {
         const team = await start({ app: AFTER });
         await team.releaseClient();
@@ -603,7 +630,7 @@ describe.each(["env", "age"])("with an %s secret", (kind) => {
     });
 
     it("for a paused role that only shares a token", async () => {
-      const team = await start({ app: {} });
+      const team = await start({ app: AFTER, fleet: INDEPENDENT });
       await team.desk.signal("pause", "role:app");
       await team.rotate("new");
       expect(team.values()).toEqual(["new", "old", "old"]);
@@ -626,24 +653,13 @@ describe.each(["env", "age"])("with an %s secret", (kind) => {
       expect(team.values()).toEqual(["new", "other", "other"]);
     });
 
-    it("once a client has the new value", async () => {
-      const team = await start({ db: SETTING, app: {} });
-      await team.desk.signal("pause", "role:db");
-      team.cutOff("w2");
-      await team.rotate("new");
-      await team.desk.signal("pause", "role:app");
-      await team.desk.signal("resume", "role:db");
-      await team.desk.reconcile();
-      expect(team.values()).toEqual(["new", "new", "old"]);
-    });
-
     it.each([
       ["has drifted", (team) => putFile(team.desk.nodes.get("db"), "/etc/other", "by hand")],
       ["no longer answers", (team) => team.cutOff("db")],
     ])("for a client with a command, once the database has the new value and %s", async (_, happen) => {
       const db = { resources: [holding(), command, { type: "file", path: "/etc/other", content: "declared" }] };
       const rolesOf = { db: ["db"], w1: ["app"], k1: ["worker"] };
-      const team = await start({ db, app: {}, others: { worker: SETTING }, rolesOf });
+      const team = await start({ db, app: AFTER, others: { worker: { ...SETTING, ...AFTER } }, rolesOf });
       for (const unit of ["role:app", "role:worker"]) await team.desk.signal("pause", unit);
       await team.rotate("new");
       await team.desk.signal("start", "role:db", { reason: "leaked" });

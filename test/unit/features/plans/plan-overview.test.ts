@@ -126,7 +126,7 @@ describe("the unfolded part of the plan comment", () => {
     );
     const top = unfolded(await planShop({ ...SHOP_CHANGES["secret-rotation"], ...leak }));
     expect(top).toMatch(/\*\*Trust\*\*\n- \*\*Secret\*\*.*file:\/srv\/key/);
-    expect(top).not.toContain("no access changed");
+    expect(top).not.toContain("no logins changed");
   });
 
   it("joins three actions in the headline with a comma and one `and`", async () => {

@@ -31,8 +31,8 @@ const group = (name: string, nodes: string[], item: PlannedItem): PlannedGroup =
 });
 
 function lost(waves: string[][], groups: PlannedGroup[], healthy: Record<string, string[]>) {
-  const all = new Map(Object.entries(healthy).map(([name, nodes]) => [name, new Set(nodes)]));
-  return blastRadius(wavesWithRestarts(waves, groups), groups, all).last_healthy;
+  const all = new Map(Object.entries(healthy).map(([name, nodes]) => [name, [new Set(nodes)]]));
+  return blastRadius(wavesWithRestarts(waves, groups), groups, all, false).last_healthy;
 }
 
 describe("the warning that a node class loses its last healthy node", () => {

@@ -39,7 +39,7 @@ export class SourceDrain {
   async takeOut(): Promise<string | null> {
     const { state, secrets, recorder } = this.#fleet;
     const visits = new Visits({ state, secrets, observedState: recorder.observedState, now: this.#run.clock.now() });
-    const failure = await drainNode(this.#commands, { visits, recorder, run: this.#run });
+    const failure = await drainNode(this.#commands, { state, visits, recorder, run: this.#run });
     return failure?.message ?? null;
   }
 

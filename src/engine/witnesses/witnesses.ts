@@ -1,0 +1,353 @@
+import { stageOf } from "../../desired/stage-of.ts";
+import { stableJson } from "../../kit/stable-json.ts";
+import type { WitnessFinding } from "../../model/node/witness-finding.ts";
+import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
+import { rolloutId } from "../../model/unit.ts";
+import type { ReadyUnitPlan } from "../../plan/fleet/attempts.ts";
+import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
+import { visitKey } from "../../plan/waves/purpose.ts";
+import { findDueCures, findUnpromotedCure, mayCure, selectBeforeVerdict } from "../../plan/witnesses/cures.ts";
+import { type Witness, witnessKey } from "../../plan/witnesses/witness.ts";
+import { isRecordedIn, isWaived, lastWitnessesEvent, witnessesEvent } from "../../plan/witnesses/witness-log.ts";
+import { assignmentIn, nodeIn } from "../../units/assignment-in.ts";
+import type { Unit } from "../../units/contract.ts";
+import { healthCheckPasses } from "../node/health-expectation.ts";
+import type { DrainContext, WaveWitnesses, WitnessedWave } from "../run/rollout-run.ts";
+import type { RunPlans } from "../run/run-plans.ts";
+import { findFailingWitnesses } from "./failing-witnesses.ts";
+import { describeSeconds, findingOf, type Incident, nameWitnesses, witnessFailure } from "./incident.ts";
+import { failChange } from "./verdict.ts";
+import { WitnessPanel } from "./witness-panel.ts";
+import { isFailing, type Reading, WitnessReader } from "./witness-reader.ts";
+
+/** Reads the health checks of the whole fleet around the waves of a run, and judges a change after which they fail. */
+export class Witnesses implements WaveWitnesses {
+  readonly findings: WitnessFinding[] = [];
+  readonly #context: () => DrainContext;
+  readonly #plans: RunPlans;
+  readonly #reader: WitnessReader;
+  readonly #panel: WitnessPanel;
+  /** Whether the checks have been read since the last change that they did not guard. */
+  #hasBaseline = false;
+  #hasUnguardedChange = false;
+  /** The waves that a verdict may still roll back, oldest first, each with the units whose wave it was part of. */
+  #history: { readonly wave: WitnessedWave; readonly leaders: readonly Unit[] }[] = [];
+  #running: readonly WitnessedWave[] = [];
+  #incident: Incident | null = null;
+
+  constructor(context: () => DrainContext, plans: RunPlans) {
+    this.#context = context;
+    this.#plans = plans;
+    this.#reader = new WitnessReader(context);
+    this.#panel = new WitnessPanel(context, this.#reader);
+  }
+
+  get hasIncident(): boolean {
+    return this.#incident !== null;
+  }
+
+  async admit(wave: WitnessedWave): Promise<boolean> {
+    const owed = this.#isGuarded(wave) && this.#incident === null ? this.#listOwed(wave.unit, false) : [];
+    if (owed.length === 0) return true;
+
+    const suspects = this.#suspectsOf([wave]);
+    const { units } = this.#plans.current();
+    const incurable = owed.filter((witness) => findDueCures(witness, suspects, units).length === 0);
+    const failing = (await this.#reader.read(incurable)).filter(isFailing).map(({ witness }) => witness);
+    const [node] = wave.nodes;
+    if (failing.length === 0 || node === undefined) return true;
+
+    const message = `nothing was changed, because ${nameWitnesses(failing)} still fails since the last attempt`;
+    const outcome = { node, outcome: "not-converged", message, cause: { kind: "witness" } } as const;
+    wave.recordResult(node, { outcome, marker: null, newReport: null, drift: [] });
+    this.findings.push(...failing.map((witness) => findingOf(witness, "failing", suspects.units)));
+    this.#endRollouts([wave]);
+    return false;
+  }
+
+  async beforeWaves(all: readonly WitnessedWave[]): Promise<void> {
+    const waves = all.filter(({ changing }) => changing.length > 0);
+    if (waves.length === 0) return;
+    if (!waves.every((wave) => this.#isGuarded(wave))) {
+      this.#hasBaseline = false;
+      this.#hasUnguardedChange ||= waves.some(({ guard }) => guard === "named");
+      return;
+    }
+
+    if (!this.#hasBaseline) {
+      this.#panel.dismiss(this.#panel.list());
+      await this.#panel.read(new Set(waves.flatMap((wave) => (wave.isRepair ? [] : wave.changing))));
+      this.#hasBaseline = true;
+    }
+    for (const wave of waves) this.#panel.count(this.#listOwed(wave.unit, wave.isResumed));
+
+    const counting = this.#panel.listCounting();
+    this.#running = waves;
+    for (const wave of waves) this.join(wave);
+    for (const { unit } of waves) this.#log(unit, counting, false);
+    if (counting.length > 0) this.#context().recorder.withholdSuccesses();
+  }
+
+  join(wave: WitnessedWave): void {
+    if (this.#running.length > 0) this.#history.push({ wave, leaders: this.#running.map(({ unit }) => unit) });
+  }
+
+  async afterWaves(): Promise<void> {
+    const waves = this.#running;
+    const { recorder } = this.#context();
+    if (waves.length === 0) return;
+    this.#running = [];
+
+    const failing = hasLostControl(waves) ? [] : await this.#readAfter(waves);
+    recorder.releaseSuccesses(failing.length === 0);
+    if (failing.length > 0 || this.#incident !== null) this.#noteWaves(waves, failing);
+    if (failing.length === 0) this.#closeAsCured();
+
+    // The rollbacks of a repair are deleted after its wave, so it cannot wait for a cure.
+    if (!waves.some(({ isRepair }) => isRepair)) return;
+    await this.#judge();
+    this.#history = this.#history.filter(({ wave }) => !wave.isRepair);
+  }
+
+  /**
+   * Returns the unit whose wave must come next, because checks are failing. If they have no cure left, it judges the
+   * change and returns null.
+   */
+  async selectDuringIncident(plans: readonly UnitPlan[]): Promise<ReadyUnitPlan | null> {
+    if (this.#incident === null) return null;
+
+    const { failing, suspects } = this.#incident;
+    const cures = new Map(failing.map((witness) => [witness, findDueCures(witness, suspects, plans)]));
+    const incurable = failing.filter((witness) => cures.get(witness)?.length === 0);
+    const next = incurable.length === 0 ? selectBeforeVerdict([...cures.values()].flat(), suspects, plans) : undefined;
+    if (next !== undefined) return next;
+
+    await this.#judge(incurable.length > 0 ? incurable : failing);
+    return null;
+  }
+
+  /** Forgets the waves of units that the run has finished. */
+  forgetFinished(plans: readonly UnitPlan[]): void {
+    const due = new Set(plans.filter(({ next }) => next.kind === "start").map(({ unit }) => unit.id));
+    this.#history = this.#history.filter(({ leaders }) => leaders.some(({ id }) => due.has(id)));
+  }
+
+  /** Judges a change whose cure cannot continue, and names the checks that fail after an operator's rollback. */
+  async finish(): Promise<void> {
+    await this.#judge();
+    this.#history = [];
+    // The commands `rollback` and `restore` consist of several runs, and name them after the last.
+    if (!this.#hasUnguardedChange || this.#plans.isOperatorsRecovery) return;
+
+    this.#hasUnguardedChange = false;
+    this.findings.push(...(await findFailingWitnesses(this.#context())));
+  }
+
+  #isGuarded({ guard }: WitnessedWave): boolean {
+    return guard === "judged" && !this.#plans.isOperatorsRecovery;
+  }
+
+  #logOf({ id, digest }: Unit): readonly RolloutEvent[] {
+    return this.#context().recorder.observedState.rollouts.get(rolloutId(id, digest)) ?? [];
+  }
+
+  /** Lists the checks that count although they may fail already: those that the rollout has broken, or has not read since. */
+  #listOwed(unit: Unit, isResumed: boolean): readonly Witness[] {
+    const log = this.#logOf(unit);
+    const last = lastWitnessesEvent(log, unit);
+    if (last === undefined || !(last.have_failed || isResumed)) return [];
+
+    const { recorder } = this.#context();
+    const recorded = this.#panel.list().filter((witness) => isRecordedIn(last, witness));
+    return recorded.filter((witness) => recorder.mayAnswer([witness.node]) && !isWaived(log, witness));
+  }
+
+  #log(unit: Unit, witnesses: readonly Witness[], haveFailed: boolean): void {
+    const event = witnessesEvent(unit, witnesses, haveFailed);
+    const { checks = {}, have_failed = false } = lastWitnessesEvent(this.#logOf(unit), unit) ?? {};
+    const isLogged = have_failed === haveFailed && stableJson(checks) === stableJson(event.checks);
+    if (!isLogged) this.#context().recorder.append(unit.id, unit.digest, event);
+  }
+
+  /** Returns the checks that count and fail. */
+  async #readAfter(waves: readonly WitnessedWave[]): Promise<readonly Witness[]> {
+    const changed = new Set(waves.flatMap(({ changing }) => changing));
+    // The last observation of a visit is current, unless a drain or another node came after it.
+    const isCurrent = changed.size === 1 && !waves.some(({ isRepair, hasDrained }) => isRepair || hasDrained);
+    this.#panel.dismiss(this.#panel.listCounting().filter((witness) => this.#isJudgedByVisit(witness, waves)));
+
+    const readings = (await this.#panel.read(isCurrent ? changed : new Set())).filter((one) => this.#panel.counts(one));
+    const silent = readings.filter(({ result }) => result === "silent").map(({ witness }) => witness);
+    const final = [...readings.filter(isFailing), ...(await this.#reader.read(silent))];
+    this.#noteSilence(final, waves);
+
+    const failing = final.filter(isFailing).map(({ witness }) => witness);
+    const exempt = failing.filter((witness) => waves.some(({ unit }) => this.#mayBreak(unit, witness)));
+    this.#panel.dismiss(exempt);
+    return failing.filter((witness) => !exempt.includes(witness));
+  }
+
+  /** A visit has failed for a check of its own node, or has found it exempt, as after somebody stopped the service. */
+  #isJudgedByVisit(witness: Witness, waves: readonly WitnessedWave[]): boolean {
+    const { node, id } = witness;
+    if (this.#incident?.failing.some((other) => witnessKey(other) === witnessKey(witness))) return false;
+
+    return waves.some(({ changing, failures, context }) => {
+      const last = changing.includes(node) ? context.visits.checks.observation(node) : undefined;
+      const hasFailedThere = last?.kind === "observed" && !healthCheckPasses(id, last.observed.facts);
+      return failures.has(node) || hasFailedThere;
+    });
+  }
+
+  /** A change may break a check that it replaces, and one for which an operator has given a reason. */
+  #mayBreak(unit: Unit, witness: Witness): boolean {
+    const declared = assignmentIn(this.#context().state, witness.unit, witness.node)?.resources ?? [];
+    const isReplaced = unit.id === witness.unit && !declared.some(({ spec }) => spec.id === witness.id);
+    return isReplaced || isWaived(this.#logOf(unit), witness);
+  }
+
+  /** The change may have cut rollcall off, but nothing shows that it is wrong. So it stays, and goes no further in this run. */
+  #noteSilence(readings: readonly Reading[], waves: readonly WitnessedWave[]): void {
+    const silent = readings.filter(({ result }) => result === "silent");
+    const [first] = waves;
+    if (silent.length === 0 || first === undefined) return;
+
+    const units = waves.map(({ unit }) => unit);
+    this.#panel.dismiss(silent.map(({ witness }) => witness));
+    this.findings.push(...silent.map(({ witness }) => findingOf(witness, "silent", units)));
+    this.#endRollouts(waves);
+
+    for (const [node, why] of new Map(silent.map(({ witness, message }) => [witness.node, message]))) {
+      const message = `it has not answered since the change of ${first.unit.id}, which its health checks guard: ${why}`;
+      const outcome = { node, outcome: "unreachable", message } as const;
+      this.#context().recorder.heartbeat(outcome);
+      first.context.onNode({ unit: first.unit.id, outcome, reports: [] });
+    }
+  }
+
+  #endRollouts(waves: readonly WitnessedWave[]): void {
+    for (const wave of waves) {
+      wave.endRollout();
+      if (!wave.isRepair)
+        for (const { node } of wave.unit.targets) this.#plans.visited.add(visitKey(wave.unit.id, node));
+    }
+  }
+
+  #suspectsOf(waves: readonly WitnessedWave[]): Incident["suspects"] {
+    const { state } = this.#context();
+    const stageOfNode = (name: string): number => {
+      const node = nodeIn(state, name);
+      return node === undefined ? 0 : stageOf(node, state.fleet.stages, state.roles);
+    };
+    return { units: waves.map(({ unit }) => unit), stage: stageOfNode(waves[0]?.nodes[0] ?? ""), stageOf: stageOfNode };
+  }
+
+  #noteWaves(waves: readonly WitnessedWave[], failing: readonly Witness[]): void {
+    const { state, visits, run } = this.#context();
+    const opened = { suspects: this.#suspectsOf(waves), waves: [], followers: new Set<string>(), failing };
+    const before = this.#incident ?? { ...opened, sinceMs: run.clock.now().getTime() };
+
+    const known = new Set(before.failing.map(witnessKey));
+    const hasBrokenMore = failing.some((witness) => !known.has(witnessKey(witness)));
+    const isCure = (unit: Unit): boolean => before.failing.some((witness) => mayCure(unit, witness, before.suspects));
+    const joining = waves.filter(({ unit }) => hasBrokenMore || isCure(unit)).map(({ unit }) => unit.id);
+    const followers = new Set([...before.followers, ...joining]);
+    this.#incident = { ...before, followers, waves: [...before.waves, ...waves] };
+    if (failing.length === 0) return;
+
+    this.#incident = { ...this.#incident, failing };
+    for (const unit of before.suspects.units) this.#log(unit, failing, true);
+    // A cure must not be held to the health that its node had before the incident.
+    visits.checks.forget(state.nodes.map(({ name }) => name));
+  }
+
+  #closeAsCured(): void {
+    const incident = this.#incident;
+    if (incident === null) return;
+    this.#incident = null;
+
+    const { suspects, followers, failing, waves, sinceMs } = incident;
+    for (const unit of suspects.units) this.#log(unit, this.#panel.listCounting(), false);
+
+    const [first] = waves;
+    const [node] = first?.changing ?? [];
+    if (followers.size === 0 || first === undefined || node === undefined) return;
+
+    const failedMs = this.#context().run.clock.now().getTime() - sinceMs;
+    this.findings.push(...failing.map((witness) => findingOf(witness, "cured", suspects.units, failedMs)));
+    const duration = `at least ${describeSeconds(failedMs)}`;
+    const message = `${nameWitnesses(failing)} failed for ${duration}, until the change of ${[...followers].join(", ")}`;
+    first.context.onNode({ unit: first.unit.id, outcome: { node, outcome: "converged", message }, reports: [] });
+  }
+
+  /** Gives these failing checks their time. If one does not recover, the change has failed. */
+  async #judge(witnesses = this.#incident?.failing ?? []): Promise<void> {
+    const incident = this.#incident;
+    if (incident === null) return;
+    if (hasLostControl(incident.waves)) {
+      this.#incident = null;
+      return;
+    }
+
+    const waves = this.#listWavesOf(incident);
+    // A service that its own change has killed is not revived, because it would only die again.
+    const isUnchanged = ({ unit, node }: Witness): boolean =>
+      !waves.some((wave) => wave.unit.id === unit && wave.changing.includes(node));
+    const readings = await this.#reader.awaitRecovery(witnesses, isUnchanged);
+    this.#noteSilence(readings, incident.waves);
+
+    const broken = readings.filter(isFailing);
+    const failing = incident.failing.filter(
+      (witness) => !witnesses.includes(witness) || broken.some((reading) => reading.witness === witness),
+    );
+    if (failing.length === 0) this.#closeAsCured();
+    else if (broken.length === 0) this.#incident = { ...incident, failing };
+    else await this.#fail({ ...incident, failing }, waves, broken);
+  }
+
+  #listWavesOf({ suspects, followers, waves }: Incident): readonly WitnessedWave[] {
+    const isInvolved = (unit: Unit): boolean =>
+      followers.has(unit.id) || suspects.units.some(({ id, digest }) => id === unit.id && digest === unit.digest);
+    const isInScope = (wave: WitnessedWave): boolean =>
+      waves.includes(wave) || suspects.stageOf(wave.nodes[0] ?? "") === suspects.stage;
+    return this.#history
+      .filter(({ wave, leaders }) => leaders.some(isInvolved) && isInScope(wave))
+      .map(({ wave }) => wave);
+  }
+
+  async #fail(incident: Incident, waves: readonly WitnessedWave[], broken: readonly Reading[]): Promise<void> {
+    const { suspects, failing, sinceMs } = incident;
+    const { units } = this.#plans.current();
+    const [unpromoted] = failing.flatMap((witness) => findUnpromotedCure(witness, suspects, units) ?? []);
+    const timeoutMs = Math.max(...broken.map(({ witness }) => this.#reader.timeoutMsOf(witness)));
+    this.#incident = null;
+
+    const left = await failChange({
+      incident,
+      waves,
+      failure: witnessFailure(broken, timeoutMs, unpromoted?.unit.id),
+      context: this.#context,
+      awaitRecovery: async () => {
+        const readings = await this.#reader.awaitRecovery(failing, () => true);
+        return readings.filter(({ result }) => result !== "passes").map(({ witness }) => witness);
+      },
+    });
+
+    const failedMs = this.#context().run.clock.now().getTime() - sinceMs;
+    for (const witness of failing) {
+      const finding = findingOf(witness, "failing", suspects.units);
+      this.findings.push(left.includes(witness) ? finding : { ...finding, result: "recovered", failedMs });
+    }
+
+    // Unrelated rollouts continue, and are not blamed for these checks.
+    this.#hasBaseline = false;
+    this.#endRollouts(waves);
+    this.#history = this.#history.filter(({ wave }) => !waves.includes(wave));
+  }
+}
+
+/** A run that has lost its lock or cannot push changes nothing more. The next one finds the wave unfinished. */
+function hasLostControl(waves: readonly WitnessedWave[]): boolean {
+  const reason = waves[0]?.context.stopCheck.stop?.reason;
+  return reason === "lock-lost" || reason === "unrecorded";
+}

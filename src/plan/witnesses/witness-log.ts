@@ -1,0 +1,43 @@
+import { sha256Hex } from "../../kit/digest.ts";
+import type { RolloutEvent, RolloutEventBody } from "../../model/observed/rollout-event.ts";
+import type { Unit } from "../../units/contract.ts";
+import type { Witness } from "./witness.ts";
+
+// A check that fails before a change does not count. So the rollout records those that do, because its own change may be
+// why they fail at the start of the next run.
+
+type WitnessesEvent = Extract<RolloutEventBody, { event: "witnesses" }>;
+
+function hashOf({ unit, id }: Witness): string {
+  return sha256Hex(`${unit} ${id}`).slice(0, 8);
+}
+
+export function witnessesEvent({ spec }: Unit, witnesses: readonly Witness[], haveFailed: boolean): WitnessesEvent {
+  const byNode = [...Map.groupBy(witnesses, ({ node }) => node)];
+  const checks = Object.fromEntries(byNode.map(([node, own]) => [node, own.map(hashOf).sort()]));
+  return { event: "witnesses", spec, checks, have_failed: haveFailed };
+}
+
+/** Returns the checks that the rollout last recorded, unless its nodes have been given other values since. */
+export function lastWitnessesEvent(log: readonly RolloutEvent[], { spec }: Unit): WitnessesEvent | undefined {
+  const last = log.findLast((event) => event.event === "witnesses");
+  return last?.spec === spec ? last : undefined;
+}
+
+export function isRecordedIn({ checks }: WitnessesEvent, witness: Witness): boolean {
+  return Object.hasOwn(checks, witness.node) && checks[witness.node]?.includes(hashOf(witness)) === true;
+}
+
+/** Returns whether `rollout start --reason` has let the rollout break this check. That lasts until it is complete. */
+export function isWaived(log: readonly RolloutEvent[], witness: Witness): boolean {
+  const hash = hashOf(witness);
+  let hasFailed = false;
+  let isAccepted = false;
+
+  for (const event of log) {
+    if (event.event === "witnesses") hasFailed = event.have_failed && Object.values(event.checks).flat().includes(hash);
+    if (event.event === "start-requested" && event.reason !== null) isAccepted ||= hasFailed;
+    if (event.event === "completed") isAccepted = false;
+  }
+  return isAccepted;
+}

@@ -1,0 +1,141 @@
+import { describe, expect, it } from "vitest";
+import { unplanned } from "../../../invariants/laws/foresight.ts";
+import { DRAIN, installedSite, type ServedSite } from "../../../support/engine/served-site.ts";
+
+const DOWN = { down: { reason: "disk", by: "ann", since: "2026-11-30T00:00:00Z", recheck: "never" } };
+const NOTE = { settings: { note: "new" } };
+const TWO = { nodes: ["w1", "w2"], keys: { drain: DRAIN } };
+
+const flat = (text: string): string => text.replace(/\s+/g, " ");
+
+async function markDown(site: ServedSite, ...nodes: string[]) {
+  site.nodeKeys = Object.fromEntries(nodes.map((node) => [node, DOWN]));
+  site.change();
+  const plan = await site.desk.plan();
+  const answer = await site.reconcile();
+  expect(unplanned(plan.document, site.desk.sent)).toEqual([]);
+  return answer;
+}
+
+describe("the last live node", () => {
+  it.each([
+    { state: "marked down", lose: (site: ServedSite) => markDown(site, "w2") },
+    { state: "unreachable", lose: (site: ServedSite) => (site.desk.faults = [{ node: "w2", fault: "unreachable" }]) },
+    { state: "unhealthy", lose: (site: ServedSite) => (site.fails = (_, node) => node === "w2") },
+  ])("is changed without a drain if the other is $state, and the plan says so", async ({ lose }) => {
+    const site = await installedSite({ web: TWO });
+    await lose(site);
+    await site.desk.audit();
+    site.change({ web: NOTE });
+    expect(flat((await site.desk.plan()).text)).toContain("w1 is the last live node of role:web");
+
+    await site.reconcile();
+    expect(site.events).not.toContain("out w1");
+    expect(site.drained.has("w1")).toBe(false);
+  });
+
+  it("gets the change at once if its peer has only now stopped answering", async () => {
+    const site = await installedSite({ web: TWO });
+    site.desk.faults = [{ node: "w2", fault: "unreachable" }];
+    await site.release({ web: NOTE });
+    expect([site.events, site.values("web", "note")]).toEqual([[], ["new", undefined]]);
+  });
+
+  it("is still drained if the role has no other node in its stage", async () => {
+    const site = await installedSite({ web: { ...TWO, nodes: ["w1"] } });
+    await site.release({ web: NOTE });
+    expect(site.events).toEqual(["out w1", "in w1"]);
+  });
+
+  it("is rebooted only if the command names it", async () => {
+    const site = await installedSite({ web: TWO });
+    await markDown(site, "w2");
+    const { boots } = site.desk.nodes.get("w1");
+
+    const { text } = await site.desk.restart(null, [], { reason: "kernel" });
+    expect(site.desk.nodes.get("w1").boots, text).toBe(boots);
+    expect(flat(text)).toContain("its reboot would leave no live node of role:web");
+
+    await site.desk.restart(null, ["w1"], { reason: "kernel" });
+    expect(site.desk.nodes.get("w1").boots).toBe(boots + 1);
+  });
+});
+
+describe("a node that is marked down", () => {
+  it("leaves its load balancer once, and again after that has changed", async () => {
+    const site = await installedSite({ web: TWO });
+    expect([(await markDown(site, "w2")).exit, site.events]).toEqual([0, ["out w2"]]);
+    expect([(await site.reconcile()).exit, site.events]).toEqual([0, []]);
+    expect([(await site.release({ lb: NOTE })).exit, site.events]).toEqual([0, ["out w2"]]);
+  });
+
+  it("stays in it if no live node would remain", async () => {
+    const site = await installedSite({ web: TWO });
+    await markDown(site, "w1", "w2");
+    expect(site.events).toEqual([]);
+  });
+
+  it("holds nothing if its drain fails", async () => {
+    const site = await installedSite({ web: TWO });
+    const { program } = site.desk.nodes.get("lb");
+    site.desk.nodes.get("lb").program = (node, run) =>
+      run.includes("take out") ? { exitCode: 1, output: "no socket" } : program(node, run);
+    const { exit, text } = await markDown(site, "w2");
+    expect([exit, flat(text)]).toEqual([0, expect.stringContaining("may get requests as soon as it returns")]);
+  });
+
+  it("returns only once it has what its stage got meanwhile, also in another role", async () => {
+    const site = await installedSite({ web: TWO, team: { nodes: ["w1", "w2"] } });
+    await markDown(site, "w2");
+    await site.release({ team: NOTE, web: NOTE });
+    await site.desk.signal("pause", "role:team");
+
+    await markDown(site);
+    expect([site.values("web", "note"), site.drained.has("w2")]).toEqual([["new", "new"], true]);
+    expect(flat((await site.desk.board()).text)).toContain("out of service since it was marked down");
+
+    await site.desk.signal("resume", "role:team");
+    const { exit, text } = await site.reconcile();
+    expect([exit, site.values("team", "note"), site.drained.size], text).toEqual([0, ["new", "new"], 0]);
+  });
+
+  it("returns at once if it has missed nothing", async () => {
+    const site = await installedSite({ web: TWO });
+    await markDown(site, "w2");
+    expect([(await markDown(site)).exit, site.events]).toEqual([0, ["in w2"]]);
+  });
+});
+
+describe("a load balancer of production that also serves staging", () => {
+  const stages = [
+    { name: "staging", match: ["class:s"] },
+    { name: "production", approval: "manual" },
+  ];
+  const NEW_DRAIN = { ...NOTE, keys: { drain: { ...DRAIN, out: "take out gently" } } };
+
+  async function release(isApprovedBroken: boolean): Promise<string[]> {
+    const site = await installedSite({ web: { ...TWO, nodes: ["s1", "w1", "w2"] } }, { stages });
+    const balancer = site.desk.nodes.get("lb");
+    const { program } = balancer;
+    const commands: string[] = [];
+    balancer.program = (node, run) => {
+      commands.push(...(/take out.*/.exec(run) ?? []));
+      return isApprovedBroken && run.endsWith("take out") ? { exitCode: 1, output: "" } : program(node, run);
+    };
+
+    site.change({ web: NEW_DRAIN });
+    const plan = await site.desk.plan();
+    await site.reconcile();
+    expect(unplanned(plan.document, site.desk.sent)).toEqual([]);
+    expect(site.values("web", "note")).toEqual(["new", undefined, undefined]);
+    return commands;
+  }
+
+  it("runs the command that production has approved", async () => {
+    expect(await release(false)).toEqual(["take out"]);
+  });
+
+  it("runs the new command only if that one fails", async () => {
+    expect(await release(true)).toEqual(["take out", "take out gently"]);
+  });
+});

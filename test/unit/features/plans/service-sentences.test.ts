@@ -1,0 +1,68 @@
+import { expect, it } from "vitest";
+import { installedSite, type ServedSite } from "../../../support/engine/served-site.ts";
+
+const CERTIFICATE = `-----BEGIN CERTIFICATE-----
+MIIBozCCAUigAwIBAgIUYzDk8JytWOWaknIpz9FrsZXdZ8QwCgYIKoZIzj0EAwIw
+DzENMAsGA1UEAwwEc2hvcDAeFw0yNzAxMDkwMTMwMDVaFw0yNzA0MDkwMTMwMDVa
+MA8xDTALBgNVBAMMBHNob3AwWTATBgcqhkjOPQIBBggqhkjOPQMBBwNCAAR9x8qi
+r/JsFElgVv1S+xLP3tC1wJELoCVtgn/qtSkOFtGuAVKNnHBQ0Fkf5Wv0BrismUos
+PCyyeFklMi4sa3/Zo4GBMH8wHQYDVR0OBBYEFFZuoQRBi3E6uqQ9iMlnWHE8yJpQ
+MB8GA1UdIwQYMBaAFFZuoQRBi3E6uqQ9iMlnWHE8yJpQMA8GA1UdEwEB/wQFMAMB
+Af8wLAYDVR0RBCUwI4IQc2hvcC5leGFtcGxlLm9yZ4IPd3d3LmV4YW1wbGUub3Jn
+MAoGCCqGSM49BAMCA0kAMEYCIQDMs4bo5Zcqkf857ZsTljTnyu4QUU08/x4+3rAw
+kqy7agIhAJuqa+dz7+eEFOcDTdAcn+odPNRWTN1RqPBbESr73i+J
+-----END CERTIFICATE-----
+`;
+
+const NOTE = { settings: { note: "new" } };
+const file = (path: string, content: string, more: object = {}) => ({ type: "file", path, content, ...more });
+
+async function planOf(site: ServedSite, changes: Parameters<ServedSite["change"]>[0]): Promise<string> {
+  site.desk.paint = { ...site.desk.paint, isBrief: true };
+  site.desk.earlier = site.desk.files;
+  site.change(changes);
+  return (await site.desk.plan()).text.replace(/\s+/g, " ");
+}
+
+it("the plan names the roles whose checks guard a change, or says that none does", async () => {
+  expect(await planOf(await installedSite(), { db: NOTE })).toMatch(
+    /health checks of .*lb.* and .*web.* after each wave/,
+  );
+
+  const unchecked = await installedSite({ web: { health: [] }, lb: { health: [] } });
+  expect(await planOf(unchecked, { db: NOTE })).toContain("No health check guards it.");
+});
+
+it.each([
+  { place: "different nodes", nodes: ["lb"], warns: true },
+  { place: "the same nodes", nodes: ["w1", "w2", "w3"], warns: false },
+])("a variable that changes two roles on $place gets a warning: $warns", async ({ nodes, warns }) => {
+  const resources = (name: string) => [file(`/etc/${name}`, "port {{ port }}\n")];
+  const roles = { web: { resources: resources("listen") }, proxy: { nodes, resources: resources("backend") } };
+  const site = await installedSite(roles, { vars: { port: 8080 } });
+  site.fleet = { vars: { port: 8090 } };
+  expect((await planOf(site, {})).includes("if they must agree on it, requests fail in between")).toBe(warns);
+});
+
+it("a certificate is shown as its names and its expiry", async () => {
+  const site = await installedSite({ lb: { resources: [file("/etc/site.pem", "none\n")] } });
+  const text = await planOf(site, { lb: { resources: [file("/etc/site.pem", CERTIFICATE)] } });
+  expect(text).toContain("<certificate for shop.example.org, www.example.org; expires 2027-04-09;");
+  expect(text).not.toContain("BEGIN CERTIFICATE");
+});
+
+it("the headline of a new role names the service of another role that it restarts", async () => {
+  const site = await installedSite({ web: { hasService: true } });
+  const status = { nodes: ["w1", "w2", "w3"], resources: [file("/etc/status", "on", { restarts: ["web.service"] })] };
+  expect((await planOf(site, { status })).slice(0, 200)).toMatch(/restarts \W?web/i);
+});
+
+it("an account that only moves to another role of the same nodes changes no access", async () => {
+  const account = { type: "user", name: "ann", groups: ["sudo"] };
+  const start = () => installedSite({ db: { resources: [{ type: "group", name: "sudo" }, account] } });
+  const moved = { db: { resources: [{ type: "group", name: "sudo" }] }, team: { nodes: ["db"], resources: [account] } };
+  expect(await planOf(await start(), moved)).not.toContain("changes access");
+  expect(await planOf(await start(), { ...moved, team: { ...moved.team, nodes: ["db", "lb"] } })).toContain(
+    "changes access",
+  );
+});
