@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { REBOOT_ACTION } from "../../../../src/features/restarts/reboot-action.ts";
 import { unplanned } from "../../../invariants/laws/foresight.ts";
 import { DRAIN, installedSite, type ServedSite } from "../../../support/engine/served-site.ts";
 
@@ -52,7 +53,7 @@ describe("the last live node", () => {
     await markDown(site, "w2");
     const { boots } = site.desk.nodes.get("w1");
 
-    const { text } = await site.desk.restart(null, [], { reason: "kernel" });
+    const { text } = await site.desk.restart("role:web", [], { action: REBOOT_ACTION, reason: "kernel" });
     expect(site.desk.nodes.get("w1").boots, text).toBe(boots);
     expect(flat(text)).toContain("its reboot would leave no live node of role:web");
 
