@@ -23,6 +23,12 @@ export function falseSentences(text: string, events: readonly Event[], hasLaterS
   return Object.entries(claims).flatMap(([sentence, isFalse]) => (isFalse ? `"${sentence}" is false` : []));
 }
 
+/** The drain of a node that is marked down belongs to no change, so a warning announces it. */
+export function isAnnouncedDownDrain(text: string, { kind, node }: Event): boolean {
+  const warning = `${node} (is marked down, so the run takes it out of service|is out of service;.* has caught up)`;
+  return kind === "drains" && new RegExp(warning).test(text);
+}
+
 /** Returns the drains that a plan announces, even as possible, for a role that has nothing else to do on the node. */
 export function idleDrains({ statements, parts }): string[] {
   const hasWork = (unit: string, node: string): boolean =>

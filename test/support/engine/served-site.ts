@@ -21,7 +21,7 @@ export const WEB = ["w1", "w2", "w3"];
 export const DRAIN = { on: ["role:lb"], out: "take out", in: "put back" };
 
 /** A database, three web nodes that check it, and a balancer that checks the site. */
-export const SITE: Readonly<Record<string, SiteRole>> = {
+const SITE: Readonly<Record<string, SiteRole>> = {
   db: { nodes: ["db"], settings: { port: "5432", bind: "all" } },
   web: { nodes: WEB, settings: { port: "8080", db: "5432" }, health: ["probe db"] },
   lb: { nodes: ["lb"], settings: { backend: "8080" }, health: ["probe site"] },

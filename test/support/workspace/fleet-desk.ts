@@ -220,7 +220,7 @@ export class FleetDesk {
     return this.#answer(runPs(this.#doors(), { ...WHOLE_FLEET, ...selection }));
   }
 
-  plan(): Promise<Answer> {
+  plan(view = { diff: false }): Promise<Answer> {
     const ports = {
       ...this.#doors(),
       history: { commit: async () => undefined },
@@ -228,7 +228,7 @@ export class FleetDesk {
       signatures: parcelVerifier,
       open: null,
     };
-    return this.#answer(runPlan(ports, { base: null, scheduleMs: null }, { diff: false }));
+    return this.#answer(runPlan(ports, { base: null, scheduleMs: null }, view));
   }
 
   async audit(): Promise<Answer> {

@@ -65,6 +65,7 @@ ${password}      workers = 4
 /** A shop with one staging node and seven production nodes, which wait for a soak and an approval. */
 export const SHOP: Files = {
   "roster/fleet.yaml": `version: 3
+secrets: { independent: ["age:payment_key"] }
 generation: 41
 signatures: "off"
 stages:

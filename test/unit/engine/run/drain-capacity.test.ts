@@ -1,5 +1,4 @@
 import { describe, expect, it } from "vitest";
-import { REBOOT_ACTION } from "../../../../src/features/restarts/reboot-action.ts";
 import { unplanned } from "../../../invariants/laws/foresight.ts";
 import { DRAIN, installedSite, type ServedSite } from "../../../support/engine/served-site.ts";
 
@@ -48,15 +47,22 @@ describe("the last live node", () => {
     expect(site.events).toEqual(["out w1", "in w1"]);
   });
 
-  it("is rebooted only if the command names it", async () => {
+  it("gets a change that may reboot it only if the command names it", async () => {
+    const site = await installedSite({ web: { ...TWO, keys: { drain: DRAIN, reboot: "if-needed" } } });
+    await markDown(site, "w2");
+
+    const { text } = await site.release({ web: NOTE });
+    expect(site.changes, text).toEqual([]);
+    expect(flat(text)).toContain("its reboot would leave no live node of role:web");
+
+    await site.desk.apply({ nodes: ["w1"] });
+    expect(site.changes).toEqual(["web w1"]);
+  });
+
+  it("is rebooted on request", async () => {
     const site = await installedSite({ web: TWO });
     await markDown(site, "w2");
     const { boots } = site.desk.nodes.get("w1");
-
-    const { text } = await site.desk.restart("role:web", [], { action: REBOOT_ACTION, reason: "kernel" });
-    expect(site.desk.nodes.get("w1").boots, text).toBe(boots);
-    expect(flat(text)).toContain("its reboot would leave no live node of role:web");
-
     await site.desk.restart(null, ["w1"], { reason: "kernel" });
     expect(site.desk.nodes.get("w1").boots).toBe(boots + 1);
   });

@@ -252,7 +252,7 @@ describe("a secret that an ignored file shares with another role", () => {
     const rotated = (node) => ["users", "login"].filter((id) => staged.text(node, `/etc/${id}`).includes("second"));
     for (const unit of ["role:db", "role:web"]) await staged.desk.signal("promote", unit);
     await staged.desk.reconcile();
-    expect([rotated("p1"), rotated("p2")]).toEqual([[], ["users", "login"]]);
+    expect([rotated("p1"), rotated("p2")]).toEqual([[], []]);
     await staged.desk.apply({ nodes: ["p1"] });
     expect(rotated("p1")).toEqual(["users", "login"]);
   });

@@ -21,12 +21,12 @@ async function planOf(site: ServedSite, changes: Parameters<ServedSite["change"]
   site.desk.paint = { ...site.desk.paint, isBrief: true };
   site.desk.earlier = site.desk.files;
   site.change(changes);
-  return (await site.desk.plan()).text.replace(/\s+/g, " ");
+  return (await site.desk.plan({ diff: true })).text.replace(/\s+/g, " ");
 }
 
 it("the plan names the roles whose checks guard a change, or says that none does", async () => {
-  expect(await planOf(await installedSite(), { db: NOTE })).toMatch(
-    /health checks of .*lb.* and .*web.* after each wave/,
+  expect(await planOf(await installedSite(), { db: NOTE })).toContain(
+    "Checked by the health checks of roles lb, web after each wave.",
   );
 
   const unchecked = await installedSite({ web: { health: [] }, lb: { health: [] } });
@@ -61,8 +61,8 @@ it("an account that only moves to another role of the same nodes changes no acce
   const account = { type: "user", name: "ann", groups: ["sudo"] };
   const start = () => installedSite({ db: { resources: [{ type: "group", name: "sudo" }, account] } });
   const moved = { db: { resources: [{ type: "group", name: "sudo" }] }, team: { nodes: ["db"], resources: [account] } };
-  expect(await planOf(await start(), moved)).not.toContain("changes access");
+  expect(await planOf(await start(), moved)).not.toContain("Access and trust");
   expect(await planOf(await start(), { ...moved, team: { ...moved.team, nodes: ["db", "lb"] } })).toContain(
-    "changes access",
+    "Access and trust",
   );
 });
