@@ -173,6 +173,30 @@ function addStatements(node: Command, run: ActionWrapper): void {
     .option("--remove", "undo it", false);
 
   node
+    .command("leftover")
+    .description("answer what happens to resources that a role no longer declares")
+    .argument("<selector>", "nodes, such as web-01,web-02, class:web or all")
+    .argument("<role>")
+    .argument("[id]", "one resource, such as file:/etc/motd (default: all that the role has stopped declaring)")
+    .option("--keep", "leave it on the nodes, and stop managing it", false)
+    .option("--remove", "delete or stop it", false)
+    .option(...GENERATION_OPTION)
+    .action(
+      run(
+        async (
+          fleet,
+          selector: string,
+          role: string,
+          id: string | undefined,
+          options: Guard & { keep: boolean; remove: boolean },
+        ) => {
+          const { runNodeLeftover } = await import("../features/roster/nodes/node-leftover.ts");
+          return runNodeLeftover(fleet, { selector, role, id, ...options, generation: options.generation ?? null });
+        },
+      ),
+    );
+
+  node
     .command("down")
     .description("mark a node down: runs skip it until node up, a passing recheck or 30 days")
     .argument("<name>")

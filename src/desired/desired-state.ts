@@ -5,6 +5,7 @@ import type { NotificationType } from "../model/document/cloud-event.ts";
 import type { FileContent } from "../model/file-content.ts";
 import type { Facts } from "../model/node/declared-facts.ts";
 import type { NodeTarget, NodeTransport } from "../model/node/node.ts";
+import type { OnRelease } from "../model/node/owned-resource.ts";
 import type { RehearsalSettings } from "../model/rehearsal/settings.ts";
 import type { AllowedSecretSources } from "../model/secret/secret-ref.ts";
 import type { ConvertedRole } from "../ports/file-converter.ts";
@@ -26,6 +27,8 @@ export interface DesiredState {
   readonly profiles: ReadonlyMap<string, Profile>;
   /** The roles, keyed and sorted by name. */
   readonly roles: ReadonlyMap<string, Role>;
+  /** Reads the last version of a deleted role from git. Returns null if the history does not have it. */
+  readonly deletedRole?: ((name: string) => LeftoverPolicy | null) | undefined;
   /**
    * The earlier versions of roles that nodes still have, keyed by digest, if their `drain` or `max_unavailable` is not
    * that of `roles`. Null stands for one whose commit cannot be read. Commands add them once they know observed state.
@@ -202,6 +205,8 @@ export interface Node extends Omit<NodeTarget, "jump" | "connectTimeoutMs" | "st
   /** Units that an operator claims are applied on this node, without verification. */
   readonly claims: readonly { unit: string; digest: string; note: string; by: string; at: string }[];
   /** A request to take the node over from the fleet that managed it at time `at`, or null if there is none. */
+  /** The answers about resources that are no longer declared, by role and id. */
+  readonly leftovers: Readonly<Record<string, Readonly<Record<string, LeftoverAnswer>>>>;
   readonly adopt: { readonly reason: string; readonly by: string; readonly at: string } | null;
   readonly down: DownDeclaration | null;
 }
@@ -288,6 +293,14 @@ export interface UnrenderedRole extends RoleSettings {
   readonly nodeDigests?: ReadonlyMap<string, string>;
 }
 
+/** The ids of the resources of each `for_each`, by a key for its entry. Only a loop without items has an empty list. */
+export type Loops = ReadonlyMap<string, readonly string[]>;
+
+/** The settings of a role that decide what happens to its leftovers. */
+export type LeftoverPolicy = Pick<RoleSettings, "mode" | "onRelease">;
+
+export type LeftoverAnswer = "keep" | "remove";
+
 export interface RoleSettings {
   /** The inputs of the rendering. Only entries of `byNode` have this field. */
   readonly rendering?: RoleRendering;
@@ -299,7 +312,9 @@ export interface RoleSettings {
   readonly excludes?: readonly string[];
   readonly mode: "enforce" | "observe";
   readonly risk: "risky" | "safe";
-  readonly onRelease: "keep" | "remove";
+  readonly onRelease: OnRelease | undefined;
+  /** Only a rendered role has this field. */
+  readonly loops?: Loops | undefined;
   readonly reboot: "never" | "if-needed";
   /** The role's overrides of the fleet's rollout settings. */
   readonly rollout: RoleRollout;

@@ -7,6 +7,7 @@ import { expandRoles } from "./expansion/expand-roles.ts";
 import { findPlaintextSecrets } from "./exposed-secrets.ts";
 import { withRecurrence } from "./parcels/recurrence.ts";
 import { assembleRole, withoutResources } from "./roles/assemble-role.ts";
+import { deletedRoleReader } from "./roles/deleted-roles.ts";
 import { BASE_ROLE } from "./roles/roles-of.ts";
 import { checkRolesAlone, checkRules } from "./rules/index.ts";
 import { checkExpandedLimits, checkSizeLimits } from "./rules/limits.ts";
@@ -104,6 +105,7 @@ export function assembleDesiredState(draft: FleetDraft, expansion = expandRoles(
         return [stem, nodeDigests === undefined ? role : { ...withoutResources(role), nodeDigests }];
       }),
     ),
+    deletedRole: deletedRoleReader(files),
     parcels: new Map(parcels.map(({ stem, value }) => [stem, withRecurrence(value, draft)])),
   };
 }

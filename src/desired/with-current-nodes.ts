@@ -44,6 +44,7 @@ export function withEarlierValues({ stem, source, value }: NodeEntry, draft: Fle
     profiles: value.profiles.filter((profile) => draft.names.profiles.has(profile)),
     vars: (before ?? value).vars,
     agents: (before ?? value).agents,
+    leftovers: (before ?? value).leftovers,
     jump: null,
     declines: [],
     claims: [],

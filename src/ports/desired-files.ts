@@ -32,6 +32,8 @@ export interface SurroundingRepository {
   readonly prefix: string;
   /** Lists the repository paths of all tracked files. Only the first call asks git. */
   listTracked(): readonly string[];
+  /** Reads the newest committed version of a file of the fleet that may have been deleted, under any of these paths. */
+  readLastVersion?(paths: readonly string[]): FileContent | undefined;
   /** Lists the files with one of these names, also untracked ones. Only a working tree can. */
   findNamed?(names: readonly string[]): readonly string[];
   /** Says which rule makes git ignore a path of the fleet, as in `.gitignore has *.env (line 3)`. Only a working tree can. */

@@ -1,5 +1,5 @@
 import type { OwnedResource } from "../model/node/owned-resource.ts";
-import type { SimulatedFault, SimulatedPrerequisites } from "../model/node/simulated-machine.ts";
+import type { KnownEntry, SimulatedFault, SimulatedPrerequisites } from "../model/node/simulated-machine.ts";
 import type { MemoryNode } from "../simulation/memory-node.ts";
 import type { Clock } from "./clock.ts";
 import type { ObservedFiles, ObservedStore } from "./observed-store.ts";
@@ -18,7 +18,7 @@ export interface Simulator {
 }
 
 export interface SimulatedMachine {
-  /** Adds `resources` to the machine's list of owned resources, and removes the `adopted` ones from it. */
-  owns(resources: readonly OwnedResource[], adopted: readonly Pick<OwnedResource, "role" | "type" | "id">[]): void;
+  /** Adds `resources` to the machine's list of owned resources, and corrects the `known` ones. */
+  owns(resources: readonly OwnedResource[], known: readonly KnownEntry[]): void;
   readonly node: MemoryNode;
 }

@@ -44,7 +44,12 @@ export function haveSameValuesExcept<R extends ResourceSpec>(
 ): boolean {
   return (Object.keys(item) as (keyof R)[])
     .filter(
-      (key) => !(key in commonKeys) && !merged.includes(key) && item[key] !== undefined && other[key] !== undefined,
+      (key) =>
+        !(key in commonKeys) &&
+        key !== "derived" &&
+        !merged.includes(key) &&
+        item[key] !== undefined &&
+        other[key] !== undefined,
     )
     .every((key) => stableJson(item[key]) === stableJson(other[key]));
 }

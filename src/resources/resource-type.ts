@@ -13,6 +13,7 @@ import type { EditCapability } from "./capabilities/edits.ts";
 import type { FileCapability } from "./capabilities/file.ts";
 import type { IssuedCapability } from "./capabilities/issued.ts";
 import type { KeepCapability } from "./capabilities/keep.ts";
+import type { LeftoverCapability } from "./capabilities/leftover.ts";
 import type { ServiceCapability } from "./capabilities/managed-service.ts";
 import type { NetworkCapability } from "./capabilities/network.ts";
 import type { OrderCapability } from "./capabilities/order.ts";
@@ -98,8 +99,8 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> extends Cap
   readonly shownKeys?: readonly string[];
 
   /**
-   * Returns whether the resource already exists on the node in any form. rollcall does not own such a resource, and
-   * never removes it on release.
+   * Returns whether the resource already exists on the node in any form. It is then no addition of rollcall's, and is not
+   * removed without an answer.
    */
   stands(resource: BoundResource<R>, facts: NodeFacts): boolean;
   /**
@@ -123,6 +124,7 @@ interface Capabilities<R extends ResourceSpec> {
   readonly file?: FileCapability<R>;
   readonly issued?: IssuedCapability<R>;
   readonly keep?: KeepCapability;
+  readonly leftover?: LeftoverCapability<R>;
   readonly network?: NetworkCapability<R>;
   readonly order?: OrderCapability;
   readonly packing?: PackingCapability<R>;

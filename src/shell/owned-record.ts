@@ -10,7 +10,7 @@ import { newerFormatReason } from "../model/observed/stored-format.ts";
 import { asciiJson, quote } from "./text.ts";
 
 /**
- * The prefix of each line in `$rc_state/owned`, which lists the resources that rollcall created as ASCII JSON. It
+ * The prefix of each line in `$rc_state/owned`, which lists the managed resources as ASCII JSON. It
  * distinguishes these lines from those of the outcome file, which is read together with it. An `owner FLEET` line comes
  * first, so that an adopting fleet does not inherit the resources.
  */
@@ -19,8 +19,8 @@ const OWNER = "owner ";
 /** The maximum length of a line in characters. Longer lines are rejected. */
 const LINE_LIMIT = 131_072;
 
-export function ownedLine({ role, type, id, removal, on_release, ...rest }: OwnedResource): string {
-  return WORD + asciiJson({ role, type, id, removal, on_release, ...rest });
+export function ownedLine({ role, type, id, removal, origin, ...rest }: OwnedResource): string {
+  return WORD + asciiJson({ role, type, id, removal, origin, ...rest });
 }
 
 /**

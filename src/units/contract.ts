@@ -1,4 +1,4 @@
-import type { DesiredState, Node } from "../desired/desired-state.ts";
+import type { DesiredState, Loops, Node } from "../desired/desired-state.ts";
 import type { Recurrence } from "../desired/parcels/parcel.ts";
 import type { TimeWindow } from "../kit/hours.ts";
 import type { Advice } from "../model/next-step.ts";
@@ -61,8 +61,9 @@ export interface ApplicableUnit {
   readonly mode: "enforce" | "observe";
   /** The names of the units that must be applied first. */
   readonly requires: readonly string[];
-  /** Whether the unit's resources are kept or removed when a node no longer has it. */
-  readonly onRelease: OnRelease;
+  /** What changes the usual rules for its resources once they are no longer declared. */
+  readonly onRelease: OnRelease | undefined;
+  readonly loops?: Loops | undefined;
   /** Set if the unit's steps may be interleaved with those of other independent units on a node. */
   readonly independent?: true;
   /** Set if this is the earlier version that a node keeps while the newest one waits. */

@@ -1,4 +1,5 @@
 import type { DesiredState, Fleet, Node } from "../desired/desired-state.ts";
+import { answerOf } from "../desired/leftover-answers.ts";
 import { addressOf } from "../desired/node-address.ts";
 import { roleNamesOf } from "../desired/roles/roles-of.ts";
 import { cached } from "../kit/cached.ts";
@@ -6,11 +7,13 @@ import { compareText } from "../kit/compare-text.ts";
 import { sha256Hex } from "../kit/digest.ts";
 import type { Marker } from "../model/observed/marker.ts";
 import type { NodeReport } from "../model/observed/node-record.ts";
-import { parseUnit, unitId } from "../model/unit.ts";
+import { ownerOf, parseUnit, unitId } from "../model/unit.ts";
 import type { ObservedState } from "../observed/observed-state.ts";
+import type { RecordedItem } from "../observed/recorded-items.ts";
 import { unitOfItem } from "../observed/recorded-items.ts";
 import type { Unit, UnitTarget } from "./contract.ts";
 import { UNIT_KIND_CATALOGUE, unitKindOf } from "./kinds.ts";
+import { withAnswers } from "./node-digest.ts";
 import { unitTarget } from "./unit-target.ts";
 
 /** The markers and latest reports of all nodes. */
@@ -60,11 +63,15 @@ function leavingByUnit(
     const markers = observedState.states.get(node.name)?.markers ?? [];
     const others = markers.filter((marker) => !asked.includes(marker.unit) && !isReleased(marker, node));
 
-    const found = leftovers(observedState.reports.get(node.name)).filter((unit) => !asked.includes(unit));
+    const found = leftovers(observedState.reports.get(node.name), node).filter((unit) => !asked.includes(unit));
     for (const unit of new Set([...others.map((other) => other.unit), ...found])) {
       if (unitKindOf(unit)?.releases !== true) continue;
       const proved = markers.find((marker) => marker.unit === unit)?.proved;
-      const target = unitTarget(node, "release", sha256Hex(`release ${unit} ${proved?.digest ?? ""}`));
+      const target = unitTarget(
+        node,
+        "release",
+        withAnswers(sha256Hex(`release ${unit} ${proved?.digest ?? ""}`), ownerOf(unit), node),
+      );
       const others = leaving.get(unit);
       if (others === undefined) leaving.set(unit, [target]);
       else others.push(target);
@@ -85,7 +92,7 @@ function rolesAlone({ roles }: DesiredState, { states, reports }: NodeMarkersAnd
       () => new Set(roleNamesOf(node, roles).flatMap((role) => (roles.has(role) ? unitId("role", role) : []))),
     );
     const markers = states.get(node.name)?.markers ?? [];
-    return markers.every(({ unit }) => units.has(unit)) && leftovers(reports.get(node.name)).length === 0;
+    return markers.every(({ unit }) => units.has(unit)) && leftovers(reports.get(node.name), node).length === 0;
   };
 }
 
@@ -95,15 +102,18 @@ function isReleased({ result, address }: Marker, node: Node): boolean {
 }
 
 /**
- * Returns the units with removable resources in a node's report, which may have been applied under another node name.
- * Resources that cannot be removed are ignored.
+ * Returns the units with removable resources in a node's report, which may have been applied under another node name, and
+ * those with a question that the roster now answers.
  */
-function leftovers(report: NodeReport | undefined): readonly string[] {
+function leftovers(report: NodeReport | undefined, node: Node): readonly string[] {
   const items = report?.items ?? [];
   if (items.length === 0) return [];
-  return items
-    .filter(({ action_to_apply: { verb, params } }) => verb !== "noop" && params?.on_release === "remove")
-    .map(unitOfItem);
+
+  const isDue = ({ role, resource, action_to_apply: { verb, params } }: RecordedItem): boolean =>
+    verb === "noop"
+      ? params?.on_release === "ask" && answerOf(node, role, resource.id) !== undefined
+      : params?.on_release === "remove";
+  return items.filter(isDue).map(unitOfItem);
 }
 
 /**
@@ -127,7 +137,7 @@ function deletedUnit(id: string, targets: readonly UnitTarget[], { rollout, defa
       version: null,
       rollback: null,
       notes: [],
-      onFailure: "print",
+      onFailure: kind === "role" ? rollout.onFailure : "print",
       reboot: "never",
       secrets: [],
       requires: [],

@@ -20,7 +20,14 @@ const digestCache = new WeakMap<Role, string>();
  */
 export function roleNodeDigest(role: Role, node: Node): string {
   if (!isRendered(role)) return role.nodeDigests?.get(node.name) ?? digestOfParts([], role);
-  return cached(digestCache, role, () => digestOfParts(role.resources.flatMap(partsOf), role));
+
+  const digest = cached(digestCache, role, () => digestOfParts(role.resources.flatMap(partsOf), role));
+  return withAnswers(digest, role.name, node);
+}
+
+/** An answer about a role's leftovers makes a visit due. */
+export function withAnswers(digest: string, role: string, { leftovers }: Node): string {
+  return Object.hasOwn(leftovers, role) ? sha256Hex(`${digest} ${stableJson(leftovers[role])}`) : digest;
 }
 
 /** Returns the node digest that a role would have with other contents. `replaced` maps their hashes. */

@@ -94,6 +94,7 @@ function newAssignment(role: Role, digest: string, healthWaitMs: number, healthT
     mode: isRendered(role) ? role.mode : "observe",
     requires: role.requires,
     onRelease: role.onRelease,
+    loops: role.loops,
     resources: [...factsGuard(role), ...withoutIdleChecks(role.resources ?? [])],
     unit: unitId("role", role.name),
     unitDigest: role.digest,

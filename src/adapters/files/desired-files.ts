@@ -5,6 +5,7 @@ import { cached, once } from "../../kit/cached.ts";
 import { DESIRED_DIRECTORIES, readAllReferences, referencedPaths } from "../../model/desired-paths.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
+import { readLastVersion } from "../git/deleted-files.ts";
 import { gitDirectoryOf, repositoryPrefixOf, workTreeOf } from "../git/git-directory.ts";
 import { runGitOrThrow, tryGit } from "../git/git-process.ts";
 import { findFilesNamed, listTrackedFiles, toPathspec } from "../git/referenced-paths.ts";
@@ -64,6 +65,7 @@ export async function workingTreeFiles(root: string, converter?: DesiredFiles["c
     repository: {
       prefix,
       listTracked: once(() => (gitDirectoryOf(root) === null ? [] : listTrackedFiles(root))),
+      readLastVersion: (paths) => readLastVersion(root, "HEAD", paths),
       findNamed: (names) => (gitDirectoryOf(root) === null ? [] : findFilesNamed(root, names)),
       findIgnoreRule: (path) => findIgnoreRule(root, path),
     },

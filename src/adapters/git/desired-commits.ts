@@ -10,6 +10,7 @@ import { type FileContent, withExecutableBit } from "../../model/file-content.ts
 import { type DesiredFiles, realPathOf } from "../../ports/desired-files.ts";
 import { type ResolvedEntries, resolveEntries, withReferencedEntries } from "../files/desired-entries.ts";
 import type { WorkingTree } from "../files/desired-files.ts";
+import { readLastVersion } from "./deleted-files.ts";
 import { repositoryPrefixOf } from "./git-directory.ts";
 import { contentBlobId, listTree, readBlobs } from "./git-objects.ts";
 import { describeEntries, listTrackedFiles, readReferencesIn } from "./referenced-paths.ts";
@@ -114,7 +115,11 @@ async function list(root: string, commit: string): Promise<Listed> {
   return {
     refused,
     storedAs,
-    repository: { prefix, listTracked: once(() => listTrackedFiles(root, commit)) },
+    repository: {
+      prefix,
+      listTracked: once(() => listTrackedFiles(root, commit)),
+      readLastVersion: (paths) => readLastVersion(root, commit, paths),
+    },
     executables: new Set([...files].flatMap(([path, target]) => (executable.has(target) ? path : []))),
     ids: new Map([...files].map(([path, target]) => [path, ids.get(target) ?? ""])),
   };

@@ -25,6 +25,7 @@ export const NODE_KEY_ORDER = [
   "agents",
   "declines",
   "claims",
+  "leftovers",
   "adopt",
   "down",
 ] as const;

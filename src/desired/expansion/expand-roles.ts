@@ -95,12 +95,12 @@ function addAmbiguousUses(role: DraftEntry<RoleFile>, scope: VariableScope, { dr
 
 function expandedRole(
   role: DraftEntry<RoleFile>,
-  { resources, health }: Omit<ExpandedEntries, "diagnostics">,
+  { resources, health, loops }: Omit<ExpandedEntries, "diagnostics">,
   complete: boolean,
 ): DraftEntry<ExpandedRole> {
   const { written: _written, files: _files, converted, ...settings } = role.value;
   const hasCheckedIds = converted?.watchedIds !== undefined;
-  return { ...role, value: { ...settings, resources, health, complete, hasCheckedIds } };
+  return { ...role, value: { ...settings, resources, health, loops, complete, hasCheckedIds } };
 }
 
 const NO_ENTRIES = { resources: [], health: [] };
@@ -146,6 +146,7 @@ function expandForNodes(
     const key = identities.keyOf([
       ...entries.resources,
       entries.health,
+      [...(expanded.loops?.keys() ?? [])].join(),
       cohort,
       blockedBy,
       access,

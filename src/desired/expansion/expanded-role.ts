@@ -1,4 +1,4 @@
-import type { RoleRendering } from "../desired-state.ts";
+import type { Loops, RoleRendering } from "../desired-state.ts";
 import type { DraftEntry } from "../draft.ts";
 import type { IndexedResource } from "../roles/read-resource.ts";
 import type { ManifestSettings } from "../roles/read-role.ts";
@@ -8,6 +8,7 @@ import type { RoleKeys } from "../schema/role.ts";
 export interface ExpandedRole extends ManifestSettings {
   readonly resources: readonly IndexedResource[];
   readonly health: RoleKeys["health"];
+  readonly loops?: Loops | undefined;
   /** False if a resource was left out, in which case a reference to a missing resource may still be correct. */
   readonly complete: boolean;
   /** Set if a converter has checked lists such as `restart_on`, which may then name what only other nodes get. */

@@ -1,5 +1,6 @@
 import { cached, ObjectIdRegistry } from "../../kit/cached.ts";
 import type { Diagnostic } from "../../kit/diagnostic.ts";
+import { sha256Hex } from "../../kit/digest.ts";
 import { withExecutableBit } from "../../model/file-content.ts";
 import { textContent } from "../../model/text-content.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
@@ -16,6 +17,7 @@ import { roleFilesDirectory } from "../layout.ts";
 import { completeEntry } from "../roles/complete-composites.ts";
 import { type IndexedResource, loadResources, readResource } from "../roles/read-resource.ts";
 import type { RoleFile } from "../roles/read-role.ts";
+import { withWrittenAttributes } from "../roles/written-attributes.ts";
 import { contentKeysOf, isTemplateName, writtenTypeOf } from "../roles/written-keys.ts";
 import { withSecretMarks } from "../secret-marks.ts";
 import {
@@ -40,6 +42,8 @@ export class ResourceTemplate {
   readonly only: readonly string[] | undefined;
   /** The id by which other resources refer to all instances of this entry. There may be no instances. */
   readonly alias: string;
+  /** Identifies a `for_each` across versions of its role, whatever list it reads. */
+  readonly loopKey: string | undefined;
   readonly #role: DraftEntry<RoleFile>;
   readonly #index: number;
   readonly #origin: SourceOrigin;
@@ -88,6 +92,7 @@ export class ResourceTemplate {
     this.only = only as readonly string[] | undefined;
     this.alias = String(fields.id ?? `${fields.type}:${fields.path ?? fields.name}`);
 
+    this.loopKey = for_each === undefined ? undefined : sha256Hex(this.alias).slice(0, 12);
     const sharesId = for_each !== undefined && isConstantValue(fields.id ?? null);
     this.#fields = sharesId ? { ...fields, id: null } : fields;
   }
@@ -190,6 +195,12 @@ export class ResourceTemplate {
     });
   }
 
+  /** Returns whether the entry's list is empty or undefined, as opposed to a condition that no item meets. */
+  hasNoItems(scope: VariableScope): boolean {
+    const items = catchExpansionError(() => this.#items(scope));
+    return items instanceof ExpansionError || items.length === 0;
+  }
+
   #loopError(what: string): ExpansionError {
     return expansionErrorAt(this.#origin, limitError(`of ${this.alias} ${what} for all items together`));
   }
@@ -262,9 +273,10 @@ export class ResourceTemplate {
             ? resource.declared
             : { ...resource.declared, spec, content: withExecutableBit(textContent(text), isExecutable) };
         const packed = declared.files && declared.content ? new TextDecoder().decode(declared.content.bytes()) : "";
+        const marked = withSecretMarks(declared, text ?? packed, (fields.mode ?? null) !== null);
         const result = {
           ...resource,
-          declared: withSecretMarks(declared, text ?? packed, (fields.mode ?? null) !== null),
+          declared: withWrittenAttributes(marked, fields, this.#role.value.converted === undefined),
         };
 
         const isRendered = rendersSource || (content !== null && content !== this.#content);

@@ -17,7 +17,7 @@ import { ResourceTemplate } from "./resource-template.ts";
 import { toSchemaInput } from "./schema-input.ts";
 import type { VariableScope } from "./scope.ts";
 
-export interface ExpandedEntries extends Pick<ExpandedRole, "resources" | "health"> {
+export interface ExpandedEntries extends Pick<ExpandedRole, "resources" | "health" | "loops"> {
   /** The problems of the entries that were left out. */
   readonly diagnostics: readonly Diagnostic[];
 }
@@ -51,11 +51,11 @@ export class RoleTemplate {
   }
 
   expand(scope: VariableScope, isSelected: (only: readonly string[]) => boolean): ExpandedEntries {
-    const { resources, diagnostics } = expandResources(this.#templates, scope, isSelected);
+    const { resources, loops, diagnostics } = expandResources(this.#templates, scope, isSelected);
     const health = catchExpansionError(() => this.#expandHealth(scope));
     if (health instanceof ExpansionError)
       return { resources, health: [], diagnostics: [...diagnostics, ...health.diagnostics] };
-    return { resources, health, diagnostics };
+    return { resources, health, loops, diagnostics };
   }
 
   #expandHealth(scope: VariableScope): ExpandedRole["health"] {
@@ -76,10 +76,11 @@ function expandResources(
   templates: readonly ResourceTemplate[],
   scope: VariableScope,
   isSelected: (only: readonly string[]) => boolean,
-): { resources: readonly IndexedResource[]; diagnostics: Diagnostic[] } {
+): Omit<ExpandedEntries, "health"> {
   const resources: IndexedResource[] = [];
   const diagnostics: Diagnostic[] = [];
   const aliases = new Map<string, readonly string[]>();
+  const loops = new Map<string, readonly string[]>();
   const firstById = new Map<string, IndexedResource>();
 
   // Lists from different variables often overlap, so an exact repetition counts once.
@@ -93,11 +94,9 @@ function expandResources(
   };
 
   for (const template of templates) {
-    const { only, alias } = template;
-    const expanded =
-      only === undefined || isSelected(only)
-        ? catchExpansionError(() => template.expand(scope, aliases, resources))
-        : [];
+    const { only, alias, loopKey } = template;
+    const isForNode = only === undefined || isSelected(only);
+    const expanded = isForNode ? catchExpansionError(() => template.expand(scope, aliases, resources)) : [];
     if (expanded instanceof ExpansionError) {
       diagnostics.push(...expanded.diagnostics);
       continue;
@@ -107,6 +106,12 @@ function expandResources(
     if (resources.length > OWNED_LIMIT)
       return { resources: [], diagnostics: [...diagnostics, ...template.tooManyResources(OWNED_LIMIT).diagnostics] };
     aliases.set(alias, [...(aliases.get(alias) ?? []), ...expanded.map(({ declared }) => declared.spec.id)]);
+    const isLoop = loopKey !== undefined && isForNode && (expanded.length > 0 || template.hasNoItems(scope));
+    if (isLoop) loops.set(loopKey, aliases.get(alias) ?? []);
   }
-  return { resources: preserveMountedAttributes(placeImpliedDirectories(resources)), diagnostics };
+  return {
+    resources: preserveMountedAttributes(placeImpliedDirectories(resources)),
+    ...(loops.size > 0 && { loops }),
+    diagnostics,
+  };
 }

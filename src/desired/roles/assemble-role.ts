@@ -29,7 +29,7 @@ export function assembleRole(file: RoleFile, rendered: RenderedRoleFile | undefi
 
     const role = settingsOf(file, version);
     if (rendered.byNode !== undefined) return withVariants(role, rendered.byNode, revise);
-    return { ...role, resources: resourcesOf(rendered.common.value).map(revise) };
+    return { ...role, resources: resourcesOf(rendered.common.value).map(revise), loops: rendered.common.value.loops };
   });
 }
 
@@ -96,7 +96,7 @@ function withVariants(
   const roles = new Map(
     [...lists].map(([variant, resources]): [RoleVariant, Role] => {
       const { rendering } = variant;
-      const rendered = { ...role, resources: resources.map(marked), rendering };
+      const rendered = { ...role, resources: resources.map(marked), rendering, loops: variant.role.value.loops };
       return [variant, rendering.blockedBy === null ? rendered : withoutResources(rendered)];
     }),
   );

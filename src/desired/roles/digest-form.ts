@@ -2,6 +2,7 @@ import * as z from "zod";
 import { stableJson } from "../../kit/stable-json.ts";
 import type { ResourceSpec } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
+import { writtenAttributesOf } from "../../resources/paths/omitted-attributes.ts";
 import { partAttributesOf } from "../../resources/paths/part-attributes.ts";
 import { withWrittenPreserve } from "../../resources/paths/preserved-attributes.ts";
 
@@ -10,6 +11,8 @@ export function specForDigest(whole: ResourceSpec): Readonly<Record<string, unkn
   const { derived: _derived, ...spec } = withWrittenPreserve(whole);
   const { alwaysHashed = [], schema } = resourceType(spec.type);
   const fields = omitDefaultsForDigest(alwaysHashed, schema, spec);
+  const stated = writtenAttributesOf(whole)?.statedDefaults ?? [];
+  if (stated.length > 0) return { ...fields, stated };
   return partAttributesOf(whole)?.isBitTracked ? { ...fields, executable: true } : fields;
 }
 

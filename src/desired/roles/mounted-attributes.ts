@@ -4,10 +4,8 @@ import type { DeclaredResource } from "../../resources/contract.ts";
 import { declaredAttributes, declaredPath, isDeclaredPresent } from "../../resources/paths/declared-path.ts";
 import { partAttributesOf } from "../../resources/paths/part-attributes.ts";
 import { ATTRIBUTES, type FileAttribute, withImpliedPreserve } from "../../resources/paths/preserved-attributes.ts";
-import { findOuterParts } from "./complete-composites.ts";
 
 interface Entry {
-  readonly index: number;
   readonly declared: DeclaredResource;
   readonly unstated?: readonly FileAttribute[] | undefined;
 }
@@ -22,19 +20,17 @@ export function unstatedAttributes(type: string, written: object): Pick<Entry, "
 
 /**
  * Lets the paths below a role's writable mounts keep the owner, group and mode that the role does not state. Many images
- * take over their storage at each start. So do the entries that Compose reads, which are often in a person's checkout.
+ * take over their storage at each start. So a later change of those is no drift.
  */
 export function preserveMountedAttributes<Placed extends Entry>(entries: readonly Placed[]): readonly Placed[] {
   const sources = entries.flatMap(({ declared }) => writableSources(declared));
-  const outer = findOuterParts(entries, entries).filter(({ unstated }) => unstated !== undefined);
-  const readEntries = new Set(outer.map(({ index }) => index));
-  if (sources.length === 0 && readEntries.size === 0) return entries;
+  if (sources.length === 0) return entries;
 
   return entries.map((entry) => {
     const { declared } = entry;
     const path = declaredPath(declared);
     const isMounted = path !== null && isDeclaredPresent(declared) && sources.some((source) => isWithin(path, source));
-    const attributes = isMounted || readEntries.has(entry.index) ? preservableAttributes(entry) : [];
+    const attributes = isMounted ? preservableAttributes(entry) : [];
     if (attributes.length === 0) return entry;
 
     return { ...entry, declared: { ...declared, spec: withImpliedPreserve(declared.spec, attributes) } };

@@ -22,7 +22,10 @@ export function roleContentDigest(role: RoleFile): string {
 
 /** Returns the form in which the keys that belong to no resource are hashed. */
 export function settingsForDigest(settings: object): Readonly<Record<string, unknown>> {
-  return omitDefaultsForDigest(ALWAYS_HASHED, roleSchema, settings);
+  return omitDefaultsForDigest(ALWAYS_HASHED, roleSchema, {
+    ...settings,
+    on_release: Object(settings).on_release ?? "keep",
+  });
 }
 
 /** Claims and promotions store digests, so this form is a stored format, also in its constant parts. */

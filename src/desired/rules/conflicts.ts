@@ -2,6 +2,7 @@ import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { stableJson } from "../../kit/stable-json.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { resourceType } from "../../resources/index.ts";
+import { writtenAttributesOf } from "../../resources/paths/omitted-attributes.ts";
 import { withWrittenPreserve } from "../../resources/paths/preserved-attributes.ts";
 import type { DraftEntry } from "../draft.ts";
 import type { ExpandedRole } from "../expansion/expanded-role.ts";
@@ -72,6 +73,7 @@ function sameRole(first: Asset, second: Asset): Diagnostic[] {
 function declaration({ declared: { spec, content } }: IndexedResource): string {
   return stableJson({
     ...withWrittenPreserve(spec),
+    ...(writtenAttributesOf(spec) && { derived: undefined }),
     id: null,
     restarts: null,
     reloads: null,

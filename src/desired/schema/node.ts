@@ -69,6 +69,12 @@ const nodeKeys = z.strictObject({
     .describe(
       "Versions of units that were applied by hand: `rollcall node claim`. `digest: any` covers every version.",
     ),
+  leftovers: z
+    .record(name, z.record(z.string(), z.enum(["keep", "remove"], { error: "must be keep or remove" })))
+    .default({})
+    .describe(
+      "Answers about [resources that are no longer declared](removals.md), by role and id: `rollcall node leftover`.",
+    ),
   adopt: z
     .strictObject({ reason: text, by: text, at: moment })
     .optional()
@@ -132,6 +138,7 @@ function toNodeFile(keys: z.output<typeof nodeKeys>): NodeFile {
     claims: keys.claims.map((claim) => ({ ...claim, digest: claim.digest === ANY_DIGEST ? "" : claim.digest })),
     ...(keys.enabled === false && { inactive: "disabled" }),
     ...(keys.state === "retired" && { inactive: "retired" }),
+    leftovers: keys.leftovers,
     adopt: keys.adopt ?? null,
     down: keys.down ?? null,
   };

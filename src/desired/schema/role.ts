@@ -31,8 +31,10 @@ const ROLE_KEYS = {
     .describe("risky: in waves, a canary first; safe: all nodes at once."),
   on_release: z
     .enum(["keep", "remove"])
-    .default("keep")
-    .describe("What happens to the resources it created when they are no longer declared for a node."),
+    .optional()
+    .describe(
+      "Changes [what happens](removals.md) to resources that are no longer declared. keep: all but access stays. remove: what rollcall added goes, also packages and empty directories.",
+    ),
   reboot: z
     .enum(["never", "if-needed"])
     .optional()

@@ -1,5 +1,5 @@
 import { type DesiredState, isRendered, type Node } from "../../desired/desired-state.ts";
-import { declaredAssets } from "../../plan/drift/ownership.ts";
+import { declaredAssets } from "../../plan/leftovers/declared-assets.ts";
 import { assetsOf } from "../../resources/assets.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { isDeclaredPresent } from "../../resources/paths/declared-path.ts";

@@ -37,8 +37,7 @@ export interface NodeWork {
    */
   readonly manifests: ReadonlyMap<string, ApplicableUnit>;
   readonly only: ReadonlySet<string> | null;
-  /** The fleet's `migrated.remove_on_release`, for the converter of a node's facts. */
-  readonly removeOnRelease?: readonly string[] | undefined;
+  readonly deletedRole?: DesiredState["deletedRole"];
   /**
    * Whether to visit the node even if it no longer has a selected role, in order to release that role's resources. By
    * default it is skipped.
@@ -165,7 +164,7 @@ export function nodeWork(
     exposedSecrets: state.exposedSecrets,
     leftData: state.leftData?.get(node.name),
     ignoredDrift: state.fleet.drift.ignore.filter(({ host }) => host === node.name),
-    removeOnRelease: state.fleet.removeOnRelease,
+    deletedRole: state.deletedRole,
     queries: mergeQueries([
       ...queries,
       secretQueries(roles, false),

@@ -6,14 +6,13 @@ import type { NodeOutcome, OutcomeCode } from "../../model/node/node-outcome.ts"
 import { mergeQueries, NO_QUERIES, type NodeQueries } from "../../model/node/node-query.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import { changesFromReleases, compareNode, type DriftEntry } from "../../plan/drift/drift.ts";
-import { withFormerParts } from "../../plan/drift/former-parts.ts";
-import { compareReleasedResources, type ReleasedResourceComparison } from "../../plan/drift/release-drift.ts";
 import {
   classifyOwnedResources,
+  leftoverQueries,
   type OwnedClassification,
-  releasedResourceQueries,
-} from "../../plan/drift/released.ts";
-import { withAdditionsRemoved } from "../../plan/rollback/additions.ts";
+} from "../../plan/leftovers/classify-entries.ts";
+import { compareLeftovers, type ReleasedResourceComparison } from "../../plan/leftovers/compare-leftovers.ts";
+import { withFormerParts } from "../../plan/leftovers/former-parts.ts";
 import { authorityStatus, fleetName } from "../../plan/status/authority.ts";
 import { isExpiredIgnore } from "../../plan/status/ignored-drift.ts";
 import type { NodeFailure, Observation } from "../../ports/transport.ts";
@@ -82,7 +81,7 @@ export async function observeNode(work: NodeWork, run: RunContext, known?: Repos
 async function observeAll(work: NodeWork, run: RunContext): Promise<Observation> {
   const read = await observeAfterWork(work.target, work.queries, (facts) => isWorkingOnData(work, facts), run);
   const first = validateObservation(work, read);
-  if (first.kind === "failure" || releasedOn(work, first.facts).length === 0) return first;
+  if (first.kind === "failure" || leftoverQueriesOf(work, first.facts) === null) return first;
 
   const queries = roleAndReleasedResourceQueries(work, first.facts);
   return validateObservation(work, await run.transport.observe(work.target, queries));
@@ -126,24 +125,24 @@ export function isTakeover({ work, facts }: Pick<ObservedNode, "work" | "facts">
 
 /** Returns the queries for the node's roles and for its released resources. */
 export function roleAndReleasedResourceQueries(work: NodeWork, facts: NodeFacts): NodeQueries {
-  const released = releasedOn(work, facts);
-  return released.length === 0 ? work.queries : mergeQueries([work.queries, releasedResourceQueries(released)]);
+  const leftovers = leftoverQueriesOf(work, facts);
+  return leftovers === null ? work.queries : mergeQueries([work.queries, leftovers]);
 }
 
 /** Covers all roles, whichever the request selects, because other roles use its answer too. */
-function releasedOn(work: NodeWork, facts: NodeFacts): OwnedClassification["released"] {
-  return classify(work, work.everyRole, withAdditionsRemoved(facts.owned, work.everyRole, facts), facts).released;
+function leftoverQueriesOf(work: NodeWork, facts: NodeFacts): NodeQueries | null {
+  return leftoverQueries(classify(work, work.everyRole, convertFacts(facts, work)));
 }
 
-function classify(
-  work: NodeWork,
-  roles: NodeWork["roles"],
-  owned: NodeFacts["owned"],
-  facts: NodeFacts,
-): OwnedClassification {
+function classify(work: NodeWork, roles: NodeWork["roles"], facts: NodeFacts): OwnedClassification {
   const applied = appliedRoles(work) ?? work.knownApplied;
   const changing = roles.filter(({ name }) => applied?.has(name) !== true);
-  return withFormerParts(classifyOwnedResources(owned.resources, work.everyRole), changing, work.everyRole, facts);
+  return withFormerParts(
+    classifyOwnedResources(facts.owned.resources, work.everyRole),
+    changing,
+    work.everyRole,
+    facts,
+  );
 }
 
 /** Compares a node's facts with its roles. See {@link dependentRestarts} for `watched`. */
@@ -154,14 +153,15 @@ export function compareWithFacts(
   finishedAt: Date,
   watched: ReadonlySet<string> = new Set(),
 ): ObservedNode {
-  const { node, everyRole, manifests, only } = work;
-  const current = convertFacts(answered, work);
-  const owned = withAdditionsRemoved(current.owned, work.roles, current);
-  const facts = withShowableOutput(work, owned === current.owned ? current : { ...current, owned });
-
-  const reading = classify(work, work.roles, facts.owned, facts);
-  const scope = { host: node.name, roles: everyRole, manifests, only };
-  const release = compareReleasedResources(reading.released, scope, facts, finishedAt);
+  const { node, everyRole, manifests, deletedRole, only } = work;
+  const facts = withShowableOutput(work, convertFacts(answered, work));
+  const reading = classify(work, work.roles, facts);
+  const release = compareLeftovers(
+    reading,
+    { node, roles: everyRole, manifests, deletedRole, only },
+    facts,
+    finishedAt,
+  );
 
   const read = { work, facts, reading, release, startedAt, finishedAt };
   return { ...read, entries: compareRoles(read, watched) };

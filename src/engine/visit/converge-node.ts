@@ -14,9 +14,10 @@ import type { RollbackOutcome } from "../../model/node/rollback-state.ts";
 import type { SavedCopy } from "../../model/node/saved-copy.ts";
 import { watchedProcesses, withReplacedProcesses } from "../../model/node/watched-processes.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
-import { ownedChange } from "../../plan/drift/owned-change.ts";
 import type { PlannedSteps } from "../../plan/drift/steps.ts";
 import { findStops } from "../../plan/drift/stops.ts";
+import { packagedFileQueries } from "../../plan/leftovers/file-evidence.ts";
+import { ownedChange } from "../../plan/leftovers/owned-change.ts";
 import { authorityToRecord } from "../../plan/status/authority.ts";
 import type { ChangeResult, NodeFailure } from "../../ports/transport.ts";
 import { servicesRestartedInOtherRoles } from "../node/dependent-restarts.ts";
@@ -114,7 +115,10 @@ function combinedEffects(...parts: readonly Effects[]): Effects {
 
 function hasReleasesLeft({ outcome, after }: ConvergeResult): boolean {
   if (outcome.outcome !== "not-converged" || after === null || after.facts.isWaitDeferred) return false;
-  return findStops(after.entries, after.work.roles).actionable.some(isReleased);
+
+  // A change that has failed is rolled back, and needs the directories of the files that it restores.
+  const hasOtherDrift = after.entries.some((entry) => !isReleased(entry) && entry.finding.severity !== "warn");
+  return !hasOtherDrift && findStops(after.entries, after.work.roles).actionable.some(isReleased);
 }
 
 /** What the node stores beside the steps. */
@@ -162,6 +166,7 @@ async function convergeOnce(
     const queries = mergeQueries([
       roleAndReleasedResourceQueries(current.work, current.facts),
       changedSettingsQueries(current.work, passes.steps),
+      packagedFileQueries(current.work.roles, passes.steps, passes.facts),
     ]);
 
     const change = { steps, owned, epoch, rollbacks, records, overwrites, queries, ...wait };
@@ -301,7 +306,7 @@ function isRecorded(owned: OwnedChange, results: readonly StepResult[], { facts 
   const listed = owned.after
     .filter(({ only }) => only === null || done.has(only.step) === only.done)
     .map(({ resource }) => resource);
-  const { resources } = facts.owned;
+  const resources = facts.owned.resources.filter(({ isUnstored }) => !isUnstored);
 
   // A role that newly declares another's resource repeats that entry until its own visit, and the node's list has it once.
   const expected =

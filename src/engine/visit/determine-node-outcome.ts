@@ -29,8 +29,8 @@ import type { ObservedNode } from "../node/observe-node.ts";
 import { showableOutput } from "../node/program-output.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { describeIneffectiveSettings } from "./changed-settings.ts";
+import { describeLeftovers } from "./describe-leftovers.ts";
 import { describeStoppedChanges, describeStoppedRevocations, nodeErrorOf } from "./describe-stop.ts";
-import { describeKeptFiles } from "./kept-files.ts";
 import { describeStayingData } from "./left-data.ts";
 import type { EarlierPasses } from "./passes.ts";
 import {
@@ -116,7 +116,7 @@ export function determineNodeOutcome(given: AppliedStepResults): NodeOutcome {
       ...before.entries.flatMap(({ finding }) => nodeDataWarning(finding) ?? []),
       ...stepWarnings(done),
       ...listClosedPorts(after),
-      describeKeptFiles(before),
+      describeLeftovers(before, after),
       describeClaim(after),
       describeStayingData(after.work),
       describeUnwatchedScript((earlier ?? before).facts, after),

@@ -11,11 +11,12 @@ import type { Marker, Proof, VerificationGrade } from "../../model/observed/mark
 import type { RolloutEventBody, RolloutTarget } from "../../model/observed/rollout-event.ts";
 import type { NewReport } from "../../observed/merge-report.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
-import { ownedResource } from "../../plan/drift/released.ts";
 import { noteLostResources } from "../../plan/isolation/lost-resources.ts";
+import { isPackagedFile } from "../../plan/leftovers/file-evidence.ts";
+import { declaredEntries } from "../../plan/leftovers/recorded-entry.ts";
 import { finishRecord } from "../../plan/record/next-record.ts";
 import type { VisitOptions } from "../../resources/capabilities/parcel.ts";
-import { resourceType } from "../../resources/index.ts";
+import { resourceProvides, resourceType } from "../../resources/index.ts";
 import type { Unit } from "../../units/contract.ts";
 import { isParcel } from "../../units/unit-predicates.ts";
 import type { Isolation } from "../isolation/isolation.ts";
@@ -145,7 +146,7 @@ function provedMarker(
     evidence: run.secrets.redact(evidenceOf(observed)),
     ...(unverified === "" ? {} : { unverified }),
     ...patchResultOf(observed),
-    resources: resourcesOf(observed),
+    resources: resourcesOf(observed, before?.proved?.resources ?? []),
   };
 
   const known = provedBefore(before);
@@ -210,16 +211,17 @@ function patchResultOf({ work, facts }: ObservedNode): Pick<Proof, "patch"> {
   return patch === undefined ? {} : { patch };
 }
 
-function resourcesOf({ work, facts }: ObservedNode): Proof["resources"] {
+function resourcesOf({ work, facts }: ObservedNode, earlier: Proof["resources"]): Proof["resources"] {
+  const packaged = new Set(earlier.filter((resource) => resource.packaged).map(({ removal }) => removal?.path));
   const ownedByKey = Map.groupBy(facts.owned.resources, ({ role, type, id }) => `${role} ${type} ${id}`);
   return work.roles.flatMap((role) =>
-    role.resources.flatMap((resource) => {
-      const made = ownedResource(resource.shown ?? resource, role);
-      if (made === null) return [];
-
-      const { type, id, removal } = made;
-      const [owned] = ownedByKey.get(`${role.name} ${type} ${id}`) ?? [];
-      return [{ type, id, removal, on_release: owned?.on_release ?? null }];
+    [
+      ...declaredEntries({ ...role, resources: role.resources.map((resource) => resource.shown ?? resource) }).values(),
+    ].map(({ type, id, removal, access }) => {
+      const origin = ownedByKey.get(`${role.name} ${type} ${id}`)?.[0]?.origin ?? "found";
+      const isPackaged =
+        resourceProvides({ type }, "file") && (packaged.has(removal?.path) || isPackagedFile(removal?.path, facts));
+      return { type, id, removal, origin, ...(access && { access }), ...(isPackaged && { packaged: true as const }) };
     }),
   );
 }

@@ -9,7 +9,7 @@ import {
   uncheckedScopeJson,
 } from "../../output/json/checks.ts";
 import { type JsonObject, pickJsonFields, withHint } from "../../output/json/fields.ts";
-import { revokedAccessJson } from "../../output/json/runs.ts";
+import { leftoverJson, revokedAccessJson } from "../../output/json/runs.ts";
 import type { NodeFinding } from "../../plan/status/excluded-findings.ts";
 import type { AuditResult } from "./findings/audit-fleet.ts";
 
@@ -34,6 +34,7 @@ export function auditJson(result: AuditResult, leftOut: UncheckedScope): JsonObj
     leftover_files: result.leftoverFiles.map((file) => pickJsonFields(file, "node", "resource", "detail")),
     failed_jobs: result.failedJobs.map((job) => pickJsonFields(job, "node", "unit", "detail")),
     exposed_secrets: result.exposedSecrets.map((secret) => pickJsonFields(secret, "node", "unit", "detail")),
+    leftovers: result.leftovers.map(leftoverJson),
     revoked_access: result.revoked.map(revokedAccessJson),
     behind: result.behind.map((node) => pickJsonFields(node, "node", "unit", "detail")),
     at_work: result.atWork.map((node) => pickJsonFields(node, "node", "unit", "run_id")),

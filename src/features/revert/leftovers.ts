@@ -1,5 +1,11 @@
+import { overlayWrites } from "../../desired/edit/overlay.ts";
+import { loadDesired } from "../../desired/load-desired.ts";
 import type { ResourceOnNode } from "../../model/node/owned-resource.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 import { code, list, nodeNames, type Phrase, phrase, phraseMarkdown } from "../../output/text/phrase.ts";
+import { findUndeclaredResources } from "../../plan/leftovers/undeclared-resources.ts";
+import type { FileWrite } from "../../ports/desired-editor.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { distinct, groupAlike } from "../plans/overview/effects.ts";
 
 /** Names resources with their nodes, as in `file:/etc/a, file:/etc/b on web-01`. */
@@ -44,4 +50,23 @@ export function leftoverLines(resources: readonly ResourceOnNode[]): readonly st
 /** A node forgets these resources with the change, so later runs take the line from the status. */
 export function readLeftoverLines(status: string): readonly string[] {
   return status.split("\n").filter((line) => line.startsWith(LEAD));
+}
+
+/** What becomes of the resources that the reverted change added. */
+export interface UndoneAdditions {
+  readonly removed: readonly ResourceOnNode[];
+  readonly staying: readonly ResourceOnNode[];
+}
+
+export function findUndoneAdditions(
+  now: DesiredFiles,
+  writes: readonly FileWrite[],
+  observedState: ObservedState,
+): UndoneAdditions {
+  const { state } = loadDesired(overlayWrites(now, writes));
+  const undeclared = state === null ? [] : findUndeclaredResources(state, observedState, () => true);
+  return {
+    removed: undeclared.filter(({ isExpectedToGo }) => isExpectedToGo),
+    staying: undeclared.filter(({ isExpectedToGo }) => !isExpectedToGo),
+  };
 }

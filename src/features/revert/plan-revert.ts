@@ -12,6 +12,8 @@ import type { Ports } from "../../workspace/ports.ts";
 import { validationResult } from "../../workspace/validate.ts";
 import { findLastGoodRelease, historyOf } from "./history-of.ts";
 import { inLanguageOf } from "./in-language-of.ts";
+import type { UndoneAdditions } from "./leftovers.ts";
+import { findUndoneAdditions } from "./leftovers.ts";
 import { guardRevert } from "./prepare/guard-revert.ts";
 import {
   type CommitRange,
@@ -23,7 +25,6 @@ import {
 } from "./prepare/prepare-commit.ts";
 import { prepareUnitRevert } from "./prepare/prepare-unit.ts";
 import { NOTHING_TO_REVERT, type RevertRefusal, UNKNOWN_REVERT } from "./prepare/refusals.ts";
-import { type RevertWithRemovals, withRemovedAdditions } from "./prepare/removed-additions.ts";
 import { joinWrites, onlyPaths } from "./prepare/revert-range.ts";
 import {
   describeEditedHeirs,
@@ -36,7 +37,7 @@ import {
 export type RevertPorts = Pick<Ports, "repository" | "history" | "store">;
 
 /** A revert that is ready to be written to the files `now`. */
-export interface PlannedRevert extends PreparedRevert, RevertWithRemovals {
+export interface PlannedRevert extends PreparedRevert, UndoneAdditions {
   readonly now: DesiredFiles;
   readonly remarks: readonly RevertRemark[];
 }
@@ -127,14 +128,12 @@ async function complete(
 
   // A commit can be reverted while the remote is down.
   if (known === null) {
-    const why = `${prepared.from.why}; what it added stays on the nodes, because observed state cannot be read`;
-    const remarks = describeEditedHeirs(prepared);
-    return { ...prepared, from: { ...prepared.from, why }, removed: [], staying: [], remarks, now };
+    return { ...prepared, removed: [], staying: [], remarks: describeEditedHeirs(prepared), now };
   }
 
   try {
     const guarded = await guardRevert(ports, now, prepared, await historyOf(ports, now, known));
-    const whole = { ...guarded, ...withRemovedAdditions(now, guarded.writes, known), now };
+    const whole = { ...guarded, ...findUndoneAdditions(now, guarded.writes, known), now };
     const held = prepared.rollbacks?.map(({ unit }) => unit) ?? [];
     const holds = await describeHoldsAfter(ports, whole, held, known);
     const data = await describeReturnsBelowData(ports, whole, known);

@@ -35,6 +35,8 @@ export const STATEMENT_KINDS = [
   "stops",
   /** The subject is a resource. */
   "removes",
+  /** The subject is an account, which loses keys or groups that are no longer declared. */
+  "withdraws",
   /** The subject is `STACK/SERVICE`, whose containers leave a stack that stays. */
   "removes-service",
   /** The subject is a directory, which loses the files that nothing declares. */

@@ -50,7 +50,7 @@ export interface NodeFacts {
   readonly lastRun: RunRecord | null;
   /** The state of the rollbacks stored on the node, keyed by unit id. */
   readonly undone: ReadonlyMap<string, UndoRecord>;
-  /** The resources that the managing fleet created on the node. */
+  /** The resources that the fleet manages on the node. */
   readonly owned: OwnedFact;
   /** The name of a state file that a newer rollcall wrote, and how that was detected. Such a node is never changed. */
   readonly newerState?: string;

@@ -90,7 +90,12 @@ export type NodeOperation =
       /** Removes the ACL of an existing directory. */
       readonly dropsAcl?: true;
     }
-  | { readonly do: "remove-file"; readonly path: string }
+  | {
+      readonly do: "remove-file";
+      readonly path: string;
+      /** For a file that is no longer declared: remove it only if it is still rollcall's own, or save a copy first. */
+      readonly safeguard?: "only-own" | "copy";
+    }
   | { readonly do: "remove-directory"; readonly path: string }
   | {
       /** Creates or updates an account. Fields that are null are left unchanged. */

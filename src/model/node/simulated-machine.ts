@@ -1,4 +1,5 @@
 import type { UnitName } from "./node-query.ts";
+import type { OwnedResource } from "./owned-resource.ts";
 
 /**
  * The initial state of a simulated machine: plain Debian plus what the manifests assume to exist. Anything unknown is
@@ -41,3 +42,7 @@ export type SimulatedFault =
   /** Fails the first step for `resource`, or the very first step if `resource` is null. */
   | { readonly kind: "fails"; readonly node: string; readonly resource: string | null }
   | { readonly kind: "unreachable" | "slow" | "drops-link"; readonly node: string };
+
+/** What is known of a resource on the real node. Without an `origin`, the node does not have it. */
+export type KnownEntry = Pick<OwnedResource, "role" | "type" | "id"> &
+  Partial<Pick<OwnedResource, "origin" | "access" | "isPackaged">>;

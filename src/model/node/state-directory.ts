@@ -11,7 +11,7 @@
  *     runs/<id>/log     output of the current step
  *     staged            private directories next to files that are being written (functions/directories.ts)
  *     uploads/<sha256>  large files that are being uploaded (upload.ts)
- *     owned             the resources that rollcall created, one per line (owned-record.ts)
+ *     owned             the managed resources, one per line (owned-record.ts)
  *     owned.unreadable  earlier contents of `owned` that had corrupt lines
  *     release-<role>    the release that the role has, and the code that wrote its data (release-record.ts)
  *     written           checksums of the files that rollcall wrote (functions/written-files.sh)

@@ -1,6 +1,6 @@
 import * as z from "zod";
-import { storedTypeName } from "../node/drift-item.ts";
-import { ON_RELEASE } from "../node/owned-resource.ts";
+import type { OwnedResource } from "../node/owned-resource.ts";
+import { recordedResourceKeys } from "../node/owned-resource.ts";
 import { recordCopySchema } from "../node/release-record.ts";
 import { commitId, count, digest, label, storedMessage, storedTime } from "../recorded-scalar.ts";
 import { loggedUnitIdSchema, unitIdSchema } from "../scalar.ts";
@@ -25,12 +25,12 @@ export const nodeAddress = z.string().max(400);
 
 export const provedResourcesSchema = z.array(
   z.strictObject({
-    type: storedTypeName,
+    ...recordedResourceKeys,
     id: z.string().min(1).max(4200),
-    /** The fields needed to remove the resource, or null if it cannot be removed. See `OwnedResource`. */
-    removal: z.record(z.string().max(64), z.string().max(4200)).nullable(),
-    /** Whether the resource is kept or removed once undeclared, or null if it existed before rollcall managed it. */
-    on_release: z.enum(ON_RELEASE).nullable(),
+    /** Set for a file that belongs to a package. */
+    packaged: z.literal(true).optional(),
+    /** Set if the node's own list may lack the resource or its facts, so that this entry has to supply them. */
+    unlisted: z.literal(true).optional(),
   }),
 );
 
@@ -114,4 +114,12 @@ export type Marker = z.output<typeof markerSchema>;
  */
 export function markerId({ result, run_id }: Pick<Marker, "result" | "run_id">): string {
   return `${result} ${run_id}`;
+}
+
+/** Returns a verified resource as an entry of its node's list. */
+export function entryOfProof(
+  { unlisted: _unlisted, packaged, ...resource }: Proof["resources"][number],
+  role: string,
+): OwnedResource {
+  return { ...resource, role, ...(packaged && { isPackaged: true }) };
 }

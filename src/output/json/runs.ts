@@ -2,6 +2,7 @@ import type { ReconcileResult } from "../../engine/run/reconcile-result.ts";
 import { formatAdvice } from "../../model/next-step.ts";
 import type { ReconciledUnit } from "../../plan/fleet/unit-after.ts";
 import type { UnitStatus } from "../../plan/fleet/unit-status.ts";
+import type { OpenLeftover } from "../../plan/leftovers/open-leftovers.ts";
 import type { RevokedAccess } from "../../plan/status/revoked-access.ts";
 import { damagedLogJson, outcomeJson, reportJson } from "./checks.ts";
 import type { JsonObject } from "./fields.ts";
@@ -55,4 +56,8 @@ export function revokedAccessJson(access: RevokedAccess): JsonObject {
 
 export function stopJson(stop: ReconcileResult["stopped"]): JsonObject | null {
   return stop && pickJsonFields(stop, "reason", "by", "code", "message", "hint");
+}
+
+export function leftoverJson(leftover: OpenLeftover): object {
+  return pickJsonFields(leftover, "node", "unit", "resource", "question", "detail", "commands");
 }

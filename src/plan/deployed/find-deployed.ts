@@ -92,7 +92,7 @@ export function startsStoppedStack(
   if (node === undefined) return false;
 
   // Of all declared stacks, only a stopped one is managed and has no removal.
-  const staying = proof.resources.filter(({ removal, on_release }) => removal === null && on_release !== null);
+  const staying = proof.resources.filter(({ removal, origin }) => removal === null && origin === "added");
   const started = assignmentsOf(node, state).flatMap(startedServices);
   return started.some(({ id, stack }) => stack !== undefined && staying.some((resource) => resource.id === id));
 }

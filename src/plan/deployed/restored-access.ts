@@ -2,10 +2,10 @@ import type { DesiredState } from "../../desired/desired-state.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { declaredPath, isDeclaredPresent } from "../../resources/paths/declared-path.ts";
+import { trustCodeOf } from "../../resources/paths/trust-paths.ts";
 import { nodeIn } from "../../units/assignment-in.ts";
 import type { Assignment } from "../../units/contract.ts";
 import { assignmentsOf } from "../../units/index.ts";
-import { trustCodeOf } from "../trust/trust-paths.ts";
 import { concernsAccess, indexResources, restoresAccess } from "./revoked-resources.ts";
 
 /** Returns the ids of the resources by which the state `reverted` grants access that `current` does not, or stops revoking it. */

@@ -8,10 +8,10 @@ import type { DeclaredResource, PlacedResource } from "../../resources/contract.
 import { resourceType } from "../../resources/index.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
 import { declaredPath, isCreatedOnly } from "../../resources/paths/declared-path.ts";
+import { trustCodeOf } from "../../resources/paths/trust-paths.ts";
 import { scriptWrites } from "../../resources/script-writes.ts";
 import type { Assignment } from "../../units/contract.ts";
 import { setsIdBits } from "../trust/access-files.ts";
-import { trustCodeOf } from "../trust/trust-paths.ts";
 
 /** What main declares for a node, against which the resources of an earlier version are judged. */
 export interface CurrentDeclarations {

@@ -16,8 +16,9 @@ import { mayLockOut } from "../../resources/may-lock-out.ts";
 import { declaredPath, ownsFile } from "../../resources/paths/declared-path.ts";
 import type { DriftEntry } from "../drift/drift.ts";
 import { serviceForConfigFile } from "../drift/lockout.ts";
-import { EDITED_PART, FORMER_PART } from "../drift/release-drift.ts";
 import { whyIrreversible } from "../drift/rollback.ts";
+import { EDITED_PART, FORMER_PART } from "../leftovers/compare-leftovers.ts";
+import { AWAITS_ANSWER, QUESTIONS, questionIn } from "../leftovers/questions.ts";
 import { scriptsWithCronFiles } from "../trust/cron-commands.ts";
 
 /** The state of the node for which an item is planned. */
@@ -65,7 +66,7 @@ export function plannedItem(
     reasons: [...finding.reasons],
     basis,
     why: `${guess ?? whyOf(entry, context)}${describeLoading(entry)}${describeReapplied(entry, context.entries)}`,
-    guarded: finding.verb !== "noop" && mayLockOut(resource),
+    guarded: finding.verb !== "noop" && entry.release?.isWithdrawal !== true && mayLockOut(resource),
     ...irreversibleField(entry, context.facts),
     ...rechecks(entry, context.entries),
     ...possibleRestarts(resource, finding),
@@ -122,11 +123,10 @@ function shownName(resource: BoundResource): string {
  * than a run does.
  */
 export function irreversibleField(
-  { resource, finding, release }: Pick<DriftEntry, "resource" | "finding" | "release">,
+  { resource, finding }: Pick<DriftEntry, "resource" | "finding">,
   facts: NodeFacts,
 ): Pick<PlannedItem, "irreversible"> {
   if (finding.verb === "noop") return {};
-  if (release?.isFinal && finding.verb !== "start") return { irreversible: "is removed" };
   const irreversible = whyIrreversible(resourceType(resource.spec.type).actions(resource, finding, facts), facts);
   return irreversible === null ? {} : { irreversible };
 }
@@ -162,7 +162,9 @@ function whyUncertain({ finding, release }: DriftEntry, { basis, declaredBefore 
 }
 
 function shownParams(params: ResourceFinding["params"]): Record<string, unknown> {
-  return Object.fromEntries(Object.entries(params).filter(([, value]) => value !== SIMULATED_VERSION));
+  return Object.fromEntries(
+    Object.entries(params).filter(([key, value]) => value !== SIMULATED_VERSION && key !== "removal"),
+  );
 }
 
 /** Classifies a finding as a kind of plan item, such as `create` or `restart`. */
@@ -241,7 +243,7 @@ function whyOf(
 ): string {
   const { params, verb } = finding;
   if (typeof params.login === "string") return params.login;
-  if (release !== undefined && finding.verb !== "start") return releasedWhy(finding);
+  if (release !== undefined && finding.verb !== "start") return releasedWhy(finding, release.isWithdrawal);
   if (appliesOnce(resource.spec) && typeof params.reason === "string") return params.reason;
   if (verb === "noop") return isAwaiting(params) ? "waits for its data" : "cannot be applied as declared";
 
@@ -270,11 +272,17 @@ function desiredWhy({ verb, severity, reasons }: ResourceFinding, declaredBefore
   return verb === "run" ? "newly declared" : "newly declared; changed to match if it exists";
 }
 
-function releasedWhy({ verb, reasons }: ResourceFinding): string {
+function releasedWhy({ verb, reasons, params }: ResourceFinding, isWithdrawal: boolean): string {
+  if (isWithdrawal) return "no longer declared; a rollback does not restore this access";
+
+  const question = questionIn(params);
+  if (question !== undefined) return `no longer declared, but ${QUESTIONS[question]}`;
+  if (reasons.includes(AWAITS_ANSWER))
+    return "no longer declared; stays until the questions about its role are answered";
   if (reasons.includes(EDITED_PART)) return "no longer in its stack's source; kept, because it was edited on the node";
   if (verb !== "noop" && reasons.includes(FORMER_PART))
     return "no longer in its stack's source; kept if edited on the node";
-  if (verb !== "noop") return "no longer declared; its role has on_release: remove";
+  if (verb !== "noop") return "no longer declared";
   if (reasons.includes("observed-only")) return "no longer declared; its role only observes";
-  return reasons.length > 1 ? "no longer declared, but cannot be removed" : "no longer declared; kept";
+  return params.on_release === "remove" ? "no longer declared, but cannot be removed" : "no longer declared; kept";
 }

@@ -5,7 +5,8 @@ import { asDirectory } from "../../resources/directory/directory-spec.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import { resourceType } from "../../resources/index.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
-import { preservedAttributes } from "../../resources/paths/preserved-attributes.ts";
+import { defaultHome } from "../../resources/user/login.ts";
+import { asUser } from "../../resources/user/user-spec.ts";
 import type { ApplicableUnit } from "../../units/contract.ts";
 import type { DriftEntry } from "./drift.ts";
 import { withOrdersLast } from "./orders-last.ts";
@@ -14,8 +15,8 @@ import { findStops } from "./stops.ts";
 
 /**
  * Returns the resources that must wait until the node is read again, or none if one pass is enough. A package or
- * command may overwrite anything, so a later resource that looked correct may need a step afterwards. Any step may
- * cure an error below it.
+ * command may create or overwrite anything, so a later resource that looked correct may need a step afterwards, and a path
+ * that was missing may be no addition. Any step may cure an error below it.
  */
 export function resourcesAfterCheckpoint(
   entries: readonly DriftEntry[],
@@ -76,17 +77,16 @@ function afterPathChange(resources: readonly DeclaredResource[], acted: Readonly
 }
 
 /**
- * Returns the index of the first resource that keeps its path's owner, group or mode while an earlier step may change
- * them, or -1. The node must be read again before that resource.
+ * Returns the index of the first resource whose path an earlier step may create or give other attributes, or -1.
+ * The node must be read again before that resource.
  */
 function afterAttributeChange(resources: readonly DeclaredResource[], acted: ReadonlySet<DeclaredResource>): number {
   const setters: DeclaredResource[] = [];
   for (const [index, resource] of resources.entries()) {
     if (!acted.has(resource)) continue;
     const { spec } = resource;
-    const path = declaredPath(resource) ?? "";
-    if (preservedAttributes(spec).length > 0 && setters.some((earlier) => maySetAttributes(earlier, path)))
-      return index;
+    const path = declaredPath(resource);
+    if (path !== null && setters.some((earlier) => maySetAttributes(earlier, path))) return index;
     const { recurse, parents } = asDirectory(spec) ?? {};
     if (resourceType(spec.type).provides?.kind === "account" || recurse !== undefined || parents !== undefined)
       setters.push(resource);
@@ -97,7 +97,7 @@ function afterAttributeChange(resources: readonly DeclaredResource[], acted: Rea
 function maySetAttributes(earlier: DeclaredResource, path: string): boolean {
   const own = declaredPath(earlier);
   // An account has no path, and brings a home directory with files.
-  if (own === null) return true;
+  if (own === null) return isWithin(path, defaultHome(asUser(earlier.spec) ?? { name: "" }));
   const { recurse, parents } = asDirectory(earlier.spec) ?? {};
   return (recurse !== undefined && isWithin(path, own)) || (parents !== undefined && isWithin(own, path));
 }
@@ -125,6 +125,7 @@ function afterSideEffects(resources: readonly DeclaredResource[], acted: Readonl
     (resource, index) =>
       index > first &&
       (resourceType(resource.spec.type).sequence?.readsEarlier?.(resource.spec) === true ||
+        declaredPath(resource) !== null ||
         (!acted.has(resource) && !isInBatch(index))),
   );
 }

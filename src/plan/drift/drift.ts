@@ -33,8 +33,12 @@ export interface DriftEntry {
   readonly release?: {
     readonly owned: OwnedResource;
     readonly ready: boolean;
-    /** Whether the removal is permanent, so that a rollback does not restore the resource. */
-    readonly isFinal: boolean;
+    /** Whether it takes access away, which no error delays and no rollback restores. */
+    readonly isWithdrawal: boolean;
+    /** How the files that it deletes are protected. */
+    readonly safeguard?: "only-own" | "copy";
+    /** Set if the entry outlasts its steps. */
+    readonly staysListed?: true;
   };
 }
 

@@ -9,7 +9,6 @@ import type { RollbackStep } from "../../shell/operations/contract.ts";
 import { ROLLBACK_PHASES, RUNS_COMMAND } from "../../shell/operations/contract.ts";
 import { rollbackOfOperation } from "../../shell/operations/index.ts";
 import type { Unit } from "../../units/contract.ts";
-import { RELEASED_ROLE_PREFIX } from "./steps.ts";
 import { type AttemptNotes, changeNote, storedAttempts } from "./stored-attempts.ts";
 
 interface RollbackPlan extends Pick<UnitRollback, "operations" | "keep"> {
@@ -92,25 +91,18 @@ const DEAD_RUN_MS = 5000;
 
 /** Returns why these steps are not rolled back whichever commands run, or null if they are. */
 export function whyWithheld(steps: readonly Step[], facts: NodeFacts, policy: UndoPolicy): string | null {
-  return obstacleOf(undoOf(steps, facts), steps, facts, policy);
+  return obstacleOf(undoOf(steps, facts), facts, policy);
 }
 
-/** A rollback must restore neither repaired drift nor a resource that is no longer declared. */
-function obstacleOf(
-  { lasting: [lasting] }: RollbackPlan,
-  steps: readonly Step[],
-  facts: NodeFacts,
-  policy: UndoPolicy,
-): string | null {
+/** A rollback must not restore repaired drift. */
+function obstacleOf({ lasting: [lasting] }: RollbackPlan, facts: NodeFacts, policy: UndoPolicy): string | null {
   const { unit, earlier, digest, rotatesSecret } = policy;
   const change = changeNote(digest, earlier);
   const stored = earlier?.result === "converged" ? [] : storedAttempts(facts, unit.id);
   if (stored.some((notes) => notes.includes(change) && notes.includes(OPENED_NOTE))) return HAS_OPENED;
   if (earlier?.result === "converged" && earlier.digest === digest && rotatesSecret !== true)
     return "it repairs what was changed on the node";
-  if (lasting !== undefined) return `\`${lasting.resource}\` ${lasting.why}`;
-  const removal = steps.find(({ role }) => role.startsWith(RELEASED_ROLE_PREFIX));
-  return removal === undefined ? null : `it removes \`${removal.resource}\`, which is no longer declared`;
+  return lasting === undefined ? null : `\`${lasting.resource}\` ${lasting.why}`;
 }
 
 /** Plans the rollback of a visit, or returns null if it cannot be rolled back. */
@@ -118,7 +110,7 @@ export function planRollback(steps: readonly Step[], facts: NodeFacts, policy: U
   const { unit, digest, earlier, health } = policy;
   const plan = undoOf(steps, facts);
   const { operations, keep, commands } = plan;
-  const isWhole = obstacleOf(plan, steps, facts, policy) === null;
+  const isWhole = obstacleOf(plan, facts, policy) === null;
   const isGuarded = steps.some(({ confirm }) => confirm === true);
   const change = changeNote(digest, earlier);
   const isUnfinished = earlier?.result === "begun" || earlier?.result === "differs";

@@ -16,7 +16,7 @@ import { requirementsOf } from "./requirements.ts";
 import { historyOperations } from "./secret-history.ts";
 import { findStops } from "./stops.ts";
 
-/** The prefix of the role name in steps that remove released resources. */
+/** The prefix of the role name in steps that withdraw access. They neither wait for that role nor fail it. */
 export const RELEASED_ROLE_PREFIX = "released:";
 
 export interface PlannedSteps {
@@ -28,7 +28,7 @@ export interface PlannedSteps {
 /**
  * Converts drift entries to ordered steps. A pending restart is recorded before the operation that triggers it, so that
  * a killed run loses none. Released resources are removed first, since their replacements may need the same port or
- * name; a failed removal fails no role.
+ * name.
  */
 export function planSteps(
   entries: readonly DriftEntry[],
@@ -125,29 +125,28 @@ function stepsOf(
   before: readonly NodeOperation[],
 ): readonly Step[] {
   const actions = resourceType(resource.spec.type).actions(resource, finding, facts);
-  const leaving = `${RELEASED_ROLE_PREFIX}${role.name}`;
-  const name = release?.isFinal ? leaving : role.name;
-  const needs = release?.isFinal ? [leaving] : requirementsOf(role, roles);
+  const { name } = role;
+  const ownership = release?.isWithdrawal
+    ? { role: `${RELEASED_ROLE_PREFIX}${name}`, needs: [], undo: [] }
+    : { role: name, needs: [...new Set([name, ...requirementsOf(role, roles)])], ...(mayLockOut(resource) && { confirm: true }) };
   const firstChange = actions.findIndex(({ isPreparation, isTrial }) => !isPreparation && !isTrial);
 
   return actions.map((action, index) => ({
-    role: name,
     resource: resource.spec.id,
-    needs,
     operations: [
       ...(index === firstChange ? before : []),
-      ...action.operations,
+      ...action.operations.map((operation) => withSafeguard(operation, release)),
       ...configCheckOperations(action.operations),
       ...(index === actions.length - 1 && action.operations.length > 0
         ? historyOperations(resource, role.resources, facts)
         : []),
     ],
     ...(role.independent === true ? { independent: true } : {}),
-    ...(mayLockOut(resource) ? { confirm: true } : {}),
     ...(actions.length === 1 ? {} : { action: action.name }),
     ...(action.phase === undefined ? {} : { phase: action.phase }),
     ...timeLimitsOf(action),
     ...(action.undo === null ? {} : { undo: action.undo }),
+    ...ownership,
     ...(action.isPreparation ? { isPreparation: true } : {}),
     ...(action.isTrial && { isTrial: true }),
     ...messagesOf(action),
@@ -155,6 +154,11 @@ function stepsOf(
       preparationKey: stableJson([role.name, resource.spec.id, action.name, finding.params]),
     }),
   }));
+}
+
+function withSafeguard(operation: NodeOperation, release: DriftEntry["release"]): NodeOperation {
+  const safeguard = release?.safeguard;
+  return operation.do === "remove-file" && safeguard !== undefined ? { ...operation, safeguard } : operation;
 }
 
 function messagesOf({ warning, refusal }: Action): Pick<Step, "warning" | "refusal"> {

@@ -56,7 +56,10 @@ export function findStops(entries: readonly DriftEntry[], roles: readonly Applic
     ...final.map(({ role }) => role.name),
   ]);
 
-  const releases = entries.filter((entry) => entry.release !== undefined && isChange(entry));
+  const blocked = new Set(entries.filter(isBlockingError).map(({ role }) => role.name));
+  const releases = entries.filter(
+    (entry) => entry.release !== undefined && isChange(entry) && (entry.release.isWithdrawal || !blocked.has(entry.role.name)),
+  );
   const turns = withOrdersLast(
     entries.filter((entry) => entry.release === undefined && (isChange(entry) || isStoppingError(entry))),
     ({ resource }) => resource,
@@ -112,17 +115,19 @@ function mayChange(entry: DriftEntry, path: string | null): boolean {
 }
 
 /**
- * Released resources are removed first, and often for good. If the change begins with an error, their replacements would
- * not follow, so they stay unless one of them is in the way.
+ * Released resources are removed first. If the change begins with an error, their replacements would not follow, so they
+ * stay unless one of them is in the way. Access is withdrawn in any case.
  */
 function withoutReleasesBeforeError(
   releases: readonly DriftEntry[],
   first: DriftEntry | undefined,
 ): readonly DriftEntry[] {
-  if (first === undefined || !isStoppingError(first) || isBlockingError(first)) return releases;
+  if (first === undefined || !isStoppingError(first)) return releases;
 
   const own = declaredPath(first.resource);
   const paths = releases.flatMap(({ resource }) => declaredPath(resource) ?? []);
   const isInTheWay = own !== null && paths.some((path) => isWithin(path, own) || isWithin(own, path));
-  return isInTheWay ? releases : releases.filter(({ role }) => role.name !== first.role.name);
+  return isInTheWay
+    ? releases
+    : releases.filter(({ role, release }) => role.name !== first.role.name || release?.isWithdrawal);
 }

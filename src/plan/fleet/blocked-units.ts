@@ -1,8 +1,13 @@
+import type { DesiredState } from "../../desired/desired-state.ts";
 import { addToGroup } from "../../kit/add-to-group.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
+import { nodeIn } from "../../units/assignment-in.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
 import { isParcel } from "../../units/unit-predicates.ts";
+import { listUnmovedData } from "../data/unmoved-data.ts";
+import { isAccessPath } from "../leftovers/access-files.ts";
+import { isExpectedToGo } from "../leftovers/open-leftovers.ts";
 import { type Blocker, blocker, unitBlocker } from "./blocker.ts";
 import type { UnitPlan } from "./fleet-plan.ts";
 
@@ -35,7 +40,7 @@ export type BlockersByNode = ReadonlyMap<string, readonly Blocker[]>;
  */
 export function delayRemovals(
   plans: readonly UnitPlan[],
-  observedState: Pick<ObservedState, "states">,
+  fleet: Fleet,
   again: (unit: Unit, earlier: BlockersByNode) => UnitPlan,
 ): readonly UnitPlan[] {
   if (!plans.some(isLeaving)) return plans;
@@ -50,7 +55,7 @@ export function delayRemovals(
   for (let hasChanged = true; hasChanged;) {
     hasChanged = false;
     for (const [index, plan] of now.entries()) {
-      const earlier: BlockersByNode = isLeaving(plan) ? earlierOn(plan, pending, isComing, observedState) : new Map();
+      const earlier: BlockersByNode = isLeaving(plan) ? earlierOn(plan, pending, isComing, fleet) : new Map();
       if (earlier.size <= (waiting.get(plan) ?? 0)) continue;
       const next = again(plan.unit, earlier);
       now[index] = next;
@@ -80,6 +85,11 @@ function pendingByNode(plans: readonly UnitPlan[]): ReadonlyMap<string, readonly
   return pending;
 }
 
+interface Fleet {
+  readonly state: DesiredState;
+  readonly observedState: ObservedState;
+}
+
 interface PendingUnit {
   readonly unit: Unit;
   readonly target: UnitTarget;
@@ -89,7 +99,7 @@ function earlierOn(
   plan: UnitPlan,
   pending: ReadonlyMap<string, readonly PendingUnit[]>,
   isComing: (unit: string, node: string) => boolean,
-  observedState: Pick<ObservedState, "states">,
+  { state, observedState }: Fleet,
 ): BlockersByNode {
   const { unit } = plan;
   const earlier = new Map<string, readonly Blocker[]>();
@@ -97,6 +107,7 @@ function earlierOn(
     .filter((node) => !isComing(unit.id, node))
     .map((node) => blocker("unit-elsewhere", unit.id, `${unit.id} on ${node}`));
 
+  const unmoved = listUnmovedData(state, observedState);
   // The old node serves until its data is handed over, and its release would take it out of its load balancer.
   const isAwaited = plan.cells.some((cell) => cell.state === "pending" && cell.reason === "data-missing");
   for (const { node, action } of unit.targets) {
@@ -107,14 +118,24 @@ function earlierOn(
     // A role that has failed after a rename has the resources of its former name, which is then still leaving.
     const leaving = (pending.get(node) ?? []).filter(({ target }) => target.action === "release");
     const proofs = own ? [own] : leaving.map((other) => markers.get(other.unit.id)?.proved);
-    const isServing = proofs.some((proof) => proof?.resources.some((resource) => resource.on_release === "remove"));
+    const declared = nodeIn(state, node) ?? { leftovers: {} };
+    const isServing = proofs.some((proof) =>
+      proof?.resources.some(
+        (resource) => isExpectedToGo(resource, unit.id, declared, state) && !isAccessPath(resource.removal?.path ?? ""),
+      ),
+    );
 
     const others = (pending.get(node) ?? []).filter((other) => {
       const marker = markers.get(other.unit.id);
       const isNew = isServing && other.target.action === "converge" && !wasThere(marker);
       return (isNew || dependsOn(other, unit.id, marker)) && !isComing(other.unit.id, node);
     });
-    const on = [...others.map((other) => unitBlocker(other.unit.id)), ...(isServing || isAwaited ? moving : [])];
+    const onData = unmoved
+      .filter(({ from, units }) => from === node && units.includes(unit.id) && isServing)
+      .flatMap(({ data, to }) => to.map((target) => blocker("unit-elsewhere", unit.id, `${data} on ${target}`)));
+    const elsewhere = (isServing || isAwaited) && moving.length > 0 ? moving : onData;
+
+    const on = [...others.map((other) => unitBlocker(other.unit.id)), ...elsewhere];
     if (on.length > 0) earlier.set(node, on);
   }
   return earlier;

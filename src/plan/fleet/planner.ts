@@ -79,7 +79,7 @@ function planUnits(units: readonly Unit[], fleet: PlanContext): readonly UnitPla
     comingSteps: new Set(),
   };
   const planned = units.map((unit) => planUnit(unit, context));
-  return delayRemovals(planned, fleet.observedState, (unit, on) => planUnit(unit, context, on));
+  return delayRemovals(planned, fleet, (unit, on) => planUnit(unit, context, on));
 }
 
 /** Selecting an earlier upgrade selects its repairs, but not the newer upgrade that waits. */

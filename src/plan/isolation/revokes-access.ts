@@ -1,7 +1,7 @@
 import type { FileTrustCode } from "../../model/document/trust-change.ts";
 import { resourceType } from "../../resources/index.ts";
+import { trustCodeOf } from "../../resources/paths/trust-paths.ts";
 import type { DriftEntry } from "../drift/drift.ts";
-import { trustCodeOf } from "../trust/trust-paths.ts";
 
 /** The files that name who may log in or act as root. */
 const GRANTING_FILES: ReadonlySet<FileTrustCode | null> = new Set(["sudo", "ssh-keys", "polkit"] as const);
@@ -10,7 +10,8 @@ const GRANTING_FILES: ReadonlySet<FileTrustCode | null> = new Set(["sudo", "ssh-
  * Returns whether acting on a difference may take access away from someone. The old content of a file is unknown, so any
  * change of one that grants access counts.
  */
-export function revokesAccess({ resource, finding, item }: DriftEntry): boolean {
+export function revokesAccess({ resource, finding, item, release }: DriftEntry): boolean {
+  if (release?.isWithdrawal) return true;
   if (finding.verb === "noop" || item.observed === null) return false;
   const { access, provides, writes } = resourceType(resource.spec.type);
   if (provides?.kind !== "account" && provides?.kind !== "group")

@@ -2,8 +2,8 @@ import type { PathFact } from "../../model/node/node-facts.ts";
 import { MAX_TEXT_BYTES } from "../../model/node/node-query.ts";
 import type { RecordedItem } from "../../observed/recorded-items.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
+import { trustSubjectOf } from "../../resources/paths/trust-paths.ts";
 import { asReportedFields } from "../../simulation/from-report.ts";
-import { trustSubjectOf } from "../trust/trust-paths.ts";
 import { type FileContext, findStackUse } from "./file-context.ts";
 import type { ManualChange } from "./manual-change.ts";
 

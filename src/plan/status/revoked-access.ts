@@ -99,9 +99,13 @@ function isCertainRevocation(entry: DriftEntry, facts: NodeFacts): boolean {
     finding,
   } = entry;
   const { access, removal } = resourceType(spec.type);
-  if (removal(spec) === null) return access?.admitsLogin(spec, facts) ?? true;
+  if (entry.release?.isWithdrawal) return true;
+  if (entry.release !== undefined && access?.login === undefined) return false;
+
+  const isOpen = access?.login?.isOpen(spec, facts);
+  if (removal(spec) === null) return isOpen ?? access === undefined;
   if (access === undefined) return false;
-  if (/\/(nologin|false)$/.test(asUser(spec)?.shell ?? "")) return access.admitsLogin(spec, facts);
+  if (/\/(nologin|false)$/.test(asUser(spec)?.shell ?? "")) return isOpen === true;
 
   const reasons = finding.reasons.filter((reason) => reason !== "shell");
   return revokesAccess({ ...entry, finding: { ...finding, reasons } });

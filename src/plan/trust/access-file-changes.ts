@@ -3,7 +3,6 @@ import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { addToGroup } from "../../kit/add-to-group.ts";
 import { anonymize } from "../../kit/anonymize.ts";
 import type { FileTrustCode, TrustChange } from "../../model/document/trust-change.ts";
-import { resourceType } from "../../resources/index.ts";
 import type { Assignment } from "../../units/contract.ts";
 import { assignmentsOf } from "../../units/index.ts";
 import { type AccessFile, findAccessFiles } from "./access-files.ts";
@@ -128,17 +127,16 @@ function differingLines(was: AccessFile | undefined, is: AccessFile | undefined)
   return (was === undefined || isRemoved) && essential.length > 0 ? essential : lines;
 }
 
-/** Says what becomes of a write that is no longer declared, because that alone does not revoke it. */
+/** Marks a write that is no longer declared. The items of the plan say what becomes of it on each node. */
 function undeclaredNotes(was: AccessFile | undefined, is: AccessFile | undefined): readonly string[] {
   const now = is?.writes ?? [];
   if (now.some(({ effect }) => effect.kind === "content" || effect.kind === "absent")) return [];
 
-  const notes = (was?.writes ?? []).flatMap(({ resource: { spec }, unit, effect }) => {
+  const notes = (was?.writes ?? []).flatMap(({ resource: { spec }, effect }) => {
     if (effect.kind === "home" || now.some(({ resource }) => resource.spec.id === spec.id)) return [];
-    if (effect.kind === "absent" || effect.kind === "script") return "+(no longer declared)";
-    if (is === undefined && was?.code === "setuid") return "+(no longer declared with this mode)";
-    const isRemoved = unit.onRelease === "remove" && typeof resourceType(spec.type).removal(spec) === "object";
-    return `+(no longer declared: ${isRemoved ? "removed where rollcall created it" : "stays on the nodes"})`;
+    const hasLostMode =
+      is === undefined && was?.code === "setuid" && effect.kind !== "absent" && effect.kind !== "script";
+    return hasLostMode ? "+(no longer declared with this mode)" : "+(no longer declared)";
   });
   return [...new Set(notes)];
 }

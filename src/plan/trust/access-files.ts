@@ -5,12 +5,17 @@ import type { FileTrustCode } from "../../model/document/trust-change.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import type { PathWrite } from "../../resources/path-write.ts";
+import {
+  containsTrustPaths,
+  conventionalHomeOwner,
+  realPathOf,
+  trustCodeOf,
+} from "../../resources/paths/trust-paths.ts";
 import { linkTarget } from "../../simulation/files/file-tree.ts";
 import type { Assignment } from "../../units/contract.ts";
 import { renderedFor } from "../keep/manual-change.ts";
 import { includedFilesOf, type Reference, referenceTo } from "./file-references.ts";
 import type { Statement } from "./file-statements.ts";
-import { containsTrustPaths, conventionalHomeOwner, realPathOf, trustCodeOf } from "./trust-paths.ts";
 import { writeStatements } from "./write-statements.ts";
 
 /** All that a node's units declare for one path that grants access. */

@@ -1,4 +1,5 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
+import { answerOf } from "../../desired/leftover-answers.ts";
 import { roleNamesOf } from "../../desired/roles/roles-of.ts";
 import { resourceName } from "../../model/node/resource-name.ts";
 import type { ContainerSettings } from "../../resources/compose/container-settings.ts";
@@ -6,9 +7,15 @@ import { declaredContainers } from "../../resources/compose/container-settings.t
 import { presentStack } from "../../resources/compose/find-stack.ts";
 import { declaredStackNames } from "../../resources/compose/undeclared-stack.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
+import {
+  containsTrustPaths,
+  conventionalHomeOwner,
+  isCronPath,
+  realPathOf,
+  trustCodeOf,
+} from "../../resources/paths/trust-paths.ts";
 import { assignmentsOf, declarationsOf } from "../../units/index.ts";
 import type { TrustFact } from "./trust-facts.ts";
-import { containsTrustPaths, conventionalHomeOwner, isCronPath, realPathOf, trustCodeOf } from "./trust-paths.ts";
 
 /** Whoever can even read these can take over the node: sockets, the kernel's files, and the data of engines and of rollcall. */
 const CONTROL_PATH =
@@ -42,7 +49,7 @@ export function containerFacts(
   );
 }
 
-/** A stack that is merely no longer declared may keep running, so it does not lose its access. */
+/** A stack that its role leaves running does not lose its access. */
 export function unrevokedContainerFacts(base: DesiredState, head: DesiredState): readonly TrustFact[] {
   return containerFacts(base, (resource) => {
     const stack = presentStack(resource);
@@ -54,6 +61,10 @@ export function unrevokedContainerFacts(base: DesiredState, head: DesiredState):
 function isLeftRunning(stack: string, role: string, base: DesiredState, head: DesiredState): boolean {
   const own = declarationsOf(head).get(role);
   if (own !== undefined && declaredStackNames([own]).includes(stack)) return false;
+
+  const policy = head.roles.get(role) ?? base.roles.get(role);
+  const isKept = head.nodes.some((node) => answerOf(node, role, `compose:${stack}`) === "keep");
+  if (policy?.mode !== "observe" && policy?.onRelease !== "keep" && !isKept) return false;
 
   const formerNodes = new Set(
     base.nodes.filter((node) => roleNamesOf(node, base.roles).includes(role)).map(({ name }) => name),

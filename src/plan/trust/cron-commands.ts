@@ -2,8 +2,8 @@ import { MAX_TEXT_BYTES } from "../../model/node/node-query.ts";
 import type { DeclaredResource, ReviewableScript } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import type { PathEffect } from "../../resources/path-write.ts";
+import { isCronPath, realPathOf } from "../../resources/paths/trust-paths.ts";
 import { maskPasswords } from "./file-statements.ts";
-import { isCronPath, realPathOf } from "./trust-paths.ts";
 
 /** Returns the scripts of a resource, and what it makes cron run by writing one of cron's files. */
 export function scriptsWithCronFiles(resource: DeclaredResource, exposed: readonly string[]): ReviewableScript[] {

@@ -1,7 +1,7 @@
 import type { FileTrustCode } from "../../model/document/trust-change.ts";
+import { realPathOf } from "../../resources/paths/trust-paths.ts";
 import { linkTarget } from "../../simulation/files/file-tree.ts";
 import type { Statement } from "./file-statements.ts";
-import { realPathOf } from "./trust-paths.ts";
 
 /** Paths that grant access because a trust path includes them or links to them. */
 export interface Reference {

@@ -4,7 +4,7 @@ import { listReaders, listRemainingReaders } from "../../desired/secret-readers.
 import type { TrustChange, TrustCode } from "../../model/document/trust-change.ts";
 import { resourceName } from "../../model/node/resource-name.ts";
 import { backupSettingsOf } from "../../resources/backup/backup-spec.ts";
-import { resourceType } from "../../resources/index.ts";
+import { providedName, resourceType } from "../../resources/index.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
 import { comparedDeclarationsOf, declarationsOf } from "../../units/index.ts";
 
@@ -185,28 +185,32 @@ export function backupFacts(state: DesiredState): readonly TrustFact[] {
   );
 }
 
-/** Returns the grants that `head` no longer declares and does not revoke, which stay in force on the nodes. */
+/**
+ * Returns the grants that `head` no longer declares, and that stay in force: those of rollcall's own account, those of a role
+ * that now only observes, and a primary group.
+ */
 export function unrevokedGrantFacts(base: DesiredState, head: DesiredState): readonly TrustFact[] {
   const specs = [...declarationsOf(head).values()].flatMap(({ resources }) => resources.map(({ spec }) => spec));
   const declared = Map.groupBy(specs, (spec) => resourceName(spec, spec));
-  return [...declarationsOf(base).values()].flatMap(({ name, resources, onRelease }) =>
+  const logins = new Set<string | undefined>(head.nodes.map(({ user }) => user));
+
+  return [...declarationsOf(base).values()].flatMap(({ name, resources }) =>
     resources.flatMap(({ spec }) => {
-      const type = resourceType(spec.type);
+      const { access } = resourceType(spec.type);
       const account = resourceName(spec, spec);
       const now = declared.get(account) ?? [];
-      const unless = now.length === 0 && onRelease === "remove" ? " unless rollcall created the account" : "";
+      const isWithdrawing =
+        head.roles.get(name)?.mode !== "observe" && !logins.has(providedName(spec, "account") ?? undefined);
 
-      return (type.access?.grants(spec) ?? [])
-        .filter(
-          (grant) =>
-            !now.some((spec) => type.access?.revokes(spec, grant) || type.access?.grants(spec).includes(grant)),
-        )
+      return (access?.grants(spec) ?? [])
+        .filter((grant) => !(isWithdrawing && access?.login?.withdraws(grant)))
+        .filter((grant) => !now.some((spec) => access?.revokes(spec, grant) || access?.grants(spec).includes(grant)))
         .map(
           (grant): TrustFact => ({
             code: "account",
             node: null,
             subject: `${account} (${name})`,
-            value: `${grant} (unmanaged: stays on the nodes${unless})`,
+            value: `${grant} (unmanaged: stays on the nodes)`,
           }),
         );
     }),

@@ -1,9 +1,9 @@
 import type { DecisionCode, PlanDocument, PlannedUnit } from "../../model/document/plan-document.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
-import { FORMER_PART } from "../../plan/drift/release-drift.ts";
 import { riskyEffects } from "../document/escalation.ts";
 import { plannedVisits } from "../document/planned-visits.ts";
 import { planOfUnits } from "../document/reviewed-plan.ts";
+import { FORMER_PART } from "../leftovers/compare-leftovers.ts";
 import { nameChanges } from "../rollback/role-rollback.ts";
 import { rollbacksByUnit } from "../rollback/rollback-log.ts";
 import { verifiedProof } from "../stages/carried-change.ts";

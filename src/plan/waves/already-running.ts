@@ -4,6 +4,7 @@ import type { ObservedState } from "../../observed/observed-state.ts";
 import { isServiceType, startedServices } from "../../resources/declared-services.ts";
 import { asReportedFields } from "../../simulation/from-report.ts";
 import { roleOnNode } from "../../units/role.ts";
+import { isExpectedToGo } from "../leftovers/open-leftovers.ts";
 
 /**
  * Returns whether a role with `first_install: together` would take over a service that is already active on a node, as
@@ -25,7 +26,7 @@ export function isAlreadyRunning(
 
   const report = reports.get(node.name);
   if (report?.digests[unit] === undefined) {
-    const left = marker?.proved?.resources.filter(({ on_release }) => on_release !== "remove") ?? [];
+    const left = marker?.proved?.resources.filter((resource) => !isExpectedToGo(resource, unit, node, state)) ?? [];
     return left.some(({ type }) => isServiceType(type));
   }
 

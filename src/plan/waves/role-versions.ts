@@ -5,6 +5,8 @@ import type { Marker, Proof } from "../../model/observed/marker.ts";
 import { unitOfOwner } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { isServiceType } from "../../resources/declared-services.ts";
+import { nodeIn } from "../../units/assignment-in.ts";
+import { isExpectedToGo } from "../leftovers/open-leftovers.ts";
 import { wholeReleaseOn } from "../record/release-on.ts";
 
 /** The keys of a role that keep it available during a change. They are in no node's digest. */
@@ -112,7 +114,12 @@ export class RoleVersions {
   /** Returns whether main has deleted the role, and its release leaves the node as it is. */
   isOnlyForgotten(name: string, node: string): boolean {
     const resources = this.markerOf(name, node)?.proved?.resources ?? [];
-    return !this.#state.roles.has(name) && resources.every(({ on_release }) => on_release !== "remove");
+    const state = this.#state;
+    const declared = nodeIn(state, node) ?? { leftovers: {} };
+    return (
+      !state.roles.has(name) &&
+      !resources.some((resource) => isExpectedToGo(resource, unitOfOwner(name), declared, state))
+    );
   }
 
   markerOf(name: string, node: string): Marker | undefined {

@@ -59,6 +59,7 @@ export const backup: ResourceType<BackupSpec> = {
   problems,
   assets: () => [BACKUP_ASSET],
   stands: (_resource, facts) => installedBackup(facts) !== null,
+  leftover: { caution: () => "backup" },
   removal: ({ state }) => (state === "absent" ? null : { state: "absent" }),
   writes: () => [],
   describe: ({ repository }, { verb }) => (verb === "install" ? `to ${repository}` : "its snapshots stay"),

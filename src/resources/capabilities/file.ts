@@ -1,3 +1,6 @@
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { OwnedResource } from "../../model/node/owned-resource.ts";
+
 /**
  * For a resource at one path that its role chooses. Validation, plans, rollbacks and the types that fill directories ask
  * it through `paths/declared-path.ts`, to find the resources that share a path or are inside one another.
@@ -6,6 +9,8 @@ export interface FileCapability<Spec> {
   path(spec: Spec): string;
   /** Returns what the declaration says about the path's mode, owner and group. */
   attributes?(spec: Spec): DeclaredAttributes;
+  /** Returns the attributes that the path has once it is applied. A node records them for the keys that are omitted. */
+  appliedAttributes?(spec: Spec, facts: NodeFacts): OwnedResource["attributes"];
   /** Returns whether the file is only created, because someone else changes it later. */
   isCreatedOnly?(spec: Spec): boolean;
   /** Returns whether everything undeclared in the directory is removed. */

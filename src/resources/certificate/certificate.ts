@@ -53,8 +53,8 @@ export const certificate: ResourceType<CertificateSpec> = {
       state === "absent" || group === "root" ? [] : [`group ${group} reads its private key`],
     withGrants: (spec, grants) => (grants.size === 0 ? { ...spec, group: "root" } : spec),
     revokes: () => true,
-    admitsLogin: () => false,
   },
+  leftover: { caution: () => "certificate" },
   queries: ({ name }) =>
     mergeQueries([
       { ...NO_QUERIES, probes: [certificateQuery(name)] },

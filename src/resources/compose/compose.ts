@@ -1,3 +1,4 @@
+import { usedPaths } from "./release/former-files.ts";
 import { NO_QUERIES, type NodeQueries } from "../../model/node/node-query.ts";
 import { describeContainers, plannedContainers } from "../../model/node/planned-container.ts";
 import { shippedListDigest, stackRecordHeader, stackRecordPath } from "../../model/node/stack-facts.ts";
@@ -32,6 +33,11 @@ import { existsOnNode, observeStack, stackOnNode, stackState } from "./release/s
 import { triggeredServices, triggerProblems } from "./release/stack-triggers.ts";
 import { completeStack, expandStack } from "./stack-parts.ts";
 
+const ENGINE_ASSETS = [
+  ...["docker.service", "docker.socket", "containerd.service", "podman.socket"].map((name) => `unit:${name}`),
+  ...["docker.io", "docker-ce", "docker-compose", "docker-compose-plugin", "podman"].map((name) => `package:${name}`),
+];
+
 const stack: ResourceType<ComposeSpec> = {
   type: "compose",
   summary: "A Compose stack: its files, its variables and its containers.",
@@ -44,6 +50,7 @@ const stack: ResourceType<ComposeSpec> = {
   assets: ({ name }) => [stackServiceName(name)],
   needs: (spec) => ({ paths: spec.state === "absent" ? [] : [spec.directory, ...mountedDirectories(spec)] }),
   stands: ({ spec }, facts) => existsOnNode(stackOnNode(spec.name, facts)),
+  leftover: { runsOn: (spec) => [...ENGINE_ASSETS, ...[...usedPaths(spec)].map((path) => `path:${path}`)] },
   removal: ({ name, state }) => {
     if (state === "stopped") return "stays";
     return state === "absent" ? null : { name, state: "absent" };

@@ -179,6 +179,7 @@ export const cron: ResourceType<CronSpec> = {
   needs: ({ user }) => ({ accounts: [user] }),
   assets: (spec) => [`path:${fileOf(spec).path}`],
   stands: ({ spec }, facts) => pathExistsOnNode(fileOf(spec).path, facts),
+  leftover: { runsOn: () => ["unit:cron.service", "unit:crond.service", "package:cron", "package:cronie"] },
   removal: ({ name, state }) => (state === "absent" ? null : { name, state: "absent" }),
   writes: ({ spec }) => [generatedFileWrite(fileOf(spec))],
   queries: (spec) =>

@@ -18,7 +18,8 @@ import { isRestoring, withData } from "../data/with-data.ts";
 import { driftFinding } from "../drift-finding.ts";
 import { haveSameValuesExcept } from "../key-problems.ts";
 import { pathWrite } from "../path-write.ts";
-import { withPartAttributes } from "../paths/part-attributes.ts";
+import { attributesToRecord, omitPreservedParams } from "../paths/omitted-attributes.ts";
+import { withKeptAttributes } from "../paths/part-attributes.ts";
 import type { OwnedPath } from "../paths/path-comparison.ts";
 import { attributeFinding, missingParentFinding, withAttributeDefaults } from "../paths/path-comparison.ts";
 import type { PathDeclaration } from "../paths/path-owner.ts";
@@ -26,7 +27,6 @@ import { optionalOwnerKeys, pathOwnerHooks } from "../paths/path-owner.ts";
 import { removablePathProblems, resourceError } from "../paths/path-problems.ts";
 import {
   describePreserved,
-  omitPreservedParams,
   preserveSchema,
   statedAndPreservedProblems,
   withPreserved,
@@ -65,7 +65,10 @@ const schema = z
     type: z.literal("directory"),
     ...commonKeys,
     path: absolutePath.describe("Absolute path of the directory, without //, /./ or /../."),
-    mode: mode.optional().meta({ default: "0755" }).describe('Octal, quoted. Default: "0755".'),
+    mode: mode
+      .optional()
+      .meta({ default: "0755" })
+      .describe('Octal, quoted. Without it, an existing directory keeps its mode, and a new one gets "0755".'),
     ...optionalOwnerKeys,
     preserve: preserveSchema,
     parents: boolean
@@ -128,6 +131,7 @@ const plainDirectory: ResourceType<DirectorySpec> = {
     ...unpurgedSubdirectories(spec, siblings),
   ],
   ...pathOwnerHooks,
+  leftover: { isInert: true },
   agrees: (one, other) => one.recurse === other.recurse && haveSameValuesExcept(one, other, "parents"),
   describe,
   writes: ({ spec }) => [
@@ -150,7 +154,7 @@ const plainDirectory: ResourceType<DirectorySpec> = {
         resource.spec.path,
         facts,
         context,
-        omitPreservedParams(compare(resource, facts, context), withPartAttributes(resource.spec, facts)),
+        omitPreservedParams(compare(resource, facts, context), withKeptAttributes(resource.spec, facts)),
       ),
       resource,
       facts,
@@ -161,11 +165,15 @@ const plainDirectory: ResourceType<DirectorySpec> = {
     return isRestoring(finding) ? restoreActions(resource, finding, own, facts) : own;
   },
   provides: { kind: "directory", name: ({ path }) => path },
-  file: { path: ({ path }) => path, attributes: (spec) => spec, purges: ({ purge }) => purge === true },
+  file: {
+    path: ({ path }) => path,
+    attributes: (spec) => spec,
+    purges: ({ purge }) => purge === true,
+    appliedAttributes: (spec, facts) => attributesToRecord(spec, effective(spec, facts)),
+  },
   content: { source: ({ source }) => source },
   simulation: { replay: replayPath },
   composite: { expand },
-  sequence: { readsEarlier: ({ purge, preserve }) => purge === true || preserve !== undefined },
 };
 
 export const directory = withData(plainDirectory, DIRECTORY_DATA);
@@ -269,12 +277,12 @@ function expand(spec: DirectorySpec, list: (source: string) => readonly string[]
 
 /** Returns the directory's effective attributes. Undeclared attributes keep their current values. */
 function effective(declared: DirectorySpec, facts: NodeFacts): OwnedPath {
-  const spec = withPartAttributes(declared, facts);
+  const spec = withKeptAttributes(declared, facts);
   const there = facts.paths.get(spec.path)?.found;
   const found = there?.type === "directory" ? there : undefined;
   const { path, mode: bits = found?.mode, owner = found?.owner, group = found?.group } = spec;
   return withPreserved(
-    withAttributeDefaults({ path, mode: bits, owner, group, preserve: spec.preserve }, "0755"),
+    withAttributeDefaults({ path, mode: bits, owner, group, preserve: spec.preserve, derived: spec.derived }, "0755"),
     found,
     "directory",
   );

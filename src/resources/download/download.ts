@@ -20,6 +20,7 @@ import {
   prepareDirectory,
   withKeptFiles,
 } from "../paths/filled-directory.ts";
+import { attributesToRecord, withOmittedAttributes } from "../paths/omitted-attributes.ts";
 import type { OwnedPath } from "../paths/path-comparison.ts";
 import { differingDeclaredAttributes, pathExistsOnNode } from "../paths/path-comparison.ts";
 import { IN_USE } from "../paths/path-docs.ts";
@@ -96,6 +97,7 @@ export const download: ResourceType<DownloadSpec> = {
   ],
   assets: (spec) => [spec.unpack ? `unpacked:${spec.path} ${spec.id}` : `path:${spec.path}`],
   stands: ({ spec }, facts) => (spec.unpack ? answers(spec, facts).length > 0 : pathExistsOnNode(spec.path, facts)),
+  leftover: { isInert: true },
   removal: ({ path, unpack, state }) => (state === "absent" ? null : { path, unpack: String(unpack), state: "absent" }),
   writes: ({ spec }) => [pathWrite(spec, { kind: "fetched", source: describeSource(spec), isTree: spec.unpack })],
   queries: (spec) => ({
@@ -118,10 +120,14 @@ export const download: ResourceType<DownloadSpec> = {
           .join("; ")
       : "",
   sideEffects: { mayCreateAnything: true, mayInstall: ({ url }) => url !== undefined },
-  file: { isFilled: ({ unpack }) => unpack, path: ({ path }) => path, attributes: (spec) => spec },
+  file: {
+    isFilled: ({ unpack }) => unpack,
+    path: ({ path }) => path,
+    attributes: (spec) => spec,
+    appliedAttributes: (spec, facts) => attributesToRecord(spec, fileOf(spec, facts)),
+  },
   content: { isGenerated: ({ url, unpack }) => url !== undefined && !unpack },
   network: { urls: ({ url, proxy }) => [url, proxy] },
-  sequence: { readsEarlier: ({ preserve }) => preserve !== undefined },
   simulation: {
     seed: (node, spec, isLeaving) => {
       if (isLeaving && spec.unpack) node.values.set(query(spec).key, "unknown");
@@ -139,8 +145,8 @@ function describeSource({ url, sha256: checksum, strip_components: stripped, exc
 }
 
 function fileOf(spec: DownloadSpec, facts: NodeFacts): OwnedPath {
-  const { path, mode: bits = "0644", owner = "root", group = "root", preserve } = spec;
-  return withPreserved({ path, mode: bits, owner, group, preserve }, facts.paths.get(path)?.found, "file");
+  const { path, mode: bits = "0644", owner = "root", group = "root", preserve } = withOmittedAttributes(spec, facts);
+  return withPreserved({ ...spec, path, mode: bits, owner, group, preserve }, facts.paths.get(path)?.found, "file");
 }
 
 function placeOf({ path, id }: DownloadSpec): UnpackedArchive {

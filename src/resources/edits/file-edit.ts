@@ -184,18 +184,7 @@ const refuseEdit = defineOperation<{ readonly detail: string }>("refuse-edit", {
   inverse: () => [],
 });
 
-type Hooks =
-  | "query"
-  | "queries"
-  | "observe"
-  | "compare"
-  | "actions"
-  | "scripts"
-  | "diff"
-  | "writes"
-  | "edits"
-  | "file"
-  | "sequence";
+type Hooks = "query" | "queries" | "observe" | "compare" | "actions" | "scripts" | "diff" | "writes" | "edits" | "file";
 
 /** Builds the hooks of a resource type that edits lines in a file, given the function that computes the edit. */
 export function fileEditor<R extends EditSpec>(
@@ -247,7 +236,6 @@ export function fileEditor<R extends EditSpec>(
         return spliced(resource.spec.path, "reason" in found ? [] : found, facts);
       },
     },
-    sequence: { readsEarlier: () => true },
     scripts: { runs: validationRuns },
   };
 }

@@ -10,7 +10,7 @@ import type {
   ResourceSpec,
 } from "../contract.ts";
 import { refuseNewSecretInPart } from "../file/exposed-secret.ts";
-import { withPartAttributes } from "../paths/part-attributes.ts";
+import { withKeptAttributes } from "../paths/part-attributes.ts";
 import {
   attributeFinding,
   compareAbsentFile,
@@ -58,7 +58,7 @@ export function compareEnv(
   facts: NodeFacts,
   context: CompareContext,
 ): ResourceFinding | null {
-  const resource = { ...declared, spec: withPartAttributes(declared.spec, facts) };
+  const resource = { ...declared, spec: withKeptAttributes(declared.spec, facts) };
   const { spec, content } = resource;
   const fact = facts.paths.get(spec.path);
   if (fact === undefined) return unsatisfiableFinding("not-observed");

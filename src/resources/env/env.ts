@@ -9,9 +9,9 @@ import { commonKeys } from "../common-keys.ts";
 import type { BoundResource, DeclaredResource, ResourceBinding } from "../contract.ts";
 import { pathWrite } from "../path-write.ts";
 import { fileOperations } from "../paths/file-operations.ts";
-import { withPartAttributes } from "../paths/part-attributes.ts";
+import { attributesToRecord, omitPreservedParams } from "../paths/omitted-attributes.ts";
+import { withKeptAttributes } from "../paths/part-attributes.ts";
 import { ownerKeys, pathOwnerHooks } from "../paths/path-owner.ts";
-import { omitPreservedParams } from "../paths/preserved-attributes.ts";
 import { directoryQueries, rejectUnsafePath } from "../paths/unsafe-path.ts";
 import type { ResourceType } from "../resource-type.ts";
 import { singleAction } from "../single-action.ts";
@@ -74,18 +74,22 @@ export const env: ResourceType<EnvSpec> = {
       resource.spec.path,
       facts,
       context,
-      omitPreservedParams(compareEnv(resource, facts, context), withPartAttributes(resource.spec, facts)),
+      omitPreservedParams(compareEnv(resource, facts, context), withKeptAttributes(resource.spec, facts)),
     ),
   // If a secret is missing, nothing is written, and the role waits for a run that has the secret.
   actions: ({ spec, content }, finding, facts) =>
     singleAction(
       finding.verb,
       finding.params.secrets === undefined
-        ? fileOperations(withPartAttributes(spec, facts), content, finding, facts)
+        ? fileOperations(withKeptAttributes(spec, facts), content, finding, facts)
         : [],
     ),
   provides: { kind: "file", name: ({ path }) => path },
-  file: { path: ({ path }) => path, attributes: (spec) => spec },
+  file: {
+    path: ({ path }) => path,
+    attributes: (spec) => spec,
+    appliedAttributes: (spec, facts) => attributesToRecord(spec, withKeptAttributes(spec, facts)),
+  },
   content: { isGenerated: () => true },
   simulation: { replay: replayPath },
   diff: { path: (spec) => spec.path, maskedContent: maskedEnv, secretText },

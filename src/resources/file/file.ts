@@ -16,7 +16,8 @@ import type {
 import { joinWarnings, warningFinding } from "../not-in-force.ts";
 import { pathWrite } from "../path-write.ts";
 import { fileOperations } from "../paths/file-operations.ts";
-import { withPartAttributes } from "../paths/part-attributes.ts";
+import { attributesToRecord, omitPreservedParams } from "../paths/omitted-attributes.ts";
+import { withKeptAttributes } from "../paths/part-attributes.ts";
 import type { OwnedPath } from "../paths/path-comparison.ts";
 import {
   attributeFinding,
@@ -27,12 +28,7 @@ import {
   withAttributeDefaults,
 } from "../paths/path-comparison.ts";
 import { optionalOwnerKeys, pathOwnerHooks } from "../paths/path-owner.ts";
-import {
-  describePreserved,
-  omitPreservedParams,
-  preserveSchema,
-  withPreserved,
-} from "../paths/preserved-attributes.ts";
+import { describePreserved, preserveSchema, withPreserved } from "../paths/preserved-attributes.ts";
 import { isNeededInside, mayReplaceKind, WRONG_KIND } from "../paths/replaced-kind.ts";
 import { DUPLICATE_LOG, describeDuplicateLog, logrotateQueries } from "../paths/rotated-logs.ts";
 import { sshdQueries, sshdSettingFinding } from "../paths/sshd-settings.ts";
@@ -66,7 +62,9 @@ const schema = z
     mode: mode
       .optional()
       .meta({ default: "0644" })
-      .describe('Octal, quoted. Default: "0644", or "0600" for a file with a secret.'),
+      .describe(
+        'Octal, quoted. Without it, an existing file keeps its mode. A new one gets "0644", and any file with a secret "0600".',
+      ),
     ...optionalOwnerKeys,
     preserve: preserveSchema,
     template: boolean
@@ -102,6 +100,7 @@ export const file: ResourceType<FileSpec> = {
   describe: (spec, { reasons }) =>
     reasons.includes(WRONG_KIND) ? "removes the directory with all that it contains" : describePreserved(spec),
   ...pathOwnerHooks,
+  leftover: { caution: ({ create_only }) => (create_only ? "create-only" : undefined) },
   removal: (spec) => (isAttributesOnly(spec) ? "stays" : pathOwnerHooks.removal(spec)),
   stands: (resource, facts) => isAttributesOnly(resource.spec) || pathOwnerHooks.stands(resource, facts),
   writes: ({ spec, content }) => [
@@ -121,7 +120,7 @@ export const file: ResourceType<FileSpec> = {
       resource.spec.path,
       facts,
       context,
-      omitPreservedParams(compare(resource, facts, context), withPartAttributes(resource.spec, facts)),
+      omitPreservedParams(compare(resource, facts, context), withKeptAttributes(resource.spec, facts)),
     ),
   actions: ({ spec, content }, finding, facts) =>
     singleAction(
@@ -131,7 +130,12 @@ export const file: ResourceType<FileSpec> = {
         : fileOperations(effective(spec, facts), content, finding, facts),
     ),
   provides: { kind: "file", name: ({ path }) => path },
-  file: { path: ({ path }) => path, attributes: (spec) => spec, isCreatedOnly: ({ create_only }) => create_only },
+  file: {
+    path: ({ path }) => path,
+    attributes: (spec) => spec,
+    isCreatedOnly: ({ create_only }) => create_only,
+    appliedAttributes: (spec, facts) => attributesToRecord(spec, effective(spec, facts)),
+  },
   content: { inline: ({ content }) => content, source: ({ source }) => source, isTemplate: ({ template }) => template },
   keep: { properties: ["content", "mode", "owner", "group"] },
   simulation: {
@@ -141,7 +145,6 @@ export const file: ResourceType<FileSpec> = {
     },
   },
   diff: { path: (spec) => spec.path },
-  sequence: { readsEarlier: ({ preserve }) => preserve !== undefined },
   scripts: { runs: validationRuns },
   reporting: { remarks: ({ spec }, facts) => [describeDuplicateLog(spec.path, facts) ?? []].flat() },
 };
@@ -149,7 +152,7 @@ export const file: ResourceType<FileSpec> = {
 /** Returns the declaration with the attributes that the file must have on this node. */
 function effective(spec: FileSpec, facts: NodeFacts): FileSpec & OwnedPath {
   return withPreserved(
-    withAttributeDefaults(withPartAttributes(spec, facts), "0644"),
+    withAttributeDefaults(withKeptAttributes(spec, facts), "0644"),
     facts.paths.get(spec.path)?.found,
     "file",
   );

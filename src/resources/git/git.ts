@@ -201,6 +201,7 @@ export const git: ResourceType<GitSpec> = {
   problems: ({ spec }) => [...removablePathProblems(spec), ...requiredWhenPresent(spec, "repo", "commit")],
   assets: ({ path }) => [`checkout:${path}`],
   stands: ({ spec }, facts) => checkoutOf(spec, facts).commit !== undefined,
+  leftover: { isInert: true },
   removal: pathOwnerHooks.removal,
   writes: ({ spec }) => [pathWrite(spec, { kind: "fetched", source: `${spec.repo} at ${spec.commit}`, isTree: true })],
   queries: (spec) => ({ ...pathQueries(spec.path), probes: [query(spec)] }),

@@ -108,6 +108,7 @@ export const group: ResourceType<GroupSpec> = {
   // A gid must be the same in both, because files that the first role creates would keep the old one.
   agrees: (one, other) => one.gid === other.gid && haveSameValuesExcept(one, other, "system"),
   stands: ({ spec }, facts) => Boolean(find(spec.name, facts)) || idInDirectory("group", spec.name, facts) !== null,
+  leftover: { isInert: true },
   removal: ({ name, state }) => (state === "absent" ? null : { name, state: "absent" }),
   queries: ({ name }) => ({ ...NO_QUERIES, texts: ["/etc/group"], probes: [directoryQuery("group", name)] }),
   observe: ({ spec }, facts) => {

@@ -86,8 +86,8 @@ export const line: ResourceType<LineSpec> = {
   removal: ({ path, line: text = "", match, occurrence, state }) => {
     if (state === "absent") return null;
     // A line with a secret is not stored, so only its pattern can find it again.
-    const exact = occurrence === undefined || containsSecret(text) ? {} : { occurrence };
-    return { path, line: text, ...(match === undefined ? {} : { match }), ...exact, state: "absent" };
+    const exact = containsSecret(text) ? {} : { line: text, ...(occurrence && { occurrence }) };
+    return { path, ...exact, ...(match === undefined ? {} : { match }), state: "absent" };
   },
   ...fileEditor(edit, displaces),
   content: { inline: ({ line }) => line },

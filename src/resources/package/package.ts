@@ -91,6 +91,7 @@ export const packageType: ResourceType<PackageSpec> = {
     const fact = facts.packages.get(spec.name);
     return fact !== undefined && (fact.providedBy.length > 0 || present(matching(spec, fact)).length > 0);
   },
+  leftover: { isInert: true },
   removal: ({ name, state, hold }) =>
     state === "absent" ? null : { name, state: "absent", ...(hold ? { hold: "false" } : {}) },
   describe: ({ hold, purge, state }) =>

@@ -2,6 +2,7 @@ import { cached } from "../../kit/cached.ts";
 import type { NodeFacts, PathFact } from "../../model/node/node-facts.ts";
 import type { OwnedFact } from "../../model/node/owned-resource.ts";
 import type { ResourceSpec } from "../contract.ts";
+import { omittedAttributes, withOmittedAttributes } from "./omitted-attributes.ts";
 import { type FileAttribute, type PreservingSpec, preservedAttributes } from "./preserved-attributes.ts";
 
 /**
@@ -34,21 +35,25 @@ export function partAttributesOf({ derived }: ResourceSpec): PartAttributes | nu
 
 /** Returns the attributes that a path may have with any value. */
 export function unmanagedAttributes(spec: ResourceSpec): readonly FileAttribute[] {
-  return partAttributesOf(spec)?.unstated ?? preservedAttributes(spec);
+  return partAttributesOf(spec)?.unstated ?? [...preservedAttributes(spec), ...omittedAttributes(spec)];
 }
 
 const createdPaths = new WeakMap<OwnedFact, ReadonlySet<string | undefined>>();
 
 /** Returns what is at a path if it was there before rollcall declared it. */
 function foundBefore(path: string | null, { owned, paths }: NodeFacts): Found | null {
-  const created = cached(createdPaths, owned, () => new Set(owned.resources.map(({ removal }) => removal?.path)));
+  const created = cached(
+    createdPaths,
+    owned,
+    () => new Set(owned.resources.filter(({ origin }) => origin === "added").map(({ removal }) => removal?.path)),
+  );
   return path === null || created.has(path) ? null : (paths.get(path)?.found ?? null);
 }
 
-/** Returns the declaration of a part with what it keeps on this node, and any other declaration unchanged. */
-export function withPartAttributes<R extends Part>(spec: R, facts: NodeFacts): R {
+/** Returns a declaration with the attributes that its path keeps on this node. */
+export function withKeptAttributes<R extends Part>(spec: R, facts: NodeFacts): R {
   const part = partAttributesOf(spec);
-  if (part === null) return spec;
+  if (part === null) return withOmittedAttributes(spec, facts);
   const { unstated, isExecutable, isPrivate, readWith } = part;
   const model = foundBefore(readWith, facts);
   const present = facts.paths.get(spec.path)?.found ?? null;

@@ -2,6 +2,7 @@ import { directoryOf } from "../../kit/paths.ts";
 import type { NodeFacts, PathFact } from "../../model/node/node-facts.ts";
 import type { CompareContext, ResourceFinding } from "../contract.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
+import { omittedAttributes } from "./omitted-attributes.ts";
 import type { PreservingSpec } from "./preserved-attributes.ts";
 
 /** A path with its declared mode, owner and group. */
@@ -53,7 +54,7 @@ export function nonRegularFileFinding(found: Found): ResourceFinding | null {
 /** Returns which of `owner`, `group`, `mode` and `acl` differ from the declaration. */
 export function differingAttributes(spec: OwnedPath & PreservingSpec, found: Found): readonly string[] {
   // An ACL refines the mode, so it is preserved with it.
-  const keepsAcl = spec.preserve?.includes("mode") === true;
+  const keepsAcl = spec.preserve?.includes("mode") === true || omittedAttributes(spec).includes("mode");
   return [
     ...(sameAccount(spec.owner, found.owner, found.uid) ? [] : ["owner"]),
     ...(sameAccount(spec.group, found.group, found.gid) ? [] : ["group"]),

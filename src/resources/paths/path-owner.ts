@@ -14,15 +14,25 @@ export interface PathDeclaration extends ResourceSpec {
 
 /** The `owner`, `group` and `state` keys that end the schema of a resource type that owns a path. */
 export const ownerKeys = {
-  owner: account.default("root").describe("A user of the node, by name or number."),
-  group: account.default("root").describe("A group of the node, by name or number."),
+  owner: account
+    .default("root")
+    .describe("A user of the node, by name or number. Without it, an existing path keeps its owner."),
+  group: account
+    .default("root")
+    .describe("A group of the node, by name or number. Without it, an existing path keeps its group."),
   state: presenceSchema,
 };
 
 /** Like `ownerKeys`, but without defaults, for types that may manage only the attributes that are declared. */
 export const optionalOwnerKeys = {
-  owner: account.optional().meta({ default: "root" }).describe("A user of the node, by name or number."),
-  group: account.optional().meta({ default: "root" }).describe("A group of the node, by name or number."),
+  owner: account
+    .optional()
+    .meta({ default: "root" })
+    .describe("A user of the node, by name or number. Without it, an existing path keeps its owner."),
+  group: account
+    .optional()
+    .meta({ default: "root" })
+    .describe("A group of the node, by name or number. Without it, an existing path keeps its group."),
   state: presenceSchema,
 };
 

@@ -1,6 +1,6 @@
 import * as z from "zod";
 import type { PathFact } from "../../model/node/node-facts.ts";
-import type { ResourceFinding, ResourceProblem, ResourceSpec } from "../contract.ts";
+import type { ResourceProblem, ResourceSpec } from "../contract.ts";
 import { declaredAttributes } from "./declared-path.ts";
 import { resourceError } from "./path-problems.ts";
 
@@ -11,6 +11,7 @@ export type FileAttribute = (typeof ATTRIBUTES)[number];
 /** A declaration that may leave some attributes of an existing path as they are. */
 export interface PreservingSpec extends Readonly<Partial<Record<FileAttribute, string | undefined>>> {
   readonly preserve?: readonly FileAttribute[] | undefined;
+  readonly derived?: unknown;
 }
 
 /** The schema of `preserve`. The result is sorted, and an empty list is dropped, so that neither changes a digest. */
@@ -69,15 +70,6 @@ export function withPreserved<R extends PreservingSpec>(
 
 function withoutSetIdBits(mode: string): string {
   return (Number.parseInt(mode, 8) & ~0o6000).toString(8).padStart(4, "0");
-}
-
-/** Removes preserved attributes from a finding about an existing path, because a plan only guesses their values. */
-export function omitPreservedParams(finding: ResourceFinding | null, spec: PreservingSpec): ResourceFinding | null {
-  if (finding === null || spec.preserve === undefined || finding.reasons.includes("missing")) return finding;
-  const params = Object.entries(finding.params).filter(
-    ([key]) => !spec.preserve?.some((attribute) => attribute === key),
-  );
-  return { ...finding, params: Object.fromEntries(params) };
 }
 
 export function describePreserved({ preserve }: PreservingSpec): string {

@@ -1,7 +1,9 @@
 import { abbreviateList } from "../../kit/text.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { NodeOperation } from "../../model/node/node-operation.ts";
 import { type ProbeQuery, probeAnswerLines } from "../../model/node/probe.ts";
 import { defineProbe } from "../../simulation/assumptions.ts";
+import type { Action, ResourceFinding } from "../contract.ts";
 
 interface DeclaredUnit {
   readonly name: string;
@@ -33,4 +35,29 @@ export function describeActiveTriggers(spec: DeclaredUnit, facts: NodeFacts): re
 
   const pronoun = triggers.length === 1 ? "it" : "them";
   return [`${abbreviateList(triggers)} can still start ${spec.name}, so stop ${pronoun} too`];
+}
+
+/** Returns the active sockets that would start a stopped service again. */
+export function activeSocketsOf(spec: DeclaredUnit, facts: NodeFacts): readonly string[] {
+  return activeTriggerQueries(spec)
+    .flatMap((query) => probeAnswerLines(query, facts))
+    .filter((name) => /^[\w:.@\\-]+\.socket$/.test(name));
+}
+
+/** Stops the sockets that a finding names. Their state was not read, so the action brings its own rollback. */
+export function socketActions({ params }: ResourceFinding): readonly Action[] {
+  const units = ((params.sockets ?? []) as readonly string[]).map((name) => ({ name, user: null }));
+  if (units.length === 0) return [];
+
+  const each = (
+    ...verbs: readonly ("stop-unit" | "disable-unit" | "enable-unit" | "start-unit")[]
+  ): readonly NodeOperation[] => units.flatMap((unit) => verbs.map((verb) => ({ do: verb, unit })));
+  return [
+    {
+      name: "stop its sockets",
+      operations: each("stop-unit", "disable-unit"),
+      timeoutMs: null,
+      undo: each("enable-unit", "start-unit"),
+    },
+  ];
 }

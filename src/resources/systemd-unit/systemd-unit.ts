@@ -11,7 +11,7 @@ import type { ResourceType } from "../resource-type.ts";
 import { singleAction } from "../single-action.ts";
 import { isCrashLooping, isMasked, isUnitActive, unitExists } from "../unit-state.ts";
 import { shellCommandSchema, validationRuns } from "../validate-key.ts";
-import { activeTriggerQueries, describeActiveTriggers } from "./active-triggers.ts";
+import { activeTriggerQueries, describeActiveTriggers, socketActions } from "./active-triggers.ts";
 import { installLinkQueries } from "./install-links.ts";
 import { compareUnit } from "./unit-comparison.ts";
 import { UNIT_DOCS } from "./unit-docs.ts";
@@ -84,7 +84,7 @@ export const systemdUnit: ResourceType<UnitSpec> = {
   needs: ({ unit_file, user }) => ({ paths: [unit_file], accounts: [user] }),
   writes: () => [],
   assets: (spec) => [`unit:${unitKey(unitName(spec))}`],
-  stands: ({ spec }, facts) => stands(unitFact(spec, facts), facts),
+  stands: ({ spec }, facts) => stands(unitFact(spec, facts)),
   removal,
   queries: (spec) => ({
     ...NO_QUERIES,
@@ -99,6 +99,7 @@ export const systemdUnit: ResourceType<UnitSpec> = {
   compare,
   actions: (resource, finding, facts) => [
     ...validation(resource, finding, facts),
+    ...socketActions(finding),
     ...singleAction(finding.verb, operations(resource, finding, facts)),
   ],
   describe: ({ name }, finding) =>
@@ -157,29 +158,17 @@ function ownValidations({ spec, role }: DeclaredResource<UnitSpec>, facts: NodeF
   return validationsWithKept(unitName(spec), spec.validate === undefined ? [] : [spec.validate], facts, role);
 }
 
-/**
- * Returns whether a unit existed independently of rollcall. A masked unit, or a unit whose file rollcall created, does
- * not count.
- */
-function stands(fact: UnitFact | undefined, { owned }: NodeFacts): boolean {
+/** Returns whether a unit exists in a form that can run. A masked unit does not count. */
+function stands(fact: UnitFact | undefined): boolean {
   if (fact === undefined || !fact.reachable || !unitExists(fact) || isMasked(fact)) return false;
   // systemd loads an instance of a template under any name, so only one that is in use was there before.
-  if (fact.id.includes("@") && fact.activeState === "inactive" && fact.unitFileState === "disabled") return false;
-  return !owned.resources.some(({ removal: own }) => own?.path !== undefined && own.path === fact.fragmentPath);
+  return !(fact.id.includes("@") && fact.activeState === "inactive" && fact.unitFileState === "disabled");
 }
 
-/**
- * Returns the keys that undo a unit's declaration. Only declared settings are reversed, so a unit without `enabled` is
- * not disabled.
- */
+/** A unit is also disabled if it was only declared started, because its package may have enabled it. */
 function removal({ name, user, state, enabled }: UnitSpec): Readonly<Record<string, string>> | null {
   if (state !== "started" && enabled !== true) return null;
-  return {
-    name,
-    ...(user === undefined ? {} : { user }),
-    ...(state === "started" ? { state: "stopped" } : {}),
-    ...(enabled === true ? { enabled: "false" } : {}),
-  };
+  return { name, ...(user === undefined ? {} : { user }), state: "stopped", enabled: "false" };
 }
 
 function observe(spec: UnitSpec, facts: NodeFacts): ObservedResourceState | null {

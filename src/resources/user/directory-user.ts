@@ -61,14 +61,20 @@ interface Membership {
   readonly isMember: boolean;
 }
 
-const setMembership = defineOperation<Membership>("set-membership", {
+export const setMembership = defineOperation<Membership>("set-membership", {
   shell: ({ name, group, isMember }) =>
     isMember
       ? `rc_timed gpasswd --add ${quoteWords(name, group)}`
       : `! awk -F: -v group=${quote(group)} '$1 == group { print $4 }' /etc/group | tr , '\\n' | grep -qxF -- ${quote(name)} ||
 rc_timed gpasswd --delete ${quoteWords(name, group)}`,
-  // A simulated node has no directory service.
-  simulate: () => null,
+  simulate: (node, { name, group, isMember }) => {
+    const account = node.accounts.get(name);
+    if (account === undefined) return null;
+
+    const others = account.groups.filter((other) => other !== group);
+    node.accounts.set(name, { ...account, groups: isMember ? [...others, group] : others });
+    return null;
+  },
   inverse: (done): OperationRollback => [
     { phase: "account", operation: setMembership({ ...done, isMember: !done.isMember }) },
   ],

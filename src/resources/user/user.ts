@@ -35,6 +35,7 @@ import {
 } from "./login.ts";
 import { USER_DOCS } from "./user-docs.ts";
 import type { UserSpec } from "./user-spec.ts";
+import { ACCOUNT_LOGIN, describeWithdrawal, isWithdrawal, PRIMARY_GROUP, withdrawalOperations } from "./withdrawal.ts";
 
 const publicKey = z
   .string()
@@ -89,8 +90,6 @@ const schema = z
   })
   .transform((written): UserSpec => ({ ...written, id: written.id ?? `user:${written.name}` }));
 
-const PRIMARY_GROUP = "primary group ";
-
 /** The `user` resource type, which manages a local account, or the local groups of one from a directory service. */
 export const user: ResourceType<UserSpec> = {
   type: "user",
@@ -137,24 +136,28 @@ export const user: ResourceType<UserSpec> = {
       if (grant.startsWith(PRIMARY_GROUP)) return group !== undefined;
       return grant.startsWith("group ") ? groups !== undefined && append !== true : authorized_keys !== undefined;
     },
-    admitsLogin: (spec, facts) => {
-      const account = accountOf(spec.name, facts) ?? null;
-      if (account === null || spec.name === "root") return false;
-      return (
-        !/\/(nologin|false)$/.test(account.shell) ||
-        readSshLoginSettings(spec, facts).own.some(({ keys }) => keys?.length !== 0)
-      );
-    },
+    login: ACCOUNT_LOGIN,
   },
   agrees: (one, other) => haveSameValuesExcept(one, other, "groups", "append", "system"),
   stands: ({ spec }, facts) => (accountOf(spec.name, facts) ?? idInDirectory("passwd", spec.name, facts)) !== null,
-  removal: ({ name, state }) => (state === "absent" ? null : name === "root" ? "stays" : { name, state: "absent" }),
+  removal: ({ name, home, state }) => (state === "absent" ? null : { name, ...(home && { home }), state: "absent" }),
+  leftover: { isInert: true },
   queries,
   observe,
   compare,
-  describe: (_spec, { params }) =>
-    ["uid", "home", "shell"].flatMap((key) => (params[key] === undefined ? [] : `${key} ${params[key]}`)).join(", "),
-  actions: (resource, finding, facts) => singleAction(finding.verb, operations(resource, finding, facts)),
+  describe: (_spec, finding) =>
+    isWithdrawal(finding)
+      ? describeWithdrawal(finding)
+      : ["uid", "home", "shell"]
+          .flatMap((key) => (key in finding.params ? `${key} ${finding.params[key]}` : []))
+          .join(", "),
+  actions: (resource, finding, facts) =>
+    singleAction(
+      finding.verb,
+      isWithdrawal(finding)
+        ? withdrawalOperations(resource.spec, finding, facts)
+        : operations(resource, finding, facts),
+    ),
   provides: { kind: "account", name: ({ name }) => name },
   accounts: { group: ({ group }) => group },
   disruption: { mayLockOut: () => true },
@@ -283,7 +286,7 @@ function compareAbsent(
   login: SshLoginSettings,
   context: CompareContext,
 ): ResourceFinding | null {
-  if (found !== null && login.is("controller", "yes")) return unsatisfiableFinding("own-account");
+  if (found !== null && (name === "root" || login.is("controller", "yes"))) return unsatisfiableFinding("own-account");
   if (found !== null)
     return {
       verb: "remove",

@@ -47,7 +47,7 @@ const removeAccount: OperationBlock<"remove-account"> = ({ name, keepsHomeOpen, 
   `rc_my_remove_account ${quoteWords(name, keepsHomeOpen ? "yes" : "", keepsGroup ? "yes" : "")}`;
 
 function accountBefore(
-  { name, uid, group, comment, password }: Extract<NodeOperation, { do: "set-account" }>,
+  { name, uid, group, comment, password, groups: wanted }: Extract<NodeOperation, { do: "set-account" }>,
   facts: NodeFacts,
 ): OperationRollback {
   const was = accountOf(name, facts);
@@ -61,7 +61,7 @@ function accountBefore(
     system: false,
     home,
     shell,
-    groups,
+    groups: wanted === null ? null : groups,
     needsHome: false,
     ...(uid === undefined ? {} : { uid: was.uid }),
     ...(group === undefined ? {} : { group: was.group }),

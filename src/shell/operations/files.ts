@@ -2,6 +2,7 @@ import * as simulatedCommands from "../../simulation/commands.ts";
 import * as simulatedFiles from "../../simulation/files/file-operations.ts";
 import type { OperationBlock } from "../block.ts";
 import { FILE_FUNCTIONS } from "../functions/files.ts";
+import ownFile from "../functions/own-file.sh";
 import { STEP_FUNCTIONS } from "../functions/steps.ts";
 import { candidateValidation } from "../functions/validation.ts";
 import { renderMakeDirectory, renderWriteFile } from "../functions/write-file.ts";
@@ -10,7 +11,17 @@ import type { OperationDefinitions } from "./contract.ts";
 import { restoreDirectory, restoreFile } from "./contract.ts";
 
 /** Renders the removal of a file or link. It fails for anything else. */
-const removeFile: OperationBlock<"remove-file"> = ({ path }) => remove("rc_my_remove_file", path);
+const removeFile: OperationBlock<"remove-file"> = ({ path, safeguard }) =>
+  `${safeguard === "only-own" ? refuseForeignFile(path) : ""}${remove("rc_my_remove_file", path)}`;
+
+/** The file may have changed since the node was read. */
+function refuseForeignFile(path: string): string {
+  const target = quote(path);
+  const message = quote(`${path} changed after it was read, so it was not removed; apply again`);
+  return `[ ! -f ${target} ] || [ -L ${target} ] || { rc_has_written_content ${target} && [ -z "$(rc_packaged_paths ${target})" ]; } ||
+rc_fail content-mismatch ${message} || return
+`;
+}
 
 /** Renders the removal of a directory, which must be empty so that no user data is lost. */
 const removeDirectory: OperationBlock<"remove-directory"> = ({ path }) => remove("rc_my_remove_folder", path);
@@ -50,13 +61,13 @@ export const FILE_OPERATIONS = {
   },
   "remove-file": {
     shell: removeFile,
-    functions: [FILE_FUNCTIONS],
+    functions: [FILE_FUNCTIONS, ownFile],
     simulate: (node, { path }) => simulatedFiles.removeFile(node, path),
     inverse: ({ path }) => [restoreFile(path)],
     writes: ({ path }) => [path],
     // Only edits of files that rollcall wrote are saved. Any other file may be declared absent to destroy it, such as a
     // leaked key.
-    overwrites: ({ path }) => ({ path, sums: [], saves: "edited" }),
+    overwrites: ({ path, safeguard }) => ({ path, sums: [], saves: safeguard === "copy" ? "foreign" : "edited" }),
     flush: "itself",
   },
   "remove-directory": {

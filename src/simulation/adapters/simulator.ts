@@ -1,7 +1,7 @@
 import type { NodeTarget } from "../../model/node/node.ts";
 import type { ChangeRequest } from "../../model/node/node-operation.ts";
 import type { OwnedResource } from "../../model/node/owned-resource.ts";
-import type { SimulatedFault, SimulatedPrerequisites } from "../../model/node/simulated-machine.ts";
+import type { KnownEntry, SimulatedFault, SimulatedPrerequisites } from "../../model/node/simulated-machine.ts";
 import type { ObservedFiles } from "../../ports/observed-store.ts";
 import type { SimulatedMachine, Simulator } from "../../ports/simulator.ts";
 import type { Transport } from "../../ports/transport.ts";
@@ -19,10 +19,20 @@ class Machine implements SimulatedMachine {
     this.node = simulatedNode(needs);
   }
 
-  owns(resources: readonly OwnedResource[], adopted: readonly Pick<OwnedResource, "role" | "type" | "id">[]): void {
-    const keyOf = ({ role, type, id }: Pick<OwnedResource, "role" | "type" | "id">): string => `${role} ${type} ${id}`;
-    const theirs = new Set(adopted.map(keyOf));
-    this.node.owned = [...this.node.owned.filter((resource) => !theirs.has(keyOf(resource))), ...resources];
+  owns(resources: readonly OwnedResource[], known: readonly KnownEntry[]): void {
+    const keyOf = ({ role, type, id }: KnownEntry): string => `${role} ${type} ${id}`;
+    const byKey = new Map(known.map((entry) => [keyOf(entry), entry]));
+    const corrected = this.node.owned.flatMap((resource): readonly OwnedResource[] => {
+      const real = byKey.get(keyOf(resource));
+      if (real === undefined) return [resource];
+
+      const { access: _access, ...entry } = resource;
+      const { origin, access, isPackaged } = real;
+      return origin === undefined
+        ? []
+        : [{ ...entry, origin, ...(access && { access }), ...(isPackaged && { isPackaged }) }];
+    });
+    this.node.owned = [...corrected, ...resources];
   }
 }
 

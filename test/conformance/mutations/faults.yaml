@@ -309,8 +309,8 @@
   test: test/fleet/power/write-order.test.ts
   title: restores the real content after a cut during its apply
   file: src/shell/parcels/run-step.ts
-  find: "    ...copies,\n"
-  replace: "    'rc_flush_disks() { :; }',\n    ...copies,\n"
+  find: "rc_flush_disks ${state} || return 1"
+  replace: "true"
 - name: result-is-not-flushed
   test: test/fleet/power/write-order.test.ts
   title: what commands, packages and checkouts wrote

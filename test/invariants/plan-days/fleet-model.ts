@@ -121,7 +121,6 @@ export class FleetModel {
       "host-roles/base.yaml": {
         role: "base",
         mode: base.mode,
-        on_release: "remove",
         resources: [
           ...base.files.map((name) => ({ type: "file", path: `/etc/${name}`, content: `${name}\n` })),
           ...base.absent.map((name) => ({ type: "file", path: `/etc/${name}`, state: "absent" })),

@@ -100,6 +100,7 @@ const NODE_KEYS: Readonly<Record<string, string | null>> = {
   facts: null,
   agents: null,
   profiles: null,
+  leftovers: null,
   source: null,
   address: "192.0.2.1",
   port: "2222",

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { specForDigest } from "../../../src/desired/roles/digest-form.ts";
-import { withPartAttributes } from "../../../src/resources/paths/part-attributes.ts";
+import { withKeptAttributes } from "../../../src/resources/paths/part-attributes.ts";
 import { assignmentsOf } from "../../../src/units/index.ts";
 import { textFiles } from "../../support/desired/text-files.ts";
 import { FleetDesk, fleetFiles } from "../../support/workspace/fleet-desk.ts";
@@ -55,7 +55,7 @@ it("a script below a writable mount gets the executable bit from git, and keeps 
     owned: { resources: [{ removal: { path: seed.path } }] },
     paths: new Map([[seed.path, { found: { type: "file", mode: "0640" } }]]),
   };
-  expect(withPartAttributes(script, facts)).toMatchObject({ mode: "0750", preserve: undefined });
+  expect(withKeptAttributes(script, facts)).toMatchObject({ mode: "0750", preserve: undefined });
 });
 
 it("recurse leaves a declared file below a writable mount alone, as it does elsewhere", async () => {

@@ -31,10 +31,12 @@ function load(entries: string, files: Record<string, string> = {}, more = "") {
   };
 }
 
+const digestOf = (role) => roleNodeDigest(role, { leftovers: {} });
+
 it("a referenced stack gives nodes the digest that a copy gives", () => {
   const copy = Object.entries(STACK).map(([path, text]) => [path.replace("stacks", "host-roles/web/files"), text]);
-  expect(roleNodeDigest(load(WIKI).web)).toBe(
-    roleNodeDigest(load(stack("source: wiki"), Object.fromEntries(copy)).web),
+  expect(digestOf(load(WIKI).web)).toBe(
+    digestOf(load(stack("source: wiki"), Object.fromEntries(copy)).web),
   );
 });
 
@@ -104,7 +106,7 @@ it("the spellings of a shell's completion give nodes the same digest", () => {
   const tree = (source: string) => `{ type: directory, path: /opt/d, source: ${source} }`;
   const completed = load(`${stack("source: /stacks/wiki/, ship: [./compose.yaml, conf/]")}, ${tree("/stacks/")}`);
   expect(completed.problems).toEqual([]);
-  expect(roleNodeDigest(completed.web)).toBe(roleNodeDigest(load(`${WIKI}, ${tree("/stacks")}`).web));
+  expect(digestOf(completed.web)).toBe(digestOf(load(`${WIKI}, ${tree("/stacks")}`).web));
 });
 
 it("a tracked source without its slash is suggested", () => {

@@ -11,7 +11,7 @@ const resource = fc.record({
   type: fc.constant("file"),
   id: awkward,
   removal: fc.option(fc.record({ resources: awkward })),
-  on_release: fc.constantFrom("keep", null),
+  origin: fc.constantFrom("added", "found"),
 });
 
 const texts = fc.array(fc.option(fc.array(resource, { maxLength: 2 })), { maxLength: 3 }).map((lists) => {

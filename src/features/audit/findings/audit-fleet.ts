@@ -38,6 +38,8 @@ import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
 import { newerStateRefusal } from "../../../plan/fleet/merge-fence.ts";
 import { currentPlan, type UnitStatus, unitStatus } from "../../../plan/fleet/unit-status.ts";
 import { type UnreachableNode, unreachableNodes } from "../../../plan/fleet/unreachable-nodes.ts";
+import type { OpenLeftover } from "../../../plan/leftovers/open-leftovers.ts";
+import { findOpenLeftovers } from "../../../plan/leftovers/open-leftovers.ts";
 import { type AgingStatus, agingStatuses } from "../../../plan/status/aging-status.ts";
 import { type AuditFindings, auditFindings } from "../../../plan/status/audit-findings.ts";
 import type { DrainCause } from "../../../plan/status/drain-cause.ts";
@@ -96,6 +98,7 @@ export interface AuditResult extends AuditFindings {
   readonly drained: readonly (DrainCause & { readonly unit: string })[];
   readonly failedJobs: readonly FailedJob[];
   readonly exposedSecrets: readonly ExposedSecret[];
+  readonly leftovers: readonly OpenLeftover[];
   readonly revoked: readonly RevokedAccess[];
   readonly behind: readonly NodeBehind[];
   /** The nodes that run another image under a tag than others do. */
@@ -232,6 +235,10 @@ export async function audit(all: readonly NodeWork[], run: RunContext, asked: Au
           ({ node, runId }) => nodes.some(({ name }) => name === node) && runId !== activeRun(holder, run.clock.now()),
         )
         .flatMap((cause) => (only?.has(ownerOf(unit.id)) === false ? [] : { ...cause, unit: unit.id })),
+    ),
+    leftovers: findOpenLeftovers(
+      reports.map(({ items }) => ({ items: recordedItems(items) })),
+      scope.state,
     ),
     failedJobs: [
       ...findFailedJobs(

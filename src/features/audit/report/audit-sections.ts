@@ -5,6 +5,7 @@ import { adviceForNodes, adviceKey, firstAdvice } from "../../../model/combine-a
 import { type Advice, formatAdvice, recommendCommand } from "../../../model/next-step.ts";
 import type { FullDisk } from "../../../model/node/machine-usage.ts";
 import { itemName } from "../../../model/node/resource-name.ts";
+import { ownerOf } from "../../../model/unit.ts";
 import { describeSecretChange, hasReason, rotatedSecrets } from "../../../observed/recorded-items.ts";
 import { describeOutcome } from "../../../output/nodes/describe-outcome.ts";
 import { agingLines, overdueByKind } from "../../../output/text/aging-lines.ts";
@@ -15,6 +16,8 @@ import { awaitsData } from "../../../plan/data/awaiting-cause.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
 import { rolloutStatus } from "../../../plan/fleet/unit-status.ts";
 import type { UnreachableNode } from "../../../plan/fleet/unreachable-nodes.ts";
+import type { OpenLeftover } from "../../../plan/leftovers/open-leftovers.ts";
+import { answeringCommands, offersRemoval } from "../../../plan/leftovers/questions.ts";
 import { describeHold } from "../../../plan/rollback/role-rollback.ts";
 import { auditAdvice } from "../../../plan/status/authority.ts";
 import type { FailedJob } from "../../../plan/status/failed-jobs.ts";
@@ -73,6 +76,7 @@ function problemSections(view: AuditView, suspects: readonly Suspect[], adviceOn
     ]),
     "failing health checks": unhealthyCauses(corrective, suspects, adviceOn),
     "out of service": unitCauses(view.drained, ({ advice }) => advice),
+    "no longer declared, and waiting for an answer": leftoverCauses(view.leftovers ?? []),
     "failed jobs": unitCauses(view.failedJobs, jobAdvice),
     ...Object.fromEntries(lapses),
     "behind on upgrades": unitCauses(behind, ({ unit, node }) => adviceOn(unit, node)),
@@ -251,6 +255,14 @@ function grouped<Row extends { readonly node: string }>(
     const [first] = those;
     const nodes = nodesOf(those);
     return first === undefined ? [] : remark(phrase`${nodeNames(nodes)}: ${wordsOf(first)}`, nodes);
+  });
+}
+
+function leftoverCauses(leftovers: readonly OpenLeftover[]): readonly AuditCause[] {
+  return unitCauses(leftovers, ({ unit, resource, question, detail }) => {
+    const nodes = leftovers.filter((other) => other.unit === unit && other.detail === detail).map(({ node }) => node);
+    const commands = answeringCommands(nodes, ownerOf(unit), resource, offersRemoval(question));
+    return commands.map((command) => ({ do: "run", command }));
   });
 }
 

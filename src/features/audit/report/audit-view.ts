@@ -6,6 +6,7 @@ import type { NodePendingUpdates } from "../../../output/text/pending-updates.ts
 import type { Phrase } from "../../../output/text/phrase.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
 import type { UnreachableNode } from "../../../plan/fleet/unreachable-nodes.ts";
+import type { OpenLeftover } from "../../../plan/leftovers/open-leftovers.ts";
 import type { AgingStatus } from "../../../plan/status/aging-status.ts";
 import type { AuditFindings } from "../../../plan/status/audit-findings.ts";
 import type { DrainCause } from "../../../plan/status/drain-cause.ts";
@@ -28,6 +29,7 @@ export interface AuditView extends AuditFindings {
   readonly drained: readonly (DrainCause & { readonly unit: string })[];
   readonly failedJobs: readonly FailedJob[];
   readonly exposedSecrets?: readonly ExposedSecret[];
+  readonly leftovers?: readonly OpenLeftover[];
   readonly revoked?: readonly RevokedAccess[];
   readonly behind?: readonly NodeBehind[];
   readonly differingImages?: readonly NodeWarning[];

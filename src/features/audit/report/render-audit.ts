@@ -81,6 +81,7 @@ function summaryLine(view: AuditView): string {
     "with revoked access that still works": revoked,
     "with an exposed secret": view.exposedSecrets ?? [],
     "out of service": view.drained,
+    "with a leftover that needs an answer": view.leftovers ?? [],
     "with a failed job": view.failedJobs,
     "behind on upgrades": behind,
     "changed on the node": view.corrective,

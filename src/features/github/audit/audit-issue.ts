@@ -51,13 +51,24 @@ const STAGES: readonly Detail[] = [
  * outdated down marks, damage or an empty result.
  */
 export function needsAuditIssue(view: AuditView): boolean {
-  const { corrective, intentional, hadObservedState, unreachable, verdicts, damaged, unread, nothing } = view;
+  const {
+    corrective,
+    intentional,
+    hadObservedState,
+    unreachable,
+    verdicts,
+    damaged,
+    unread,
+    nothing,
+    leftovers = [],
+  } = view;
   return (
     corrective.length > 0 ||
     (view.revoked?.length ?? 0) > 0 ||
     (view.exposedSecrets?.length ?? 0) > 0 ||
     view.drained.length > 0 ||
     view.failedJobs.length > 0 ||
+    leftovers.length > 0 ||
     (view.behind?.length ?? 0) > 0 ||
     view.aging.some(({ overdue }) => overdue) ||
     (!hadObservedState && intentional.length > 0) ||
@@ -82,6 +93,7 @@ export function auditTitle(view: AuditView, suspects: readonly Suspect[] = []): 
     ...(view.exposedSecrets?.length ? ["secrets are exposed"] : []),
     ...(drained === 0 ? [] : [`${plural(drained, "node")} out of service`]),
     ...(view.failedJobs.length === 0 ? [] : [plural(view.failedJobs.length, "failed job")]),
+    ...(view.leftovers?.length ? [plural(view.leftovers.length, "unanswered leftover")] : []),
     ...(behind === 0 ? [] : [`${plural(behind, "node")} behind on upgrades`]),
     ...overdueByKind(view.aging).map(
       ({ kind, overdue }) => `${plural(agingLines(overdue).length, kind.noun)} ${kind.lapse}`,

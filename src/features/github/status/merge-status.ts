@@ -40,6 +40,8 @@ export interface MergeStatusRow extends MergeRow {
 
 /** What has become of a merged pull request. */
 export interface MergeStatusView {
+  /** The units that it has deleted, and that no node has any more. */
+  readonly deleted?: readonly string[];
   readonly rows: readonly MergeStatusRow[];
   /** The units of earlier changes that its plan said it releases, and those that were due anyway. */
   readonly released?: readonly MergeStatusRow[];
@@ -267,6 +269,7 @@ function headline(view: Omit<MergeStatusView, "run">): string {
   if (wasInvalid) return "its files were not valid, and a later change corrected or reverted them";
   if (rows.length === 0 && shared.length > 0) return "continues with an earlier change";
   if (rows.length === 0 && replaced.length > 0) return "replaced by a later change";
+  if (rows.length === 0 && view.deleted?.length) return "applied";
   if (rows.length === 0) return released.length === 0 ? "no node needs a change" : "releases earlier work";
 
   const failed = rows.flatMap((row) => (row.standing === "failed" ? row.failed : []));

@@ -9,6 +9,7 @@ import type { Refusal } from "../../../output/result.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
 import { unitAdvice } from "../../../plan/fleet/unit-advice.ts";
 import { currentPlan, isSettledStatus, unitStatus } from "../../../plan/fleet/unit-status.ts";
+import { findUndeclaredResources } from "../../../plan/leftovers/undeclared-resources.ts";
 import { nameChanges, rolledBackChanges } from "../../../plan/rollback/role-rollback.ts";
 import { isMarkedDown } from "../../../plan/status/down-verdict.ts";
 import { listCrossingDrains } from "../../../plan/waves/drain-hosts.ts";
@@ -17,7 +18,6 @@ import type { Ports } from "../../../workspace/ports.ts";
 import { PLAN_COMMENT_MARKER, readOtherUnits } from "../../plans/comment/plan-mark.ts";
 import type { HeldChange } from "../../plans/overview/held-changes.ts";
 import { leftoverLines, readLeftoverLines } from "../../revert/leftovers.ts";
-import { findUndeclaredResources, nameOnNode, staysOnNode } from "../../revert/prepare/undeclared-resources.ts";
 import type { CheckedMerge } from "../../rollouts/reconcile/reconcile-options.ts";
 import type { PromotionView } from "../../rollouts/signals/promotion-scope.ts";
 import { type OwnMerge, PromotionScopes } from "../../rollouts/signals/promotion-scope.ts";
@@ -172,6 +172,7 @@ export class MergeStatuses {
 
       const view = {
         rows,
+        deleted: merge.units.filter((unit) => !plans.some((plan) => plan.unit.id === unit)),
         released: rowsOf(others.released),
         due: rowsOf(others.due),
         replaced: merge.replaced.filter(({ unit }) => !own.some((plan) => plan.unit.id === unit)),
@@ -426,7 +427,8 @@ export function unsettledUnits(plans: readonly UnitPlan[]): readonly string[] {
 
 /** `fleet` must have the observed state from before the run, in which the nodes still list the resources. */
 function describeLeftovers({ state, observedState }: FleetOnMain, { units }: FollowedMerge): readonly string[] {
-  return leftoverLines(findUndeclaredResources(state, observedState, units).filter(staysOnNode).map(nameOnNode));
+  const undeclared = findUndeclaredResources(state, observedState, (unit) => units.includes(unit));
+  return leftoverLines(undeclared.filter(({ isExpectedToGo }) => !isExpectedToGo));
 }
 
 /** Identifies the situation in which a unit waits only for another merge that no run will finish by itself. */

@@ -122,6 +122,7 @@ export const FILE_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "unknown-jump": "jump: names a node that does not exist.",
   "unknown-key": "The key does not exist here, often a misspelling. The message names the nearest one.",
   "unknown-label": "No node has this label. Labels are written key=value.",
+  "unknown-leftover": "The role has not stopped declaring this resource on these nodes, so there is nothing to answer.",
   "unknown-node": "There is no node of this name. rollcall node list shows them.",
   "unknown-parcel": "There is no parcel of this name.",
   "unknown-drain-variable": "A drain command uses a variable that is never set. Use $NODE or $NODE_ADDRESS.",

@@ -9,7 +9,6 @@ export const PLAN_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "damaged-record": "A file of the observed state cannot be read. The hint says how to repair it.",
   "data-undeclared":
     "A new image may convert data. Give its stack holds_data, with or without that service, or rollback_data: true.",
-  "stack-stays": "A stack that no role declares any more keeps running. Declare it as stopped or absent to end it.",
   rekeyed: "Secrets were only encrypted again. Nothing restarts, unless a value differs.",
   "stack-unused": "The repository has a new Compose file that no role uses. Give it a role to deploy it.",
   "checks-remain": "A role that stops a stack and runs other services keeps all of its health checks.",
@@ -19,7 +18,9 @@ export const PLAN_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
     "One variable changes two roles on different nodes. If they must agree on it, requests fail in between.",
   "rotation-gap": "Nodes get a new password one after the other, so some logins fail in between.",
   "drain-renamed": "Drain commands get a node's new name at once, and fail until the load balancer knows it.",
-  "login-stays": "An account that is no longer declared can still log in, or a removed one still has processes.",
+  "login-stays": "A removed account still has processes.",
+  leftover:
+    "A resource is no longer declared, and rollcall does not remove it without an answer: rollcall node leftover.",
   "no-host-key": "The change adds a node whose host key is not pinned, so no run can connect to it.",
   decline: "A node is left out of a unit, with a reason.",
   destructive: "The merge would remove something that the reviewed plan did not remove.",

@@ -2,6 +2,8 @@
 export const RUN_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "diff-of-apply": "--diff works with --dry-run only: what is applied is shown by rollcall check --diff.",
   "no-answer": "An operator's command came while no node answered. Try again when they do.",
+  "wrong-node-state": "The signal does not apply to this node, for example a retry of one that has not failed.",
+  "data-stays": "A stack or data directory leaves a node's roles, and its data stays on that node.",
   superseded: "A newer version of the unit took the rollout's place.",
   frozen: "An operator froze the fleet. To continue: rollcall unfreeze, or freeze again with --except UNIT.",
   "not-restartable": "The action, such as a restart or backup, cannot run on this node; the message says why.",

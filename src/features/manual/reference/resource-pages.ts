@@ -71,9 +71,7 @@ ${markdownTable(
   SEVERITIES.map((severity) => [inlineCode(severity), ...SEVERITY_ROWS[severity]]),
 )}
 
-A resource that rollcall created and that no role of the node declares any more is no longer managed: a \`warn\` whose first reason is
-\`released\`. It is kept unless its role has \`on_release: remove\`. Even then, what existed on the node before stays. A kept resource is reported until the next
-apply of its role, and a kept [login](../../guides/access.md#removing-a-person) until it is gone.
+A resource that no role of the node declares any more has \`released\` as its first reason. [Removals](../removals.md) says what happens to it.
 
 ## Common reasons
 
@@ -121,7 +119,7 @@ ${type.summary}
 ${type.docs.example.trimEnd()}
 \`\`\`
 
-By default, deleting it from a role [leaves it on the node](../../guides/roles.md#removing-things).
+See also what happens when it is [no longer declared](../removals.md).
 
 ## Fields
 

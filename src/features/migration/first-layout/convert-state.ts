@@ -18,6 +18,7 @@ import { planFleet } from "../../../plan/fleet/planner.ts";
 import type { ObservedFiles, ObservedWrites } from "../../../ports/observed-store.ts";
 import type { Repository } from "../../../ports/repository.ts";
 import { declarationOf } from "../../../units/index.ts";
+import { originOfCreated } from "../earlier-origins.ts";
 import { convertBranch } from "../observed/convert-branch.ts";
 import { convertFiles } from "./convert-files.ts";
 import { ConvertedRolloutLog, type LogContext } from "./convert-log.ts";
@@ -160,7 +161,13 @@ function convertMarker(old: LegacyMarker, address: string, digests: DigestMap, c
     spec: digests.spec(old.unit_digest),
     resources: resources.map(({ owned, ...resource }) => ({
       ...resource,
-      on_release: owned ? (declared?.onRelease ?? "keep") : null,
+      origin: owned
+        ? originOfCreated(
+            resource,
+            resources.filter((other) => other.owned),
+          )
+        : ("found" as const),
+      unlisted: true as const,
     })),
   };
 

@@ -91,7 +91,7 @@ function listAliases(spec: ComposeSpec, first: FirstDigests): readonly (readonly
  */
 function createdParts(spec: ComposeSpec, role: string, owned: OwnedFact): readonly string[] {
   const paths = owned.resources
-    .filter((resource) => resource.role === role)
+    .filter((resource) => resource.role === role && !resource.isUnstored)
     .map((resource) => resource.removal?.path ?? "");
   const first = paths.findIndex((path) => modelOf(spec).shipped.includes(path));
   const last = paths.indexOf(`${spec.directory}/.env`);

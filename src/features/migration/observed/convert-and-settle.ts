@@ -6,31 +6,38 @@ import { NO_FILES } from "../../../ports/no-files.ts";
 import type { ObservedFiles, ObservedWrites } from "../../../ports/observed-store.ts";
 import type { Repository } from "../../../ports/repository.ts";
 import { createAncestorReader } from "../../../workspace/earlier-commits.ts";
+import { completeProofs } from "./complete-proofs.ts";
 import { convertBranch } from "./convert-branch.ts";
 import { keepRulesInForce } from "./keep-rules-in-force.ts";
 import { readLastRun } from "./last-run.ts";
 import { pauseSkippedMacs } from "./pause-skipped-macs.ts";
 
 /**
- * Converts a branch, and settles what would otherwise start a rollout only because rollcall was upgraded. That concerns
- * fleets that 0.3.0 or earlier has reconciled, and needs their commits.
+ * Converts a branch, and adds what only its commits can tell. For fleets that 0.3.0 or earlier has reconciled, that also settles
+ * what would otherwise start a rollout only because rollcall was upgraded.
  */
 export async function convertAndSettle(files: ObservedFiles, repository: Repository): Promise<ObservedWrites> {
   const writes = convertBranch(files);
   const lastRun = readLastRun(files);
-  if (lastRun === null || (lastRun.drainBaseline === null && !lastRun.mayHaveSkippedMacs)) return writes;
+  if (lastRun === null) return writes;
 
   const main = await fetchCommit(lastRun.commit, repository);
   if (main === undefined) return writes;
 
   // No signature is checked, so no time is needed. What is loaded here is compared, and never applied.
   const commits = createAncestorReader(repository, { commit: lastRun.commit, files: main }, null, new Date(0));
-  const converted = filesWithWrites(files, writes);
+  const proofs = await completeProofs(
+    readObservedState(filesWithWrites(files, writes), NO_FILES),
+    lastRun.commit,
+    commits,
+  );
+  const converted = filesWithWrites(files, new Map([...writes, ...proofs]));
   const observedState = readObservedState(converted, NO_FILES);
   const { drainBaseline, mayHaveSkippedMacs } = lastRun;
 
   return new Map([
     ...writes,
+    ...proofs,
     ...(drainBaseline === null ? [] : await keepRulesInForce(observedState, drainBaseline, commits)),
     ...(mayHaveSkippedMacs ? await pauseSkippedMacs(converted, observedState, lastRun, commits) : []),
   ]);

@@ -1,5 +1,7 @@
 import * as z from "zod";
 import { stableJson } from "../../../kit/stable-json.ts";
+import { storedTypeName } from "../../../model/node/drift-item.ts";
+import { ON_RELEASE, recordedResourceKeys } from "../../../model/node/owned-resource.ts";
 import { recordCopySchema } from "../../../model/node/release-record.ts";
 import { type Marker, markerId, markerSchema } from "../../../model/observed/marker.ts";
 import { isActionUnit } from "../../../model/operator-action.ts";
@@ -7,6 +9,7 @@ import { commitId } from "../../../model/recorded-scalar.ts";
 import { parseUnit } from "../../../model/unit.ts";
 import type { Logs } from "../../../plan/record/logged-visits.ts";
 import type { ObservedFiles } from "../../../ports/observed-store.ts";
+import { originOfCreated } from "../earlier-origins.ts";
 import { readDrainEntries } from "./drain-entries.ts";
 import { isLoose, type Loose, parseLoose, raiseFormat } from "./older-document.ts";
 import { RUN_COMMITS_FILE, releasesPath } from "./older-files.ts";
@@ -47,7 +50,7 @@ export function convertNodeStates(
       logs,
     };
     const markers = Array.isArray(state.markers)
-      ? state.markers.map((marker) => convertMarker(marker, context))
+      ? state.markers.map((marker) => convertMarker(withOrigins(marker), context))
       : state.markers;
     writes.set(path, `${stableJson({ ...state, markers }, 1)}\n`);
   }
@@ -74,6 +77,29 @@ function convertMarker(stored: unknown, context: MarkerContext): unknown {
     ...(lost.length > 0 && { lost: lost.map((key) => key.replace(/^differs /, "")) }),
     ...(parseUnit(marker.unit)?.kind === "role" && { record: recordOf(marker, instances.stayed, context) }),
   } satisfies Marker;
+}
+
+const olderResourcesSchema = z.array(
+  z.looseObject({
+    type: storedTypeName,
+    removal: recordedResourceKeys.removal,
+    on_release: z.enum(ON_RELEASE).nullable(),
+  }),
+);
+
+/** `on_release` was null for a resource that rollcall had found. */
+function withOrigins(marker: unknown): unknown {
+  if (!isLoose(marker) || !isLoose(marker.proved)) return marker;
+  const older = olderResourcesSchema.safeParse(marker.proved.resources).data;
+  if (older === undefined) return marker;
+
+  const isRole = parseUnit(String(marker.unit))?.kind === "role";
+  const created = older.filter(({ on_release }) => on_release !== null);
+  const resources = older.map(({ on_release, ...resource }) => {
+    if (on_release === null) return { ...resource, origin: "found", unlisted: true };
+    return { ...resource, origin: isRole ? originOfCreated(resource, created) : "added", unlisted: true };
+  });
+  return { ...marker, proved: { ...marker.proved, resources } };
 }
 
 /** The core tells a marker with a newer field from a corrupt one only if nothing else is wrong with it. */

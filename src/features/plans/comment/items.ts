@@ -130,7 +130,7 @@ function itemRow(item: PlannedItem, known: string, detail: DetailLevel): string 
 function verbCell(item: PlannedItem, detail: DetailLevel): string {
   const { params } = item;
   const text = (key: string) => (typeof params[key] === "string" ? (params[key] as string) : "");
-  const owner = [text("owner"), text("group")].filter((part) => part !== "").join(":");
+  const owner = text("group") === "" ? text("owner") : `${text("owner")}:${text("group")}`;
   const versions = [text("from"), text("version")].filter((part) => part !== "").join(" → ");
   const change = [text("mode"), owner, versions, item.detail ?? ""].filter((part) => part !== "").join(" ");
   const also = params.enable === true ? ", enable" : params.enable === false ? ", disable" : "";

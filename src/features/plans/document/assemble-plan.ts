@@ -15,6 +15,7 @@ import type {
 } from "../../../model/document/plan-document.ts";
 import type { TrustChange } from "../../../model/document/trust-change.ts";
 import { formatCommand } from "../../../model/next-step.ts";
+import { resourceName } from "../../../model/node/resource-name.ts";
 import { actionRoleOf, isActionUnit } from "../../../model/operator-action.ts";
 import { managedSecret } from "../../../model/secret/managed-secret.ts";
 import { activeFreeze } from "../../../observed/freeze.ts";
@@ -30,6 +31,8 @@ import { unreachabilityOf } from "../../../plan/status/reachability.ts";
 import { unmanagedLogins } from "../../../plan/trust/unmanaged-logins.ts";
 import { Availability } from "../../../plan/waves/availability.ts";
 import { listWitnesses } from "../../../plan/witnesses/witness.ts";
+import { isServiceType } from "../../../resources/declared-services.ts";
+import { resourceType } from "../../../resources/known-types.ts";
 import { declarationOf } from "../../../units/index.ts";
 import { isPerformed } from "../parts/performed-work.ts";
 import { planParts } from "../parts/plan-parts.ts";
@@ -39,6 +42,7 @@ import { crossNodeWarnings } from "./cross-node-findings.ts";
 import { dataDecisions } from "./data-decisions.ts";
 import { nodeDurations } from "./expected-duration.ts";
 import { failedBackupDecisions } from "./failed-backups.ts";
+import { leftoverBlocks } from "./leftover-blocks.ts";
 import { exclusiveRoleWarnings } from "./neighbor-notes.ts";
 import { type LeavingNode, planDecisions } from "./plan-decisions.ts";
 import { plannedSchedules } from "./planned-schedules.ts";
@@ -103,7 +107,7 @@ export function assemblePlan(source: PlanSource): PlanDocument {
     observed: { commit: observedState.commit, at: latestObservationTime(observedState) },
     live: source.asked !== null,
     ...(freeze !== null && { freeze }),
-    blocks: [...source.blocks, ...undeclaredDataBlocks(source)],
+    blocks: [...source.blocks, ...undeclaredDataBlocks(source), ...leftoverBlocks(parts, source)],
     warnings: [
       ...source.warnings,
       ...loginWarnings(source),
@@ -142,10 +146,7 @@ function unseenSecrets({ units }: FleetPlan): string[] {
   return [...new Set(used)].filter((reference) => managedSecret(reference) === null).sort();
 }
 
-/**
- * Warns about accounts that can still log in although they are no longer declared. Every plan repeats the warning until
- * that is fixed.
- */
+/** Warns about removed accounts that still have processes. Every plan repeats the warning until that is fixed. */
 function loginWarnings({ observedState, state }: PlanSource): readonly PlanFinding[] {
   const reports = state.nodes.flatMap(({ name }) => observedState.reports.get(name) ?? []);
   const removed = reports.map(({ items }) => ({
@@ -209,10 +210,19 @@ function leavingNodes({ state, baseState, observedState }: PlanSource): readonly
     .filter((name) => !staying.has(name))
     .sort()
     .map((node) => {
-      const markers = observedState.states.get(node)?.markers ?? [];
+      const markers = (observedState.states.get(node)?.markers ?? []).filter(
+        ({ unit, result }) => result !== "released" && !isActionUnit(unit),
+      );
+      const running = markers
+        .flatMap(({ proved }) => proved?.resources ?? [])
+        .filter(
+          ({ type, removal }) =>
+            removal !== null && (isServiceType(type) || resourceType(type).leftover?.runsOn !== undefined),
+        );
       return {
         node,
-        units: markers.flatMap(({ unit, result }) => (result === "released" || isActionUnit(unit) ? [] : unit)),
+        units: markers.map(({ unit }) => unit),
+        running: running.map((resource) => resourceName(resource, resource.removal)),
       };
     });
 }

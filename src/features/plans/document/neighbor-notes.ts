@@ -6,8 +6,10 @@ import { ownerOf } from "../../../model/unit.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
 import { reviewedNodes } from "../../../plan/fleet/attempts.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
+import { isExpectedToGo } from "../../../plan/leftovers/open-leftovers.ts";
 import { hasLiveRestore, interruptedStacks, mayRestartEngine } from "../../../plan/waves/engine-restarts.ts";
 import { isServiceType } from "../../../resources/declared-services.ts";
+import { nodeIn } from "../../../units/assignment-in.ts";
 import { comparedAssignmentsOf } from "../../../units/index.ts";
 import { isParcel } from "../../../units/unit-predicates.ts";
 
@@ -56,13 +58,15 @@ export function exclusiveRoleWarnings(plans: readonly UnitPlan[], fleet: Fleet):
       const markers = observedState.states.get(node)?.markers ?? [];
       if (markers.some((marker) => marker.unit === id && marker.proved && marker.result !== "released")) continue;
 
-      for (const { unit, proved } of markers.filter(
+      for (const { unit, proved, result } of markers.filter(
         (marker) => excludes(id, marker.unit) || excludes(marker.unit, id),
       )) {
         const kept = (proved?.resources ?? [])
           .filter(
             (resource) =>
-              isServiceType(resource.type) && resource.on_release !== "remove" && !declared.has(resource.id),
+              isServiceType(resource.type) &&
+              !(result === "released" && isExpectedToGo(resource, unit, nodeIn(state, node) ?? { leftovers: {} }, state)) &&
+              !declared.has(resource.id),
           )
           .map((resource) => resource.id);
         if (kept.length > 0)

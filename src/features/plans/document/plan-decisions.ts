@@ -1,3 +1,4 @@
+import { abbreviateList } from "../../../kit/text.ts";
 import {
   DECISION_CODES,
   type PlanDecision,
@@ -45,11 +46,17 @@ export function planDecisions(
 export interface LeavingNode {
   readonly node: string;
   readonly units: readonly string[];
+  /** The services, stacks and jobs of those units. */
+  readonly running: readonly string[];
 }
 
-function nodeLeaves({ node, units }: LeavingNode): PlanDecision {
+function nodeLeaves({ node, units, running }: LeavingNode): PlanDecision {
   const what = units.length === 0 ? "nothing was applied there" : `${units.join(", ")} stay in place`;
-  const text = `${node} leaves the roster and is no longer contacted: ${what}`;
+  const active =
+    running.length === 0
+      ? ""
+      : `, and ${abbreviateList(running, 6)} ${running.length === 1 ? "keeps" : "keep"} running`;
+  const text = `${node} leaves the roster and is no longer contacted: ${what}${active}`;
   return { code: "node-leaves", unit: null, subject: node, nodes: [node], text };
 }
 

@@ -2,19 +2,12 @@ import type { DesiredState, Node } from "../../../desired/desired-state.ts";
 import { addToGroup } from "../../../kit/add-to-group.ts";
 import { abbreviateList } from "../../../kit/text.ts";
 import type { PlanFinding, PlannedItem } from "../../../model/document/plan-document.ts";
-import type { ObservedState } from "../../../observed/observed-state.ts";
-import { adviseOnUndeclaredStack } from "../../../plan/status/undeclared-stacks.ts";
-import { modelOf } from "../../../resources/compose/compose-spec.ts";
-import { isStackType, isStoppedStack, presentStack } from "../../../resources/compose/find-stack.ts";
-import { declaredStackNames, describeUndeclaredStack } from "../../../resources/compose/undeclared-stack.ts";
+import { isStackType, isStoppedStack } from "../../../resources/compose/find-stack.ts";
 import { isHealthCheck } from "../../../resources/health-check.ts";
-import { assignmentsOf, comparedAssignmentsOf } from "../../../units/index.ts";
+import { assignmentsOf } from "../../../units/index.ts";
 
 interface Source {
   readonly state: DesiredState;
-  readonly baseState: DesiredState | null;
-  readonly earlierStates?: readonly DesiredState[];
-  readonly observedState: ObservedState;
   /** The planned changes, by unit and then by node. */
   readonly items: ReadonlyMap<string, ReadonlyMap<string, readonly PlannedItem[]>>;
 }
@@ -27,7 +20,7 @@ interface Visit {
 
 type Warning = Pick<PlanFinding, "code" | "message" | "hint">;
 
-/** Warns of what the removal of a stack from git, or its stop, leaves behind. */
+/** Warns of what the stop of a stack leaves behind. */
 export function stackWarnings(source: Source): readonly PlanFinding[] {
   const nodes = new Map(source.state.nodes.map((node) => [node.name, node]));
   const found = new Map<string, (Warning & { readonly node: string })[]>();
@@ -37,7 +30,7 @@ export function stackWarnings(source: Source): readonly PlanFinding[] {
       if (node === undefined) continue;
 
       const visit = { unit, node, items };
-      for (const warning of [...findAbandonedStacks(visit, source), ...findRemainingChecks(visit, source)])
+      for (const warning of findRemainingChecks(visit, source))
         addToGroup(found, `${warning.message}\n${warning.hint}`, { ...warning, node: name });
     }
 
@@ -47,43 +40,6 @@ export function stackWarnings(source: Source): readonly PlanFinding[] {
       return { code, message: `on ${names}, ${message}`, hint, file: null, line: null };
     }),
   );
-}
-
-/** Even `on_release: remove` leaves a stack that was taken over, because rollcall has not created it. */
-function findAbandonedStacks({ unit, node, items }: Visit, source: Source): readonly Warning[] {
-  const { state, baseState, earlierStates = [], observedState } = source;
-  const marker = observedState.states.get(node.name)?.markers.find((candidate) => candidate.unit === unit);
-  const verified = marker?.result === "released" ? [] : (marker?.proved?.resources ?? []);
-  const running = verified.flatMap(({ type, removal }) => (isStackType(type) ? (removal?.name ?? []) : []));
-  if (running.length === 0) return [];
-
-  const declared = declaredStackNames(comparedAssignmentsOf(node, state));
-  const isRemoved = (name: string): boolean =>
-    items.some(({ resource, verb }) => resource === `compose:${name}` && verb === "remove");
-  // A completed move has removed the containers, although the node keeps the role until the next run.
-  const isGone = (name: string): boolean => {
-    const reading = observedState.stackReadings?.().get(node.name);
-    const isLater = reading !== undefined && Date.parse(reading.read_at) >= Date.parse(marker?.proved?.at ?? "");
-    return isLater && !reading.services.some(({ stack }) => stack === name);
-  };
-  return running
-    .filter((name) => !declared.includes(name) && !isRemoved(name) && !isGone(name))
-    .map((name) => {
-      const stack = [...(baseState === null ? [] : [baseState]), ...earlierStates]
-        .flatMap((earlier) =>
-          earlier.nodes
-            .filter((other) => other.name === node.name)
-            .flatMap((same) => comparedAssignmentsOf(same, earlier)),
-        )
-        .flatMap(({ resources }) => resources.map(presentStack))
-        .find((candidate) => candidate?.name === name);
-      const ports = stack === undefined ? [] : modelOf(stack).services.flatMap((service) => service.ports);
-      return {
-        code: "stack-stays",
-        message: `compose:${name} ${describeUndeclaredStack(ports.map(({ published }) => published))}`,
-        hint: `To end it, ${adviseOnUndeclaredStack(name, stack?.directory ?? `/srv/${name}`, node, state)}.`,
-      };
-    });
 }
 
 function findRemainingChecks({ unit, node, items }: Visit, { state }: Source): readonly Warning[] {

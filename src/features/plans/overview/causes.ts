@@ -216,7 +216,7 @@ export function itemFacts({ params, detail, content, kind, verb, reasons }: Plan
     [...text("from"), ...text("version").filter((version) => version !== "present")].join(" → "),
     ...(verb === "run" ? text("run") : []),
     ...(verb === "chmod" ? text("mode") : []),
-    ...(verb === "chown" ? [[...text("owner"), ...text("group")].join(":")] : []),
+    ...(verb === "chown" ? [[text("owner").join(), ...text("group")].join(":")] : []),
     ...(verb === "start" || verb === "enable" ? [verb] : []),
     ...(detail === undefined ? [] : [detail]),
     ...(reasons.includes("missing") || content === null || content.status === "text"

@@ -40,6 +40,7 @@ export function clausesOf(units: readonly ShownUnit[], values = NO_VALUES): read
     .filter(({ subject }) => !updated.has(subject));
 
   const clauses = [
+    ...withdrawalClauses(units.flatMap(({ statements }) => statements)),
     ...removalClauses(units.flatMap(({ statements }) => statements)),
     ...unitClauses(units),
     ...accessClauses(values.trust, units, values.causes),
@@ -63,6 +64,15 @@ export function changedNodes(units: readonly ShownUnit[]): readonly string[] {
       ),
     ),
   );
+}
+
+function withdrawalClauses(statements: readonly PlanStatement[]): readonly Clause[] {
+  const those = statements.filter(({ kind }) => kind === "withdraws");
+  const names = distinct(those.map(({ subject }) => subject.replace(/^\w+:/, "")));
+  const accounts = names.length > 2 ? phrase`${names.length} accounts` : list(names.map(code));
+  return those.length === 0
+    ? []
+    : [{ verb: "withdraws", object: phrase`access of ${accounts}`, nodes: nodesOf(those) }];
 }
 
 function removalClauses(statements: readonly PlanStatement[]): readonly Clause[] {

@@ -10,6 +10,7 @@ import type { PlanPart } from "../../../model/document/plan-statement.ts";
 import { removedServices } from "../../../model/node/planned-container.ts";
 import { code, list, nodeNames, type Phrase, phrase } from "../../../output/text/phrase.ts";
 import { isPurging } from "../../../plan/document/planned-item.ts";
+import { isWithdrawal } from "../../../resources/user/withdrawal.ts";
 import { withoutDisprovedWarnings } from "../../../strategies/reachability.ts";
 import { type Effect, effectsOf, groupAlike, isNewUnit, itemLabel, nodesOf, unitNames } from "./effects.ts";
 import { separateNewNodes } from "./new-nodes.ts";
@@ -228,7 +229,10 @@ function effectLines({ unit, item, nodes, part }: Effect): readonly Line[] {
   const { kind, verb, params, irreversible } = item;
   const line = { subject: code(itemLabel(item)), unit: unit.unit, nodes, why: "", part };
   const lines: Line[] = [];
-  if (kind === "keep") lines.push({ ...line, label: "No longer managed", why: item.why });
+  const isOpen = params.on_release === "ask" || params.on_release === "wait";
+  if (kind === "keep") lines.push({ ...line, label: isOpen ? "Needs an answer" : "No longer managed", why: item.why });
+  if (isWithdrawal(item))
+    lines.push({ ...line, label: "Withdraws", why: (item.detail ?? "").replace(/^withdraws /, "") });
   if (kind !== "remove" && (verb === "stop" || verb === "disable"))
     lines.push({ ...line, label: verb === "stop" ? "Stops" : "Disables" });
 

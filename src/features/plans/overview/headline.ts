@@ -5,6 +5,7 @@ import { isAccessChange } from "../../../model/document/trust-change.ts";
 import { code, joinPhrases, list, type Phrase, phrase, phraseText } from "../../../output/text/phrase.ts";
 import { dropsApproval } from "../../../plan/trust/trust-facts.ts";
 import { resourceType } from "../../../resources/index.ts";
+import { isWithdrawal } from "../../../resources/user/withdrawal.ts";
 import { NODE_NAME } from "../document/plan-causes.ts";
 import { changesNode, isUnderway } from "../parts/performed-work.ts";
 import type { Causes } from "./causes.ts";
@@ -133,9 +134,13 @@ function assurancesOf({ document, units, commands }: HeadlineSource): readonly s
 
   const removesAccount = units
     .flatMap((unit) => effectsOf(unit))
-    .some(({ item }) => item.kind === "remove" && resourceType(item.type).provides?.kind === "account");
+    .some(
+      ({ item }) =>
+        (item.kind === "remove" || isWithdrawal(item)) && resourceType(item.type).provides?.kind === "account",
+    );
+  const removesService = units.flatMap((unit) => effectsOf(unit)).some(({ item }) => item.kind === "remove");
   return [
-    removedSubjects(units).length === 0 && "nothing removed",
+    removedSubjects(units).length === 0 && !removesService && "nothing removed",
     document.trust.length === 0 && !removesAccount && "no logins changed",
   ].filter((assurance) => assurance !== false);
 }

@@ -10,6 +10,7 @@ import { isStoppingFinding } from "../../../plan/drift/stops.ts";
 import { companionsOf } from "../../../plan/fleet/companions.ts";
 import type { FleetPlan, UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
 import { resourceProvides } from "../../../resources/index.ts";
+import { isWithdrawal } from "../../../resources/user/withdrawal.ts";
 import { nodeIn } from "../../../units/assignment-in.ts";
 import { failureOutcome } from "../document/describe-failure-policy.ts";
 import type { PlanItems } from "../predict/plan-items.ts";
@@ -176,13 +177,15 @@ function itemFacts(item: PlannedItem, visit: readonly PlannedItem[]): readonly F
     isAssumed(item) || followsOnlyChecks(item, visit) || lacksUnitFile(item, visit) ? "possible" : "certain";
   const fact = (kind: Fact["kind"], subject: string): Fact => ({ kind, subject, certainty });
   const service = serviceNameOfItem(item);
+  const isStopping = item.verb === "stop";
   const restart = item.kind === "remove" || !interruptsContainers(item) ? null : restartKindOf(item);
 
   return [
     ...(item.reasons.includes("drained") ? [fact("drains", item.role)] : []),
-    ...(item.kind === "remove" ? [fact("removes", item.resource)] : []),
+    ...(item.kind === "remove" && !isStopping ? [fact("removes", item.resource)] : []),
+    ...(isWithdrawal(item) ? [fact("withdraws", item.resource)] : []),
     ...(isPurging(item) && item.kind !== "remove" ? [fact("purges", item.resource)] : []),
-    ...(item.verb === "stop" && item.kind !== "remove" ? [fact("stops", service)] : []),
+    ...(isStopping ? [fact("stops", service)] : []),
     ...(restart === null ? [] : [fact(`${restart}s`, service)]),
     ...(item.may_restart ?? []).map((subject): Fact => ({ kind: "restarts", subject, certainty: "possible" })),
     ...removedServices(item).map((name) => fact("removes-service", `${service}/${name}`)),

@@ -5,7 +5,8 @@ import { itemName, resourceName } from "../../../model/node/resource-name.ts";
 import { ownerOf } from "../../../model/unit.ts";
 import { EMPTY_OBSERVED_STATE } from "../../../observed/observed-state.ts";
 import { unitOfItem } from "../../../observed/recorded-items.ts";
-import { classifyOwnedResources } from "../../../plan/drift/released.ts";
+import { classifyOwnedResources } from "../../../plan/leftovers/classify-entries.ts";
+import { isExpectedToGo } from "../../../plan/leftovers/open-leftovers.ts";
 import { comparedAssignmentsOf } from "../../../units/index.ts";
 import type { PlanItems } from "./plan-items.ts";
 import { predictNodes } from "./predict.ts";
@@ -48,7 +49,7 @@ function unfinishedRemovals(node: string, unit: string, input: PredictionInput):
   const marker = observedState.states.get(node)?.markers.find((candidate) => candidate.unit === unit);
   const declared = marker?.result === "differs" ? head.nodes.get(node) : undefined;
   const roles = declared === undefined ? [] : comparedAssignmentsOf(declared, head.state);
-  if (roles.find((role) => role.unit === unit)?.onRelease !== "remove") return [];
+  if (!roles.some((role) => role.unit === unit)) return [];
 
   const names = new Set(roles.flatMap(({ resources }) => resources.map(({ spec }) => resourceName(spec, spec))));
   return reportedRemovals(node, unit, input).filter(({ resource }) => !names.has(resource));
@@ -58,9 +59,8 @@ const REMOVAL = {
   kind: "remove",
   runs: [],
   reasons: [],
-  why: "no longer declared; its role has on_release: remove",
+  why: "no longer declared",
   guarded: false,
-  irreversible: "is removed",
   content: null,
 } satisfies Partial<PlannedItem>;
 
@@ -78,8 +78,8 @@ function recordedRemovals(
   const owned = [...observedState.states]
     .flatMap(([other, { markers }]) => markers.filter((marker) => other === name || marker.address === address))
     .flatMap((marker) => (marker.unit === unit ? (marker.proved?.resources ?? []) : []))
-    .filter(({ on_release }) => on_release === "remove")
-    .map((resource): OwnedResource => ({ ...resource, role: ownerOf(unit), on_release: "remove" }));
+    .filter((resource) => isExpectedToGo(resource, unit, node ?? { leftovers: {} }, head.state))
+    .map(({ type, id, removal, origin }): OwnedResource => ({ role: ownerOf(unit), type, id, removal, origin }));
 
   // Another role may declare the resource now, as after a rename.
   const { declared } = classifyOwnedResources(owned, node === undefined ? [] : comparedAssignmentsOf(node, head.state));
@@ -116,6 +116,7 @@ function reportedRemovals(node: string, unit: string, { observedState }: Predict
         role: item.role,
         resource: itemName(item),
         type: item.resource.type,
+        ...(verb === "write" && { kind: "change" }),
         verb,
         params,
         severity: item.severity,

@@ -14,14 +14,16 @@ import type { PlannedItem } from "../../../model/document/plan-document.ts";
 import type { NodeFacts } from "../../../model/node/node-facts.ts";
 import { MAX_TEXT_BYTES } from "../../../model/node/node-query.ts";
 import type { OwnedResource } from "../../../model/node/owned-resource.ts";
+import type { KnownEntry } from "../../../model/node/simulated-machine.ts";
 import type { Marker } from "../../../model/observed/marker.ts";
+import { entryOfProof } from "../../../model/observed/marker.ts";
 import type { NodeProxies } from "../../../model/observed/node-record.ts";
 import { ownerOf } from "../../../model/unit.ts";
 import { hasReason, isCausedBySecretChange, itemKey, type RecordedItem } from "../../../observed/recorded-items.ts";
 import { itemKind, plannedItem } from "../../../plan/document/planned-item.ts";
 import type { DriftEntry } from "../../../plan/drift/drift.ts";
-import { classifyOwnedResources } from "../../../plan/drift/released.ts";
 import { adoptsManualChange, isDueOnlyFor } from "../../../plan/keep/manual-change.ts";
+import { classifyOwnedResources } from "../../../plan/leftovers/classify-entries.ts";
 import type { SimulatedMachine } from "../../../ports/simulator.ts";
 import { assetsOf } from "../../../resources/assets.ts";
 import { isStoppedStack } from "../../../resources/compose/find-stack.ts";
@@ -50,8 +52,10 @@ export interface NodeSimulationInput {
   readonly grounds: readonly RoleBaseline[];
   /** Markers of applied versions that match no loaded desired state, so they cannot be replayed. */
   readonly left: readonly Marker[];
-  /** Resources of the node's roles that already existed and were not created by rollcall. */
-  readonly adopted: readonly Pick<OwnedResource, "role" | "type" | "id">[];
+  /** The resources whose entries differ from those of a new machine. */
+  readonly adopted: readonly KnownEntry[];
+  /** The entries that wait for an answer, and that no known version declares. */
+  readonly unsettled: readonly OwnedResource[];
   readonly proxies: NodeProxies;
   /** The names of the roles to simulate, or null for all. */
   readonly roles: ReadonlySet<string> | null;
@@ -89,7 +93,7 @@ export async function simulateNode(
   if (node === undefined) return undefined;
 
   const before = baselineAssignments(simulated.node, simulated.grounds, input.sources);
-  const owned = simulated.left.flatMap(resourcesLeftBehind);
+  const owned = [...simulated.left.flatMap(resourcesLeftBehind), ...simulated.unsettled];
   const gone = classifyOwnedResources(owned, []).released.flatMap((entry) => entry.gone ?? []);
   const after = [...comparedAssignmentsOf(node, input.head.state).filter(isSimulated(simulated)), { resources: gone }];
   const machine = input.simulator.assume(simulatedPrerequisites({ name: node.name, machineId }, before, after));
@@ -169,9 +173,9 @@ export function isSimulated({ roles }: Pick<NodeSimulationInput, "roles">): (rol
 /** Returns the managed resources listed in a marker whose version cannot be replayed. */
 export function resourcesLeftBehind({ unit, proved }: Marker): OwnedResource[] {
   const role = ownerOf(unit);
-  return (proved?.resources ?? []).flatMap(({ type, id, removal, on_release }) =>
-    on_release === null ? [] : [{ role, type, id, removal, on_release }],
-  );
+  return (proved?.resources ?? [])
+    .filter(({ removal, origin }) => removal !== null || origin === "added")
+    .map((resource) => entryOfProof(resource, role));
 }
 
 /** Applies each role's known version to the simulated node, and returns the differences that remain. */

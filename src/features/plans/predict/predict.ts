@@ -1,5 +1,8 @@
 import { cached } from "../../../kit/cached.ts";
+import type { KnownEntry } from "../../../model/node/simulated-machine.ts";
+import { entryOfProof } from "../../../model/observed/marker.ts";
 import { ownerOf } from "../../../model/unit.ts";
+import { listUnsettledEntries } from "../../../plan/leftovers/open-leftovers.ts";
 import { comparedAssignmentsOf } from "../../../units/index.ts";
 import {
   assumedBaselines,
@@ -58,10 +61,11 @@ export function wholeNodeInput(
   const markers = [...validMarkers(node, observedState).values()];
   const left = markers.filter(({ unit }) => !known.has(ownerOf(unit)));
 
-  const adopted = markers.flatMap(({ unit, proved }) =>
-    (proved?.resources ?? []).flatMap(({ type, id, on_release }) =>
-      on_release === null ? [{ role: ownerOf(unit), type, id }] : [],
-    ),
+  const adopted = markers.flatMap(({ unit, proved }): readonly KnownEntry[] =>
+    (proved?.resources ?? []).map((resource) => entryOfProof(resource, ownerOf(unit))),
+  );
+  const unsettled = listUnsettledEntries(observedState.reports.get(node)).filter(
+    ({ role, id }) => !adopted.some((entry) => entry.role === role && entry.id === id),
   );
 
   // What a failed change did not create cannot be removed later.
@@ -70,14 +74,24 @@ export function wholeNodeInput(
   ))
     if (Array.isArray(action.params?.reasons) && action.params.reasons.includes("missing"))
       adopted.push({ role, ...resource });
-  return { node, visits, grounds, left, adopted, proxies: observedState.proxies?.get(node) ?? {}, roles: null };
+  return {
+    node,
+    visits,
+    grounds,
+    left,
+    adopted,
+    unsettled,
+    proxies: observedState.proxies?.get(node) ?? {},
+    roles: null,
+  };
 }
 
 function withRelatedRoles(whole: NodeSimulationInput, { head, sources }: PredictionInput): NodeSimulationInput {
   const { node, visits, grounds, left, adopted } = whole;
   const declared = head.nodes.get(node);
   // What an unknown version left on the node may concern any role.
-  if (declared === undefined || left.some((marker) => resourcesLeftBehind(marker).length > 0)) return whole;
+  const hasUnknown = whole.unsettled.length > 0 || left.some((marker) => resourcesLeftBehind(marker).length > 0);
+  if (declared === undefined || hasUnknown) return whole;
 
   const roles = relatedRoles({
     before: baselineAssignments(node, grounds, sources),
@@ -113,6 +127,9 @@ function simulationKey(simulated: NodeSimulationInput, { head, sources }: Predic
     grounds.map(baselineKey),
     resources,
     adopted,
+    simulated.unsettled,
+    declared?.leftovers,
+    declared?.user,
     simulated.proxies,
     head.state.upgradePaths?.nodes.get(node),
   ]);

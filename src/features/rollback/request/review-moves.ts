@@ -14,7 +14,7 @@ import { describeUnrecordedCode } from "../../../plan/data/unrecorded-code.ts";
 import type { DeployedVersion } from "../../../plan/deployed/deployed-version.ts";
 import { concernsAccess, hasSecret } from "../../../plan/deployed/revoked-resources.ts";
 import { pathsOf } from "../../../plan/drift/drift.ts";
-import { purgedDirectories } from "../../../plan/drift/ownership.ts";
+import { purgedDirectories } from "../../../plan/leftovers/declared-assets.ts";
 import { moveTo } from "../../../plan/record/fleet-moves.ts";
 import { judgeCrossing, type Objection } from "../../../plan/record/judge-move.ts";
 import { roleWithPresentPolicy, withPresentPolicy } from "../../../plan/record/present-policy.ts";
@@ -134,7 +134,7 @@ async function findUnfitVersion(
 
 const PURGED_LATER = "; purge removes it once main no longer declares it";
 
-/** Returns the paths of an addition that `purge` must spare. A directory may hold data, so it goes only if it is empty. */
+/** Returns the paths of an addition that `purge` must spare. A directory may hold data. */
 function pathsToKeep({ earlier, later }: ResourcePair, stays: boolean, purged: ReadonlySet<string>): readonly string[] {
   const isAddition = earlier === undefined && later !== undefined;
   if (!isAddition) return [];
@@ -256,7 +256,7 @@ function describePreexisting({ id, earlier, later }: ResourcePair, moves: readon
   if (earlier !== undefined || later === undefined || isHealthCheck(later.spec)) return null;
 
   const hadIt = ({ marker }: RunningVersion): boolean =>
-    marker.proved?.resources.some((resource) => resource.id === id && resource.on_release === null) === true;
+    marker.proved?.resources.some((resource) => resource.id === id && resource.origin === "found") === true;
   const nodes = moves
     .filter(({ step, running }) => step !== null && hadIt(running))
     .map(({ running }) => running.node.name);

@@ -1,6 +1,7 @@
 import type { ReconcileResult } from "../../../engine/run/reconcile-result.ts";
 import { EXIT } from "../../../output/result.ts";
 import type { ReconciledUnit } from "../../../plan/fleet/unit-after.ts";
+import type { OpenLeftover } from "../../../plan/leftovers/open-leftovers.ts";
 
 type Statuses = ReadonlySet<ReconciledUnit["standing"]>;
 
@@ -16,9 +17,10 @@ const WRONG_MACHINE = new Set(["foreign-fleet", "identity-mismatch", "duplicate-
  * Returns 0 if everything that is due is applied, 4 if only unreachable nodes are missing, and 1 otherwise. A run that applied nothing
  * anywhere fails even if unreachable nodes are the only cause.
  */
-export function reconcileExitCode(result: ReconcileResult): number {
-  const { stopped, units, silent, outcomes, repairs, witnesses } = result;
+export function reconcileExitCode(result: ReconcileResult & { readonly leftovers?: readonly OpenLeftover[] }): number {
+  const { stopped, units, silent, outcomes, repairs, witnesses, leftovers = [] } = result;
   if (witnesses.some(({ result, after }) => result !== "cured" && after.length > 0)) return EXIT.failed;
+  if (leftovers.length > 0) return EXIT.failed;
   if (stopped !== null || units.some(({ standing }) => UNFINISHED.has(standing))) return EXIT.failed;
   if (units.some(({ stranded = [] }) => stranded.length > 0)) return EXIT.failed;
   // A new machine that cannot get its stage's version shows no failure on the board, where it only waits.

@@ -17,6 +17,7 @@ import { groupAlike } from "../../plans/overview/effects.ts";
 import {
   describeShardedWave,
   nextStep,
+  openLeftoverLines,
   outcomeWords,
   QUIET,
   type ReconcileView,
@@ -53,6 +54,7 @@ export function renderBriefReconcile(view: RunView, local: LocalChanges, paint: 
     ...openLines(open, failed, next, paint),
     ...revokedLines(view.revoked, paint),
     ...failingCheckLines(view.witnesses, paint),
+    ...openLeftoverLines(view.leftovers, paint),
     ...[...new Set(courses.flatMap(({ waves, warnings }) => (waves.flat().length > 1 ? warnings : [])))].map(
       (warning) => `${paint.yellow("warning")}: ${escapeUnprintable(warning)}`,
     ),

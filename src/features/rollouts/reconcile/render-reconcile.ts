@@ -5,6 +5,7 @@ import { type Advice, adviceOf, RECONCILE } from "../../../model/next-step.ts";
 import { offerFailedLogs } from "../../../model/node/failure-logs.ts";
 import { type NodeOutcome, OUTCOMES } from "../../../model/node/node-outcome.ts";
 import type { WitnessFinding } from "../../../model/node/witness-finding.ts";
+import { ownerOf } from "../../../model/unit.ts";
 import { describeOutcome } from "../../../output/nodes/describe-outcome.ts";
 import { failingCheckLines } from "../../../output/nodes/failing-checks.ts";
 import type { Paint } from "../../../output/text/colour.ts";
@@ -13,10 +14,13 @@ import { adviceText, nextLines } from "../../../output/text/next-steps.ts";
 import { formatNodeNames } from "../../../output/text/node-names.ts";
 import { escapeUnprintable } from "../../../output/text/printable.ts";
 import { failuresFirst } from "../../../plan/fleet/unit-status.ts";
+import type { OpenLeftover } from "../../../plan/leftovers/open-leftovers.ts";
+import { answeringCommands, offersRemoval } from "../../../plan/leftovers/questions.ts";
 import type { RolloutSummary } from "../../../plan/rollout/summarize-rollout.ts";
 import { describePackageList, type PackageList } from "../../../plan/stages/package-list.ts";
 import type { RevokedAccess } from "../../../plan/status/revoked-access.ts";
 import { labelStatus, statusColour } from "../../board/status-labels.ts";
+import { groupAlike } from "../../plans/overview/effects.ts";
 import { waveProgressLines, wrapAndIndent } from "./progress.ts";
 
 /** A unit's status after a run, prepared for display. */
@@ -62,6 +66,7 @@ export interface ReconcileView {
   readonly silent: readonly string[];
   readonly revoked?: readonly RevokedAccess[];
   readonly witnesses?: readonly WitnessFinding[];
+  readonly leftovers?: readonly OpenLeftover[];
   readonly stopped: StopView | null;
   readonly unrecorded: readonly string[];
   readonly unpublished: { readonly code: string; readonly message: string } | null;
@@ -97,6 +102,7 @@ export function renderReconcile(view: ReconcileView, paint: Paint): string {
     ...quietLines(quiet, paint),
     ...revokedLines(view.revoked, paint),
     ...failingCheckLines(view.witnesses, paint),
+    ...openLeftoverLines(view.leftovers, paint),
     "",
     summary(view),
     ...stoppedLines(view, paint),
@@ -301,6 +307,17 @@ export function revokedLines(revoked: readonly RevokedAccess[] | undefined, pain
   return [...Map.groupBy(revoked ?? [], ({ unit, detail }) => `${unit}: ${detail}`)].map(([text, those]) =>
     paint.red(`${escapeUnprintable(text)} on ${formatNodeNames(those.map(({ node }) => node))}`),
   );
+}
+
+/** Lists each open question once, with the commands that answer it for all its nodes. */
+export function openLeftoverLines(leftovers: readonly OpenLeftover[] | undefined, paint: Paint): readonly string[] {
+  return groupAlike(leftovers ?? [], ({ unit, detail }) => [unit, detail]).flatMap((those) => {
+    const [{ unit, detail, resource, question }] = those;
+    const nodes = those.map(({ node }) => node);
+    const commands = answeringCommands(nodes, ownerOf(unit), resource, offersRemoval(question));
+    const lines = [`${unit} on ${formatNodeNames(nodes)}: ${detail}`, ...commands.map((command) => `  ${command}`)];
+    return lines.map((line, index) => (index === 0 ? paint.red(escapeUnprintable(line)) : escapeUnprintable(line)));
+  });
 }
 
 export function unrecordedLines(nodes: readonly string[]): readonly string[] {

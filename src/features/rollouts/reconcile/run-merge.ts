@@ -8,8 +8,10 @@ import { startDueRounds } from "../../../engine/run/start-rounds.ts";
 import type { WaveShardSet } from "../../../engine/shards/sharded-wave.ts";
 import { Visits } from "../../../engine/visit/visits.ts";
 import { referencedFilesJson } from "../../../output/json/referenced-files.ts";
-import { reconcileJson, revokedAccessJson } from "../../../output/json/runs.ts";
+import { leftoverJson, reconcileJson, revokedAccessJson } from "../../../output/json/runs.ts";
 import { type CommandResult, EXIT, refused } from "../../../output/result.ts";
+import type { OpenLeftover } from "../../../plan/leftovers/open-leftovers.ts";
+import { findOpenLeftovers } from "../../../plan/leftovers/open-leftovers.ts";
 import type { Notification } from "../../../plan/rollout/notifications.ts";
 import { withRecordedRounds } from "../../../plan/rounds/recorded-rounds.ts";
 import type { RevokedAccess } from "../../../plan/status/revoked-access.ts";
@@ -109,13 +111,14 @@ export async function runMerge(
   const revoked = mayReadNodes ? await findDueRevocations(result, { state, secrets, commits, recorder }, run) : [];
   ports.observer?.ended(result);
 
+  const leftovers = findOpenLeftovers(recorder.observedState.reports.values(), state);
   const mayHandOver = shards !== undefined && result.stopped === null;
   const left = mayHandOver ? await handWaveToJobs(handedWaves, shards, lock, run.clock) : null;
-  return notifier.withDeliveryResult(commandResultOf({ ...result, revoked }, left, locked, merged.files));
+  return notifier.withDeliveryResult(commandResultOf({ ...result, revoked, leftovers }, left, locked, merged.files));
 }
 
 function commandResultOf(
-  result: ReconcileResult & { readonly revoked: readonly RevokedAccess[] },
+  result: ReconcileResult & { readonly revoked: readonly RevokedAccess[]; readonly leftovers: readonly OpenLeftover[] },
   left: ShardedWaveSummary | null,
   { tookOver, repositoryStatus }: LockedRun,
   files: DesiredFiles,
@@ -134,6 +137,7 @@ function commandResultOf(
     document: {
       ...reconcileJson({ ...result, units }),
       ...referencedFilesJson(result.reports, files),
+      leftovers: result.leftovers.map(leftoverJson),
       revoked_access: result.revoked.map(revokedAccessJson),
       left_to_jobs: shardedWaveJson(left),
       took_over: tookOver,

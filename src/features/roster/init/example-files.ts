@@ -49,6 +49,8 @@ user: ops
 become: sudo
 transport: openssh
 jump: gate
+enabled: true
+state: active
 aliases: [www]
 roles: [shop]
 profiles: []
@@ -71,6 +73,8 @@ declines:
   - { unit: "role:desktop", reason: "no screen", by: octocat, at: 2026-05-06T10:00:00Z }
 claims:
   - { unit: "role:shop", digest: 9ab1c0de4f55, note: "set up by hand", by: octocat, at: 2026-05-06T10:00:00Z }
+leftovers:
+  shop: { "file:/etc/shop/old.conf": keep }
 adopt: { reason: "moved here from the trial fleet", by: octocat, at: 2026-05-06T10:00:00Z }
 down: { reason: "psu dead", recheck: reachable, by: octocat, since: 2026-05-06T10:00:00Z }
 `,
@@ -81,7 +85,7 @@ requires: [web]
 mutually_exclusive: [desktop]
 mode: enforce
 risk: risky
-on_release: keep
+on_release: remove
 reboot: never
 rollout: { hours: "Mon-Fri 08:00-17:00 Europe/Berlin", parallel: 10, failure_threshold: 0.1, health_wait: 30s, first_install: waves, canary: web-01, concurrent: false, on_failure: rollback }
 vars: { port: 8080 }

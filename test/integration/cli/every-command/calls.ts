@@ -47,7 +47,7 @@ const OTHER_CALLS: CommandGroups = [
   ["vendor list", "vendor update", "vendor add --role firewall", "vendor remove firewall"],
   ["secret generate token", "secret generate mesh --type wireguard --per-node all"],
   ["node sync --source cloud"],
-  ["node set n3 roles-=store", "plan --diff"],
+  ["node set n3 roles-=store", "plan --diff", "node leftover n3 store --keep"],
   ["generation show", "history restart:base", "history reboot:nodes", "rollout get parcel:rounds"],
   ["keep n2 file:/srv/edited"],
   ["restart role:base n1 --dry-run", "restart role:base n1", "restart role:paused", "reboot n1 --dry-run"],

@@ -5,7 +5,7 @@ import { sha256Hex } from "../../../../src/kit/digest.ts";
 import { type Marker, markerId } from "../../../../src/model/observed/marker.ts";
 import type { NodeReport } from "../../../../src/model/observed/node-record.ts";
 import type { ObservedState } from "../../../../src/observed/observed-state.ts";
-import { ownedResource } from "../../../../src/plan/drift/released.ts";
+import { declaredEntries } from "../../../../src/plan/leftovers/recorded-entry.ts";
 import { unitsOf } from "../../../../src/units/index.ts";
 import { roleNodeDigest } from "../../../../src/units/node-digest.ts";
 import { roleOnNode } from "../../../../src/units/role.ts";
@@ -62,12 +62,13 @@ export function provedRecord(
             commit,
             grade: "transition",
             evidence: "",
-            resources: role.resources.flatMap((resource) => {
-              const owned = ownedResource(resource, role);
-              if (owned === null) return [];
-              const { type, id, removal, on_release } = owned;
-              return [{ type, id, removal, on_release }];
-            }),
+            resources: [...declaredEntries(role).values()].map(({ type, id, removal, access }) => ({
+              type,
+              id,
+              removal,
+              origin: "added",
+              ...(access && { access }),
+            })),
           },
         }),
       );

@@ -229,7 +229,12 @@ export class MemoryGit {
       // As in the real adapter, commits share the contents of equal files, by which their parsed forms are cached.
       const files = repositoryFiles(this.files(commit));
       const share = (content?: FileContent) => content && cached(this.#contents, content.sha256, () => content);
-      return { ...files, read: (path) => share(files.read(path)) };
+      const readLastVersion = (paths: readonly string[]) => {
+        const text = this.#firstParents(commit).flatMap((one) => paths.flatMap((path) => one.files[path] ?? []))[0];
+        return text === undefined ? undefined : textContent(text);
+      };
+      const repository = { prefix: "", listTracked: () => [], ...files.repository, readLastVersion };
+      return { ...files, repository, read: (path) => share(files.read(path)) };
     });
   }
 

@@ -35,7 +35,7 @@ describe("the health wait after apply starts a service", () => {
     },
   );
 
-  it("still fails a crash-looping service when removing directories takes extra passes", async () => {
+  it("fails a crash-looping service, and spends no further pass on released directories", async () => {
     const web = debianNode({ name: NODE });
     const fleet = new Map([[NODE, web]]);
     const resources = ["/srv/a", "/srv/a/b"].map((path) => ({ type: "directory", path }));
@@ -44,7 +44,7 @@ describe("the health wait after apply starts a service", () => {
     web.crashing.set("app.service", { afterMs: 40 * SECOND, says: "" });
     const app = { resources: service("always"), rollout: { health_wait: "1m" } };
     const { outcomes, calls } = await run("apply", smallFleet({ app, left }, ["app"]), fleet);
-    expect(calls(NODE).change).toBeGreaterThan(1);
+    expect(calls(NODE).change).toBe(1);
     expect(outcomes).toEqual(["not-converged"]);
   });
 

@@ -66,7 +66,7 @@ async function interrupted(onRelease: OnRelease, state: DesiredState, fault: Omi
   await expect(run("apply", state, fleet, [{ ...fault, node: NODE } as Fault])).rejects.toThrow(ControllerKilled);
   const second = await run("apply", state, fleet);
   const message =
-    onRelease === "keep" ? expect.stringMatching(/^(no longer declared, but still on the node: .*)?$/) : "";
+    onRelease === "keep" ? expect.stringMatching(/^(no longer declared, and kept: .*)?$/) : "";
   expect(second.result.outcomes).toEqual([{ node: NODE, outcome: "converged", message }]);
   const checked = await run("check", state, fleet);
   expect(checked.result.reports.flatMap((report) => report.items)).toEqual([]);
@@ -99,13 +99,14 @@ describe("a role that is removed from a node after its first apply was killed", 
     const whole = smallFleet({ host, app: { on_release: "remove", resources: APP } });
     const left = smallFleet({ host, app: { on_release: "remove", resources: APP } }, ["host"]);
     const newNode = () => debianNode({ name: NODE, repository: REPOSITORY });
-    const [steps = []] = await changesOf(whole, newNode());
-    expect(steps.length).toBe(APP.length + 1);
-    for (const at of faultBoundariesOf(steps)) {
+    const changes = await changesOf(whole, newNode());
+    expect(changes.flat().length).toBeGreaterThan(APP.length);
+    const boundaries = changes.flatMap((steps, nth) => faultBoundariesOf(steps).map((at) => ({ at, nth })));
+    for (const { at, nth } of boundaries) {
       for (const orphan of ORPHANS) {
         const web = newNode();
         const fleet = new Map([[NODE, web]]);
-        const fault = { node: NODE, fault: "controller-killed", at, orphan } as const;
+        const fault = { node: NODE, fault: "controller-killed", at, orphan, on: { kind: "change", nth } } as const;
         await expect(run("apply", whole, fleet, [fault])).rejects.toThrow(ControllerKilled);
         expect((await run("apply", left, fleet)).outcomes).toEqual(["converged"]);
         const there = APP.flatMap(({ path }) => (path === undefined ? [] : String(path)));

@@ -32,7 +32,7 @@ async function appNode(on_release: "keep" | "remove"): Promise<MemoryNode> {
 }
 
 describe("a role that is no longer assigned to a node", () => {
-  it("is left in place by default, and reported as released until the next apply", async () => {
+  it("is left in place with on_release: keep, and reported as released until the next apply", async () => {
     const web = await appNode("keep");
     const state = smallFleet({ host, app: app("keep") }, ["host"]);
     const before = portrait(web);
@@ -101,12 +101,12 @@ describe("a role that is no longer assigned to a node", () => {
   });
 
   it.each([
-    ["remove", "gone", false],
+    ["remove", "gone", true],
     ["keep", "gone", true],
-    ["remove", "keep", false],
-    ["keep", "remove", true],
+    ["remove", "keep", true],
+    ["keep", "remove", false],
   ] as const)(
-    "follows the on_release recorded on the node (%s), not the current manifest (%s)",
+    "follows the on_release in git, not the applied one (applied: %s, now: %s)",
     async (recorded, now, stays) => {
       const web = await appNode(recorded);
       const state = smallFleet({ host, ...(now === "gone" ? {} : { app: app(now) }) }, ["host"]);
@@ -115,14 +115,6 @@ describe("a role that is no longer assigned to a node", () => {
       expect(web.packages.get("tool:all")?.status === "installed").toBe(stays);
     },
   );
-
-  it("follows the last applied on_release, even if nothing else changed in that apply", async () => {
-    const web = await appNode("keep");
-    const again = await over("apply", smallFleet({ host, app: app("remove") }), web);
-    expect([again.outcomes, again.calls(NODE)]).toEqual([["converged"], { observe: 1, change: 1, confirm: 0 }]);
-    await over("apply", smallFleet({ host }), web);
-    expect(web.files.get("/etc/app")).toBeUndefined();
-  });
 
   it("is only reported while its manifest has mode: observe", async () => {
     const web = await appNode("remove");
@@ -134,7 +126,7 @@ describe("a role that is no longer assigned to a node", () => {
     expect(portrait(web)).toEqual(before);
   });
 
-  it("has its directories removed without restarting another role's failing service each time", async () => {
+  it("keeps its directories while another service fails, and starts that only once", async () => {
     const web = await appNode("remove");
     web.journal = [];
     web.crashing.set("bad.service", { afterMs: 0, says: "" });
@@ -146,7 +138,7 @@ describe("a role that is no longer assigned to a node", () => {
     expect((await over("apply", state, web)).outcomes).toEqual(["not-converged"]);
     const done = web.journal.map(({ operation }) => operation.do);
     expect(done.filter((what) => /start/.test(what))).toHaveLength(1);
-    expect(done.filter((what) => what === "remove-directory")).toHaveLength(2);
+    expect(done.filter((what) => what === "remove-directory")).toHaveLength(0);
   });
 
   it("is not touched by an apply that is limited to another role", async () => {
@@ -164,9 +156,10 @@ describe("a role that is no longer assigned to a node", () => {
   it("is removed even when it was the node's only role", async () => {
     const web = await appNode("remove");
     const state = smallFleet({ app: app("remove") }, []);
+    putFile(web, "/etc/theirs", "x");
     expect((await over("apply", state, web)).outcomes).toEqual(["converged"]);
     expect(web.files.get("/etc/app")).toBeUndefined();
-    expect(web.files.get("/etc/base")).toBeDefined();
+    expect(web.files.get("/etc/theirs")).toBeDefined();
   });
 });
 
@@ -239,13 +232,13 @@ describe("a resource that is deleted from its role", () => {
 });
 
 describe("the node's list of managed resources", () => {
-  it("is not written on a node that already matches its declaration", async () => {
+  it("lists what a node already has as found, and changes nothing else", async () => {
     const web = await appNode("remove");
     web.owned = [];
     const before = portrait(web);
-    const applied = await over("apply", smallFleet({ host, app: app("remove") }), web);
-    expect(applied.calls(NODE)).toEqual({ observe: 1, change: 0, confirm: 0 });
-    expect(portrait(web)).toEqual(before);
+    await over("apply", smallFleet({ host, app: app("remove") }), web);
+    expect([...new Set(web.owned.map(({ origin }) => origin))]).toEqual(["found"]);
+    expect({ ...portrait(web), owned: null }).toEqual({ ...before, owned: null });
   });
 
   it("omits a new resource whose step failed, and keeps earlier entries", async () => {

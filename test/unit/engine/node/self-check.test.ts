@@ -61,9 +61,9 @@ it.each([
   expect(sent).not.toContain("role:web");
 });
 
-it("a self-check whose line is deleted ends with the run that releases it, and not while that change waits", async () => {
+it("a self-check that its role keeps undeclared ends with the run that releases it, and not while that change waits", async () => {
   const desk = await appliedFleet();
-  desk.merge({ "roster/fleet.yaml": fleetFile(2), ...role("host", 2, [MOTD]) });
+  desk.merge({ "roster/fleet.yaml": fleetFile(2), ...role("host", 2, [MOTD], { on_release: "keep" }) });
   expect(await sentBy(() => desk.audit())).toMatch(/^selfcheckrecord fence/);
   expect(await sentBy(() => desk.reconcile())).toBe("selfcheckforget all");
 });

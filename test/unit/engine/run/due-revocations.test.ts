@@ -45,6 +45,7 @@ function expectNamed({ text, document }, unit, name) {
 describe.each([
   ["an account", [BOB], [NO_BOB], "user:bob"],
   ["an account that is no longer declared", [BOB, GROUP], [GROUP], "user:bob"],
+  ["an undeclared account with a key", [{ ...BOB, authorized_keys: [KEY] }, GROUP], [GROUP], "user:bob"],
   ["a key", [{ ...BOB, authorized_keys: [KEY] }], [{ ...BOB, authorized_keys: [] }], "user:bob"],
   ["a membership", [GROUP, { ...BOB, groups: ["admins"] }], [GROUP, { ...BOB, groups: [] }], "user:bob"],
   ["a sudoers file", [SUDOERS], [{ type: "file", path: SUDOERS.path, state: "absent" }], `file:${SUDOERS.path}`],

@@ -121,7 +121,7 @@ it.each([false, true])(
     await fleet.stage(
       fleet.role([file("/etc/site", "on", { reloads: ["nginx.service"] }), started("nginx")], { on_release: "remove" }),
     );
-    fleet.merge(fleet.nodeFiles({ roles: [] }));
+    fleet.merge(fleet.nodeFiles({ roles: [], leftovers: { web: { "systemd_unit:nginx.service": "keep" } } }));
     if (isKilled) {
       const at = { step: 1, operation: 0 };
       fleet.desk.faults = [{ node: "p1", on: { kind: "change" }, fault: "controller-killed", at, orphan: "dies" }];

@@ -69,7 +69,7 @@ describe("a node that is managed by another fleet", () => {
     const { ours, theirs, machine, at } = twoFleets();
     await ours.reconcile(fleetOf(OURS, "/etc/same"));
     await theirs.reconcile(fleetOf(THEIRS, "/etc/same", at(10)));
-    expect([machine.authority?.fleet, machine.owned]).toEqual([THEIRS.id, []]);
+    expect([machine.authority?.fleet, machine.owned]).toMatchObject([THEIRS.id, [{ origin: "found" }]]);
   });
 
   it("can be adopted back, after which the other fleet's older adopt entry has no effect", async () => {

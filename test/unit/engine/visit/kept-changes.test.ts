@@ -44,14 +44,13 @@ async function startPlainRole() {
 }
 
 describe.each([
-  ["migrates", { schema: 2 }, false],
-  ["migrates and removes a file", { schema: 2, hasExtra: false }, false],
-  ["removes a file", { hasExtra: false }, true],
-])("version 2 %s", (_name, change, canRevert) => {
+  ["migrates", { schema: 2 }],
+  ["migrates and removes a file", { schema: 2, hasExtra: false }],
+])("version 2 %s", (_name, change) => {
   it.each(["fails", "is killed"])("and %s: after version 3 is rolled back to it, it keeps running", async (end) => {
     const { desk, running, merge, heal } = await startPlainRole();
     merge(2, change);
-    await (end === "fails" ? desk.reconcile() : killRun(desk));
+    await (end === "fails" ? desk.reconcile() : killRun(desk, 1));
 
     merge(3, change);
     const { text } = await desk.reconcile();
@@ -61,16 +60,24 @@ describe.each([
     await heal();
     expect(running()).toBe("v2");
     expect((await desk.rollBack("role:web", { dryRun: true })).text).not.toContain("still runs version 1");
-    expect(text.includes("rollcall revert")).toBe(canRevert);
+    expect(text).not.toContain("rollcall revert");
   });
 
-  it("and fails: a revert is advised only if no command has run", async () => {
+  it("and fails: no revert is advised, because a command has run", async () => {
     const { desk, merge } = await startPlainRole();
     merge(2, change);
 
     const { text } = await desk.reconcile();
-    expect([text.includes("rollcall revert"), text.includes("corrected release")]).toEqual([canRevert, !canRevert]);
+    expect([text.includes("rollcall revert"), text.includes("corrected release")]).toEqual([false, true]);
   });
+});
+
+it("a failed version that removes a file is rolled back, with that file", async () => {
+  const { desk, node, running, merge } = await startPlainRole();
+  merge(2, { hasExtra: false });
+
+  expect((await desk.reconcile()).text).toContain("rolled-back");
+  expect([running(), node.files.get("/etc/extra") !== undefined]).toEqual(["v1", true]);
 });
 
 it("a rollback also undoes a harmless change that was killed, and the verified version is then repaired", async () => {

@@ -124,13 +124,10 @@ it("a service that files name can be declared stopped, stays so while they chang
   }
 });
 
-it("the result of a rename names the old file that stays", async () => {
+it("a rename removes the old file", async () => {
   const site = (name: string) => [{ type: "file", path: `/etc/${name}.conf`, content: "site" }];
   const { desk } = await appliedDesk(1, site("old"));
   desk.merge(fleetFiles(2, site("new")));
-  const { exit, text } = await desk.reconcile();
-  expect([exit, text.replace(/\s+/g, " ")]).toEqual([
-    0,
-    expect.stringContaining("still on the node: file:/etc/old.conf"),
-  ]);
+  const { exit } = await desk.reconcile();
+  expect([exit, [...desk.nodes.values()][0].files.get("/etc/old.conf")]).toEqual([0, undefined]);
 });

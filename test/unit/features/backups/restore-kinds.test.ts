@@ -334,14 +334,14 @@ it("after a move, neither the plan nor the audit says that the old stack keeps r
   const { desk } = await moving({ storage: "a named volume" });
   expect(await desk.restore("n2", MOVE)).toMatchObject({ exit: 0 });
   const plan = flat(await desk.plan());
-  expect(plan).toContain("Stops managing role shop on 1 node");
+  expect(plan).toContain("stops managing role shop on 1 node");
   expect(plan).not.toContain("keeps running");
   await desk.reconcile();
   expect(flat(await desk.audit())).not.toContain("keeps running");
 });
 
-it("a stack whose successor has started empty still keeps running", async () => {
+it("a stack whose successor has started empty is removed without its volumes", async () => {
   const { desk } = await moving({ storage: "a named volume" });
   expect(await desk.restore("n2", { unit, isEmpty: true })).toMatchObject({ exit: 0 });
-  expect(flat(await desk.plan())).toContain("on n1, compose:shop keeps running");
+  expect(flat(await desk.plan())).toMatch(/Removes: .*compose:shop \(app removed; its volumes stay/);
 });

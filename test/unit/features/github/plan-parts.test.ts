@@ -198,7 +198,7 @@ it("a line that two waiting changes edit is shown as the nodes get it, and label
 });
 
 it.each([
-  ["on_release: remove\n", "**Setting** `on_release` of role `cart`: `keep` → `remove`"],
+  ["on_release: remove\n", "**Setting** `on_release` of role `cart`: not set → `remove`"],
   ["mode: observe\n", "**Setting** `mode` of role `cart`: `enforce` → `observe`"],
   ['drain: { out: "true", in: "true; reboot" }\n', "true; reboot"],
 ])("the key %j of a role is shown although no item changes", async (more, expected) => {

@@ -95,7 +95,7 @@ it("a revert removes the added file, job and service, and names the account that
   expect(present(), team.plan(bad)).toEqual(paths);
   const { reply, done, number } = await revert(team, bad);
   expect(present()).toEqual([]);
-  expect(team.plan(number)).toMatch(/Stops\*\* `systemd_unit:worker.service`/);
+  expect(team.plan(number)).toMatch(/### .*stops `worker`/);
   expect(team.nodes.get("web-01").users.has("worker")).toBe(true);
   for (const text of [reply, done]) expect(text).toMatch(/not removed:\S* `user:worker` on `stg-01 web-01 web-02`/);
   expect(team.status(bad)).toContain("reverted by");
@@ -142,19 +142,19 @@ it("a revert touches no node that never got the addition", async () => {
   expect(NODES.map((name) => team.read(name, "/etc/limit.conf"))).toEqual([undefined, "own", undefined]);
 });
 
-it("the revert of a new role removes its file through a role of removals", async () => {
+it("the revert of a new role removes its file", async () => {
   const team = await shop();
   const bad = await release(team, all(role("extra"), node("web-01", [...ROLES, "extra"])));
   expect(team.read("web-01", "/etc/extra")).toBeDefined();
-  const { done } = await revert(team, bad);
+  const { number } = await revert(team, bad);
   expect(team.read("web-01", "/etc/extra")).toBeUndefined();
-  expect(done).not.toContain("not removed");
+  expect(team.status(number)).not.toContain("not removed");
 });
 
-it("a change that only stops declaring a file names it when it is done", async () => {
-  const team = await shop({ files: cartWith(FILE) });
+it("a change that only stops declaring a directory names it when it is done", async () => {
+  const team = await shop({ files: cartWith("{ type: directory, path: /etc/limits }") });
   const number = await release(team, role("cart"));
-  expect(team.comments(number).at(-1)).toMatch(/Done in production.*not removed:\*\* `file:\/etc\/limit.conf`/s);
+  expect(team.comments(number).at(-1)).toMatch(/Done in production.*not removed:\*\* `directory:\/etc\/limits`/s);
 });
 
 it("the revert after a rollback restores the earlier files exactly, and the release no longer counts as applied", async () => {

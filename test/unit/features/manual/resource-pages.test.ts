@@ -90,7 +90,9 @@ describe.each(RESOURCE_CATALOGUE.map(({ type }) => type))("the reference page of
     for (const { key, fallback } of fields) {
       const plain = typeof record[key] === "string" ? record[key] : JSON.stringify(record[key]);
       if (fallback !== null && !(key in written)) expect(plain, key).toBe(fallback);
-      if (fallback === null && key !== "id" && !(key in written)) expect(record[key], key).toBeUndefined();
+      // Both depend on other keys.
+      const isDerived = key === "id" || key === "template";
+      if (fallback === null && !isDerived && !(key in written)) expect(record[key], key).toBeUndefined();
     }
   });
 

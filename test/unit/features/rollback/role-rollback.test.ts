@@ -151,12 +151,12 @@ describe("a rollback", () => {
     fleet.edit("p1", "/etc/app/uploads/photo");
     const entries = () => fleet.desk.nodes.get("p1").files.list("/etc/app").toSorted();
     expect((await rollBack(fleet)).text).toMatch(/stays: file:\/etc\/app\/seed .* purge removes it once/);
-    expect(entries()).toEqual(["seed", "uploads"]);
+    expect(entries()).toEqual(["empty", "seed", "uploads"]);
     expect(await fleet.desk.audit()).toMatchObject({ exit: 0 });
     fleet.edit("p1", "/etc/site");
     await fleet.desk.audit();
     await fleet.desk.reconcile(true);
-    expect([sites(fleet), entries()]).toEqual(["good good good", ["seed", "uploads"]]);
+    expect([sites(fleet), entries()]).toEqual(["good good good", ["empty", "seed", "uploads"]]);
     expect(fleet.text("p1", "/etc/app/uploads/photo")).toBe("by hand");
   });
 

@@ -132,7 +132,7 @@ describe("a reused name or address", () => {
   it("removes the claims and the machine ID of a replaced machine", async () => {
     const tree = await synced();
     const before = `${tree.read("roster/nodes/a.yaml")}vars: { x: 1 }\n`;
-    const claim = '{ unit: "role:host", note: x, by: me, at: 2026-01-01 }';
+    const claim = '{ unit: "role:host", digest: any, note: x, by: me, at: 2026-01-01 }';
     tree.write({ "roster/nodes/a.yaml": `${before}machine_id: ${"f".repeat(64)}\nclaims:\n  - ${claim}\n` });
     expect((await sync(tree, { ...TWO, a: { ...ONE.a, host_key: key(3) } })).text).toContain("a new machine");
     expect(tree.read("roster/nodes/a.yaml")).toBe(before);

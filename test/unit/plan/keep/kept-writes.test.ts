@@ -6,7 +6,7 @@ import { sha256Hex } from "../../../../src/kit/digest.ts";
 import { contentText } from "../../../../src/model/text-content.ts";
 import { findResource, keptWrites } from "../../../../src/plan/keep/kept-writes.ts";
 import { manualChangeOf, renderedFor } from "../../../../src/plan/keep/manual-change.ts";
-import { trustSubjectOf } from "../../../../src/plan/trust/trust-paths.ts";
+import { trustSubjectOf } from "../../../../src/resources/paths/trust-paths.ts";
 import { textFiles } from "../../../support/desired/text-files.ts";
 
 const ID = { role: "web", resource: { type: "file", id: "file:/etc/a" } };

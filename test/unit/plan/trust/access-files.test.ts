@@ -244,7 +244,7 @@ describe("a changed file", () => {
   it("says whether a rule is removed or only no longer declared", () => {
     const absent = { type: "file", path: SUDOERS, state: "absent" };
     expect(changed(rules(RULE), [absent])).toMatchObject([{ from: RULE, to: "(removed)" }]);
-    expect(changed(rules(RULE), [])).toMatchObject([{ from: RULE, to: "(no longer declared: stays on the nodes)" }]);
+    expect(changed(rules(RULE), [])).toMatchObject([{ from: RULE, to: "(no longer declared)" }]);
   });
 
   it("is listed for the node that newly gets the role, and when a role starts to be enforced", () => {

@@ -2,12 +2,7 @@ import { expect, it } from "vitest";
 import { FleetDesk } from "../../../../support/workspace/fleet-desk.ts";
 
 const STACK = { type: "compose", name: "whoami", source: "stack" };
-const ending = (state = "absent") => ({
-  ...STACK,
-  path: "/srv/whoami",
-  state,
-  ...(state === "absent" && { source: undefined }),
-});
+const ending = () => ({ type: "compose", name: "whoami", path: "/srv/whoami", state: "absent" });
 const COMPOSE = 'services: { whoami: { image: "whoami:1", restart: always, ports: ["8081:80"] } }';
 const ADMIN = { type: "user", name: "ann", groups: ["sudo"] };
 
@@ -48,44 +43,16 @@ async function deleteRole(files: object = {}): Promise<FleetDesk> {
 
 const runs = (desk: FleetDesk) => JSON.stringify([...desk.nodes.get("n2").engine.containers]).includes("whoami");
 
-it.each([
-  ["a role that only observes", role("seen", [ending()], { mode: "observe", version: 2 })],
-  ["a role of another node", role("other", [ending()], { version: 2 })],
-])("a stack that is absent in %s keeps its port and its warning", async (_, files) => {
-  const desk = await deleteRole(files);
-  const plan = await desk.plan();
-  expect(plan.document.trust).toEqual([]);
-  expect(flat(plan)).toContain("on n2, compose:whoami keeps running and publishing port 8081");
-  expect(flat(plan)).toContain("to the resources of role own");
+it("a stack that is absent in a role that only observes keeps running", async () => {
+  const desk = await deleteRole(role("seen", [ending()], { mode: "observe", version: 2 }));
+  expect(flat(await desk.plan())).not.toContain("Removes: compose:whoami");
 
   await desk.reconcile();
   expect(runs(desk)).toBe(true);
-  expect(flat(await desk.audit())).toMatch(/keeps running and publishing port 8081.* to the resources of role own/);
 });
 
-it("the warning says that an entry in a role that only observes does nothing", async () => {
-  const files = role("seen", [ending("stopped")], { mode: "observe", version: 2 });
-  const desk = await deleteRole({ ...files, "host-roles/seen/files/stack/compose.yaml": COMPOSE });
-  expect(flat(await desk.plan())).toContain("its entry in role seen does nothing");
-});
-
-it("the advice names no role whose other nodes need the stack", async () => {
-  const desk = await deleteRole({
-    ...role("whoami", [STACK]),
-    "host-roles/whoami/files/stack/compose.yaml": COMPOSE,
-    ...node("n1", ["base", "whoami"]),
-    ...node("n2", ["base", "seen"]),
-  });
-  expect(flat(await desk.plan())).toContain("to a new role of n2");
-});
-
-it.each([true, false])("the plan lists the removal by an enforced role (in the same merge: %s)", async (isOneMerge) => {
-  const removing = role("own", [ending()], { version: 2 });
-  const desk = await deleteRole(isOneMerge ? removing : {});
-  if (!isOneMerge) {
-    await desk.reconcile();
-    desk.merge({ ...removing, "roster/fleet.yaml": "version: 3\ngeneration: 3\n" });
-  }
+it("the plan lists the removal by an enforced role", async () => {
+  const desk = await deleteRole(role("own", [ending()], { version: 2 }));
 
   const plan = await desk.plan();
   expect(flat(plan)).toMatch(/Removes: compose:whoami \((whoami|its containers) removed/);
@@ -96,7 +63,7 @@ it.each([true, false])("the plan lists the removal by an enforced role (in the s
 
 it("a grant of a role that only observes becomes a trust change when the role is enforced", async () => {
   const desk = await deleteRole(role("seen", [ADMIN], { mode: "observe", version: 2 }));
-  expect((await desk.plan()).document.trust).toEqual([]);
+  expect((await desk.plan()).document.trust).toMatchObject([{ code: "container", to: null }]);
 
   await desk.reconcile();
   desk.merge({ ...role("seen", [ADMIN], { version: 3 }), "roster/fleet.yaml": "version: 3\ngeneration: 3\n" });

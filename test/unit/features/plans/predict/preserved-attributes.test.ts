@@ -13,7 +13,8 @@ it.each([
 ])("a directory that preserved everything and now preserves %j is planned as %j", async (preserve, verbs) => {
   const desk = new FleetDesk(["n1"], files(1, { preserve: ["owner", "group", "mode"] }));
   await desk.reconcile();
-  desk.merge(files(2, { preserve }));
+  const stated = Object.entries({ owner: "www-data", mode: "0700" }).filter(([key]) => !preserve.includes(key));
+  desk.merge(files(2, { preserve, ...Object.fromEntries(stated) }));
   const { document } = await desk.plan();
   const items = document.units.flatMap(({ groups }) => groups.flatMap((group) => group.items));
   expect(items.map(({ verb }) => verb)).toEqual(verbs);

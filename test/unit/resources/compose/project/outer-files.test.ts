@@ -29,7 +29,7 @@ function load(entries: string[], stacks: Record<string, string>, more = "", othe
   const specs = web?.resources.map(({ spec }) => spec) ?? [];
   return {
     diagnostics,
-    digest: web && roleNodeDigest(web),
+    digest: web && roleNodeDigest(web, { leftovers: {} }),
     specs,
     model: specs.findLast(({ type }) => type === "compose")?.derived,
   };

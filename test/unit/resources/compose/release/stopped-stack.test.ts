@@ -120,7 +120,7 @@ describe("on a node with a backup", () => {
     ["remove", {}, false],
     ["keep", STOPPED, false],
   ])(
-    "with on_release: %s and %j, the plan and the audit say whether it outlives its role",
+    "with on_release: %s and %j, the plan says whether it outlives its role",
     async (on_release, stack, stays) => {
       const { fleet, desk, node, isRunning } = await start();
       fleet.keys = { on_release };
@@ -130,10 +130,7 @@ describe("on a node with a backup", () => {
       const plan = flat(await desk.plan());
       await desk.reconcile();
       const audit = await desk.audit();
-      expect(
-        [plan, flat(audit)].map((text) => text.includes("keeps running")),
-        plan,
-      ).toEqual([stays, stays]);
+      expect(/No longer managed: [^R]*compose:shop, /.test(plan), plan).toBe(on_release === "keep");
       expect([isRunning(), audit.exit]).toEqual([stays, 0]);
     },
   );

@@ -1,8 +1,10 @@
+import { addToGroup } from "../../kit/add-to-group.ts";
 import { indexByPath, type PathIndex } from "../../kit/path-index.ts";
 import { directoryOf } from "../../kit/paths.ts";
 import { assetsOf, normalizeAsset } from "../../resources/assets.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { resourceProvides } from "../../resources/index.ts";
+import { resourceType } from "../../resources/known-types.ts";
 import { declaredPath, isDeclaredPresent, isPurging } from "../../resources/paths/declared-path.ts";
 import { asSystemdUnit } from "../../resources/systemd-unit/unit-spec.ts";
 import type { ApplicableUnit } from "../../units/contract.ts";
@@ -11,6 +13,8 @@ import type { ApplicableUnit } from "../../units/contract.ts";
 export interface DeclaredAssets {
   /** Returns the declared resource that manages the same thing as this one, regardless of id and role. */
   declaredBy(resource: DeclaredResource): DeclaredResource | undefined;
+  /** Returns all that do, since several roles may declare one thing. */
+  everyDeclarationOf(resource: DeclaredResource): readonly DeclaredResource[];
   /** Returns whether a declared resource depends on this undeclared one. */
   needs(resource: DeclaredResource): boolean;
   /** Returns whether the resource is in a directory with `purge`, which removes everything undeclared. */
@@ -19,13 +23,14 @@ export interface DeclaredAssets {
 
 /** Indexes the assets of a node's resources. Pass all of the node's roles, not only the selected ones. */
 export function declaredAssets(roles: readonly ApplicableUnit[]): DeclaredAssets {
-  const byAsset = new Map<string, DeclaredResource>();
+  const byAsset = new Map<string, DeclaredResource[]>();
   const needed = new Set<string>();
   const purged = purgedDirectories(roles);
   for (const resource of roles.flatMap((role) => role.resources)) {
-    for (const asset of assetsOf(resource)) byAsset.set(asset, resource);
+    for (const asset of assetsOf(resource)) addToGroup(byAsset, asset, resource);
     if (!isDeclaredPresent(resource)) continue;
-    for (const asset of [...assetsOf(resource), ...unitFileOf(resource)]) needed.add(asset);
+    const runsOn = resourceType(resource.spec.type).leftover?.runsOn?.(resource.spec) ?? [];
+    for (const asset of [...assetsOf(resource), ...unitFileOf(resource), ...runsOn.map(normalizeAsset)]) needed.add(asset);
     const path = declaredPath(resource);
     if (path === null) continue;
     needed.add(normalizeAsset(`path:${path}`));
@@ -42,7 +47,8 @@ export function declaredAssets(roles: readonly ApplicableUnit[]): DeclaredAssets
   };
 
   return {
-    declaredBy: (resource) => assetsOf(resource).flatMap((asset) => byAsset.get(asset) ?? [])[0],
+    declaredBy: (resource) => assetsOf(resource).flatMap((asset) => byAsset.get(asset)?.at(-1) ?? [])[0],
+    everyDeclarationOf: (resource) => [...new Set(assetsOf(resource).flatMap((asset) => byAsset.get(asset) ?? []))],
     purges: (resource) => {
       const path = declaredPath(resource) ?? "";
       return purged.has(directoryOf(path)) && !kept.has(path);

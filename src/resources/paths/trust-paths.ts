@@ -1,6 +1,6 @@
 import { cached } from "../../kit/cached.ts";
 import type { FileTrustCode } from "../../model/document/trust-change.ts";
-import { canonicalPath } from "../../resources/paths/canonical-path.ts";
+import { canonicalPath } from "./canonical-path.ts";
 
 interface TrustPath {
   readonly code: FileTrustCode;

@@ -3,7 +3,7 @@ import type { OwnedResource } from "../../model/node/owned-resource.ts";
 import { isStack } from "../../resources/compose/find-stack.ts";
 import { formerFiles } from "../../resources/compose/release/former-files.ts";
 import type { ApplicableUnit } from "../../units/contract.ts";
-import { classifyOwnedResources, type OwnedClassification, type OwnedEntry } from "./released.ts";
+import { classifyOwnedResources, type OwnedClassification, type OwnedEntry } from "./classify-entries.ts";
 
 /**
  * Releases the files that have left the source of a stack in one of the `changing` roles. They are removed with that
@@ -30,7 +30,7 @@ export function withFormerParts(
         type: "file",
         id: `file:${path}`,
         removal: { path, state: "absent" },
-        on_release: "keep",
+        origin: "found",
       }),
     );
 

@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { rolesOf } from "../../../../src/desired/roles/roles-of.ts";
 import type { OwnedResource } from "../../../../src/model/node/owned-resource.ts";
-import { classifyOwnedResources, ownedResource } from "../../../../src/plan/drift/released.ts";
+import { classifyOwnedResources } from "../../../../src/plan/leftovers/classify-entries.ts";
+import { declaredEntries } from "../../../../src/plan/leftovers/recorded-entry.ts";
 import { NODE, smallFleet } from "../../engine/small-fleet.ts";
 
 function rolesWith(...resources: object[]) {
@@ -12,10 +13,9 @@ function rolesWith(...resources: object[]) {
 }
 
 function owned(resource: object, role = "was"): OwnedResource {
-  const [declared] = rolesWith(resource).flatMap(({ resources }) => resources);
-  const one = declared === undefined ? null : ownedResource(declared, { name: role, onRelease: "keep" });
-  if (one === null) throw new Error("nothing to own");
-  return one;
+  const [entry] = declaredEntries(rolesWith(resource)[0]).values();
+  if (entry === undefined) throw new Error("nothing to own");
+  return { ...entry, role, origin: "added" };
 }
 
 const file = (path: string, more: object = {}) => ({ type: "file", path, content: "x", ...more });
@@ -36,8 +36,8 @@ describe("the removal entry recorded for a resource", () => {
       unit({ state: "started", enabled: "true", user: "app" }),
       { name: "app.service", user: "app", state: "stopped", enabled: "false" },
     ],
-    ["a service that may run at boot", unit({ state: "started" }), { name: "app.service", state: "stopped" }],
-    ["a service that may be down", unit({ enabled: "true" }), { name: "app.service", enabled: "false" }],
+    ["a service that may run at boot", unit({ state: "started" }), { name: "app.service", state: "stopped", enabled: "false" }],
+    ["a service that may be down", unit({ enabled: "true" }), { name: "app.service", state: "stopped", enabled: "false" }],
     ["a command", { type: "command", run: "make it", creates: "/var/it" }, null],
   ])("holds only what is needed to remove %s", (_what, resource, removal) => {
     expect(owned(resource).removal).toEqual(removal);

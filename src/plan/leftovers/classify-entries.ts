@@ -1,13 +1,16 @@
 import { cached } from "../../kit/cached.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { mergeQueries, NO_QUERIES, type NodeQueries } from "../../model/node/node-query.ts";
-import type { OwnedResource } from "../../model/node/owned-resource.ts";
+import type { DeclaredAccess, OwnedResource } from "../../model/node/owned-resource.ts";
+import { assetsOf } from "../../resources/assets.ts";
 import type { DeclaredResource, ResourceSpec } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
 import { STACK_DIRECTORIES } from "../../shell/compose/recorded-stacks.ts";
 import type { ApplicableUnit } from "../../units/contract.ts";
-import { type DeclaredAssets, declaredAssets } from "./ownership.ts";
+import { accessFileQueries } from "./access-files.ts";
+import { type DeclaredAssets, declaredAssets } from "./declared-assets.ts";
+import { evidenceQueries } from "./file-evidence.ts";
 import { triggeredUnitsOf } from "./release-triggers.ts";
 
 /** A validated entry from a node's list of managed resources. */
@@ -19,7 +22,7 @@ export interface OwnedEntry {
   readonly isPurged?: true;
   /** Set if it is a file that has left the source of a stack, and says what has happened to it on the node. */
   readonly leftSource?: "unchanged" | "edited";
-  /** Set if the node does not list it, because rollcall has not created it. It must not be added there. */
+  /** Set if the node does not list it. It must not be added there. */
   readonly isUnlisted?: true;
 }
 
@@ -31,8 +34,16 @@ export interface OwnedClassification {
   readonly declared: readonly { readonly entry: OwnedEntry; readonly by: DeclaredResource }[];
   /** The undeclared entries that a declared resource needs, such as the directory of a declared file. */
   readonly needed: readonly OwnedEntry[];
+  /** The accounts that are still declared, each with the keys and groups that no role declares any more. */
+  readonly narrowed: readonly NarrowedAccount[];
   /** The number of invalid entries. */
   readonly rejected: number;
+}
+
+export interface NarrowedAccount {
+  readonly owned: OwnedResource;
+  readonly gone: DeclaredResource;
+  readonly undeclared: DeclaredAccess;
 }
 
 /**
@@ -85,69 +96,61 @@ function readOwned(owned: readonly OwnedResource[], { assets, byId }: Names): Ow
     else if (entry.gone !== null && assets.purges(entry.gone)) released.push({ ...entry, isPurged: true });
     else released.push(entry);
   }
-  return { released, declared, needed, rejected };
+  const narrowed = declared.flatMap(({ entry }) => findUndeclaredAccess(entry, assets) ?? []);
+  const serving = released.filter((entry) => configuresNeededService(entry, needed));
+  return {
+    released: released.filter((entry) => !serving.includes(entry)),
+    declared,
+    needed: [...needed, ...serving],
+    narrowed,
+    rejected,
+  };
 }
 
-/** Returns the queries needed to read the current state of released resources. */
-export function releasedResourceQueries(released: readonly OwnedEntry[]): NodeQueries {
-  const resources = released.flatMap(({ gone }) => (gone === null ? [] : [gone, ...triggeredUnitsOf(gone)]));
-  const queries = resources.map(({ spec }) => resourceType(spec.type).queries(spec));
+/** A service that another role still needs, such as the engine of its stack, needs its settings too. */
+function configuresNeededService({ owned, gone }: OwnedEntry, needed: readonly OwnedEntry[]): boolean {
+  if (gone === null || needed.length === 0) return false;
+
+  const notified = triggeredUnitsOf(gone).flatMap(assetsOf);
+  return needed.some(
+    (service) =>
+      service.owned.role === owned.role &&
+      service.gone !== null &&
+      assetsOf(service.gone).some((asset) => notified.includes(asset)),
+  );
+}
+
+/** A declaration that lists all groups or all keys removes the others by itself. */
+function findUndeclaredAccess({ owned, gone }: OwnedEntry, assets: DeclaredAssets): NarrowedAccount | null {
+  const { access } = owned;
+  const login = resourceType(owned.type).access?.login;
+  if (access === undefined || login === undefined || gone === null) return null;
+
+  const declarations = assets.everyDeclarationOf(gone).filter(({ spec }) => spec.type === owned.type);
+  const undeclared = (kind: keyof DeclaredAccess): readonly string[] =>
+    declarations.some(({ role, spec }) => role === owned.role && login.manages(spec)[kind])
+      ? []
+      : access[kind].filter((grant) => !declarations.some(({ spec }) => login.declared(spec)[kind].includes(grant)));
+
+  const groups = undeclared("groups");
+  const keys = undeclared("keys");
+  return groups.length + keys.length === 0 ? null : { owned, gone, undeclared: { groups, keys } };
+}
+
+/** Returns the queries needed to read the current state of what is no longer declared, or null if there is none. */
+export function leftoverQueries({ released, narrowed }: OwnedClassification): NodeQueries | null {
+  if (released.length + narrowed.length === 0) return null;
+
+  const removals = [...released, ...narrowed].flatMap(({ gone }) => gone ?? []);
+  const resources = removals.flatMap((gone) => [gone, ...triggeredUnitsOf(gone)]);
   const hasPaths = resources.some((resource) => declaredPath(resource) !== null);
-  return mergeQueries(hasPaths ? [...queries, { ...NO_QUERIES, probes: [STACK_DIRECTORIES] }] : queries);
+  return mergeQueries([
+    ...resources.map(({ spec }) => resourceType(spec.type).queries(spec)),
+    ...removals.flatMap((gone) => [evidenceQueries(gone), accessFileQueries(gone)]),
+    hasPaths ? { ...NO_QUERIES, probes: [STACK_DIRECTORIES] } : NO_QUERIES,
+  ]);
 }
 
-/** Returns a resource's entry for the node's managed list, or null if it leaves nothing on the node to manage. */
-export function ownedResource(
-  { spec }: DeclaredResource,
-  role: Pick<ApplicableUnit, "name" | "onRelease">,
-): OwnedResource | null {
-  const known = owning.get(spec);
-  if (known?.role === role.name && known.on_release === role.onRelease) return known;
-  const removal = resourceType(spec.type).removal(spec);
-  if (removal === null) return null;
-  const taking =
-    removal === "stays" ? null : { ...removal, ...mapNotices(spec, (units: readonly string[]) => units.join(" ")) };
-  const owned = { role: role.name, type: spec.type, id: spec.id, removal: taking, on_release: role.onRelease };
-  owning.set(spec, owned);
-  return owned;
-}
-
-/**
- * Converts a resource's `restarts` and `reloads` lists, which also apply to its removal. The node stores them as joined
- * strings.
- */
-function mapNotices<From, To>(
-  { restarts, reloads }: { readonly restarts?: From | undefined; readonly reloads?: From | undefined },
-  convert: (units: From) => To,
-): Readonly<Record<string, To>> {
-  const stated = Object.entries({ restarts, reloads }).filter(([, units]) => String(units ?? "") !== "");
-  return Object.fromEntries(stated.map(([key, units]) => [key, convert(units as From)]));
-}
-
-const WATCHED = "login:";
-
-/**
- * Returns the entry for a login account that rollcall manages but did not create. It has no removal, so the account is
- * never deleted; it only lets rollcall warn once the account is undeclared.
- */
-export function preexistingLoginEntry(
-  { spec }: DeclaredResource,
-  own: OwnedResource,
-  facts: NodeFacts,
-): OwnedResource | null {
-  const type = resourceType(spec.type);
-  const name = own.removal?.name;
-  if (name === undefined || !type.access?.grants(spec).length || !type.access?.admitsLogin(spec, facts)) return null;
-  return { ...own, id: `${WATCHED}${name}`, removal: null, on_release: "keep" };
-}
-
-export function isPreexistingLogin({ id, type, removal, on_release }: OwnedResource): boolean {
-  const isMarked = removal === null && on_release === "keep" && id.startsWith(WATCHED);
-  return isMarked && resourceType(type).access !== undefined;
-}
-
-/** Caches one entry per resource spec, so that each is validated only once. */
-const owning = new WeakMap<ResourceSpec, OwnedResource>();
 const understood = new WeakMap<OwnedResource, OwnedEntry | null>();
 
 /** Every answer of a node has new objects for the same entries, and most nodes have the entries of others. */
@@ -191,20 +194,24 @@ function validateEntry(owned: OwnedResource): OwnedEntry | null {
 }
 
 function read(owned: OwnedResource): OwnedEntry | null {
-  const removal = isPreexistingLogin(owned) ? { name: owned.id.slice(WATCHED.length), state: "absent" } : owned.removal;
+  const { removal } = owned;
   if (removal === null) return { owned, gone: null };
 
   const type = resourceType(owned.type);
   const spec = type.schema.safeParse({
     ...removal,
-    ...mapNotices(removal, (units: string) => units.split(" ")),
+    ...(removal.restarts && { restarts: removal.restarts.split(" ") }),
+    ...(removal.reloads && { reloads: removal.reloads.split(" ") }),
     type: owned.type,
     id: owned.id,
   }).data;
   if (spec === undefined || type.removal(spec) !== null) return null;
 
   const gone = { role: owned.role, spec, content: null };
-  return type.problems(gone, []).some(({ severity }) => severity === "error") ? null : { owned, gone };
+  // Root cannot be declared absent, yet its keys can be withdrawn.
+  const isValid =
+    type.access?.login !== undefined || type.problems(gone, []).every(({ severity }) => severity !== "error");
+  return isValid ? { owned, gone } : null;
 }
 
 function declaredNow(

@@ -1,0 +1,70 @@
+import type { Node } from "../../desired/desired-state.ts";
+import { isWithin } from "../../kit/paths.ts";
+import { ACCOUNT_FILES, accountOf, hasLocalGroup, localGroupsOf } from "../../model/node/accounts.ts";
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { NodeQueries } from "../../model/node/node-query.ts";
+import { NO_QUERIES } from "../../model/node/node-query.ts";
+import type { DeclaredResource } from "../../resources/contract.ts";
+import { resourceProvides } from "../../resources/index.ts";
+import { resourceType } from "../../resources/known-types.ts";
+import { declaredPath } from "../../resources/paths/declared-path.ts";
+import { defaultHome } from "../../resources/user/login.ts";
+
+const SUDOERS = /^(\/usr\/local)?\/etc\/sudoers(\.d\/[^/]+)?$/;
+const KEY_FILE = /\/authorized_keys2?$|^\/etc\/ssh\/authorized_keys(\.d)?\/[^/]+$/;
+
+/** Returns whether a file, or a line or block in it, lets someone log in or use sudo. */
+export function isAccessFile(resource: DeclaredResource): boolean {
+  const path = declaredPath(resource) ?? "";
+  const isEdit = resourceType(resource.spec.type).edits !== undefined;
+  if (resourceProvides(resource.spec, "directory")) return false;
+
+  return KEY_FILE.test(path) || (SUDOERS.test(path) && (isEdit || path.includes("sudoers.d/")));
+}
+
+export function isAccessPath(path: string): boolean {
+  return KEY_FILE.test(path) || SUDOERS.test(path);
+}
+
+export function accessFileQueries(gone: DeclaredResource): NodeQueries {
+  return isAccessFile(gone) ? { ...NO_QUERIES, texts: [declaredPath(gone) ?? "", ...ACCOUNT_FILES] } : NO_QUERIES;
+}
+
+/** Returns whether rollcall's own login may depend on what a removal takes out of an access file. */
+export function mayServeLogin(gone: DeclaredResource, login: Pick<Node, "user" | "become">, facts: NodeFacts): boolean {
+  const path = declaredPath(gone) ?? "";
+  if (KEY_FILE.test(path)) {
+    const home = accountOf(login.user, facts)?.home ?? defaultHome({ name: login.user });
+    return isWithin(path, home) || path.split("/").includes(login.user);
+  }
+  if (login.become === "none") return false;
+
+  const bytes = facts.texts.get(path) ?? null;
+  if (bytes === null) return true;
+
+  const lines = new TextDecoder().decode(bytes).replaceAll("\\\n", " ").split("\n");
+  const displaces = resourceType(gone.spec.type).edits?.lines(gone).displaces;
+  return (displaces ? lines.filter(displaces) : lines).flatMap(subjectsOf).some((subject) => {
+    const isOwnAlias = lines.some((line) => /^\s*User_Alias\s+(\w+)/.exec(line)?.[1] === subject);
+    return !isOwnAlias && mayBeLogin(subject, login.user, facts);
+  });
+}
+
+/** Returns the accounts, groups and aliases to which a line of sudoers applies. */
+function subjectsOf(line: string): readonly string[] {
+  const text = line.trim().replace(/\s*,\s*/g, ",");
+  if (/^[#@]include/.test(text)) return ["ALL"];
+  if (/^($|#(?!\d)|(Cmnd|Cmd|Host|Runas)_Alias\s|Defaults(?!:))/.test(text)) return [];
+
+  const list = /^User_Alias\s+\w+\s*=\s*(.*)/.exec(text)?.[1] ?? /^(?:Defaults:)?(\S+)/.exec(text)?.[1] ?? "";
+  return list.split(/[,\s]+/).map((subject) => subject.replaceAll('"', ""));
+}
+
+/** Aliases, numbers and the groups of a directory service cannot be resolved here, so they may include anyone. */
+function mayBeLogin(subject: string, user: string, facts: NodeFacts): boolean {
+  if (!subject.startsWith("%")) return subject === user || /^([A-Z][A-Z\d_]*$|[#+])/.test(subject);
+
+  const group = subject.slice(1);
+  const isMember = localGroupsOf(user, facts).includes(group) || accountOf(user, facts)?.group === group;
+  return isMember || hasLocalGroup(group, facts) !== true;
+}

@@ -1,0 +1,97 @@
+import type { DesiredState, Node } from "../../desired/desired-state.ts";
+import { answerOf } from "../../desired/leftover-answers.ts";
+import type { OwnedResource } from "../../model/node/owned-resource.ts";
+import { ownedResourceSchema } from "../../model/node/owned-resource.ts";
+import { itemName } from "../../model/node/resource-name.ts";
+import type { Proof } from "../../model/observed/marker.ts";
+import type { NodeReport } from "../../model/observed/node-record.ts";
+import { ownerOf, parseUnit } from "../../model/unit.ts";
+import type { RecordedItem } from "../../observed/recorded-items.ts";
+import { unitOfItem } from "../../observed/recorded-items.ts";
+import { nodeIn } from "../../units/assignment-in.ts";
+import { comparedAssignmentsOf } from "../../units/index.ts";
+import { isInertResource } from "./cautions.ts";
+import type { Question } from "./questions.ts";
+import { answeringCommands, offersRemoval, QUESTIONS, questionIn } from "./questions.ts";
+
+/** A question about a resource that no role of its node declares any more. It fails audits and runs. */
+export interface OpenLeftover {
+  readonly node: string;
+  readonly unit: string;
+  readonly resource: string;
+  readonly question: Question;
+  readonly detail: string;
+  readonly commands: readonly string[];
+}
+
+/** Returns the questions in the reports of nodes that the desired state neither answers nor makes void. */
+export function findOpenLeftovers(
+  reports: Iterable<{ readonly items: readonly RecordedItem[] }>,
+  state: DesiredState,
+): readonly OpenLeftover[] {
+  const asking = [...reports].flatMap(({ items }) =>
+    items.filter(({ action_to_apply }) => action_to_apply.params?.on_release === "ask"),
+  );
+
+  return asking.flatMap((item) => {
+    const { role, resource } = item;
+    const node = nodeIn(state, item.host);
+    const question = questionIn(item.action_to_apply.params);
+    if (node === undefined || node.down !== null || question === undefined || isAnswered(item, node, state)) return [];
+
+    const isDeclaredAgain = comparedAssignmentsOf(node, state).some(({ resources }) =>
+      resources.some(({ spec }) => spec.id === resource.id),
+    );
+    if (isDeclaredAgain) return [];
+
+    const detail = `${itemName(item)} is no longer declared, but ${QUESTIONS[question]}`;
+    const commands = answeringCommands([node.name], role, resource.id, offersRemoval(question));
+    return { node: node.name, unit: unitOfItem(item), resource: resource.id, question, detail, commands };
+  });
+}
+
+/** Returns whether git has an answer to the question of a reported item. */
+export function isAnswered(
+  { role, resource, action_to_apply }: RecordedItem,
+  node: Node,
+  state: DesiredState,
+): boolean {
+  const question = questionIn(action_to_apply.params);
+  if (question === undefined) return false;
+
+  const answer = answerOf(node, role, resource.id) ?? (keepsLeftovers(role, state) ? "keep" : undefined);
+  return answer === "keep" || (answer === "remove" && offersRemoval(question));
+}
+
+/** Returns the entries that a node still lists because of a question, as far as its report tells. */
+export function listUnsettledEntries(report: NodeReport | undefined): readonly OwnedResource[] {
+  return (report?.items ?? []).flatMap(({ role, resource: { type, id }, action_to_apply: { params } }) => {
+    const origin = params?.on_release === "ask" ? "found" : "added";
+    return ownedResourceSchema.safeParse({ role, type, id, removal: params?.removal, origin }).data ?? [];
+  });
+}
+
+function keepsLeftovers(role: string, { roles, deletedRole }: DesiredState): boolean {
+  const policy = roles.get(role) ?? deletedRole?.(role);
+  return policy?.mode === "observe" || policy?.onRelease === "keep";
+}
+
+type Recorded = Proof["resources"][number];
+
+/** Returns whether a verified resource is expected to go once its unit stops declaring it. Only the node can tell for sure. */
+export function isExpectedToGo(
+  resource: Recorded,
+  unit: string,
+  node: Pick<Node, "leftovers">,
+  state: DesiredState,
+): boolean {
+  const role = ownerOf(unit);
+  const answer = answerOf(node, role, resource.id);
+  if (answer !== undefined) return answer === "remove" && !isInertResource(resource);
+
+  const isRole = parseUnit(unit)?.kind === "role";
+  if (isRole && keepsLeftovers(role, state)) return false;
+
+  const removesAll = !isRole || (state.roles.get(role) ?? state.deletedRole?.(role))?.onRelease === "remove";
+  return resource.origin === "added" && resource.removal !== null && (removesAll || !isInertResource(resource));
+}
