@@ -84,8 +84,8 @@ export interface HoldCheck {
 }
 
 export interface Fleet {
-  /** The roles that had `on_release: remove` when the fleet was migrated. */
-  readonly removeOnRelease?: readonly string[];
+  /** Set if fleet.yaml has the key that `migrate` writes. */
+  readonly isMigrated?: true;
   readonly generation: number;
   /** The fleet's unique identity, or null if it has none yet. */
   readonly identity: FleetIdentity | null;

@@ -61,5 +61,5 @@ export function rolesIn(paths: readonly string[]): readonly string[] {
 
 /** `migrate` rewrites roles without changing what they do, so the change that brings it needs no new versions. */
 function isMigrated(files: DesiredFiles): boolean {
-  return readFleet(files).value?.value.removeOnRelease !== undefined;
+  return readFleet(files).value?.value.isMigrated === true;
 }

@@ -193,10 +193,10 @@ const fleetKeys = z.strictObject({
       "Further reports and commands on GitHub. Run `rollcall workflows --write` after a change, to grant the permissions.",
     ),
   migrated: z
-    .strictObject({ generation: positiveInteger, remove_on_release: z.array(name).default([]) })
+    .looseObject({ generation: positiveInteger })
     .optional()
     .meta({ readOnly: true })
-    .describe("Written by `rollcall migrate`, and needed to read older commits and nodes. Do not edit it."),
+    .describe("Written by `rollcall migrate`, and needed to read older commits. Do not edit it."),
   stages: stagesSchema,
   rehearsal: rehearsalSchema,
   vars: variablesSchema.describe(
@@ -244,7 +244,7 @@ function toFleet(keys: z.output<typeof fleetKeys>): Fleet {
     vars: keys.vars,
     stages: keys.stages,
     ...(keys.rehearsal && { rehearsal: keys.rehearsal }),
-    ...(keys.migrated !== undefined && { removeOnRelease: keys.migrated.remove_on_release }),
+    ...(keys.migrated !== undefined && { isMigrated: true }),
   };
 }
 

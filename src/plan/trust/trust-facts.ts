@@ -91,7 +91,6 @@ export function fleetFacts(fleet: Fleet): readonly TrustFact[] {
     ...fact("fleet-home", identity?.home ?? null),
     ...fact("observed-branch", observedBranch),
     ...fact("signatures", signatures),
-    ...fact("setting", fleet.removeOnRelease?.join(", ") || null, "migrated.remove_on_release"),
     // A rehearsal trusts the hosts and the image that main names, on the machine of whoever runs it.
     ...(fleet.rehearsal?.hosts ?? []).flatMap((host) => fact("setting", host, "rehearsal.hosts")),
     ...fact("setting", fleet.rehearsal?.image ?? null, "rehearsal.image"),

@@ -208,7 +208,7 @@ function comparable(facts: NodeFacts) {
   };
 }
 
-const MADE = { role: "parity", type: "command", id: "command:x", removal: null, on_release: "keep" } as const;
+const MADE = { role: "parity", type: "command", id: "command:x", removal: null, origin: "added" } as const;
 
 /** The fence that each transport last reported. */
 const fences = new Map<Transport, NodeFacts["fence"]>();

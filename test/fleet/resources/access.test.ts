@@ -64,17 +64,10 @@ describe("a user resource's authorized_keys", () => {
 });
 
 describe("removing a user", () => {
-  it("an undeclared account that can still log in is reported, even if rollcall did not create it", async () => {
+  it("an undeclared account loses its keys, even if rollcall did not create it", async () => {
     await host.applies([person("ana"), person("old")]);
-    host.merge([]);
-    expect((await host.rollcall("plan", "--base", "HEAD~1")).text).toContain("unmanaged: stays on the nodes");
     await host.applies([]);
-    await host.applies([{ type: "directory", path: "/srv/later" }], { on_release: "remove" });
-    for (const name of ["ana", "old"]) {
-      expect(await opens("good", name)).toBe(true);
-      expect((await host.rollcall("plan")).text).toContain(`user:${name} on n1`);
-      expect((await host.rollcall("audit")).text).toContain(`user:${name} no longer declared, but it can still log in`);
-    }
+    for (const name of ["ana", "old"]) expect(await opens("good", name)).toBe(false);
   });
 
   it("blocks the login while processes still run, and keeps the uid from being reused", async () => {

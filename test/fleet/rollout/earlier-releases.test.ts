@@ -95,7 +95,7 @@ describe.each(EARLY_RELEASES)("a fleet last managed by release %s", (release) =>
     expect(await on(3, "ls -d /srv/app /srv/extra /etc/systemd/system/app.service; systemctl is-active app")).toBe(
       "inactive",
     );
-    expect(await on(3, "grep /srv/edited /var/lib/rollcall/owned")).toContain('"on_release":"keep"');
+    expect(await on(3, "grep /srv/edited /var/lib/rollcall/owned")).toContain('"origin":');
   });
 
   test("accepts a new change, a rollout resume and a rollout retry", async () => {

@@ -8,7 +8,7 @@ import { inDirectory, SHELLS } from "../../support/shell/real-shells.ts";
 const since = "2026-12-01T10:00:00Z";
 const ours: NodeAuthority = { fleet: "a".repeat(32), since, home: "acme/fleet" };
 const theirs: NodeAuthority = { fleet: "b".repeat(16), since, home: null };
-const made: OwnedResource = { role: "web", type: "command", id: "command:x", removal: null, on_release: "keep" };
+const made: OwnedResource = { role: "web", type: "command", id: "command:x", removal: null, origin: "added" };
 const owned = { before: [made], after: [{ resource: made, only: null }] };
 
 describe.each(SHELLS)("the owning fleet stored on a node (%s %s)", (...shell) => {

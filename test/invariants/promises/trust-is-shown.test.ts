@@ -128,7 +128,7 @@ const FLEET_KEYS: Readonly<Record<string, string | null>> = {
   agents: null,
   shard_size: null,
   github: '{ unattended: ["mallory"] }',
-  migrated: "{ generation: 1, remove_on_release: [web] }",
+  migrated: null,
   rollout: '{ failure_threshold: "1" }',
   drift: '{ ignore: [{ host: web-01, resource: "file:/etc/motd", reason: x, until: 2027-01-01 }] }',
   secrets: "{ env: [API_TOKEN, OTHER] }",

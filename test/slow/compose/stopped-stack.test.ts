@@ -1,6 +1,5 @@
 // A stack that was started by hand is taken over, stopped, started again, and loses its role.
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { parse } from "yaml";
 import { REGISTRY } from "./support/registry.ts";
 import { StackNode, service } from "./support/stack-node.ts";
 
@@ -85,24 +84,15 @@ it("the same containers start with their data and their policies", async () => {
   await node.run(0, "audit");
 });
 
-it("without its role it keeps running with its files, as the plan and the audit say, until the printed entry ends it", async () => {
-  const warning = "keeps running and publishing port 8081";
+it("without its role its containers and files go, as the plan says, and its data stays", async () => {
   node.deleteRole("wiki");
   node.write();
   const { stdout } = await node.repository.rollcall("plan");
-  expect(stdout.replace(/\s+/g, " ")).toContain(warning);
-  expect(stdout).not.toContain("8081:8000 no longer");
+  expect(stdout.replace(/\s+/g, " ")).toMatch(/Removes: .*compose:wiki/);
 
   await node.merge(0);
-  expect(await inspect(POLICY)).toEqual(RUNNING);
-  expect(await node.sh(`ls -A ${STACK.path} | xargs`)).toBe(".env compose.yaml data");
-  const audit = await node.run(0, "audit");
-  expect(audit).toContain(warning);
-
-  node.writeRole("host", [parse(/\{ type.*?\}/.exec(audit)[0])]);
-  await node.merge(0);
-  expect(await node.sh(`docker ps -aq; cat ${STACK.path}/data/page`)).toBe("text");
-  expect(await node.run(0, "audit")).not.toContain("keeps running");
+  expect(await node.sh(`docker ps -aq; ls -A ${STACK.path}; cat ${STACK.path}/data/page`)).toBe("data\ntext");
+  await node.run(0, "audit");
 });
 
 it("a stopped stack with rollback_data survives a prune, and starts with a release that has waited", async () => {

@@ -1,6 +1,6 @@
 import { isMap } from "yaml";
 import { setInYamlMap } from "../../../desired/agents/yaml-nested.ts";
-import { readDraft, readRoleEntry } from "../../../desired/draft.ts";
+import { readRoleEntry } from "../../../desired/draft.ts";
 import { NODE_KEY_ORDER } from "../../../desired/edit/node-change.ts";
 import { overlayWrites } from "../../../desired/edit/overlay.ts";
 import { putRecord } from "../../../desired/edit/yaml-records.ts";
@@ -81,10 +81,7 @@ export function convertFiles(files: DesiredFiles, { now, secretDirectory }: Conv
 export function markMigrated(files: DesiredFiles): FileWrite | null {
   const source = yamlSourceOf(files, FLEET_FILE);
   if (source === null || parseYamlRoot(source.text) === null) return null;
-  const removing = readDraft(files).roles.flatMap(({ stem, value }) =>
-    value.on_release === "remove" ? JSON.stringify(stem) : [],
-  );
-  const line = `migrated: { generation: ${source.value.generation}, remove_on_release: [${removing.join(", ")}] }`;
+  const line = `migrated: { generation: ${source.value.generation} }`;
   return { path: FLEET_FILE, text: `${source.text.replace(/\n?$/, "\n")}${line}\n` };
 }
 

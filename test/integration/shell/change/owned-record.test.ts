@@ -10,7 +10,7 @@ const file = (path: string, role = "web"): OwnedResource => ({
   type: "file",
   id: `file:${path}`,
   removal: { path, state: "absent" },
-  on_release: "remove",
+  origin: "added",
 });
 const [a, b, c] = [file("/etc/a 'b' \"c\" \\ $d"), file("/etc/ä/☃/\u{1f600}"), file("/etc/c")];
 const command: OwnedResource = {
@@ -18,7 +18,7 @@ const command: OwnedResource = {
   type: "command",
   id: "command:build the index",
   removal: null,
-  on_release: "keep",
+  origin: "added",
 };
 const first = { runId: "run-1", epoch: 1, seen: null };
 
@@ -88,7 +88,7 @@ describe("parseOwned with a tampered file of managed resources", () => {
     ["an invalid role name", line({ ...a, role: "../x" })],
     ["an unknown type", line({ ...a, type: "agent" })],
     ["an unknown key", line({ ...a, run: "x" })],
-    ["an unknown on_release value", line({ ...a, on_release: "destroy" })],
+    ["an unknown origin", line({ ...a, origin: "destroy" })],
     ["a removal that is not text", line({ ...a, removal: { path: ["/etc"] } })],
     ["an overlong path", line({ ...a, removal: { path: `/${"x".repeat(5000)}` } })],
     ["excessive length", `own ${" ".repeat(200_000)}${JSON.stringify(a)}`],

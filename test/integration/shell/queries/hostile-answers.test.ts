@@ -42,7 +42,7 @@ const LINES: Readonly<Record<string, readonly string[]>> = {
     "log x",
     "log",
     "end 0 done",
-    'own {"role":"a","type":"file","id":"file:/a","removal":null,"on_release":"keep"}',
+    'own {"role":"a","type":"file","id":"file:/a","removal":null,"origin":"added"}',
     "own {",
     "owner 0123456789abcdef",
   ],

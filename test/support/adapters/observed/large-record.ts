@@ -18,7 +18,7 @@ const RUN = "20261130T120000Z-000001";
 /** The state of a healthy node, with one applied role of a few resources. */
 export function stateText(node: string, at: string): string {
   const machine = sha256Hex(node);
-  const made = { removal: null, on_release: "keep" as const };
+  const made = { removal: null, origin: "added" as const };
   const marker: Marker = {
     unit: "role:host",
     result: "converged",
