@@ -16,7 +16,10 @@ export const FLEET_EVENTS = {
   health: { means: "a version that fails its health check" },
   spoilers: { means: "a version that overwrites the file of another role" },
   drains: { means: "a version whose drain fails or is corrected" },
-  roles: { means: "a role is given to a node, taken from it or deleted", commands: ["node set", "node leftover", "vendor remove"] },
+  roles: {
+    means: "a role is given to a node, taken from it or deleted",
+    commands: ["node set", "node leftover", "vendor remove"],
+  },
   "file-migrations": { means: "the files of version 2 are rewritten in version 3", commands: ["migrate"] },
   renames: { means: "a role gets another name" },
   secrets: {

@@ -151,9 +151,15 @@ function auditExit({ unread, nothing }: AuditStatus, result: AuditResult): numbe
   const { corrective, intentional, hadObservedState, recorded, damaged } = result;
   // Without earlier observed state, drift cannot be distinguished from a pending change, so both count.
   const drift =
-    [corrective, result.drained, result.revoked, result.exposedSecrets, result.failedJobs, result.leftovers, result.behind].some(
-      ({ length }) => length > 0,
-    ) ||
+    [
+      corrective,
+      result.drained,
+      result.revoked,
+      result.exposedSecrets,
+      result.failedJobs,
+      result.leftovers,
+      result.behind,
+    ].some(({ length }) => length > 0) ||
     (!hadObservedState && intentional.length > 0);
   if (drift && recorded.ok === false) return EXIT.unreported;
 

@@ -128,7 +128,11 @@ function stepsOf(
   const { name } = role;
   const ownership = release?.isWithdrawal
     ? { role: `${RELEASED_ROLE_PREFIX}${name}`, needs: [], undo: [] }
-    : { role: name, needs: [...new Set([name, ...requirementsOf(role, roles)])], ...(mayLockOut(resource) && { confirm: true }) };
+    : {
+        role: name,
+        needs: [...new Set([name, ...requirementsOf(role, roles)])],
+        ...(mayLockOut(resource) && { confirm: true }),
+      };
   const firstChange = actions.findIndex(({ isPreparation, isTrial }) => !isPreparation && !isTrial);
 
   return actions.map((action, index) => ({

@@ -58,7 +58,8 @@ export function findStops(entries: readonly DriftEntry[], roles: readonly Applic
 
   const blocked = new Set(entries.filter(isBlockingError).map(({ role }) => role.name));
   const releases = entries.filter(
-    (entry) => entry.release !== undefined && isChange(entry) && (entry.release.isWithdrawal || !blocked.has(entry.role.name)),
+    (entry) =>
+      entry.release !== undefined && isChange(entry) && (entry.release.isWithdrawal || !blocked.has(entry.role.name)),
   );
   const turns = withOrdersLast(
     entries.filter((entry) => entry.release === undefined && (isChange(entry) || isStoppingError(entry))),

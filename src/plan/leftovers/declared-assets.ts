@@ -30,7 +30,8 @@ export function declaredAssets(roles: readonly ApplicableUnit[]): DeclaredAssets
     for (const asset of assetsOf(resource)) addToGroup(byAsset, asset, resource);
     if (!isDeclaredPresent(resource)) continue;
     const runsOn = resourceType(resource.spec.type).leftover?.runsOn?.(resource.spec) ?? [];
-    for (const asset of [...assetsOf(resource), ...unitFileOf(resource), ...runsOn.map(normalizeAsset)]) needed.add(asset);
+    for (const asset of [...assetsOf(resource), ...unitFileOf(resource), ...runsOn.map(normalizeAsset)])
+      needed.add(asset);
     const path = declaredPath(resource);
     if (path === null) continue;
     needed.add(normalizeAsset(`path:${path}`));

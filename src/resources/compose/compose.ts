@@ -1,4 +1,3 @@
-import { usedPaths } from "./release/former-files.ts";
 import { NO_QUERIES, type NodeQueries } from "../../model/node/node-query.ts";
 import { describeContainers, plannedContainers } from "../../model/node/planned-container.ts";
 import { shippedListDigest, stackRecordHeader, stackRecordPath } from "../../model/node/stack-facts.ts";
@@ -28,6 +27,7 @@ import { neededReloads, type Surroundings, switchOf } from "./proxy/callers.ts";
 import { keptValidationsOf, reloadOf } from "./proxy/reloads.ts";
 import { startsFirst, switchCheck } from "./proxy/start-first.ts";
 import { compareStack, secretRefsOfServices, secretRefsOfStack } from "./release/compare-stack.ts";
+import { usedPaths } from "./release/former-files.ts";
 import { stackActions } from "./release/stack-actions.ts";
 import { existsOnNode, observeStack, stackOnNode, stackState } from "./release/stack-state.ts";
 import { triggeredServices, triggerProblems } from "./release/stack-triggers.ts";

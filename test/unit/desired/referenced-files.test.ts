@@ -35,9 +35,7 @@ const digestOf = (role) => roleNodeDigest(role, { leftovers: {} });
 
 it("a referenced stack gives nodes the digest that a copy gives", () => {
   const copy = Object.entries(STACK).map(([path, text]) => [path.replace("stacks", "host-roles/web/files"), text]);
-  expect(digestOf(load(WIKI).web)).toBe(
-    digestOf(load(stack("source: wiki"), Object.fromEntries(copy)).web),
-  );
+  expect(digestOf(load(WIKI).web)).toBe(digestOf(load(stack("source: wiki"), Object.fromEntries(copy)).web));
 });
 
 it.each(["", JINJA])("ship limits the files, and the role adds its own (%j)", (more) => {

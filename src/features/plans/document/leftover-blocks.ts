@@ -1,8 +1,8 @@
-import { unitId } from "../../../model/unit.ts";
 import type { DesiredState } from "../../../desired/desired-state.ts";
 import { roleNamesOf } from "../../../desired/roles/roles-of.ts";
 import { abbreviateList } from "../../../kit/text.ts";
 import type { PlanFinding, PlannedItem, PlannedWork } from "../../../model/document/plan-document.ts";
+import { unitId } from "../../../model/unit.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
 import type { Question } from "../../../plan/leftovers/questions.ts";
 import {

@@ -65,7 +65,9 @@ export function exclusiveRoleWarnings(plans: readonly UnitPlan[], fleet: Fleet):
           .filter(
             (resource) =>
               isServiceType(resource.type) &&
-              !(result === "released" && isExpectedToGo(resource, unit, nodeIn(state, node) ?? { leftovers: {} }, state)) &&
+              !(
+                result === "released" && isExpectedToGo(resource, unit, nodeIn(state, node) ?? { leftovers: {} }, state)
+              ) &&
               !declared.has(resource.id),
           )
           .map((resource) => resource.id);

@@ -65,8 +65,7 @@ async function interrupted(onRelease: OnRelease, state: DesiredState, fault: Omi
   const fleet = new Map([[NODE, web]]);
   await expect(run("apply", state, fleet, [{ ...fault, node: NODE } as Fault])).rejects.toThrow(ControllerKilled);
   const second = await run("apply", state, fleet);
-  const message =
-    onRelease === "keep" ? expect.stringMatching(/^(no longer declared, and kept: .*)?$/) : "";
+  const message = onRelease === "keep" ? expect.stringMatching(/^(no longer declared, and kept: .*)?$/) : "";
   expect(second.result.outcomes).toEqual([{ node: NODE, outcome: "converged", message }]);
   const checked = await run("check", state, fleet);
   expect(checked.result.reports.flatMap((report) => report.items)).toEqual([]);

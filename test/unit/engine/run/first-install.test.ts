@@ -58,7 +58,10 @@ it("a first install starts all nodes at once despite parallel and max_unavailabl
 
 it.each([
   ["was only observed", { role: { mode: "observe" } }],
-  ["was taken off its nodes and kept", { role: { on_release: "keep" }, nodeKeys: Object.fromEntries(MEMBERS.map((name) => [name, { roles: [] }])) }],
+  [
+    "was taken off its nodes and kept",
+    { role: { on_release: "keep" }, nodeKeys: Object.fromEntries(MEMBERS.map((name) => [name, { roles: [] }])) },
+  ],
 ])("a running cluster whose role %s is changed one by one", async (_what, between) => {
   const [installer, world] = [new World(MEMBERS), new World([])];
   await installer.reconcile(fleet());

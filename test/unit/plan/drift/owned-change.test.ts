@@ -27,7 +27,10 @@ async function recorded(resource: object, prepare: (web: MemoryNode) => void): P
   const resources = [resource, { type: "file", path: "/srv/new", content: "x" }];
   const { outcomes } = await run("apply", smallFleet({ app: { resources } }), new Map([[NODE, web]]));
   expect(outcomes).toEqual(["converged"]);
-  return web.owned.filter(({ origin }) => origin === "added").map(({ id }) => id).filter((id) => id !== "file:/srv/new");
+  return web.owned
+    .filter(({ origin }) => origin === "added")
+    .map(({ id }) => id)
+    .filter((id) => id !== "file:/srv/new");
 }
 
 describe("the node's list of resources that rollcall created", () => {

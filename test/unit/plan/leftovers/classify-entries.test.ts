@@ -36,8 +36,16 @@ describe("the removal entry recorded for a resource", () => {
       unit({ state: "started", enabled: "true", user: "app" }),
       { name: "app.service", user: "app", state: "stopped", enabled: "false" },
     ],
-    ["a service that may run at boot", unit({ state: "started" }), { name: "app.service", state: "stopped", enabled: "false" }],
-    ["a service that may be down", unit({ enabled: "true" }), { name: "app.service", state: "stopped", enabled: "false" }],
+    [
+      "a service that may run at boot",
+      unit({ state: "started" }),
+      { name: "app.service", state: "stopped", enabled: "false" },
+    ],
+    [
+      "a service that may be down",
+      unit({ enabled: "true" }),
+      { name: "app.service", state: "stopped", enabled: "false" },
+    ],
     ["a command", { type: "command", run: "make it", creates: "/var/it" }, null],
   ])("holds only what is needed to remove %s", (_what, resource, removal) => {
     expect(owned(resource).removal).toEqual(removal);

@@ -119,19 +119,16 @@ describe("on a node with a backup", () => {
     ["keep", {}, true],
     ["remove", {}, false],
     ["keep", STOPPED, false],
-  ])(
-    "with on_release: %s and %j, the plan says whether it outlives its role",
-    async (on_release, stack, stays) => {
-      const { fleet, desk, node, isRunning } = await start();
-      fleet.keys = { on_release };
-      await ship(fleet, stack);
-      node.hasRole = false;
-      fleet.merge();
-      const plan = flat(await desk.plan());
-      await desk.reconcile();
-      const audit = await desk.audit();
-      expect(/No longer managed: [^R]*compose:shop, /.test(plan), plan).toBe(on_release === "keep");
-      expect([isRunning(), audit.exit]).toEqual([stays, 0]);
-    },
-  );
+  ])("with on_release: %s and %j, the plan says whether it outlives its role", async (on_release, stack, stays) => {
+    const { fleet, desk, node, isRunning } = await start();
+    fleet.keys = { on_release };
+    await ship(fleet, stack);
+    node.hasRole = false;
+    fleet.merge();
+    const plan = flat(await desk.plan());
+    await desk.reconcile();
+    const audit = await desk.audit();
+    expect(/No longer managed: [^R]*compose:shop, /.test(plan), plan).toBe(on_release === "keep");
+    expect([isRunning(), audit.exit]).toEqual([stays, 0]);
+  });
 });
