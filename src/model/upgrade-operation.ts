@@ -109,3 +109,6 @@ export type UpgradeOperation =
 
 /** Identifies a file by its checksum, or as a member of the archive with that checksum. */
 export type InstalledFile = Pick<Artifact, "sha256" | "member">;
+
+/** What a group of upgrades does when one of them fails. */
+export const FAILURE_POLICIES = ["partial_ok", "rollback_all", "manual"] as const;

@@ -190,7 +190,7 @@ export interface RestartTrigger {
 
 /** A shell script that a resource runs on a node. `as` is the account that runs it. */
 export interface ReviewableScript {
-  readonly step: "apply" | "verify" | "rollback" | "health" | "validate";
+  readonly step: "apply" | "verify" | "rollback" | "payload" | "health" | "validate";
   readonly text: string;
   readonly as: string;
 }

@@ -2,6 +2,7 @@ import type { DesiredState, Node } from "../desired/desired-state.ts";
 import type { Profile } from "../desired/schema/profile.ts";
 import type { DeclaredResource } from "../resources/contract.ts";
 import { resourceType } from "../resources/index.ts";
+import { asFirstVersion } from "../resources/paths/declared-path.ts";
 import { runtimeOf } from "../resources/upgrade/runtimes/index.ts";
 import type { UpgradeSpec } from "../resources/upgrade/upgrade-spec.ts";
 import type { Assignment } from "./contract.ts";
@@ -20,7 +21,10 @@ function claimsServiceOf(profile: Profile): (resource: DeclaredResource) => bool
 /** Returns the role that starts a profile's service on a node, if the node's roles also install its first program. */
 export function roleThatStarts(profile: Profile, node: Node, state: DesiredState): Assignment | undefined {
   const roles = ROLE_KIND.assignments(node, state).filter(({ mode }) => mode === "enforce");
-  const hasProgram = roles.some(({ resources }) => resources.some(claims(`path:${serviceOf(profile).program}`)));
+  const { program } = serviceOf(profile);
+  const installsProgram = (resource: DeclaredResource): boolean =>
+    claims(`path:${program}`)(resource) || asFirstVersion(resource.spec, { programs: [program], configs: [] }) !== null;
+  const hasProgram = roles.some(({ resources }) => resources.some(installsProgram));
   return hasProgram ? roles.find(({ resources }) => resources.some(claimsServiceOf(profile))) : undefined;
 }
 

@@ -4,6 +4,7 @@ import { ownerOf } from "../model/unit.ts";
 import type { Assignment, Declaration, Unit } from "./contract.ts";
 import { withDeployedUpgrades } from "./deployed-upgrade.ts";
 import { enforcedOf } from "./enforced.ts";
+import { withFirstVersions } from "./first-versions.ts";
 import { UNIT_KIND_CATALOGUE } from "./kinds.ts";
 import { type NodeMarkersAndReports, withReleaseTargets } from "./leaving.ts";
 
@@ -30,7 +31,7 @@ export function assignmentsOf(node: Node, state: PinnedState): readonly Assignme
 /** Returns everything that a node is compared with, in apply order. That includes the roles that only observe. */
 export function comparedAssignmentsOf(node: Node, state: PinnedState): readonly Assignment[] {
   const own = state.pinned?.get(node.name) ?? UNIT_KIND_CATALOGUE.flatMap((kind) => kind.assignments(node, state));
-  return withDeployedUpgrades(own, node, state);
+  return withDeployedUpgrades(withFirstVersions(own, node, state), node, state);
 }
 
 const READ_FOR_MS = 30 * 24 * 3_600_000;

@@ -25,6 +25,7 @@ import {
   upgradePathOf,
   upgradesByProfile,
 } from "./earlier-upgrades.ts";
+import { withFirstVersions } from "./first-versions.ts";
 import { ROLE_KIND } from "./role.ts";
 import { serviceOf } from "./services.ts";
 
@@ -73,8 +74,7 @@ export function upgradeUnit(base: ParcelBase, parcel: Parcel, upgrade: Upgrade, 
     rollback: TIERS[migration],
     refusal: parcel.refusal ?? unusableConfig(unvalidated, profiles.get(upgrade.profile), state),
     notes: [
-      ...notesOf(upgrade),
-      ...(migration === "breaking" ? ["the migration is breaking, so a rollback may not start on the new state"] : []),
+      ...describeUpgrade(upgrade),
       ...Object.entries(profiles.get(upgrade.profile)?.timeouts ?? {}).map(
         ([action, ms]) => `the profile sets the timeout of ${action} to ${Math.ceil(ms / 1000)} s`,
       ),
@@ -89,9 +89,9 @@ export function upgradeUnit(base: ParcelBase, parcel: Parcel, upgrade: Upgrade, 
   };
 }
 
-function notesOf({ profile, program, version, artifacts, notes }: Upgrade): readonly string[] {
+export function describeUpgrade({ profile, program, version, artifacts, notes }: Upgrade): readonly string[] {
   return [
-    `profile ${profile}, ${program} becomes ${version}`,
+    `profile ${profile}, ${program} ${artifacts.length === 0 ? `stays ${version}, with other configs` : `becomes ${version}`}`,
     ...artifacts.map(({ architecture, url, sha256 }) => {
       const whose = architecture === "any" ? "" : `${architecture}: `;
       return `${whose}from ${url}, sha256:${sha256}`;
@@ -196,7 +196,7 @@ function previousVersion(
 }
 
 /** Returns the content with which a role creates a config, unless that depends on values that only a run has. */
-function firstContent(path: string, node: Node, state: DesiredState): UpgradeSpec["configs"] {
+export function firstContent(path: string, node: Node, state: DesiredState): UpgradeSpec["configs"] {
   const resource = resourcesAt(path, node, state).find(({ spec }) => isCreatedOnly(spec));
   const content = resource?.content ?? null;
   if (resource === undefined || content === null || secretRefsOf(resource).length > 0) return [];
@@ -255,7 +255,7 @@ function isManagedByRole(path: string, node: Node, state: DesiredState): boolean
 }
 
 function resourcesAt(path: string, node: Node, state: DesiredState): readonly DeclaredResource[] {
-  return ROLE_KIND.assignments(node, state).flatMap(({ resources }) =>
+  return withFirstVersions(ROLE_KIND.assignments(node, state), node, state).flatMap(({ resources }) =>
     resources.filter(({ spec }) => resourceType(spec.type).assets(spec).includes(`path:${path}`)),
   );
 }

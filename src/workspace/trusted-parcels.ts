@@ -61,7 +61,11 @@ export async function withTrustedParcels(state: DesiredState, trust: Trust): Pro
     all.some(isAsked) || observedState !== null ? all : [],
   );
   const earlier = new Set<Parcel>(upgrades);
-  const problems = await signatureProblems({ state, ...signed }, (parcel) => earlier.has(parcel) || isAsked(parcel));
+  const problems = await signatureProblems(
+    { state, ...signed },
+    (parcel) => earlier.has(parcel) || isAsked(parcel),
+    returning,
+  );
   if (problems.size === 0) return state;
 
   const parcels = [...state.parcels].map(([id, parcel]) => {

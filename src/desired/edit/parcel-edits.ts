@@ -3,7 +3,7 @@ import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { readDraft } from "../draft.ts";
 import { FLEET_FILE, fileKind, parcelDirectory, parcelManifestPath, registrationFile } from "../layout.ts";
-import { newCommandParcelFiles, newPatchManifest, newUpgradeManifest } from "../parcels/starter.ts";
+import { newCommandManifest, newPatchManifest, newUpgradeManifest } from "../parcels/starter.ts";
 import type { ProblemText } from "../problem-at.ts";
 import { didYouMean } from "../schema/nearest.ts";
 import { parcelId } from "../schema/parcel.ts";
@@ -36,9 +36,7 @@ export function newParcel(id: string, draft: DraftKind = { kind: "command" }): (
     if (draft.kind === "patch") return { writes: [{ path, text: newPatchManifest(id) }] };
     if (draft.kind === "upgrade") return upgradeDraft(id, draft.profile, files);
 
-    const { manifest, payload } = newCommandParcelFiles(id, readDraft(files).nodes[0]?.stem ?? "all");
-    const example = { path: `${parcelDirectory(id)}payload/example.conf`, text: payload };
-    return { writes: [{ path, text: manifest }, example] };
+    return { writes: [{ path, text: newCommandManifest(id, readDraft(files).nodes[0]?.stem ?? "all") }] };
   };
 }
 

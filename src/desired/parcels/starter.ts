@@ -2,18 +2,9 @@ import { runtimeOf } from "../../resources/upgrade/runtimes/index.ts";
 import { formatYamlString } from "../edit/yaml-text.ts";
 import { type Profile, upgradeTargetOf } from "../schema/profile.ts";
 
-/** Returns the files of a new command parcel: a working example that is harmless if registered unchanged. */
-export function newCommandParcelFiles(
-  id: string,
-  target: string,
-): { readonly manifest: string; readonly payload: string } {
-  return { manifest: manifest(id, target), payload: "greeting = hello\n" };
-}
-
-const manifest = (
-  id: string,
-  target: string,
-) => `# A change that happens once on each target. Then run: rollcall parcel register ${id}
+/** Returns the manifest of a new command parcel: a working example that is harmless if registered unchanged. */
+export function newCommandManifest(id: string, target: string): string {
+  return `# A change that happens once on each target. Then run: rollcall parcel register ${id}
 id: ${formatYamlString(id)}
 title: Install the example settings
 
@@ -21,10 +12,10 @@ title: Install the example settings
 targets: [${formatYamlString(target)}]
 
 # Exits 0 exactly where the change is in place. It runs first, and again after apply.
-verify: cmp "$PAYLOAD/example.conf" /etc/example.conf
+verify: grep -qx 'greeting = hello' /etc/example.conf
 
-# Makes the change. It runs only where verify fails. Files under payload/ are in $PAYLOAD.
-apply: install -m 0644 "$PAYLOAD/example.conf" /etc/example.conf
+# Makes the change. It runs only where verify fails. Files that you put under payload/ are in $PAYLOAD.
+apply: echo 'greeting = hello' > /etc/example.conf
 
 # Takes it back. Files under backup: are kept in $STATE/before before apply runs.
 rollback: rm -f /etc/example.conf
@@ -32,6 +23,7 @@ rollback: rm -f /etc/example.conf
 # risky: one node first, then one of another class, then the rest. safe: all at once.
 risk: risky
 `;
+}
 
 /**
  * Returns the manifest of a new upgrade parcel for a profile. The user must fill in the URL and checksum before
@@ -53,6 +45,13 @@ profile: ${formatYamlString(profile)}
 target_version: v1.0.0
 ${runtimeOf(runs.runtime).draft(program)}
 binary_name: ${formatYamlString(program)}
+
+# Configs to write, each from a file in templates/.
+# config_changes: [{ path: /etc/example.conf, template: example.conf }]
+
+# none, compatible, or breaking if the old version cannot read the new data.
+# breaking needs strategy type canary, a recovery_plan and acknowledge_state_risk: true.
+state_compatibility: { migration_type: none }
 
 # rolling: some at a time. canary: one first, then the others. all_at_once.
 strategy: { type: rolling, batch_size: 1 }

@@ -5,6 +5,7 @@ import type { YamlPath } from "../../model/yaml/place.ts";
 import type { ResourceSpec } from "../../resources/contract.ts";
 import { providedName, resourceType } from "../../resources/index.ts";
 import {
+  asFirstVersion,
   declaredAttributes,
   declaredPath,
   isCreatedOnly,
@@ -156,7 +157,12 @@ function owners(
     return [...Map.groupBy(declared, ({ spec }) => spec)].flatMap(([spec, uses]) =>
       own.flatMap(({ path, file }): Disputed[] => {
         const whose = `the role ${role.stem} (${spec.id}) of ${abbreviateList(uses.map(({ node }) => node))}`;
-        const problem = ownershipConflict(spec, file, whose, `In host-roles/${role.stem}.yaml`);
+        const problem = ownershipConflict(
+          spec,
+          { file, isProgram: path[0] === "binary_name" },
+          whose,
+          `In host-roles/${role.stem}.yaml`,
+        );
         return problem === null ? [] : [{ role: role.value, path, problem }];
       }),
     );
@@ -167,7 +173,12 @@ function owners(
  * Returns the conflict between a role's resource and a file of the upgrade, or null. `place` is the opening phrase of
  * the hint.
  */
-function ownershipConflict(spec: ResourceSpec, file: string, whose: string, place: string): ProblemText | null {
+function ownershipConflict(
+  spec: ResourceSpec,
+  { file, isProgram }: { readonly file: string; readonly isProgram: boolean },
+  whose: string,
+  place: string,
+): ProblemText | null {
   const why = openDirectory(spec, file);
   if (why !== null) {
     const message = `no upgrade replaces ${file}: its directory ${why}, as ${whose} declares`;
@@ -181,9 +192,14 @@ function ownershipConflict(spec: ResourceSpec, file: string, whose: string, plac
     return { code: "two-owners", severity: "warning", isErrorIfNew: true, about: file, message, hint };
   }
 
-  if (isCreatedOnly(spec) || !resourceType(spec.type).assets(spec).includes(`path:${file}`)) return null;
+  const replaced = isProgram ? { programs: [file], configs: [] } : { programs: [], configs: [file] };
+  if (isCreatedOnly(spec) || asFirstVersion(spec, replaced) !== null) return null;
+  if (!resourceType(spec.type).assets(spec).includes(`path:${file}`)) return null;
 
-  const hint = `${place}, set \`create_only: true\` so that the role installs only the first version, or remove the resource.`;
+  const hint =
+    providedName(spec, "file") !== undefined && isDeclaredPresent({ spec })
+      ? `${place}, set \`create_only: true\` so that the role installs only the first version, or remove the resource.`
+      : `${place}, remove ${spec.id}, or install the first version with a file or a download.`;
   return { code: "two-owners", message: `${file} is declared by ${whose}, too`, hint };
 }
 
@@ -192,8 +208,9 @@ function ownershipConflict(spec: ResourceSpec, file: string, whose: string, plac
  * during the upgrade.
  */
 function openDirectory(spec: ResourceSpec, file: string): string | null {
-  const path = providedName(spec, "directory");
-  if (path === undefined || !file.startsWith(`${path}/`)) return null;
+  const isFilled = resourceType(spec.type).file?.isFilled?.(spec) === true && isDeclaredPresent({ spec });
+  const path = isFilled ? declaredPath({ spec }) : (providedName(spec, "directory") ?? null);
+  if (path === null || !file.startsWith(`${path}/`)) return null;
   if (!isDeclaredPresent({ spec })) return "is to be removed";
 
   const { owner = "root", mode = "0" } = declaredAttributes(spec);

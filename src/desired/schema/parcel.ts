@@ -12,6 +12,7 @@ import {
   text,
   unitIdSchema,
 } from "../../model/scalar.ts";
+import { FAILURE_POLICIES } from "../../model/upgrade-operation.ts";
 import { builtinCheckSchema, shellScriptSchema } from "../../resources/procedure/verify.ts";
 import { ARCHITECTURES } from "../../resources/upgrade/artifact.ts";
 import { FILES_VERSION } from "../current-files.ts";
@@ -264,7 +265,7 @@ export const groupSchema = z.strictObject({
   title: text.optional().describe("One line for reviewers; its components when left out."),
   kind: z.literal("group").describe("Upgrades of several services, one after the other."),
   failure_policy: z
-    .enum(["partial_ok", "rollback_all", "manual"])
+    .enum(FAILURE_POLICIES)
     .describe(
       "When a component fails. partial_ok: those before it stay upgraded. rollback_all: they are rolled back, the last first. manual: an operator decides. Nothing after it begins.",
     ),

@@ -13,7 +13,7 @@ export interface IsolationPolicy {
    * other roles wait until it is confirmed.
    */
   readonly appliesRole: boolean;
-  /** A role may replace what a parcel did, but a parcel must not undo anything. */
+  /** A role may replace what a parcel did, but a parcel must not break an agent or an upgraded service. */
   readonly guardsParcels: boolean;
   /** Whether it answers for listening addresses, and for what a boot loses. */
   readonly answersForBoot: boolean;

@@ -70,8 +70,7 @@ export class Isolation {
     const own = new Set(changesUnit ? changed.map(ownerOf) : []);
     const { roles, queries } = await findDeployedRoles(before, whole, own, neighbors);
 
-    const isGuarded = (assignment: Assignment): boolean =>
-      parseUnit(assignment.unit)?.kind !== "role" && !own.has(assignment.name);
+    const isGuarded = (assignment: Assignment): boolean => isKeptInPlace(assignment) && !own.has(assignment.name);
     const rest = guardsParcels ? whole.roles.filter(isGuarded) : [];
     const again =
       queries === null ? null : await observeNode({ ...before.work, queries }, run, before.facts.repository);
@@ -246,6 +245,17 @@ export class Isolation {
   #isStored(facts: ObservedNode["facts"]): boolean {
     return readStoredBaseline(this.baseline.name, facts)?.id === this.baseline.id;
   }
+}
+
+/**
+ * Agents and upgraded services must stay as they are. What a finished command or patch verified may end for any reason,
+ * such as new data, so it is no evidence against a later change.
+ */
+function isKeptInPlace({ unit, resources }: Assignment): boolean {
+  const kind = parseUnit(unit)?.kind;
+  return (
+    kind === "agent" || (kind === "parcel" && resources.some(({ spec }) => resourceType(spec.type).parcel?.profile))
+  );
 }
 
 /** Adds the real names of aliases, and the parts of units that group others. */

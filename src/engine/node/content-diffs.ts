@@ -55,7 +55,7 @@ function whyHidden({ path, hidden }: ComparableContent, { texts }: Reading, { wo
 }
 
 /** Masks passwords that were committed by mistake, so that diffs do not spread them to comments and logs. */
-function withoutExposed(compared: ContentComparison, exposed: readonly string[]): ContentComparison {
+export function withoutExposed(compared: ContentComparison, exposed: readonly string[]): ContentComparison {
   if (compared.status !== "text" || exposed.length === 0) return compared;
   return { ...compared, diff: exposed.reduce((diff, value) => diff.replaceAll(value, "<hidden>"), compared.diff) };
 }

@@ -16,6 +16,7 @@ import { withFormerParts } from "../../plan/leftovers/former-parts.ts";
 import { authorityStatus, fleetName } from "../../plan/status/authority.ts";
 import { isExpiredIgnore } from "../../plan/status/ignored-drift.ts";
 import type { NodeFailure, Observation } from "../../ports/transport.ts";
+import { sparingUnmanagedSessions } from "../../units/agents/unmanaged-sessions.ts";
 import { withKnownAnswer, withRepositoryAnswer } from "./ask-repository.ts";
 import { isWorkingOnData, observeAfterWork } from "./await-data-work.ts";
 import { dependentRestarts } from "./dependent-restarts.ts";
@@ -137,12 +138,8 @@ function leftoverQueriesOf(work: NodeWork, facts: NodeFacts): NodeQueries | null
 function classify(work: NodeWork, roles: NodeWork["roles"], facts: NodeFacts): OwnedClassification {
   const applied = appliedRoles(work) ?? work.knownApplied;
   const changing = roles.filter(({ name }) => applied?.has(name) !== true);
-  return withFormerParts(
-    classifyOwnedResources(facts.owned.resources, work.everyRole),
-    changing,
-    work.everyRole,
-    facts,
-  );
+  const resources = sparingUnmanagedSessions(facts.owned.resources, work.everyRole, facts, work.fleet?.id);
+  return withFormerParts(classifyOwnedResources(resources, work.everyRole), changing, work.everyRole, facts);
 }
 
 /** Compares a node's facts with its roles. See {@link dependentRestarts} for `watched`. */

@@ -1,8 +1,9 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { readFleet } from "../../desired/draft.ts";
-import { ALLOWED_SIGNERS, signatureFile } from "../../desired/layout.ts";
+import { signatureFile } from "../../desired/layout.ts";
 import type { Parcel } from "../../desired/parcels/parcel.ts";
 import { needsSignature, parcelTextToSign } from "../../desired/parcels/statement.ts";
+import { trustedSigners } from "../../desired/parcels/trusted-signers.ts";
 import { inParallel } from "../../kit/in-parallel.ts";
 import { type Advice, adviceOf, recommendCommand } from "../../model/next-step.ts";
 import { type UnitId, unitId } from "../../model/unit.ts";
@@ -39,15 +40,17 @@ const PARALLEL = 8;
 export async function signatureProblems(
   { state, files, trusted, verifier }: SignedState,
   only: (parcel: Parcel) => boolean = () => true,
+  /** The ids of parcels that still run, even if they are withdrawn. */
+  returning: readonly string[] = [],
 ): Promise<ReadonlyMap<UnitId, SignatureFault>> {
-  const withdrawn = new Set(state.fleet.withdrawn.map(({ parcel }) => parcel));
+  const withdrawn = new Set(state.fleet.withdrawn.map(({ parcel }) => parcel)).difference(new Set(returning));
   const fleets = [state.fleet, readFleet(trusted).value?.value];
   const parcels = [...state.parcels.values()].filter(
     (parcel) =>
       parcel.registration !== null && !withdrawn.has(parcel.id) && needsSignature(parcel, fleets) && only(parcel),
   );
 
-  const signers = trusted.read(ALLOWED_SIGNERS)?.bytes() ?? new Uint8Array();
+  const signers = trustedSigners(files, trusted);
   const faults = await inParallel(parcels, PARALLEL, async (parcel) => {
     const signature = files.read(signatureFile(parcel.id));
     if (signature === undefined) return unsigned(parcel);

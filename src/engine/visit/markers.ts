@@ -7,7 +7,7 @@ import type { UnitRollback } from "../../model/node/node-operation.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import type { RecordCopy } from "../../model/node/release-record.ts";
 import type { SavedCopy } from "../../model/node/saved-copy.ts";
-import type { Marker, Proof, VerificationGrade } from "../../model/observed/marker.ts";
+import { type Marker, markerSchema, type Proof, type VerificationGrade } from "../../model/observed/marker.ts";
 import type { RolloutEventBody, RolloutTarget } from "../../model/observed/rollout-event.ts";
 import type { NewReport } from "../../observed/merge-report.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
@@ -175,6 +175,7 @@ function marker(
     at: at.toISOString(),
     ...(requires.length === 0 ? {} : { requires: [...requires] }),
     ...(before?.record && { record: before.record }),
+    ...(before?.previous_version && { previous_version: before.previous_version }),
     ...(before?.drained && { drained: before.drained }),
     failures,
     proved: result === "released" ? (before?.proved ?? null) : provedBefore(before),
@@ -295,6 +296,18 @@ export function verificationGradeOfVisit(
 export function visitKind(unit: Unit, { action }: RolloutTarget, isCanary: boolean): VisitOptions {
   const overwritesEdits = isParcel(unit) && unit.overwritesEdits === true;
   return { undoes: action === "release" && isParcel(unit), isCanary, overwritesEdits };
+}
+
+/** Notes the version that an upgrade's first visit has found. */
+export function withPreviousVersion(marker: Marker, { unit, target, before }: StartedChange): Marker {
+  if (unit.kind !== "upgrade" || target.action === "release" || marker.previous_version !== undefined) return marker;
+  const from = before.entries.find(({ finding }) => finding.verb === "upgrade")?.finding.params.from;
+  const version = markerSchema.shape.previous_version.safeParse(from).data;
+  return version === undefined ? marker : { ...marker, previous_version: version };
+}
+
+interface StartedChange extends Pick<EndedVisit, "unit" | "target"> {
+  readonly before: ObservedNode;
 }
 
 /** Returns whether a marker is that of a failed or interrupted attempt at this digest. */

@@ -19,6 +19,7 @@ const WIDTH = 240;
 const PYTHON_HEADING = "Traceback (most recent call last):";
 const ERROR_LINE =
   /\b(emerg|alert|crit(ical)?|fatal|panic|\w*error|\w*exception|invalid|unknown|unrecognized|denied|cannot|could not|unable|bad)\b/i;
+const WARNING_LINE = /\bWARNING\b/;
 /** Structured logs have fields such as `error="<nil>"` in lines that report nothing wrong. */
 const ROUTINE_LINE = /\blevel"?[=:]"?(info|debug)\b/i;
 /** The lines with which systemd gives up on a unit. They follow the cause, and its result says the same. */
@@ -39,7 +40,10 @@ export function errorSummary(output: readonly string[], redact: Redact): string 
   ].filter((line) => line !== "" && line !== PYTHON_HEADING);
 
   const result = all.filter((line) => line.startsWith(UNIT_RESULT_PREFIX)).slice(-1);
-  const lines = all.filter((line) => !result.includes(line) && !(result.length > 0 && CLOSING_LINE.test(line)));
+  const logged = all.filter((line) => !result.includes(line) && !(result.length > 0 && CLOSING_LINE.test(line)));
+  // A service prints the same warnings at every start, and a long one would displace the error.
+  const others = logged.filter((line) => !WARNING_LINE.test(line));
+  const lines = others.some(isError) ? others : logged;
   const cause = lines.findIndex((line) => CAUSE_LINE.test(line));
   const error = lines.findIndex(isError);
   const lastStart = Math.max(0, lines.length - LINES);

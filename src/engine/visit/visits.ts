@@ -27,7 +27,14 @@ import { keepValidations } from "./keep-validations.ts";
 import { KeptStacks } from "./kept-stacks.ts";
 import type { AppliedVisit, LateCheckScope } from "./late-failures.ts";
 import { rollBackLateFailures, rollBackVisit } from "./late-failures.ts";
-import { type ApplyAttemptContext, isResumed, isUnfinishedAttempt, type VisitResult, visitKind } from "./markers.ts";
+import {
+  type ApplyAttemptContext,
+  isResumed,
+  isUnfinishedAttempt,
+  type VisitResult,
+  visitKind,
+  withPreviousVersion,
+} from "./markers.ts";
 import { type NodeCheckResult, uncontactedNodeCheck } from "./node-check.ts";
 import type { CommandFailure, ServedRole } from "./node-commands.ts";
 import { isServing, runNodeCommand } from "./node-commands.ts";
@@ -184,7 +191,8 @@ export class Visits {
     if (after === null) return { ...result, drift };
 
     this.#noteVisit({ unit, target }, before, after, result);
-    return { ...result, drift, isHealthFailure, isolation };
+    const marker = result.marker && withPreviousVersion(result.marker, visit);
+    return { ...result, marker, drift, isHealthFailure, isolation };
   }
 
   /** Returns the node's latest report. If the node has stopped answering, that of the first check still counts for its other units. */

@@ -16,6 +16,7 @@ import { listJobTodos } from "./job-todos.ts";
 import { boardWarningLines, unreachableLines } from "./render-board.ts";
 import { stackRows } from "./stack-rows.ts";
 import { labelStatus } from "./status-labels.ts";
+import { describeGroup, serviceLines } from "./upgrade-lines.ts";
 
 const HEADINGS = ["UNIT", "NODES", "STATUS", "IMAGES", "BACKUP", "LAST READ"];
 
@@ -32,6 +33,7 @@ export function renderBriefBoard(board: Board, exit: number, now: Date, paint: P
   const paragraphs = [
     [...(board.observed.unsigned ? ["the observed state is unsigned"] : []), ...boardWarningLines(board, paint)],
     tableLines(board, now, paint),
+    serviceLines(board),
     board.units.filter((unit) => !isOpen(unit)).flatMap((unit) => detailLines(unit, paint)),
     todos.length === 0 ? [] : [paint.bold("What to do"), ...indent(todos)],
     unreachableLines(board, paint).slice(1),
@@ -43,8 +45,12 @@ export function renderBriefBoard(board: Board, exit: number, now: Date, paint: P
     .join("\n");
 }
 
-function tableLines({ units }: Board, now: Date, paint: Paint): readonly string[] {
-  const rows = units.flatMap((unit) => unitRows(unit, now, paint));
+function tableLines({ units, groups = [] }: Board, now: Date, paint: Paint): readonly string[] {
+  const groupRows = groups.map((group) => ({
+    cells: [group.id, "group", describeGroup(group), "", "", ""],
+    colour: group.state === "completed" ? undefined : paint.yellow,
+  }));
+  const rows = [...units.flatMap((unit) => unitRows(unit, now, paint)), ...groupRows];
   if (rows.length === 0) return [];
 
   const cells = HEADINGS.map((heading, index) => (rows.some((row) => row.cells[index] !== "") ? heading : ""));
@@ -64,10 +70,18 @@ function unitRows(unit: BoardUnit, now: Date, paint: Paint): readonly TableRow[]
 
   const done = new Set(enforced ? applied : []);
   const failed = pending.filter(({ reason }) => reason === "failed").map(({ node }) => node);
-  const describeStatus = (nodes: readonly string[]): string =>
+  const describeState = (nodes: readonly string[]): string =>
     standing === "failed" && failed.length > 0 && nodes.some((node) => !failed.includes(node))
       ? `${status} on ${formatNodeNames(failed, 2)}`
       : status;
+
+  // A claim is no proof, so it is never added to the applied nodes.
+  const describeStatus = (nodes: readonly string[]): string => {
+    const count = (those: readonly string[]): number => new Set(those).intersection(new Set(nodes)).size;
+    if (count(claimed) === 0) return describeState(nodes);
+    const counts = `${count(applied)} applied, ${count(claimed)} claimed`;
+    return standing === "claimed" ? counts : `${describeState(nodes)}; ${counts}`;
+  };
 
   const stacks = stackRows(unit);
   if (stacks.length === 0) {

@@ -16,6 +16,7 @@ import {
   describeUnreachable,
   unlistedUnreachableNodes,
 } from "./board-view.ts";
+import { describeGroup, serviceLines } from "./upgrade-lines.ts";
 
 /** Renders the board for the terminal: each unit's states, then a summary line with the exit code. */
 export function renderBoard(board: Board, exit: number, paint: Paint): string {
@@ -23,11 +24,14 @@ export function renderBoard(board: Board, exit: number, paint: Paint): string {
   const enforced = blocks.filter(({ unit }) => unit.enforced);
   const observed = blocks.filter(({ unit }) => !unit.enforced);
   const summary = boardSummary(board);
+  const groups = (board.groups ?? []).map((group) => `group ${group.id} ${describeGroup(group)}`);
+  const upgrades = [...groups, ...serviceLines(board)];
 
   return [
     top(board, paint),
     ...boardWarningLines(board, paint),
     ...blocksText(enforced, paint),
+    ...(upgrades.length === 0 ? [] : ["", ...upgrades]),
     ...(observed.length === 0 ? [] : ["", paint.dim("Only observed, never changed, not counted:")]),
     ...blocksText(observed, paint),
     ...unreachableLines(board, paint),

@@ -12,6 +12,7 @@ import {
 import { loadDesired } from "../../desired/load-desired.ts";
 import { checkParcelsImmutable } from "../../desired/parcels/parcel-fence.ts";
 import { needsSignature, parcelTextToSign } from "../../desired/parcels/statement.ts";
+import { signersOf, trustedSigners } from "../../desired/parcels/trusted-signers.ts";
 import { fileDiagnostic, type ProblemText } from "../../desired/problem-at.ts";
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { formatCommand } from "../../model/next-step.ts";
@@ -163,13 +164,9 @@ async function signedBy(
   const verdict = await signatures.verify(statement, bytes, signers);
   if (verdict.kind === "problem") return { problem: { message: verdict.detail, hint: verdict.hint ?? MOVED.hint } };
 
-  const merged = main === undefined ? verdict : await signatures.verify(statement, bytes, signersOf(main));
+  const merged = main === undefined ? verdict : await signatures.verify(statement, bytes, trustedSigners(files, main));
   const warnings = merged.kind === "good" ? [] : [fileDiagnostic(ALLOWED_SIGNERS, notMerged(verdict.signer))];
   return { statement, signature: signed.signature, signer: verdict.signer, warnings };
-}
-
-function signersOf(files: DesiredFiles): Uint8Array {
-  return files.read(ALLOWED_SIGNERS)?.bytes() ?? new Uint8Array();
 }
 
 function registered(parcel: RegisteredParcel): CommandResult {

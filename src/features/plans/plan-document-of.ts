@@ -39,6 +39,7 @@ import { withReturnsBelowData } from "./document/below-data.ts";
 import { withLibraryRoles } from "./document/library-roles.ts";
 import { markOlderWarnings } from "./document/older-warnings.ts";
 import { planCauses } from "./document/plan-causes.ts";
+import { plannedDrafts } from "./document/planned-drafts.ts";
 import { isUnaffectedBySkipping } from "./document/skipped-roles.ts";
 import { predictChange } from "./parts/predict-change.ts";
 import { PASSING_HOLDS } from "./parts/tip-timings.ts";
@@ -210,7 +211,7 @@ async function planChange(
   );
   const unattended = base.side && judgeUnattended(base.side, { state, files: headFiles }, document, observedState);
   return {
-    document: { ...document, ...(unattended && { unattended }) },
+    document: { ...document, ...plannedDrafts(draft, tip?.state), ...(unattended && { unattended }) },
     made: { state: answer.state, input: answer.input, observed, live, repositoryStatus, files: headFiles },
   };
 }

@@ -146,6 +146,12 @@ export const boardSchema = z.strictObject({
   freeze: freezeSchema.optional(),
   /** All units in rollout order, including those that are only observed. */
   units: z.array(unitSchema),
+  /** The groups of upgrades, each with its components in their order. Absent if there are none. */
+  groups: z
+    .array(z.strictObject({ id: storedMessage, state: label, failure_policy: label, order: z.array(storedMessage) }))
+    .optional(),
+  /** The versions that the services of each profile last reported. Absent if none has reported one. */
+  services: z.array(z.strictObject({ profile: name, version: label, nodes: z.array(name) })).optional(),
   /**
    * The nodes that did not answer their last attempt or have not answered for too long. Their applied units stay
    * applied.

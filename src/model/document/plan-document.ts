@@ -6,6 +6,7 @@ import { SKIP_REASONS, STRATEGY_NAMES, waveReasonsSchema } from "../observed/rol
 import { commitId, count, digest, label, storedMessage, storedTime } from "../recorded-scalar.ts";
 import { name, unitIdSchema } from "../scalar.ts";
 import { UNIT_KINDS } from "../unit.ts";
+import { FAILURE_POLICIES } from "../upgrade-operation.ts";
 import { freezeSchema } from "./freeze.ts";
 import { PLAN_PARTS, statementSchema, WORK_TIMES } from "./plan-statement.ts";
 import { plannedSchedule } from "./planned-schedule.ts";
@@ -36,6 +37,8 @@ export type ItemKind = (typeof ITEM_KINDS)[number];
 export const DECISION_CODES = [
   /** A resource is removed from nodes. */
   "removes",
+  /** An upgrade converts data that the old version may then be unable to read. */
+  "breaking",
   /** A service gets other storage, so it no longer has its data. */
   "other-storage",
   /** A node gets a role whose data is elsewhere, or was on a machine that is replaced. */
@@ -130,7 +133,7 @@ const item = z.strictObject({
   /** The full text of every shell command that this item may run on the node. */
   runs: z.array(
     z.strictObject({
-      step: z.enum(["apply", "verify", "rollback", "health", "validate", "drain out", "drain in"]),
+      step: z.enum(["apply", "verify", "rollback", "payload", "health", "validate", "drain out", "drain in"]),
       text: z.string(),
       as: storedMessage,
     }),
@@ -237,6 +240,17 @@ const plannedUnit = z.strictObject({
    */
   library: z
     .strictObject({ variables: z.array(z.strictObject({ name: z.string(), value: z.string(), file: z.string() })) })
+    .optional(),
+  /** Present for a service upgrade, except while it is rolled back. */
+  upgrade: z
+    .strictObject({
+      /** Present if its migration is breaking. `approval` says whether the rollout still has to stop after its canary. */
+      breaking: z.strictObject({ recovery: z.string(), approval: z.boolean() }).optional(),
+      /** Its group, with all components in their order. */
+      group: z
+        .strictObject({ id: unitIdSchema, failure_policy: z.enum(FAILURE_POLICIES), order: z.array(unitIdSchema) })
+        .optional(),
+    })
     .optional(),
   /** For a recurring parcel, the number of the round. It runs because of its schedule, and not because of this change. */
   round: count.optional(),
@@ -380,6 +394,19 @@ const revision = { commit: commitId.nullable(), generation: z.int().min(1) };
 
 export const planDocumentSchema = z.strictObject({
   plan_version: z.literal(1),
+  /** The parcels that this change adds or edits without registering them, as they would be registered now. */
+  drafts: z
+    .array(
+      z.strictObject({
+        unit: unitIdSchema,
+        title: z.string(),
+        targets: names,
+        /** What it does besides running commands, such as the version and the address of an upgrade. */
+        notes: z.array(z.string()),
+        runs: item.shape.runs,
+      }),
+    )
+    .optional(),
   /**
    * The revision that nodes are assumed to have: the requested commit or the last reconciled one. Null if there is
    * neither.

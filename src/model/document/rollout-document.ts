@@ -33,6 +33,11 @@ export const NODE_STATES = [
  */
 export const REASON_CODES = ["signal", "failed", "no-answer", "superseded", "inconclusive", "health-unknown"] as const;
 
+const versionFields = {
+  version: storedMessage,
+  artifacts: z.array(z.strictObject({ architecture: label, url: z.string(), checksum: z.string() })),
+};
+
 const outcomes = Object.keys(OUTCOMES) as [OutcomeCode, ...OutcomeCode[]];
 
 /**
@@ -50,6 +55,8 @@ export const rolloutDocumentSchema = z.strictObject({
   title: storedMessage,
   /** The rollout's group and its zero-based position there. Null if it has no group or is not the current version. */
   group: z.strictObject({ id: storedMessage, index: z.int().min(0) }).nullable(),
+  /** Present for a service upgrade that main declares. */
+  upgrade: z.strictObject({ profile: name, binary_name: storedMessage, ...versionFields }).optional(),
   /** One-line notes about the unit, from its author and its files. */
   notes: z.array(storedMessage),
   round: z.int().min(1),
@@ -82,6 +89,11 @@ export const rolloutDocumentSchema = z.strictObject({
       message: storedMessage,
       /** `signal` if an operator skipped the node, or null if it was not skipped. */
       skipped: z.enum(["signal"]).nullable(),
+      /**
+       * For an upgrade, what the node ran before, or null if that is unknown. It has artifacts only if an upgrade
+       * installed it.
+       */
+      previous: z.strictObject(versionFields).nullable().optional(),
       at: storedTime.nullable(),
     }),
   ),

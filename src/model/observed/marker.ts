@@ -99,6 +99,8 @@ export const markerSchema = z.strictObject({
   instances: z.record(z.string().max(400), z.string().max(200)).optional(),
   /** The resources that failed attempts at this digest have left broken, as hashes of their role and id. */
   lost: z.array(label).optional(),
+  /** For an upgrade, the version that the service reported before it was first replaced. */
+  previous_version: label.optional(),
   /** What a role has left on the node. Other units have no record. */
   record: recordCopySchema.optional(),
   /** The number of consecutive distinct changes that failed on this node. */

@@ -20,7 +20,16 @@ export function reviewedNodes(plan: UnitPlan): readonly string[] {
   if (plan.heldBy !== undefined) return plan.cells.filter(({ state }) => state === "pending").map(({ node }) => node);
   const later =
     plan.next.kind === "stopped" ? [] : plan.stages.flatMap(({ state, nodes }) => (state === "open" ? [] : nodes));
-  return [...new Set([...attemptedWaves(plan).flat(), ...later, ...(plan.behindRotation ?? [])])];
+  return [
+    ...new Set([...attemptedWaves(plan).flat(), ...later, ...nodesBehindGroup(plan), ...(plan.behindRotation ?? [])]),
+  ];
+}
+
+/** Returns the nodes that get a component of a group as soon as an earlier one has finished. */
+export function nodesBehindGroup({ unit, next, rollout }: UnitPlan): readonly string[] {
+  if (unit.kind !== "upgrade" || next.kind !== "waiting" || rollout?.rolledBack) return [];
+  const isComponent = (name: string): boolean => unit.group?.components.some((other) => other.unit === name) === true;
+  return next.on.length > 0 && next.on.every(({ name }) => isComponent(name)) ? next.nodes : [];
 }
 
 /**

@@ -80,9 +80,14 @@ function pendingByNode(plans: readonly UnitPlan[]): ReadonlyMap<string, readonly
   for (const { unit, cells } of plans) {
     if (unit.kind === "upgrade" || !unit.enforced) continue;
     for (const [index, target] of unit.targets.entries())
-      if (cells[index]?.state === "pending") addToGroup(pending, target.node, { unit, target });
+      if (isUnfinished(unit, cells[index])) addToGroup(pending, target.node, { unit, target });
   }
   return pending;
+}
+
+/** A parcel that has run is finished, even if its `verify` no longer passes. */
+function isUnfinished(unit: Unit, cell: UnitPlan["cells"][number] | undefined): boolean {
+  return cell?.state === "pending" && !(isParcel(unit) && cell.reason === "proof-lost");
 }
 
 interface Fleet {

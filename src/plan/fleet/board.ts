@@ -1,5 +1,5 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
-import { isLater } from "../../kit/compare-text.ts";
+import { compareText, isLater } from "../../kit/compare-text.ts";
 import { writeAgingLists } from "../../model/aging/aging-facts.ts";
 import { isLeftToNextRun } from "../../model/combine-advice.ts";
 import type { Board, BoardUnit } from "../../model/document/board.ts";
@@ -7,6 +7,7 @@ import { RECONCILE } from "../../model/next-step.ts";
 import { activeFreeze } from "../../observed/freeze.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { isRecurring, storedKindOf } from "../../units/unit-predicates.ts";
+import { groupStatuses } from "../groups/group-status.ts";
 import { FINAL_ROLLOUT_STATES, type Rollout } from "../rollout/rollout.ts";
 import { currentWarnings } from "../rollout/summarize-rollout.ts";
 import { describeSchedule } from "../rounds/describe-schedule.ts";
@@ -14,7 +15,7 @@ import { type AgingStatus, agingStatuses } from "../status/aging-status.ts";
 import type { BoardCell } from "../status/cell.ts";
 import { withNotes } from "../status/pending-details.ts";
 import { blockerTexts } from "./blocker.ts";
-import { type NextUnitAction, overridesOf, type UnitPlan } from "./fleet-plan.ts";
+import { overridesOf, type UnitPlan } from "./fleet-plan.ts";
 import { currentPlan, rolloutStatus, unitStatus } from "./unit-status.ts";
 import { unreachableNodes } from "./unreachable-nodes.ts";
 
@@ -41,6 +42,8 @@ export function boardOf(
     units: plan.units
       .filter(({ unit }) => unit.targets.length > 0 || isRecurring(unit))
       .map((plan) => unitOf(plan, aging.get(plan.unit.id) ?? [])),
+    ...groupsOf(plan.units),
+    ...servicesOf(state, observedState),
     silent: unreachableNodes(state.nodes, observedState.heartbeats, state, plan.units, now).map((node) => ({
       ...node,
       behind: [...node.behind],
@@ -64,6 +67,32 @@ export function boardExitCode({ units, silent }: Board): 0 | 1 | 4 {
 export function countsOnBoard({ standing, targets, behind }: BoardUnit): boolean {
   if (standing === "scheduled") return targets > 0 || behind;
   return standing !== "observed" && standing !== "no-targets";
+}
+
+function groupsOf(plans: readonly UnitPlan[]): Pick<Board, "groups"> {
+  const groups = [...groupStatuses(plans).values()].map(({ id, state, failure_policy, components }) => ({
+    id,
+    state,
+    failure_policy,
+    order: components.map(({ unit }) => unit),
+  }));
+  return groups.length === 0 ? {} : { groups };
+}
+
+function servicesOf({ nodes }: DesiredState, { reports }: ObservedState): Pick<Board, "services"> {
+  const running = nodes.flatMap(({ name, profiles, inactive }) =>
+    profiles.flatMap((profile) => {
+      const version = reports.get(name)?.versions?.[profile];
+      return version === undefined || inactive !== undefined ? [] : { profile, version, node: name };
+    }),
+  );
+  const alike = Map.groupBy(running, ({ profile, version }) => `${profile} ${version}`);
+  const services = [...alike]
+    .toSorted(([a], [b]) => compareText(a, b))
+    .flatMap(([, those]) =>
+      those.slice(0, 1).map(({ profile, version }) => ({ profile, version, nodes: those.map(({ node }) => node) })),
+    );
+  return services.length === 0 ? {} : { services };
 }
 
 function unitOf(plan: UnitPlan, aging: readonly AgingStatus[]): BoardUnit {
@@ -101,7 +130,7 @@ function unitOf(plan: UnitPlan, aging: readonly AgingStatus[]): BoardUnit {
     claims: claimed.map(({ node, note, by, at }) => ({ node, note, by, at })),
     rollout: rollout === null ? null : rolloutOf(rollout),
     next: { kind: next.kind, detail, advice, waiting_on: next.kind === "waiting" ? blockerTexts(next.on) : [] },
-    warnings: warningsOf(next, rollout),
+    warnings: warningsOf(plan),
     ...(packageLists.length > 0 && {
       packages: packageLists.map(({ title, entries }) => ({ title, entries: [...entries] })),
     }),
@@ -174,7 +203,7 @@ function rolloutOf(rollout: Rollout): BoardUnit["rollout"] {
 }
 
 /** Returns the warnings about current or upcoming waves. Those of a finished rollout are dropped. */
-function warningsOf(next: NextUnitAction, rollout: Rollout | null): string[] {
+function warningsOf({ next, rollout, stages }: UnitPlan): string[] {
   const standing =
     rollout !== null && !FINAL_ROLLOUT_STATES.has(rollout.state)
       ? { ...rollout.reasons, warnings: currentWarnings(rollout) }
@@ -182,7 +211,10 @@ function warningsOf(next: NextUnitAction, rollout: Rollout | null): string[] {
   const reasons = next.kind === "start" ? next.reasons : standing;
   if (reasons === null) return [];
   const { missing, why } = reasons.second_canary;
-  return [...(missing ? [`no second canary: ${why}`] : []), ...reasons.warnings];
+  // Each stage has its own canaries, and one with a single node cannot have a second.
+  const [canary] = (next.kind === "start" ? next.waves : (rollout?.waves ?? [])).flat();
+  const isAlone = stages.some(({ nodes }) => nodes.length === 1 && nodes[0] === canary);
+  return [...(missing && !isAlone ? [`no second canary: ${why}`] : []), ...reasons.warnings];
 }
 
 function lastAnswer({ heartbeats }: ObservedState): string | null {

@@ -7,6 +7,7 @@ import type { DeclaredResource, ResourceSpec } from "../../resources/contract.ts
 import { resourceType } from "../../resources/index.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
 import { STACK_DIRECTORIES } from "../../shell/compose/recorded-stacks.ts";
+import { belongsToTmuxServer } from "../../units/agents/unmanaged-sessions.ts";
 import type { ApplicableUnit } from "../../units/contract.ts";
 import { accessFileQueries } from "./access-files.ts";
 import { type DeclaredAssets, declaredAssets } from "./declared-assets.ts";
@@ -143,11 +144,13 @@ export function leftoverQueries({ released, narrowed }: OwnedClassification): No
 
   const removals = [...released, ...narrowed].flatMap(({ gone }) => gone ?? []);
   const resources = removals.flatMap((gone) => [gone, ...triggeredUnitsOf(gone)]);
+  const readsSessions = released.some(({ owned }) => belongsToTmuxServer(owned));
   const hasPaths = resources.some((resource) => declaredPath(resource) !== null);
   return mergeQueries([
     ...resources.map(({ spec }) => resourceType(spec.type).queries(spec)),
     ...removals.flatMap((gone) => [evidenceQueries(gone), accessFileQueries(gone)]),
     hasPaths ? { ...NO_QUERIES, probes: [STACK_DIRECTORIES] } : NO_QUERIES,
+    readsSessions ? { ...NO_QUERIES, terminals: true } : NO_QUERIES,
   ]);
 }
 

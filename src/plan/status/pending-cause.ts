@@ -275,6 +275,14 @@ function lost(
     return { ...cause, advice: [withdrawStep(unit.id)] };
   }
 
+  // A script can fail again for new data, on which nobody has reviewed its fix.
+  const isScripted = items.some(({ action_to_apply: { params } }) => params?.verify_exit !== undefined);
+  if (unit.kind === "command" && isScripted) {
+    const detail = "it was applied, and its verify no longer passes; no run repeats it";
+    const before = "if that only had to hold once: ";
+    return { ...of("proof-lost", since, detail), advice: [{ ...withdrawStep(unit.id), before }] };
+  }
+
   const isSkipped = rollout?.skipped.has(node.name) === true;
   const isFixable = !items.every(isUnfixableByApply);
   const apply: Advice = [

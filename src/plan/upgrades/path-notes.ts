@@ -1,7 +1,7 @@
 import { abbreviateList } from "../../kit/text.ts";
 import { parseUnit } from "../../model/unit.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
-import { upgradePathOf } from "../../units/earlier-upgrades.ts";
+import { inheritedConfigs, upgradePathOf } from "../../units/earlier-upgrades.ts";
 import type { PlanContext } from "../fleet/plan-context.ts";
 import type { BoardCell } from "../status/cell.ts";
 import { nodePosition, upgradeVisits } from "./node-position.ts";
@@ -10,8 +10,9 @@ import { upgradeHistory } from "./upgrade-history.ts";
 /** Adds the versions through which the pending nodes go to an upgrade's notes. A rollback installs none of the others. */
 export function withPathNotes(unit: Unit, cells: readonly BoardCell[], context: PlanContext): Unit {
   const { state, observedState, seen } = context;
-  const change = unit.kind === "upgrade" ? state.parcels.get(parseUnit(unit.id)?.name ?? "")?.change : undefined;
-  if (change?.kind !== "upgrade") return unit;
+  const parcel = unit.kind === "upgrade" ? state.parcels.get(parseUnit(unit.id)?.name ?? "") : undefined;
+  const change = parcel?.change;
+  if (parcel === undefined || change?.kind !== "upgrade") return unit;
 
   const history = upgradeHistory(change.profile, state, observedState);
   const find = (id: string | undefined) => history.find((upgrade) => upgrade.unit === id || upgrade.parcel.id === id);
@@ -34,12 +35,21 @@ export function withPathNotes(unit: Unit, cells: readonly BoardCell[], context: 
   const pending = unit.targets.filter(
     ({ action }, index) => cells[index]?.state === "pending" && (action === "release") === isRollback,
   );
-  const lines = [...Map.groupBy(pending, describe)].map(
-    ([versions, targets]) => `${abbreviateList(targets.map(({ node }) => node))}: ${versions}`,
-  );
+  const lines = [...Map.groupBy(pending, describe)]
+    .filter(([versions]) => versions !== `${change.version} → ${change.version}`)
+    .map(([versions, targets]) => `${abbreviateList(targets.map(({ node }) => node))}: ${versions}`);
+
+  // A fix that forgets a config would bring back the one that has just failed.
+  const inherited = isRollback ? [] : inheritedConfigs(parcel, state);
+  const failed = inherited.flatMap(({ path, parcel: from }) => {
+    const nodes = [...(find(from.id)?.rollout?.failures.keys() ?? [])];
+    return nodes.length === 0
+      ? []
+      : `${path} comes from ${from.id}, which has failed on ${abbreviateList(nodes)}; declare it here if it is at fault`;
+  });
 
   const own = isRollback
     ? [`profile ${change.profile}, ${change.program} ${change.version} is rolled back`]
     : unit.notes;
-  return { ...unit, notes: [...own, ...lines] };
+  return { ...unit, notes: [...failed, ...own, ...lines] };
 }

@@ -13,11 +13,21 @@ export interface FileCapability<Spec> {
   appliedAttributes?(spec: Spec, facts: NodeFacts): OwnedResource["attributes"];
   /** Returns whether the file is only created, because someone else changes it later. */
   isCreatedOnly?(spec: Spec): boolean;
+  /**
+   * Returns the declaration that installs only the first version of the files which upgrades replace, or null if it has
+   * none of them or cannot leave them to upgrades.
+   */
+  asFirstVersion?(spec: Spec, replaced: ReplacedFiles): Spec | null;
   /** Returns whether everything undeclared in the directory is removed. */
   purges?(spec: Spec): boolean;
   /** Returns whether the directory is filled with files that the repository does not list. */
   isFilled?(spec: Spec): boolean;
   linkTarget?(spec: Spec): string | undefined;
+}
+
+export interface ReplacedFiles {
+  readonly programs: readonly string[];
+  readonly configs: readonly string[];
 }
 
 export interface DeclaredAttributes {

@@ -45,7 +45,10 @@ export const downloadSchema = z
   })
   .transform(withDefaultId);
 
-export type DownloadSpec = z.output<typeof downloadSchema>;
+export type DownloadSpec = z.output<typeof downloadSchema> & {
+  /** The files at or below `path` that upgrades replace, and that are installed only where they are missing. */
+  readonly replaced?: readonly string[];
+};
 
 /** Returns the declaration if it is of this type. */
 export function asDownload(spec: { readonly type: string }): DownloadSpec | undefined {

@@ -1,6 +1,7 @@
 import { sha256Hex } from "../../kit/digest.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
+import { mergeQueries } from "../../model/node/node-query.ts";
 import type { ProbeQuery } from "../../model/node/probe.ts";
 import { probeAnswerLines } from "../../model/node/probe.ts";
 import { putFileWithUnknownContent } from "../../simulation/from-report.ts";
@@ -101,14 +102,22 @@ export const download: ResourceType<DownloadSpec> = {
   removal: ({ path, unpack, state }) => (state === "absent" ? null : { path, unpack: String(unpack), state: "absent" }),
   writes: ({ spec }) => [pathWrite(spec, { kind: "fetched", source: describeSource(spec), isTree: spec.unpack })],
   queries: (spec) => ({
-    ...pathQueries(spec.path, { hash: true }),
+    ...mergeQueries(
+      [spec.path, ...(spec.replaced ?? [])].map((path) => pathQueries(path, { hash: path === spec.path })),
+    ),
     probes: spec.unpack ? [query(spec)] : [],
   }),
   observe: ({ spec }, facts) => observePath(spec.path, facts),
   compare: ({ spec }, facts, context) => {
+    if (!spec.unpack && presentReplacedFiles(spec, facts).length > 0) return null;
     const content = spec.state === "absent" ? null : { sha256: spec.sha256 ?? "" };
     const finding = spec.unpack
-      ? withSharing(withKeptFiles(compareArchive(spec, facts, context), spec.path, facts, context), spec, context)
+      ? withSharing(
+          withKeptFiles(compareArchive(spec, facts, context), spec.path, facts, context),
+          spec,
+          facts,
+          context,
+        )
       : compareRegularFile({ ...fileOf(spec, facts), content }, facts, context);
     return rejectUnsafePath(spec.path, facts, context, finding);
   },
@@ -125,6 +134,12 @@ export const download: ResourceType<DownloadSpec> = {
     path: ({ path }) => path,
     attributes: (spec) => spec,
     appliedAttributes: (spec, facts) => attributesToRecord(spec, fileOf(spec, facts)),
+    isCreatedOnly: ({ unpack, replaced }) => !unpack && replaced !== undefined,
+    asFirstVersion: (spec, { programs, configs }) => {
+      const isOwn = (file: string): boolean => (spec.unpack ? file.startsWith(`${spec.path}/`) : file === spec.path);
+      const replaced = [...programs, ...configs].filter(isOwn);
+      return replaced.length === 0 ? null : { ...spec, replaced };
+    },
   },
   content: { isGenerated: ({ url, unpack }) => url !== undefined && !unpack },
   network: { urls: ({ url, proxy }) => [url, proxy] },
@@ -147,6 +162,10 @@ function describeSource({ url, sha256: checksum, strip_components: stripped, exc
 function fileOf(spec: DownloadSpec, facts: NodeFacts): OwnedPath {
   const { path, mode: bits = "0644", owner = "root", group = "root", preserve } = withOmittedAttributes(spec, facts);
   return withPreserved({ ...spec, path, mode: bits, owner, group, preserve }, facts.paths.get(path)?.found, "file");
+}
+
+function presentReplacedFiles({ replaced = [] }: DownloadSpec, facts: NodeFacts): readonly string[] {
+  return replaced.filter((file) => facts.paths.get(file)?.found?.type === "file");
 }
 
 function placeOf({ path, id }: DownloadSpec): UnpackedArchive {
@@ -178,8 +197,11 @@ function compareArchive(spec: DownloadSpec, facts: NodeFacts, context: CompareCo
   if (version !== versionOf(spec)) return driftFinding("write", ["content"]);
   if (lines.includes("unreadable")) return unsatisfiableFinding("unreadable");
 
+  const replaced = presentReplacedFiles(spec, facts);
   const listed = (label: string): readonly string[] =>
-    lines.flatMap((line) => (line.startsWith(`${label}./`) ? path + line.slice(label.length + 1) : []));
+    lines
+      .flatMap((line) => (line.startsWith(`${label}./`) ? path + line.slice(label.length + 1) : []))
+      .filter((file) => !replaced.includes(file));
   const modified = modifiedFiles(path, { changed: listed(""), notExecutable: listed("mode ") }, context);
   if (modified !== null) return modified;
 
@@ -191,6 +213,7 @@ function compareArchive(spec: DownloadSpec, facts: NodeFacts, context: CompareCo
 function withSharing(
   finding: ResourceFinding | null,
   spec: DownloadSpec,
+  facts: NodeFacts,
   context: CompareContext,
 ): ResourceFinding | null {
   if (finding === null || finding.verb === "noop") return finding;
@@ -204,8 +227,9 @@ function withSharing(
   if (whole !== undefined && !neighbours.some(({ path }) => path === spec.path))
     return unsatisfiableFinding("in-use", whole.id);
 
+  const replaced = presentReplacedFiles(spec, facts).map((file) => `.${file.slice(spec.path.length)}`);
   const lists = {
-    kept: [...keptFiles(finding), ...targets.map(({ name }) => name).filter((name) => name !== ".")],
+    kept: [...keptFiles(finding), ...replaced, ...targets.map(({ name }) => name).filter((name) => name !== ".")],
     spared: [...new Set(needed.filter(({ isLinkTarget }) => !isLinkTarget).map(({ name }) => name))],
     neighbours: neighbours.map((other) => unpackedKey(placeOf(other))),
   };

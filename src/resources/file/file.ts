@@ -135,6 +135,8 @@ export const file: ResourceType<FileSpec> = {
     attributes: (spec) => spec,
     isCreatedOnly: ({ create_only }) => create_only,
     appliedAttributes: (spec, facts) => attributesToRecord(spec, effective(spec, facts)),
+    // People edit the text of a config, and must be told that an upgrade owns it.
+    asFirstVersion: (spec, { programs }) => (programs.includes(spec.path) ? { ...spec, create_only: true } : null),
   },
   content: { inline: ({ content }) => content, source: ({ source }) => source, isTemplate: ({ template }) => template },
   keep: { properties: ["content", "mode", "owner", "group"] },

@@ -1,4 +1,4 @@
-import type { DeclaredAttributes } from "../capabilities/file.ts";
+import type { DeclaredAttributes, ReplacedFiles } from "../capabilities/file.ts";
 import type { DeclaredResource, ResourceSpec } from "../contract.ts";
 import { resourceType } from "../known-types.ts";
 
@@ -18,6 +18,10 @@ export function declaredAttributes(spec: ResourceSpec): DeclaredAttributes {
 
 export function isCreatedOnly(spec: ResourceSpec): boolean {
   return resourceType(spec.type).file?.isCreatedOnly?.(spec) === true;
+}
+
+export function asFirstVersion(spec: ResourceSpec, replaced: ReplacedFiles): ResourceSpec | null {
+  return isDeclaredPresent({ spec }) ? (resourceType(spec.type).file?.asFirstVersion?.(spec, replaced) ?? null) : null;
 }
 
 export function isPurging(spec: ResourceSpec): boolean {

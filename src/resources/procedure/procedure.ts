@@ -8,6 +8,7 @@ import type { Action, ObservedResourceState, ResourceFinding, ReviewableScript }
 import type { ResourceType } from "../resource-type.ts";
 import { scriptWrites } from "../script-writes.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
+import { listPayloadScripts } from "./payload-scripts.ts";
 import { PROCEDURE_DOCS } from "./procedure-docs.ts";
 import type { ProcedureSpec } from "./procedure-spec.ts";
 import { type BuiltinCheckResult, verificationOf } from "./verify.ts";
@@ -41,16 +42,23 @@ export const procedure: ResourceType<ProcedureSpec> = {
       undoes ? { ...spec, back: { hasChanged, overwritesEdits } } : spec,
   },
   scripts: { runs },
+  simulation: {
+    // A run uploads the payload before it trusts `verify`.
+    seed: (node, { payload }) => {
+      if (payload !== null) node.payloads.add(payload.digest);
+    },
+  },
 };
 
-function runs({ apply, verify, rollback, run_as, back }: ProcedureSpec): readonly ReviewableScript[] {
+function runs({ apply, verify, rollback, run_as, back, payload }: ProcedureSpec): readonly ReviewableScript[] {
   const as = run_as ?? "root";
   const verification = verify === null ? null : verificationOf(verify);
-  return [
+  const steps = [
     ...(back ? [] : [{ step: "apply" as const, text: apply, as }]),
     ...(verification?.kind === "step" ? [{ step: "verify" as const, text: verification.run, as }] : []),
     ...(rollback === null ? [] : [{ step: "rollback" as const, text: rollback, as }]),
   ];
+  return [...steps, ...listPayloadScripts(payload, steps.map(({ text }) => text).join("\n"), as)];
 }
 
 function verifyQueries(spec: ProcedureSpec): NodeQueries {

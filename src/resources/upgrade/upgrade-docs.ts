@@ -11,6 +11,7 @@ export const UPGRADE_DOCS: ResourceDocs = {
         from: "the version that runs",
         to: "the declared version",
         program: "the file or the container that is replaced",
+        configs_only: "set if the program stays",
         service: "what is stopped and started for it",
         validates: "the proxies that stop for it, each as `unit` with its `validate` command as `run`",
         reason: "what should be known before it is replaced, such as a package that owns the program",

@@ -125,6 +125,7 @@ function compare(spec: UpgradeSpec, facts: NodeFacts, resources: NodeResources):
     to,
     program: spec.program,
     service: service.slice(service.indexOf(":") + 1),
+    ...(spec.artifacts.length === 0 && { configs_only: true }),
     ...reason,
   };
 

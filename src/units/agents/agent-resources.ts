@@ -12,6 +12,9 @@ import { driftCode } from "./drift-code.ts";
 import { agentUnit, renderAccountServiceUnit, TERMINALS_UNIT } from "./service-files.ts";
 import { RELEASED_SESSION_SCRIPT, SESSION_PROGRAM, SESSION_SCRIPT } from "./session-script.ts";
 
+/** What marks the sessions of a fleet without an id. */
+export const UNNAMED_FLEET = "unnamed";
+
 const UNITS = "/etc/systemd/system";
 
 /** A resource as a manifest would declare it, with every scalar as a string. */
@@ -63,7 +66,7 @@ function sessionOf(name: string, state: string, projection: string, fleet: Fleet
 
 /** Returns the fleet id that marks sessions, with a placeholder for a fleet that has none. */
 function fleetId({ identity }: Fleet): string {
-  return identity?.id ?? "unnamed";
+  return identity?.id ?? UNNAMED_FLEET;
 }
 
 /** Returns a digest of the settings that an agent is started with, excluding whether it should run. */

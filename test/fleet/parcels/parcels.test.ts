@@ -177,7 +177,7 @@ describe("parcels that cannot be verified", () => {
 });
 
 describe("two parcels that write different content to one file", () => {
-  it("stop at the second parcel's canary, and the suggested withdraw command resolves the conflict", async () => {
+  it("both apply, and withdrawing the first ends its checks", async () => {
     const writes = (text: string) => ({
       apply: `echo ${text} >/etc/fought`,
       verify: `grep -qx ${text} /etc/fought`,
@@ -188,11 +188,8 @@ describe("two parcels that write different content to one file", () => {
     expect([first.code, first.stdout]).toEqual([0, expect.anything()]);
     fleet.merge("two", writes("two"));
     const run = await fleet.repository.rollcall("reconcile");
-    expect([run.code, run.stdout]).toEqual([1, expect.stringContaining("conflicts-with parcel:one")]);
-    expect([...(await fleet.everywhere("cat /etc/fought"))].sort()).toEqual(["one\n", "one\n", "two\n"]);
-    expect(run.stdout).toContain(
-      'next: rollcall parcel withdraw two --reason "…" (gives up the parcel; what it has done stays), or rollcall parcel withdraw one',
-    );
+    expect(await fleet.everywhere("cat /etc/fought")).toEqual(["two\n", "two\n", "two\n"]);
+    expect(run.stdout).toContain("rollcall parcel withdraw one");
     expect(run.stdout).not.toMatch(/rollout retry|rollcall apply/);
     await fleet.repository.rollcall("parcel", "withdraw", "one", "--reason", "the other one is meant");
     fleet.repository.commit();

@@ -126,7 +126,7 @@ export class Day {
 
   /** Runs a command that the board suggests. */
   async follow(command = "rollcall reconcile"): Promise<void> {
-    const words = command.split(/,? /).slice(1);
+    const words = command.slice(command.indexOf("rollcall ")).split(/,? /).slice(1);
     const unit = words.find((word) => word.includes(":")) ?? null;
     const nodes = words.filter((word) => NAMES.some((name) => name === word));
     const verb = words.slice(0, words[0] === "rollout" || words[0] === "parcel" ? 2 : 1).join(" ");

@@ -39,6 +39,8 @@ const EVENTS = {
   cancel: (day, _node, id) => day.signal("cancel", id),
   resume: (day, _node, id) => day.signal("resume", id),
   retry: (day, _node, id) => day.signal("retry", id),
+  "roll back": (day, _node, id) => day.run(() => day.desk.rollBackParcel([`parcel:${id}`])),
+  "roll back one node": (day, node, id) => day.run(() => day.desk.rollBackParcel([`parcel:${id}`, node])),
 } satisfies Record<string, (day: Day, node: Name, id: Id) => unknown>;
 type What = keyof typeof EVENTS;
 
@@ -93,12 +95,13 @@ it("a parcel whose apply would fail everywhere stops after one machine, even ove
   expect(pending.filter(({ reason }) => reason === "failed")).toHaveLength(1);
 });
 
-it("a parcel that undoes another is reported as a conflict, which the suggested withdrawal resolves", async () => {
+it("a finished parcel whose verify fails again stops no other, and the board does not advise repeating it", async () => {
   const day = new Day("undoes", "rollback");
   await day.run(() => day.desk.reconcile());
   const board = await day.desk.board();
-  expect(board.text).toContain("conflicts-with parcel:pa");
-  expect(board.next).toContainEqual(expect.stringMatching(/^rollcall parcel withdraw pb /));
-  for (const command of board.next) await day.follow(command);
+  expect(NAMES.filter((name) => day.node(name).passing.has("procedure:pb"))).toEqual(NAMES);
+  expect(board.text).toContain("rollcall parcel withdraw pa ");
+  expect(board.text).not.toContain("rollcall apply");
+  day.withdraw("pa");
   expect(await day.desk.board()).toMatchObject({ exit: 0 });
 });

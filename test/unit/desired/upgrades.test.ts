@@ -92,9 +92,27 @@ describe("validation of an upgrade parcel", () => {
     expect(codes({ config_changes: CONFIG }, { templates: { "config.toml": "" }, role })).toBe("two-owners");
   });
 
-  it("rejects a file that a role also manages without create_only", () => {
-    const resources = [{ type: "file", path: "/usr/local/bin/api", content: "v1", mode: "0755" }];
-    expect(codes({}, { role: { resources } })).toBe("two-owners");
+  it("rejects a config that a role also manages without create_only", () => {
+    const role = { resources: [{ type: "file", path: CONFIG[0].path, content: "v1" }] };
+    expect(codes({ config_changes: CONFIG }, { templates: { "config.toml": "" }, role })).toBe("two-owners");
+  });
+
+  it.each([
+    [{ type: "link", path: "/usr/local/bin/api", target: "/opt/api" }, "two-owners"],
+    [{ type: "file", path: "/usr/local/bin/api", state: "absent" }, "two-owners"],
+    [
+      {
+        type: "download",
+        url: "https://example.org/a.tgz",
+        sha256: "a".repeat(64),
+        path: "/usr/local/bin",
+        unpack: "true",
+        owner: "api",
+      },
+      "unsafe-path",
+    ],
+  ])("rejects a role that keeps the upgrade from its program with %j", (resource, code) => {
+    expect(codes({}, { role: { resources: [resource] } })).toBe(code);
   });
 });
 

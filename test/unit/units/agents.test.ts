@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { unitKey } from "../../../src/model/node/node-query.ts";
+import { TERMINALS_SERVICE } from "../../../src/model/node/terminals.ts";
 import { debianNode } from "../../../src/simulation/adapters/debian-node.ts";
 import { repositoryPackage } from "../../../src/simulation/packages/package-repository.ts";
 import { textFiles } from "../../support/desired/text-files.ts";
@@ -30,4 +31,22 @@ it("an agent that crashes on its canary fails the audit", async () => {
   desk.nodes.get("n1").crashing.set(service, { afterMs: 1, says: "no such command" });
   expect((await desk.reconcile()).exit).toBe(1);
   expect(await desk.audit()).toMatchObject({ exit: 1, document: { failed_jobs: [{ node: "n1", unit: "agent:bot" }] } });
+});
+
+it.each([
+  ["keeps the tmux server for a session that no agent started", true],
+  ["stops the tmux server if it has no other session", false],
+])("removing the last agent %s", async (_, isInUse) => {
+  const desk = new FleetDesk(["n1"], files());
+  const repository = [repositoryPackage({ name: "tmux", version: "3.3a-3", architecture: "amd64", files: [] })];
+  const node = debianNode({ name: "n1", repository, installed: ["tmux"] });
+  desk.nodes.set("n1", node);
+  await desk.reconcile();
+
+  if (isInUse) node.strangers = [{ name: "mine", fleet: "", run: "", projection: "", attached: 0 }];
+  desk.merge({ ...files({ agents: [] }), "roster/fleet.yaml": fleetFile(2) });
+  await desk.reconcile();
+  const isActive = (name: string) => node.runtime.get(unitKey({ name, user: null }))?.activeState === "active";
+  expect([isActive("rollcall-agent@bot.service"), isActive(TERMINALS_SERVICE)]).toEqual([false, isInUse]);
+  expect(await desk.reconcile()).toMatchObject({ exit: 0 });
 });

@@ -88,7 +88,12 @@ function heading({ units, nodes }: PlannedCommand): readonly string[] {
 }
 
 /** Renders a command inline if it has one line. Joining several lines could hide code behind a shell comment. */
-function commandLines({ name, step, text, as }: PlannedCommand): readonly string[] {
+export function commandLines({
+  name,
+  step,
+  text,
+  as,
+}: Pick<PlannedCommand, "name" | "step" | "text" | "as">): readonly string[] {
   const label = name === null ? step : step === "apply" ? markdownCode(name) : `${markdownCode(name)}, ${step}`;
   const head =
     step === BEGINNING

@@ -14,6 +14,7 @@ import { formatGeneration, formatTotals } from "../overview/plan-words.ts";
 import { trustSection } from "../overview/trust-words.ts";
 import { commandSection } from "./commands.ts";
 import { blockLines, dangerLines, pluralizer, truncatedLines, warningLines } from "./decisions.ts";
+import { draftLines } from "./drafts.ts";
 import { DETAIL_LEVELS, type DetailLevel, type PlanCommentContext, type PreviousPlan } from "./frame.ts";
 import { partSections } from "./parts.ts";
 import { type OtherUnits, otherUnitsLines, planMarkLines } from "./plan-mark.ts";
@@ -84,6 +85,7 @@ function withDetail(
       overview.units.flatMap(({ unit, unrelated }) => (unrelated ? [] : unit)),
     ).flatMap((alert) => ["", alert]),
     ...blockLines(document, frame, detail),
+    ...draftLines(document, detail),
     ...(carried === "" ? [] : ["", "> [!WARNING]", `> ${carried}`]),
     ...trust.shown,
     ...dangerLines(overview.dangers, frame, detail),

@@ -179,6 +179,7 @@ function changedFields(base: DesiredState, head: DesiredState): readonly PlanCau
 function newUpgrades(base: DesiredState, head: DesiredState): readonly PlanCause[] {
   return [...head.parcels.values()].flatMap(({ id, change }) => {
     if (change.kind !== "upgrade" || base.parcels.get(id)?.digest === head.parcels.get(id)?.digest) return [];
+    if (change.artifacts.length === 0) return [];
     const resources = declarationOf(unitId("parcel", id), head)?.resources ?? [];
     const places = resources.flatMap(({ spec }) => (spec.type === change.kind ? resourceName(spec, spec) : []));
     const from = change.sources?.join(" or ") ?? "any";

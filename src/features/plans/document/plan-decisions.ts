@@ -20,6 +20,7 @@ export function planDecisions(
   const ofUnits = units.flatMap((unit) => [
     ...items(unit, "removes", ({ kind }) => kind === "remove", "will be removed"),
     ...items(unit, "removes", isPurging, "will be purged"),
+    ...breaking(unit),
     ...items(unit, "overwrites", isOverwriting, "was changed on the node and will be overwritten"),
     ...lastHealthy(unit),
     ...secondCanary(unit),
@@ -99,6 +100,15 @@ function describeStop(item: PlannedItem, groups: PlannedUnit["groups"]): string 
   if (!isStoppingFinding(item)) return "";
   const hasSteps = groups.some(({ items }) => items.includes(item) && items.some(({ verb }) => verb !== "noop"));
   return hasSteps ? "; while that remains, the steps below it do not run" : "";
+}
+
+function breaking({ unit, upgrade, groups }: PlannedUnit): PlanDecision[] {
+  if (upgrade?.breaking === undefined || groups.length === 0) return [];
+
+  const { recovery, approval } = upgrade.breaking;
+  const stop = approval ? "; the rollout stops after its canary, until someone sends approve-canary" : "";
+  const text = `the old version may not start on the new data, which no rollback restores${stop}; ${recovery}`;
+  return [{ code: "breaking", unit, subject: unit, nodes: [], text }];
 }
 
 function lastHealthy({ unit, blast_radius }: PlannedUnit): PlanDecision[] {

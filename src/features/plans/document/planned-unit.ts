@@ -28,6 +28,7 @@ import { companionNotes } from "./companion-notes.ts";
 import { describeFailurePolicy, rollsBackAutomatically } from "./describe-failure-policy.ts";
 import { crossingDrainNotes, lastLiveNotes, withDrainItems } from "./drain-items.ts";
 import { expectedDuration } from "./expected-duration.ts";
+import { firstVersionNotes } from "./first-version-notes.ts";
 import { groupsOf } from "./item-groups.ts";
 import { missingRestartWarnings } from "./missing-restart-warnings.ts";
 import { engineRestartNotes } from "./neighbor-notes.ts";
@@ -122,6 +123,7 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
     provable: isProvable(unit) && doubt === null,
     ...(doubt === null ? {} : { why_unprovable: doubt }),
     ...manualFields(plan, context.state),
+    ...upgradeField(plan),
     ...(round && { round: round.number }),
     next: nextOf(next, plan),
     waves,
@@ -158,6 +160,7 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
       ...predicted.flatMap(({ refusal }) => refusal ?? []),
       ...unknownStateNotes(plan, rechecked),
       ...changedRulesNotes(plan, context),
+      ...firstVersionNotes(plan, context),
       ...crossingDrainNotes(groups, context.state),
       ...lastLiveNotes(unit, reviewedNodes(plan), context.availability),
       ...unit.notes,
@@ -182,6 +185,20 @@ function manualFields({ unit, cells }: UnitPlan, { parcels }: DesiredState): Pic
   const nodes = cells.flatMap((cell) => (cell.state === "pending" && cell.reason === "by-hand" ? cell.node : []));
   const change = parcels.get(parseUnit(unit.id)?.name ?? "")?.change;
   return nodes.length > 0 && change?.kind === "command" ? { by_hand: { instruction: change.apply.trim(), nodes } } : {};
+}
+
+function upgradeField({ unit, rollout }: UnitPlan): Pick<PlannedUnit, "upgrade"> {
+  if (unit.kind !== "upgrade" || rollout?.rolledBack) return {};
+
+  const { isBreaking, recovery, group, targets, policy } = unit;
+  const approval = rollout?.approved !== true && targets.length > (policy.batch?.canaries ?? 1);
+  const order = group?.components.map((component) => component.unit) ?? [];
+  return {
+    upgrade: {
+      ...(isBreaking && { breaking: { recovery, approval } }),
+      ...(group && { group: { id: group.id, failure_policy: group.policy, order } }),
+    },
+  };
 }
 
 /** The rules are in no resource, so no item shows that they change. */

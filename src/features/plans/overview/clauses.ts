@@ -191,12 +191,17 @@ function imageClauses(stacks: readonly StackLine[]): readonly Clause[] {
   );
 }
 
+function upgradeVerb({ item: { params } }: Effect): string {
+  if (params.configs_only === true) return "reconfigures";
+  return params.downgrade === true ? "downgrades" : "upgrades";
+}
+
 function upgradeClauses(effects: readonly Effect[]): readonly Clause[] {
   const upgrades = effects.filter(({ unit, item }) => item.verb === "upgrade" && unit.next.because !== "leaving");
-  return groupAlike(upgrades, ({ item }) => item.params.downgrade === true).map((those) => {
+  return groupAlike(upgrades, upgradeVerb).map((those) => {
     const names = distinct(those.map(({ item }) => item.resource.replace(`${item.type}:`, "")));
     return {
-      verb: those[0].item.params.downgrade === true ? "downgrades" : "upgrades",
+      verb: upgradeVerb(those[0]),
       object: names.length > 2 ? phrase`${names.length} programs` : list(names.map(code)),
       nodes: nodesOf(those),
     };

@@ -32,7 +32,9 @@ export function stageLines(units: readonly ShownUnit[], triggers: Triggers, free
     const nodesAt = (time: string) => new Set(nodesOf(unit.works.filter(({ when }) => when === time)));
     const attempted = nodesAt("now");
     const staged = nodesAt("later");
-    const stages = unit.stages ?? [{ name: "", state: "open", detail: "", nodes: [...attempted] }];
+    const stages = unit.stages ?? [{ name: "", state: "open", detail: "", nodes: [...attempted, ...staged] }];
+    const afterGroup =
+      unit.upgrade?.group && unit.next.kind === "waiting" && phrase`After ${unitNames(unit.next.waiting_on)}`;
     const isFrozen = freeze !== undefined && !isExceptedFromFreeze(freeze, unit.unit);
 
     return stages.flatMap((stage, index) => {
@@ -42,11 +44,9 @@ export function stageLines(units: readonly ShownUnit[], triggers: Triggers, free
 
       return [
         { ...base, nodes: now, gate: isFrozen ? phrase`After the freeze` : null },
-        {
-          ...base,
-          nodes: stage.state === "open" ? [] : later,
-          gate: gateOf(stage, triggers, unit.duration.worst_wait_ms),
-        },
+        stage.state === "open"
+          ? { ...base, nodes: afterGroup ? later : [], gate: afterGroup || null }
+          : { ...base, nodes: later, gate: gateOf(stage, triggers, unit.duration.worst_wait_ms) },
       ].filter((part) => part.nodes.length > 0);
     });
   });

@@ -147,6 +147,7 @@ export const NO_ROLLBACK = "No rollback";
 
 const LABELS: Readonly<Record<DecisionCode, string>> = {
   removes: "Removes",
+  breaking: "Breaking migration",
   "other-storage": "Other storage",
   "data-missing": "Data missing",
   "data-stays": "Data stays",

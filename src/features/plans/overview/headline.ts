@@ -101,6 +101,8 @@ function alarmsOf({ document, units, commands, earlier }: HeadlineSource, newNod
 
   const alarms = [
     blocks.length > 0 && removed.length > 0 && `removes ${plural(removed.length, "resource")}`,
+    decisions.some(({ code, unit }) => code === "breaking" && units.some((shown) => shown.unit === unit)) &&
+      "breaking migration",
     (reboots || schedules.some((schedule) => schedule.reboots)) && "may reboot",
     schedules.length > 0 && "recurs without further review",
     units.some((unit) => unit.groups.length > 0 && isIrreversible(unit)) && "irreversible",

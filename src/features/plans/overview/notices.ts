@@ -1,5 +1,5 @@
 import { affectedNodes } from "../../../model/document/affected-nodes.ts";
-import { nodeNames, type Phrase, phrase } from "../../../output/text/phrase.ts";
+import { joinPhrases, nodeNames, type Phrase, phrase } from "../../../output/text/phrase.ts";
 import { groupAlike, nodesOf, unitNames } from "./effects.ts";
 import { describeNextAction } from "./plan-words.ts";
 import type { ShownUnit } from "./shown-units.ts";
@@ -13,10 +13,36 @@ export interface Notice {
 /** Lists notes, conflicts, and the nodes and units that are left out. What several units share is said once. */
 export function noticesOf(units: readonly ShownUnit[]): readonly Notice[] {
   const all = units.flatMap((unit) => unitFacts(unit).map((fact) => ({ ...fact, unit: unit.unit })));
-  return groupAlike(all, ({ label, text }) => [label, text]).map((those) => {
+  const ofUnits = groupAlike(all, ({ label, text }) => [label, text]).map((those) => {
     const nodes = nodesOf(those);
     const on = nodes.length === 0 ? [] : phrase` on ${nodeNames(nodes)}`;
     return { label: those[0].label, text: phrase`${unitNames(those.map(({ unit }) => unit))}${on}: ${those[0].text}` };
+  });
+  return [...groupNotices(units), ...ofUnits];
+}
+
+const FAILURE_POLICIES = {
+  partial_ok: "the earlier ones stay upgraded, and the later ones do not start",
+  rollback_all: "all that have started are rolled back, the last first",
+  manual: "nothing moves until an operator decides",
+} as const;
+
+function groupNotices(units: readonly ShownUnit[]): readonly Notice[] {
+  const groups = units.flatMap(({ upgrade }) => upgrade?.group ?? []);
+  return groupAlike(groups, ({ id }) => id).map(([{ id, order, failure_policy: policy }]) => {
+    const components = joinPhrases(
+      order.map((unit) => unitNames([unit])),
+      ", then ",
+    );
+    const breaking = units
+      .filter(({ unit, upgrade }) => order.includes(unit) && upgrade?.breaking)
+      .map(({ unit }) => unit);
+    const risk =
+      policy === "rollback_all" && breaking.length > 0 ? phrase`, also the breaking ${unitNames(breaking)}` : "";
+    return {
+      label: "Group",
+      text: phrase`${unitNames([id])}: ${components}. If one fails, ${FAILURE_POLICIES[policy]}${risk} (${policy}).`,
+    };
   });
 }
 

@@ -1,6 +1,6 @@
 import type { DesiredState } from "../../../desired/desired-state.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
-import { attemptedWaves, reviewedNodes } from "../../../plan/fleet/attempts.ts";
+import { attemptedWaves, nodesBehindGroup, reviewedNodes } from "../../../plan/fleet/attempts.ts";
 import type { FleetPlan, UnitPlan, UnitStage } from "../../../plan/fleet/fleet-plan.ts";
 import { skipReasonOf } from "../../../plan/status/cell.ts";
 import { isMarkedDown } from "../../../plan/status/down-verdict.ts";
@@ -27,6 +27,8 @@ function unitTimings(plan: UnitPlan, down: ReadonlySet<string>): ReadonlyMap<str
     const isSkipped = ![null, "data-missing"].includes(skipReasonOf(cell));
     timings.set(cell.node, isSkipped ? "skipped" : down.has(cell.node) ? "down" : "held");
   }
+
+  for (const node of new Set(nodesBehindGroup(plan)).difference(down)) timings.set(node, "soak");
 
   const staged = new Set(plan.heldBy === undefined ? reviewedNodes(plan) : []);
   for (const stage of plan.stages) {

@@ -4,6 +4,7 @@ import { entryOfProof } from "../../../model/observed/marker.ts";
 import { ownerOf } from "../../../model/unit.ts";
 import { listUnsettledEntries } from "../../../plan/leftovers/open-leftovers.ts";
 import { comparedAssignmentsOf } from "../../../units/index.ts";
+import { withConfigDiffs } from "./config-diffs.ts";
 import {
   assumedBaselines,
   baselineAssignments,
@@ -45,7 +46,7 @@ export async function predictNodes(
   const predictions = new Map<string, NodePrediction>();
   for (const { first, nodes } of narrow.values()) {
     const prediction = await predictNode(first, input);
-    for (const node of nodes) predictions.set(node, prediction);
+    for (const node of nodes) predictions.set(node, withConfigDiffs(prediction, node, input));
   }
   return predictions;
 }

@@ -23,6 +23,7 @@ import { scheduleDanger } from "../overview/schedules.ts";
 import { narrowUnits, type ShownUnit } from "../overview/shown-units.ts";
 import { formatTrustChange } from "../overview/trust-words.ts";
 import { changesNode } from "../parts/performed-work.ts";
+import { draftLines } from "./draft-lines.ts";
 import { diffLines } from "./item-lines.ts";
 import { type PlanView, scheduleLines } from "./render-plan.ts";
 import { changesNodes, dangerLine, dueDetails, unitBlock } from "./unit-block.ts";
@@ -54,6 +55,7 @@ export function renderBriefPlan(document: PlanDocument, paint: Paint, view: Plan
     ...[...units.flatMap(describeRollbacks), ...(isHeld ? earlier : [])].map(paint.yellow),
     ...causes.values.map(phraseText),
     ...own,
+    ...draftLines(document, paint),
     ...inPlaceLines(document, view, paint),
     ...(released === null ? [] : [paint.yellow("This merge releases earlier work:")]),
     ...blocksOf("released").map((line) => `  ${line}`),

@@ -42,6 +42,7 @@ import {
 } from "../overview/plan-words.ts";
 import type { ShownUnit } from "../overview/shown-units.ts";
 import { formatTrustChange } from "../overview/trust-words.ts";
+import { draftLines } from "./draft-lines.ts";
 
 export interface PlanView {
   /** True to show changes to file content. */
@@ -88,6 +89,7 @@ export function renderPlan(document: PlanDocument, paint: Paint, view: PlanView 
     ...section("Due anyway", phraseLines(due), paint),
     ...section("Not now", phraseLines(backlog), paint),
     ...(document.schedules ?? []).flatMap((schedule) => ["", ...scheduleLines(schedule, paint)]),
+    ...draftLines(document, paint),
     ...units.flatMap((unit) => ["", ...unitLines(unit, view, paint)]),
     ...section("", ending(document, overview, view, paint), paint),
     "",

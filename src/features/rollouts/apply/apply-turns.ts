@@ -28,11 +28,15 @@ export interface RefusedApply {
 export function refusedApply(nodes: readonly string[], plan: FleetPlan, whole: FleetPlan): RefusedApply | null {
   if (nodes.length === 0 || plan.units.some(({ asked }) => (asked?.attempt.length ?? 0) > 0)) return null;
 
-  const early = plan.units.flatMap(({ asked, unit }) =>
+  const inLaterWaves = plan.units.flatMap(({ asked, unit }) =>
     (asked?.refused ?? [])
       .filter(({ wave }) => wave !== null)
       .map(({ node, why }) => ({ node, unit: unit.id, why, advice: [] })),
   );
+  const unapproved = plan.units.filter(
+    ({ next }) => next.kind === "stopped" && next.advice[0]?.do === "approve-canary",
+  );
+  const early = [...inLaterWaves, ...deferredUnits(new Set(nodes), { ...plan, units: unapproved })];
   const names = new Set(early.map(({ node }) => node));
   if (!nodes.every((node) => names.has(node))) return null;
 

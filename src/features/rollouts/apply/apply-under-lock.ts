@@ -175,7 +175,7 @@ function tooEarly({ held, first }: RefusedApply): Refusal {
   return {
     code: "wave",
     message: unit === undefined ? "" : `${unit.unit} on ${unit.node}: ${unit.why}${more}`,
-    hint: [{ do: "apply", nodes: first }],
+    hint: unit !== undefined && unit.advice.length > 0 ? unit.advice : [{ do: "apply", nodes: first }],
   };
 }
 

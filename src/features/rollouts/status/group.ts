@@ -1,6 +1,6 @@
 import { type CommandResult, EXIT, refused } from "../../../output/result.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
-import type { GroupStatus } from "./group-status.ts";
+import type { GroupStatus } from "../../../plan/groups/group-status.ts";
 import { renderGroup } from "./render-group.ts";
 import { groupJson } from "./rollouts-json.ts";
 

@@ -2,8 +2,8 @@ import type { Paint } from "../../../output/text/colour.ts";
 import { alignColumns } from "../../../output/text/columns.ts";
 import { nextLines } from "../../../output/text/next-steps.ts";
 import { escapeUnprintable } from "../../../output/text/printable.ts";
+import type { GroupStatus } from "../../../plan/groups/group-status.ts";
 import { labelStatus } from "../../board/status-labels.ts";
-import type { GroupStatus } from "./group-status.ts";
 
 export function renderGroup({ id, state, components, next }: GroupStatus, paint: Paint): string {
   const rows = components.map(({ component, version, unit, applied, targets, status }) => [

@@ -25,6 +25,7 @@ import {
   selectRollout,
 } from "./rollout-view.ts";
 import { groupJson, rolloutSummaryJson, signalJson } from "./rollouts-json.ts";
+import { withUpgradeFields } from "./upgrade-fields.ts";
 
 /** Runs `rollout list`, which shows current and unfinished rollouts, or every rollout with `all`. */
 export async function runRolloutList(ports: RolloutPorts, { all }: { readonly all: boolean }): Promise<CommandResult> {
@@ -186,9 +187,10 @@ export async function runRolloutNodes(ports: RolloutPorts, written: string): Pro
   });
 }
 
-function documentOf(rollout: Rollout, { wanted, units }: RolloutView): RolloutDocument {
+function documentOf(rollout: Rollout, { wanted, units, state, observedState }: RolloutView): RolloutDocument {
   const current = isCurrentRollout(rollout, wanted);
-  return rolloutDocument(rollout, current, current === true ? units.get(rollout.unit) : undefined);
+  const document = rolloutDocument(rollout, current, current === true ? units.get(rollout.unit) : undefined);
+  return withUpgradeFields(document, state, observedState);
 }
 
 async function ofOne(

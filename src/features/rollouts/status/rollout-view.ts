@@ -10,6 +10,7 @@ import { readSegments } from "../../../observed/read-segments.ts";
 import type { Refusal } from "../../../output/result.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
 import { currentPlan, type UnitStatus, unitStatus } from "../../../plan/fleet/unit-status.ts";
+import { type GroupStatus, groupStatuses } from "../../../plan/groups/group-status.ts";
 import { foldRollout } from "../../../plan/rollout/fold-rollout.ts";
 import { FINAL_ROLLOUT_STATES, type Rollout } from "../../../plan/rollout/rollout.ts";
 import type { ObservedFiles, ObservedStore } from "../../../ports/observed-store.ts";
@@ -17,7 +18,6 @@ import type { Unit } from "../../../units/contract.ts";
 import { createAncestorReader } from "../../../workspace/earlier-commits.ts";
 import type { Ports } from "../../../workspace/ports.ts";
 import { unknownUnitRefusal } from "../../../workspace/unknown-unit.ts";
-import { type GroupStatus, groupStatuses } from "./group-status.ts";
 
 export type RolloutPorts = Pick<Ports, "repository" | "store" | "clock">;
 

@@ -2,7 +2,7 @@ import { formatAction, formatAdvice, leadOf } from "../../../model/next-step.ts"
 import { type JsonObject, pickJsonFields } from "../../../output/json/fields.ts";
 import { unitStatusJson } from "../../../output/json/runs.ts";
 import type { AllowedSignal } from "../../../plan/fleet/allowed-signals.ts";
-import type { GroupStatus } from "./group-status.ts";
+import type { GroupStatus } from "../../../plan/groups/group-status.ts";
 import type { RolloutLine } from "./render-rollout-list.ts";
 
 export function signalJson(signal: AllowedSignal): JsonObject {

@@ -131,12 +131,21 @@ it("register can sign a parcel on main again, but refuses to change it", async (
 
 it("register refuses an unlisted signer, and warns about one that main does not list yet", async () => {
   const key = newKey("octocat");
-  const trial = parcelTrial("");
+  const listed = newKey("hubot").line;
+  const trial = parcelTrial(listed);
   expect(await trial.register({ key: key.file })).toMatchObject({ exitCode: 2, codes: ["signature"] });
-  trial.fleet.write({ "roster/allowed_signers": key.line });
+  trial.fleet.write({ "roster/allowed_signers": `${listed}\n${key.line}` });
   expect(await trial.register({ key: key.file })).toMatchObject({ exitCode: 0, codes: ["signer-not-merged"] });
   // A change cannot approve the key that it adds.
   expect((await trial.validate()).codes).toEqual(["signature"]);
+});
+
+it("the first signer comes with the first parcel", async () => {
+  const key = newKey("octocat");
+  const trial = parcelTrial("# Nobody yet.\n");
+  trial.fleet.write({ "roster/allowed_signers": key.line });
+  expect(await trial.register({ key: key.file })).toMatchObject({ exitCode: 0, codes: [] });
+  expect((await trial.validate()).codes).toEqual([]);
 });
 
 it("a parcel still needs a signature in the change that sets signatures: off", async () => {

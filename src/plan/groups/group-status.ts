@@ -1,7 +1,7 @@
-import type { Advice } from "../../../model/next-step.ts";
-import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
-import { isSettledStatus, type UnitStatus, unitStatus } from "../../../plan/fleet/unit-status.ts";
-import type { UpgradeGroupPosition } from "../../../units/contract.ts";
+import type { Advice } from "../../model/next-step.ts";
+import type { UpgradeGroupPosition } from "../../units/contract.ts";
+import type { UnitPlan } from "../fleet/fleet-plan.ts";
+import { isSettledStatus, type UnitStatus, unitStatus } from "../fleet/unit-status.ts";
 
 /** The status of a group of upgrades, computed from its components and never stored. */
 export interface GroupStatus {

@@ -1,0 +1,46 @@
+import { expect, it } from "vitest";
+import { sha256Hex } from "../../../../src/kit/digest.ts";
+import { parcelFiles } from "../../../support/units/parcel-files.ts";
+import { flat } from "../../../support/units/upgrade-desk.ts";
+import { BREAKING, UpgradeStory } from "../../../support/units/upgrade-story.ts";
+import { FleetDesk, fleetFiles } from "../../../support/workspace/fleet-desk.ts";
+import { groupFiles, NAMES, runsBoth } from "../../units/group-files.ts";
+
+async function briefBoard(desk: FleetDesk): Promise<string> {
+  desk.paint = { ...desk.paint, isBrief: true };
+  return flat((await desk.board()).text);
+}
+
+it("the default board counts applied and claimed nodes apart", async () => {
+  const files = { ...fleetFiles(NAMES, 1, "site\n"), ...parcelFiles() };
+  const digest = sha256Hex(files["parcels/tz/parcel.yaml"]);
+  const claims = [{ unit: "parcel:tz", digest, note: "did it", by: "octocat", at: "2026-11-30" }];
+  const node = { name: "n3", class: "server", address: "n3.example.org", claims };
+  const desk = new FleetDesk(NAMES, { ...files, "roster/nodes/n3.yaml": JSON.stringify(node) });
+  await desk.reconcile();
+  expect(await briefBoard(desk)).toContain("parcel:tz n1 n2 n3 2 applied, 1 claimed");
+});
+
+it("the default board has a row for a group", async () => {
+  const desk = new FleetDesk(NAMES, groupFiles("manual"));
+  for (const node of desk.nodes.values()) runsBoth(node);
+  await desk.reconcile();
+  expect(await briefBoard(desk)).toContain("parcel:autumn group completed: parcel:api-v1.5.0, then parcel:db-v1.5.0");
+});
+
+it("while an upgrade waits for its approval, each command says what runs where", async () => {
+  const story = await UpgradeStory.start(["n1", "n2"]);
+  const { desk } = story;
+  await story.apply("2.0.0", BREAKING);
+  const [canary, other] = story.running()[0]?.startsWith("2.0.0") ? ["n1", "n2"] : ["n2", "n1"];
+  expect(await briefBoard(desk)).toContain(`service api: 1.0.0 on ${other}, 2.0.0 on ${canary}`);
+
+  const artifacts = [{ url: "https://releases.example.org/2.0.0/api", checksum: `sha256:${sha256Hex("2.0.0")}` }];
+  expect((await desk.get("parcel:2.0.0")).document).toMatchObject({
+    upgrade: { profile: "api", binary_name: "api", version: "2.0.0", artifacts },
+    nodes: [{ previous: { version: "1.0.0" } }, { previous: { version: "1.0.0" } }],
+  });
+
+  const early = await desk.apply({ nodes: [other] });
+  expect([early.exit, early.text]).toEqual([2, expect.stringContaining("approve-canary")]);
+});
