@@ -2,7 +2,7 @@
 # Its addresses are reserved for documentation. Start your own copy with: rollcall init --example
 version: 3
 fleet: { id: "51a4d48a9370b41205f059edd298d3d4" }
-generation: 9
+generation: 10
 
 defaults: { user: deploy, become: sudo }
 

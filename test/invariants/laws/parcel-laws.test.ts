@@ -73,7 +73,9 @@ async function lies(desk: FleetDesk): Promise<string[]> {
 /** Exactness and Foresight, for a run in which nothing has failed. */
 async function surprisesOfRun(desk: FleetDesk): Promise<string[]> {
   const plan = (await desk.plan()).document;
+  expect(plan.blocks).toEqual([]);
   const before = readMachines(desk.nodes);
+  desk.sent.length = 0;
   const { outcomes } = (await desk.reconcile()).document;
   if (outcomes.some(({ outcome }) => outcome !== "converged")) return [];
 

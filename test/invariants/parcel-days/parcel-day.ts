@@ -126,7 +126,7 @@ export class Day {
 
   /** Runs a command that the board suggests. */
   async follow(command = "rollcall reconcile"): Promise<void> {
-    const words = command.slice(command.indexOf("rollcall ")).split(/,? /).slice(1);
+    const words = command.split(/,? /).slice(1);
     const unit = words.find((word) => word.includes(":")) ?? null;
     const nodes = words.filter((word) => NAMES.some((name) => name === word));
     const verb = words.slice(0, words[0] === "rollout" || words[0] === "parcel" ? 2 : 1).join(" ");
@@ -137,7 +137,8 @@ export class Day {
       const acceptAlreadyTrue = words.includes("--accept-already-true");
       const say = words[1] as OperatorSignal["say"];
       await this.desk.signal(say, unit ?? "", { nodes, acceptAlreadyTrue, reason: "looked at it" });
-    } else if (verb === "audit") await this.run(() => this.desk.audit());
+    } else if (verb === "rollback") await this.run(() => this.desk.rollBackParcel([unit ?? "", ...nodes]));
+    else if (verb === "audit") await this.run(() => this.desk.audit());
     else if (verb !== "check") throw new Error(`the board says ${command}`);
   }
 

@@ -100,8 +100,7 @@ it("a finished parcel whose verify fails again stops no other, and the board doe
   await day.run(() => day.desk.reconcile());
   const board = await day.desk.board();
   expect(NAMES.filter((name) => day.node(name).passing.has("procedure:pb"))).toEqual(NAMES);
-  expect(board.text).toContain("rollcall parcel withdraw pa ");
-  expect(board.text).not.toContain("rollcall apply");
-  day.withdraw("pa");
+  expect(board.next).toEqual([expect.stringMatching(/^rollcall parcel withdraw pa /)]);
+  for (const command of board.next) await day.follow(command);
   expect(await day.desk.board()).toMatchObject({ exit: 0 });
 });

@@ -9,7 +9,7 @@ import { buildLayers } from "../compose/support/registry.ts";
 
 const beside = (file) => fileURLToPath(new URL(file, import.meta.url));
 const ENGINE = beside("engine.sh");
-const EXAMPLE_PACKAGES = ["haproxy", "socat", "nginx", "postgresql", "python3", "python3-psycopg2"];
+const EXAMPLE_PACKAGES = ["haproxy", "socat", "nginx", "postgresql", "python3", "python3-psycopg2", "tmux"];
 
 /** Counts every packet to an address of the example's nodes, whatever its protocol and port. */
 const COUNTER = `table inet test { chain out { type filter hook output priority 0; ip daddr 203.0.113.0/24 counter; }; }`;

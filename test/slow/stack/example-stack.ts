@@ -33,8 +33,9 @@ export class ExampleStack {
       "postgresql",
       "python3",
       "python3-psycopg2",
+      "tmux",
     ]);
-    for (const directory of ["host-roles", "roster/groups", "parcels"])
+    for (const directory of ["host-roles", "roster/groups", "roster/profiles", "parcels"])
       cpSync(new URL(`../../../${directory}`, import.meta.url), `${this.repository.directory}/${directory}`, {
         recursive: true,
       });

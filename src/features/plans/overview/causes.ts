@@ -79,7 +79,9 @@ function withMovedVariables(
 
 /** A whole new role is summarized instead, and a cron job is shown as the command that it runs. */
 function isShownAsDiff({ item }: WorkItem): boolean {
-  const isEdit = diffOf(item) !== null && item.kind !== "remove" && item.basis !== "unknown";
+  // An upgrade is always new, and its configs are compared with their text in git.
+  const hasKnownText = item.basis !== "unknown" || item.type === "upgrade_config";
+  const isEdit = diffOf(item) !== null && item.kind !== "remove" && hasKnownText;
   return (
     isEdit &&
     (item.verb === "run" ? !item.reasons.includes("has-not-run") : item.runs.every(({ step }) => step !== "apply"))

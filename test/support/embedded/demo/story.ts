@@ -61,9 +61,9 @@ interface CustomAction {
 const VICTIM = "web-01";
 const WORKS = "systemctl is-active chrony.service gyrum-prober.service";
 
-/** The tour of `npm start -- --full`: a first rollout, agents, parcels, a failing upgrade and drift repair. */
+/** The tour of `npm start -- --full`: a first rollout, agents, parcels, a failing upgrade, drift repair and a new parcel. */
 export function story(): readonly Scene[] {
-  return [...firstRollout(), ...agents(), ...emptyProof(), ...failingUpgrade(), ...driftByHand()];
+  return [...firstRollout(), ...agents(), ...emptyProof(), ...failingUpgrade(), ...driftByHand(), ...newParcel()];
 }
 
 function firstRollout(): readonly Scene[] {
@@ -219,6 +219,43 @@ function driftByHand(): readonly Scene[] {
       title: "The final audit",
       says: ["Every machine matches the repository again."],
       does: { kind: "rollcall", args: ["audit"], exit: 0 },
+    },
+  ];
+}
+
+function newParcel(): readonly Scene[] {
+  const register = ["parcel", "register", "2026-12-notice"];
+  const path = "parcels/2026-12-notice/parcel.yaml";
+  return [
+    {
+      title: "A new parcel",
+      says: ["A parcel is one file. This draft is risky, and does not say how to take it back."],
+      does: { kind: "merge", message: "Draft a notice", adds: "2026-12-notice", edits: [] },
+    },
+    {
+      title: "A gate refuses it",
+      says: ["Registration checks the targets, the steps and the rollback."],
+      does: { kind: "rollcall", args: register, exit: 2 },
+    },
+    {
+      title: "Add the rollback",
+      says: [],
+      does: {
+        kind: "merge",
+        message: "Add a rollback",
+        edits: [{ path, from: "risk: risky\n", to: "risk: risky\nrollback: rm -f /etc/holiday\n" }],
+      },
+    },
+    {
+      title: "It passes its gates",
+      says: ["Its targets are now frozen."],
+      does: { kind: "rollcall", args: register, exit: 0 },
+    },
+    {
+      title: "The merge applies it behind a canary",
+      says: ["Its verify must fail on the canary first, and pass after apply."],
+      does: { kind: "rollcall", args: ["reconcile"], exit: 0, mergeFirst: "Register the notice" },
+      proof: (fleet) => everywhere(fleet, "test -s /etc/holiday", "does not have the notice"),
     },
   ];
 }
