@@ -241,7 +241,7 @@ const plannedUnit = z.strictObject({
   library: z
     .strictObject({ variables: z.array(z.strictObject({ name: z.string(), value: z.string(), file: z.string() })) })
     .optional(),
-  /** Present for a service upgrade, except while it is rolled back. */
+  /** Present for a service upgrade. */
   upgrade: z
     .strictObject({
       /** Present if its migration is breaking. `approval` says whether the rollout still has to stop after its canary. */

@@ -25,9 +25,9 @@ export function reviewedNodes(plan: UnitPlan): readonly string[] {
   ];
 }
 
-/** Returns the nodes that get a component of a group as soon as an earlier one has finished. */
-export function nodesBehindGroup({ unit, next, rollout }: UnitPlan): readonly string[] {
-  if (unit.kind !== "upgrade" || next.kind !== "waiting" || rollout?.rolledBack) return [];
+/** Returns the nodes that get a component of a group, or its rollback, as soon as another one has finished. */
+export function nodesBehindGroup({ unit, next }: UnitPlan): readonly string[] {
+  if (unit.kind !== "upgrade" || next.kind !== "waiting") return [];
   const isComponent = (name: string): boolean => unit.group?.components.some((other) => other.unit === name) === true;
   return next.on.length > 0 && next.on.every(({ name }) => isComponent(name)) ? next.nodes : [];
 }

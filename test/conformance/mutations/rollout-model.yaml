@@ -233,8 +233,8 @@
   replace: 'if (reading.exit === 0) return { ...run("verify-fails", {}), severity: "warn" };'
 - rows: [5.apply-fails-rollback]
   file: src/resources/procedure/procedure.ts
-  find: "const undo = spec.rollback === null ?"
-  replace: "const undo = true ?"
+  find: "undo = spec.rollback === null ?"
+  replace: "undo = true ?"
 - rows: [5.evidence]
   file: src/resources/procedure/procedure.ts
   find: output.slice(0, MAX_CHECK_OUTPUT_BYTES)

@@ -188,14 +188,14 @@ function manualFields({ unit, cells }: UnitPlan, { parcels }: DesiredState): Pic
 }
 
 function upgradeField({ unit, rollout }: UnitPlan): Pick<PlannedUnit, "upgrade"> {
-  if (unit.kind !== "upgrade" || rollout?.rolledBack) return {};
+  if (unit.kind !== "upgrade") return {};
 
   const { isBreaking, recovery, group, targets, policy } = unit;
   const approval = rollout?.approved !== true && targets.length > (policy.batch?.canaries ?? 1);
   const order = group?.components.map((component) => component.unit) ?? [];
   return {
     upgrade: {
-      ...(isBreaking && { breaking: { recovery, approval } }),
+      ...(isBreaking && !rollout?.rolledBack && { breaking: { recovery, approval } }),
       ...(group && { group: { id: group.id, failure_policy: group.policy, order } }),
     },
   };

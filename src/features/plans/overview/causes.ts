@@ -1,3 +1,4 @@
+import { appliesOnce } from "../../../resources/index.ts";
 import { plural } from "../../../kit/text.ts";
 import { affectedNodes } from "../../../model/document/affected-nodes.ts";
 import type { PlanCause, PlannedItem, PlannedUnit } from "../../../model/document/plan-document.ts";
@@ -80,7 +81,7 @@ function withMovedVariables(
 /** A whole new role is summarized instead, and a cron job is shown as the command that it runs. */
 function isShownAsDiff({ item }: WorkItem): boolean {
   // An upgrade is always new, and its configs are compared with their text in git.
-  const hasKnownText = item.basis !== "unknown" || item.type === "upgrade_config";
+  const hasKnownText = item.basis !== "unknown" || appliesOnce(item);
   const isEdit = diffOf(item) !== null && item.kind !== "remove" && hasKnownText;
   return (
     isEdit &&
