@@ -278,7 +278,8 @@ function lost(
   // A script can fail again for new data, on which nobody has reviewed its fix.
   const isScripted = items.some(({ action_to_apply: { params } }) => params?.verify_exit !== undefined);
   if (unit.kind === "command" && isScripted) {
-    const detail = "it was applied, and its verify no longer passes; only an apply that names the parcel with --unit repeats it";
+    const detail =
+      "it was applied, and its verify no longer passes; only an apply that names the parcel with --unit repeats it";
     const effect = "if it only had to hold once; what it has done stays";
     return { ...of("proof-lost", since, detail), advice: [{ do: "withdraw", unit: unit.id, effect }] };
   }

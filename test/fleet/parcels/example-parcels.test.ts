@@ -1,7 +1,7 @@
-import { TERMINALS_SOCKET } from "../../../src/model/node/terminals.ts";
 import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { parse } from "yaml";
+import { TERMINALS_SOCKET } from "../../../src/model/node/terminals.ts";
 import { ParcelFleet } from "./parcel-fleet.ts";
 
 const example = (path: string): string => readFileSync(new URL(`../../../${path}`, import.meta.url), "utf8");

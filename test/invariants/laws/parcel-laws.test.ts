@@ -17,7 +17,8 @@ const ROLLBACK = "timedatectl set-timezone CET";
 const SERVICES = { "parcel:api-v1.5.0": "api", "parcel:db-v1.5.0": "db" };
 
 const serviceKey = (name: string): string => unitKey({ name: `${name}.service`, user: null });
-const isRunning = (node: MemoryNode, name: string): boolean => node.runtime.get(serviceKey(name))?.activeState === "active";
+const isRunning = (node: MemoryNode, name: string): boolean =>
+  node.runtime.get(serviceKey(name))?.activeState === "active";
 
 function isUpgraded({ files }: MemoryNode, name: string): boolean {
   const entry = files.get(`/usr/local/bin/${name}`);

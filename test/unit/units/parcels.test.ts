@@ -68,10 +68,16 @@ describe("a parcel", () => {
     const desk = deskWith();
     await desk.reconcile();
     desk.nodes.get("n2")?.passing.clear();
-    expect(await desk.audit()).toMatchObject({ exit: 1, next: [expect.stringMatching(/^rollcall parcel withdraw tz /)] });
+    expect(await desk.audit()).toMatchObject({
+      exit: 1,
+      next: [expect.stringMatching(/^rollcall parcel withdraw tz /)],
+    });
     expect(await desk.reconcile()).toMatchObject({ exit: 0 });
     const whole = await desk.apply({ nodes: ["n2"] });
-    expect([whole.exit, whole.text.replace(/\s+/g, " ")]).toEqual([1, expect.stringContaining("names the parcel with --unit")]);
+    expect([whole.exit, whole.text.replace(/\s+/g, " ")]).toEqual([
+      1,
+      expect.stringContaining("names the parcel with --unit"),
+    ]);
     expect(passing(desk)).toEqual([true, false, true]);
     expect(await desk.apply({ nodes: ["n2"], unit: UNIT })).toMatchObject({ exit: 0 });
     expect(passing(desk)).toEqual([true, true, true]);

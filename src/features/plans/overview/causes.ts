@@ -1,10 +1,10 @@
-import { appliesOnce } from "../../../resources/index.ts";
 import { plural } from "../../../kit/text.ts";
 import { affectedNodes } from "../../../model/document/affected-nodes.ts";
 import type { PlanCause, PlannedItem, PlannedUnit } from "../../../model/document/plan-document.ts";
 import { describeNonTextComparison } from "../../../output/text/content-diff.ts";
 import { code, list, nodeNames, type Phrase, phrase, strong } from "../../../output/text/phrase.ts";
 import { isOverwriting } from "../../../plan/document/planned-item.ts";
+import { appliesOnce } from "../../../resources/index.ts";
 import { isDestructive } from "../comment/words.ts";
 import { changeKey, diffTitleOf, linesWithSign, MIXED_TITLE, shortDiff } from "../document/diff-lines.ts";
 import { changesNode } from "../parts/performed-work.ts";
