@@ -95,7 +95,7 @@ export interface WaveWitnesses {
 export interface WitnessedWave {
   readonly unit: Unit;
   readonly context: WaveContext;
-  /** An operator's rollback is never stopped, so failing checks are only `named`. A backup changes nothing. */
+  /** An operator's rollback or forced rotation is never stopped, so failing checks are only `named`. A backup changes nothing. */
   readonly guard: "judged" | "named" | "none";
   readonly isRepair: boolean;
   readonly nodes: readonly string[];

@@ -2,6 +2,7 @@ import { mergeDrains } from "../../model/observed/drain.ts";
 import type { RolloutTarget } from "../../model/observed/rollout-event.ts";
 import { rolloutId } from "../../model/unit.ts";
 import { findAwaitingItem } from "../../plan/data/awaiting-cause.ts";
+import { isRotationReleased } from "../../plan/record/overridden-gate.ts";
 import { countSignals } from "../../plan/rollout/holder.ts";
 import { resultsBefore, type StageResult, stageResults } from "../../plan/stages/tested-patches.ts";
 import { hasWindowClosed } from "../../plan/waves/holds.ts";
@@ -80,7 +81,14 @@ export class RunningWave implements WitnessedWave {
     if (unit.kind === "action" && unit.action !== "restart" && unit.action !== "reboot") return "none";
 
     const isRollback = isReturningRole(unit) || this.#targets().some((target) => visitKind(unit, target, false).undoes);
-    return isRollback ? "named" : "judged";
+    return isRollback || this.#replacesLeakedSecret() ? "named" : "judged";
+  }
+
+  /** The operator has accepted that clients fail, and a rollback would make the leaked value valid again. */
+  #replacesLeakedSecret(): boolean {
+    const { unit } = this;
+    const fleet = { observedState: this.context.recorder.observedState, now: this.context.run.clock.now() };
+    return unit.secrets.some((secret) => this.nodes.some((node) => isRotationReleased({ unit, node, secret }, fleet)));
   }
 
   get isRepair(): boolean {

@@ -277,6 +277,18 @@ describe("a good change passes", () => {
     expect([answer.exit, isWhole(site), results(answer)], answer.text).toEqual([0, true, ["cured"]]);
   });
 
+  it("a leaked password is replaced on request, although its clients cannot follow", async () => {
+    const site = await installedSite(ROTATING);
+    await site.desk.signal("pause", "role:web");
+    site.desk.secrets = { "env:PW": "second-password" };
+    await site.desk.audit();
+    expect(await site.desk.signal("start", "role:db", { reason: "leaked" })).toMatchObject({ exit: 0 });
+
+    const answer = await site.reconcile();
+    expect(site.text("db", "/etc/db.env"), answer.text).toContain("second-password");
+    expect(results(answer)).toEqual(["failing"]);
+  });
+
   it("the cure waits for the role that it comes after", async () => {
     const keys = { rollout: { after: ["role:db", "role:schema"] } };
     const site = await installedSite({ web: { keys }, schema: { nodes: ["lb"] } });
