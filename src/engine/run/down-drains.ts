@@ -2,14 +2,12 @@ import { mergeDrains } from "../../model/observed/drain.ts";
 import { unitOfOwner } from "../../model/unit.ts";
 import { attemptedWaves } from "../../plan/fleet/attempts.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
-import type { Availability } from "../../plan/waves/availability.ts";
+import type { BalancedDownNode } from "../../plan/waves/availability.ts";
 import { drainsOfCommands, runDrainCommand } from "./drains.ts";
 import type { DrainContext, FinishedVisit } from "./rollout-run.ts";
 
-type DownNode = ReturnType<Availability["listUndrainedDownNodes"]>[number];
-
 /** Records a node that is marked down as drained. That has to be pushed before its commands run. */
-export function recordDownDrain({ node, role, hosts }: DownNode, { recorder }: DrainContext): void {
+export function recordDownDrain({ node, role, hosts }: BalancedDownNode, { recorder }: DrainContext): void {
   const marker = recorder.markerOn(node.name, unitOfOwner(role.name));
   if (marker === undefined) return;
 
@@ -22,7 +20,7 @@ export function recordDownDrain({ node, role, hosts }: DownNode, { recorder }: D
 }
 
 /** Takes it out of its load balancers. A failure is only reported, because the node was in them anyway. */
-export async function takeOutDownNode({ node, role, hosts }: DownNode, context: DrainContext): Promise<FinishedVisit> {
+export async function takeOutDownNode({ node, role, hosts }: BalancedDownNode, context: DrainContext): Promise<FinishedVisit> {
   const results = await Promise.all(hosts.map((host) => runDrainCommand({ role, host, node }, "out", context)));
   const failure = results.find((result) => result !== null);
   const message =

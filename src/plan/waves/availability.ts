@@ -23,6 +23,14 @@ export interface DrainedNode extends DrainRecord {
   readonly idleHosts: readonly string[];
 }
 
+/** A node that is marked down, and still in these load balancers. */
+export interface BalancedDownNode {
+  readonly node: Node;
+  readonly role: Role;
+  readonly hosts: readonly string[];
+  readonly hasSubstitute: boolean;
+}
+
 /** Determines which roles a change interrupts on a node, and which nodes of those roles are out of service. */
 export class Availability {
   readonly versions: RoleVersions;
@@ -77,7 +85,12 @@ export class Availability {
   }
 
   /** Lists the roles for which nodes that are marked down are still in their load balancers, as long as another node serves. */
-  listUndrainedDownNodes(): readonly { readonly node: Node; readonly role: Role; readonly hosts: readonly string[] }[] {
+  listUndrainedDownNodes(): readonly BalancedDownNode[] {
+    return this.listBalancedDownNodes().filter(({ hasSubstitute }) => hasSubstitute);
+  }
+
+  /** The same, whether or not another node serves. */
+  listBalancedDownNodes(): readonly BalancedDownNode[] {
     const down = [...this.#nodes.values()].filter((node) => node.inactive === undefined && this.#isDown(node));
 
     return down.flatMap((node) =>
@@ -87,7 +100,8 @@ export class Availability {
 
         const isOut = this.drainsOf(node).some((drain) => drain.servedRole === name && drain.isOut);
         const hosts = isOut ? [] : this.hosts(role, node.name);
-        return hosts.length > 0 && this.#capacity(name, node.name).live.length > 0 ? { node, role, hosts } : [];
+        const hasSubstitute = this.#capacity(name, node.name).live.length > 0;
+        return hosts.length > 0 ? { node, role, hosts, hasSubstitute } : [];
       }),
     );
   }

@@ -7,7 +7,7 @@ import { isDeep } from "../../tiers.ts";
 import { randomNumbers } from "../laws/days.ts";
 import { type Event, eventsOf, overstated, readMachines, understated } from "../laws/exactness.ts";
 import { FleetModel, NODES, WEB } from "./fleet-model.ts";
-import { falseSentences, hiddenDangers, idleDrains, isAnnouncedDownDrain } from "./sentences.ts";
+import { falseSentences, hiddenDangers, idleDrains, isDrainInWords } from "./sentences.ts";
 
 const PATHS = ["a", "b", "c"].map((name) => `/etc/${name}`);
 
@@ -206,7 +206,7 @@ class Days {
     const isOfRun = (statement) =>
       statement.when === when || (when === "now" && statement.when === "later" && this.#model.stages !== "approval");
     const statements = review.statements.filter(isOfRun);
-    const ofChanges = events.filter((event) => !isAnnouncedDownDrain(review.text, event));
+    const ofChanges = events.filter((event) => !isDrainInWords(review.text, event));
     expect([...overstated(statements, events), ...understated(statements, ofChanges)]).toEqual([]);
     expect(hiddenDangers(this.#dangers, [review])).toEqual([]);
     if (when === "now") expect(falseSentences(review.text, events, this.#model.stages === "approval")).toEqual([]);

@@ -23,10 +23,10 @@ export function falseSentences(text: string, events: readonly Event[], hasLaterS
   return Object.entries(claims).flatMap(([sentence, isFalse]) => (isFalse ? `"${sentence}" is false` : []));
 }
 
-/** The drain of a node that is marked down belongs to no change, so a warning announces it. */
-export function isAnnouncedDownDrain(text: string, { kind, node }: Event): boolean {
-  const warning = `${node} (is marked down, so the run takes it out of service|is out of service;.* has caught up)`;
-  return kind === "drains" && new RegExp(warning).test(text);
+/** The drain of a node that is marked down belongs to no change, and that of the last live node depends on the others. */
+export function isDrainInWords(text: string, { kind, node }: Event): boolean {
+  const words = "is marked down, so the run takes it out of service|is the last live node .* unless another is back";
+  return kind === "drains" && new RegExp(`${node} (${words}|is out of service;.* has caught up)`).test(text);
 }
 
 /** Returns the drains that a plan announces, even as possible, for a role that has nothing else to do on the node. */

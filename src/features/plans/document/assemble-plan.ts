@@ -111,7 +111,7 @@ export function assemblePlan(source: PlanSource): PlanDocument {
     warnings: [
       ...source.warnings,
       ...loginWarnings(source),
-      ...drainWarnings(availability),
+      ...drainWarnings(availability, new Set(parts.filter(isPerformed).flatMap(({ nodes }) => nodes))),
       ...actionWarnings(source),
       ...exclusiveRoleWarnings(shown, source),
       ...stackWarnings(source),
@@ -179,11 +179,22 @@ function actionWarnings({ observedState, now }: PlanSource): readonly PlanFindin
 }
 
 /** Announces the drain commands that belong to no change: for nodes that are marked down, or were left out of service. */
-function drainWarnings(availability: Availability): readonly PlanFinding[] {
-  const leaving = availability.listUndrainedDownNodes().map(({ node, role, hosts }) => ({
-    message: `${node.name} is marked down, so the run takes it out of service with drain.out of role:${role.name} on ${abbreviateList(hosts)}`,
+function drainWarnings(availability: Availability, changing: ReadonlySet<string>): readonly PlanFinding[] {
+  const takeOut = (node: string, role: string, hosts: readonly string[], when: string) => ({
+    message: `${node} is marked down, so the run takes it out of service with drain.out of role:${role} on ${abbreviateList(hosts)}${when}`,
     hint: "It is put back once the mark has ended and it has caught up.",
-  }));
+  });
+
+  const leaving = [
+    ...availability
+      .listBalancedDownNodes()
+      .map(({ node, role, hosts, hasSubstitute }) =>
+        takeOut(node.name, role.name, hosts, hasSubstitute ? "" : ", as soon as another node of that role serves"),
+      ),
+    ...availability.drainedDownNodes
+      .filter(({ isOut, hosts }) => isOut && hosts.some((host) => changing.has(host)))
+      .map(({ node, role, hosts }) => takeOut(node, role, hosts, " again, because a change there may forget it")),
+  ];
 
   const returning = availability.drainedNodes.map(({ node, role, isOut, wasDown }) => {
     const holding = isOut ? ", and until then drains no other node of that role" : "";

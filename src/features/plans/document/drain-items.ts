@@ -82,6 +82,9 @@ export function lastLiveNotes(unit: Unit, nodes: readonly string[], availability
       .disturbed(unit, node)
       .filter((role) => availability.isLastLive(role.name, node) && !drained.includes(role))
       .filter((role) => availability.hosts(role, node).some((host) => host !== node))
-      .map(({ name }) => `${node} is the last live node of ${unitOfOwner(name)}, so it is changed without a drain`);
+      .map(({ name }) => {
+        const caveat = availability.pool(name, node).length > 1 ? ", unless another is back by then" : "";
+        return `${node} is the last live node of ${unitOfOwner(name)}, so it is changed without a drain${caveat}`;
+      });
   });
 }
