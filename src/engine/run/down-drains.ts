@@ -20,7 +20,10 @@ export function recordDownDrain({ node, role, hosts }: BalancedDownNode, { recor
 }
 
 /** Takes it out of its load balancers. A failure is only reported, because the node was in them anyway. */
-export async function takeOutDownNode({ node, role, hosts }: BalancedDownNode, context: DrainContext): Promise<FinishedVisit> {
+export async function takeOutDownNode(
+  { node, role, hosts }: BalancedDownNode,
+  context: DrainContext,
+): Promise<FinishedVisit> {
   const results = await Promise.all(hosts.map((host) => runDrainCommand({ role, host, node }, "out", context)));
   const failure = results.find((result) => result !== null);
   const message =

@@ -253,8 +253,8 @@ describe("a secret that an ignored file shares with another role", () => {
     for (const unit of ["role:db", "role:web"]) await staged.desk.signal("promote", unit);
     await staged.desk.reconcile();
     expect([rotated("p1"), rotated("p2")]).toEqual([[], []]);
-    await staged.desk.apply({ nodes: ["p1"] });
-    expect(rotated("p1")).toEqual(["users", "login"]);
+    await staged.desk.apply();
+    expect([rotated("p1"), rotated("p2")]).toEqual(Array(2).fill(["users", "login"]));
   });
 
   it("keeps the next stage closed, and the refused promotion names the entry", async () => {
