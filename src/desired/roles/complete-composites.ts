@@ -55,7 +55,7 @@ function completeParts(
 }
 
 /** Returns the candidates that are at a path which one of these composites reads. */
-export function findOuterParts<Found extends Part>(
+function findOuterParts<Found extends Part>(
   readers: readonly Part[],
   candidates: readonly Found[],
 ): readonly Found[] {

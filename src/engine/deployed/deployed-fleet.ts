@@ -1,3 +1,4 @@
+import { asReturningSpec } from "../../resources/paths/omitted-attributes.ts";
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { parseUnit } from "../../model/unit.ts";
 import { EMPTY_OBSERVED_STATE } from "../../observed/observed-state.ts";
@@ -174,6 +175,7 @@ function returningFrom(later: Assignment | undefined, read: ReadVersion): ReadVe
   const resources = assignment.resources.map(
     (resource): PlacedResource => ({
       ...resource,
+      spec: changed.has(resource.spec.id) ? asReturningSpec(resource.spec) : resource.spec,
       returning: changed.has(resource.spec.id) ? "changed" : "unchanged",
     }),
   );

@@ -47,6 +47,8 @@ const entrySchema = z.strictObject({
   target: z.string().max(4200).optional(),
   /** What a path was given or was found with. The attributes that its declaration omits are compared with these. */
   attributes: attributesSchema.optional(),
+  /** What the path had before its declaration stated another value, for a rollback. */
+  unstated: attributesSchema.partial().optional(),
 });
 
 /**

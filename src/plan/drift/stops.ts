@@ -1,3 +1,5 @@
+import { isDeclaredPresent } from "../../resources/paths/declared-path.ts";
+import { isStack } from "../../resources/compose/find-stack.ts";
 import { isWithin } from "../../kit/paths.ts";
 import { STALE_SECRET } from "../../model/secret/managed-secret.ts";
 import { hasReason, type RecordedItem } from "../../observed/recorded-items.ts";
@@ -56,7 +58,7 @@ export function findStops(entries: readonly DriftEntry[], roles: readonly Applic
     ...final.map(({ role }) => role.name),
   ]);
 
-  const blocked = new Set(entries.filter(isBlockingError).map(({ role }) => role.name));
+  const blocked = new Set([...entries.filter(isBlockingError), ...findReplacingStacks(entries)].map(({ role }) => role.name));
   const releases = entries.filter(
     (entry) =>
       entry.release !== undefined && isChange(entry) && (entry.release.isWithdrawal || !blocked.has(entry.role.name)),
@@ -93,6 +95,13 @@ export function listStoppedChanges(entries: readonly DriftEntry[], roles: readon
 /** Returns whether an entry has steps, unless an error stops them. */
 export function isChange(entry: DriftEntry): boolean {
   return hasAction(entry) && entry.role.mode === "enforce" && entry.release?.ready !== false;
+}
+
+/** A removed stack cannot be brought back, so it goes in a further round, once the other stacks of its role run. */
+function findReplacingStacks(entries: readonly DriftEntry[]): readonly DriftEntry[] {
+  const stacks = entries.filter((entry) => isStack(entry.resource) && isChange(entry));
+  const losing = new Set(stacks.filter(({ release }) => release !== undefined).map(({ role }) => role.name));
+  return stacks.filter(({ role, release, resource }) => release === undefined && losing.has(role.name) && isDeclaredPresent(resource));
 }
 
 function hasAction({ finding }: DriftEntry): boolean {

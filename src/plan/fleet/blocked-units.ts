@@ -1,3 +1,6 @@
+import { withReplacementsFirst } from "./replacements.ts";
+import type { PendingUnit } from "./replacements.ts";
+import { findReplacements } from "./replacements.ts";
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { addToGroup } from "../../kit/add-to-group.ts";
 import type { Marker } from "../../model/observed/marker.ts";
@@ -34,7 +37,7 @@ export class BlockedUnits {
 export type BlockersByNode = ReadonlyMap<string, readonly Blocker[]>;
 
 /**
- * Delays the removal of a unit from a node until its dependents are gone, the node's new units are applied, and, if the
+ * Delays the removal of a unit from a node until its dependents are gone, the node's new units and services are applied, and, if the
  * unit only moves, another node has it. Otherwise a failing replacement would leave nodes with neither. `again` replans
  * a unit with these delays.
  */
@@ -43,10 +46,12 @@ export function delayRemovals(
   fleet: Fleet,
   again: (unit: Unit, earlier: BlockersByNode) => UnitPlan,
 ): readonly UnitPlan[] {
-  if (!plans.some(isLeaving)) return plans;
+  const isAlone = plans.filter(({ cells }) => cells.some(({ state }) => state === "pending")).length < 2;
+  if (isAlone && !plans.some(isLeaving)) return plans;
 
   const now = [...plans];
   const pending = pendingByNode(plans);
+  const replacements = new Map(plans.map((plan) => [plan.unit.id, replacementsByNode(plan, pending, fleet)]));
   const coming = new Map(plans.map((plan) => [plan.unit.id, nodesOf(plan)]));
   const isComing = (unit: string, node: string) => coming.get(unit)?.has(node) === true;
   const waiting = new Map<UnitPlan, number>();
@@ -55,7 +60,12 @@ export function delayRemovals(
   for (let hasChanged = true; hasChanged;) {
     hasChanged = false;
     for (const [index, plan] of now.entries()) {
-      const earlier: BlockersByNode = isLeaving(plan) ? earlierOn(plan, pending, isComing, fleet) : new Map();
+      const earlier = new Map(isLeaving(plan) ? earlierOn(plan, pending, isComing, fleet) : []);
+      for (const [node, units] of replacements.get(plan.unit.id) ?? []) {
+        const missing = units.filter((unit) => !isComing(unit, node));
+        if (missing.length > 0 && !earlier.has(node)) earlier.set(node, missing.map(unitBlocker));
+      }
+
       if (earlier.size <= (waiting.get(plan) ?? 0)) continue;
       const next = again(plan.unit, earlier);
       now[index] = next;
@@ -64,7 +74,17 @@ export function delayRemovals(
       hasChanged = true;
     }
   }
-  return now;
+  return withReplacementsFirst(now, ({ unit }) => [...(replacements.get(unit.id)?.values() ?? [])].flat());
+}
+
+function replacementsByNode(
+  { unit, next }: UnitPlan,
+  pending: ReadonlyMap<string, readonly PendingUnit[]>,
+  fleet: Fleet,
+): ReadonlyMap<string, readonly string[]> {
+  const targets = next.kind === "start" ? next.targets : [];
+  const found = targets.map(({ node }) => [node, findReplacements(unit, node, pending.get(node) ?? [], fleet)] as const);
+  return new Map(found.filter(([, units]) => units.length > 0));
 }
 
 function isLeaving({ next, unit }: UnitPlan): boolean {
@@ -93,11 +113,6 @@ function isUnfinished(unit: Unit, cell: UnitPlan["cells"][number] | undefined): 
 interface Fleet {
   readonly state: DesiredState;
   readonly observedState: ObservedState;
-}
-
-interface PendingUnit {
-  readonly unit: Unit;
-  readonly target: UnitTarget;
 }
 
 function earlierOn(

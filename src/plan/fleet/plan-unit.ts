@@ -40,7 +40,7 @@ import type { UnitPlanContext } from "./unit-order.ts";
 import { afterWaiting, blockersOf, noteMissingNodes, requiringOf } from "./unit-order.ts";
 import { unreadNodes } from "./unread-nodes.ts";
 
-/** Plans one unit. `earlier` names the units that must leave a node before this one is released there. */
+/** Plans one unit. `earlier` names the units that must change a node before this one removes anything there. */
 export function planUnit(declared: Unit, context: UnitPlanContext, earlier: BlockersByNode = new Map()): UnitPlan {
   const { options, holds, state } = context;
   const rollout = context.current.get(declared.id) ?? null;

@@ -49,6 +49,7 @@ export function blockersOf(
         action === "release"
           ? (earlier.get(node) ?? [])
           : [
+              ...(because === "heal" ? [] : (earlier.get(node) ?? [])),
               ...missing.map((secret) => blocker("secret", secret)),
               ...(context.options.isExplicit
                 ? []

@@ -1,3 +1,4 @@
+import { hashOfKey } from "../../resources/user/withdrawal.ts";
 import type { Node } from "../../desired/desired-state.ts";
 import { isWithin } from "../../kit/paths.ts";
 import { ACCOUNT_FILES, accountOf, hasLocalGroup, localGroupsOf } from "../../model/node/accounts.ts";
@@ -33,18 +34,13 @@ export function accessFileQueries(gone: DeclaredResource): NodeQueries {
 /** Returns whether rollcall's own login may depend on what a removal takes out of an access file. */
 export function mayServeLogin(gone: DeclaredResource, login: Pick<Node, "user" | "become">, facts: NodeFacts): boolean {
   const path = declaredPath(gone) ?? "";
-  if (KEY_FILE.test(path)) {
-    const home = accountOf(login.user, facts)?.home ?? defaultHome({ name: login.user });
-    return isWithin(path, home) || path.split("/").includes(login.user);
-  }
+  if (KEY_FILE.test(path)) return isKeyFileOf(login.user, path, facts);
   if (login.become === "none") return false;
 
-  const bytes = facts.texts.get(path) ?? null;
-  if (bytes === null) return true;
+  const lines = sudoersLines(facts.texts.get(path) ?? null);
+  if (lines === null) return true;
 
-  const lines = new TextDecoder().decode(bytes).replaceAll("\\\n", " ").split("\n");
-  const displaces = resourceType(gone.spec.type).edits?.lines(gone).displaces;
-  return (displaces ? lines.filter(displaces) : lines).flatMap(subjectsOf).some((subject) => {
+  return removedLines(gone, lines).flatMap(subjectsOf).some((subject) => {
     const isOwnAlias = lines.some((line) => /^\s*User_Alias\s+(\w+)/.exec(line)?.[1] === subject);
     return !isOwnAlias && mayBeLogin(subject, login.user, facts);
   });
@@ -67,4 +63,46 @@ function mayBeLogin(subject: string, user: string, facts: NodeFacts): boolean {
   const group = subject.slice(1);
   const isMember = localGroupsOf(user, facts).includes(group) || accountOf(user, facts)?.group === group;
   return isMember || hasLocalGroup(group, facts) !== true;
+}
+
+function sudoersLines(bytes: Uint8Array | null): readonly string[] | null {
+  return bytes && new TextDecoder().decode(bytes).replaceAll("\\\n", " ").split("\n");
+}
+
+function removedLines(gone: DeclaredResource, lines: readonly string[]): readonly string[] {
+  const displaces = resourceType(gone.spec.type).edits?.lines(gone).displaces;
+  return displaces ? lines.filter(displaces) : lines;
+}
+
+/** Returns the lines that the declared resources put into the access files at these paths. */
+function declaredLines(declared: readonly DeclaredResource[], isWanted: (path: string) => boolean): readonly string[] {
+  return declared
+    .filter((resource) => isAccessFile(resource) && isWanted(declaredPath(resource) ?? ""))
+    .flatMap(
+      (resource) =>
+        resourceType(resource.spec.type).edits?.lines(resource).wanted ??
+        sudoersLines(resource.content?.bytes() ?? null) ??
+        [],
+    );
+}
+
+/** Returns whether a sudo rule only moves to another file. Its removal must then be rolled back with that file. */
+export function hasMovedRule(gone: DeclaredResource, declared: readonly DeclaredResource[], facts: NodeFacts): boolean {
+  const path = declaredPath(gone) ?? "";
+  if (!SUDOERS.test(path)) return false;
+
+  const elsewhere = declaredLines(declared, (other) => other !== path && SUDOERS.test(other));
+  const rules = removedLines(gone, sudoersLines(facts.texts.get(path) ?? null) ?? []);
+  return rules.some((line) => subjectsOf(line).length > 0 && elsewhere.includes(line));
+}
+
+/** Returns the hashes of the keys that files and lines declare for an account. */
+export function keysDeclaredInFiles(account: string, declared: readonly DeclaredResource[], facts: NodeFacts): readonly string[] {
+  const isOwn = (path: string): boolean => KEY_FILE.test(path) && isKeyFileOf(account, path, facts);
+  return declaredLines(declared, isOwn).map(hashOfKey);
+}
+
+function isKeyFileOf(account: string, path: string, facts: NodeFacts): boolean {
+  const home = accountOf(account, facts)?.home ?? defaultHome({ name: account });
+  return isWithin(path, home) || path.split("/").includes(account);
 }

@@ -1,3 +1,6 @@
+import { withActivatedServices } from "./activated-services.ts";
+import { asFile } from "../../resources/file/file-spec.ts";
+import { isAccessFile } from "./access-files.ts";
 import { cached } from "../../kit/cached.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { mergeQueries, NO_QUERIES, type NodeQueries } from "../../model/node/node-query.ts";
@@ -23,6 +26,10 @@ export interface OwnedEntry {
   readonly isPurged?: true;
   /** Set if it is a file that has left the source of a stack, and says what has happened to it on the node. */
   readonly leftSource?: "unchanged" | "edited";
+  /** Set if it is a file with grants, of which only lines or attributes are still declared. */
+  readonly isPartlyDeclared?: true;
+  /** The id whose answer also counts for it. */
+  readonly answeredAs?: string;
   /** Set if the node does not list it. It must not be added there. */
   readonly isUnlisted?: true;
 }
@@ -92,6 +99,7 @@ function readOwned(owned: readonly OwnedResource[], { assets, byId }: Names): Ow
     const entry = validateEntry(resource);
     const by = entry === null ? undefined : declaredNow(entry, assets, byId);
     if (entry === null) rejected += 1;
+    else if (isPartlyDeclared(entry, by, assets)) released.push({ ...entry, isPartlyDeclared: true });
     else if (by !== undefined) declared.push({ entry, by });
     else if (entry.gone !== null && assets.needs(entry.gone)) needed.push(entry);
     else if (entry.gone !== null && assets.purges(entry.gone)) released.push({ ...entry, isPurged: true });
@@ -100,12 +108,43 @@ function readOwned(owned: readonly OwnedResource[], { assets, byId }: Names): Ow
   const narrowed = declared.flatMap(({ entry }) => findUndeclaredAccess(entry, assets) ?? []);
   const serving = released.filter((entry) => configuresNeededService(entry, needed));
   return {
-    released: released.filter((entry) => !serving.includes(entry)),
+    released: withActivatedServices(
+ released.filter((entry) => !serving.includes(entry)),
+ (service) => {
+ const entry = validateEntry(service);
+ const isListed = owned.some(({ removal }) => removal?.name === service.removal?.name);
+ return entry?.gone && !isListed && assets.declaredBy(entry.gone) === undefined ? entry : null;
+ }),
     declared,
     needed: [...needed, ...serving],
     narrowed,
     rejected,
   };
+}
+
+function isPartlyDeclared({ gone }: OwnedEntry, by: DeclaredResource | undefined, assets: DeclaredAssets): boolean {
+  if (gone === null || isEdit(gone) || !isAccessFile(gone)) return false;
+
+  const declared = assets.atPathOf(gone);
+  const isPart = (resource: DeclaredResource): boolean =>
+    isEdit(resource) || resourceType(resource.spec.type).removal(resource.spec) === "stays";
+  return declared.length > 0 && declared.every(isPart) && (by === undefined || declared.includes(by));
+}
+
+function isEdit({ spec }: DeclaredResource): boolean {
+  return resourceType(spec.type).edits !== undefined;
+}
+
+/** Returns the resource that has taken over a line or block: the whole file, an account's keys, or another edit with the same line. */
+function successorOfEdit({ removal }: OwnedResource, gone: DeclaredResource, assets: DeclaredAssets): DeclaredResource | undefined {
+  if (!isEdit(gone)) return undefined;
+
+  return assets.atPathOf(gone).find((resource) => {
+    const { edits, writes, access } = resourceType(resource.spec.type);
+    if (access?.login !== undefined) return true;
+    if (edits !== undefined) return edits.lines(resource).wanted.some((line) => line === removal?.line);
+    return asFile(resource.spec)?.create_only !== true && writes(resource).some(({ effect }) => effect.kind === "content");
+  });
 }
 
 /** A service that another role still needs, such as the engine of its stack, needs its settings too. */
@@ -222,7 +261,7 @@ function declaredNow(
   assets: DeclaredAssets,
   byId: ReadonlyMap<string, DeclaredResource>,
 ): DeclaredResource | undefined {
-  if (gone !== null) return assets.declaredBy(gone);
+  if (gone !== null) return assets.declaredBy(gone) ?? successorOfEdit(owned, gone, assets);
   return byId.get(idOf(owned.role, owned)) ?? byId.get(idOf("", owned));
 }
 

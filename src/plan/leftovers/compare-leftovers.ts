@@ -106,11 +106,11 @@ export function compareLeftovers(
 
 /** Judges the leftovers of all roles, because what one of them keeps may be shared with another. */
 function judgeAll(released: readonly OwnedEntry[], scope: Scope): ReadonlyMap<OwnedEntry, LeftoverVerdict> {
-  const { node, facts } = scope;
+  const { node, facts, everyResource } = scope;
   const verdicts = new Map(
     released.map((entry): [OwnedEntry, LeftoverVerdict] => {
       const isGone = entry.gone !== null && difference(entry.gone, scope, new Set()) === null;
-      const verdict = judgeLeftover(entry, { node, facts, role: roleInGit(entry.owned.role, scope) });
+      const verdict = judgeLeftover(entry, { node, facts, everyResource, role: roleInGit(entry.owned.role, scope) });
       // Nothing is asked about what no longer exists.
       return [entry, isGone && verdict.fate === "ask" ? { fate: "remove" } : verdict];
     }),
@@ -197,7 +197,7 @@ function findingOf(
   const asked = question === undefined ? {} : { question, id: owned.id };
   const isAccount = verdict.fate === "withdraw" && owned.access !== undefined;
   const found = isAccount
-    ? findWithdrawal(gone, owned.access, scope.node, scope.facts)
+    ? findWithdrawal(gone, owned.access, scope)
     : difference(gone, scope, changing);
   if (found === null) return null;
 
@@ -260,7 +260,7 @@ function entryOf(
 
 /** Withdraws what an account that is still declared has lost. It has an id of its own, since the account may differ too. */
 function narrowingEntry({ owned, gone, undeclared }: NarrowedAccount, scope: Scope): DriftEntry | null {
-  const found = findWithdrawal(gone, undeclared, scope.node, scope.facts);
+  const found = findWithdrawal(gone, undeclared, scope);
   if (found === null || roleInGit(owned.role, scope).mode === "observe") return null;
 
   const resource = { ...gone, spec: { ...gone.spec, id: `access of ${owned.id}` } };

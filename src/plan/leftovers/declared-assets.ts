@@ -15,6 +15,8 @@ export interface DeclaredAssets {
   declaredBy(resource: DeclaredResource): DeclaredResource | undefined;
   /** Returns all that do, since several roles may declare one thing. */
   everyDeclarationOf(resource: DeclaredResource): readonly DeclaredResource[];
+  /** Returns the resources that are declared present at the path of this one, and the account whose keys it holds. */
+  atPathOf(resource: DeclaredResource): readonly DeclaredResource[];
   /** Returns whether a declared resource depends on this undeclared one. */
   needs(resource: DeclaredResource): boolean;
   /** Returns whether the resource is in a directory with `purge`, which removes everything undeclared. */
@@ -24,6 +26,7 @@ export interface DeclaredAssets {
 /** Indexes the assets of a node's resources. Pass all of the node's roles, not only the selected ones. */
 export function declaredAssets(roles: readonly ApplicableUnit[]): DeclaredAssets {
   const byAsset = new Map<string, DeclaredResource[]>();
+  const byPath = new Map<string | null, DeclaredResource[]>();
   const needed = new Set<string>();
   const purged = purgedDirectories(roles);
   for (const resource of roles.flatMap((role) => role.resources)) {
@@ -34,6 +37,7 @@ export function declaredAssets(roles: readonly ApplicableUnit[]): DeclaredAssets
       needed.add(asset);
     const path = declaredPath(resource);
     if (path === null) continue;
+    addToGroup(byPath, path, resource);
     needed.add(normalizeAsset(`path:${path}`));
   }
 
@@ -50,6 +54,10 @@ export function declaredAssets(roles: readonly ApplicableUnit[]): DeclaredAssets
   return {
     declaredBy: (resource) => assetsOf(resource).flatMap((asset) => byAsset.get(asset)?.at(-1) ?? [])[0],
     everyDeclarationOf: (resource) => [...new Set(assetsOf(resource).flatMap((asset) => byAsset.get(asset) ?? []))],
+    atPathOf: (resource) => {
+      const path = declaredPath(resource);
+      return [...(byPath.get(path) ?? []), ...(byAsset.get(normalizeAsset(`path:${path}`)) ?? [])];
+    },
     purges: (resource) => {
       const path = declaredPath(resource) ?? "";
       return purged.has(directoryOf(path)) && !kept.has(path);

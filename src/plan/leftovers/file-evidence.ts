@@ -29,7 +29,7 @@ const FILE_EVIDENCE = defineProbe({
 });
 
 /** Returns the files that the removal of a resource deletes. */
-export function deletedPaths(gone: DeclaredResource): readonly string[] {
+function deletedPaths(gone: DeclaredResource): readonly string[] {
   const { writes, edits } = resourceType(gone.spec.type);
   if (edits !== undefined) return [];
   return writes(gone)

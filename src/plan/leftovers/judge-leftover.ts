@@ -1,3 +1,5 @@
+import { hasMovedRule } from "./access-files.ts";
+import { keysDeclaredInFiles } from "./access-files.ts";
 import type { LeftoverAnswer, LeftoverPolicy, Node } from "../../desired/desired-state.ts";
 import { answerOf } from "../../desired/leftover-answers.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
@@ -42,6 +44,8 @@ export interface LeftoverRole extends LeftoverPolicy, Pick<ApplicableUnit, "loop
 export interface LeftoverContext {
   readonly node: Pick<Node, "user" | "become" | "leftovers">;
   readonly role: LeftoverRole;
+  /** All that the node still declares. */
+  readonly everyResource: readonly DeclaredResource[];
   readonly facts: NodeFacts;
 }
 
@@ -66,12 +70,15 @@ export function judgeLeftover(entry: OwnedEntry, context: LeftoverContext): Left
   if (gone === null || entry.leftSource === "edited") return KEEP;
   if (entry.isPurged) return { fate: "remove", isAnswered: true };
 
-  const answer = answerOf(node, owned.role, owned.id);
+  // A rollback restores no access, so the rule would be in neither file.
+  if (isReturnedFrom(owned, role) && hasMovedRule(gone, context.everyResource, context.facts)) return { fate: "held" };
+
+  const answer = answerOf(node, owned.role, entry.answeredAs ?? owned.id);
   const isWithdrawn = isWithdrawable(entry, gone, context);
   const isEmptied = hasEmptiedList(owned, role);
   if (isWithdrawn && isEmptied && answer === "keep") return KEEP;
 
-  const verdict = judgeRemoval(owned, gone, answer, context);
+  const verdict = judgeRemoval(entry, gone, answer, context);
   if (!isWithdrawn) return verdict;
 
   // An account may raise a question of its own, or be removed as a whole, once its keys and groups are gone.
@@ -81,10 +88,15 @@ export function judgeLeftover(entry: OwnedEntry, context: LeftoverContext): Left
   return { fate: "withdraw", question, ...(owned.access !== undefined && { account: verdict.fate }) };
 }
 
-function isWithdrawable({ owned }: OwnedEntry, gone: DeclaredResource, { node, facts }: LeftoverContext): boolean {
-  if (owned.access !== undefined) return findWithdrawal(gone, owned.access, node, facts) !== null;
-  if (!isAccessFile(gone) || isReplacedLine(owned) || mayServeLogin(gone, node, facts)) return false;
+function isWithdrawable({ owned, isPartlyDeclared }: OwnedEntry, gone: DeclaredResource, context: LeftoverContext): boolean {
+  const { node, role, everyResource, facts } = context;
+  // The rollback of a release that has only adopted some access returns to a node that had it.
+  if (owned.origin === "found" && isReturnedFrom(owned, role)) return false;
+  if (owned.access !== undefined) return findWithdrawal(gone, owned.access, context) !== null;
 
+  const isReplacedSetting = isReplacedLine(owned) && /^\s*Defaults/.test(owned.removal?.line ?? "");
+  if (!isAccessFile(gone) || isPartlyDeclared || isReplacedSetting) return false;
+  if (mayServeLogin(gone, node, facts) || hasMovedRule(gone, everyResource, facts)) return false;
   return questionsOfFiles(owned, gone, facts).every((question) => question === "changed");
 }
 
@@ -92,25 +104,33 @@ function isWithdrawable({ owned }: OwnedEntry, gone: DeclaredResource, { node, f
 export function findWithdrawal(
   account: DeclaredResource,
   access: DeclaredAccess,
-  node: Pick<Node, "user">,
-  facts: NodeFacts,
+  { node, everyResource, facts }: Omit<LeftoverContext, "role">,
 ): ResourceFinding | null {
   const { spec } = account;
-  if (providedName(spec, "account") === node.user) return null;
-  return resourceType(spec.type).access?.login?.withdraw(spec, access, facts) ?? null;
+  const name = providedName(spec, "account") ?? "";
+  if (name === node.user) return null;
+
+  const stillDeclared = keysDeclaredInFiles(name, everyResource, facts);
+  const keys = access.keys.filter((key) => !stillDeclared.includes(key));
+  return resourceType(spec.type).access?.login?.withdraw(spec, { ...access, keys }, facts) ?? null;
+}
+
+function isReturnedFrom({ id }: OwnedResource, { returnsFrom }: LeftoverRole): boolean {
+  return returnsFrom?.some(({ spec }) => spec.id === id) === true;
 }
 
 function judgeRemoval(
-  owned: OwnedResource,
+  entry: OwnedEntry,
   gone: DeclaredResource,
   answer: LeftoverAnswer | undefined,
   context: LeftoverContext,
 ): LeftoverVerdict {
+  const { owned } = entry;
   const { role } = context;
   if (answer === "keep" || (answer === undefined && role.onRelease === "keep")) return KEEP;
 
   const removesAdditions = role.onRelease === "remove" && owned.origin === "added";
-  const questions = listQuestions(owned, gone, context);
+  const questions = listQuestions(entry, gone, context);
   const open = questions.filter((question) => !(removesAdditions && ANSWERED_BY_ROLE.has(question)));
   const [question] = open;
 
@@ -122,18 +142,20 @@ function judgeRemoval(
 
   // Only roles have answers, and a rollback waits for none.
   if (parseUnit(unitOfOwner(owned.role))?.kind !== "role") return KEEP;
-  return role.returnsFrom?.some(({ spec }) => spec.id === owned.id) ? { fate: "held" } : { fate: "ask", question };
+  return isReturnedFrom(owned, role) ? { fate: "held" } : { fate: "ask", question };
 }
 
 /** Lists all that speaks against a removal. Those questions come first for which `--remove` is no answer. */
-function listQuestions(owned: OwnedResource, gone: DeclaredResource, context: LeftoverContext): readonly Question[] {
+function listQuestions({ owned, isPartlyDeclared }: OwnedEntry, gone: DeclaredResource, context: LeftoverContext): readonly Question[] {
   const { node, role, facts } = context;
+  if (keepsKeysOfLogin(owned, gone, context)) return ["own-account"];
   if (isInertResource(owned)) return admitsOthers(owned, gone, context) ? ["other-login"] : [];
 
   const ofFiles = questionsOfFiles(owned, gone, facts);
   const questions: readonly (Question | false | undefined)[] = [
     ofFiles.includes("package-file") && "package-file",
     isReplacedLine(owned) && "replaced-line",
+    isPartlyDeclared && "partly-declared",
     isAccessFile(gone) && mayServeLogin(gone, node, facts) && "own-login",
     owned.origin === "found" && "found",
     ...ofFiles,
@@ -145,7 +167,12 @@ function listQuestions(owned: OwnedResource, gone: DeclaredResource, context: Le
   return questions.filter((question) => typeof question === "string");
 }
 
-/** Root and rollcall's own account are never removed, so there is nothing to ask about them. */
+/** One key of rollcall's own account is its own. Any further one may be a person's, and is never withdrawn. */
+function keepsKeysOfLogin({ access }: OwnedResource, { spec }: DeclaredResource, { node }: LeftoverContext): boolean {
+  return providedName(spec, "account") === node.user && (access?.keys.length ?? 0) > 1;
+}
+
+/** Root and rollcall's own account are never removed, so their other keys raise no question. */
 function admitsOthers(owned: OwnedResource, { spec }: DeclaredResource, { node, facts }: LeftoverContext): boolean {
   const login = resourceType(spec.type).access?.login;
   if (login === undefined || ["root", node.user].includes(providedName(spec, "account") ?? "")) return false;

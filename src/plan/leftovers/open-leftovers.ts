@@ -51,7 +51,7 @@ export function findOpenLeftovers(
 }
 
 /** Returns whether git has an answer to the question of a reported item. */
-export function isAnswered(
+function isAnswered(
   { role, resource, action_to_apply }: RecordedItem,
   node: Node,
   state: DesiredState,

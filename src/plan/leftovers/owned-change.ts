@@ -1,3 +1,4 @@
+import { attributesBeforeStating } from "../../resources/paths/omitted-attributes.ts";
 import { addToGroup } from "../../kit/add-to-group.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { unitKey } from "../../model/node/node-query.ts";
@@ -122,7 +123,8 @@ function renewEntry(
   const type = resourceType(entry.type);
   const step = steps.applying.get(keyOf(resource));
   const attributes = type.file?.appliedAttributes?.(resource.spec, facts);
-  const own = attributes === undefined ? entry : { ...entry, attributes };
+  const unstated = attributes && attributesBeforeStating(resource.spec, attributes, earlier.at(-1));
+  const own = { ...entry, ...(attributes && { attributes }), ...(unstated && { unstated }) };
 
   if (earlier.length === 0 && !type.stands(resource, facts)) {
     // A package may bring and start a service, which then has no step of its own.

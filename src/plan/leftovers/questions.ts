@@ -11,6 +11,8 @@ export const QUESTIONS = {
   changed: "it was changed on the node",
   "package-file": "it belongs to a package",
   "replaced-line": "it took the place of another line",
+  "partly-declared": "only a part of it is still declared, so its other grants stay",
+  "own-account": "rollcall logs in as it, and so withdraws none of its keys",
   "too-large": "it is too large to copy",
   "emptied-list": "its for_each has become empty",
   "own-login": "rollcall's own login may need it",
@@ -25,9 +27,11 @@ export const QUESTIONS = {
 
 export type Question = keyof typeof QUESTIONS;
 
-/** Removing a package's file or a replaced line would not bring back what was there before. */
+/** A removal would not bring back what was there before, or would take what is still needed. */
+const KEEP_ONLY: ReadonlySet<Question> = new Set(["package-file", "replaced-line", "partly-declared", "own-account"]);
+
 export function offersRemoval(question: Question): boolean {
-  return question !== "package-file" && question !== "replaced-line";
+  return !KEEP_ONLY.has(question);
 }
 
 /** Returns the open question in the parameters of a finding or an item. */

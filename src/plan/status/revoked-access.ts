@@ -1,3 +1,5 @@
+import { recordedItems } from "../../observed/recorded-items.ts";
+import { unitOfItem } from "../../observed/recorded-items.ts";
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import type { Advice } from "../../model/next-step.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
@@ -27,6 +29,7 @@ export interface RevokedAccess {
 }
 
 interface CheckedNode {
+  readonly work: { readonly everyRole: readonly { readonly name: string }[] };
   readonly entries: readonly DriftEntry[];
   readonly facts: NodeFacts;
 }
@@ -122,4 +125,15 @@ export function revocationSteps(
   if (freeze !== null && !needed.every((unit) => isExceptedFromFreeze(freeze, unit)))
     return [exceptionStep(freeze, needed)];
   return own.flatMap((plan) => unitAdvice(plan).steps.slice(0, plan.heldBy ? 2 : 1));
+}
+
+/** Adds the withdrawals of roles that are leaving their nodes, which a stored report omits. */
+export function withLeavingWithdrawals(pending: readonly NodeFinding[], nodes: readonly CheckedNode[]): readonly NodeFinding[] {
+  const withdrawals = nodes.flatMap(({ entries, work }) =>
+    entries.filter(({ role, release }) => release?.isWithdrawal && !work.everyRole.some(({ name }) => name === role.name)),
+  );
+  const leaving = withdrawals.flatMap(({ item }) =>
+ recordedItems([item]).map((recorded) => ({ node: item.host, unit: unitOfItem(item), item: recorded })));
+  const isPending = ({ node, unit }: NodeFinding): boolean => pending.some((other) => other.node === node && other.unit === unit);
+  return [...pending, ...leaving.filter((finding) => !isPending(finding))];
 }

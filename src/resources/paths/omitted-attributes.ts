@@ -1,3 +1,4 @@
+import { ATTRIBUTES } from "./preserved-attributes.ts";
 import { cached } from "../../kit/cached.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { OwnedFact, OwnedResource } from "../../model/node/owned-resource.ts";
@@ -11,6 +12,8 @@ interface WrittenAttributes {
   readonly omitted: readonly FileAttribute[];
   /** The attributes that the entry states with their default values, which a digest could not otherwise tell. */
   readonly statedDefaults: readonly FileAttribute[];
+  /** Set while a rollback returns to this entry. The path then gets back what it had before a later release stated a value. */
+  readonly isReturning?: true;
 }
 
 type PathSpec = ResourceSpec & PreservingSpec & { readonly path: string };
@@ -26,18 +29,34 @@ export function omittedAttributes(spec: Pick<ResourceSpec, "derived">): readonly
   return writtenAttributesOf(spec)?.omitted ?? [];
 }
 
-const records = new WeakMap<OwnedFact, ReadonlyMap<string, Attributes>>();
+const records = new WeakMap<OwnedFact, ReadonlyMap<string, OwnedResource>>();
 
 /** If several roles declare a path, the one that was applied last has the last entry. */
 function recordedAttributes(spec: PathSpec, { owned }: NodeFacts): Attributes | undefined {
   const keyOf = (type: string, path: string | undefined): string => `${type === "directory"} ${path}`;
   const byPath = cached(records, owned, () => {
-    const recorded = owned.resources.flatMap(({ type, removal, attributes }) =>
-      attributes === undefined ? [] : [[keyOf(type, removal?.path), attributes] as const],
-    );
-    return new Map(recorded);
+    const recorded = owned.resources.filter(({ attributes }) => attributes !== undefined);
+    return new Map(recorded.map((entry) => [keyOf(entry.type, entry.removal?.path), entry]));
   });
-  return byPath.get(keyOf(spec.type, spec.path));
+
+  const { attributes, unstated } = byPath.get(keyOf(spec.type, spec.path)) ?? {};
+  if (attributes === undefined || !writtenAttributesOf(spec)?.isReturning) return attributes;
+
+  const { mode = attributes.mode, owner = attributes.owner, group = attributes.group } = unstated ?? {};
+  return { mode, owner, group };
+}
+
+export function asReturningSpec<Spec extends ResourceSpec>(spec: Spec): Spec {
+  const written = writtenAttributesOf(spec);
+  return written === null ? spec : { ...spec, derived: { ...written, isReturning: true } };
+}
+
+/** Returns the earlier values that an entry keeps of its stated attributes, once the path has `applied`. */
+export function attributesBeforeStating(spec: ResourceSpec, applied: Attributes, earlier: OwnedResource | undefined): OwnedResource["unstated"] {
+  const stated = ATTRIBUTES.filter((key) => !omittedAttributes(spec).includes(key));
+  const values = stated.map((key) => [key, earlier?.unstated?.[key] ?? earlier?.attributes?.[key]] as const);
+  const other = values.filter(([key, value]) => value !== undefined && value !== applied[key]);
+  return other.length === 0 ? undefined : Object.fromEntries(other);
 }
 
 /** Fills in the omitted attributes with those that the node has recorded, or else with those that the path has now. */

@@ -24,7 +24,7 @@ interface Withdrawal {
 }
 
 /** The options and comment of a key may have been edited on the node, so only the key itself counts. */
-function hashOfKey(line: string): string {
+export function hashOfKey(line: string): string {
   return sha256Hex(parseAuthorizedKey(line)?.base64 ?? line);
 }
 

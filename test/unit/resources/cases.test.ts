@@ -1,3 +1,4 @@
+import { missingSecretFinding } from "../../../src/resources/marked-secrets.ts";
 import { describe, expect, it } from "vitest";
 import type { NodeOperation } from "../../../src/model/node/node-operation.ts";
 import type { ResourceFinding } from "../../../src/resources/contract.ts";
@@ -44,10 +45,11 @@ function check(name: (typeof RESOURCE_CATALOGUE)[number]["type"], one: ResourceC
   if (one.spec !== undefined) expect(resource.spec).toEqual(one.spec);
   if (one.observed !== undefined) expect(type.observe(resource, facts)).toEqual(one.observed);
   if (one.problems !== undefined) return;
-  const finding = type.compare(resource, facts, context);
+  const compare = () => missingSecretFinding(resource) ?? type.compare(resource, facts, context);
+  const finding = compare();
   expect(brief(finding)).toEqual(one.finding ?? null);
   // A comparison keeps no state, so the same facts must give the same finding.
-  expect(type.compare(resource, facts, context)).toEqual(finding);
+  expect(compare()).toEqual(finding);
   if (finding === null) return;
   expect(finding.reasons.length).toBeGreaterThan(0);
   if (finding.verb === "noop") expect(finding.severity).not.toBe("drift");

@@ -1,3 +1,4 @@
+import { withLeavingWithdrawals } from "../../../plan/status/revoked-access.ts";
 import { addressesOf } from "../../../desired/node-address.ts";
 import { auditDeployedVersions } from "../../../engine/deployed/audit-deployed.ts";
 import { buildNodeReport, withMarkerIds } from "../../../engine/node/node-report.ts";
@@ -206,7 +207,7 @@ export async function audit(all: readonly NodeWork[], run: RunContext, asked: Au
   const drifted = new Set(found.corrective.map(({ node }) => node));
   const checked = observations.flatMap((observation) => (observation.kind === "observed" ? observation.observed : []));
   const revoked = [
-    ...findRevokedAccess(checked, found.intentional, deployed.outdatedGrants),
+    ...findRevokedAccess(checked, withLeavingWithdrawals(found.intentional, checked), deployed.outdatedGrants),
     ...findReplacedSecrets(deployed.versions, units, state),
   ];
 

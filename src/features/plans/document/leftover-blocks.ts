@@ -1,3 +1,4 @@
+import { assignmentIn } from "../../../units/assignment-in.ts";
 import type { DesiredState } from "../../../desired/desired-state.ts";
 import { roleNamesOf } from "../../../desired/roles/roles-of.ts";
 import { abbreviateList } from "../../../kit/text.ts";
@@ -42,7 +43,21 @@ export function leftoverBlocks(
   const groups = Map.groupBy(asked, ({ role, id, question, isLeaving }) =>
     isLeaving || question === "emptied-list" ? `${role} ${isLeaving}` : `${role} ${id} ${question}`,
   );
-  return [...groups.values()].flatMap((those) => blockOf(those) ?? []);
+  return [...[...groups.values()].flatMap((those) => blockOf(those) ?? []), ...staleAnswerBlocks(state)];
+}
+
+/** An answer about a resource that is declared again would decide its next removal, whatever it holds by then. */
+function staleAnswerBlocks(state: DesiredState): readonly PlanFinding[] {
+  return state.nodes.flatMap((node) =>
+    Object.entries(node.leftovers).flatMap(([role, answers]) => {
+      const declared = assignmentIn(state, unitId("role", role), node.name)?.resources ?? [];
+      const stale = declared.map(({ spec }) => spec.id).filter((id) => Object.hasOwn(answers, id));
+      if (stale.length === 0) return [];
+
+      const message = `${node.name} has an answer about ${abbreviateList(stale)}, which ${unitId("role", role)} declares`;
+      return { code: LEFTOVER, message, hint: "Delete that answer under leftovers in the node's file.", file: null, line: null };
+    }),
+  );
 }
 
 function askedBy({ role, resource, params }: PlannedItem, name: string, state: DesiredState): Asked | null {

@@ -44,12 +44,12 @@
   resources: [{ type: file, path: /etc/same, content: "a\n" }]
   check: []
 
-- name: other content is replaced, and mode and owner with it
+- name: other content is replaced, and the omitted mode and owner stay
   given: printf 'b\n' >/etc/other; chmod 0600 /etc/other; chown deploy:deploy /etc/other
   resources: [{ type: file, path: /etc/other, content: "a\n" }]
   check: ["write file:/etc/other"]
   then: stat -c '%a %U %G' /etc/other
-  prints: "644 root root\n"
+  prints: "600 deploy deploy\n"
 
 - name: only the mode differs
   given: printf 'a\n' >/etc/mode; chmod 0666 /etc/mode
@@ -107,7 +107,7 @@
   given: mkdir /srv/loose /srv/empty; chmod 0777 /srv/loose
   resources:
     - { type: directory, path: /srv/new, mode: "0750", owner: deploy, group: deploy }
-    - { type: directory, path: /srv/loose }
+    - { type: directory, path: /srv/loose, mode: "0755" }
     - { type: directory, path: /srv/empty, state: absent }
   check: ["install directory:/srv/new", "chmod directory:/srv/loose", "remove directory:/srv/empty"]
   then: stat -c '%a %U' /srv/new /srv/loose
