@@ -125,7 +125,9 @@ for rc_po_bin in /usr/local/bin /usr/bin; do
 done
 
 rc_payloads=/var/lib/rollcall-payload
-rc_my_step() {
+rc_my_step() { rc_my_bounded rc_my_start_step "$@"; }
+
+rc_my_start_step() {
   local seconds="$1" shell="$2" login="$3" parcel="$4" node="$5" digest="$6" round_start="$7" home uid
   PARCEL=$parcel NODE=$node STATE=${rc_my_backup_copy:-$rc_state/undo/parcel:$parcel} PAYLOAD=''
   [ "$digest" = none ] || PAYLOAD=$rc_payloads/$digest
@@ -148,6 +150,36 @@ rc_my_step() {
 }
 
 rc_my_reader='step=$(cat <&5); exec 5<&-; cd -- "${PAYLOAD:-/}" && eval "$step"'
+
+# COMMAND...: runs it, and keeps only the end of its output if that goes to a file. A program that the command leaves running
+# may go on writing, so the copier is a process of its own, and is awaited only briefly.
+rc_my_bounded() {
+  local program="$1" pipe="${TMPDIR:-/tmp}/rollcall-output-$$" copier status tries=0
+  shift
+  # shellcheck disable=SC3013 # Every shell on Linux has -ef.
+  if [ ! -f /proc/self/fd/1 ] || [ ! /proc/self/fd/1 -ef /proc/self/fd/2 ] || ! mkfifo -m 600 "$pipe" 2>/dev/null; then
+    "$program" "$@"
+    return
+  fi
+
+  /bin/sh -c "$rc_my_copier" <"$pipe" 4>&1 >/dev/null 2>&1 3>&- 5<&- 6>&- 7>&- 8>&- 9>&- &
+  copier=$!
+  # shellcheck disable=SC2094 # Both ends are open by then.
+  { rm -f -- "$pipe" && "$program" "$@"; } >"$pipe" 2>&1
+  status=$?
+  while [ "$tries" -lt 100 ] && kill -0 "$copier" 2>/dev/null; do
+    sleep 0.02
+    tries=$((tries + 1))
+  done
+  return "$status"
+}
+
+# Copies its input to descriptor 4, and cuts that file to 256 KiB once it exceeds 1 MiB. dd passes on each read at once.
+rc_my_copier='file=/proc/$$/fd/4
+while :; do
+  case $(LC_ALL=C dd bs=4096 count=256 2>&1 >&4) in 0+0*) exit ;; *"records in"*) ;; *) exec cat ;; esac
+  [ $(($(wc -c <"$file"))) -le 1048576 ] || { end=$(tail -c 262144 "$file"; echo .); printf %s "${end%.}" >"$file"; }
+done'
 
 rc_read_fence() {
 rc_fence='' rc_fence_epoch='' rc_fence_run='' rc_authority=''
@@ -477,13 +509,13 @@ rc_keep_step_output() { :; }
 rc_save_logs() { :; }
 rc_save_overwritten() { :; }
 rc_effect_0_0() {
-rc_timed /bin/sh -c "$rc_my_reader" 5<<'RC_3d65daa0b670f366'
+rc_my_bounded rc_timed /bin/sh -c "$rc_my_reader" 5<<'RC_3d65daa0b670f366'
 echo it's
 RC_3d65daa0b670f366
 }
 rc_step_0() { rc_run_and_flush rc_effect_0_0; }
 rc_effect_1_0() {
-rc_timed /bin/sh -c "$rc_my_reader" 5<<'RC_b5bea41b6c623f7c'
+rc_my_bounded rc_timed /bin/sh -c "$rc_my_reader" 5<<'RC_b5bea41b6c623f7c'
 true
 RC_b5bea41b6c623f7c
 }
@@ -811,11 +843,13 @@ rc_clock
 rc_began=$rc_now
 rc_results=$(rc_perform 2>/dev/null)
 exec 9>&-
+
 rc_section outcome
 printf '%s\n' "$rc_results"
 case $rc_results in *'
 unflushed '*) rc_leave unflushed "${rc_results##*unflushed }" ;; *'
 emptied '*) rc_leave emptied "${rc_results#*emptied }" ;; esac
+
 
 rc_observe
 rc_leave ran

@@ -27,17 +27,18 @@ rc_my_reader='step=$(cat <&5); exec 5<&-; cd -- "${PAYLOAD:-/}" && eval "$step"'
 # COMMAND...: runs it, and keeps only the end of its output if that goes to a file. A program that the command leaves running
 # may go on writing, so the copier is a process of its own, and is awaited only briefly.
 rc_my_bounded() {
-  local pipe="${TMPDIR:-/tmp}/rollcall-output-$$" copier status tries=0
+  local program="$1" pipe="${TMPDIR:-/tmp}/rollcall-output-$$" copier status tries=0
+  shift
   # shellcheck disable=SC3013 # Every shell on Linux has -ef.
   if [ ! -f /proc/self/fd/1 ] || [ ! /proc/self/fd/1 -ef /proc/self/fd/2 ] || ! mkfifo -m 600 "$pipe" 2>/dev/null; then
-    "$@"
+    "$program" "$@"
     return
   fi
 
   /bin/sh -c "$rc_my_copier" <"$pipe" 4>&1 >/dev/null 2>&1 3>&- 5<&- 6>&- 7>&- 8>&- 9>&- &
   copier=$!
   # shellcheck disable=SC2094 # Both ends are open by then.
-  { rm -f -- "$pipe" && "$@"; } >"$pipe" 2>&1
+  { rm -f -- "$pipe" && "$program" "$@"; } >"$pipe" 2>&1
   status=$?
   while [ "$tries" -lt 100 ] && kill -0 "$copier" 2>/dev/null; do
     sleep 0.02

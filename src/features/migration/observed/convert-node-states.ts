@@ -81,11 +81,13 @@ function convertMarker(stored: unknown, context: MarkerContext): unknown {
 
 const olderResourcesSchema = z.array(
   z.looseObject({
-    type: storedTypeName,
+    type: z.string(),
     removal: recordedResourceKeys.removal,
     on_release: z.enum(ON_RELEASE).nullable(),
   }),
 );
+
+const createdSchema = z.object({ type: storedTypeName, removal: recordedResourceKeys.removal });
 
 /** `on_release` was null for a resource that rollcall had found. */
 function withOrigins(marker: unknown): unknown {
@@ -94,10 +96,13 @@ function withOrigins(marker: unknown): unknown {
   if (older === undefined) return marker;
 
   const isRole = parseUnit(String(marker.unit))?.kind === "role";
-  const created = older.filter(({ on_release }) => on_release !== null);
+  // An unknown type passes, so that the core can tell that a newer release has written it.
+  const typed = (resource: unknown) => createdSchema.safeParse(resource).data;
+  const created = older.filter(({ on_release }) => on_release !== null).flatMap((resource) => typed(resource) ?? []);
   const resources = older.map(({ on_release, ...resource }) => {
-    if (on_release === null) return { ...resource, origin: "found", unlisted: true };
-    return { ...resource, origin: isRole ? originOfCreated(resource, created) : "added", unlisted: true };
+    const own = on_release === null ? undefined : typed(resource);
+    if (own === undefined) return { ...resource, origin: "found", unlisted: true };
+    return { ...resource, origin: isRole ? originOfCreated(own, created) : "added", unlisted: true };
   });
   return { ...marker, proved: { ...marker.proved, resources } };
 }

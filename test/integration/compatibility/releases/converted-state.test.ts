@@ -164,6 +164,11 @@ describe("the conversion of a branch", () => {
     await record(store, put({ [path]: "{" }));
 
     await record(storeIn(fleet.directory), put({ [path]: older }));
-    expect(await stateIn(store)).toMatchObject({ states, damaged: [] });
+    const restored = await stateIn(store);
+
+    // Only the first conversion adds keys and groups, which it reads from the fleet's commits.
+    const withoutAccess = (all: typeof states) =>
+      JSON.parse(JSON.stringify([...all], (key, value) => (key === "access" ? undefined : value)));
+    expect([withoutAccess(restored.states), restored.damaged]).toEqual([withoutAccess(states), []]);
   });
 });
