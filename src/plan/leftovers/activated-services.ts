@@ -1,5 +1,4 @@
 import type { OwnedResource } from "../../model/node/owned-resource.ts";
-import type { OwnedEntry } from "./classify-entries.ts";
 
 const ACTIVATOR = /^(\/etc\/systemd\/system\/([^/@]+))\.(socket|timer|path)$/;
 
@@ -7,10 +6,10 @@ const ACTIVATOR = /^(\/etc\/systemd\/system\/([^/@]+))\.(socket|timer|path)$/;
  * Adds the services that only a socket, timer or path unit has started, if rollcall has added both unit files. They would
  * outlive their files. `asEntry` returns null for a service that is listed or declared.
  */
-export function withActivatedServices(
-  released: readonly OwnedEntry[],
-  asEntry: (service: OwnedResource) => OwnedEntry | null,
-): readonly OwnedEntry[] {
+export function withActivatedServices<Entry extends { readonly owned: OwnedResource }>(
+  released: readonly Entry[],
+  asEntry: (service: OwnedResource) => Entry | null,
+): readonly Entry[] {
   const entries = [...released];
   for (const activator of released) {
     const [, stem, name] = ACTIVATOR.exec(activator.owned.removal?.path ?? "") ?? [];

@@ -116,7 +116,7 @@ describe("a node that partly matched a role before it was managed", () => {
 });
 
 describe("removing a role from a node", () => {
-  const kept = { host: HOST, app: role("app", "", APP) };
+  const kept = { host: HOST, app: role("app", "on_release: keep\n", APP) };
   const removed = { host: HOST, app: role("app", "on_release: remove\n", APP) };
 
   test("the role's resources are first tracked in an ownership file that only root can read", async () => {
@@ -125,7 +125,7 @@ describe("removing a role from a node", () => {
     expect(said.stdout).toBe("600 root\n9\n");
   });
 
-  test("by default, check warns about its resources, and apply keeps them and stops tracking them", async () => {
+  test("with on_release: keep, check warns about its resources, and apply keeps them and stops tracking them", async () => {
     const node = at(1);
     const left = works(node, kept, []);
     const before = await snapshot(node);
@@ -203,10 +203,10 @@ describe("removing a role from a node", () => {
         type: "file",
         id: "x",
         removal: { path: "/var/lib/rollcall/fence", state: "absent" },
-        on_release: "remove",
+        origin: "added",
       },
-      { role: "app", type: "command", id: "x", removal: { run: "touch /root/evil" }, on_release: "remove" },
-      { role: "app", type: "file", id: "x", removal: { path: "/root/evil", content: "x" }, on_release: "remove" },
+      { role: "app", type: "command", id: "x", removal: { run: "touch /root/evil" }, origin: "added" },
+      { role: "app", type: "file", id: "x", removal: { path: "/root/evil", content: "x" }, origin: "added" },
       "junk",
     ].map((line) => `own ${JSON.stringify(line)}`);
     await node.exec(`printf '%s\\n' ${lines.map((line) => `'${line}'`).join(" ")} >>/var/lib/rollcall/owned`);
