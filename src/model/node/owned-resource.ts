@@ -49,6 +49,8 @@ const entrySchema = z.strictObject({
   attributes: attributesSchema.optional(),
   /** What the path had before its declaration stated another value, for a rollback. */
   unstated: attributesSchema.partial().optional(),
+  /** The declared keys and groups that an account already had when it was first declared. */
+  foundAccess: declaredAccessSchema.optional(),
 });
 
 /**

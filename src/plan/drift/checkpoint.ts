@@ -61,7 +61,9 @@ const ANY_PATH = "*";
  * existing attributes, so they must see the result.
  */
 function afterPathChange(resources: readonly DeclaredResource[], acted: ReadonlySet<DeclaredResource>): number {
-  const changed: string[] = [];
+  // What is no longer declared is removed before all of them.
+  const declared = new Set(resources);
+  const changed = [...acted].flatMap((resource) => (declared.has(resource) ? [] : (declaredPath(resource) ?? [])));
 
   for (const [index, resource] of resources.entries()) {
     const path = declaredPath(resource);

@@ -1,4 +1,3 @@
-import { isDeclaredPresent } from "../../resources/paths/declared-path.ts";
 import { isStack } from "../../resources/compose/find-stack.ts";
 import { isWithin } from "../../kit/paths.ts";
 import { STALE_SECRET } from "../../model/secret/managed-secret.ts";
@@ -58,7 +57,7 @@ export function findStops(entries: readonly DriftEntry[], roles: readonly Applic
     ...final.map(({ role }) => role.name),
   ]);
 
-  const blocked = new Set([...entries.filter(isBlockingError), ...findReplacingStacks(entries)].map(({ role }) => role.name));
+  const blocked = new Set([...entries.filter(isBlockingError), ...findChangesBeforeStackRemoval(entries)].map(({ role }) => role.name));
   const releases = entries.filter(
     (entry) =>
       entry.release !== undefined && isChange(entry) && (entry.release.isWithdrawal || !blocked.has(entry.role.name)),
@@ -97,11 +96,11 @@ export function isChange(entry: DriftEntry): boolean {
   return hasAction(entry) && entry.role.mode === "enforce" && entry.release?.ready !== false;
 }
 
-/** A removed stack cannot be brought back, so it goes in a further round, once the other stacks of its role run. */
-function findReplacingStacks(entries: readonly DriftEntry[]): readonly DriftEntry[] {
-  const stacks = entries.filter((entry) => isStack(entry.resource) && isChange(entry));
-  const losing = new Set(stacks.filter(({ release }) => release !== undefined).map(({ role }) => role.name));
-  return stacks.filter(({ role, release, resource }) => release === undefined && losing.has(role.name) && isDeclaredPresent(resource));
+/** A removed stack cannot be brought back, so it goes in a further round, once the other changes of its role are verified. */
+function findChangesBeforeStackRemoval(entries: readonly DriftEntry[]): readonly DriftEntry[] {
+  const changes = entries.filter(isChange);
+  const losing = new Set(changes.filter(({ release, resource }) => release && isStack(resource)).map(({ role }) => role.name));
+  return changes.filter(({ role, release }) => release === undefined && losing.has(role.name));
 }
 
 function hasAction({ finding }: DriftEntry): boolean {

@@ -1,3 +1,4 @@
+import type { Assignment } from "../../units/contract.ts";
 import { predecessorsOf } from "./companions.ts";
 import { isExpectedToGo } from "../leftovers/open-leftovers.ts";
 import { nodeIn } from "../../units/assignment-in.ts";
@@ -23,7 +24,7 @@ interface Fleet {
 }
 
 /**
- * Returns the due units that start a new service on a node, if `unit` stops one there and starts none. One may replace the
+ * Returns the due units that start a new service on a node, if `unit` gives one up there. One may replace the
  * other, although they are in different roles.
  */
 export function findReplacements(unit: Unit, name: string, due: readonly PendingUnit[], { state, observedState }: Fleet): readonly string[] {
@@ -31,31 +32,32 @@ export function findReplacements(unit: Unit, name: string, due: readonly Pending
   if (node === undefined || unit.kind !== "role" || due.length < 2) return [];
 
   const markers = observedState.states.get(name)?.markers.filter(({ result }) => result !== "released") ?? [];
-  const own = markers.find((marker) => marker.unit === unit.id)?.proved?.resources ?? [];
-  const stoppable = own.filter((resource) => isServiceType(resource.type) && isExpectedToGo(resource, unit.id, node, state));
-  if (stoppable.length === 0) return [];
+  const provedOf = (id: string) => markers.find((marker) => marker.unit === id)?.proved?.resources ?? [];
+  const stoppableOf = (id: string) =>
+    provedOf(id).filter((resource) => isServiceType(resource.type) && isExpectedToGo(resource, id, node, state));
+  if (stoppableOf(unit.id).length === 0) return [];
 
   const assignments = comparedAssignmentsOf(node, state);
-  const declared = new Set(assignments.flatMap(declaredServices).map(({ id }) => id));
-  if (stoppable.every(({ id }) => declared.has(id))) return [];
+  const assignmentOf = (id: string) => assignments.find((assignment) => assignment.unit === id) ?? { resources: [] };
+  const givesUp = (id: string): boolean =>
+    stoppableOf(id).some((service) => !declaredServices(assignmentOf(id)).some((declared) => declared.id === service.id));
+  const starts = (id: string): boolean =>
+    startedServices(assignmentOf(id)).some((service) => !provedOf(id).some((proved) => proved.id === service.id));
+  if (!givesUp(unit.id)) return [];
 
-  const running = new Set(markers.flatMap(({ proved }) => proved?.resources.map(({ id }) => id) ?? []));
-  const starting: readonly string[] = assignments
-    .filter((assignment) => startedServices(assignment).some(({ id }) => !running.has(id)))
-    .map((assignment) => assignment.unit);
-  if (starting.includes(unit.id)) return [];
-
-  return due.map((other) => other.unit).filter((other) => starting.includes(other.id) && !comesAfter(other, unit.id)).map(({ id }) => id);
+  // Two units that both give up a service and start one must not wait for each other.
+  const mayWaitFor = (other: Unit): boolean => !comesAfter(other, unit.id) && !(starts(unit.id) && givesUp(other.id));
+  return due.flatMap(({ unit: other }) => (starts(other.id) && mayWaitFor(other) ? other.id : []));
 }
 
-/** Moves each unit behind its replacements, unless a unit in between has to come after it. */
+/** Moves each unit behind its replacements, unless a due unit in between has to come after it. */
 export function withReplacementsFirst(plans: readonly UnitPlan[], replacementsOf: (plan: UnitPlan) => readonly string[]): readonly UnitPlan[] {
   const ordered = [...plans];
   for (const plan of plans) {
     const replacements = replacementsOf(plan);
     const from = ordered.indexOf(plan);
     const to = ordered.findLastIndex(({ unit }) => replacements.includes(unit.id));
-    const isAwaited = ordered.slice(from + 1, to + 1).some(({ unit }) => comesAfter(unit, plan.unit.id));
+    const isAwaited = ordered.slice(from + 1, to + 1).some(({ unit, next }) => next.kind === "start" && comesAfter(unit, plan.unit.id));
     if (to > from && !isAwaited) ordered.splice(to, 0, ...ordered.splice(from, 1));
   }
   return ordered;

@@ -86,14 +86,15 @@ function declaredLines(declared: readonly DeclaredResource[], isWanted: (path: s
     );
 }
 
-/** Returns whether a sudo rule only moves to another file. Its removal must then be rolled back with that file. */
-export function hasMovedRule(gone: DeclaredResource, declared: readonly DeclaredResource[], facts: NodeFacts): boolean {
+/** Returns whether all sudo rules that a removal takes are declared in other files, so that it withdraws nothing. */
+export function hasMovedRules(gone: DeclaredResource, declared: readonly DeclaredResource[], facts: NodeFacts): boolean {
   const path = declaredPath(gone) ?? "";
   if (!SUDOERS.test(path)) return false;
 
   const elsewhere = declaredLines(declared, (other) => other !== path && SUDOERS.test(other));
-  const rules = removedLines(gone, sudoersLines(facts.texts.get(path) ?? null) ?? []);
-  return rules.some((line) => subjectsOf(line).length > 0 && elsewhere.includes(line));
+  const lines = removedLines(gone, sudoersLines(facts.texts.get(path) ?? null) ?? []);
+  const rules = lines.filter((line) => subjectsOf(line).length > 0);
+  return rules.length > 0 && rules.every((rule) => elsewhere.includes(rule));
 }
 
 /** Returns the hashes of the keys that files and lines declare for an account. */

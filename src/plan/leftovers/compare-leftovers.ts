@@ -1,3 +1,4 @@
+import { withdrawableAccess } from "./judge-leftover.ts";
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { cached } from "../../kit/cached.ts";
 import { isWithin } from "../../kit/paths.ts";
@@ -195,10 +196,9 @@ function findingOf(
 
   const question = questionOf(verdict);
   const asked = question === undefined ? {} : { question, id: owned.id };
-  const isAccount = verdict.fate === "withdraw" && owned.access !== undefined;
-  const found = isAccount
-    ? findWithdrawal(gone, owned.access, scope)
-    : difference(gone, scope, changing);
+  const access = verdict.fate === "withdraw" ? withdrawableAccess(owned, roleInGit(owned.role, scope)) : undefined;
+  const isAccount = access !== undefined;
+  const found = isAccount ? findWithdrawal(gone, access, scope) : difference(gone, scope, changing);
   if (found === null) return null;
 
   if (verdict.fate !== "remove" && verdict.fate !== "withdraw") {

@@ -1,4 +1,4 @@
-import { hasMovedRule } from "./access-files.ts";
+import { hasMovedRules } from "./access-files.ts";
 import { keysDeclaredInFiles } from "./access-files.ts";
 import type { LeftoverAnswer, LeftoverPolicy, Node } from "../../desired/desired-state.ts";
 import { answerOf } from "../../desired/leftover-answers.ts";
@@ -71,7 +71,7 @@ export function judgeLeftover(entry: OwnedEntry, context: LeftoverContext): Left
   if (entry.isPurged) return { fate: "remove", isAnswered: true };
 
   // A rollback restores no access, so the rule would be in neither file.
-  if (isReturnedFrom(owned, role) && hasMovedRule(gone, context.everyResource, context.facts)) return { fate: "held" };
+  if (isReturnedFrom(owned, role) && hasMovedRules(gone, context.everyResource, context.facts)) return { fate: "held" };
 
   const answer = answerOf(node, owned.role, entry.answeredAs ?? owned.id);
   const isWithdrawn = isWithdrawable(entry, gone, context);
@@ -90,13 +90,13 @@ export function judgeLeftover(entry: OwnedEntry, context: LeftoverContext): Left
 
 function isWithdrawable({ owned, isPartlyDeclared }: OwnedEntry, gone: DeclaredResource, context: LeftoverContext): boolean {
   const { node, role, everyResource, facts } = context;
-  // The rollback of a release that has only adopted some access returns to a node that had it.
+  const access = withdrawableAccess(owned, role);
+  if (access !== undefined) return findWithdrawal(gone, access, context) !== null;
   if (owned.origin === "found" && isReturnedFrom(owned, role)) return false;
-  if (owned.access !== undefined) return findWithdrawal(gone, owned.access, context) !== null;
 
   const isReplacedSetting = isReplacedLine(owned) && /^\s*Defaults/.test(owned.removal?.line ?? "");
   if (!isAccessFile(gone) || isPartlyDeclared || isReplacedSetting) return false;
-  if (mayServeLogin(gone, node, facts) || hasMovedRule(gone, everyResource, facts)) return false;
+  if (mayServeLogin(gone, node, facts) || hasMovedRules(gone, everyResource, facts)) return false;
   return questionsOfFiles(owned, gone, facts).every((question) => question === "changed");
 }
 
@@ -113,6 +113,15 @@ export function findWithdrawal(
   const stillDeclared = keysDeclaredInFiles(name, everyResource, facts);
   const keys = access.keys.filter((key) => !stillDeclared.includes(key));
   return resourceType(spec.type).access?.login?.withdraw(spec, { ...access, keys }, facts) ?? null;
+}
+
+/** A rollback leaves an account the keys and groups that it had before the release declared it. */
+export function withdrawableAccess(owned: OwnedResource, role: LeftoverRole): DeclaredAccess | undefined {
+  const { access, foundAccess } = owned;
+  if (access === undefined || foundAccess === undefined || !isReturnedFrom(owned, role)) return access;
+
+  const added = (kind: keyof DeclaredAccess) => access[kind].filter((grant) => !foundAccess[kind].includes(grant));
+  return { groups: added("groups"), keys: added("keys") };
 }
 
 function isReturnedFrom({ id }: OwnedResource, { returnsFrom }: LeftoverRole): boolean {
@@ -162,7 +171,8 @@ function listQuestions({ owned, isPartlyDeclared }: OwnedEntry, gone: DeclaredRe
     hasChangedLine(owned, facts) && "changed",
     role.isUnknown && "unknown-role",
     hasEmptiedList(owned, role) && "emptied-list",
-    owned.caution ?? cautionOf(gone),
+    // `own-login` has asked about all that an access file can lock out.
+    !isAccessFile(gone) && (owned.caution ?? cautionOf(gone)),
   ];
   return questions.filter((question) => typeof question === "string");
 }

@@ -42,7 +42,7 @@ export function findOpenLeftovers(
     const isDeclaredAgain = comparedAssignmentsOf(node, state).some(({ resources }) =>
       resources.some(({ spec }) => spec.id === resource.id),
     );
-    if (isDeclaredAgain) return [];
+    if (isDeclaredAgain && question !== "partly-declared") return [];
 
     const detail = `${itemName(item)} is no longer declared, but ${QUESTIONS[question]}`;
     const commands = answeringCommands([node.name], role, resource.id, offersRemoval(question));

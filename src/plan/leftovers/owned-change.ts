@@ -1,3 +1,5 @@
+import { withdrawalOf } from "../../resources/user/withdrawal.ts";
+import type { DeclaredAccess } from "../../model/node/owned-resource.ts";
 import { attributesBeforeStating } from "../../resources/paths/omitted-attributes.ts";
 import { addToGroup } from "../../kit/add-to-group.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
@@ -124,7 +126,8 @@ function renewEntry(
   const step = steps.applying.get(keyOf(resource));
   const attributes = type.file?.appliedAttributes?.(resource.spec, facts);
   const unstated = attributes && attributesBeforeStating(resource.spec, attributes, earlier.at(-1));
-  const own = { ...entry, ...(attributes && { attributes }), ...(unstated && { unstated }) };
+  const foundAccess = earlier.length > 0 ? earlier[0]?.foundAccess : presentAccess(entry, resource, facts);
+  const own = { ...entry, ...(attributes && { attributes }), ...(unstated && { unstated }), ...(foundAccess && { foundAccess }) };
 
   if (earlier.length === 0 && !type.stands(resource, facts)) {
     // A package may bring and start a service, which then has no step of its own.
@@ -147,6 +150,14 @@ function renewEntry(
     { resource: own, only: { step: lastStep, done: true } },
     { resource: { ...own, access }, only: until(lastStep) },
   ];
+}
+
+function presentAccess({ type, access }: OwnedResource, { spec }: DeclaredResource, facts: NodeFacts): DeclaredAccess | undefined {
+  const present = access && resourceType(type).access?.login?.withdraw(spec, access, facts);
+  if (!present) return undefined;
+
+  const { groups, keys } = withdrawalOf(present);
+  return { groups, keys };
 }
 
 /** An entry whose role has withdrawn some of its access keeps the rest, until another role takes it over. */

@@ -77,7 +77,7 @@ export function isWithdrawal({ reasons }: Pick<ResourceFinding, "reasons">): boo
   return reasons.includes(WITHDRAWN);
 }
 
-function withdrawalOf({ params }: ResourceFinding): Withdrawal {
+export function withdrawalOf({ params }: ResourceFinding): Withdrawal {
   const { groups = [], keys = [], key_names = [] } = params as Partial<Withdrawal>;
   return { groups, keys, key_names };
 }

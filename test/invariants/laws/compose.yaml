@@ -31,6 +31,7 @@ always:
         reload_with: { proxy: { run: reload } }
         ensure_networks: { NAME-web: {} }
 remove: { host-roles/NAME.yaml: { on_release: remove } }
+keep: { host-roles/NAME.yaml: { on_release: keep } }
 dies: {}
 runs: { host-roles/NAME.yaml: { resources: [{ type: command, run: RUN, creates: /srv/NAME-TEXT }] } }
 drained: { host-roles/NAME.yaml: { rollout: { max_unavailable: "1" }, drain: { out: take out, in: PUTBACK } } }

@@ -55,9 +55,12 @@ export function eventsOf(before: Readings, after: Readings, sent: readonly SentS
       if (direction !== undefined) return direction === "out" ? [{ kind: "drains", subject: "", node: drained }] : [];
 
       const reloads = operations.filter((operation) => operation.do === "reload-unit");
+      // A move takes the containers down before the stack itself is removed.
+      const stacks = operations.filter((operation) => operation.name === "remove-stack");
       const isChange = operations.some((operation) => CHANGES.has(operation.do));
       return [
         ...reloads.map(({ unit }) => ({ kind: "reloads", subject: unit.name, node })),
+        ...stacks.map(({ input }) => ({ kind: "removes", subject: `compose:${input.name}`, node })),
         ...(isChange ? [{ kind: "changes", subject: role, node }] : []),
       ];
     }),

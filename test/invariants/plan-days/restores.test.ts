@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { isDeep } from "../../tiers.ts";
 import { ShopFleet, type ShopNode } from "../data-days/shop-fleet.ts";
 import { randomNumbers } from "../laws/days.ts";
-import { eventsOf, overstated, readMachines, understated } from "../laws/exactness.ts";
+import { eventsOf, overstated, readMachines, removedPaths, understated } from "../laws/exactness.ts";
 
 class Days {
   readonly story: string[] = [];
@@ -34,7 +34,7 @@ class Days {
       if (event === "release") fleet.release++;
       if (event === "move") [holder, spare] = await this.#move(holder, spare);
       if (event === "rename" || event === "release") this.#merge();
-      await this.#expectExactPlan(event === "release");
+      await this.#expectExactPlan(event);
     }
   }
 
@@ -68,19 +68,22 @@ class Days {
     expect(exit).toBe(0);
   }
 
-  async #expectExactPlan(hasWork: boolean): Promise<void> {
+  async #expectExactPlan(event: string): Promise<void> {
     const { desk } = this.#fleet;
     const plan = await desk.plan();
-    const before = readMachines(desk.nodes);
+    const paths = removedPaths(plan.document.statements ?? []);
+    const before = readMachines(desk.nodes, paths);
     desk.sent.length = 0;
     this.story.push(plan.text, (await desk.reconcile()).text);
 
     const { statements = [], parts = [], decisions } = plan.document;
-    const events = eventsOf(before, readMachines(desk.nodes), desk.sent);
+    const events = eventsOf(before, readMachines(desk.nodes, paths), desk.sent);
     expect([...overstated(statements, events), ...understated(statements, events)]).toEqual([]);
 
     const planned = parts.flatMap(({ items }) => items.filter(({ verb }) => verb !== "noop"));
-    expect(planned.map(({ resource }) => resource)).toEqual(hasWork ? ["file:/etc/shop"] : []);
+    // A move ends with the removal of the role from its former node.
+    const changes = planned.filter(({ verb }) => event !== "move" || verb !== "remove");
+    expect(changes.map(({ resource }) => resource)).toEqual(event === "release" ? ["file:/etc/shop"] : []);
     expect(decisions.filter(({ code }) => code === "data-missing")).toEqual([]);
   }
 }

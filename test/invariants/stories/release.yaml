@@ -1,10 +1,10 @@
-- name: a unit that its nodes do not have any more leaves them in waves, and its files stay
-  fleet: n1 n2 d1 | a
+- name: a unit that its nodes do not have any more leaves them in waves, and its files stay where it says keep
+  fleet: n1 n2 d1 | a | keep
   steps:
     - { do: [move a on n1, move a on n2, move a on d1, reconcile], exit: 0, waves: n1 | d1 | n2, changed: "", owned: "", has: { a: new new new } }
     - { do: reconcile, asked: "", commits: 0 }
 - name: so does one whose declaration is deleted
-  fleet: n1 n2 d1 | a
+  fleet: n1 n2 d1 | a | keep
   steps:
     - { do: [delete or restore a, reconcile], exit: 0, waves: n1 | d1 | n2, changed: "", owned: "", says: ["no longer managed: a on d1 n1 n2"] }
     - { do: reconcile, asked: "", commits: 0 }

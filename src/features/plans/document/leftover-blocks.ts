@@ -1,3 +1,4 @@
+import { resourceType } from "../../../resources/known-types.ts";
 import { assignmentIn } from "../../../units/assignment-in.ts";
 import type { DesiredState } from "../../../desired/desired-state.ts";
 import { roleNamesOf } from "../../../desired/roles/roles-of.ts";
@@ -51,7 +52,8 @@ function staleAnswerBlocks(state: DesiredState): readonly PlanFinding[] {
   return state.nodes.flatMap((node) =>
     Object.entries(node.leftovers).flatMap(([role, answers]) => {
       const declared = assignmentIn(state, unitId("role", role), node.name)?.resources ?? [];
-      const stale = declared.map(({ spec }) => spec.id).filter((id) => Object.hasOwn(answers, id));
+      const removable = declared.filter(({ spec }) => resourceType(spec.type).removal(spec) !== "stays");
+      const stale = removable.map(({ spec }) => spec.id).filter((id) => Object.hasOwn(answers, id));
       if (stale.length === 0) return [];
 
       const message = `${node.name} has an answer about ${abbreviateList(stale)}, which ${unitId("role", role)} declares`;

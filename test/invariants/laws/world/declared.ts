@@ -46,6 +46,7 @@ const FLEET_OPTIONS = [
   "heal",
   "safe",
   "remove",
+  "keep",
   "concurrent",
   "secret",
   "chain",

@@ -71,6 +71,7 @@ it.each([
     "b\nx=1",
   ],
   ["a key's line becomes a key of its account", [{ type: "user", name: "ada" }, { type: "directory", path: "/home/ada/.ssh" }, line(KEYS, ADA)], [ADMIN], KEYS, ADA],
+  ["a block becomes one of its lines", [{ type: "block", path: SUDOERS, name: "b", create: true, content: `${RULE}\nkim ALL=(ALL) ALL\n` }], [line(SUDOERS, RULE)], SUDOERS, RULE],
   [
     "an account's keys become a file",
     [ADMIN],
@@ -97,6 +98,9 @@ it.each([
 
   expect(plan).toContain("only a part of it is still declared");
   expect(plan).not.toContain("--remove");
+
+  await failsWith(team, { web: role(part) });
+  expect(team.plan(await team.open(await team.answerLeftover("n1", "web", "keep")))).not.toContain("Blocked by");
 });
 
 it("a sudoers file that a failed change has renamed comes back", async () => {
@@ -118,6 +122,43 @@ it("the rollback of an adoption leaves the access that the node had", async () =
   expect((await team.command(number, "/rollcall rollback --reason wrong")).exitCode).toBe(0);
 
   team.expectMachine({ has: [SUDOERS], lacks: [OTHER.path], says: { [KEYS]: ADA }, groups: { ada: "sudo" } });
+});
+
+it("the rollback of a grant to an existing account withdraws only that grant", async () => {
+  const team = await LeftoverTeam.start({ web: role(BASE, { ...ADMIN, groups: [] }) });
+  team.node.owned = [];
+  Object.assign(team.record, new MemoryRefs());
+  team.push(team.declare({ web: role(BASE) }));
+  await team.applies();
+
+  const number = await team.land(team.declare({ web: role(BASE, { ...ADMIN, authorized_keys: [ADA, KIM] }, OTHER) }));
+  expect((await team.command(number, "/rollcall rollback --reason wrong")).exitCode).toBe(0);
+
+  team.expectMachine({ says: { [KEYS]: ADA }, omits: { [KEYS]: KIM }, groups: { ada: "" } });
+});
+
+it("a sudoers file is withdrawn although another one has some of its rules", async () => {
+  const [own, shared] = [file(SUDOERS, `${RULE}\n`), file(`${SUDOERS}2`, `${RULE}\nkim ALL=(ALL) ALL\n`)];
+  const team = await LeftoverTeam.start({ web: { ...role(own, shared), on_release: "keep" } });
+  team.push(team.declare({ web: { ...role(own), on_release: "keep" } }));
+  await team.applies();
+
+  team.expectMachine({ has: [own.path], lacks: [shared.path] });
+});
+
+it("a replaced service runs on although its role starts another, and an unchanged role requires that role", async () => {
+  const b = { ...role(file("/etc/b")), requires: ["a"] };
+  const team = await LeftoverTeam.start({ a: role(BASE, ...service("old")), b, d: role(OTHER) });
+  await failsWith(team, { a: role(BASE, ...service("extra")), b, d: role(OTHER, FAILS, ...service("new")) });
+
+  team.expectMachine({ runs: ["old.service"] });
+});
+
+it("a service that moves to a failing role keeps its former settings", async () => {
+  const team = await LeftoverTeam.start({ a: role(BASE, file("/etc/api.conf"), ...service("api")), b: role(OTHER) });
+  await failsWith(team, { a: role(BASE), b: role(OTHER, FAILS, file("/etc/api2.conf"), ...service("api")) });
+
+  team.expectMachine({ has: ["/etc/api.conf"], runs: ["api.service"] });
 });
 
 it("a rollback gives a path back the attributes that the release was the first to state", async () => {
@@ -205,6 +246,13 @@ describe("a stack that another of its role replaces", () => {
     team.expectMachine({ has: ["/srv/old/compose.yaml"] });
   });
 
+  it("keeps running if a change without a stack fails", async () => {
+    const team = await start();
+    await failsWith(team, { web: role(...service("new"), FAILS) });
+
+    expect(running(team)).toEqual(["old"]);
+  });
+
   it("goes in the same run, as planned, once the new one runs", async () => {
     const team = await start();
     const number = await team.open(stack(team, "new"));
@@ -215,4 +263,12 @@ describe("a stack that another of its role replaces", () => {
     expect(running(team)).toEqual(["new"]);
     team.expectMachine({ lacks: ["/srv/old/compose.yaml"] });
   });
+});
+
+it("the rename of a sudoers file asks nothing", async () => {
+  const team = await LeftoverTeam.start({ web: role(file(SUDOERS, `${RULE}\n`)) });
+  team.merge(await team.open(team.declare({ web: role(file(`${SUDOERS}2`, `${RULE}\n`)) })));
+
+  expect((await team.reconcile()).exitCode).toBe(0);
+  team.expectMachine({ has: [`${SUDOERS}2`], lacks: [SUDOERS] });
 });
