@@ -3,10 +3,10 @@
   steps:
     - { do: [move a on n1, move a on n2, move a on d1, reconcile], exit: 0, waves: n1 | d1 | n2, changed: "", owned: "", has: { a: new new new } }
     - { do: reconcile, asked: "", commits: 0 }
-- name: so does one whose declaration is deleted
-  fleet: n1 n2 d1 | a | keep
+- name: one whose declaration is deleted takes its files along by default
+  fleet: n1 n2 d1 | a
   steps:
-    - { do: [delete or restore a, reconcile], exit: 0, waves: n1 | d1 | n2, changed: "", owned: "", says: ["no longer managed: a on d1 n1 n2"] }
+    - { do: [delete or restore a, reconcile], exit: 0, waves: n1 | d1 | n2, has: { a: none none none }, owned: "", says: ["no longer managed: a on d1 n1 n2"] }
     - { do: reconcile, asked: "", commits: 0 }
 - name: its files go where it says remove
   fleet: n1 n2 d1 | a | remove

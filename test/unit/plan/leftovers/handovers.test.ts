@@ -71,7 +71,6 @@ it.each([
     "b\nx=1",
   ],
   ["a key's line becomes a key of its account", [{ type: "user", name: "ada" }, { type: "directory", path: "/home/ada/.ssh" }, line(KEYS, ADA)], [ADMIN], KEYS, ADA],
-  ["a block becomes one of its lines", [{ type: "block", path: SUDOERS, name: "b", create: true, content: `${RULE}\nkim ALL=(ALL) ALL\n` }], [line(SUDOERS, RULE)], SUDOERS, RULE],
   [
     "an account's keys become a file",
     [ADMIN],
@@ -271,4 +270,13 @@ it("the rename of a sudoers file asks nothing", async () => {
 
   expect((await team.reconcile()).exitCode).toBe(0);
   team.expectMachine({ has: [`${SUDOERS}2`], lacks: [SUDOERS] });
+});
+
+it("a line stays when the block that had it goes", async () => {
+  const block = { type: "block", path: SUDOERS, name: "b", create: true, content: `${RULE}\nkim ALL=(ALL) ALL\n` };
+  const team = await LeftoverTeam.start({ web: role(block) });
+  team.push(team.declare({ web: role(line(SUDOERS, RULE)) }));
+  await team.applies();
+
+  team.expectMachine({ says: { [SUDOERS]: RULE }, omits: { [SUDOERS]: "kim" } });
 });
