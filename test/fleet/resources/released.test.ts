@@ -49,8 +49,12 @@ const at = (index: number): FleetNode => {
 const works = (node: FleetNode, roles: Readonly<Record<string, string>>, listed?: readonly string[]) =>
   fleetWorks([node], roles, givenSecrets(), listed);
 
+/** Lists what has changed outside rollcall's own directory. */
+const changesSince = async (before: Awaited<ReturnType<typeof snapshot>>, node: FleetNode) =>
+  compareSnapshots(before, await snapshot(node)).filter((line) => !/ \/var\/lib(:|\/rollcall)/.test(line));
+
 describe("a node set up by hand exactly as declared", () => {
-  test("is adopted by apply without any change to the node", async () => {
+  test("is adopted by apply without any change to what the node runs", async () => {
     const node = at(0);
     const byHand = [
       "printf 'base\\n' >/etc/fleet.conf",
@@ -70,7 +74,7 @@ describe("a node set up by hand exactly as declared", () => {
     const applied = await applyFleet(declared, transport);
     expect(applied.outcomes).toEqual([{ node: node.name, outcome: "converged", message: "" }]);
     expect(applied.reports.map(({ items }) => items)).toEqual([[], []]);
-    expect(compareSnapshots(before, await snapshot(node))).toEqual([]);
+    expect(await changesSince(before, node)).toEqual([]);
   });
 
   test("keeps everything that rollcall never changed when the role is removed, despite on_release: remove", async () => {
@@ -78,7 +82,7 @@ describe("a node set up by hand exactly as declared", () => {
     const before = await snapshot(node);
     const left = works(node, { host: HOST, app: role("app", "on_release: remove\n", APP) }, []);
     expect(await applyFleet(left, transport)).toMatchObject({ outcomes: [{ outcome: "converged" }] });
-    expect(compareSnapshots(before, await snapshot(node))).toEqual([]);
+    expect(await changesSince(before, node)).toEqual([]);
   });
 });
 
@@ -86,7 +90,7 @@ describe("a node that partly matched a role before it was managed", () => {
   const more = `${APP.replace("demo-tool", '$&, version: "1.10"')}  - { type: file, path: /etc/app/conf.d/new.conf, content: x }\n`;
   const roles = { host: HOST, app: role("app", "on_release: remove\n", more) };
 
-  test("loses only the resources that rollcall created when the role is removed", async () => {
+  test("loses nothing while a question about the removed role is open", async () => {
     const node = at(0);
     const byHand = [
       "DEBIAN_FRONTEND=noninteractive apt-get -qq -y --allow-downgrades install demo-tool=1.2",
@@ -102,15 +106,11 @@ describe("a node that partly matched a role before it was managed", () => {
       expect(await applyFleet(works(node, roles), transport)).toMatchObject({ outcomes: [{ outcome: "converged" }] });
     }
     const left = await applyFleet(works(node, roles, []), transport);
-    expect(left.outcomes).toEqual([{ node: node.name, outcome: "converged", message: "" }]);
-    expect(itemLines(left.reports[0]?.items ?? [])).toEqual([
-      "app remove file:/etc/app/conf.d/new.conf",
-      "app remove env:/etc/app/env",
-    ]);
+    expect(left.outcomes).toMatchObject([{ message: expect.stringContaining("waiting for an answer: systemd_unit:app.service") }]);
     const look =
       "ls /etc/app /etc/app/conf.d; systemctl is-active app; systemctl is-enabled app; dpkg-query -W demo-tool";
     expect((await node.exec(look)).stdout).toBe(
-      "/etc/app:\nconf.d\n\n/etc/app/conf.d:\nit's 1.conf\nactive\nenabled\ndemo-tool\t1.10\n",
+      "/etc/app:\nconf.d\nenv\n\n/etc/app/conf.d:\nit's 1.conf\nnew.conf\nactive\nenabled\ndemo-tool\t1.10\n",
     );
   });
 });
@@ -135,7 +135,7 @@ describe("removing a role from a node", () => {
     expect(itemLines(checked.reports[0]?.items ?? [])).toHaveLength(8);
     expect(checked.reports[0]?.items.every(({ severity }) => severity === "warn")).toBe(true);
     const applied = await applyFleet(left, transport);
-    expect(applied.outcomes).toEqual([{ node: node.name, outcome: "converged", message: "" }]);
+    expect(applied.outcomes).toMatchObject([{ outcome: "converged", message: expect.stringContaining("and kept") }]);
     const written = compareSnapshots(before, await snapshot(node));
     expect(written.filter((line) => !line.includes(" /var/lib/rollcall"))).toEqual([]);
     expect(await checkFleet(left, transport)).toMatchObject({ reports: [{ items: [] }] });
@@ -151,7 +151,7 @@ describe("removing a role from a node", () => {
     await node.exec("echo theirs >/etc/app/conf.d/theirs");
     const left = works(node, removed, []);
     const first = await applyFleet(left, transport);
-    expect(first.outcomes).toEqual([{ node: node.name, outcome: "converged", message: "" }]);
+    expect(first.outcomes).toMatchObject([{ outcome: "converged", message: "no longer declared, and kept: command:/var/lib/app-index" }]);
     expect(itemLines(first.reports[1]?.items ?? [])).toEqual([
       "app noop directory:/etc/app/conf.d",
       "app noop directory:/etc/app",
@@ -221,7 +221,7 @@ describe("removing a role from a node", () => {
 
 describe("a role that requires another role", () => {
   const prober = (mode: string) =>
-    role("prober", mode, "  - { type: package, name: demo-broken }\n  - { type: file, path: /etc/late, content: x }\n");
+    role("prober", mode, "  - { type: file, path: /etc/bad, content: x, owner: nosuch }\n  - { type: file, path: /etc/late, content: x }\n");
   const edge = role("edge", "requires: [prober]\n", "  - { type: file, path: /etc/edge, content: x }\n");
   const other = role("other", "", "  - { type: file, path: /etc/other, content: x }\n");
 
@@ -233,7 +233,7 @@ describe("a role that requires another role", () => {
         node: node.name,
         outcome: "failed",
         message: expect.stringMatching(
-          /^package:demo-broken: package-failed.*; 1 later step not run; blocked: role edge, because prober failed$/,
+          /^file:\/etc\/bad: no-such-owner.*; 1 later step not run; blocked: role edge, because prober failed$/,
         ),
       },
     ]);

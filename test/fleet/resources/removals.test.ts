@@ -88,6 +88,7 @@ it("a released git checkout is removed only when it no longer contains a declare
   const commit = await host.sh("git -C /srv/in/v1 rev-parse HEAD");
   const inside = { type: "directory", path: "/opt/checkout/own" };
   const keys = { on_release: "remove" };
+  await host.applies([]);
   await host.applies([{ type: "git", repo: "/srv/in/v1", path: "/opt/checkout", commit }, inside], keys);
   await host.applies([inside], keys);
   expect(await tree("/opt/checkout/own")).toBe("deep deep/a");
