@@ -12,7 +12,7 @@ export const QUESTIONS = {
   "package-file": "it belongs to a package",
   "replaced-line": "it took the place of another line",
   "partly-declared": "only a part of it is still declared, so its other grants stay",
-  "own-account": "rollcall logs in as it, and so withdraws none of its keys",
+  "own-account": "it is rollcall's own account, which keeps all its keys",
   "too-large": "it is too large to copy",
   "emptied-list": "its for_each has become empty",
   "own-login": "rollcall's own login may need it",

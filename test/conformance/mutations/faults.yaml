@@ -16,8 +16,8 @@
 - name: waiting-role-hides-drained-node
   search: drains that wait
   file: src/features/audit/audit.ts
-  find: "[corrective, result.drained, "
-  replace: "[corrective, "
+  find: "      result.drained,\n"
+  replace: ""
 - name: lapsed-down-mark-counts
   search: down marks that lapse
   file: src/plan/waves/availability.ts

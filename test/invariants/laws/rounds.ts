@@ -78,7 +78,7 @@ function sentRounds({ told }: World) {
   return told.changes.flatMap(({ node, steps }) =>
     steps
       .flatMap(({ operations }) => operations)
-      .flatMap((one) => (one.do === "run-step" && one.passes ? { node, start: one.step.roundStart } : [])),
+      .flatMap((one) => (one.do === "run-step" && one.purpose === "apply" ? { node, start: one.step.roundStart } : [])),
   );
 }
 

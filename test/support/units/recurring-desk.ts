@@ -69,7 +69,7 @@ export class RecurringDesk extends FleetDesk {
     const before = this.sent.length;
     const answer = await this.reconcile();
     this.earlier = null;
-    const isApply = (operation) => operation.do === "run-step" && operation.passes;
+    const isApply = (operation) => operation.do === "run-step" && operation.purpose === "apply";
     const sent = this.sent
       .slice(before)
       .filter(({ steps }) => steps.some(({ operations }) => operations.some(isApply)));

@@ -320,13 +320,13 @@ describe("updates", () => {
     expect(listActions(server).join(" ")).toBe("read validate pull start read validate pull start");
   });
 
-  it("are prepared again after the removal of a stack, which may have deleted the image", async () => {
+  it("are prepared once for a renamed stack, because the removal that may delete the image comes last", async () => {
     const keys = { on_release: "remove" };
     const server = new Server({ a: { keys } });
     await server.reconcile();
     server.merge({ a: { keys, stack: { name: "renamed" } } });
 
-    await server.reconcile();
-    expect(listActions(server).filter((action) => action === "pull")).toHaveLength(2);
+    expect(await server.reconcile()).toMatchObject({ exit: 0 });
+    expect(listActions(server).filter((action) => action === "pull")).toHaveLength(1);
   });
 });

@@ -185,7 +185,7 @@ it("the plan asks before several keys of rollcall's own account stay undeclared"
   team.push(team.declare({ web: role(BASE, { type: "user", name: "ops", authorized_keys: [ADA, KIM] }) }));
   await team.applies();
 
-  expect(await planOf(team, { web: role(BASE) })).toContain("user:ops (rollcall logs in as it");
+  expect(await planOf(team, { web: role(BASE) })).toContain("user:ops (it is rollcall");
 });
 
 it("a resource cannot be declared again while the answer about it stands", async () => {
