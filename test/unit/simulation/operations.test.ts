@@ -98,7 +98,7 @@ const EVERY_OPERATION: readonly NodeOperation[] = [
     do: "run-step",
     backup: [],
     check: "procedure:tz",
-    passes: true,
+    purpose: "apply",
     ships: false,
     step: {
       run: "timedatectl set-timezone UTC",
