@@ -372,6 +372,12 @@ function testStoredFleet(version: ReleaseVersion): void {
     await fleet.succeeds("node", "set", "n1", "roles-=base");
     fleet.repository.commit();
     await fleet.repository.rollcall("reconcile");
+
+    // The release could not tell the role's own files from those of its package or command, so rollcall asks.
+    await fleet.succeeds("node", "leftover", "n1", "base", "--remove");
+    await fleet.succeeds("node", "leftover", "n1", "base", "line:/srv/shared.conf ^level=", "--keep");
+    fleet.repository.commit();
+    await fleet.repository.rollcall("reconcile");
     const left = await fleet.nodes[0].exec(`cd /srv; cat shared.conf; getent passwd shop
 ls -d base/release/bin base/checkout base/current base/sites/a /etc/cron.d/rollcall-tick /etc/sysctl.d/zz-* /etc/apt/sources.list.d/vendor.sources`);
     expect(left.stdout).toBe("first\nlevel=debug\n");
