@@ -35,7 +35,14 @@ export class RoleFleet {
   merge(resources: readonly object[], keys: object = {}): void {
     this.#version += 1;
     // Each test of a file declares only its own resources, and relies on those of earlier tests staying.
-    const role = { role: "host", version: String(this.#version), description: "Base.", on_release: "keep", resources, ...keys };
+    const role = {
+      role: "host",
+      version: String(this.#version),
+      description: "Base.",
+      on_release: "keep",
+      resources,
+      ...keys,
+    };
     this.fleet.change({ "host-roles/host.yaml": JSON.stringify(role) });
   }
 

@@ -55,10 +55,7 @@ function completeParts(
 }
 
 /** Returns the candidates that are at a path which one of these composites reads. */
-function findOuterParts<Found extends Part>(
-  readers: readonly Part[],
-  candidates: readonly Found[],
-): readonly Found[] {
+function findOuterParts<Found extends Part>(readers: readonly Part[], candidates: readonly Found[]): readonly Found[] {
   const paths = readers.flatMap(({ declared }) => (isStack(declared) ? modelOf(declared.spec).outerPaths : []));
   if (paths.length === 0) return [];
   return candidates.filter(({ declared }) => paths.some((path) => isWithin(declaredPath(declared) ?? "", path)));

@@ -1,4 +1,3 @@
-import { asReturningSpec } from "../../resources/paths/omitted-attributes.ts";
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { parseUnit } from "../../model/unit.ts";
 import { EMPTY_OBSERVED_STATE } from "../../observed/observed-state.ts";
@@ -17,6 +16,7 @@ import { pairResources } from "../../plan/rollback/changed-resources.ts";
 import { withOnlyUpgrade } from "../../plan/upgrades/recorded-paths.ts";
 import type { DeclaredResource, PlacedResource } from "../../resources/contract.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
+import { asReturningSpec } from "../../resources/paths/omitted-attributes.ts";
 import type { Assignment, Unit } from "../../units/contract.ts";
 import { comparedAssignmentsOf, type PinnedState, unitsOf } from "../../units/index.ts";
 import { followedBackupsOf, isParcel } from "../../units/unit-predicates.ts";

@@ -1,7 +1,7 @@
-import { isStack } from "../../resources/compose/find-stack.ts";
 import { isWithin } from "../../kit/paths.ts";
 import { STALE_SECRET } from "../../model/secret/managed-secret.ts";
 import { hasReason, type RecordedItem } from "../../observed/recorded-items.ts";
+import { isStack } from "../../resources/compose/find-stack.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import { resourceType } from "../../resources/index.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
@@ -57,7 +57,9 @@ export function findStops(entries: readonly DriftEntry[], roles: readonly Applic
     ...final.map(({ role }) => role.name),
   ]);
 
-  const blocked = new Set([...entries.filter(isBlockingError), ...findChangesBeforeStackRemoval(entries)].map(({ role }) => role.name));
+  const blocked = new Set(
+    [...entries.filter(isBlockingError), ...findChangesBeforeStackRemoval(entries)].map(({ role }) => role.name),
+  );
   const releases = entries.filter(
     (entry) =>
       entry.release !== undefined && isChange(entry) && (entry.release.isWithdrawal || !blocked.has(entry.role.name)),
@@ -99,7 +101,9 @@ export function isChange(entry: DriftEntry): boolean {
 /** A removed stack cannot be brought back, so it goes in a further round, once the other changes of its role are verified. */
 function findChangesBeforeStackRemoval(entries: readonly DriftEntry[]): readonly DriftEntry[] {
   const changes = entries.filter(isChange);
-  const losing = new Set(changes.filter(({ release, resource }) => release && isStack(resource)).map(({ role }) => role.name));
+  const losing = new Set(
+    changes.filter(({ release, resource }) => release && isStack(resource)).map(({ role }) => role.name),
+  );
   return changes.filter(({ role, release }) => release === undefined && losing.has(role.name));
 }
 

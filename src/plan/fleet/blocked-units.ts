@@ -1,6 +1,3 @@
-import { withReplacementsFirst } from "./replacements.ts";
-import type { PendingUnit } from "./replacements.ts";
-import { findReplacements } from "./replacements.ts";
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { addToGroup } from "../../kit/add-to-group.ts";
 import type { Marker } from "../../model/observed/marker.ts";
@@ -13,6 +10,8 @@ import { isAccessPath } from "../leftovers/access-files.ts";
 import { isExpectedToGo } from "../leftovers/open-leftovers.ts";
 import { type Blocker, blocker, unitBlocker } from "./blocker.ts";
 import type { UnitPlan } from "./fleet-plan.ts";
+import type { PendingUnit } from "./replacements.ts";
+import { findReplacements, withReplacementsFirst } from "./replacements.ts";
 
 /**
  * Tracks the nodes on which a unit must wait for its requirements. It waits until each has been applied there once or,
@@ -83,7 +82,9 @@ function replacementsByNode(
   fleet: Fleet,
 ): ReadonlyMap<string, readonly string[]> {
   const targets = next.kind === "start" ? next.targets : [];
-  const found = targets.map(({ node }) => [node, findReplacements(unit, node, pending.get(node) ?? [], fleet)] as const);
+  const found = targets.map(
+    ({ node }) => [node, findReplacements(unit, node, pending.get(node) ?? [], fleet)] as const,
+  );
   return new Map(found.filter(([, units]) => units.length > 0));
 }
 

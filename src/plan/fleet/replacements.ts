@@ -1,16 +1,12 @@
-import type { Assignment } from "../../units/contract.ts";
-import { predecessorsOf } from "./companions.ts";
-import { isExpectedToGo } from "../leftovers/open-leftovers.ts";
-import { nodeIn } from "../../units/assignment-in.ts";
-import type { Unit } from "../../units/contract.ts";
-import type { UnitPlan } from "./fleet-plan.ts";
-import { comparedAssignmentsOf } from "../../units/index.ts";
-import { declaredServices } from "../../resources/declared-services.ts";
-import { isServiceType } from "../../resources/declared-services.ts";
 import type { DesiredState } from "../../desired/desired-state.ts";
-import type { UnitTarget } from "../../units/contract.ts";
-import { startedServices } from "../../resources/declared-services.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
+import { declaredServices, isServiceType, startedServices } from "../../resources/declared-services.ts";
+import { nodeIn } from "../../units/assignment-in.ts";
+import type { Assignment, Unit, UnitTarget } from "../../units/contract.ts";
+import { comparedAssignmentsOf } from "../../units/index.ts";
+import { isExpectedToGo } from "../leftovers/open-leftovers.ts";
+import { predecessorsOf } from "./companions.ts";
+import type { UnitPlan } from "./fleet-plan.ts";
 
 /** A unit that is due on a node. */
 export interface PendingUnit {
@@ -27,7 +23,12 @@ interface Fleet {
  * Returns the due units that start a new service on a node, if `unit` gives one up there. One may replace the
  * other, although they are in different roles.
  */
-export function findReplacements(unit: Unit, name: string, due: readonly PendingUnit[], { state, observedState }: Fleet): readonly string[] {
+export function findReplacements(
+  unit: Unit,
+  name: string,
+  due: readonly PendingUnit[],
+  { state, observedState }: Fleet,
+): readonly string[] {
   const node = nodeIn(state, name);
   if (node === undefined || unit.kind !== "role" || due.length < 2) return [];
 
@@ -40,7 +41,9 @@ export function findReplacements(unit: Unit, name: string, due: readonly Pending
   const assignments = comparedAssignmentsOf(node, state);
   const assignmentOf = (id: string) => assignments.find((assignment) => assignment.unit === id) ?? { resources: [] };
   const givesUp = (id: string): boolean =>
-    stoppableOf(id).some((service) => !declaredServices(assignmentOf(id)).some((declared) => declared.id === service.id));
+    stoppableOf(id).some(
+      (service) => !declaredServices(assignmentOf(id)).some((declared) => declared.id === service.id),
+    );
   const starts = (id: string): boolean =>
     startedServices(assignmentOf(id)).some((service) => !provedOf(id).some((proved) => proved.id === service.id));
   if (!givesUp(unit.id)) return [];
@@ -51,13 +54,18 @@ export function findReplacements(unit: Unit, name: string, due: readonly Pending
 }
 
 /** Moves each unit behind its replacements, unless a due unit in between has to come after it. */
-export function withReplacementsFirst(plans: readonly UnitPlan[], replacementsOf: (plan: UnitPlan) => readonly string[]): readonly UnitPlan[] {
+export function withReplacementsFirst(
+  plans: readonly UnitPlan[],
+  replacementsOf: (plan: UnitPlan) => readonly string[],
+): readonly UnitPlan[] {
   const ordered = [...plans];
   for (const plan of plans) {
     const replacements = replacementsOf(plan);
     const from = ordered.indexOf(plan);
     const to = ordered.findLastIndex(({ unit }) => replacements.includes(unit.id));
-    const isAwaited = ordered.slice(from + 1, to + 1).some(({ unit, next }) => next.kind === "start" && comesAfter(unit, plan.unit.id));
+    const isAwaited = ordered
+      .slice(from + 1, to + 1)
+      .some(({ unit, next }) => next.kind === "start" && comesAfter(unit, plan.unit.id));
     if (to > from && !isAwaited) ordered.splice(to, 0, ...ordered.splice(from, 1));
   }
   return ordered;

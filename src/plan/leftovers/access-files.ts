@@ -1,4 +1,3 @@
-import { hashOfKey } from "../../resources/user/withdrawal.ts";
 import type { Node } from "../../desired/desired-state.ts";
 import { isWithin } from "../../kit/paths.ts";
 import { ACCOUNT_FILES, accountOf, hasLocalGroup, localGroupsOf } from "../../model/node/accounts.ts";
@@ -10,6 +9,7 @@ import { resourceProvides } from "../../resources/index.ts";
 import { resourceType } from "../../resources/known-types.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
 import { defaultHome } from "../../resources/user/login.ts";
+import { hashOfKey } from "../../resources/user/withdrawal.ts";
 
 const SUDOERS = /^(\/usr\/local)?\/etc\/sudoers(\.d\/[^/]+)?$/;
 const KEY_FILE = /\/authorized_keys2?$|^\/etc\/ssh\/authorized_keys(\.d)?\/[^/]+$/;
@@ -40,10 +40,12 @@ export function mayServeLogin(gone: DeclaredResource, login: Pick<Node, "user" |
   const lines = sudoersLines(facts.texts.get(path) ?? null);
   if (lines === null) return true;
 
-  return removedLines(gone, lines).flatMap(subjectsOf).some((subject) => {
-    const isOwnAlias = lines.some((line) => /^\s*User_Alias\s+(\w+)/.exec(line)?.[1] === subject);
-    return !isOwnAlias && mayBeLogin(subject, login.user, facts);
-  });
+  return removedLines(gone, lines)
+    .flatMap(subjectsOf)
+    .some((subject) => {
+      const isOwnAlias = lines.some((line) => /^\s*User_Alias\s+(\w+)/.exec(line)?.[1] === subject);
+      return !isOwnAlias && mayBeLogin(subject, login.user, facts);
+    });
 }
 
 /** Returns the accounts, groups and aliases to which a line of sudoers applies. */
@@ -87,7 +89,11 @@ function declaredLines(declared: readonly DeclaredResource[], isWanted: (path: s
 }
 
 /** Returns whether all sudo rules that a removal takes are declared in other files, so that it withdraws nothing. */
-export function hasMovedRules(gone: DeclaredResource, declared: readonly DeclaredResource[], facts: NodeFacts): boolean {
+export function hasMovedRules(
+  gone: DeclaredResource,
+  declared: readonly DeclaredResource[],
+  facts: NodeFacts,
+): boolean {
   const path = declaredPath(gone) ?? "";
   if (!SUDOERS.test(path)) return false;
 
@@ -98,7 +104,11 @@ export function hasMovedRules(gone: DeclaredResource, declared: readonly Declare
 }
 
 /** Returns the hashes of the keys that files and lines declare for an account. */
-export function keysDeclaredInFiles(account: string, declared: readonly DeclaredResource[], facts: NodeFacts): readonly string[] {
+export function keysDeclaredInFiles(
+  account: string,
+  declared: readonly DeclaredResource[],
+  facts: NodeFacts,
+): readonly string[] {
   const isOwn = (path: string): boolean => KEY_FILE.test(path) && isKeyFileOf(account, path, facts);
   return declaredLines(declared, isOwn).map(hashOfKey);
 }

@@ -1,18 +1,17 @@
-import { withActivatedServices } from "./activated-services.ts";
-import { asFile } from "../../resources/file/file-spec.ts";
-import { isAccessFile } from "./access-files.ts";
 import { cached } from "../../kit/cached.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { mergeQueries, NO_QUERIES, type NodeQueries } from "../../model/node/node-query.ts";
 import type { DeclaredAccess, OwnedResource } from "../../model/node/owned-resource.ts";
 import { assetsOf } from "../../resources/assets.ts";
 import type { DeclaredResource, ResourceSpec } from "../../resources/contract.ts";
+import { asFile } from "../../resources/file/file-spec.ts";
 import { resourceType } from "../../resources/index.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
 import { STACK_DIRECTORIES } from "../../shell/compose/recorded-stacks.ts";
 import { belongsToTmuxServer } from "../../units/agents/unmanaged-sessions.ts";
 import type { ApplicableUnit } from "../../units/contract.ts";
-import { accessFileQueries } from "./access-files.ts";
+import { accessFileQueries, isAccessFile } from "./access-files.ts";
+import { withActivatedServices } from "./activated-services.ts";
 import { type DeclaredAssets, declaredAssets } from "./declared-assets.ts";
 import { evidenceQueries } from "./file-evidence.ts";
 import { triggeredUnitsOf } from "./release-triggers.ts";
@@ -109,12 +108,13 @@ function readOwned(owned: readonly OwnedResource[], { assets, byId }: Names): Ow
   const serving = released.filter((entry) => configuresNeededService(entry, needed));
   return {
     released: withActivatedServices(
- released.filter((entry) => !serving.includes(entry)),
- (service) => {
- const entry = validateEntry(service);
- const isListed = owned.some(({ removal }) => removal?.name === service.removal?.name);
- return entry?.gone && !isListed && assets.declaredBy(entry.gone) === undefined ? entry : null;
- }),
+      released.filter((entry) => !serving.includes(entry)),
+      (service) => {
+        const entry = validateEntry(service);
+        const isListed = owned.some(({ removal }) => removal?.name === service.removal?.name);
+        return entry?.gone && !isListed && assets.declaredBy(entry.gone) === undefined ? entry : null;
+      },
+    ),
     declared,
     needed: [...needed, ...serving],
     narrowed,
@@ -136,14 +136,20 @@ function isEdit({ spec }: DeclaredResource): boolean {
 }
 
 /** Returns the resource that has taken over a line or block: the whole file, an account's keys, or another edit with the same line. */
-function successorOfEdit({ removal }: OwnedResource, gone: DeclaredResource, assets: DeclaredAssets): DeclaredResource | undefined {
+function successorOfEdit(
+  { removal }: OwnedResource,
+  gone: DeclaredResource,
+  assets: DeclaredAssets,
+): DeclaredResource | undefined {
   if (!isEdit(gone)) return undefined;
 
   return assets.atPathOf(gone).find((resource) => {
     const { edits, writes, access } = resourceType(resource.spec.type);
     if (access?.login !== undefined) return true;
     if (edits !== undefined) return edits.lines(resource).wanted.some((line) => line === removal?.line);
-    return asFile(resource.spec)?.create_only !== true && writes(resource).some(({ effect }) => effect.kind === "content");
+    return (
+      asFile(resource.spec)?.create_only !== true && writes(resource).some(({ effect }) => effect.kind === "content")
+    );
   });
 }
 

@@ -1,4 +1,3 @@
-import { withdrawableAccess } from "./judge-leftover.ts";
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { cached } from "../../kit/cached.ts";
 import { isWithin } from "../../kit/paths.ts";
@@ -23,7 +22,7 @@ import { isInertResource } from "./cautions.ts";
 import type { NarrowedAccount, OwnedClassification } from "./classify-entries.ts";
 import { isDeclaredUnderOtherName, type OwnedEntry } from "./classify-entries.ts";
 import type { LeftoverRole, LeftoverVerdict } from "./judge-leftover.ts";
-import { findWithdrawal, judgeLeftover } from "./judge-leftover.ts";
+import { findWithdrawal, judgeLeftover, withdrawableAccess } from "./judge-leftover.ts";
 import type { Question } from "./questions.ts";
 import { AWAITS_ANSWER, LEFTOVER, questionIn } from "./questions.ts";
 import { findReleaseTriggers } from "./release-triggers.ts";

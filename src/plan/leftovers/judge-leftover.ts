@@ -1,5 +1,3 @@
-import { hasMovedRules } from "./access-files.ts";
-import { keysDeclaredInFiles } from "./access-files.ts";
 import type { LeftoverAnswer, LeftoverPolicy, Node } from "../../desired/desired-state.ts";
 import { answerOf } from "../../desired/leftover-answers.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
@@ -11,7 +9,7 @@ import { matchingLines } from "../../resources/edits/line-pattern.ts";
 import { providedName } from "../../resources/index.ts";
 import { resourceType } from "../../resources/known-types.ts";
 import type { ApplicableUnit } from "../../units/contract.ts";
-import { isAccessFile, mayServeLogin } from "./access-files.ts";
+import { hasMovedRules, isAccessFile, keysDeclaredInFiles, mayServeLogin } from "./access-files.ts";
 import { cautionOf, isInertResource } from "./cautions.ts";
 import type { OwnedEntry } from "./classify-entries.ts";
 import { questionsOfFiles } from "./file-evidence.ts";
@@ -88,7 +86,11 @@ export function judgeLeftover(entry: OwnedEntry, context: LeftoverContext): Left
   return { fate: "withdraw", question, ...(owned.access !== undefined && { account: verdict.fate }) };
 }
 
-function isWithdrawable({ owned, isPartlyDeclared }: OwnedEntry, gone: DeclaredResource, context: LeftoverContext): boolean {
+function isWithdrawable(
+  { owned, isPartlyDeclared }: OwnedEntry,
+  gone: DeclaredResource,
+  context: LeftoverContext,
+): boolean {
   const { node, role, everyResource, facts } = context;
   const access = withdrawableAccess(owned, role);
   if (access !== undefined) return findWithdrawal(gone, access, context) !== null;
@@ -155,7 +157,11 @@ function judgeRemoval(
 }
 
 /** Lists all that speaks against a removal. Those questions come first for which `--remove` is no answer. */
-function listQuestions({ owned, isPartlyDeclared }: OwnedEntry, gone: DeclaredResource, context: LeftoverContext): readonly Question[] {
+function listQuestions(
+  { owned, isPartlyDeclared }: OwnedEntry,
+  gone: DeclaredResource,
+  context: LeftoverContext,
+): readonly Question[] {
   const { node, role, facts } = context;
   if (keepsKeysOfLogin(owned, gone, context)) return ["own-account"];
   if (isInertResource(owned)) return admitsOthers(owned, gone, context) ? ["other-login"] : [];

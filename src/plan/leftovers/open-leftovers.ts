@@ -51,11 +51,7 @@ export function findOpenLeftovers(
 }
 
 /** Returns whether git has an answer to the question of a reported item. */
-function isAnswered(
-  { role, resource, action_to_apply }: RecordedItem,
-  node: Node,
-  state: DesiredState,
-): boolean {
+function isAnswered({ role, resource, action_to_apply }: RecordedItem, node: Node, state: DesiredState): boolean {
   const question = questionIn(action_to_apply.params);
   if (question === undefined) return false;
 

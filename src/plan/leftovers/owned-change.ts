@@ -1,15 +1,14 @@
-import { withdrawalOf } from "../../resources/user/withdrawal.ts";
-import type { DeclaredAccess } from "../../model/node/owned-resource.ts";
-import { attributesBeforeStating } from "../../resources/paths/omitted-attributes.ts";
 import { addToGroup } from "../../kit/add-to-group.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { unitKey } from "../../model/node/node-query.ts";
-import type { OwnedChange, OwnedResource } from "../../model/node/owned-resource.ts";
+import type { DeclaredAccess, OwnedChange, OwnedResource } from "../../model/node/owned-resource.ts";
 import { storedEntry } from "../../model/node/owned-resource.ts";
 import { assetsOf } from "../../resources/assets.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { resourceProvides, resourceType } from "../../resources/index.ts";
+import { attributesBeforeStating } from "../../resources/paths/omitted-attributes.ts";
 import { asSystemdUnit } from "../../resources/systemd-unit/unit-spec.ts";
+import { withdrawalOf } from "../../resources/user/withdrawal.ts";
 import type { ApplicableUnit } from "../../units/contract.ts";
 import type { DriftEntry } from "../drift/drift.ts";
 import type { OwnedClassification } from "./classify-entries.ts";
@@ -127,7 +126,12 @@ function renewEntry(
   const attributes = type.file?.appliedAttributes?.(resource.spec, facts);
   const unstated = attributes && attributesBeforeStating(resource.spec, attributes, earlier.at(-1));
   const foundAccess = earlier.length > 0 ? earlier[0]?.foundAccess : presentAccess(entry, resource, facts);
-  const own = { ...entry, ...(attributes && { attributes }), ...(unstated && { unstated }), ...(foundAccess && { foundAccess }) };
+  const own = {
+    ...entry,
+    ...(attributes && { attributes }),
+    ...(unstated && { unstated }),
+    ...(foundAccess && { foundAccess }),
+  };
 
   if (earlier.length === 0 && !type.stands(resource, facts)) {
     // A package may bring and start a service, which then has no step of its own.
@@ -152,7 +156,11 @@ function renewEntry(
   ];
 }
 
-function presentAccess({ type, access }: OwnedResource, { spec }: DeclaredResource, facts: NodeFacts): DeclaredAccess | undefined {
+function presentAccess(
+  { type, access }: OwnedResource,
+  { spec }: DeclaredResource,
+  facts: NodeFacts,
+): DeclaredAccess | undefined {
   const present = access && resourceType(type).access?.login?.withdraw(spec, access, facts);
   if (!present) return undefined;
 

@@ -1,5 +1,3 @@
-import { recordedItems } from "../../observed/recorded-items.ts";
-import { unitOfItem } from "../../observed/recorded-items.ts";
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import type { Advice } from "../../model/next-step.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
@@ -8,6 +6,7 @@ import { managedSecret, secretFile, withoutRevision } from "../../model/secret/m
 import { readRekeyedSecrets, rekeyedReference } from "../../model/secret/rekeyed-secrets.ts";
 import { exceptionStep, type Freeze, isExceptedFromFreeze } from "../../observed/freeze.ts";
 import type { RecordedItem } from "../../observed/recorded-items.ts";
+import { recordedItems, unitOfItem } from "../../observed/recorded-items.ts";
 import { resourceType } from "../../resources/index.ts";
 import { heldSecretRefsOf } from "../../resources/marked-secrets.ts";
 import { asUser } from "../../resources/user/user-spec.ts";
@@ -128,12 +127,19 @@ export function revocationSteps(
 }
 
 /** Adds the withdrawals of roles that are leaving their nodes, which a stored report omits. */
-export function withLeavingWithdrawals(pending: readonly NodeFinding[], nodes: readonly CheckedNode[]): readonly NodeFinding[] {
+export function withLeavingWithdrawals(
+  pending: readonly NodeFinding[],
+  nodes: readonly CheckedNode[],
+): readonly NodeFinding[] {
   const withdrawals = nodes.flatMap(({ entries, work }) =>
-    entries.filter(({ role, release }) => release?.isWithdrawal && !work.everyRole.some(({ name }) => name === role.name)),
+    entries.filter(
+      ({ role, release }) => release?.isWithdrawal && !work.everyRole.some(({ name }) => name === role.name),
+    ),
   );
   const leaving = withdrawals.flatMap(({ item }) =>
- recordedItems([item]).map((recorded) => ({ node: item.host, unit: unitOfItem(item), item: recorded })));
-  const isPending = ({ node, unit }: NodeFinding): boolean => pending.some((other) => other.node === node && other.unit === unit);
+    recordedItems([item]).map((recorded) => ({ node: item.host, unit: unitOfItem(item), item: recorded })),
+  );
+  const isPending = ({ node, unit }: NodeFinding): boolean =>
+    pending.some((other) => other.node === node && other.unit === unit);
   return [...pending, ...leaving.filter((finding) => !isPending(finding))];
 }

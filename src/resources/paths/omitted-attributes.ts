@@ -1,10 +1,9 @@
-import { ATTRIBUTES } from "./preserved-attributes.ts";
 import { cached } from "../../kit/cached.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { OwnedFact, OwnedResource } from "../../model/node/owned-resource.ts";
 import type { ResourceFinding, ResourceSpec } from "../contract.ts";
 import type { FileAttribute, PreservingSpec } from "./preserved-attributes.ts";
-import { withPreserved } from "./preserved-attributes.ts";
+import { ATTRIBUTES, withPreserved } from "./preserved-attributes.ts";
 
 /** What an entry of a role says about the attributes of its path. It is the spec's `derived`. */
 interface WrittenAttributes {
@@ -52,7 +51,11 @@ export function asReturningSpec<Spec extends ResourceSpec>(spec: Spec): Spec {
 }
 
 /** Returns the earlier values that an entry keeps of its stated attributes, once the path has `applied`. */
-export function attributesBeforeStating(spec: ResourceSpec, applied: Attributes, earlier: OwnedResource | undefined): OwnedResource["unstated"] {
+export function attributesBeforeStating(
+  spec: ResourceSpec,
+  applied: Attributes,
+  earlier: OwnedResource | undefined,
+): OwnedResource["unstated"] {
   const stated = ATTRIBUTES.filter((key) => !omittedAttributes(spec).includes(key));
   const values = stated.map((key) => [key, earlier?.unstated?.[key] ?? earlier?.attributes?.[key]] as const);
   const other = values.filter(([key, value]) => value !== undefined && value !== applied[key]);

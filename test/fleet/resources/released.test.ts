@@ -106,7 +106,9 @@ describe("a node that partly matched a role before it was managed", () => {
       expect(await applyFleet(works(node, roles), transport)).toMatchObject({ outcomes: [{ outcome: "converged" }] });
     }
     const left = await applyFleet(works(node, roles, []), transport);
-    expect(left.outcomes).toMatchObject([{ message: expect.stringContaining("waiting for an answer: systemd_unit:app.service") }]);
+    expect(left.outcomes).toMatchObject([
+      { message: expect.stringContaining("waiting for an answer: systemd_unit:app.service") },
+    ]);
     const look =
       "ls /etc/app /etc/app/conf.d; systemctl is-active app; systemctl is-enabled app; dpkg-query -W demo-tool";
     expect((await node.exec(look)).stdout).toBe(
@@ -151,7 +153,9 @@ describe("removing a role from a node", () => {
     await node.exec("echo theirs >/etc/app/conf.d/theirs");
     const left = works(node, removed, []);
     const first = await applyFleet(left, transport);
-    expect(first.outcomes).toMatchObject([{ outcome: "converged", message: "no longer declared, and kept: command:/var/lib/app-index" }]);
+    expect(first.outcomes).toMatchObject([
+      { outcome: "converged", message: "no longer declared, and kept: command:/var/lib/app-index" },
+    ]);
     expect(itemLines(first.reports[1]?.items ?? [])).toEqual([
       "app noop directory:/etc/app/conf.d",
       "app noop directory:/etc/app",
@@ -221,7 +225,11 @@ describe("removing a role from a node", () => {
 
 describe("a role that requires another role", () => {
   const prober = (mode: string) =>
-    role("prober", mode, "  - { type: file, path: /etc/bad, content: x, owner: nosuch }\n  - { type: file, path: /etc/late, content: x }\n");
+    role(
+      "prober",
+      mode,
+      "  - { type: file, path: /etc/bad, content: x, owner: nosuch }\n  - { type: file, path: /etc/late, content: x }\n",
+    );
   const edge = role("edge", "requires: [prober]\n", "  - { type: file, path: /etc/edge, content: x }\n");
   const other = role("other", "", "  - { type: file, path: /etc/other, content: x }\n");
 

@@ -1,8 +1,8 @@
-import { missingSecretFinding } from "../../../src/resources/marked-secrets.ts";
 import { describe, expect, it } from "vitest";
 import type { NodeOperation } from "../../../src/model/node/node-operation.ts";
 import type { ResourceFinding } from "../../../src/resources/contract.ts";
 import { RESOURCE_CATALOGUE, resourceType } from "../../../src/resources/index.ts";
+import { missingSecretFinding } from "../../../src/resources/marked-secrets.ts";
 import {
   bound,
   caseContext,

@@ -1,4 +1,3 @@
-import { withLeavingWithdrawals } from "../../../plan/status/revoked-access.ts";
 import { addressesOf } from "../../../desired/node-address.ts";
 import { auditDeployedVersions } from "../../../engine/deployed/audit-deployed.ts";
 import { buildNodeReport, withMarkerIds } from "../../../engine/node/node-report.ts";
@@ -52,6 +51,7 @@ import {
   findRevokedAccess,
   type RevokedAccess,
   revocationSteps,
+  withLeavingWithdrawals,
 } from "../../../plan/status/revoked-access.ts";
 import { findNodesBehind, type NodeBehind } from "../../../plan/upgrades/nodes-behind.ts";
 import { withUpgradePaths } from "../../../plan/upgrades/recorded-paths.ts";

@@ -1,5 +1,3 @@
-import { resourceType } from "../../../resources/known-types.ts";
-import { assignmentIn } from "../../../units/assignment-in.ts";
 import type { DesiredState } from "../../../desired/desired-state.ts";
 import { roleNamesOf } from "../../../desired/roles/roles-of.ts";
 import { abbreviateList } from "../../../kit/text.ts";
@@ -14,7 +12,8 @@ import {
   QUESTIONS,
   questionIn,
 } from "../../../plan/leftovers/questions.ts";
-import { nodeIn } from "../../../units/assignment-in.ts";
+import { resourceType } from "../../../resources/known-types.ts";
+import { assignmentIn, nodeIn } from "../../../units/assignment-in.ts";
 
 interface Asked {
   readonly node: string;
@@ -57,7 +56,13 @@ function staleAnswerBlocks(state: DesiredState): readonly PlanFinding[] {
       if (stale.length === 0) return [];
 
       const message = `${node.name} has an answer about ${abbreviateList(stale)}, which ${unitId("role", role)} declares`;
-      return { code: LEFTOVER, message, hint: "Delete that answer under leftovers in the node's file.", file: null, line: null };
+      return {
+        code: LEFTOVER,
+        message,
+        hint: "Delete that answer under leftovers in the node's file.",
+        file: null,
+        line: null,
+      };
     }),
   );
 }

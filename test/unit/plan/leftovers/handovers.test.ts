@@ -70,7 +70,13 @@ it.each([
     "/etc/app",
     "b\nx=1",
   ],
-  ["a key's line becomes a key of its account", [{ type: "user", name: "ada" }, { type: "directory", path: "/home/ada/.ssh" }, line(KEYS, ADA)], [ADMIN], KEYS, ADA],
+  [
+    "a key's line becomes a key of its account",
+    [{ type: "user", name: "ada" }, { type: "directory", path: "/home/ada/.ssh" }, line(KEYS, ADA)],
+    [ADMIN],
+    KEYS,
+    ADA,
+  ],
   [
     "an account's keys become a file",
     [ADMIN],
@@ -195,7 +201,9 @@ it("a resource cannot be declared again while the answer about it stands", async
   team.push(await team.answerLeftover("n1", "web", "remove"));
   await team.applies();
 
-  expect(await planOf(team, { web: role(BASE, seed) })).toMatch(/Blocked by.*n1 has an answer about file:\/etc\/db.json/s);
+  expect(await planOf(team, { web: role(BASE, seed) })).toMatch(
+    /Blocked by.*n1 has an answer about file:\/etc\/db.json/s,
+  );
 });
 
 it("access that waits with its role's removal is named", async () => {
@@ -225,7 +233,8 @@ describe("a stack that another of its role replaces", () => {
     ...team.declare({ web: role({ type: "compose", name, source: name, holds_data: [] }) }),
     [`host-roles/web/files/${name}/compose.yaml`]: `services: { app: { image: "${name}:1", restart: always } }`,
   });
-  const running = ({ node }: LeftoverTeam) => node.engine.containers.filter(({ isRunning }) => isRunning).map(({ stack }) => stack);
+  const running = ({ node }: LeftoverTeam) =>
+    node.engine.containers.filter(({ isRunning }) => isRunning).map(({ stack }) => stack);
 
   async function start(): Promise<LeftoverTeam> {
     const team = await LeftoverTeam.start({ web: role(BASE) });
