@@ -3,7 +3,7 @@ import { addToGroup } from "../../kit/add-to-group.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { nodeIn } from "../../units/assignment-in.ts";
-import type { Unit, UnitTarget } from "../../units/contract.ts";
+import type { Unit } from "../../units/contract.ts";
 import { isParcel } from "../../units/unit-predicates.ts";
 import { listUnmovedData } from "../data/unmoved-data.ts";
 import { isAccessPath } from "../leftovers/access-files.ts";
@@ -59,12 +59,10 @@ export function delayRemovals(
   for (let hasChanged = true; hasChanged;) {
     hasChanged = false;
     for (const [index, plan] of now.entries()) {
-      const earlier = new Map(isLeaving(plan) ? earlierOn(plan, pending, isComing, fleet) : []);
-      for (const [node, units] of replacements.get(plan.unit.id) ?? []) {
-        const missing = units.filter((unit) => !isComing(unit, node));
-        if (missing.length > 0 && !earlier.has(node)) earlier.set(node, missing.map(unitBlocker));
-      }
-
+      const earlier = new Map([
+        ...missingReplacements(replacements.get(plan.unit.id), isComing),
+        ...(isLeaving(plan) ? earlierOn(plan, pending, isComing, fleet) : []),
+      ]);
       if (earlier.size <= (waiting.get(plan) ?? 0)) continue;
       const next = again(plan.unit, earlier);
       now[index] = next;
@@ -74,6 +72,16 @@ export function delayRemovals(
     }
   }
   return withReplacementsFirst(now, ({ unit }) => [...(replacements.get(unit.id)?.values() ?? [])].flat());
+}
+
+function missingReplacements(
+  replacements: ReadonlyMap<string, readonly string[]> | undefined,
+  isComing: (unit: string, node: string) => boolean,
+): BlockersByNode {
+  const missing = [...(replacements ?? [])].map(
+    ([node, units]) => [node, units.filter((unit) => !isComing(unit, node)).map(unitBlocker)] as const,
+  );
+  return new Map(missing.filter(([, blockers]) => blockers.length > 0));
 }
 
 function replacementsByNode(

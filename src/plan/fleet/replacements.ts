@@ -2,7 +2,7 @@ import type { DesiredState } from "../../desired/desired-state.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { declaredServices, isServiceType, startedServices } from "../../resources/declared-services.ts";
 import { nodeIn } from "../../units/assignment-in.ts";
-import type { Assignment, Unit, UnitTarget } from "../../units/contract.ts";
+import type { Unit, UnitTarget } from "../../units/contract.ts";
 import { comparedAssignmentsOf } from "../../units/index.ts";
 import { isExpectedToGo } from "../leftovers/open-leftovers.ts";
 import { predecessorsOf } from "./companions.ts";

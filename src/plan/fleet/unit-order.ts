@@ -5,6 +5,7 @@ import { findDamagingUpgrade } from "../upgrades/damaged-service.ts";
 import { awaitedSteps } from "../upgrades/upgrade-steps.ts";
 import { visitKey } from "../waves/purpose.ts";
 import { type BlockedUnits, type BlockersByNode, unitsRequiring } from "./blocked-units.ts";
+import type { Blocker } from "./blocker.ts";
 import { blocker, distinctBlockers, unitBlocker } from "./blocker.ts";
 import type { DueTarget } from "./due-targets.ts";
 import type { NextUnitAction, UnitPlan } from "./fleet-plan.ts";
@@ -44,24 +45,24 @@ export function blockersOf(
       // An unavailable node waits only for its own recovery, not for other units.
       if (unavailable) return [];
 
+      const before = earlier.get(node) ?? [];
+      if (action === "release") return blockedBy(node, before);
+
       const damaging = findDamagingUpgrade(unit, node, context);
-      const on =
-        action === "release"
-          ? (earlier.get(node) ?? [])
-          : [
-              ...(because === "heal" ? [] : (earlier.get(node) ?? [])),
-              ...missing.map((secret) => blocker("secret", secret)),
-              ...(context.options.isExplicit
-                ? []
-                : ignored.map((id) => blocker("ignored-drift", node, describeIgnoredSecret(id, node)))),
-              ...(damaging === null ? [] : [unitBlocker(damaging)]),
-              ...(steps.get(node) ?? []).map(unitBlocker),
-              // `after` orders changes, and must not delay the repair of what a node already has.
-              ...(because === "heal" && isOwn ? [] : order.blockers(unit, node, (other) => ranBeside(node, other))),
-              ...blocked.before(node, unit.requires).map(unitBlocker),
-              ...(heldRotations.get(unit.id)?.get(node) ?? []),
-            ];
-      return on.length === 0 ? [] : [[node, on] as const];
+      const on = [
+        ...(because === "heal" ? [] : before),
+        ...missing.map((secret) => blocker("secret", secret)),
+        ...(context.options.isExplicit
+          ? []
+          : ignored.map((id) => blocker("ignored-drift", node, describeIgnoredSecret(id, node)))),
+        ...(damaging === null ? [] : [unitBlocker(damaging)]),
+        ...(steps.get(node) ?? []).map(unitBlocker),
+        // `after` orders changes, and must not delay the repair of what a node already has.
+        ...(because === "heal" && isOwn ? [] : order.blockers(unit, node, (other) => ranBeside(node, other))),
+        ...blocked.before(node, unit.requires).map(unitBlocker),
+        ...(heldRotations.get(unit.id)?.get(node) ?? []),
+      ];
+      return blockedBy(node, on);
     }),
   );
 }
@@ -152,4 +153,8 @@ function differingOn(unit: Unit, context: PlanContext): readonly string[] {
     const isInPlace = items === null ? context.options.trustsUnreadRoles === true : items.length === 0;
     return isInPlace ? [] : [node];
   });
+}
+
+function blockedBy(node: string, on: readonly Blocker[]): readonly (readonly [string, readonly Blocker[]])[] {
+  return on.length === 0 ? [] : [[node, on]];
 }

@@ -72,8 +72,7 @@ function sudoersLines(bytes: Uint8Array | null): readonly string[] | null {
 }
 
 function removedLines(gone: DeclaredResource, lines: readonly string[]): readonly string[] {
-  const displaces = resourceType(gone.spec.type).edits?.lines(gone).displaces;
-  return displaces ? lines.filter(displaces) : lines;
+  return resourceType(gone.spec.type).edits?.removed(gone, lines) ?? lines;
 }
 
 /** Returns the lines that the declared resources put into the access files at these paths. */

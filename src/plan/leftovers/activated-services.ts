@@ -13,8 +13,9 @@ export function withActivatedServices<Entry extends { readonly owned: OwnedResou
   const entries = [...released];
   for (const activator of released) {
     const [, stem, name] = ACTIVATOR.exec(activator.owned.removal?.path ?? "") ?? [];
-    const file = stem && released.find(({ owned }) => owned.removal?.path === `${stem}.service`);
-    if (!file || file.owned.origin !== "added") continue;
+    if (stem === undefined) continue;
+    const file = released.find(({ owned }) => owned.removal?.path === `${stem}.service`);
+    if (file?.owned.origin !== "added") continue;
 
     const removal = { name: `${name}.service`, state: "stopped" };
     const id = `systemd_unit:${removal.name}`;

@@ -5,8 +5,8 @@ import type { DeclaredAccess, OwnedResource } from "../../model/node/owned-resou
 import { assetsOf } from "../../resources/assets.ts";
 import type { DeclaredResource, ResourceSpec } from "../../resources/contract.ts";
 import { asFile } from "../../resources/file/file-spec.ts";
-import { resourceType } from "../../resources/index.ts";
-import { declaredPath } from "../../resources/paths/declared-path.ts";
+import { resourceProvides, resourceType } from "../../resources/index.ts";
+import { declaredPath, isDeclaredPresent } from "../../resources/paths/declared-path.ts";
 import { STACK_DIRECTORIES } from "../../shell/compose/recorded-stacks.ts";
 import { belongsToTmuxServer } from "../../units/agents/unmanaged-sessions.ts";
 import type { ApplicableUnit } from "../../units/contract.ts";
@@ -27,6 +27,8 @@ export interface OwnedEntry {
   readonly leftSource?: "unchanged" | "edited";
   /** Set if it is a file with grants, of which only lines or attributes are still declared. */
   readonly isPartlyDeclared?: true;
+  /** The resource of another kind that takes its path. */
+  readonly replacedBy?: DeclaredResource;
   /** The id whose answer also counts for it. */
   readonly answeredAs?: string;
   /** Set if the node does not list it. It must not be added there. */
@@ -99,6 +101,7 @@ function readOwned(owned: readonly OwnedResource[], { assets, byId }: Names): Ow
     const by = entry === null ? undefined : declaredNow(entry, assets, byId);
     if (entry === null) rejected += 1;
     else if (isPartlyDeclared(entry, by, assets)) released.push({ ...entry, isPartlyDeclared: true });
+    else if (by !== undefined && isOtherKind(entry, by)) released.push({ ...entry, replacedBy: by });
     else if (by !== undefined) declared.push({ entry, by });
     else if (entry.gone !== null && assets.needs(entry.gone)) needed.push(entry);
     else if (entry.gone !== null && assets.purges(entry.gone)) released.push({ ...entry, isPurged: true });
@@ -129,6 +132,18 @@ function isPartlyDeclared({ gone }: OwnedEntry, by: DeclaredResource | undefined
   const isPart = (resource: DeclaredResource): boolean =>
     isEdit(resource) || resourceType(resource.spec.type).removal(resource.spec) === "stays";
   return declared.length > 0 && declared.every(isPart) && (by === undefined || declared.includes(by));
+}
+
+/** A file or link that rollcall has added must go before another kind of thing can take its path. */
+function isOtherKind({ owned, gone }: OwnedEntry, by: DeclaredResource): boolean {
+  if (gone === null || owned.origin !== "added" || owned.type === by.spec.type || isEdit(gone)) return false;
+  if (resourceProvides(gone.spec, "directory") || !isDeclaredPresent(by)) return false;
+
+  const own = resourceType(by.spec.type)
+    .writes(by)
+    .find(({ path }) => path === declaredPath(gone));
+  const wasLink = owned.target !== undefined;
+  return own !== undefined && (wasLink || own.effect.kind === "link" || own.effect.kind === "directory");
 }
 
 function isEdit({ spec }: DeclaredResource): boolean {

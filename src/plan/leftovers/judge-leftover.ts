@@ -8,6 +8,7 @@ import { fileLines } from "../../resources/edits/file-edit.ts";
 import { matchingLines } from "../../resources/edits/line-pattern.ts";
 import { providedName } from "../../resources/index.ts";
 import { resourceType } from "../../resources/known-types.ts";
+import { declaredPath } from "../../resources/paths/declared-path.ts";
 import type { ApplicableUnit } from "../../units/contract.ts";
 import { hasMovedRules, isAccessFile, keysDeclaredInFiles, mayServeLogin } from "./access-files.ts";
 import { cautionOf, isInertResource } from "./cautions.ts";
@@ -86,18 +87,15 @@ export function judgeLeftover(entry: OwnedEntry, context: LeftoverContext): Left
   return { fate: "withdraw", question, ...(owned.access !== undefined && { account: verdict.fate }) };
 }
 
-function isWithdrawable(
-  { owned, isPartlyDeclared }: OwnedEntry,
-  gone: DeclaredResource,
-  context: LeftoverContext,
-): boolean {
+function isWithdrawable(entry: OwnedEntry, gone: DeclaredResource, context: LeftoverContext): boolean {
+  const { owned } = entry;
   const { node, role, everyResource, facts } = context;
   const access = withdrawableAccess(owned, role);
   if (access !== undefined) return findWithdrawal(gone, access, context) !== null;
   if (owned.origin === "found" && isReturnedFrom(owned, role)) return false;
 
   const isReplacedSetting = isReplacedLine(owned) && /^\s*Defaults/.test(owned.removal?.line ?? "");
-  if (!isAccessFile(gone) || isPartlyDeclared || isReplacedSetting) return false;
+  if (!isAccessFile(gone) || isPartlyDeclared(entry, gone, context) || isReplacedSetting) return false;
   if (mayServeLogin(gone, node, facts) || hasMovedRules(gone, everyResource, facts)) return false;
   return questionsOfFiles(owned, gone, facts).every((question) => question === "changed");
 }
@@ -124,6 +122,22 @@ export function withdrawableAccess(owned: OwnedResource, role: LeftoverRole): De
 
   const added = (kind: keyof DeclaredAccess) => access[kind].filter((grant) => !foundAccess[kind].includes(grant));
   return { groups: added("groups"), keys: added("keys") };
+}
+
+/** A role's own lines are written again after its removals, but those of another role would be lost. */
+function isPartlyDeclared(
+  entry: OwnedEntry,
+  gone: DeclaredResource,
+  { everyResource, facts }: LeftoverContext,
+): boolean {
+  const path = declaredPath(gone) ?? "";
+  const removed = resourceType(gone.spec.type).edits?.removed(gone, fileLines(path, facts));
+  if (removed === undefined) return entry.isPartlyDeclared === true;
+
+  return everyResource
+    .filter((resource) => resource.role !== gone.role && declaredPath(resource) === path)
+    .flatMap((resource) => resourceType(resource.spec.type).edits?.lines(resource).wanted ?? [])
+    .some((line) => line.trim() !== "" && removed.includes(line));
 }
 
 function isReturnedFrom({ id }: OwnedResource, { returnsFrom }: LeftoverRole): boolean {
@@ -157,11 +171,8 @@ function judgeRemoval(
 }
 
 /** Lists all that speaks against a removal. Those questions come first for which `--remove` is no answer. */
-function listQuestions(
-  { owned, isPartlyDeclared }: OwnedEntry,
-  gone: DeclaredResource,
-  context: LeftoverContext,
-): readonly Question[] {
+function listQuestions(entry: OwnedEntry, gone: DeclaredResource, context: LeftoverContext): readonly Question[] {
+  const { owned } = entry;
   const { node, role, facts } = context;
   if (keepsKeysOfLogin(owned, gone, context)) return ["own-account"];
   if (isInertResource(owned)) return admitsOthers(owned, gone, context) ? ["other-login"] : [];
@@ -170,7 +181,7 @@ function listQuestions(
   const questions: readonly (Question | false | undefined)[] = [
     ofFiles.includes("package-file") && "package-file",
     isReplacedLine(owned) && "replaced-line",
-    isPartlyDeclared && "partly-declared",
+    isPartlyDeclared(entry, gone, context) && "partly-declared",
     isAccessFile(gone) && mayServeLogin(gone, node, facts) && "own-login",
     owned.origin === "found" && "found",
     ...ofFiles,

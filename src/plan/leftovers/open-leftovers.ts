@@ -5,10 +5,11 @@ import { ownedResourceSchema } from "../../model/node/owned-resource.ts";
 import { itemName } from "../../model/node/resource-name.ts";
 import type { Proof } from "../../model/observed/marker.ts";
 import type { NodeReport } from "../../model/observed/node-record.ts";
-import { ownerOf, parseUnit } from "../../model/unit.ts";
+import { ownerOf, parseUnit, unitId } from "../../model/unit.ts";
 import type { RecordedItem } from "../../observed/recorded-items.ts";
 import { unitOfItem } from "../../observed/recorded-items.ts";
-import { nodeIn } from "../../units/assignment-in.ts";
+import { resourceType } from "../../resources/index.ts";
+import { assignmentIn, nodeIn } from "../../units/assignment-in.ts";
 import { comparedAssignmentsOf } from "../../units/index.ts";
 import { isInertResource } from "./cautions.ts";
 import type { Question } from "./questions.ts";
@@ -19,7 +20,8 @@ export interface OpenLeftover {
   readonly node: string;
   readonly unit: string;
   readonly resource: string;
-  readonly question: Question;
+  /** `answered` is an answer about a resource that is declared again. */
+  readonly question: Question | "answered";
   readonly detail: string;
   readonly commands: readonly string[];
 }
@@ -33,7 +35,7 @@ export function findOpenLeftovers(
     items.filter(({ action_to_apply }) => action_to_apply.params?.on_release === "ask"),
   );
 
-  return asking.flatMap((item) => {
+  const open = asking.flatMap((item): OpenLeftover | readonly OpenLeftover[] => {
     const { role, resource } = item;
     const node = nodeIn(state, item.host);
     const question = questionIn(item.action_to_apply.params);
@@ -48,6 +50,28 @@ export function findOpenLeftovers(
     const commands = answeringCommands([node.name], role, resource.id, offersRemoval(question));
     return { node: node.name, unit: unitOfItem(item), resource: resource.id, question, detail, commands };
   });
+  return [...open, ...findStaleAnswers(state)];
+}
+
+/** An answer about a resource that is declared again would decide its next removal, whatever it holds by then. */
+export function findStaleAnswers(state: DesiredState): readonly OpenLeftover[] {
+  return state.nodes.flatMap((node) =>
+    Object.entries(node.leftovers).flatMap(([role, answers]) => {
+      const unit = unitId("role", role);
+      const declared = assignmentIn(state, unit, node.name)?.resources ?? [];
+      return declared
+        .filter(({ spec }) => Object.hasOwn(answers, spec.id) && resourceType(spec.type).removal(spec) !== "stays")
+        .map(({ spec: { id } }): OpenLeftover => {
+          const detail = `${id} is declared again, so delete its answer under leftovers in the node's file`;
+          return { node: node.name, unit, resource: id, question: "answered", detail, commands: [] };
+        });
+    }),
+  );
+}
+
+/** Returns the commands that answer a question for several nodes at once. */
+export function commandsFor({ unit, resource, question }: OpenLeftover, nodes: readonly string[]): readonly string[] {
+  return question === "answered" ? [] : answeringCommands(nodes, ownerOf(unit), resource, offersRemoval(question));
 }
 
 /** Returns whether git has an answer to the question of a reported item. */

@@ -98,7 +98,10 @@ function listDeclared(plan: OwnershipPlan, steps: StepIndex): After {
       if (declared === undefined)
         return step === undefined ? [] : taken.map((owned) => ({ resource: owned, only: until(step) }));
 
-      const entry = { ...declared, origin: originOf(resource, earlier, plan.facts) };
+      const entry = {
+        ...declared,
+        origin: originOf(resource, [...earlier, ...makingWayFor(resource, plan)], plan.facts),
+      };
       return renewEntry(entry, resource, taken, { plan, steps });
     }),
   );
@@ -183,6 +186,11 @@ function keepEntry(owned: OwnedResource, { reading }: OwnershipPlan, steps: Step
     { resource: { ...owned, access }, only: { step, done: true } },
     { resource: owned, only: until(step) },
   ];
+}
+
+/** Returns the entry of a file or link that is removed so that this resource can take its path. */
+function makingWayFor(resource: DeclaredResource, { reading }: OwnershipPlan): readonly OwnedResource[] {
+  return reading.released.filter(({ replacedBy }) => replacedBy === resource).map(({ owned }) => owned);
 }
 
 function originOf(

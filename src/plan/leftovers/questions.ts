@@ -11,7 +11,7 @@ export const QUESTIONS = {
   changed: "it was changed on the node",
   "package-file": "it belongs to a package",
   "replaced-line": "it took the place of another line",
-  "partly-declared": "only a part of it is still declared, so its other grants stay",
+  "partly-declared": "only a part of it is still declared",
   "own-account": "it is rollcall's own account, which keeps all its keys",
   "too-large": "it is too large to copy",
   "emptied-list": "its for_each has become empty",

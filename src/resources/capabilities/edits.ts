@@ -11,4 +11,6 @@ export interface EditCapability<Resource> {
     readonly wanted: readonly string[];
     readonly displaces: ((line: string) => boolean) | null;
   };
+  /** Returns those of a file's lines that the resource replaces or deletes now. */
+  removed(resource: Resource, lines: readonly string[]): readonly string[];
 }

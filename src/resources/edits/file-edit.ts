@@ -208,6 +208,10 @@ export function fileEditor<R extends EditSpec>(
     ],
     edits: {
       lines: (resource) => ({ wanted: insertedLines(edit(resource, [])), displaces: displaces(resource.spec) }),
+      removed: (resource, lines) => {
+        const splices = unlessPatternIsSlow<LineEdit>(() => edit(resource, lines), []);
+        return "reason" in splices ? lines : splices.flatMap(({ start, count }) => lines.slice(start, start + count));
+      },
     },
     queries: ({ path }) => ({ ...pathQueries(path), texts: [path], probes: sshdQueries(path) }),
     observe: ({ spec }, facts) => observePath(spec.path, facts),

@@ -91,8 +91,13 @@ export function writeKeyFile(
 ): readonly NodeOperation[] {
   const isInHome = path.startsWith(`${defaultHome(holder)}/`);
   const owned = isInHome ? { owner: holder.name, group } : { owner: "root", group: "root" };
+  // Another resource may declare the directory, so its group is left alone.
+  const isPrivate = (directory: string): boolean => {
+    const found = facts.paths.get(directory)?.found;
+    return found?.type === "directory" && found.owner === holder.name && found.mode === "0700";
+  };
   const directories = isInHome
-    ? ownDirectory(holder, path)
+    ? ownDirectory(holder, path).filter((directory) => !isPrivate(directory))
     : [directoryOf(path)].filter((directory) => !pathExistsOnNode(directory, facts));
 
   return [

@@ -5,7 +5,6 @@ import { adviceForNodes, adviceKey, firstAdvice } from "../../../model/combine-a
 import { type Advice, formatAdvice, recommendCommand } from "../../../model/next-step.ts";
 import type { FullDisk } from "../../../model/node/machine-usage.ts";
 import { itemName } from "../../../model/node/resource-name.ts";
-import { ownerOf } from "../../../model/unit.ts";
 import { describeSecretChange, hasReason, rotatedSecrets } from "../../../observed/recorded-items.ts";
 import { describeOutcome } from "../../../output/nodes/describe-outcome.ts";
 import { agingLines, overdueByKind } from "../../../output/text/aging-lines.ts";
@@ -17,7 +16,7 @@ import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
 import { rolloutStatus } from "../../../plan/fleet/unit-status.ts";
 import type { UnreachableNode } from "../../../plan/fleet/unreachable-nodes.ts";
 import type { OpenLeftover } from "../../../plan/leftovers/open-leftovers.ts";
-import { answeringCommands, offersRemoval } from "../../../plan/leftovers/questions.ts";
+import { commandsFor } from "../../../plan/leftovers/open-leftovers.ts";
 import { describeHold } from "../../../plan/rollback/role-rollback.ts";
 import { auditAdvice } from "../../../plan/status/authority.ts";
 import type { FailedJob } from "../../../plan/status/failed-jobs.ts";
@@ -259,9 +258,10 @@ function grouped<Row extends { readonly node: string }>(
 }
 
 function leftoverCauses(leftovers: readonly OpenLeftover[]): readonly AuditCause[] {
-  return unitCauses(leftovers, ({ unit, resource, question, detail }) => {
+  return unitCauses(leftovers, (leftover) => {
+    const { unit, detail } = leftover;
     const nodes = leftovers.filter((other) => other.unit === unit && other.detail === detail).map(({ node }) => node);
-    const commands = answeringCommands(nodes, ownerOf(unit), resource, offersRemoval(question));
+    const commands = commandsFor(leftover, nodes);
     return commands.map((command) => ({ do: "run", command }));
   });
 }

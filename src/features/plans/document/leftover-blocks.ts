@@ -4,6 +4,7 @@ import { abbreviateList } from "../../../kit/text.ts";
 import type { PlanFinding, PlannedItem, PlannedWork } from "../../../model/document/plan-document.ts";
 import { unitId } from "../../../model/unit.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
+import { findStaleAnswers } from "../../../plan/leftovers/open-leftovers.ts";
 import type { Question } from "../../../plan/leftovers/questions.ts";
 import {
   answeringCommands,
@@ -12,8 +13,7 @@ import {
   QUESTIONS,
   questionIn,
 } from "../../../plan/leftovers/questions.ts";
-import { resourceType } from "../../../resources/known-types.ts";
-import { assignmentIn, nodeIn } from "../../../units/assignment-in.ts";
+import { nodeIn } from "../../../units/assignment-in.ts";
 
 interface Asked {
   readonly node: string;
@@ -46,25 +46,14 @@ export function leftoverBlocks(
   return [...[...groups.values()].flatMap((those) => blockOf(those) ?? []), ...staleAnswerBlocks(state)];
 }
 
-/** An answer about a resource that is declared again would decide its next removal, whatever it holds by then. */
 function staleAnswerBlocks(state: DesiredState): readonly PlanFinding[] {
-  return state.nodes.flatMap((node) =>
-    Object.entries(node.leftovers).flatMap(([role, answers]) => {
-      const declared = assignmentIn(state, unitId("role", role), node.name)?.resources ?? [];
-      const removable = declared.filter(({ spec }) => resourceType(spec.type).removal(spec) !== "stays");
-      const stale = removable.map(({ spec }) => spec.id).filter((id) => Object.hasOwn(answers, id));
-      if (stale.length === 0) return [];
-
-      const message = `${node.name} has an answer about ${abbreviateList(stale)}, which ${unitId("role", role)} declares`;
-      return {
-        code: LEFTOVER,
-        message,
-        hint: "Delete that answer under leftovers in the node's file.",
-        file: null,
-        line: null,
-      };
-    }),
-  );
+  return [...Map.groupBy(findStaleAnswers(state), ({ detail }) => detail)].map(([detail, those]) => ({
+    code: LEFTOVER,
+    message: `on ${abbreviateList(those.map(({ node }) => node))}, ${detail}`,
+    hint: "Otherwise it would decide the next removal too.",
+    file: null,
+    line: null,
+  }));
 }
 
 function askedBy({ role, resource, params }: PlannedItem, name: string, state: DesiredState): Asked | null {

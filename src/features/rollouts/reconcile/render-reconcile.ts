@@ -5,7 +5,6 @@ import { type Advice, adviceOf, RECONCILE } from "../../../model/next-step.ts";
 import { offerFailedLogs } from "../../../model/node/failure-logs.ts";
 import { type NodeOutcome, OUTCOMES } from "../../../model/node/node-outcome.ts";
 import type { WitnessFinding } from "../../../model/node/witness-finding.ts";
-import { ownerOf } from "../../../model/unit.ts";
 import { describeOutcome } from "../../../output/nodes/describe-outcome.ts";
 import { failingCheckLines } from "../../../output/nodes/failing-checks.ts";
 import type { Paint } from "../../../output/text/colour.ts";
@@ -15,7 +14,7 @@ import { formatNodeNames } from "../../../output/text/node-names.ts";
 import { escapeUnprintable } from "../../../output/text/printable.ts";
 import { failuresFirst } from "../../../plan/fleet/unit-status.ts";
 import type { OpenLeftover } from "../../../plan/leftovers/open-leftovers.ts";
-import { answeringCommands, offersRemoval } from "../../../plan/leftovers/questions.ts";
+import { commandsFor } from "../../../plan/leftovers/open-leftovers.ts";
 import type { RolloutSummary } from "../../../plan/rollout/summarize-rollout.ts";
 import { describePackageList, type PackageList } from "../../../plan/stages/package-list.ts";
 import type { RevokedAccess } from "../../../plan/status/revoked-access.ts";
@@ -312,9 +311,10 @@ export function revokedLines(revoked: readonly RevokedAccess[] | undefined, pain
 /** Lists each open question once, with the commands that answer it for all its nodes. */
 export function openLeftoverLines(leftovers: readonly OpenLeftover[] | undefined, paint: Paint): readonly string[] {
   return groupAlike(leftovers ?? [], ({ unit, detail }) => [unit, detail]).flatMap((those) => {
-    const [{ unit, detail, resource, question }] = those;
+    const [first] = those;
+    const { unit, detail } = first;
     const nodes = those.map(({ node }) => node);
-    const commands = answeringCommands(nodes, ownerOf(unit), resource, offersRemoval(question));
+    const commands = commandsFor(first, nodes);
     const lines = [`${unit} on ${formatNodeNames(nodes)}: ${detail}`, ...commands.map((command) => `  ${command}`)];
     return lines.map((line, index) => (index === 0 ? paint.red(escapeUnprintable(line)) : escapeUnprintable(line)));
   });

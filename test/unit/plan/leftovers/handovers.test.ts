@@ -201,9 +201,8 @@ it("a resource cannot be declared again while the answer about it stands", async
   team.push(await team.answerLeftover("n1", "web", "remove"));
   await team.applies();
 
-  expect(await planOf(team, { web: role(BASE, seed) })).toMatch(
-    /Blocked by.*n1 has an answer about file:\/etc\/db.json/s,
-  );
+  expect(await planOf(team, { web: role(BASE, seed) })).toMatch(/Blocked by.*file:\/etc\/db.json is declared again/s);
+  expect(await failsWith(team, { web: role(BASE, seed) })).toContain("delete its answer");
 });
 
 it("access that waits with its role's removal is named", async () => {
@@ -288,4 +287,52 @@ it("a line stays when the block that had it goes", async () => {
   await team.applies();
 
   team.expectMachine({ says: { [SUDOERS]: RULE }, omits: { [SUDOERS]: "kim" } });
+});
+
+it("a block stays, and raises a question, while another role declares one of its lines", async () => {
+  const block = { type: "block", path: SUDOERS, name: "b", create: true, content: `${RULE}\nkim ALL=(ALL) ALL\n` };
+  const team = await LeftoverTeam.start({ web: role(block) });
+
+  expect(await failsWith(team, { renamed: role(line(SUDOERS, RULE)) })).toContain("only a part of it");
+  team.expectMachine({ says: { [SUDOERS]: RULE } });
+});
+
+it("an account gets keys although its .ssh is declared without a group", async () => {
+  const directory = { type: "directory", path: "/home/ada/.ssh", owner: "ada", mode: "0700" };
+  const team = await LeftoverTeam.start({ web: role({ type: "user", name: "ada" }, directory) });
+  team.push(team.declare({ web: role(ADMIN, directory) }));
+  await team.applies();
+
+  team.expectMachine({ says: { [KEYS]: ADA } });
+});
+
+describe.each([
+  ["file", "directory"],
+  ["file", "link"],
+  ["link", "file"],
+  ["link", "directory"],
+])("a %s that becomes a %s", (from, to) => {
+  const kinds = {
+    file: file("/etc/app"),
+    directory: { type: "directory", path: "/etc/app" },
+    link: { type: "link", path: "/etc/app", target: BASE.path },
+  };
+
+  it("is replaced, and nothing of it is left over", async () => {
+    const team = await LeftoverTeam.start({ web: role(BASE, kinds[from]) });
+    team.merge(await team.open(team.declare({ web: role(BASE, kinds[to]) })));
+    const { exitCode, text } = await team.reconcile();
+
+    expect([exitCode, team.node.files.get("/etc/app").type], text).toEqual([0, to]);
+    expect(team.node.owned.filter(({ removal }) => removal.path === "/etc/app")).toMatchObject([
+      { type: to, origin: "added" },
+    ]);
+  });
+
+  it("comes back if the change fails", async () => {
+    const team = await LeftoverTeam.start({ web: role(BASE, kinds[from]) });
+    await failsWith(team, { web: role(BASE, kinds[to], FAILS) });
+
+    expect(team.node.files.get("/etc/app").type).toBe(from);
+  });
 });
