@@ -24,5 +24,6 @@ export function sparingUnmanagedSessions(
     (session) => session.name !== RESERVED_TMUX_SESSION && session.fleet !== (fleet ?? UNNAMED_FLEET),
   );
   if (!isInUse || declared.some(({ name }) => name === SERVER)) return owned;
-  return owned.map((resource) => (belongsToTmuxServer(resource) ? { ...resource, on_release: "keep" } : resource));
+  // Nothing is removed that an agent has only found.
+  return owned.map((resource) => (belongsToTmuxServer(resource) ? { ...resource, origin: "found" } : resource));
 }

@@ -110,7 +110,10 @@ export class MergeNotifications {
   ): Promise<readonly UnitPlan[]> {
     const { observedState } = fleet;
     const unhealthyOf = ({ unit }: UnitPlan) => findUnhealthy(unit.id, observedState);
-    const alarms = touched.filter((plan) => isOnlyRepaired(plan, observedState) && unhealthyOf(plan).length > 0);
+    // Only the result of a run shows whether a repair has left its node unhealthy.
+    const alarms = touched.filter(
+      (plan) => isOnlyRepaired(plan, observedState) && (!last || unhealthyOf(plan).length > 0),
+    );
     if (last && alarms.length > 0) await reportAlarm(this.#ports, fleet, plans.flatMap(unhealthyOf));
     return alarms;
   }
