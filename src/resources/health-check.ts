@@ -1,6 +1,7 @@
 import { sha256Hex } from "../kit/digest.ts";
 import { stableJson } from "../kit/stable-json.ts";
 import type { CheckQuery } from "../model/node/node-query.ts";
+import { mayHideFailure } from "../shell/strict-script.ts";
 import { type BuiltinCheck, verificationOf } from "./procedure/verify.ts";
 
 /**
@@ -41,5 +42,6 @@ export function healthCommand({ check }: HealthSpec): string {
 
 export function healthQuery(spec: HealthSpec): CheckQuery {
   const step = { run: healthCommand(spec), shell: "sh", runAs: null, parcel: "", node: "", payload: null } as const;
-  return { key: spec.id, step, isHealth: true };
+  const isStrict = typeof spec.check === "string" && mayHideFailure(spec.check, "command");
+  return { key: spec.id, step: isStrict ? { ...step, stopsAt: "command" } : step, isHealth: true };
 }

@@ -53,7 +53,7 @@ export function isManualParcel({ change }: Parcel): boolean {
   return change.kind === "command" && proofOf(change).byHand !== null;
 }
 
-function procedureOf({ id, files, recurrence }: Parcel, steps: ParcelSteps, node: string): ProcedureSpec {
+function procedureOf({ id, files, recurrence, registration }: Parcel, steps: ParcelSteps, node: string): ProcedureSpec {
   const round = recurrence?.round ?? null;
   return {
     type: "procedure",
@@ -63,6 +63,8 @@ function procedureOf({ id, files, recurrence }: Parcel, steps: ParcelSteps, node
     confirm: steps.confirm,
     shell: steps.shell === "bash" ? "bash" : "sh",
     run_as: steps.runAs,
+    // A parcel keeps the meaning that its steps had when it was signed.
+    ...(registration?.version !== undefined && { is_strict: true }),
     apply: steps.apply,
     verify: proofOf(steps).verifies ? steps.verify : null,
     rollback: steps.rollback,

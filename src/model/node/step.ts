@@ -1,10 +1,15 @@
 import { sha256Hex } from "../../kit/digest.ts";
 import type { FileContent } from "../file-content.ts";
 
+/** `command`: a failed command ends a script. `pipe`: so does one inside a pipe. */
+export type StopsAt = "command" | "pipe";
+
 /** A user-supplied shell command to run on a node, with its environment. */
 export interface StepText {
   readonly run: string;
   readonly shell: "sh" | "bash";
+  /** Without it, only the last exit status counts. */
+  readonly stopsAt?: StopsAt;
   /** The user to run as, or null for root. */
   readonly runAs: string | null;
   /** The value of `$PARCEL`, which also names the directory `$STATE`. */

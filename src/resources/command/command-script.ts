@@ -4,6 +4,7 @@ import { CHECK_TIMEOUT_SECONDS } from "../../model/node/node-query.ts";
 import type { StepText } from "../../model/node/step.ts";
 import { renderStepCall, STEP_FUNCTIONS } from "../../shell/functions/steps.ts";
 import { defineOperation, RUNS_COMMAND } from "../../shell/operations/contract.ts";
+import { mayHideFailure } from "../../shell/strict-script.ts";
 import { quote } from "../../shell/text.ts";
 import { discardUnfinishedResult, noteUnfinishedResult } from "../../shell/unfinished-result.ts";
 import { simulateCommand } from "../../simulation/commands.ts";
@@ -37,6 +38,11 @@ export function buildCommandScript(
 export function commandStep(text: string, { spec, secrets }: BoundResource<CommandExecutionOptions>): StepText {
   const run = buildCommandScript(text, spec, (reference) => secrets?.valueOf(reference) ?? null);
   return { run, shell: "sh", runAs: spec.user ?? null, parcel: "none", node: "", payload: null };
+}
+
+/** Returns the step of a script that changes the node. A check keeps its last status, as one that newly fails would run its command again. */
+export function changingStep(text: string, resource: BoundResource<CommandExecutionOptions>): StepText {
+  return { ...commandStep(text, resource), ...(mayHideFailure(text, "pipe") && { stopsAt: "pipe" }) };
 }
 
 interface Execution {

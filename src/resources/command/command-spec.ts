@@ -9,7 +9,7 @@ export const commandSchema = z
     type: z.literal("command"),
     ...commonKeys,
     run: shellCommandSchema.describe(
-      "Shell lines, run by sh with `LC_ALL=C` and stdin closed. The last exit status counts, so begin a script with `set -e`. It may take `defaults.step_timeout` (180s).",
+      "Shell lines, run by sh with `LC_ALL=C` and stdin closed. The first command that fails, also in a pipe, fails the script, unless that begins with `set +e`. It may take `defaults.step_timeout` (180s).",
     ),
     creates: absolutePath.optional().describe("A path that the command creates. It runs only while that is missing."),
     unless: shellCommandSchema

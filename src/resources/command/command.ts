@@ -28,7 +28,7 @@ import { singleAction } from "../single-action.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import { COMMAND_DOCS } from "./command-docs.ts";
 import { missingSecrets, secretRefs } from "./command-env.ts";
-import { buildCommandScript, commandStep, executeCommandOperation } from "./command-script.ts";
+import { buildCommandScript, changingStep, commandStep, executeCommandOperation } from "./command-script.ts";
 import type { CommandSpec } from "./command-spec.ts";
 import { commandSchema } from "./command-spec.ts";
 import { hasNewSecrets, recordUsedSecrets, usedSecretsQuery } from "./used-secrets.ts";
@@ -234,11 +234,11 @@ function operations(
   const isTriggered = reasons.includes("run-due");
   const execution = executeCommandOperation({
     key: unit.name,
-    run: commandStep(run, resource),
+    run: changingStep(run, resource),
     creates,
     unless: checkOf(resource),
     isTriggered,
-    undo: undo === undefined ? null : commandStep(undo, resource),
+    undo: undo === undefined ? null : changingStep(undo, resource),
     // Repeating a command can undo it only once its files are restored.
     undoesAfterFiles: params.repeats === true || (isTriggered && undo?.trim() === run.trim()),
   });

@@ -10,6 +10,8 @@ export interface ProcedureSpec {
   readonly node: string;
   readonly shell: StepText["shell"];
   readonly run_as: string | null;
+  /** Set if a failed line fails `apply` and `rollback`. */
+  readonly is_strict?: true;
   readonly apply: string;
   /** The verification, or null if it could never fail. In that case `apply` runs once, unverified. */
   readonly verify: string | BuiltinCheck | null;

@@ -4,6 +4,7 @@ import type { NodeOperation } from "../../model/node/node-operation.ts";
 import { NO_QUERIES, type NodeQueries } from "../../model/node/node-query.ts";
 import type { StepText } from "../../model/node/step.ts";
 import { parcelRecordQuery, readParcelRecord } from "../../shell/parcels/parcel-record.ts";
+import { mayHideFailure } from "../../shell/strict-script.ts";
 import type { Action, ObservedResourceState, ResourceFinding, ReviewableScript } from "../contract.ts";
 import type { ResourceType } from "../resource-type.ts";
 import { scriptWrites } from "../script-writes.ts";
@@ -85,7 +86,7 @@ function runStep(spec: ProcedureSpec, run: string, purpose: RunStep["purpose"]):
   const { id: check, backup, verify, back } = spec;
   return {
     do: "run-step",
-    step: stepOf(spec, run),
+    step: { ...stepOf(spec, run), ...(spec.is_strict && mayHideFailure(run, "pipe") && { stopsAt: "pipe" }) },
     purpose,
     backup,
     check,

@@ -1,6 +1,7 @@
 import { sha256Hex } from "../../kit/digest.ts";
 import { PAYLOAD_DIRECTORY } from "../../model/node/state-directory.ts";
 import type { StepText } from "../../model/node/step.ts";
+import { strictScript } from "../strict-script.ts";
 import { quote } from "../text.ts";
 import script from "./steps.sh";
 
@@ -19,8 +20,8 @@ export function hereDocumentOnFd5(text: string): string {
 
 /** Returns shell that runs a step. Its exit status is the step's own, or 124 after a timeout. */
 export function renderStepCall(step: StepText, seconds: string): string {
-  const { run, shell, runAs, parcel, node, payload, roundStart } = step;
+  const { run, shell, runAs, parcel, node, payload, roundStart, stopsAt } = step;
   const words = [shell, runAs ?? "root", parcel, node, payload?.digest ?? "none"].map(quote);
   if (roundStart !== undefined) words.push(String(roundStart));
-  return `rc_my_step ${seconds} ${words.join(" ")} ${hereDocumentOnFd5(run)}`;
+  return `rc_my_step ${seconds} ${words.join(" ")} ${hereDocumentOnFd5(stopsAt ? strictScript(run, stopsAt) : run)}`;
 }

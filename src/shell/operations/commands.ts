@@ -11,6 +11,7 @@ import mountFunctions from "../functions/required-mounts.sh";
 import { RUNNING_UNIT_FUNCTIONS } from "../functions/running-units.ts";
 import { hereDocumentOnFd5, STEP_FUNCTIONS } from "../functions/steps.ts";
 import { renderRunStep } from "../parcels/run-step.ts";
+import { mayHideFailure, strictScript } from "../strict-script.ts";
 import { quote } from "../text.ts";
 import { discardUnfinishedResult, noteUnfinishedResult } from "../unfinished-result.ts";
 import type { OperationDefinitions } from "./contract.ts";
@@ -21,7 +22,8 @@ import { RUNS_COMMAND, undeclaredRollback } from "./contract.ts";
  * script. It is skipped if `creates` exists, even as a dangling link.
  */
 const runCommand: OperationBlock<"run-command"> = ({ run, creates }) => {
-  const timed = `rc_my_bounded rc_timed /bin/sh -c "$rc_my_reader" ${hereDocumentOnFd5(run)}`;
+  const script = mayHideFailure(run, "pipe") ? strictScript(run, "pipe") : run;
+  const timed = `rc_my_bounded rc_timed /bin/sh -c "$rc_my_reader" ${hereDocumentOnFd5(script)}`;
   if (creates === null) return timed;
   const path = quote(creates);
   return `${discardUnfinishedResult(creates)}

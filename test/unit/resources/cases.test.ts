@@ -63,7 +63,7 @@ function check(name: (typeof RESOURCE_CATALOGUE)[number]["type"], one: ResourceC
 function brief(finding: ResourceFinding | null): unknown {
   if (finding === null) return null;
   const { severity, verb, reasons, params } = finding;
-  const head = `${severity === "drift" ? "" : `${severity} `}${verb}: ${reasons.join(" ")}`;
+  const head = `${severity === "drift" ? "" : `${severity} `}${verb}: ${(reasons[0] === "secret-unfit" ? [reasons[0]] : reasons).join(" ")}`;
   return Object.keys(params).length === 0 ? head : { [head]: params };
 }
 

@@ -4,6 +4,7 @@ export const RUN_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "no-answer": "An operator's command came while no node answered. Try again when they do.",
   "wrong-node-state": "The signal does not apply to this node, for example a retry of one that has not failed.",
   "data-stays": "A stack or data directory leaves a node's roles, and its data stays on that node.",
+  breaking: "An upgrade migrates data so that the earlier version cannot read it. Its rollout stops for approval.",
   superseded: "A newer version of the unit took the rollout's place.",
   frozen: "An operator froze the fleet. To continue: rollcall unfreeze, or freeze again with --except UNIT.",
   "not-restartable": "The action, such as a restart or backup, cannot run on this node; the message says why.",

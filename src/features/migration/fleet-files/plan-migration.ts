@@ -15,6 +15,7 @@ import { watchedLists } from "../../../resources/watched-resources.ts";
 import { roleNodeDigest } from "../../../units/node-digest.ts";
 import { roleOnNode } from "../../../units/role.ts";
 import { convertRole, EarlierFleet } from "./earlier-fleet.ts";
+import { describeLenientScripts } from "./lenient-scripts.ts";
 import { type FileRewrite, listRewrites } from "./rewrite-files.ts";
 import { rewriteYaml } from "./rewrite-yaml.ts";
 import { describeUndeclaredStacks } from "./undeclared-stacks.ts";
@@ -58,7 +59,7 @@ export function planMigration(
     rewrites: [...converted, ...claims],
     convertedRoles: [...new Set([...edited, ...renamedRoles])],
     renamedRoles,
-    notes: [...roles.notes, ...nodes.notes, ...describeUndeclaredStacks(after)],
+    notes: [...roles.notes, ...nodes.notes, ...describeUndeclaredStacks(after), ...describeLenientScripts(after)],
     obstacles: [...roles.obstacles, ...nodes.obstacles],
   };
 }

@@ -10,6 +10,13 @@
   resources: [{ type: command, id: seed, run: "false", creates: /srv/seeded }]
   check: []
 
+- name: a failed line fails its command
+  resources: [{ type: command, id: seed, run: "echo no room >&2\nfalse\ntouch /srv/seeded", creates: /srv/seeded }]
+  check: ["run seed"]
+  outcome: failed
+  says: "no room"
+  left: ["run seed"]
+
 - name: a command that fails says how
   resources: [{ type: command, id: seed, run: "echo no room >&2; exit 3", creates: /srv/seeded }]
   check: ["run seed"]

@@ -349,3 +349,8 @@ it("a repeated import has one note about all the files that exist", () => {
   const { notes } = imported(["apt: name=curl"], { hosts: "[web]\nn[1:9]\n" }).repeated().report;
   expect(notes).toMatchObject([{ reason: "this file and 12 others exist, and were left as they are" }]);
 });
+
+it("playbook import lets only the last command of a shell task count", () => {
+  const { on } = imported(["shell: 'ls /a | wc -l >/b creates=/b'", "shell: 'touch /c creates=/c'"]);
+  expect(on("a").map(({ run }) => run)).toEqual(["set +e; ls /a | wc -l >/b", "touch /c"]);
+});

@@ -1,3 +1,4 @@
+import { mayHideFailure } from "../../../../shell/strict-script.ts";
 import { untranslatable } from "../findings.ts";
 import { maskJinjaTags, wholeExpression } from "../jinja-tags.ts";
 import { containsJinja, escapePattern, splitWords, toJinjaExpression, withJinjaFilters } from "../values.ts";
@@ -139,7 +140,10 @@ function argumentVector(args: ModuleArguments): string {
 function shell(args: ModuleArguments): readonly ImportedResourceFields[] {
   const script = args.text("cmd", "_raw");
   const program = args.value("executable") ?? "/bin/sh";
-  return command(args, program === "/bin/sh" ? script : sh`${program} -c ${script}`);
+  const run = program === "/bin/sh" ? script : sh`${program} -c ${script}`;
+  // Ansible asks only for the last exit status.
+  const isLenient = program === "/bin/sh" && mayHideFailure(maskJinjaTags(run).masked, "pipe");
+  return command(args, isLenient ? `set +e${run.trim().includes("\n") ? "\n" : "; "}${run}` : run);
 }
 
 /** Normalizes boolean sysctl values to 1 or 0, as Ansible does. */
