@@ -124,7 +124,7 @@ async function runRole(
         role: "host",
         version: index + 1,
         description: "Test.",
-        origin: "added",
+        on_release: "remove",
         resources,
       }),
     });
