@@ -107,6 +107,7 @@ describe("a forged commit of observed state", () => {
       v: 8,
       generation: 1,
       commit: "c".repeat(40),
+      admitted_commit: "c".repeat(40),
     });
     const { observed } = await own.store({}).read();
     expect([observed.paths, observed.foreign]).toEqual([["fleet.json"], undefined]);
