@@ -1,9 +1,11 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import type { SerializedError } from "vitest";
-import type { Reporter, TestModule } from "vitest/node";
+import type { Reporter, TestCase, TestModule } from "vitest/node";
 import { isDeep } from "../tiers.ts";
 import { deepNameOf, writeLastResult } from "./last-results.ts";
+
+const REASON_LENGTH = 1500;
 
 /** Stores each file's result as soon as it ends, so that a killed run can resume. */
 export class ResultReporter implements Reporter {
@@ -13,6 +15,15 @@ export class ResultReporter implements Reporter {
   constructor(logDirectory: string, tree: string) {
     this.#cpuLog = join(logDirectory, "files");
     this.#tree = tree;
+  }
+
+  /** Vitest prints the reasons only when all files have ended, which may be an hour later. */
+  onTestCaseResult(test: TestCase): void {
+    const [error] = test.result().errors ?? [];
+    if (error === undefined) return;
+
+    const reason = [error.message, error.diff ?? "", /test\/\S+\.test\.ts:\d+/.exec(error.stack ?? "")?.[0] ?? ""];
+    console.log(`failed: ${test.fullName}\n${reason.map((part) => part.slice(0, REASON_LENGTH)).join("\n")}\n`);
   }
 
   onTestModuleEnd(module: TestModule): void {

@@ -141,7 +141,7 @@ export function catalogueContract(
       cases.flatMap((one) => (one.adopts ? [] : one.create)),
       { on_release: "remove" },
     );
-    host().merge([]);
+    host().merge([], { on_release: "remove" });
     await runsAsPlanned(host());
     expect(await look()).toEqual(removed());
   });
