@@ -23,7 +23,9 @@ export class ResultReporter implements Reporter {
     if (error === undefined) return;
 
     const reason = [error.message, error.diff ?? "", /test\/\S+\.test\.ts:\d+/.exec(error.stack ?? "")?.[0] ?? ""];
-    console.log(`failed: ${test.fullName}\n${reason.map((part) => part.slice(0, REASON_LENGTH)).join("\n")}\n`);
+    process.stdout.write(
+      `failed: ${test.fullName}\n${reason.map((part) => part.slice(0, REASON_LENGTH)).join("\n")}\n\n`,
+    );
   }
 
   onTestModuleEnd(module: TestModule): void {
