@@ -8,6 +8,7 @@ it("a guard that cannot store its state pauses between attempts, and rolls back 
     const script = `rc_state=$1 rc_stack=$1 rc_guard=test rc_seconds=0 rc_undone=undone
 stored=armed attempts=0
 rc_read_state() { rc_word=$stored; }
+rc_is_needed() { :; }
 rc_store() {
   attempts=$((attempts + 1))
   [ "$attempts" -gt 2 ] || { echo full; return 1; }
