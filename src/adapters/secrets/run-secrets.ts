@@ -1,4 +1,3 @@
-import { isUtf8 } from "node:buffer";
 import { keyedHash } from "../../kit/masking/keyed-hash.ts";
 import { redactor } from "../../kit/masking/redact.ts";
 import { secretRef } from "../../model/secret/secret-ref.ts";
@@ -31,7 +30,7 @@ export function createRunSecrets(options: SecretOptions, commits: () => readonly
     async recallEarlier() {
       earlier ??= earlierAgeValues(options, commits());
       const values = await earlier;
-      for (const form of values.flatMap(withDecodedForm)) forms.add(form);
+      for (const value of values) forms.add(value);
       return values;
     },
     recallRevisions: (revisions) => readAgeRevisions(options, commits(), revisions),
@@ -47,13 +46,4 @@ export function createRunSecrets(options: SecretOptions, commits: () => readonly
       for (const name of more) names.add(name);
     },
   };
-}
-
-/**
- * Adds the base64-decoded form of a value, which a template may have produced with `b64decode`. The redactor handles
- * other filters.
- */
-function withDecodedForm(value: string): readonly string[] {
-  const decoded = Buffer.from(value, "base64");
-  return /^[A-Za-z0-9+/\s]+={0,2}$/.test(value) && isUtf8(decoded) ? [value, decoded.toString()] : [value];
 }

@@ -1,6 +1,6 @@
 import { multiSearch, type Span } from "./multi-search.ts";
 import { secretForms, withoutNoise } from "./secret-forms.ts";
-import { listWholeValues, secretPieces } from "./secret-pieces.ts";
+import { listEncodedTexts, listWholeValues, secretPieces } from "./secret-pieces.ts";
 import { DECODINGS, NOISES, spansBeforeDecoding, UTF8, utf8Bytes } from "./secret-readings.ts";
 
 /** Masks secrets in a text in linear time. Words in `names` are left intact even if they contain a secret. */
@@ -11,7 +11,7 @@ export type Redactor = (text: string, names?: ReadonlySet<string>) => string;
  * also finds encoded, escaped, quoted and wrapped forms.
  */
 export function redactor(secrets: Iterable<string>): Redactor {
-  const known = [...secrets];
+  const known = [...secrets].flatMap((secret) => [secret, ...listEncodedTexts(secret)]);
   if (known.length === 0) return (text) => text;
 
   const search = multiSearch(searchedForms(known));

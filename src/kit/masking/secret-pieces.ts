@@ -1,5 +1,5 @@
 import { findOrdinaryText, findWords } from "./ordinary-text.ts";
-import { listLines, listPasswords, listSecretWording } from "./secret-fields.ts";
+import { listLikelyPasswords, listLines, listPasswords, listSecretWording } from "./secret-fields.ts";
 import { ESCAPES, NOISES, utf8Bytes } from "./secret-readings.ts";
 
 /** Shorter pieces of a hexadecimal token would match commit ids and digests by chance. */
@@ -10,15 +10,29 @@ const WORDY_PIECE_LENGTH = 12;
 const MIN_RANDOM_LENGTH = 6;
 
 const SEPARATORS = /^[\s"'=:,;@&?/.<>(){}[\]]{1,40}|[\s"'=:,;@&?/.<>(){}[\]]{1,40}$/g;
+const BASE64_FIELD = /[A-Za-z0-9+/]{12,}/g;
+const NOT_TEXT = /\uFFFD|[^\P{Cc}\t\r\n]/u;
 
 /** Lists what is masked only as a whole: the secret, its lines, its passwords and its short random values. */
 export function listWholeValues(secret: string): ReadonlySet<string> {
   const lines = listLines(secret);
   const passwords = lines.flatMap(listPasswords).flatMap(listUnescaped);
+  const likely = lines.flatMap(listLikelyPasswords).filter(({ length }) => length >= PIECE_LENGTH);
   const short = lines
     .flatMap(listRandomParts)
-    .filter((part) => part.length >= MIN_RANDOM_LENGTH && part.length < PIECE_LENGTH && /^[A-Za-z0-9]+$/.test(part));
-  return new Set([secret, ...lines, ...passwords, ...short]);
+    .flatMap((part) => part.split(/[^A-Za-z0-9]+/))
+    .filter(({ length }) => length >= MIN_RANDOM_LENGTH && length < PIECE_LENGTH);
+  return new Set([secret, ...lines, ...passwords, ...likely, ...short]);
+}
+
+/** Lists the texts that a secret has in base64, as a whole or in a field. A program prints them decoded. */
+export function listEncodedTexts(secret: string): string[] {
+  const words = new Set([secret.replace(/\s/g, ""), ...(secret.match(BASE64_FIELD) ?? [])]);
+  return [...words]
+    .map((word) => word.replace(/={1,2}$/, ""))
+    .filter((digits) => /^[A-Za-z0-9+/]+$/.test(digits) && digits.length % 4 !== 1)
+    .map((digits) => decodeUtf8(atob(digits)))
+    .filter((text) => !NOT_TEXT.test(text));
 }
 
 /** Yields every piece of a secret that is long enough to matter, as a byte string. A longer one consists of these. */
@@ -27,7 +41,11 @@ export function* secretPieces(secret: string): Generator<string> {
   const isOnlyLine = !/[\r\n]/.test(secret.trim());
 
   for (const line of lines) {
-    const random = [line, ...listPasswords(line)].flatMap(listRandomParts).flatMap(splitInsideWords);
+    // A program may take a password for a host name or an identifier of SQL, and print it in small letters.
+    const random = [line, ...listPasswords(line)]
+      .flatMap(listRandomParts)
+      .flatMap(splitInsideWords)
+      .flatMap((part) => [part, ...splitInsideWords(part.toLowerCase())]);
     for (const part of new Set(random)) yield* slices(part, PIECE_LENGTH);
 
     const wordy = listSecretWording(line, isOnlyLine).filter((field) => !random.includes(field));
@@ -71,9 +89,12 @@ function* slices(text: string, length: number): Generator<string> {
 
 /** A program prints a field as it has parsed it: `p%40ss` of a URL as `p@ss`, and `$$` of a Compose file as `$`. */
 function listUnescaped(field: string): string[] {
-  const decoded = ESCAPES.filter(({ pattern }) => field.search(pattern) !== -1).map(({ pattern, replacement }) => {
-    const bytes = utf8Bytes(field).replace(pattern, replacement);
-    return new TextDecoder().decode(Uint8Array.from(bytes, (byte) => byte.charCodeAt(0)));
-  });
+  const decoded = ESCAPES.filter(({ pattern }) => field.search(pattern) !== -1).map(({ pattern, replacement }) =>
+    decodeUtf8(utf8Bytes(field).replace(pattern, replacement)),
+  );
   return [...new Set([field, field.replaceAll("$$", "$"), ...decoded])];
+}
+
+function decodeUtf8(bytes: string): string {
+  return new TextDecoder().decode(Uint8Array.from(bytes, (byte) => byte.charCodeAt(0)));
 }

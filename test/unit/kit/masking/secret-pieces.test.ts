@@ -62,6 +62,18 @@ describe("a piece of a secret", () => {
     ["A=1\nWALLET='abandon ability able about above'", "ability able about"],
     ["correct-horse-battery-staple", "horse-battery"],
     ["A=1\nID=550e8400-e29b-41d4-a716-446655440000", "e29b-41d4"],
+    ["A=1\nBASIC_AUTH=admin:sunshine", "sunshine"],
+    ["A=1\nNEO4J_AUTH=neo4j/sunshine", "sunshine"],
+    ["A=1\nDB_PASSWORD=my.dog.is.called.rex", "my.dog.is.called"],
+    ["A=1\nDB_PASSWORD=Kx81mQv2LpZ7", "kx81mqv2lpz7"],
+    ["A=1\nDB_PASSWORD=Kx81m$Qv2LpZ7", "Qv2LpZ7"],
+    ["A=1\nMAILER=Rb;wert(k7!ab", "Rb;wert(k7!ab"],
+    ["A=1\nDB_PASSWORT=Sonnenschein1", "Sonnenschein1"],
+    ["A=1\nARGS=--user bob --password Winter22 --verbose", "Winter22"],
+    ['"shop" "sunshine1"\n"reports" "moonlight2"', "moonlight2"],
+    ["[smtp.example.com]:587 bob@example.com:sunshine1", "sunshine1"],
+    [JSON.stringify({ auths: { "ghcr.io": { auth: btoa("bot:ghp_Kx81mQv2LpZ7") } } }), "ghp_Kx81mQv2LpZ7"],
+    [btoa("DB_USER=shop\nDB_PASSWORD=Kx81mQv2LpZ7\n").replace(/.{30}/g, "$&\n"), "Kx81mQv2LpZ7"],
   ])("of %j is masked when a program prints %j", (secret, piece) => {
     expect(redactor([secret])(`<${piece}>`)).toBe("<***>");
   });
@@ -76,6 +88,15 @@ describe("a piece of a secret", () => {
     ["[Interface]\nPrivateKey = Kx81mQv2LpZ7\nPersistentKeepalive = 25", "bad PrivateKey or PersistentKeepalive"],
     ["A=1\nDB_PASSWORD=\nPASSWORD_FILE=/run/secrets/db\nBYPASS=true", "DB_PASSWORD= /run/secrets/db true"],
     ["# The password must be long\nA=1", "the password must be changed"],
+    ["CACHE_KEY=shop\nSORT_KEY=name\nBYPASS=always", "role:shop always lacks a name"],
+    ["PASSWORD_HASHER=argon\nUSE_TOKEN=enabled", "argon is not enabled"],
+    ["A=1\nSSL_KEY=/etc/ssl/private/shop.key", "cannot open /etc/ssl/private/shop.key"],
+    ["A=1\nCONTACT=mailto:admin@example.com", "admin cannot log in"],
+    ["A=1\nHOST=frontend01.example.com\nADDRESS1=x", "ADDRESS1 of frontend01.example.com"],
+    ["A=1\nENGINE=PostgreSQL", "postgres is down"],
+    ["PgSqlPassword1x", "wrong password"],
+    ["# ------------\nA=1\n############", "------------ ############"],
+    ['{\n"a": [\ntrue,\nnull\n]\n}', "expected true, got null"],
   ])("of %j is not found in %j", (secret, text) => {
     expect(redactor([secret])(text)).toBe(text);
   });
@@ -114,6 +135,8 @@ describe("a piece of a secret", () => {
     ["words", (length: number) => "the password: a@b key ".repeat(length / 22)],
     ["separators", (length: number) => ":a".repeat(length / 2)],
     ["spaces", (length: number) => `password${" ".repeat(length)}x`],
+    ["base64", (length: number) => btoa(randomText(1, length))],
+    ["symbols", (length: number) => "a!".repeat(length / 2)],
     ["one letter", (length: number) => "a".repeat(length)],
   ])("is found in linear time in a large secret of %s", (_shape, build) => {
     expectLinearGrowth(60_000, (length) => {
