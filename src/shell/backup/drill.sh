@@ -125,7 +125,7 @@ run_checks() {
     deadline=$(($(date +%s) + 30))
     [ "$expected" = pass ] || deadline=$((deadline - 20))
     while :; do
-      if timeout -k 5 3600 docker exec "rollcall-drill-$service" "$@" >"$home/check-output" 2>&1 </dev/null; then
+      if keep_output "$home/check-output" timeout -k 5 3600 docker exec "rollcall-drill-$service" "$@" </dev/null; then
         [ "$expected" = pass ] || fail "the data_check of $service also passes on empty storage; let it read a record" || return
         break
       fi

@@ -105,7 +105,7 @@ save_dump() {
   number_snapshot || return
   rm -f -- "$work/has-dumped" "$work/stream"
   mkfifo -- "$work/stream" || fail "$state cannot be written; is its disk full?" || return
-  { run_in_container "$container" "$command" 2>"$home/dump-output" && : >"$work/has-dumped"; } 8>&- |
+  print_dump "$container" "$command" 8>&- |
     dd bs=64K of="$work/stream" 2>"$work/counted" 8>&- &
   save_stream "$!"
   status=$?
@@ -116,6 +116,12 @@ save_dump() {
   [ "$(dumped_bytes)" -gt 0 ] || fail "the dump of $service is empty; its command must print the data" || return
   [ "$status" = 0 ] && note_saved_snapshot "$work/snapshot" && label_snapshot dump
 }
+
+# CONTAINER COMMAND: prints a dump, keeps the end of its messages, and notes its success.
+print_dump() { keep_output "$home/dump-output" run_dump_command "$@" 7>&1 && : >"$work/has-dumped"; }
+
+# The dump goes to descriptor 7, so that the output has only its messages.
+run_dump_command() { run_in_container "$@" >&7; }
 
 save_stream() {
   local restic_feeder="$1" restic_input="$work/stream"

@@ -42,6 +42,14 @@ remove_line() {
   if rest=$(grep -vxF -- "$line" "$file"); then store "$file" "$rest"; else rm -f -- "$file"; fi
 }
 
+# FILE COMMAND...: runs it, and writes only the end of its output to the file.
+keep_output() {
+  local file="$1" status
+  shift
+  status=$({ { "$@" 2>&1 6>&-; echo "$?" >&6; } | tail -c 262144 >"$file"; } 6>&1)
+  return "${status:-1}"
+}
+
 # Prints what follows the first word in the lines of a file that begin with it.
 values_of() {
   local word="$1" file="$2"

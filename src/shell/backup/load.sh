@@ -69,7 +69,7 @@ count_needed_bytes() {
 measure_dump() {
   local service="$1" command="$2" limit="$3" bytes
   rm -f -- "$work/has-dumped"
-  bytes=$({ run_in_container "rollcall-drill-$service" "$command" 2>"$home/dump-output" && : >"$work/has-dumped"; } | head -c "$limit" | wc -c)
+  bytes=$(print_dump "rollcall-drill-$service" "$command" | head -c "$limit" | wc -c)
   if [ -f "$work/has-dumped" ] || [ "$bytes" = "$limit" ]; then echo "$bytes"; fi
 }
 
@@ -78,7 +78,7 @@ feed_dump() {
   local dump="$1" service="$2" command="$3" ending="$4" status
   rm -f -- "$work/has-read"
   { $(print_hosts_frame) restic dump --no-lock "$dump" /dump 2>"$home/errors" 8>&- && : >"$work/has-read"; } |
-    run_in_container "rollcall-drill-$service" "$command" -i >"$home/dump-output" 2>&1
+    keep_output "$home/dump-output" run_in_container "rollcall-drill-$service" "$command" -i
   status=$?
   [ "$ending" = stop ] || docker kill "rollcall-drill-$service" >/dev/null 2>&1
   stop_server "$service"

@@ -184,6 +184,8 @@ rc_st_start_with_jobs() {
   local jobs="$1" awaited="$2" failed began
   shift 2
   began=$(date +%s)
+  # shellcheck disable=SC2086 # One word for each job.
+  rc_st_bound_logs $jobs
   rc_st_up "$@" && return 0
   rc_st_recreate_stranded $(rc_st_omit_begun_jobs "$jobs" "$@") && rc_st_up_again "$jobs" "$awaited" "$@" && return 0
   # Compose gives up on a dependency as soon as that is unhealthy.

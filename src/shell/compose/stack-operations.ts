@@ -9,6 +9,7 @@ import type {
 } from "../../model/node/stack-change.ts";
 import { shippedListPath } from "../../model/node/stack-facts.ts";
 import * as simulated from "../../simulation/stacks/stack-operations.ts";
+import { STEP_FUNCTIONS } from "../functions/steps.ts";
 import { defineOperation, restoreFile } from "../operations/contract.ts";
 import { quote, quoteWords } from "../text.ts";
 import buildImageScript from "./build/build-image.sh";
@@ -77,7 +78,7 @@ export const pullImages = defineOperation<ImagePull>("pull-images", {
           : renderBuild(stack, image, build, login),
       ),
     ]),
-  functions: [...COMPOSE, stackImagesScript, buildImageScript],
+  functions: [...COMPOSE, STEP_FUNCTIONS, stackImagesScript, buildImageScript],
   simulate: simulated.simulateImagePull,
   inverse: () => [],
   runsProgram: true,

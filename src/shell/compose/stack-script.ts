@@ -1,6 +1,7 @@
 import { ENGINE_RESTARTED } from "../../model/node/failure-messages.ts";
 import type { ServiceGrants, StackPlace } from "../../model/node/stack-change.ts";
 import { START_GRACE_SECONDS } from "../../model/node/stack-facts.ts";
+import { STEP_FUNCTIONS } from "../functions/steps.ts";
 import { SERVER_FUNCTIONS } from "../services/servers.ts";
 import { quote, quoteWords } from "../text.ts";
 import keepStorageScript from "./data/keep-storage.sh";
@@ -9,6 +10,7 @@ import checkRecreationScript from "./proxy/check-recreation.sh";
 import reloadServiceScript from "./proxy/reload-service.sh";
 import restartValidationScript from "./proxy/restart-validation.sh";
 import healthLimitScript from "./release/health-limit.sh";
+import jobLogsScript from "./release/job-logs.sh";
 import lostNetworksScript from "./release/lost-networks.sh";
 import rejoinNetworksScript from "./release/rejoin-networks.sh";
 import runComposeScript from "./run-compose.sh";
@@ -21,9 +23,16 @@ export const COMPOSE = [
   runComposeScript,
   runHooksScript,
   healthLimitScript,
+  jobLogsScript,
   lostNetworksScript,
 ];
-export const RELOAD_FUNCTIONS = [SERVER_FUNCTIONS, restartValidationScript, reloadServiceScript, checkRecreationScript];
+export const RELOAD_FUNCTIONS = [
+  SERVER_FUNCTIONS,
+  STEP_FUNCTIONS,
+  restartValidationScript,
+  reloadServiceScript,
+  checkRecreationScript,
+];
 export const STORAGE = [readStorageScript, keepStorageScript];
 export const REJOIN_FUNCTIONS = [rejoinNetworksScript];
 

@@ -16,7 +16,7 @@ it.each([
 rc_start_patience=9
 rc_st_compose() { rc_st_said='${error}'; return 1; }
 rc_st_inspect() { echo container aaaaaaaaaaaa shop app created - 0 0; echo container ${VPN.slice(0, 12)} shop vpn running - 2 0; }
-rc_st_recreate_stranded() { return 1; }; rc_judge_container_exit() { echo crash; }
+rc_st_bound_logs() { :; }; rc_st_recreate_stranded() { return 1; }; rc_judge_container_exit() { echo crash; }
 rc_st_log() { echo "log of $1"; }; rc_tail() { cat; }; rc_fail() { printf %s "$2"; return 1; }
 ! rc_st_start app vpn`;
   expect(execFileSync("sh", ["-c", script], { encoding: "utf8" })).toBe(message);

@@ -5,12 +5,13 @@ import { node, role, textFiles } from "../../support/desired/text-files.ts";
 const MIB = 2 ** 20;
 
 /** Loads a fleet with one large file, which must not be read. It may be hashed only if that is cheap. */
-function load(version: number, resource: string, name: string, size: number, keys = "") {
+function load(version: number, resource: string, name: string, size: number, keys = "", others = {}) {
   const path = `host-roles/web/files/${name}`;
   const files = textFiles({
     "roster/fleet.yaml": `version: ${version}\ngeneration: 1\n`,
     "roster/nodes/n1.yaml": node("n1", "roles: [web]\n"),
     "host-roles/web.yaml": role("web", keys, ` [${resource}]`),
+    ...others,
     [path]: "",
   });
   const refuse = (what: string): never => expect.unreachable(`${name} was ${what}`);
@@ -41,4 +42,16 @@ it.each([
 it("a Compose file of 4 MiB is refused by its size alone", () => {
   const resource = "{ type: compose, name: shop, source: shop }";
   expect(load(3, resource, "shop/compose.yaml", 4 * MIB)).toEqual([null, ["file-too-large"]]);
+});
+
+it.each([
+  ["an env_file", "services: { app: { image: app:1, restart: always, env_file: vars } }"],
+  ["the env_file of an include", "include: [{ path: other.yaml, env_file: vars }]"],
+])("%s of 900 MiB is refused by its size alone", (_, compose) => {
+  const others = {
+    "host-roles/web/files/shop/compose.yaml": compose,
+    "host-roles/web/files/shop/other.yaml": "services: { app: { image: app:1, restart: always } }",
+  };
+  const resource = "{ type: compose, name: shop, source: shop }";
+  expect(load(3, resource, "shop/vars", 900 * MIB, "", others)).toEqual([null, ["file-too-large"]]);
 });

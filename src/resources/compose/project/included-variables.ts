@@ -1,3 +1,4 @@
+import { MAX_YAML_SIZE } from "../../../kit/yaml-text.ts";
 import { contentText } from "../../../model/text-content.ts";
 import type { ResourceProblem } from "../../contract.ts";
 import { type ComposeMap, type ComposeValue, composeMap } from "./compose-value.ts";
@@ -13,6 +14,9 @@ export function readIncludedVariables(
   problems: ResourceProblem[],
 ): ReadonlyMap<string, string> {
   const readable = files.flatMap(({ file, content }) => {
+    // The stack is refused for it.
+    if (content.size > MAX_YAML_SIZE) return [];
+
     const text = contentText(content);
     const line = parseDotenv(text);
     if (typeof line !== "number") return text;

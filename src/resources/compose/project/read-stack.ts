@@ -2,6 +2,7 @@ import { cached } from "../../../kit/cached.ts";
 import { sha256Hex } from "../../../kit/digest.ts";
 import { isWithin } from "../../../kit/paths.ts";
 import { stableJson } from "../../../kit/stable-json.ts";
+import { MAX_YAML_SIZE } from "../../../kit/yaml-text.ts";
 import type { FileContent } from "../../../model/file-content.ts";
 import type { EngineObject } from "../../../model/node/stack-change.ts";
 import type { ResourceProblem } from "../../contract.ts";
@@ -83,6 +84,11 @@ function readProject(spec: ComposeSpec, files: StackFiles, variables: ReadonlyMa
     variableFilesOf(composeMap(service)),
   );
   const read = [...entries.map(({ path }) => path), ...loader.variableFiles];
+  const readFiles = [...new Set(read)].flatMap((path) => files.get(path) ?? []);
+  const oversized = readFiles.filter(({ content }) => content.size > MAX_YAML_SIZE);
+  if (oversized.length > 0)
+    return { model: { ...EMPTY_STACK, problems: oversized.flatMap(variableFileProblems) }, paths: [] };
+
   const ofServices = entries.filter(({ key }) => key === "env_file").map(({ path }) => path);
   const variableFiles = [...new Set([...ofServices, ...loader.namedVariableFiles])];
   const paths = [...new Set([...loader.paths, ...read])].filter((path) => files.has(path));
@@ -104,7 +110,7 @@ function readProject(spec: ComposeSpec, files: StackFiles, variables: ReadonlyMa
 
   const all = [
     ...ambiguousOverrideProblems(spec.files === undefined ? OVERRIDE_FILES.filter(isShipped) : []),
-    ...[...new Set(read)].flatMap((path) => files.get(path) ?? []).flatMap(variableFileProblems),
+    ...readFiles.flatMap(variableFileProblems),
     ...[...new Set([...variableFiles, ...loader.variableFiles])]
       .flatMap((path) => files.get(path) ?? [])
       .flatMap(plainSecretProblems),

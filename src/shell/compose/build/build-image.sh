@@ -31,7 +31,7 @@ rc_st_stage_file() {
 rc_st_run_build() {
   local service="$1" directory="$2" output
   shift 2
-  rc_timed env -i "PATH=$PATH" HOME=/root ${DOCKER_HOST:+"DOCKER_HOST=$DOCKER_HOST"} BUILDKIT_PROGRESS=plain "$@" \
+  rc_my_bounded rc_timed env -i "PATH=$PATH" HOME=/root ${DOCKER_HOST:+"DOCKER_HOST=$DOCKER_HOST"} BUILDKIT_PROGRESS=plain "$@" \
     $rc_st_program --ansi never -f "$directory/compose.json" build >"$directory/log" 2>&1 && return 0
   tail -n 500 -- "$directory/log"
   if [ "$rc_code" = step-timeout ]; then

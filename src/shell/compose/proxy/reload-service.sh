@@ -55,7 +55,7 @@ rc_st_exec() {
 rc_st_quote_failure() {
   local code="$1" what="$2" log="$rc_st_record.log" status output
   shift 2
-  "$@" >"$log" 2>&1
+  rc_my_bounded "$@" >"$log" 2>&1
   status=$? rc_st_last_status=$?
   output=$(rc_excerpt 3 <"$log" | rc_tail 1500)
   [ "$status" = 0 ] || cat -- "$log"
