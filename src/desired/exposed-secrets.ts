@@ -29,13 +29,25 @@ export function findPlaintextSecrets({ fleet, roles, groups, nodes }: FleetDraft
       return Object.entries(value).flatMap(([key, item]) =>
         key === "secret_ref" ? [] : search(entry, item, [...path, key]),
       );
-    if (typeof value !== "string" || hasJinja(value)) return [];
-    const reason = secretReason(String(path.findLast((step) => typeof step === "string")).toUpperCase(), value);
-    return reason === null ? [] : [{ entry, path, value, reason, isInRoster: !roles.some((role) => role === entry) }];
+    const text = typeof value === "number" ? String(value) : value;
+    if (typeof text !== "string" || hasJinja(text)) return [];
+    const reason = secretReason(toEnvironmentName(String(path.findLast((step) => typeof step === "string"))), text);
+    return reason === null
+      ? []
+      : [{ entry, path, value: text, reason, isInRoster: !roles.some((role) => role === entry) }];
   };
   return [...(fleet === null ? [] : [fleet]), ...roles, ...groups, ...nodes].flatMap((entry) =>
     search(entry, entry.value.vars, ["vars"]),
   );
+}
+
+/** Spells `dbPassword`, `db-password`, `dbpassword` and `db_pw` as `DB_PASSWORD`. */
+function toEnvironmentName(name: string): string {
+  return name
+    .replace(/(?<=[a-z\d])(?=[A-Z])|[-.]/g, "_")
+    .replace(/(?<=[a-z])(?=passw(or)?d$)|(?<=db|admin|root|user|smtp)(?=pass$|pw$)/i, "_")
+    .replace(/(?<=^|_)pw$/i, "password")
+    .toUpperCase();
 }
 
 const WARNING = {

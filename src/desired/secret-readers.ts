@@ -45,7 +45,11 @@ export const checkSecretReaders: ValidationRule = (draft) => {
 };
 
 /** Checks what only the base shows: a file that does not name its readers, and the values that a removed key has seen. */
-export function checkChangedReaders(baseFiles: DesiredFiles, headFiles: DesiredFiles): readonly Diagnostic[] {
+export function checkChangedReaders(
+  baseFiles: DesiredFiles,
+  headFiles: DesiredFiles,
+  listReferences: () => readonly string[],
+): readonly Diagnostic[] {
   const base = secretFilesOf(baseFiles);
   const head = secretFilesOf(headFiles);
   const removed = new Set(listReaders(base)).difference(new Set(listReaders(head)));
@@ -56,6 +60,14 @@ export function checkChangedReaders(baseFiles: DesiredFiles, headFiles: DesiredF
   // With another number of keys, such a file has been reported already.
   const stale = unnamed.filter((name) => !reported.includes(name) && !fitsOnlyHead(name, base, head));
   if (stale.length > 0) return [describeOtherReaders(stale)];
+
+  // `secret rekey` leaves the files alone that roles name by their paths.
+  const paths = [...new Set(listReferences())].flatMap((reference) => /^age:(.+\.age)$/.exec(reference)?.[1] ?? []);
+  const foreign = paths.filter((path) => {
+    const content = headFiles.read(path);
+    return content !== undefined && content.sha256 === baseFiles.read(path)?.sha256;
+  });
+  if (foreign.length > 0) return [describeForeignFiles(foreign)];
 
   const unrotated = [...readRekeyedSecrets(head).values()]
     .filter(({ name, earlier }) => earlier.includes(revisionOf(base.get(secretFile(name))?.sha256 ?? "")))
@@ -85,6 +97,13 @@ export function listRemainingReaders(base: SecretFiles, head: SecretFiles): read
   return removed.filter((key) =>
     doubtful.some((name) => readersOf(head, name)?.fingerprints?.has(fingerprintOf(key)) ?? true),
   );
+}
+
+/** Returns whether a key that is not listed decrypts a secret, as after one branch has removed the key and another has set it. */
+export function hasUnlistedReader(files: SecretFiles, name: string): boolean {
+  const listed = new Set(listReaders(files).map(fingerprintOf));
+  const readers = files.has(RECIPIENTS_FILE) ? readersOf(files, name) : null;
+  return readers?.fingerprints?.isSubsetOf(listed) === false;
 }
 
 /** The change may take a key off the list for which a file was never encrypted. */
@@ -123,4 +142,12 @@ function readersOf(files: SecretFiles, name: string): SecretReaders | null {
 function describeOtherReaders(names: readonly string[]): Diagnostic {
   const message = `${abbreviateList(names)} ${names.length === 1 ? "is" : "are"} encrypted for other keys than this file lists`;
   return fileDiagnostic(RECIPIENTS_FILE, { code: "secret-readers", message, hint: REKEY });
+}
+
+function describeForeignFiles(paths: readonly string[]): Diagnostic {
+  return fileDiagnostic(RECIPIENTS_FILE, {
+    code: "secret-readers",
+    message: `a removed key may still decrypt ${abbreviateList(paths)}`,
+    hint: `Encrypt each again with age -R ${RECIPIENTS_FILE}, or store its value with ${formatCommand("secret set", "NAME")}.`,
+  });
 }

@@ -1,7 +1,11 @@
 import { quadletAt } from "../model/node/quadlet.ts";
 import { withoutRevision } from "../model/secret/managed-secret.ts";
+import { isSecretName } from "../model/secret/secret.ts";
 import { textContent } from "../model/text-content.ts";
-import { secretReferences } from "../templates/jinja/secret-marks.ts";
+import { containsSecret, secretReferences } from "../templates/jinja/secret-marks.ts";
+import { type ComposeSpec, modelOf } from "./compose/compose-spec.ts";
+import { presentStack } from "./compose/find-stack.ts";
+import { composeMap } from "./compose/project/compose-value.ts";
 import type { DeclaredResource, ResourceProblem } from "./contract.ts";
 import { asEnv } from "./env/env-spec.ts";
 import { resourceType } from "./index.ts";
@@ -13,6 +17,9 @@ export const SECRET_PUBLISHED = "secret-published";
 
 const UNIT_FILE = /\.(service|socket|timer|mount|automount|swap|path|target|slice)$/;
 const DROP_IN = /\/systemd\/((system|user)[^/]*\/[^/]+\.d\/[^/]+|(system|user)(\.conf\.d\/[^/]+)?)\.conf$/;
+const CRON_TABLE = /^\/etc\/(crontab$|cron\.d\/)|^\/var\/spool\/cron\//;
+/** These overwrite their arguments when they start. */
+const HIDES_ARGUMENTS = /^(-|(\S*\/)?(redis|valkey)-server ).*requirepass/s;
 const UNIT_SECTION = /^\s*\[(Unit|Service|Socket|Mount)\]/m;
 
 const QUOTED = /'[^']*'|"[^"]*"/g;
@@ -20,22 +27,30 @@ const QUOTED = /'[^']*'|"[^"]*"/g;
 const IN_UNIT =
   "Put it into an env resource, and name that file in EnvironmentFile=. For a mount, use a file of credentials. Rotate it if it was deployed.";
 const IN_ARGUMENTS = "Let the program read the variable itself, or a file. Rotate it if it was deployed.";
+const IN_CRON_JOB =
+  "Assign it to a variable on a line above the job, or let the job read a file. Rotate it if it was deployed.";
+const IN_CONTAINER = "Pass it under environment or secrets, or the audit fails. Rotate it if it was deployed.";
 
-/** Finds the secrets that a unit gives to every account, whatever the mode of its file, through `systemctl show` or `ps`. */
+/** Finds the secrets that every account can read through `systemctl show` or `ps`, whatever the mode of their file. */
 export function publishedSecretProblems(
   resource: DeclaredResource,
   siblings: readonly DeclaredResource[],
 ): readonly ResourceProblem[] {
-  const path = declaredPath(resource);
-  if (path === null || !mayBeUnit(path)) return [];
+  const stack = presentStack(resource);
+  if (stack) return containerProblems(stack);
 
-  const text = resourceType(resource.spec.type).writes(resource).map(textOf).join("\n");
+  const path = declaredPath(resource);
+  if (path === null) return [];
+  if (CRON_TABLE.test(path)) return cronProblems(writtenText(resource));
+  return mayBeUnit(path) ? unitProblems(path, writtenText(resource), siblings) : [];
+}
+
+function unitProblems(path: string, text: string, siblings: readonly DeclaredResource[]): readonly ResourceProblem[] {
   // A unit outside systemd's directories can be linked.
   if (!path.includes("/systemd/") && !UNIT_SECTION.test(text)) return [];
 
-  const inserted = secretReferences(text.replace(/^\s*[#;].*/gm, "")).map(withoutRevision);
   return [
-    ...inserted.map((reference) =>
+    ...listSecrets(text.replace(/^\s*[#;].*/gm, "")).map((reference) =>
       problem(`every account can read ${reference} with systemctl show`, reference, IN_UNIT),
     ),
     ...listSecretArguments(path, text, siblings).map((name) =>
@@ -44,8 +59,39 @@ export function publishedSecretProblems(
   ];
 }
 
+function cronProblems(text: string): readonly ResourceProblem[] {
+  const jobs = text.split("\n").filter((line) => /^\s*[\d*@]/.test(line));
+  return listSecrets(jobs.join("\n")).map((reference) =>
+    problem(`every account can read ${reference} from a job's command line`, reference, IN_CRON_JOB),
+  );
+}
+
+/** These are not refused, because an import has to take a project as it runs. */
+function containerProblems(stack: ComposeSpec): readonly ResourceProblem[] {
+  const { services, origin } = modelOf(stack);
+  const definitions = composeMap(origin?.().value.services);
+  return services.flatMap(({ name }) => {
+    const { entrypoint, command } = composeMap(definitions[name]);
+    const line = [entrypoint ?? [], command ?? []].flat().join(" ");
+    if (HIDES_ARGUMENTS.test(line)) return [];
+
+    return listSecrets(line).map((reference): ResourceProblem => {
+      const message = `every account can read ${reference} from the command line of ${name}`;
+      return { code: SECRET_PUBLISHED, severity: "warning", key: "source", message, hint: IN_CONTAINER };
+    });
+  });
+}
+
+function listSecrets(text: string): readonly string[] {
+  return secretReferences(text).map(withoutRevision);
+}
+
 function mayBeUnit(path: string): boolean {
   return UNIT_FILE.test(path) || DROP_IN.test(path) || quadletAt(path) !== null;
+}
+
+function writtenText(resource: DeclaredResource): string {
+  return resourceType(resource.spec.type).writes(resource).map(textOf).join("\n");
 }
 
 function textOf({ effect }: PathWrite): string {
@@ -53,22 +99,36 @@ function textOf({ effect }: PathWrite): string {
   return effect.kind === "content" ? new TextDecoder().decode(effect.content.bytes()) : "";
 }
 
-/** Lists the variables with a secret that a unit's commands get as arguments. */
+/** Lists the variables with a secret that the commands in a unit or a drop-in get as arguments. */
 function listSecretArguments(path: string, text: string, siblings: readonly DeclaredResource[]): readonly string[] {
   if (!text.includes("$")) return [];
 
-  const settings = readUnitSettings(textContent(text));
-  const patterns = environmentFiles(settings, path.slice(path.lastIndexOf("/") + 1));
-  const secrets = siblings
-    .flatMap(({ spec }) => asEnv(spec) ?? [])
-    .filter((env) => patterns.some((pattern) => matchesGlob(env.path, pattern)))
-    .flatMap(({ vars }) => Object.entries(vars))
-    .filter(([, value]) => typeof value !== "string" || secretReferences(value).length > 0)
-    .map(([name]) => name);
+  const commands = [...readUnitSettings(textContent(text))].filter(([key]) => key.includes(".Exec"));
+  const expanded = new Set(commands.flatMap(([, values]) => values).flatMap(listExpandedNames));
 
-  const commands = [...settings].filter(([key]) => key.startsWith("Service.Exec")).flatMap(([, values]) => values);
-  const expanded = new Set(commands.flatMap(listExpandedNames));
-  return secrets.filter((name) => expanded.has(name));
+  const unit = unitNameOf(path);
+  const patterns = siblings
+    .filter((sibling) => unitNameOf(declaredPath(sibling) ?? "") === unit)
+    .flatMap((part) => environmentFiles(readUnitSettings(textContent(writtenText(part))), unit));
+  const files = siblings.filter((file) => patterns.some((pattern) => matchesGlob(declaredPath(file) ?? "", pattern)));
+  return [...expanded].filter((name) => files.some((file) => assignsSecret(file, name)));
+}
+
+/** A drop-in belongs to the unit after which its directory is named. */
+function unitNameOf(path: string): string {
+  return path.replace(/\.d\/[^/]+\.conf$/, "").replace(/.*\//, "");
+}
+
+function assignsSecret(file: DeclaredResource, name: string): boolean {
+  const value = asEnv(file.spec)?.vars[name];
+  if (value !== undefined) return typeof value !== "string" || containsSecret(value);
+
+  // Nothing is known of a secret that has whole lines, so the variable's name decides.
+  const lines = file.marked === undefined ? [] : writtenText(file).split("\n").filter(containsSecret);
+  return lines.some((line) => {
+    const assigned = /^\s*(\w+)\s*=/.exec(line)?.[1];
+    return assigned === undefined ? isSecretName(name) : assigned === name;
+  });
 }
 
 /** systemd expands `${NAME}` anywhere, and `$NAME` only as a word of its own. `$$` is a dollar sign. */

@@ -15,7 +15,7 @@ export async function refuseNewlyPublishedSecrets(
   { reconciled, states }: ObservedState,
 ): Promise<Refusal | null> {
   const publishesAny = [...comparedDeclarationsOf(state).values()].some(({ resources }) =>
-    resources.some((resource) => publishedSecretProblems(resource, resources).length > 0),
+    resources.some((resource) => publishedSecretProblems(resource, resources).some(({ isErrorIfNew }) => isErrorIfNew)),
   );
   if (!publishesAny) return null;
 
@@ -23,7 +23,9 @@ export async function refuseNewlyPublishedSecrets(
   const last = reconciled === null ? undefined : await repository.at(reconciled.commit);
   if (last === undefined && states.size > 0) return null;
 
-  const found = loadDesired(files).diagnostics.filter(({ code }) => code === SECRET_PUBLISHED);
+  const found = loadDesired(files).diagnostics.filter(
+    ({ code, isErrorIfNew }) => code === SECRET_PUBLISHED && isErrorIfNew,
+  );
   const [first] =
     last === undefined ? found : refuseNewWarnings(last, null, found).filter(({ severity }) => severity === "error");
   return first === undefined

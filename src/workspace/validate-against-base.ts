@@ -17,6 +17,7 @@ import { parseUnit } from "../model/unit.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
 import type { SignatureVerifier } from "../ports/parcel-signatures.ts";
 import type { Repository } from "../ports/repository.ts";
+import { listSecretReferences } from "../units/secret-references.ts";
 import { withoutSharedGenerationError } from "./incremented.ts";
 
 /** Returns the problems found by comparing a change with the base that it will be merged into. */
@@ -34,7 +35,7 @@ export async function validateAgainstBase(
     ...checkRoleVersions(base, files, stage),
     ...checkUntrackedBits(base, files),
     ...checkParcelsImmutable(base, files),
-    ...checkChangedReaders(base, files),
+    ...checkChangedReaders(base, files, () => listSecretReferences(state)),
     ...validateNewRegistrations(base, draft),
   ];
 

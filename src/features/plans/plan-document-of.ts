@@ -28,6 +28,7 @@ import type { History } from "../../ports/history.ts";
 import type { ObservedFiles, ObservedStore } from "../../ports/observed-store.ts";
 import type { SignatureVerifier } from "../../ports/parcel-signatures.ts";
 import type { RepositoryStatus } from "../../ports/repository.ts";
+import { listSecretReferences } from "../../units/secret-references.ts";
 import { checkImmutableContent, isExemptFromImmutability } from "../../workspace/check-merge-fence.ts";
 import { checkBehindMain, findComparisonBase } from "../../workspace/compared-base.ts";
 import { refuseCopiedFleet } from "../../workspace/copied-fleet.ts";
@@ -174,7 +175,7 @@ async function planChange(
   const checked = await checkImmutableContent(repository, { files: headFiles, state }, observedState, diagnostics);
   const hasNewFinding = checked.some((diagnostic) => !diagnostics.includes(diagnostic));
   const isExempt = hasNewFinding && (await isExemptFromImmutability(repository, repositoryStatus, observedState));
-  const readers = checkReadersOnMain(change, base.side);
+  const readers = checkReadersOnMain(change, state, base.side);
   const { blocks, warnings } = findingsOf([...(isExempt ? diagnostics : checked), ...readers]);
 
   const keyless = missingHostKeyWarnings(base.side, { state, files: headFiles });
@@ -416,7 +417,9 @@ function findingOf({ code, message, hint, file, line }: Diagnostic): PlanFinding
 /** A plan of main has no base to validate against, so it compares with what was last reconciled. */
 function checkReadersOnMain(
   { draft, baseFiles }: PlannedChange,
+  state: DesiredState,
   reconciled: { readonly files: DesiredFiles } | null | undefined,
 ): readonly Diagnostic[] {
-  return baseFiles === undefined && reconciled ? checkChangedReaders(reconciled.files, storedFiles(draft.files)) : [];
+  if (baseFiles !== undefined || !reconciled) return [];
+  return checkChangedReaders(reconciled.files, storedFiles(draft.files), () => listSecretReferences(state));
 }

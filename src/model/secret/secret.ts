@@ -13,6 +13,11 @@ export function secretReason(name: string, value: string): string | null {
   return `its name contains ${word}`;
 }
 
+/** Returns whether the name of an environment variable says that its value is a secret. */
+export function isSecretName(name: string): boolean {
+  return SECRET_WORD.test(name);
+}
+
 /**
  * Returns whether a name only sounds like a secret. The value matters too, because `PROXY_PASS` may also be a proxy's
  * password.

@@ -16,6 +16,10 @@ const starting = (command: string) => [
   ENV,
   file(UNIT, `[Service]\nEnvironmentFile=-/etc/api.env\nExecStart=${command}\n`),
 ];
+const reading = (content: unknown, command: string) => [
+  { type: "file", path: ENV.path, content },
+  starting(command)[1],
+];
 
 function filesOf(resources: readonly object[], version = 1, vars = "") {
   const role = { version, vars: { token: { secret_ref: "env:TOKEN" } }, resources };
@@ -55,6 +59,26 @@ it.each([
   ["a linked unit", [file("/opt/api/api.service", "[Service]\nEnvironment=T={{ token }}\n")], true],
   ["an expanded argument", starting("/bin/api --token=${TOKEN}"), true],
   ["an expanded word", starting("/bin/api --token $TOKEN"), true],
+  ["an argument from a rendered file", reading("A=1\nKEY={{ token }}\n", "/bin/api ${KEY}"), true],
+  ["an argument from a whole file", reading({ secret_ref: "env:TOKEN" }, "/bin/api ${DB_PASSWORD}"), true],
+  [
+    "an argument in a drop-in",
+    [...starting("/bin/api"), file(`${UNIT}.d/run.conf`, "[Service]\nExecStart=\nExecStart=/bin/api ${TOKEN}\n")],
+    true,
+  ],
+  [
+    "an argument from a drop-in's file",
+    [
+      ENV,
+      file(UNIT, "[Service]\nExecStart=/bin/api ${TOKEN}\n"),
+      file(`${UNIT}.d/env.conf`, "[Service]\nEnvironmentFile=/etc/api.env\n"),
+    ],
+    true,
+  ],
+  ["a cron job", [file("/etc/cron.d/api", "0 * * * * root api --token {{ token }}\n")], true],
+  ["a variable of cron", [file("/etc/cron.d/api", "TOKEN={{ token }}\n0 * * * * root api\n")], false],
+  ["another variable of a rendered file", reading("A=1\nKEY={{ token }}\n", "/bin/api ${A}"), false],
+  ["a whole file whose port is an argument", reading({ secret_ref: "env:TOKEN" }, "/bin/api ${PORT}"), false],
   ["a variable that a shell reads", starting("/bin/sh -c 'login $TOKEN && echo $${TOKEN} | api'"), false],
   ["an argument that is no secret", starting("/bin/api --port ${PORT}"), false],
   ["an environment file beside a drop-in", [file(`${UNIT}.d/token.env`, "T={{ token }}\n")], false],
@@ -103,6 +127,44 @@ it.each([
     expect(await desk.audit()).toMatchObject({ exit: 0 });
   },
 );
+
+it.each([
+  ["tunnel run --token ${TOKEN}", 1],
+  [["tunnel", "--token=${TOKEN}"], 1],
+  [["sh", "-c", "echo $$TOKEN | login"], 0],
+  ["redis-server --requirepass ${TOKEN}", 0],
+])("a container with the command %j is deployed, and the audit exits %i", async (command, exit) => {
+  const app = { image: "app:1", restart: "always", environment: ["TOKEN"], command };
+  const desk = new FleetDesk(["n1"], {
+    ...filesOf([{ type: "compose", name: "api", source: "api", env: { TOKEN: ENV.vars.TOKEN } }]),
+    "host-roles/api/files/api/compose.yaml": JSON.stringify({ services: { app } }),
+  });
+  desk.secrets = { "env:TOKEN": VALUE };
+  desk.nodes.get("n1").engine.state = "running";
+  expect(await desk.reconcile()).toMatchObject({ exit: 0 });
+
+  const audit = await desk.audit();
+  expect([audit.exit, flat(audit).includes("env:TOKEN from the command line of app")]).toEqual([exit, exit === 1]);
+});
+
+it.each([
+  [`dbPassword=${VALUE}`, 1],
+  [`db-password=${VALUE}`, 1],
+  [`pgpassword=${VALUE}`, 1],
+  [`dbpass=${VALUE}`, 1],
+  [`admin_pw=${VALUE}`, 1],
+  [`apiToken=${VALUE}`, 1],
+  ["db_password=20270109", 1],
+  ["bypass=internal", 0],
+  ["passwordAuthentication=no", 0],
+  ["proxyPass=http://localhost:80", 0],
+  ["max_token=4096", 0],
+])("node set vars.%s exits %i", async (assignment, exitCode) => {
+  const { editor } = new MemoryTree(filesOf([ENV]));
+  expect(await runNodeSet(editor, { name: "n1", words: [`vars.${assignment}`], generation: null })).toMatchObject({
+    exitCode,
+  });
+});
 
 it.each([
   ["node set", (tree, words) => runNodeSet(tree.editor, { name: "n1", words, generation: null })],

@@ -1,12 +1,14 @@
 import type { DesiredState } from "../../../desired/desired-state.ts";
+import { hasUnlistedReader } from "../../../desired/secret-readers.ts";
 import type { ObservedNode } from "../../../engine/node/observe-node.ts";
 import { MAX_INLINE_BYTES } from "../../../model/file-content.ts";
+import { managedSecret, RECIPIENTS_FILE } from "../../../model/secret/managed-secret.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
 import type { DeclaredResource } from "../../../resources/contract.ts";
-import { mapResourceStrings } from "../../../resources/marked-secrets.ts";
+import { mapResourceStrings, secretRefsOf } from "../../../resources/marked-secrets.ts";
 import { publishedSecretProblems } from "../../../resources/published-secrets.ts";
 
-/** A deployed secret that others can read: every account of its node, or every reader of the repository. */
+/** A deployed secret that others can read: every account of its node, every reader of the repository, or a former reader of secrets. */
 export interface ExposedSecret {
   readonly node: string;
   readonly unit: string;
@@ -16,7 +18,7 @@ export interface ExposedSecret {
 /** Finds them in the roles that the audit has compared, and that the node has been given. */
 export function findExposedSecrets(
   { work }: ObservedNode,
-  { plaintextVariables = [] }: DesiredState,
+  { plaintextVariables = [], secretFiles }: DesiredState,
   { states }: Pick<ObservedState, "states">,
 ): readonly ExposedSecret[] {
   const node = work.node.name;
@@ -34,7 +36,13 @@ export function findExposedSecrets(
     const committed = plaintextVariables
       .filter(({ value }) => resources.some((resource) => hasValue(resource, value)))
       .map(({ file, key }) => `every reader of the repository can read ${key} in ${file}`);
-    return [...published, ...committed].map((detail) => ({ node, unit, detail }));
+    const stored = new Set(
+      resources.flatMap(secretRefsOf).flatMap((reference) => managedSecret(reference)?.name ?? []),
+    );
+    const misencrypted = [...stored]
+      .filter((name) => hasUnlistedReader(secretFiles, name))
+      .map((name) => `a key that ${RECIPIENTS_FILE} does not list can read age:${name}, so give it a new value`);
+    return [...published, ...committed, ...misencrypted].map((detail) => ({ node, unit, detail }));
   });
 }
 

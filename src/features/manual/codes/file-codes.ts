@@ -35,7 +35,7 @@ export const FILE_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
     "A secret that roster/secrets/rekeyed lists as unchanged has another value. The run changes no node.",
   "secret-not-set": "A role refers to age:NAME, and roster/secrets/ has no such secret: rollcall secret set NAME.",
   "secret-published":
-    "A systemd unit has a secret in a setting or a command line, which every account can read. Use an env resource with EnvironmentFile=.",
+    "A secret is in a systemd unit's settings or in a command line, which every account can read. Pass it in the environment, as with EnvironmentFile=.",
   "secret-readers":
     "A secret is encrypted for other keys than roster/secrets/recipients lists. Run rollcall secret rekey.",
   "secret-not-rotated":

@@ -3,6 +3,8 @@ import { describe, expect, it } from "vitest";
 import { ageCipher } from "../../../../src/adapters/secrets/age-cipher.ts";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
 import { rekeySecrets } from "../../../../src/features/secrets/secret.ts";
+import { sha256Hex } from "../../../../src/kit/digest.ts";
+import { revisionOf } from "../../../../src/model/secret/managed-secret.ts";
 import { trustChanges } from "../../../../src/plan/trust/trust-changes.ts";
 import { textFiles } from "../../../support/desired/text-files.ts";
 import { FleetDesk } from "../../../support/workspace/fleet-desk.ts";
@@ -104,4 +106,42 @@ it("a secret from a branch that did not know of a replaced key is named after th
       hint: expect.stringContaining("secret rekey"),
     },
   ]);
+});
+
+function usedOnNode(files: Record<string, string>, reference: string) {
+  const resources = [{ type: "file", path: "/etc/db", content: { secret_ref: reference } }];
+  return {
+    ...files,
+    "roster/nodes/n1.yaml": `${files["roster/nodes/n1.yaml"]}roles: [db]\n`,
+    "host-roles/db.yaml": JSON.stringify({ version: 1, resources }),
+  };
+}
+
+it.each([
+  ["a removed key", 1, [own, leaver]],
+  ["fewer keys than are listed", 0, [own]],
+])("a deployed secret that a merge has left encrypted for %s lets the audit exit %i", async (_, exit, readers) => {
+  const db = await cipher.encrypt(VALUE, readers);
+  const desk = new FleetDesk(["n1"], usedOnNode(filesOf([own, joiner], { db }), "age:db"));
+  desk.secrets = { [`age:db@${revisionOf(sha256Hex(db))}`]: VALUE };
+  expect(await desk.reconcile()).toMatchObject({ exit: 0 });
+
+  const audit = await desk.audit();
+  expect([audit.exit, flat(audit).includes("does not list can read age:db")], audit.text).toEqual([exit, exit === 1]);
+});
+
+it("removing a key fails the plan until a file that a role names by its path is encrypted again", async () => {
+  const withFile = async (recipients: readonly string[], generation: number) => ({
+    ...usedOnNode(filesOf(recipients, {}, generation), "age:keys/db.age"),
+    "keys/db.age": await encryptWithAge(VALUE, recipients),
+  });
+  const before = await withFile([own, leaver], 1);
+  const after = await withFile([own], 2);
+
+  const refused = await planOf(before, { ...after, "keys/db.age": before["keys/db.age"] });
+  expect([refused.exit === 0, flat(refused)]).toEqual([
+    false,
+    expect.stringContaining("may still decrypt keys/db.age"),
+  ]);
+  expect(await planOf(before, after)).toMatchObject({ exit: 0 });
 });
