@@ -1,5 +1,5 @@
 import { cached } from "../../kit/cached.ts";
-import { listUndeclaredServices } from "../../resources/compose/data/data-policy.ts";
+import { statesPolicy } from "../../resources/compose/data/data-policy.ts";
 import { presentStack } from "../../resources/compose/find-stack.ts";
 import { assignmentIn } from "../../units/assignment-in.ts";
 import type { Assignment } from "../../units/contract.ts";
@@ -33,5 +33,5 @@ export async function findAdmittedUnits({
 
 function lacksPolicy({ resources }: Assignment): boolean {
   const stacks = resources.flatMap((resource) => presentStack(resource) ?? []);
-  return stacks.some((stack) => listUndeclaredServices(stack).length > 0);
+  return !stacks.every(statesPolicy);
 }

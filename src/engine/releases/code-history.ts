@@ -138,7 +138,7 @@ async function readCommitOfWriter(
   if (then === null) return today;
   return {
     ...today,
-    byNode: new Map([...today.byNode, ...describeCommit(commit, then, [unit], state, changed).byNode]),
+    byNode: new Map([...today.byNode, ...describeCommit(commit, then, [unit], fleet, changed).byNode]),
   };
 }
 
@@ -148,13 +148,9 @@ function formerRolesOf(node: string, { state, observedState }: FleetHistory): re
   return units.filter((unit) => parseUnit(unit)?.kind === "role" && assignmentIn(state, unit, node) === undefined);
 }
 
-async function readWithTodaysPeers(
-  commit: string,
-  unit: string,
-  { state, commits }: FleetHistory,
-): Promise<CommitCode | null> {
-  const then = await commits.load(commit, unit, TODAY);
-  return then && describeCommit(commit, then, [unit], state);
+async function readWithTodaysPeers(commit: string, unit: string, fleet: FleetHistory): Promise<CommitCode | null> {
+  const then = await fleet.commits.load(commit, unit, TODAY);
+  return then && describeCommit(commit, then, [unit], fleet);
 }
 
 async function readEarlierCommits(
@@ -163,7 +159,7 @@ async function readEarlierCommits(
   writers: readonly Writer[],
   fleet: FleetHistory,
 ): Promise<readonly CommitCode[]> {
-  const { state, observedState, commits } = fleet;
+  const { observedState, commits } = fleet;
   const formerRoles = moves.flatMap(({ node }) => formerRolesOf(node, fleet));
   const units = [...new Set([unit, ...writers.map((writer) => writer.unit), ...formerRoles])];
 
@@ -177,10 +173,10 @@ async function readEarlierCommits(
   const read: CommitCode[] = [];
   for (const commit of new Set(candidates)) {
     const then = await commits.load(commit, unit, TODAY);
-    const own = then?.roles.has(ownerOf(unit)) ? describeCommit(commit, then, [unit], state) : null;
+    const own = then?.roles.has(ownerOf(unit)) ? describeCommit(commit, then, [unit], fleet) : null;
     // Before a rename or a split, other roles had the code.
     const whole = then !== null && own === null ? await commits.load(commit, unit) : null;
-    const declared = whole === null ? own : describeCommit(commit, whole, units, state);
+    const declared = whole === null ? own : describeCommit(commit, whole, units, fleet);
     if (declared !== null) read.push(declared);
   }
   return read.sort((a, b) => a.generation - b.generation);
@@ -203,13 +199,13 @@ function describeCommit(
   commit: string,
   then: DesiredState,
   units: readonly string[],
-  main: DesiredState,
-  nodes: readonly Node[] = main.nodes,
+  fleet: FleetHistory,
+  nodes: readonly Node[] = fleet.state.nodes,
 ): CommitCode {
   const byNode = new Map<string, readonly Code[]>();
   for (const { name, aliases } of nodes) {
     const roles = units.flatMap((unit) => [name, ...aliases].flatMap((known) => assignmentIn(then, unit, known) ?? []));
-    const code = roles.flatMap((role) => codeOfRole(roleWithPresentPolicy(role, name, main)));
+    const code = roles.flatMap((role) => codeOfRole(roleWithPresentPolicy(role, name, fleet)));
     if (roles.length > 0) byNode.set(name, code);
   }
   return { commit, generation: then.fleet.generation, byNode };

@@ -143,7 +143,7 @@ async function addIfFaithful(
     .filter(([path]) => shipped.includes(path))
     .map(([path, { content }]) => [path, contentText(content)] as const);
   const needs = findStackNeeds(match.stack, loaded.work.roles, networks, all);
-  const findings = toStackFindings(services, needs, processes, new Map(texts));
+  const findings = toStackFindings(match.stack, needs, processes, new Map(texts));
 
   const notes = [
     ...own.filter(({ code }) => code === "compose-unsupported").map(({ message }) => `Warning: ${message}.`),

@@ -267,7 +267,7 @@ export function encodeTarget(target: string): string {
   return target.replace(/[%+ \p{Cc}]/gu, encodeURIComponent) || "-";
 }
 
-function decodeTarget(word: string): string {
+export function decodeTarget(word: string): string {
   try {
     return word === "-" ? "" : decodeURIComponent(word.replaceAll("+", " "));
   } catch {

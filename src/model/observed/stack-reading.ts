@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { label } from "../recorded-scalar.ts";
 
-/** The containers of a node's stacks when it was last read. It is stored in `stacks.json`, and only displayed. */
+/** The containers of a node's stacks when it was last read. It is stored in `stacks.json`. */
 export const stackReadingSchema = z.object({
   read_at: z.iso.datetime(),
   services: z.array(
@@ -11,6 +11,8 @@ export const stackReadingSchema = z.object({
       /** Its name, or its id if the container has another image than the one that was deployed. */
       image: z.string().max(1000),
       running: z.boolean(),
+      /** The paths in the container that have a volume without a name, such as an image's `VOLUME`. */
+      volumes: z.array(z.string()).readonly().optional(),
     }),
   ),
 });

@@ -1,14 +1,21 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
+import { listAnonymousVolumes } from "../../observed/stack-readings.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { nodeIn } from "../../units/assignment-in.ts";
 import { assignmentsOf } from "../../units/index.ts";
 
-/** Completes a resource of an earlier release with what main says about its data on one of these nodes. */
+interface Present {
+  readonly state: DesiredState;
+  readonly observedState: ObservedState;
+}
+
+/** Completes a resource of an earlier release with what main and these nodes say about its data. */
 export function withPresentPolicy<Resource extends DeclaredResource>(
   resource: Resource,
   nodes: readonly string[],
-  main: DesiredState,
+  { state: main, observedState }: Present,
 ): Resource {
   const { spec } = resource;
   const { rollback } = resourceType(spec.type);
@@ -20,15 +27,18 @@ export function withPresentPolicy<Resource extends DeclaredResource>(
     .flatMap((node) => (node === undefined ? [] : assignmentsOf(node, main)))
     .flatMap(({ resources }) => resources)
     .find((other) => other.spec.type === spec.type && other.spec.id === spec.id);
-  return present === undefined ? resource : { ...resource, spec: rollback.withPresentPolicy(spec, present.spec) };
+  if (present === undefined) return resource;
+
+  const found = nodes.flatMap((name) => listAnonymousVolumes(observedState, name));
+  return { ...resource, spec: rollback.withPresentPolicy(spec, present.spec, found) };
 }
 
 /** Does the same for a whole role, whose code the judge is to compare. */
 export function roleWithPresentPolicy<Role extends { readonly resources: readonly DeclaredResource[] }>(
   role: Role,
   node: string,
-  main: DesiredState,
+  present: Present,
 ): Role {
-  const resources = role.resources.map((resource) => withPresentPolicy(resource, [node], main));
+  const resources = role.resources.map((resource) => withPresentPolicy(resource, [node], present));
   return resources.every(({ spec }, index) => spec === role.resources[index]?.spec) ? role : { ...role, resources };
 }

@@ -1,9 +1,9 @@
 import { isWithin } from "../../kit/paths.ts";
 import { abbreviateList } from "../../kit/text.ts";
+import { isAnonymousVolume } from "../../model/node/anonymous-volumes.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { type ProbeQuery, probeAnswerLines } from "../../model/node/probe.ts";
 import { defineProbe } from "../../simulation/assumptions.ts";
-import { isAnonymousVolume } from "../compose/data/moved-data.ts";
 import type { ResourceFinding } from "../contract.ts";
 import type { DataContext } from "../data/data-set.ts";
 import { warningFinding } from "../not-in-force.ts";

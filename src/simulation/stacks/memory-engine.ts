@@ -1,4 +1,5 @@
 import { sha256Hex } from "../../kit/digest.ts";
+import type { AnonymousVolumes } from "../../model/node/anonymous-volumes.ts";
 import type {
   Leftover,
   MountFact,
@@ -28,6 +29,8 @@ export class MemoryEngine {
   readonly origins = new Map<string, ProjectOrigin>();
   /** What a real node has reported of each `STACK/SERVICE`. If this is null, a container runs what its image is called. */
   proxies: ReadonlyMap<string, string | null> | null = null;
+  /** The volumes without a name that a real node has reported, or that a test gives an image. */
+  anonymousVolumes: readonly AnonymousVolumes[] = [];
   /** The jobs that have run, as `STACK/SERVICE`, in order. */
   readonly jobRuns: string[] = [];
   /** The services that a change has reloaded, as `STACK/SERVICE`, in order. */

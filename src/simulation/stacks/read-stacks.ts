@@ -1,4 +1,6 @@
+import { sha256Hex } from "../../kit/digest.ts";
 import { guessServer, repositoryName } from "../../model/node/servers.ts";
+import type { MountFact } from "../../model/node/stack-facts.ts";
 import {
   type ContainerFact,
   parseStackRecord,
@@ -74,6 +76,7 @@ export function containerFact(node: MemoryNode, container: StackContainer): Cont
       ? repositoryName(recordedService(node, stack, service)?.image ?? "")
       : proxies.get(`${stack}/${service}`);
 
+  const mounts = node.engine.configurations.get(configuration)?.mounts ?? [];
   const lifeMs = Math.max(1, crash?.afterMs ?? Number.POSITIVE_INFINITY);
   const restarts = Math.floor((node.nowMs - startedMs) / lifeMs);
   return {
@@ -91,9 +94,20 @@ export function containerFact(node: MemoryNode, container: StackContainer): Cont
     imageId,
     hasRecordedConfiguration: recordedService(node, stack, service)?.configuration === configuration,
     ...(linesOf(node, stoppedListPath(stack)).includes(id) && { isRestartOff: true }),
-    writableMounts: node.engine.configurations.get(configuration)?.mounts ?? [],
+    writableMounts: [...mounts, ...listAnonymousMounts(node, container, mounts)],
     ports: node.engine.configurations.get(configuration)?.ports ?? [],
     replaced: false,
     said: crash !== undefined && (restarts > 0 || crash.afterMs === 0) ? [crash.says] : [],
   };
+}
+
+function listAnonymousMounts(
+  { engine }: MemoryNode,
+  { stack, service }: StackContainer,
+  declared: readonly MountFact[],
+): readonly MountFact[] {
+  const { volumes = [] } = engine.anonymousVolumes.find((one) => one.stack === stack && one.service === service) ?? {};
+  return volumes
+    .filter((target) => !declared.some((mount) => mount.target === target))
+    .map((target) => ({ source: sha256Hex(`${stack} ${service} ${target}`), target }));
 }

@@ -103,6 +103,20 @@ it("a rollback is refused if one node lacks the snapshot from before a job witho
   expect(restoredStacks(fleet, "n1")).toEqual([]);
 });
 
+it("a rollback whose snapshot may be the damaged one changes nothing, and one whose snapshot is readable goes on", async () => {
+  const fleet = await afterReleases([{}, { tag: "2" }]);
+  const { values } = fleet.desk.nodes.get("n1");
+  values.set("unreadable-snapshots", "all");
+  const refused = await rollBack(fleet);
+  expect(refused.document).toMatchObject({ error: { code: "unreadable-snapshot" } });
+  expect([refused.exit, fleet.tagOn("n1"), fleet.hasRequest("n1")]).toEqual([2, "2", false]);
+  expect([(await fleet.desk.reconcile()).exit, fleet.tagOn("n1")]).toEqual([0, "2"]);
+
+  values.set("unreadable-snapshots", "some");
+  const { exit, text } = await rollBack(fleet);
+  expect([exit, fleet.tagOn("n1"), restoredStacks(fleet, "n1")], text).toEqual([0, "1", ["shop"]]);
+});
+
 it("the advised rollback across a command without undo is accepted", async () => {
   const withCommand = (tag: string) => ({
     tag,

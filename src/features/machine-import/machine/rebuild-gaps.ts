@@ -1,8 +1,9 @@
 import { isWithin } from "../../../kit/paths.ts";
+import { isAnonymousVolume } from "../../../model/node/anonymous-volumes.ts";
 import { type FoundMount, isUnpublished, type RebuildNeeds } from "../../../model/node/rebuild-needs.ts";
 import type { Workloads } from "../../../model/node/workloads.ts";
 import { type ComposeSpec, modelOf } from "../../../resources/compose/compose-spec.ts";
-import { isAnonymousVolume, isSystemPath } from "../../../resources/compose/data/moved-data.ts";
+import { isSystemPath } from "../../../resources/compose/data/moved-data.ts";
 import { registryOf } from "../../../resources/compose/release/image-registry.ts";
 import { isRunning } from "../projects/running-project.ts";
 import type { OmittedMachineItem } from "./proposed-role.ts";

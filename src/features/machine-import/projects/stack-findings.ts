@@ -1,4 +1,5 @@
-import { isSystemPath } from "../../../resources/compose/data/moved-data.ts";
+import { type ComposeSpec, modelOf } from "../../../resources/compose/compose-spec.ts";
+import { listDataTargets } from "../../../resources/compose/data/data-policy.ts";
 import type { ServiceModel } from "../../../resources/compose/project/stack-model.ts";
 import type { MainProcess } from "../../../shell/queries/main-processes.ts";
 import { findUncheckedServices, type UncheckedService } from "./health-proposals.ts";
@@ -28,11 +29,12 @@ export const NO_FINDINGS: StackFindings = {
 
 /** `processes` are by service, and `shipped` has the texts of the stack's files by their paths on the node. */
 export function toStackFindings(
-  services: readonly ServiceModel[],
+  stack: ComposeSpec,
   needs: StackNeeds,
   processes: ReadonlyMap<string, MainProcess>,
   shipped: ReadonlyMap<string, string>,
 ): StackFindings {
+  const { services } = modelOf(stack);
   const reloads = new Map<string, ProposedReload>();
   for (const service of services.filter(({ isJob }) => !isJob)) {
     const process = processes.get(service.name);
@@ -41,8 +43,8 @@ export function toStackFindings(
   }
 
   const databases = services.filter(({ holdsData }) => holdsData).map(({ name }) => name);
-  const canWrite = ({ mounts }: ServiceModel): boolean =>
-    mounts.some(({ kind, source, isWritable }) => isWritable && kind !== "shipped" && !isSystemPath(source));
+  const found = Array.from(processes, ([service, { volumes }]) => ({ stack: stack.name, service, volumes }));
+  const canWrite = (service: ServiceModel): boolean => listDataTargets(stack, service, found).length > 0;
   const applications = services.filter(({ name }) => typeof reloads.get(name) !== "object");
   const mayWrite = (service: ServiceModel): boolean =>
     !service.holdsData && !service.isJob && (canWrite(service) || databases.length > 0);

@@ -11,6 +11,7 @@ import { convergeNode } from "../../../engine/visit/converge-node.ts";
 import { anonymize } from "../../../kit/anonymize.ts";
 import { stableJson } from "../../../kit/stable-json.ts";
 import type { PlannedItem } from "../../../model/document/plan-document.ts";
+import type { AnonymousVolumes } from "../../../model/node/anonymous-volumes.ts";
 import type { NodeFacts } from "../../../model/node/node-facts.ts";
 import { MAX_TEXT_BYTES } from "../../../model/node/node-query.ts";
 import type { OwnedResource } from "../../../model/node/owned-resource.ts";
@@ -57,6 +58,7 @@ export interface NodeSimulationInput {
   /** The entries that wait for an answer, and that no known version declares. */
   readonly unsettled: readonly OwnedResource[];
   readonly proxies: NodeProxies;
+  readonly anonymousVolumes: readonly AnonymousVolumes[];
   /** The names of the roles to simulate, or null for all. */
   readonly roles: ReadonlySet<string> | null;
 }
@@ -104,6 +106,7 @@ export async function simulateNode(
   const run = simulatedRun(input.simulator.transport(new Map(names.map((name) => [name, machine])), []), input.now);
   const beyond = await applyKnownVersions(simulated, input, run);
   machine.node.engine.proxies = new Map(Object.entries(simulated.proxies));
+  machine.node.engine.anonymousVolumes = simulated.anonymousVolumes;
   machine.owns(owned, simulated.adopted);
   forgetPreservedAttributes(machine.node, before, after);
 

@@ -2,6 +2,7 @@ import { cached } from "../../../kit/cached.ts";
 import type { KnownEntry } from "../../../model/node/simulated-machine.ts";
 import { entryOfProof } from "../../../model/observed/marker.ts";
 import { ownerOf } from "../../../model/unit.ts";
+import { listAnonymousVolumes } from "../../../observed/stack-readings.ts";
 import { listUnsettledEntries } from "../../../plan/leftovers/open-leftovers.ts";
 import { comparedAssignmentsOf } from "../../../units/index.ts";
 import { withConfigDiffs } from "./config-diffs.ts";
@@ -83,6 +84,7 @@ export function wholeNodeInput(
     adopted,
     unsettled,
     proxies: observedState.proxies?.get(node) ?? {},
+    anonymousVolumes: listAnonymousVolumes(observedState, node),
     roles: null,
   };
 }
@@ -132,6 +134,7 @@ function simulationKey(simulated: NodeSimulationInput, { head, sources }: Predic
     declared?.leftovers,
     declared?.user,
     simulated.proxies,
+    simulated.anonymousVolumes,
     head.state.upgradePaths?.nodes.get(node),
   ]);
 }

@@ -270,12 +270,12 @@ async function judgeReturns(
   fleet: MergedFleet,
 ): Promise<Pick<ReviewedMoves, "irreversible" | "irreversibleWithData">> {
   const moves = loaded.map(({ assignment, version: { node }, source }) =>
-    moveTo(roleWithPresentPolicy(assignment, node, fleet.state), node, "return", source),
+    moveTo(roleWithPresentPolicy(assignment, node, fleet), node, "return", source),
   );
   const nodes = moves.map(({ node }) => node);
   const answered = crossed.map((pair) => ({
     ...pair,
-    later: pair.later && withPresentPolicy(pair.later, nodes, fleet.state),
+    later: pair.later && withPresentPolicy(pair.later, nodes, fleet),
   }));
 
   const named = { ...fleet, observedState: withCurrentNodeNames(fleet.observedState, fleet.state.nodes) };

@@ -1,5 +1,6 @@
 import { isWithin } from "../../../kit/paths.ts";
 import { abbreviateList } from "../../../kit/text.ts";
+import { isAnonymousVolume } from "../../../model/node/anonymous-volumes.ts";
 import type { NodeFacts } from "../../../model/node/node-facts.ts";
 import type { PlannedContainer } from "../../../model/node/planned-container.ts";
 import type { CarriedStorage } from "../../../model/node/stack-change.ts";
@@ -9,7 +10,7 @@ import { editedPathsIn } from "../../data/declared-files.ts";
 import { dataStatusOf } from "../../data/node-records.ts";
 import { type ComposeSpec, modelOf, stackServiceName } from "../compose-spec.ts";
 import { type StackOnNode, stackOnNode } from "../release/stack-state.ts";
-import { dataMounts, isAnonymousVolume } from "./moved-data.ts";
+import { dataMounts } from "./moved-data.ts";
 import { whyNoRecordedImageFits } from "./replaced-images.ts";
 
 type Stack = PlacedResource<ComposeSpec>;

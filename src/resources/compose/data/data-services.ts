@@ -1,3 +1,4 @@
+import { anonymousVolumesOf } from "../../../model/node/anonymous-volumes.ts";
 import type { PlannedContainer } from "../../../model/node/planned-container.ts";
 import type { ResourceProblem } from "../../contract.ts";
 import { type ComposeSpec, modelOf } from "../compose-spec.ts";
@@ -41,11 +42,14 @@ export function describeUndeclaredImages(
   planned: readonly PlannedContainer[],
   stack: StackOnNode,
 ): string | null {
-  const changed = listUndeclaredServices(spec).filter((service) => getsOtherImage(spec, service, planned, stack));
+  const found = stack.containers.map(anonymousVolumesOf);
+  const changed = listUndeclaredServices(spec, found).filter((service) =>
+    getsOtherImage(spec, service, planned, stack),
+  );
   if (changed.length === 0) return null;
 
   const names = changed.map(({ name }) => name);
-  const all = listConvertingServices(spec);
+  const all = listConvertingServices(spec, found);
   const others = all.filter((name) => !names.includes(name));
   return [
     `a new image of ${names.join(", ")} may convert data, so give the stack one of these`,

@@ -1,4 +1,5 @@
 import { abbreviateList } from "../../../kit/text.ts";
+import type { AnonymousVolumes } from "../../../model/node/anonymous-volumes.ts";
 import { type Code, codePart } from "../../../model/node/release-record.ts";
 import { type ComposeSpec, modelOf, stackServiceName } from "../compose-spec.ts";
 import type { ServiceModel } from "../project/stack-model.ts";
@@ -12,9 +13,13 @@ export interface ChangedService {
 }
 
 /** Returns why a change of these services has no rollback, or null if it has one. */
-export function whyChangeIsIrreversible(spec: ComposeSpec, changed: readonly ChangedService[]): string | null {
+export function whyChangeIsIrreversible(
+  spec: ComposeSpec,
+  changed: readonly ChangedService[],
+  found: readonly AnonymousVolumes[] = [],
+): string | null {
   const converting = changed
-    .filter(({ service, replacesImage }) => replacesImage && keepsNewImage(spec, service))
+    .filter(({ service, replacesImage }) => replacesImage && keepsNewImage(spec, service, found))
     .map(({ service }) => service.name);
   if (converting.length > 0) return `gives ${abbreviateList(converting)} a new image, which may convert its data`;
 
@@ -23,8 +28,8 @@ export function whyChangeIsIrreversible(spec: ComposeSpec, changed: readonly Cha
   return `runs the ${jobs.length === 1 ? "job" : "jobs"} ${abbreviateList(jobs)}`;
 }
 
-function keepsNewImage(spec: ComposeSpec, service: ServiceModel): boolean {
-  const { whileOpen } = dataPolicyOf(spec, service);
+function keepsNewImage(spec: ComposeSpec, service: ServiceModel, found: readonly AnonymousVolumes[]): boolean {
+  const { whileOpen } = dataPolicyOf(spec, service, found);
   return whileOpen === "stays" || (whileOpen === "undeclared" && !service.isJob);
 }
 

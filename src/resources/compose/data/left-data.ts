@@ -1,4 +1,5 @@
 import { sha256Hex } from "../../../kit/digest.ts";
+import { isAnonymousVolume } from "../../../model/node/anonymous-volumes.ts";
 import type { NodeFacts } from "../../../model/node/node-facts.ts";
 import { type ProbeQuery, probeAnswerLines } from "../../../model/node/probe.ts";
 import type { MountFact } from "../../../model/node/stack-facts.ts";
@@ -8,7 +9,7 @@ import { dataStatusOf } from "../../data/node-records.ts";
 import { type ComposeSpec, modelOf, stackServiceName } from "../compose-spec.ts";
 import type { ServiceModel } from "../project/stack-model.ts";
 import { isDatabase } from "./data-services.ts";
-import { describeKeeping, describeSource, isAnonymousVolume, isSystemPath } from "./moved-data.ts";
+import { describeKeeping, describeSource, isSystemPath } from "./moved-data.ts";
 import { isSameSoftware } from "./same-software.ts";
 
 /** A stack that rollcall has deployed on a node, and that is no longer declared there. */

@@ -1,3 +1,4 @@
+import { isAnonymousVolume } from "../../../model/node/anonymous-volumes.ts";
 import type { ContainerFact, MountFact, StackFacts } from "../../../model/node/stack-facts.ts";
 import { canonicalPath } from "../../paths/canonical-path.ts";
 import { type ComposeSpec, modelOf } from "../compose-spec.ts";
@@ -5,7 +6,6 @@ import type { ServiceModel } from "../project/stack-model.ts";
 
 /** Mounts of these paths give access to the node, and hold no data of the container. */
 const SYSTEM_PATH = /^\/(run|var\/run|dev|proc|sys|tmp)(\/|$)|^\/etc\/(localtime|timezone)$|^-$/;
-const ANONYMOUS_VOLUME = /^[0-9a-f]{64}$/;
 
 /**
  * Describes the first mount whose data a stack would start without, or returns null. That can happen when it takes over
@@ -48,10 +48,6 @@ export function describeKeeping(name: string, directory: string): string {
 
 export function isSystemPath(path: string): boolean {
   return SYSTEM_PATH.test(path);
-}
-
-export function isAnonymousVolume(source: string): boolean {
-  return ANONYMOUS_VOLUME.test(source);
 }
 
 export function describeSource(source: string): string {

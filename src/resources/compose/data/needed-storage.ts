@@ -1,5 +1,6 @@
 import { sha256Hex } from "../../../kit/digest.ts";
 import { isWithin } from "../../../kit/paths.ts";
+import { isAnonymousVolume } from "../../../model/node/anonymous-volumes.ts";
 import type { NodeFacts } from "../../../model/node/node-facts.ts";
 import type { PlannedContainer } from "../../../model/node/planned-container.ts";
 import type { MountFact, StorageFact } from "../../../model/node/stack-facts.ts";
@@ -10,7 +11,7 @@ import type { ServiceModel } from "../project/stack-model.ts";
 import { isStopped, type StackOnNode, stackOnNode } from "../release/stack-state.ts";
 import { findCarried } from "./closed-release.ts";
 import { formerServicesOnNode } from "./former-services.ts";
-import { dataMounts, describeSource, isAnonymousVolume, isSystemPath } from "./moved-data.ts";
+import { dataMounts, describeSource, isSystemPath } from "./moved-data.ts";
 import { guardedStorage } from "./stack-data.ts";
 
 /** Storage that a service had on this machine, and where it would look for that data now. */

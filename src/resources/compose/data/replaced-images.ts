@@ -1,4 +1,5 @@
 import { formatStep } from "../../../model/next-step.ts";
+import { anonymousVolumesOf } from "../../../model/node/anonymous-volumes.ts";
 import type { PlannedContainer } from "../../../model/node/planned-container.ts";
 import { type ComposeSpec, modelOf } from "../compose-spec.ts";
 import type { ServiceModel } from "../project/stack-model.ts";
@@ -14,7 +15,7 @@ export function keepsReplacedImage(spec: ComposeSpec, service: ServiceModel, sta
   if (others.length === 0 || service.isJob) return false;
 
   // An interrupted change may leave a container that has never run.
-  const { kind, whileOpen } = dataPolicyOf(spec, service);
+  const { kind, whileOpen } = dataPolicyOf(spec, service, others.map(anonymousVolumesOf));
   return whileOpen === "stays" || (kind !== "stateless" && others.some(({ status }) => status !== "created"));
 }
 

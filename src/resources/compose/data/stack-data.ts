@@ -1,4 +1,5 @@
 import { RESTORE, SKIPS_JOBS } from "../../../model/data/data-status.ts";
+import { isAnonymousVolume } from "../../../model/node/anonymous-volumes.ts";
 import type { NodeFacts } from "../../../model/node/node-facts.ts";
 import type { PlannedContainer } from "../../../model/node/planned-container.ts";
 import { type ProbeQuery, probeAnswerLines } from "../../../model/node/probe.ts";
@@ -13,7 +14,7 @@ import { dataStatuses, dataStatusOf, hasRecordOf } from "../../data/node-records
 import { type ComposeSpec, modelOf, stackServiceName } from "../compose-spec.ts";
 import { type ContainerCommand, dependenciesOf, type Mount, type ServiceModel } from "../project/stack-model.ts";
 import { describeLeftData, leftDataQueries } from "./left-data.ts";
-import { isAnonymousVolume, isSystemPath } from "./moved-data.ts";
+import { isSystemPath } from "./moved-data.ts";
 
 type Stack = PlacedResource<ComposeSpec>;
 

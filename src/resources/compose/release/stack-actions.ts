@@ -1,4 +1,5 @@
 import { RESTORE } from "../../../model/data/data-status.ts";
+import { anonymousVolumesOf } from "../../../model/node/anonymous-volumes.ts";
 import type { NodeFacts } from "../../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../../model/node/node-operation.ts";
 import type { PlannedContainer } from "../../../model/node/planned-container.ts";
@@ -439,5 +440,8 @@ function whyIrreversible(
       service,
       replacesImage: change.from !== undefined || replacesRenamedImage(spec, service, onNode),
     }));
-  return whyChangeIsIrreversible(spec, started) ?? whyNoRecordedImageFits(spec, paramsOf(finding).containers, onNode);
+  const found = onNode.containers.map(anonymousVolumesOf);
+  return (
+    whyChangeIsIrreversible(spec, started, found) ?? whyNoRecordedImageFits(spec, paramsOf(finding).containers, onNode)
+  );
 }

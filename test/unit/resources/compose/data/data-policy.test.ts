@@ -6,11 +6,12 @@ import { ShopFleet } from "../../../../invariants/data-days/shop-fleet.ts";
 
 const flat = ({ text }) => text.replace(/\s+/g, " ");
 
-async function started({ stack = {}, volumes = [], neighbor = "nginx:1" }) {
+async function started({ stack = {}, volumes = [], imageVolumes = [], neighbor = "nginx:1" }) {
   const fleet = Object.assign(new ShopFleet(), { storage: "no storage", stack });
   fleet.add("n1", true);
   const { desk } = fleet;
   const { engine } = desk.nodes.get("n1");
+  engine.anonymousVolumes = [{ stack: "shop", service: "app", volumes: imageVolumes }];
 
   const merge = (tag: number, keys = {}, name = "app") => {
     const checked = { restart: "always", healthcheck: { test: "ready" } };
@@ -43,6 +44,7 @@ const volumes = ["data:/data"];
 describe.each([
   ["with rollback_data", { volumes, stack: { rollback_data: true } }, { failed: 1, rolledBack: 2, repaired: 2 }],
   ["under holds_data", { volumes, stack: { holds_data: ["app"] } }, { failed: 2, rolledBack: 2, repaired: 2 }],
+  ["whose image has a volume at /tmp", { imageVolumes: ["/tmp"] }, { failed: 1, rolledBack: 1, repaired: 1 }],
   ["beside Redis", { neighbor: "redis:8" }, { failed: 1, rolledBack: 1, repaired: 1 }],
   [
     "that holds_data leaves out",
@@ -120,6 +122,7 @@ describe("a service that gets a new name", () => {
 
 describe.each([
   ["with a volume", { volumes }, []],
+  ["whose image has a volume", { imageVolumes: ["/data"] }, []],
   ["with a directory outside its stack", { volumes: ["/opt/uploads:/uploads"] }, []],
   ["beside PostgreSQL", { neighbor: "postgres:17" }, ["other"]],
 ])("an undeclared application %s", (_, shape, databases) => {
