@@ -1,4 +1,5 @@
 import type { Command } from "commander";
+import { originalEnvironment } from "../adapters/system/environment.ts";
 import type { AgentEditKind } from "../features/agents/agent-edits.ts";
 import type { AgentCommand } from "../features/agents/agent-status.ts";
 import type { CommandResult } from "../output/result.ts";
@@ -54,7 +55,9 @@ function addTerminalCommands(agent: Command, run: ActionWrapper): void {
     .action(
       run(async (fleet, which: string, { lines }: { lines: number }, command: Command) => {
         const { runAgentLogs } = await import("../features/agents/agent-terminal.ts");
-        return withSessionPorts(fleet, command, (ports) => runAgentLogs(ports, which, lines));
+        const { createRunSecrets } = await import("../adapters/secrets/run-secrets.ts");
+        const secrets = createRunSecrets({ root: fleet.directory, environment: originalEnvironment() });
+        return withSessionPorts(fleet, command, (ports) => runAgentLogs({ ...ports, secrets }, which, lines));
       }),
     );
 }

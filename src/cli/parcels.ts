@@ -1,6 +1,7 @@
 import { text } from "node:stream/consumers";
 import { type Command, Option } from "commander";
 import { originalEnvironment } from "../adapters/system/environment.ts";
+import type { DraftKind } from "../desired/edit/parcel-edits.ts";
 import type { RegisterFlags } from "../features/parcels/register-flags.ts";
 import { recommendCommand } from "../model/next-step.ts";
 import { EXIT, refused } from "../output/result.ts";
@@ -15,8 +16,9 @@ interface Guard {
 }
 
 interface NewFlags {
-  readonly kind: "command" | "upgrade" | "patch";
+  readonly kind: "command" | "upgrade" | "group" | "patch";
   readonly profile?: string;
+  readonly upgrades?: readonly string[];
   readonly from?: string;
   readonly templates?: string;
 }
@@ -31,8 +33,11 @@ export function addParcelCommands(program: Command, run: ActionWrapper): void {
     .description("write a draft parcel")
     .argument("[id]", "such as 2026-11-timeout-30; optional with --from")
     .option(...GENERATION_OPTION)
-    .addOption(new Option("--kind <kind>", "what it does").choices(["command", "upgrade", "patch"]).default("command"))
+    .addOption(
+      new Option("--kind <kind>", "what it does").choices(["command", "upgrade", "group", "patch"]).default("command"),
+    )
     .option("--profile <name>", "for an upgrade: the service's profile")
+    .option("--upgrades <id...>", "for a group: its registered upgrades, in their order")
     .option("--from <file>", "convert an upgrade manifest that has upgrade_id and chain_profile_id")
     .option("--templates <dir>", "with --from: the directory of its Go templates")
     .action(
@@ -40,7 +45,7 @@ export function addParcelCommands(program: Command, run: ActionWrapper): void {
         async (
           { editor },
           id: string | undefined,
-          { generation = null, kind, profile, from, templates }: Guard & NewFlags,
+          { generation = null, from, templates, ...flags }: Guard & NewFlags,
         ) => {
           const { runParcelNew, runParcelConvert } = await import("../features/parcels/parcel-edit.ts");
           if (from !== undefined) {
@@ -50,7 +55,7 @@ export function addParcelCommands(program: Command, run: ActionWrapper): void {
                 { code: "usage", message: `there is no file ${from}`, hint: "pass the path of the manifest to --from" },
                 EXIT.usage,
               );
-            return runParcelConvert(editor, manifest, { id: id ?? null, profile: profile ?? null, generation });
+            return runParcelConvert(editor, manifest, { id: id ?? null, profile: flags.profile ?? null, generation });
           }
 
           if (id === undefined)
@@ -59,11 +64,7 @@ export function addParcelCommands(program: Command, run: ActionWrapper): void {
               EXIT.usage,
             );
 
-          return runParcelNew(editor, {
-            id,
-            generation,
-            draft: kind === "upgrade" ? { kind, profile: profile ?? null } : { kind },
-          });
+          return runParcelNew(editor, { id, generation, draft: draftKindOf(flags) });
         },
       ),
     );
@@ -87,6 +88,11 @@ export function addParcelCommands(program: Command, run: ActionWrapper): void {
         });
       }),
     );
+}
+
+function draftKindOf({ kind, profile, upgrades = [] }: NewFlags): DraftKind {
+  if (kind === "upgrade") return { kind, profile: profile ?? null };
+  return kind === "group" ? { kind, upgrades } : { kind };
 }
 
 function defineRegister(register: Command, run: ActionWrapper): void {

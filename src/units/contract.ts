@@ -9,6 +9,7 @@ import type { UnitId, UnitKindName } from "../model/unit.ts";
 import type { FileWrite } from "../ports/desired-editor.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
 import type { BoundResource, DeclaredResource, PlacedResource, ResourceBinding } from "../resources/contract.ts";
+import type { UpgradeSpec } from "../resources/upgrade/upgrade-spec.ts";
 import type { WavePolicy } from "../strategies/contract.ts";
 
 /**
@@ -234,6 +235,8 @@ export interface UpgradeUnit extends CommonParcelFields {
   readonly isStep: boolean;
   /** Instructions for an operator if a node's automatic rollback fails. */
   readonly recovery: string;
+  /** How its service is watched after the start. Absent if its profile is unknown. */
+  readonly health?: UpgradeSpec["health"];
   /** Its position in an upgrade group, if it belongs to one. */
   readonly group?: UpgradeGroupPosition;
   /** Whether the earlier version may be unable to read its data. */

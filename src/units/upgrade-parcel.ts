@@ -47,6 +47,7 @@ export function upgradeUnit(base: ParcelBase, parcel: Parcel, upgrade: Upgrade, 
     profiles,
   } = state;
 
+  const profile = profiles.get(upgrade.profile);
   const inherited = inheritedConfigs(parcel, state);
   const all = (upgradesByProfile(state).get(upgrade.profile) ?? []).map(({ id }) => unitId("parcel", id));
   const own = unitId("parcel", parcel.id);
@@ -72,15 +73,16 @@ export function upgradeUnit(base: ParcelBase, parcel: Parcel, upgrade: Upgrade, 
     policy: { canary: null, concurrent: false, failureThreshold, ...(type === "waves" ? {} : { batch }) },
     pace: { ...base.pace, interrupts: type === "waves" },
     rollback: TIERS[migration],
-    refusal: parcel.refusal ?? unusableConfig(unvalidated, profiles.get(upgrade.profile), state),
+    refusal: parcel.refusal ?? unusableConfig(unvalidated, profile, state),
     notes: [
       ...describeUpgrade(upgrade),
-      ...Object.entries(profiles.get(upgrade.profile)?.timeouts ?? {}).map(
+      ...Object.entries(profile?.timeouts ?? {}).map(
         ([action, ms]) => `the profile sets the timeout of ${action} to ${Math.ceil(ms / 1000)} s`,
       ),
       ...inherited.map(({ path, parcel: from }) => `where ${path} differs, it is written as ${from.id} declared it`),
     ],
-    recovery: recoveryOf(upgrade, profiles.get(upgrade.profile)),
+    recovery: recoveryOf(upgrade, profile),
+    ...(profile && { health: healthOf(upgrade, profile) }),
     kin: isStep ? earlierUpgrades : all.filter((id) => id !== own),
     earlierUpgrades,
     isStep,

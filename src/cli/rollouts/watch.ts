@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { CommandResult } from "../../output/result.ts";
+import { type CommandResult, EXIT } from "../../output/result.ts";
 import { PLAIN } from "../../output/text/colour.ts";
 
 const EVERY_MS = 5_000;
@@ -17,10 +17,19 @@ export async function watchRolloutStatus(
 ): Promise<CommandResult> {
   for (let shown = ""; ; await sleep(everyMs)) {
     const result = await read();
-    const { status } = result.document as { readonly status?: { readonly standing: string } | null };
-    if (!MOVING.has(status?.standing)) return result;
+    if (!isMoving(result)) return result;
     const text = result.text(PLAIN);
     if (text !== shown) process.stderr.write(`${text}\n`);
     shown = text;
   }
+}
+
+interface WithStatus {
+  readonly status?: { readonly standing: string } | null;
+}
+
+/** A group has no status of its own. It moves with its components, unless it has stopped. */
+function isMoving({ exitCode, document }: CommandResult): boolean {
+  const shown = document as WithStatus & { readonly components?: readonly WithStatus[] };
+  return exitCode === EXIT.ok && (shown.components ?? [shown]).some(({ status }) => MOVING.has(status?.standing));
 }

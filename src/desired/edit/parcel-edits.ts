@@ -3,7 +3,7 @@ import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { readDraft } from "../draft.ts";
 import { FLEET_FILE, fileKind, parcelDirectory, parcelManifestPath, registrationFile } from "../layout.ts";
-import { newCommandManifest, newPatchManifest, newUpgradeManifest } from "../parcels/starter.ts";
+import { newCommandManifest, newGroupManifest, newPatchManifest, newUpgradeManifest } from "../parcels/starter.ts";
 import type { ProblemText } from "../problem-at.ts";
 import { didYouMean } from "../schema/nearest.ts";
 import { parcelId } from "../schema/parcel.ts";
@@ -12,10 +12,11 @@ import { refuseEdit } from "./node-edits.ts";
 import type { Authorship } from "./node-statements.ts";
 import { putRecord } from "./yaml-records.ts";
 
-/** The kind of draft that `parcel new` creates: a command, a patch round, converted files or a service upgrade. */
+/** The kind of draft that `parcel new` creates: a command, a patch round, converted files, an upgrade or a group. */
 export type DraftKind =
   | { readonly kind: "command" | "patch" }
   | { readonly kind: "converted"; readonly writes: readonly FileWrite[] }
+  | { readonly kind: "group"; readonly upgrades: readonly string[] }
   /** A null `profile` selects the fleet's only profile. */
   | { readonly kind: "upgrade"; readonly profile: string | null };
 
@@ -34,6 +35,7 @@ export function newParcel(id: string, draft: DraftKind = { kind: "command" }): (
     }
     if (draft.kind === "converted") return { writes: draft.writes };
     if (draft.kind === "patch") return { writes: [{ path, text: newPatchManifest(id) }] };
+    if (draft.kind === "group") return groupDraft(id, draft.upgrades, files);
     if (draft.kind === "upgrade") return upgradeDraft(id, draft.profile, files);
 
     return { writes: [{ path, text: newCommandManifest(id, readDraft(files).nodes[0]?.stem ?? "all") }] };
@@ -55,6 +57,22 @@ function upgradeDraft(id: string, asked: string | null, files: DesiredFiles): Ed
       ? "Describe the service in roster/profiles/NAME.yaml. For an example, see rollcall manual upgrades."
       : `Add --profile ${profiles.join(" or --profile ")}.`;
   return refuseEdit(path, { code: "unknown-profile", message, hint });
+}
+
+function groupDraft(id: string, asked: readonly string[], files: DesiredFiles): EditRequest {
+  const path = parcelManifestPath(id);
+  const known = readDraft(files).parcels.flatMap(({ stem, value: { change } }) =>
+    change.kind === "upgrade" ? [{ id: stem, profile: change.profile, version: change.version }] : [],
+  );
+  const upgrades = asked.flatMap((name) => known.find((upgrade) => upgrade.id === name) ?? []);
+  const unknown = asked.find((name) => !known.some((upgrade) => upgrade.id === name));
+  if (unknown === undefined && upgrades.length > 0) return { writes: [{ path, text: newGroupManifest(id, upgrades) }] };
+
+  const message = unknown === undefined ? "a group needs its upgrades" : `there is no upgrade ${unknown}`;
+  const usage = "Register the upgrades, and name them in their order: --upgrades server-2.0 client-2.0.";
+  const names = known.map((upgrade) => upgrade.id);
+  const hint = unknown === undefined ? usage : didYouMean(unknown, names, usage);
+  return refuseEdit(path, { code: "unknown-upgrade", message, hint });
 }
 
 /** Returns the edit for `parcel withdraw`. Nodes that have the parcel keep it, but no run applies it to others. */

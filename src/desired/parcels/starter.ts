@@ -58,6 +58,34 @@ strategy: { type: rolling, batch_size: 1 }
 `;
 }
 
+/** Returns the manifest of a new group of these upgrades, in this order. */
+export function newGroupManifest(
+  id: string,
+  upgrades: readonly { readonly id: string; readonly profile: string; readonly version: string }[],
+): string {
+  const versions = upgrades.map(
+    ({ profile, version }) => `  ${formatYamlString(profile)}: ${formatYamlString(version)}`,
+  );
+  const components = upgrades.map(
+    (upgrade, index) =>
+      `  - { component: ${formatYamlString(upgrade.profile)}, index: ${index}, upgrade: ${formatYamlString(upgrade.id)} }`,
+  );
+  return `# Upgrades of several services, one after the other. Then run: rollcall parcel register ${id}
+id: ${formatYamlString(id)}
+kind: group
+
+# If one fails. manual: wait for an operator. partial_ok: keep the earlier ones. rollback_all: roll all back.
+failure_policy: manual
+
+desired_versions:
+${versions.join("\n")}
+
+# Each starts when the one before it is healthy on all nodes.
+component_order:
+${components.join("\n")}
+`;
+}
+
 export function newPatchManifest(id: string): string {
   return `# Installs package updates once, on a canary first. Then run: rollcall parcel register ${id}
 id: ${formatYamlString(id)}

@@ -1,3 +1,4 @@
+import type { DesiredState } from "../../desired/desired-state.ts";
 import { nodeTarget } from "../../engine/node/node-work.ts";
 import { OutputTail } from "../../kit/output-tail.ts";
 import { recommendCommand } from "../../model/next-step.ts";
@@ -8,10 +9,13 @@ import {
   TERMINALS_SERVICE,
   TERMINALS_SOCKET,
 } from "../../model/node/terminals.ts";
+import { unitId } from "../../model/unit.ts";
 import { type CommandResult, didYouMeanHint, EXIT, type Refusal, refused } from "../../output/result.ts";
 import { escapeUnprintable } from "../../output/text/printable.ts";
 import type { NodeFailure } from "../../ports/transport.ts";
 import { loadState } from "../../workspace/load-state.ts";
+import { describeUnmasked, type LogsPorts, resolveSecrets } from "../sessions/logs.ts";
+import { maskLogText } from "../sessions/read-log.ts";
 import type { SessionPorts } from "../sessions/session-nodes.ts";
 
 const MAX_LOG_BYTES = 1_000_000;
@@ -44,10 +48,13 @@ export async function runAgentAttach(ports: SessionPorts, which: string, watch: 
   );
 }
 
-/** Runs `agent logs`, which shows the systemd journal of a terminal agent. */
-export async function runAgentLogs(ports: SessionPorts, which: string, lines: number): Promise<CommandResult> {
+/** Runs `agent logs`, which shows the systemd journal of a terminal agent, with secrets masked. */
+export async function runAgentLogs(ports: LogsPorts, which: string, lines: number): Promise<CommandResult> {
   const found = await findAgent(ports, which);
   if ("exitCode" in found) return found;
+
+  const unmasked = await resolveSecrets(found.state, unitId("agent", found.agent), ports.secrets);
+  if (unmasked.length > 0 && ports.paint !== null) await ports.io.err(`${describeUnmasked(unmasked)}\n`);
 
   const journal = `exec journalctl --no-pager -q -o short-iso -n ${lines} -u ${agentServiceName(found.agent)}`;
   const output = new OutputTail(MAX_LOG_BYTES);
@@ -56,14 +63,13 @@ export async function runAgentLogs(ports: SessionPorts, which: string, lines: nu
   const exitCode = await ports.terminal.run(found.target, asRoot(found.target, journal), streams);
   if (typeof exitCode !== "number") return unreachable(exitCode);
 
-  const logLines = output
-    .text()
+  const logLines = maskLogText(output.text(), ports.secrets)
     .split("\n")
     .filter((line) => line !== "");
 
   return {
     exitCode: exitCode === 0 ? EXIT.ok : EXIT.failed,
-    document: { ok: exitCode === 0, lines: logLines },
+    document: { ok: exitCode === 0, lines: logLines, unmasked },
     text: () =>
       logLines.length === 0 ? "nothing logged\n" : logLines.map((line) => `${escapeUnprintable(line)}\n`).join(""),
   };
@@ -77,7 +83,7 @@ function asRoot({ become }: NodeTarget, line: string): string {
 async function findAgent(
   { repository }: SessionPorts,
   which: string,
-): Promise<{ readonly target: NodeTarget; readonly agent: string } | CommandResult> {
+): Promise<{ readonly state: DesiredState; readonly target: NodeTarget; readonly agent: string } | CommandResult> {
   const state = loadState(await repository.workingTree());
   if ("exitCode" in state) return state;
 
@@ -91,7 +97,7 @@ async function findAgent(
     const hint = [recommendCommand("node set", name, `${inactive === "retired" ? "state" : "enabled"}=`)];
     return refused({ code: "disabled", message, hint }, EXIT.refused);
   }
-  if (found !== undefined) return { target: nodeTarget(state, found.node), agent: found.name };
+  if (found !== undefined) return { state, target: nodeTarget(state, found.node), agent: found.name };
 
   const keys = all.map(({ key }) => key);
   const known = keys.length === 0 ? "none declared yet" : `agents here: ${keys.slice(0, 12).join(", ")}`;

@@ -10,6 +10,7 @@ import {
   describeUnreachable,
   unlistedUnreachableNodes,
 } from "./board-view.ts";
+import { upgradeLines } from "./upgrade-lines.ts";
 
 /**
  * Renders the board as Markdown for `board.md` and job summaries. It omits volatile details such as check times, so
@@ -19,6 +20,7 @@ export function boardMarkdown(board: Board): string {
   const blocks = board.units.map((unit) => boardBlock(unit, true));
   const enforced = blocks.filter(({ unit }) => unit.enforced);
   const observed = blocks.filter(({ unit }) => !unit.enforced);
+  const upgrades = upgradeLines(board).map((line) => `- ${markdownText(line)}`);
   return [
     "# Board",
     "",
@@ -26,6 +28,7 @@ export function boardMarkdown(board: Board): string {
     ...freezeAlert(board.freeze).flatMap((alert) => ["", alert]),
     ...damagedLines(board),
     ...(enforced.length === 0 ? [] : ["", ...table(enforced)]),
+    ...(upgrades.length === 0 ? [] : ["", ...upgrades]),
     ...enforced.flatMap(section),
     ...(observed.length === 0 ? [] : ["", "## Only observed, never changed, not counted", "", ...table(observed)]),
     ...observed.flatMap(section),

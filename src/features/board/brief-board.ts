@@ -16,7 +16,7 @@ import { listJobTodos } from "./job-todos.ts";
 import { boardWarningLines, unreachableLines } from "./render-board.ts";
 import { stackRows } from "./stack-rows.ts";
 import { labelStatus } from "./status-labels.ts";
-import { describeGroup, serviceLines } from "./upgrade-lines.ts";
+import { describeGroup, describeUpgrade, serviceLines } from "./upgrade-lines.ts";
 
 const HEADINGS = ["UNIT", "NODES", "STATUS", "IMAGES", "BACKUP", "LAST READ"];
 
@@ -86,9 +86,8 @@ function unitRows(unit: BoardUnit, now: Date, paint: Paint): readonly TableRow[]
   const stacks = stackRows(unit);
   if (stacks.length === 0) {
     const nodes = [...applied, ...claimed, ...pending.map(({ node }) => node)];
-    return [
-      { cells: [unit.unit, formatNodeNames(nodes), describeStatus(nodes), "", "", ago(unit.oldest_read)], colour },
-    ];
+    const name = unit.upgrade === undefined ? unit.unit : `${unit.unit} (${describeUpgrade(unit.upgrade)})`;
+    return [{ cells: [name, formatNodeNames(nodes), describeStatus(nodes), "", "", ago(unit.oldest_read)], colour }];
   }
 
   return stacks.map(({ name, nodes, images, backedUpAt, backupNote, readAt }) => ({

@@ -16,7 +16,7 @@ import {
   describeUnreachable,
   unlistedUnreachableNodes,
 } from "./board-view.ts";
-import { describeGroup, serviceLines } from "./upgrade-lines.ts";
+import { upgradeLines } from "./upgrade-lines.ts";
 
 /** Renders the board for the terminal: each unit's states, then a summary line with the exit code. */
 export function renderBoard(board: Board, exit: number, paint: Paint): string {
@@ -24,8 +24,7 @@ export function renderBoard(board: Board, exit: number, paint: Paint): string {
   const enforced = blocks.filter(({ unit }) => unit.enforced);
   const observed = blocks.filter(({ unit }) => !unit.enforced);
   const summary = boardSummary(board);
-  const groups = (board.groups ?? []).map((group) => `group ${group.id} ${describeGroup(group)}`);
-  const upgrades = [...groups, ...serviceLines(board)];
+  const upgrades = upgradeLines(board);
 
   return [
     top(board, paint),

@@ -117,6 +117,6 @@ async function runRecorded(
   return notifier.withDeliveryResult({
     exitCode: isLeft || result.stopped !== null ? EXIT.failed : EXIT.ok,
     document: { recorded: true, ...reconcileJson(result) },
-    text: (paint) => renderReconcile({ ...result, left: null, tookOver: null, toMain: "" }, paint),
+    text: (paint) => renderReconcile({ ...result, left: null, tookOver: null, toMain: null }, paint),
   });
 }

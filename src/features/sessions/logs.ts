@@ -55,9 +55,8 @@ export async function runLogs(ports: LogsPorts, request: LogsRequest): Promise<C
 
   const note = (text: string): void | Promise<void> =>
     paint === null ? undefined : io.err(`${escapeUnprintable(text)}\n`);
-  const unmasked = await resolveSecrets(state, role, ports.secrets);
-  if (unmasked.length > 0)
-    await note(`warning: these secrets cannot be read here, so they are not masked: ${abbreviateList(unmasked)}`);
+  const unmasked = await resolveSecrets(state, unitOfOwner(role.name), ports.secrets);
+  if (unmasked.length > 0) await note(describeUnmasked(unmasked));
   for (const { node, reason } of skipped) await note(`${node} is skipped: ${reason}`);
   let kept: readonly NodeLogEntry[] = [];
   let total = 0;
@@ -115,11 +114,15 @@ function noServiceRefusal({ name }: Role, unknown: string | undefined, names: re
     : { code: "unknown-service", message: `${unit} has no service ${unknown}`, hint: `it has ${names.join(", ")}` };
 }
 
-/** Reads the secrets so that they are masked, and returns those of the role that cannot be read. None stops the command. */
-async function resolveSecrets(state: DesiredState, role: Role, secrets: Secrets): Promise<readonly string[]> {
+/** Reads the secrets so that they are masked, and returns those of the unit that cannot be read. None stops the command. */
+export async function resolveSecrets(state: DesiredState, unit: string, secrets: Secrets): Promise<readonly string[]> {
   const values = await secretValues(state, withoutProblems(secrets));
-  const references = new Set(declarationOf(unitOfOwner(role.name), state)?.resources.flatMap(secretRefsOf));
+  const references = new Set(declarationOf(unit, state)?.resources.flatMap(secretRefsOf));
   return [...references].filter((reference) => "kind" in values || values.valueOf(reference) === null).sort();
+}
+
+export function describeUnmasked(references: readonly string[]): string {
+  return `warning: these secrets cannot be read here, so they are not masked: ${abbreviateList(references)}`;
 }
 
 /** Treats a secret that cannot be read as absent. */

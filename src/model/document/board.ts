@@ -49,6 +49,8 @@ const unitSchema = z.strictObject({
   kind: z.enum(UNIT_KINDS),
   title: storedMessage,
   version: count.nullable(),
+  /** The service and the version that an upgrade installs. Absent for other units. */
+  upgrade: z.strictObject({ profile: name, version: label }).optional(),
   digest,
   /** False if the unit is only observed, in which case it is never applied or counted. */
   enforced: z.boolean(),

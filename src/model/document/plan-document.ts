@@ -244,6 +244,8 @@ const plannedUnit = z.strictObject({
   /** Present for a service upgrade. */
   upgrade: z
     .strictObject({
+      /** How each node is watched after the start, and whether with health checks of the profile. */
+      watch: z.strictObject({ wait_ms: count, checks: z.boolean() }).optional(),
       /** Present if its migration is breaking. `approval` says whether the rollout still has to stop after its canary. */
       breaking: z.strictObject({ recovery: z.string(), approval: z.boolean() }).optional(),
       /** Its group, with all components in their order. */
@@ -343,6 +345,8 @@ const plannedUnit = z.strictObject({
         soak_ms: count.optional(),
         /** Present if the stage needs a promotion, now or after the soak. */
         approval: z.literal(true).optional(),
+        /** For a parcel, the waves of a stage that is still closed, if it opened now. */
+        likely_waves: z.array(z.array(label)).optional(),
       }),
     )
     .optional(),

@@ -14,6 +14,7 @@ import { describeSchedule } from "../rounds/describe-schedule.ts";
 import { type AgingStatus, agingStatuses } from "../status/aging-status.ts";
 import type { BoardCell } from "../status/cell.ts";
 import { withNotes } from "../status/pending-details.ts";
+import { upgradeOfUnit } from "../upgrades/upgrade-of-unit.ts";
 import { blockerTexts } from "./blocker.ts";
 import { overridesOf, type UnitPlan } from "./fleet-plan.ts";
 import { currentPlan, rolloutStatus, unitStatus } from "./unit-status.ts";
@@ -41,7 +42,7 @@ export function boardOf(
     ...(freeze !== null && { freeze }),
     units: plan.units
       .filter(({ unit }) => unit.targets.length > 0 || isRecurring(unit))
-      .map((plan) => unitOf(plan, aging.get(plan.unit.id) ?? [])),
+      .map((plan) => unitOf(plan, aging.get(plan.unit.id) ?? [], state)),
     ...groupsOf(plan.units),
     ...servicesOf(state, observedState),
     silent: unreachableNodes(state.nodes, observedState.heartbeats, state, plan.units, now).map((node) => ({
@@ -95,13 +96,14 @@ function servicesOf({ nodes }: DesiredState, { reports }: ObservedState): Pick<B
   return services.length === 0 ? {} : { services };
 }
 
-function unitOf(plan: UnitPlan, aging: readonly AgingStatus[]): BoardUnit {
+function unitOf(plan: UnitPlan, aging: readonly AgingStatus[], state: DesiredState): BoardUnit {
   const { unit, cells, rollout, next, packageLists = [] } = plan;
   const applied = only(cells, "applied");
   const claimed = only(cells, "claimed");
   const pending = only(cells, "pending");
   const grade = (wanted: string): number => applied.filter((cell) => cell.grade === wanted).length;
 
+  const upgrade = upgradeOfUnit(unit.id, state);
   const { standing, detail, advice } = unitStatus(plan);
   const why = plan.deployed.length === 0 ? detail : rolloutStatus(plan).detail;
   const waves = new Map(
@@ -113,6 +115,7 @@ function unitOf(plan: UnitPlan, aging: readonly AgingStatus[]): BoardUnit {
     kind: storedKindOf(unit),
     title: unit.title,
     version: unit.version,
+    ...(upgrade && { upgrade }),
     digest: unit.digest,
     enforced: unit.enforced,
     standing,

@@ -273,6 +273,8 @@ export interface UnitStage {
   readonly newSecrets?: readonly { readonly reference: string; readonly at: string }[];
   /** For a blocked stage, the nodes of earlier stages that it waits for. */
   readonly blockers?: readonly StageBlocker[];
+  /** For a parcel, which chooses its own strategy, the waves that a closed stage would get if it opened now. */
+  readonly likelyWaves?: readonly (readonly string[])[];
 }
 
 export interface StageBlocker {

@@ -1,7 +1,7 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { withLead } from "../../model/combine-advice.ts";
-import type { Advice, NextStep, RolloutCommand } from "../../model/next-step.ts";
+import type { Advice, NextStep } from "../../model/next-step.ts";
 import { withdrawStep } from "../../model/next-step.ts";
 import { rolloutId, unitOfOwner } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
@@ -114,15 +114,12 @@ function usualRemedies(
   return correction.do === "revert" ? [retryUnchanged(id), correction] : [correction, retry];
 }
 
-/** `force` overwrites edited files, which does not bring a service back. */
+/** `force` overwrites edited files, which does not bring a service back. `skip` helps if the rollback can never succeed. */
 function rollbackRemedies(unit: string, failed: readonly DueTarget[], { failures, forced }: Rollout): Advice {
   const nodes = failed.map(({ candidate }) => candidate.node);
   const isDown = nodes.some((node) => failures.get(node)?.outcome === "failed-rollback");
-  const other: RolloutCommand = isDown || forced ? { do: "skip", unit, nodes } : { do: "force", unit };
-  return [
-    { do: "retry", unit },
-    { ...other, needsReason: true },
-  ];
+  const force: Advice = isDown || forced ? [] : [{ do: "force", unit, needsReason: true }];
+  return [{ do: "retry", unit }, ...force, { do: "skip", unit, nodes, needsReason: true }];
 }
 
 /** It comes before the step that undoes the change, although the change is the likelier cause. */

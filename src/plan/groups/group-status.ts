@@ -47,13 +47,15 @@ function statusOf({ id, policy, components }: UpgradeGroupPosition, plans: reado
   const failed = open.find(({ status }) => status?.standing === "failed");
   const cells = plans.find(({ unit }) => unit.id === failed?.unit)?.cells ?? [];
   const nodes = cells.flatMap((cell) => (cell.state === "pending" && IN_THE_WAY.has(cell.reason) ? [cell.node] : []));
-  const next = failed === undefined ? continueAdvice(id, state) : failureAdvice(id, failed.unit, nodes, own);
+  const next =
+    failed === undefined ? continueAdvice(id, state, isGoingBack) : failureAdvice(id, failed.unit, nodes, own);
   return { id, state, failure_policy: policy, components: all, next };
 }
 
-function continueAdvice(group: string, state: GroupStatus["state"]): Advice {
+function continueAdvice(group: string, state: GroupStatus["state"], isGoingBack: boolean): Advice {
   if (state === "paused") return [{ do: "resume", unit: group }];
-  return state === "rolled_back" || state === "canceled" ? [{ do: "start", unit: group }] : [];
+  const isHeld = state === "rolled_back" || state === "canceled" || (state === "partial" && isGoingBack);
+  return isHeld ? [{ do: "start", unit: group }] : [];
 }
 
 function failureAdvice(group: string, unit: string, nodes: readonly string[], plans: readonly UnitPlan[]): Advice {
@@ -67,11 +69,16 @@ function failureAdvice(group: string, unit: string, nodes: readonly string[], pl
   return [{ do: "retry", unit }, ...skip, ...(begun.length === 0 ? [] : rollback)];
 }
 
-/** A group is rolled back only once all of its rollbacks have succeeded. */
+/** A group is rolled back only once all of its rollbacks have succeeded, and no node keeps another component. */
 function rollbackStateOf(plans: readonly UnitPlan[]): GroupStatus["state"] {
   const standings = plans.filter(({ rollout }) => rollout?.rolledBack).map((plan) => unitStatus(plan).standing);
   if (standings.includes("failed")) return "failed";
-  return standings.every((standing) => standing === "rolled-back") ? "rolled_back" : "running";
+  if (standings.some((standing) => standing !== "rolled-back")) return "running";
+
+  const isKept = plans.some(({ unit, rollout }) =>
+    rollout?.rolledBack ? unit.targets.some(({ action }) => action === "release") : (rollout?.succeeded.size ?? 0) > 0,
+  );
+  return isKept ? "partial" : "rolled_back";
 }
 
 /** Returns whether an operator has skipped the nodes that a component still lacks. */

@@ -1,4 +1,4 @@
-import { abbreviateList } from "../../kit/text.ts";
+import { abbreviateList, plural } from "../../kit/text.ts";
 import type { Advice, NextStep } from "../../model/next-step.ts";
 import type { OutcomeCode } from "../../model/node/node-outcome.ts";
 import { strategy } from "../../strategies/index.ts";
@@ -81,7 +81,7 @@ function planDueTargets(situation: ChangeInput, due: readonly DueTarget[], fleet
     const words = quoted.map(describeFailure).join("; ");
     const detail =
       hold === "threshold" && !unit.policy.stopsAtFailure
-        ? `${failures.size} nodes failed, more than failure_threshold: ${words}`
+        ? `${plural(failures.size, "node")} failed, more than failure_threshold: ${words}`
         : words;
     const advice = situation.remedies([...failures.keys()]);
     return { kind: "stopped", state: rollout.state, detail, advice, quotedNodes: quoted.map(({ node }) => node) };

@@ -7,7 +7,7 @@ import type { NextUnitAction, UnitStage } from "../fleet/fleet-plan.ts";
 import type { StageContext, StageGate } from "../stages/stage-gate.ts";
 import { stageGate } from "../stages/stage-gate.ts";
 import type { WaveFleet } from "./form-waves.ts";
-import { joinStages } from "./form-waves.ts";
+import { formWaves, joinStages } from "./form-waves.ts";
 import { heldBy } from "./holds.ts";
 import type { ChangeInput } from "./plan-change.ts";
 import { planChange } from "./plan-change.ts";
@@ -61,22 +61,22 @@ export function planStages(
       ({ candidate }) => isOwn(candidate) && (gate.state === "open" || exempt.has(candidate.node)),
     );
 
-    const next = planChange(
-      {
-        ...situation,
-        rollout: withoutClaimsOf(situation, (node) => (context.stageOf.get(node) ?? index) !== index),
-        unit: { ...unit, targets: unit.targets.filter(isOwn) },
-        cells: cells.filter(isOwn),
-        due,
-        proved: situation.proved.filter(isOwn),
-        unverified: situation.unverified?.filter(isOwn) ?? [],
-        released: situation.released?.filter(isOwn) ?? [],
-      },
-      fleet,
-    );
+    const ofStage = {
+      ...situation,
+      rollout: withoutClaimsOf(situation, (node) => (context.stageOf.get(node) ?? index) !== index),
+      unit: { ...unit, targets: unit.targets.filter(isOwn) },
+      cells: cells.filter(isOwn),
+      due,
+      proved: situation.proved.filter(isOwn),
+      unverified: situation.unverified?.filter(isOwn) ?? [],
+      released: situation.released?.filter(isOwn) ?? [],
+    };
+    const next = planChange(ofStage, fleet);
     if (due.length > 0) nexts.push(next);
     if (next.kind === "start") for (const node of next.waves.flat()) coming.add(node);
-    return { name, nodes, ...gate };
+
+    const later = own.filter(({ candidate }) => !exempt.has(candidate.node) && !candidate.unavailable);
+    return { name, nodes, ...gate, ...foreseeWaves(gate, { ...ofStage, due: later }, fleet) };
   });
 
   const starts = nexts.filter((next) => next.kind === "start");
@@ -86,6 +86,16 @@ export function planStages(
     waitingAt(stages, situation, fleet) ??
     planChange({ ...situation, due: [] }, fleet);
   return { next, stages, reliedOn: [...reliedOn] };
+}
+
+function foreseeWaves(
+  { state }: Pick<StageGate, "state">,
+  stage: ChangeInput,
+  fleet: WaveFleet,
+): Pick<UnitStage, "likelyWaves"> {
+  if (state === "open" || !isParcel(stage.unit) || stage.due.length === 0) return {};
+  const next = formWaves(stage, fleet);
+  return next.kind === "start" ? { likelyWaves: next.waves } : {};
 }
 
 const OPEN: StageGate = { state: "open", detail: "", version: "", reliedOn: [] };

@@ -18,7 +18,7 @@ if [ -n "$rc_ct_bak" ] && [ "$(rc_ct_ask "$rc_ct_bak" '{{.State.Running}}')" = t
   echo doubled - -
   exit
 fi
-said=$(rc_ct_ask "$name" '{{.State.Status}} {{.Image}} {{json .Config.StopTimeout}}
+said=$(rc_ct_ask "$name" '{{if and .State.Restarting (ne (print .State.ExitCode) "0")}}crashing{{else}}{{.State.Status}}{{end}} {{.Image}} {{json .Config.StopTimeout}}
 {{with index .Config.Labels "com.docker.compose.project.config_files"}}declared in {{.}}: write the new image there too{{end}}
 {{with .HostConfig}}{{if .PublishAllPorts}}its ports get other numbers on the host{{else}}{{range $port, $to := .PortBindings}}{{range $to}}{{if or (eq .HostPort "") (eq .HostPort "0") -}}
 port {{$port}} gets another number on the host{{println}}{{end}}{{end}}{{end}}{{end}}{{end}}')

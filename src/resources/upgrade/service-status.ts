@@ -13,14 +13,21 @@ interface ObservedService {
   /** True if the binary is neither the upgrade's nor the backup's, so a rollback has not happened either. */
   readonly isForeign?: boolean;
   readonly isRunning: boolean;
+  /** True if it counts as running only because systemd or Docker keeps restarting it. */
+  readonly isCrashing: boolean;
   readonly said: ReportedVersion | null;
 }
 
 /** Compares a service with an upgrade, independently of the runtime. */
 export function serviceStatus(upgrade: UpgradeSpec, seen: ObservedService, facts: NodeFacts): ServiceStatus {
-  const { said, isReplaced, isRunning } = seen;
+  const { said, isReplaced, isRunning, isCrashing } = seen;
   const version = said === null ? null : extractVersion(said.output);
-  const of = (obstacle: string | null, differs: readonly string[]): ServiceStatus => ({ obstacle, differs, version });
+  const of = (obstacle: string | null, differs: readonly string[]): ServiceStatus => ({
+    obstacle,
+    differs,
+    version,
+    isCrashing,
+  });
   const written = upgrade.configs.filter(
     ({ path, content }) => facts.paths.get(path)?.found?.sha256 === content.sha256,
   );
@@ -51,8 +58,12 @@ export function serviceStatus(upgrade: UpgradeSpec, seen: ObservedService, facts
 }
 
 /** The old files alone are no rollback, because the old version may not start on the new data. */
-function whyNotRecovered(upgrade: UpgradeSpec, { isRunning }: ObservedService, facts: NodeFacts): string | null {
-  return isRunning && !isServiceUnhealthy(upgrade, facts) ? null : NOT_RECOVERED;
+function whyNotRecovered(
+  upgrade: UpgradeSpec,
+  { isRunning, isCrashing }: ObservedService,
+  facts: NodeFacts,
+): string | null {
+  return isRunning && !isCrashing && !isServiceUnhealthy(upgrade, facts) ? null : NOT_RECOVERED;
 }
 
 /** A config that the previous version had too says nothing about which of the two is installed. */

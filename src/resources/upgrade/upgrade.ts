@@ -110,11 +110,12 @@ function statusOf(spec: UpgradeSpec, facts: NodeFacts): ServiceStatus {
 }
 
 function compare(spec: UpgradeSpec, facts: NodeFacts, resources: NodeResources): ResourceFinding | null {
-  const { obstacle, differs, version, notes = [] } = statusOf(spec, facts);
+  const { obstacle, differs, version, isCrashing = false, notes = [] } = statusOf(spec, facts);
   const reason = notes.length === 0 ? {} : { reason: notes.join("; ") };
   if (obstacle !== null) return { ...unsatisfiableFinding(obstacle), params: { version, ...reason } };
-  if (differs.length === 0)
-    return spec.direction === "forward" && isServiceUnhealthy(spec, facts) ? unsatisfiableFinding("unhealthy") : null;
+
+  const isUnhealthy = spec.direction === "forward" && (isCrashing || isServiceUnhealthy(spec, facts));
+  if (differs.length === 0) return isUnhealthy ? unsatisfiableFinding("unhealthy") : null;
   if (differs.every((reason) => reason === HEALTH_UNKNOWN))
     return { verb: "run", severity: "drift", reasons: differs, params: { version } };
 

@@ -12,9 +12,8 @@ rc_ct_process() {
 }
 
 rc_ct_sick() {
-  local why="$1" logs
-  logs=$(rc_ct logs --tail 3 "$rc_up_name" 2>&1 | tr '\n' '|')
-  rc_fail unhealthy "$rc_up_name: $why (exit status ${rc_up_exit:-unknown})${logs:+; its log ends with: $logs}"
+  local why="$1"
+  rc_up_fail_with_log "$why" "$(rc_ct logs --tail 10 "$rc_up_name" 2>&1)"
 }
 
 rc_ct_lasts() {

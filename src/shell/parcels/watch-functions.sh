@@ -26,7 +26,6 @@ rc_up_lasts() {
 }
 
 rc_up_sick() {
-  local why="$1" logs
-  logs=$(journalctl --no-pager -q -o cat -n 3 _SYSTEMD_UNIT="$rc_up_name" 2>/dev/null | tr '\n' '|')
-  rc_fail unhealthy "$rc_up_name: $why (exit status ${rc_up_exit:-unknown})${logs:+; its log ends with: $logs}"
+  local why="$1"
+  rc_up_fail_with_log "$why" "$(journalctl --no-pager -q -o cat -n 10 _SYSTEMD_UNIT="$rc_up_name" 2>/dev/null)"
 }

@@ -300,4 +300,15 @@ describe("the health check after a service upgrade", () => {
   ])("fails when the service %s", async (_name, script, expected) => {
     expect(await run(watch(null), on(script))).toMatch(expected);
   });
+
+  it.each([
+    [
+      "starting\\nWARNING overcommit\\nready\\nnew RDB format\\nWARNING huge pages\\nexiting",
+      "ready | new RDB format | exiting",
+    ],
+    ["WARNING overcommit\\nWARNING no config", "WARNING no config"],
+  ])("quotes no warning of the log %s, unless it has nothing else", async (log, quoted) => {
+    const tools = fakeTools(directory, { systemctl: systemctl("failed"), journalctl: `printf '${log}\\n'` });
+    expect((await run(watch(null), tools)).split("its log ends with: ")[1]).toBe(quoted);
+  });
 });

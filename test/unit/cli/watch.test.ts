@@ -16,3 +16,22 @@ it("watching a rollout prints each status change once, and ends when the rollout
     written.mockRestore();
   }
 });
+
+it("watching a group goes on while a component is due, and ends when the group has stopped", async () => {
+  const written = vi.spyOn(process.stderr, "write").mockReturnValue(true);
+  try {
+    const states = [
+      { exitCode: 0, standings: ["due", "waiting"] },
+      { exitCode: 0, standings: ["applied", "due"] },
+      { exitCode: 1, standings: ["failed", "waiting"] },
+    ];
+    const read = async () => {
+      const { exitCode, standings } = states.shift();
+      const components = standings.map((standing) => ({ status: { standing } }));
+      return { exitCode, document: { components }, text: () => standings.join() };
+    };
+    expect((await watchRolloutStatus(read, 1)).text({} as never)).toBe("failed,waiting");
+  } finally {
+    written.mockRestore();
+  }
+});

@@ -50,6 +50,7 @@ describe("docker.status", () => {
     // upgrade-rollout/9.is-config-written
     ["has a config that somebody changed", facts(`running ${IMAGE} null`, "v2.0.0"), { differs: ["config"] }],
     ["ended", facts(`exited ${IMAGE} 90`, "v2.0.0", "new\n"), { differs: ["not-running"] }],
+    ["keeps crashing", facts(`crashing ${IMAGE} null`, "", "new\n"), { differs: [], isCrashing: true }],
     [
       "is NAME.bak, since a run died",
       facts("swapped - -", ""),
@@ -62,6 +63,13 @@ describe("docker.status", () => {
     ["has something to say", facts("running - null\n\nports change"), { notes: ["ports change"] }],
   ])("reports the differences or obstacle for a container that %s", (_name, seen, expected) => {
     expect(docker.status(RECORD, seen)).toMatchObject(expected);
+  });
+
+  it.each([
+    ["running", null],
+    ["crashing", "not-recovered"],
+  ])("a restored container that is %s has the obstacle %s", (state, obstacle) => {
+    expect(docker.status({ ...RECORD, direction: "back" }, facts(`${state} - null`))).toMatchObject({ obstacle });
   });
 });
 

@@ -1,9 +1,11 @@
 import { expect, it } from "vitest";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
+import { planComment } from "../../../src/features/plans/comment/plan-comment.ts";
 import { unitKey } from "../../../src/model/node/node-query.ts";
 import { TERMINALS_SERVICE } from "../../../src/model/node/terminals.ts";
 import { debianNode } from "../../../src/simulation/adapters/debian-node.ts";
 import { repositoryPackage } from "../../../src/simulation/packages/package-repository.ts";
+import { eventsOf, overstated, readMachines } from "../../invariants/laws/exactness.ts";
 import { textFiles } from "../../support/desired/text-files.ts";
 import { fleetFile, nodeFile } from "../../support/units/upgrade-desk.ts";
 import { FleetDesk } from "../../support/workspace/fleet-desk.ts";
@@ -45,7 +47,19 @@ it.each([
 
   if (isInUse) node.strangers = [{ name: "mine", fleet: "", run: "", projection: "", attached: 0 }];
   desk.merge({ ...files({ agents: [] }), "roster/fleet.yaml": fleetFile(2) });
+  const plan = (await desk.plan()).document;
+  const frame = { mark: null, previous: { kind: "first" }, notes: [], run: null, files: null } as const;
+  const [overview] = planComment(plan, frame, 60_000).split("<details>");
+  expect(overview).toMatch(/^### Removes agent `bot` on 1 node/);
+  expect(overview).toContain("it stays if it has a session that no agent started");
+  expect(overview).not.toContain("/etc/");
+
+  const before = readMachines(desk.nodes);
   await desk.reconcile();
+  const stops = plan.statements.filter(({ kind, subject }) => kind === "stops" && subject.endsWith(".service"));
+  expect(stops.map(({ subject }) => subject)).toContain(TERMINALS_SERVICE);
+  expect(overstated(stops, eventsOf(before, readMachines(desk.nodes), []))).toEqual([]);
+
   const isActive = (name: string) => node.runtime.get(unitKey({ name, user: null }))?.activeState === "active";
   expect([isActive("rollcall-agent@bot.service"), isActive(TERMINALS_SERVICE)]).toEqual([false, isInUse]);
   expect(await desk.reconcile()).toMatchObject({ exit: 0 });

@@ -316,3 +316,53 @@ describe("a rollback_all group whose service stays down after the rollback", () 
     expect((await desk.status(GROUP)).document).toMatchObject({ state: "rolled_back" });
   });
 });
+
+describe("a service that systemd keeps restarting", () => {
+  function crashLoop(desk: FleetDesk): void {
+    const { runtime } = desk.nodes.get("n2");
+    const waiting = { activeState: "activating", subState: "auto-restart", result: "exit-code", turnsAtMs: null };
+    runtime.set(unitKey(DB), { ...runtime.get(unitKey(DB)), ...waiting, restarts: 9 });
+  }
+
+  it("does not count as rolled back", async () => {
+    const desk = await failing("rollback_all");
+    crashLoop(desk);
+    await desk.signal("retry", "parcel:db-v1.5.0");
+    await desk.reconcile();
+    expect((await desk.status(GROUP)).document).toMatchObject({ state: "failed" });
+  });
+
+  it("fails the audit of its upgrade, also without a health check", async () => {
+    const desk = new FleetDesk(NAMES, files("manual"));
+    for (const node of desk.nodes.values()) runsBoth(node);
+    await desk.reconcile();
+    crashLoop(desk);
+    expect(await desk.audit()).toMatchObject({ exit: 1, text: expect.stringContaining("unhealthy") });
+  });
+});
+
+it("the status of a rolled-back group and that of its components both exit 1", async () => {
+  const desk = new FleetDesk(NAMES, files("manual"));
+  for (const node of desk.nodes.values()) runsBoth(node);
+  await desk.reconcile();
+  await desk.signal("rollback", GROUP);
+  await desk.reconcile();
+  for (const unit of [GROUP, "parcel:db-v1.5.0"])
+    expect(await desk.status(unit)).toMatchObject({ exit: 1, text: expect.stringContaining("rolled back") });
+});
+
+it("a node on which the old version no longer starts can be left out of the rollback, as the status says", async () => {
+  const desk = new FleetDesk(NAMES, files("manual"));
+  for (const node of desk.nodes.values()) runsBoth(node);
+  await desk.reconcile();
+  const where = () => versions(desk).split(" ")[1].endsWith("old");
+  desk.nodes.get("n2").crashing.set(unitKey(DB), { afterMs: 1, says: "newer data", where });
+  await desk.signal("rollback", GROUP);
+  await desk.reconcile();
+  expect((await desk.board()).text).toContain("rollout skip parcel:db-v1.5.0 n2");
+
+  await desk.signal("skip", "parcel:db-v1.5.0", { nodes: ["n2"], reason: "keep it" });
+  await desk.reconcile();
+  expect(versions(desk)).toBe("old/old old/new old/old");
+  expect((await desk.status(GROUP)).document).toMatchObject({ state: "partial" });
+});

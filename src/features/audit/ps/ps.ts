@@ -4,7 +4,6 @@ import { inParallel } from "../../../kit/in-parallel.ts";
 import { OUTCOMES } from "../../../model/node/node-outcome.ts";
 import { readObservedState } from "../../../observed/read-observed-state.ts";
 import { type CommandResult, EXIT, refused } from "../../../output/result.ts";
-import { NO_FILES } from "../../../ports/no-files.ts";
 import { loadState } from "../../../workspace/load-state.ts";
 import type { Ports } from "../../../workspace/ports.ts";
 import { selectNodes } from "../../../workspace/select-nodes.ts";
@@ -27,7 +26,8 @@ export async function runPs(ports: PsPorts, selection: Selection): Promise<Comma
   if ("code" in selected) return refused(selected, EXIT.usage);
 
   const read = await inParallel(selected.works, run.parallel, (work) => readRunning(work, run));
-  const nodes = read.some(isUnanswered) ? await withLastAnswers(ports, state, read) : read;
+  const needsRecord = read.some(isUnanswered) || selected.works.some(({ node }) => node.profiles.length > 0);
+  const nodes = needsRecord ? await withRecordedFacts(ports, state, read) : read;
   const exitCode = psExitCode(nodes);
   return {
     exitCode,
@@ -49,17 +49,22 @@ function psExitCode(nodes: readonly RunningNode[]): number {
   return faulty.length > 0 ? EXIT.failed : EXIT.ok;
 }
 
-/** The result stands without these times, because the remote may be on the node that is down. */
-async function withLastAnswers(
+/**
+ * Adds when a silent node last answered, and the versions of services, whose commands `ps` must not run because they
+ * come from the working tree. The result stands without them, because the remote may be on the node that is down.
+ */
+async function withRecordedFacts(
   { store }: PsPorts,
   { fleet }: DesiredState,
   nodes: readonly RunningNode[],
 ): Promise<readonly RunningNode[]> {
   try {
-    const { live } = await store(fleet.observedBranch).read();
-    const { heartbeats } = readObservedState(NO_FILES, live);
+    const { observed, live } = await store(fleet.observedBranch).read();
+    const { heartbeats, reports } = readObservedState(observed, live);
     return nodes.map((node) =>
-      node.outcome === "read" ? node : { ...node, answeredAt: heartbeats.get(node.node)?.observed_at },
+      node.outcome === "read"
+        ? { ...node, versions: reports.get(node.node)?.versions }
+        : { ...node, answeredAt: heartbeats.get(node.node)?.observed_at },
     );
   } catch (error) {
     if (!(error instanceof ExpectedError)) throw error;

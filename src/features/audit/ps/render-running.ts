@@ -18,7 +18,7 @@ export function renderRunning(nodes: readonly RunningNode[], now: Date, paint: P
 
   const lines = nodes.flatMap((node) =>
     node.outcome === "read"
-      ? [machineLine(node, paint), ...serviceLines(node, now, paint)]
+      ? [machineLine(node, paint), ...serviceLines(node, now, paint), ...versionLines(node)]
       : unreadLines(node, now, paint),
   );
   return fitText([...lines, ...nextLines(adviseOnFirstFault(nodes), paint)], paint);
@@ -59,6 +59,11 @@ function serviceLines({ services }: AnsweringNode, now: Date, paint: Paint): rea
     colour: row.fault === null ? undefined : paint.red,
   }));
   return fitTable(rows, paint, "  ");
+}
+
+function versionLines({ versions = {} }: AnsweringNode): readonly string[] {
+  const all = Object.entries(versions).map(([profile, version]) => `${profile} ${version}`);
+  return all.length === 0 ? [] : [`  versions at the last check: ${escapeUnprintable(all.join(", "))}`];
 }
 
 function describeState({ state, fault, ageMs, container }: ServiceRow): string {

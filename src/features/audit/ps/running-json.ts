@@ -7,13 +7,14 @@ export function runningJson(isOk: boolean, nodes: readonly RunningNode[]): JsonO
   const unread = nodes.filter((node) => node.outcome !== "read");
   return {
     ok: isOk,
-    nodes: read.map(({ node, usage, isBusy, services }) => ({
+    nodes: read.map(({ node, usage, isBusy, services, versions }) => ({
       node,
       busy: isBusy,
       uptime_seconds: toSeconds(usage.uptimeMs),
       memory_percent: usage.memoryPercent,
       disks: usage.disks.map((disk) => pickJsonFields(disk, "path", "bytes", "percent")),
       services: services.map(serviceJson),
+      ...(versions && { versions }),
     })),
     unread: unread.map(({ node, outcome, message, answeredAt = null }) => ({
       node,

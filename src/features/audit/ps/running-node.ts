@@ -12,6 +12,8 @@ export interface AnsweringNode {
   /** Whether a run is changing the node, so that a service may be down only for a moment. */
   readonly isBusy: boolean;
   readonly services: readonly ServiceRow[];
+  /** The version that the service of each profile had at the last run or audit. */
+  readonly versions?: Readonly<Record<string, string>> | undefined;
 }
 
 export interface UnreadNode {

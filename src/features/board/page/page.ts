@@ -13,6 +13,7 @@ import { nodesSection } from "./nodes.ts";
 import type { PageView } from "./page-view.ts";
 import { latestRolloutsSection, unfinishedRolloutsSection } from "./rollouts.ts";
 import { PAGE_SCRIPT } from "./script.ts";
+import { servicesSection } from "./services.ts";
 import { stacksSection } from "./stacks.ts";
 import { PAGE_STYLE } from "./style.ts";
 import { type TodoItem, todoItemsOf, unitsDueNextRun } from "./todo-items.ts";
@@ -37,7 +38,7 @@ export function renderBoardPage(view: PageView): string {
 ${header(view)}
 <main><section id=verdict><h1 class=${verdict.kind}>${verdict.text}</h1><p>${boardSummary(board)}</p>${[...(board.freeze ? [describeFreeze(board.freeze)] : []), ...boardSourceWarnings(board.desired)].map((line) => html`<p class=you>${line}</p>`)}</section>
 <div class=two>${todo(causes)}${unfinishedRolloutsSection(view, causes)}</div>
-${stacksSection(view)}${mapSection(view)}${differencesSection(view)}${updatesSection(view)}${agingSections(view)}${latestRolloutsSection(view)}${unitsSection(view, causes)}${nodesSection(view, causes)}</main>
+${stacksSection(view)}${servicesSection(view)}${mapSection(view)}${differencesSection(view)}${updatesSection(view)}${agingSections(view)}${latestRolloutsSection(view)}${unitsSection(view, causes)}${nodesSection(view, causes)}</main>
 <script>${rawHtml(PAGE_SCRIPT)}</script>
 `.markup;
 }

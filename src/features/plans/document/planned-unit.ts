@@ -18,6 +18,7 @@ import { verifiedProof } from "../../../plan/stages/carried-change.ts";
 import type { Availability } from "../../../plan/waves/availability.ts";
 import { rolloutHoursOf } from "../../../plan/waves/holds.ts";
 import { hasOtherRules } from "../../../plan/waves/role-versions.ts";
+import { ROLLBACK_HEALTH_WAIT_MS } from "../../../resources/upgrade/upgrade-spec.ts";
 import { assignmentIn } from "../../../units/assignment-in.ts";
 import type { Unit } from "../../../units/contract.ts";
 import { declarationOf } from "../../../units/index.ts";
@@ -190,11 +191,13 @@ function manualFields({ unit, cells }: UnitPlan, { parcels }: DesiredState): Pic
 function upgradeField({ unit, rollout }: UnitPlan): Pick<PlannedUnit, "upgrade"> {
   if (unit.kind !== "upgrade") return {};
 
-  const { isBreaking, recovery, group, targets, policy } = unit;
+  const { isBreaking, recovery, group, targets, policy, health } = unit;
+  const checks = health !== undefined && (health.application !== null || health.sync !== null);
   const approval = rollout?.approved !== true && targets.length > (policy.batch?.canaries ?? 1);
   const order = group?.components.map((component) => component.unit) ?? [];
   return {
     upgrade: {
+      ...(health && { watch: { wait_ms: rollout?.rolledBack ? ROLLBACK_HEALTH_WAIT_MS : health.waitMs, checks } }),
       ...(isBreaking && !rollout?.rolledBack && { breaking: { recovery, approval } }),
       ...(group && { group: { id: group.id, failure_policy: group.policy, order } }),
     },
@@ -241,7 +244,7 @@ function repairNote(version: VerifiedVersion, { nodes, items }: PlannedGroup): s
 const MAX_REPAIRED = 10;
 
 function plannedStages({ stages }: UnitPlan, { fleet }: DesiredState): NonNullable<PlannedUnit["stages"]> {
-  return stages.map(({ name, nodes, state, detail, awaitsApproval }, index) => {
+  return stages.map(({ name, nodes, state, detail, awaitsApproval, likelyWaves }, index) => {
     const earlier = fleet.stages.filter((_, at) => at < index && stages[at]?.state !== "skipped");
     const soakMs = Math.max(0, ...earlier.map((stage) => stage.soakMs));
     return {
@@ -251,6 +254,7 @@ function plannedStages({ stages }: UnitPlan, { fleet }: DesiredState): NonNullab
       detail,
       ...(state === "soaking" && soakMs > 0 && { soak_ms: soakMs }),
       ...(awaitsApproval && { approval: true as const }),
+      ...(likelyWaves && { likely_waves: likelyWaves.map((wave) => [...wave]) }),
     };
   });
 }
@@ -315,7 +319,7 @@ function reasonsOf({ next }: UnitPlan): PlannedUnit["reasons"] {
   return reasons === undefined ? null : { ...reasons, warnings: [...reasons.warnings] };
 }
 
-function nextOf(next: NextUnitAction, { rollout }: UnitPlan): PlannedUnit["next"] {
+function nextOf(next: NextUnitAction, { unit, rollout }: UnitPlan): PlannedUnit["next"] {
   const defaults = {
     kind: next.kind,
     because: null,
@@ -337,7 +341,9 @@ function nextOf(next: NextUnitAction, { rollout }: UnitPlan): PlannedUnit["next"
       return { ...defaults, detail: `goes on ${next.opens}` };
     case "no-node":
       return { ...defaults, detail: next.detail };
-    case "waiting":
-      return { ...defaults, waiting_on: blockerTexts(next.on) };
+    case "waiting": {
+      const because = isParcel(unit) && rollout?.rolledBack ? "leaving" : null;
+      return { ...defaults, because, waiting_on: blockerTexts(next.on) };
+    }
   }
 }

@@ -6,7 +6,18 @@ import type { TrustChange } from "../../../model/document/trust-change.ts";
 import { code, list, type Phrase, phrase } from "../../../output/text/phrase.ts";
 import { changesNode } from "../parts/performed-work.ts";
 import type { Causes } from "./causes.ts";
-import { distinct, type Effect, effectsOf, groupAlike, isNewUnit, nodesOf, unitNames } from "./effects.ts";
+import {
+  distinct,
+  type Effect,
+  effectsOf,
+  groupAlike,
+  isLeavingAgent,
+  isLeavingUnit,
+  isNewUnit,
+  isTmuxServer,
+  nodesOf,
+  unitNames,
+} from "./effects.ts";
 import type { ShownUnit } from "./shown-units.ts";
 import { type StackLine, stackLines } from "./stacks.ts";
 
@@ -31,17 +42,18 @@ export function clausesOf(units: readonly ShownUnit[], values = NO_VALUES): read
   const effects = units.flatMap((unit) => effectsOf(unit));
   const edited = units.filter((unit) => unit.kind === "parcel" || !isNewUnit(unit));
   const stacks = stackLines(units);
+  const itemized = units.filter((unit) => !isLeavingAgent(unit));
 
   // A stack that gets a new image is restarted as a matter of course.
   const updated = new Set(stacks.flatMap(({ hasNewImage, stack }) => (hasNewImage ? stack : [])));
   // A new role starts its own services as a matter of course, so a certain restart is that of one which already runs.
-  const services = units
+  const services = itemized
     .flatMap((unit) => unit.statements.filter(({ certainty }) => edited.includes(unit) || certainty === "certain"))
     .filter(({ subject }) => !updated.has(subject));
 
   const clauses = [
     ...withdrawalClauses(units.flatMap(({ statements }) => statements)),
-    ...removalClauses(units.flatMap(({ statements }) => statements)),
+    ...removalClauses(itemized.flatMap(({ statements }) => statements)),
     ...unitClauses(units),
     ...accessClauses(values.trust, units, values.causes),
     ...imageClauses(stacks),
@@ -155,7 +167,8 @@ function valueClauses(reach: Causes["reach"], nodes: ReadonlySet<string>): reado
 }
 
 function unitClauses(units: readonly ShownUnit[]): readonly Clause[] {
-  const named = units.filter((unit) => unitVerb(unit) !== null);
+  const isImplied = (unit: ShownUnit): boolean => isLeavingAgent(unit) && isTmuxServer(unit) && units.length > 1;
+  const named = units.filter((unit) => unitVerb(unit) !== null && !isImplied(unit));
   return groupAlike(named, (unit) => [unitVerb(unit), unit.kind]).map((those) => ({
     verb: unitVerb(those[0]) ?? "",
     object:
@@ -174,9 +187,7 @@ export function unitVerb(unit: ShownUnit): string | null {
   if (unit.works.length > 0 && !effectsOf(unit).some(({ item }) => changesNode(item) || item.kind === "keep"))
     return null;
 
-  const affected = new Set(nodesOf(unit.works));
-  const targets = unit.targets.filter(({ node }) => affected.has(node));
-  if (targets.length > 0 && targets.every(({ action }) => action === "release")) return "stops managing";
+  if (isLeavingUnit(unit)) return unit.kind === "agent" ? "removes" : "stops managing";
 
   const isUnchanged = unit.version?.from === unit.version?.to;
   const isArriving =

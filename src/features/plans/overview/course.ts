@@ -67,7 +67,7 @@ export function stageLines(units: readonly ShownUnit[], triggers: Triggers, free
             those.map(({ unit }) => unit),
             nodes,
           )
-        : [];
+        : likelyOrderOf(those);
 
     const time = position === immediate - 1 ? durationOf(active) : [];
     const purpose = those.every(({ unit }) => isUntouched(unit))
@@ -127,6 +127,19 @@ function orderOf(units: readonly ShownUnit[], nodes: readonly string[]): Phrase 
   const firsts = distinct(waves.map(([first]) => first?.nodes.join() ?? ""));
   const first = waves[0]?.[0]?.nodes ?? [];
   return firsts.length === 1 ? phrase`, starting with ${nodeNames(first)}` : phrase`, in waves`;
+}
+
+/** The waves of a closed stage are formed when it opens, so its canary may be another node by then. */
+function likelyOrderOf(parts: readonly { readonly unit: ShownUnit; readonly index: number }[]): Phrase {
+  const [alike, ...others] = groupAlike(
+    parts.map(({ unit, index }) => unit.stages?.[index]?.likely_waves ?? []),
+    (waves) => waves,
+  );
+  const waves = alike?.[0] ?? [];
+  const [first] = waves;
+  if (first === undefined || others.length > 0 || waves.flat().length < 2) return [];
+  if (waves.length === 1) return phrase`, without a canary`;
+  return phrase`, in ${plural(waves.length, "wave")}, probably starting with ${nodeNames(first)}`;
 }
 
 /** Returns the total expected duration of the next run, or nothing if any unit has no estimate. */
@@ -230,9 +243,22 @@ export function checkSentences(units: readonly ShownUnit[], commands: readonly P
     ...(checked.length === 0 ? [] : [phrase`the health checks of ${unitNames(checked)} after each wave`]),
   ];
 
+  const unguarded = phrase`No health check guards ${active.some(({ upgrade }) => upgrade?.watch) ? "the rest" : "it"}.`;
   return [
     ...drainSentences(units),
     ...(checks.length === 0 ? [] : [phrase`Checked by ${joinPhrases(checks, ", and ")}.`]),
-    ...(active.length > 0 && checked.length === 0 ? [phrase`No health check guards it.`] : []),
+    ...watchSentences(active),
+    ...(checked.length === 0 && active.some(({ upgrade }) => !upgrade?.watch) ? [unguarded] : []),
   ];
+}
+
+/** An upgrade is guarded by the watch of its service, which needs no role. */
+function watchSentences(units: readonly ShownUnit[]): readonly Phrase[] {
+  const watched = units.flatMap(({ unit, upgrade }) => (upgrade?.watch ? { unit, ...upgrade.watch } : []));
+  return groupAlike(watched, ({ wait_ms, checks }) => [wait_ms, checks]).map((those) => {
+    const { wait_ms, checks } = those[0];
+    const how = checks ? "with the health checks of its profile" : "only for crashes: its profile has no health check";
+    const names = unitNames(those.map(({ unit }) => unit));
+    return phrase`The service of ${names} is watched for ${formatRoundedDuration(wait_ms)}, ${how}.`;
+  });
 }

@@ -12,7 +12,17 @@ import { code, list, nodeNames, type Phrase, phrase } from "../../../output/text
 import { isPurging } from "../../../plan/document/planned-item.ts";
 import { isWithdrawal } from "../../../resources/user/withdrawal.ts";
 import { withoutDisprovedWarnings } from "../../../strategies/reachability.ts";
-import { type Effect, effectsOf, groupAlike, isNewUnit, itemLabel, nodesOf, unitNames } from "./effects.ts";
+import {
+  type Effect,
+  effectsOf,
+  groupAlike,
+  isLeavingAgent,
+  isNewUnit,
+  isTmuxServer,
+  itemLabel,
+  nodesOf,
+  unitNames,
+} from "./effects.ts";
 import { separateNewNodes } from "./new-nodes.ts";
 import { type EarlierChanges, nameOrigins } from "./other-changes.ts";
 import { mainPartOf, type ShownUnit } from "./shown-units.ts";
@@ -52,12 +62,16 @@ export function dangersWithin(
 }
 
 function listLines(units: readonly ShownUnit[], decisions: readonly PlanDecision[]): readonly Line[] {
-  const effects = units.flatMap((unit) => effectsOf(unit));
+  const leaving = new Map<string | null, ShownUnit>(units.filter(isLeavingAgent).map((unit) => [unit.unit, unit]));
+  const effects = units.filter(({ unit }) => !leaving.has(unit)).flatMap((unit) => effectsOf(unit));
   const byItem = groupAlike(effects, ({ unit, item }) => [unit.unit, item.resource]);
   const items = new Map(byItem.map((those) => [`${those[0].unit.unit} ${those[0].item.resource}`, those]));
   const mainParts = new Map<string | null, PlanPart>(units.map((unit) => [unit.unit, mainPartOf(unit)]));
 
   const decided = decisions.map((decision) => {
+    const agent = leaving.get(decision.unit);
+    if (agent !== undefined && decision.code === "removes") return agentRemovalLine(decision, agent);
+
     const candidates = items.get(`${decision.unit} ${decision.subject}`) ?? [];
     const effect = candidates.find(({ item }) => item.kind === "remove" || isPurging(item)) ?? candidates[0];
     return decisionLine(decision, effect?.item, effect?.part ?? mainParts.get(decision.unit) ?? "this-change");
@@ -87,6 +101,7 @@ export function notableDecisions(document: PlanDocument, units: readonly ShownUn
     if (unit === undefined) return !document.units.some((other) => other.unit === decision.unit);
 
     if (isSettled(decision, unit)) return false;
+    if (decision.code === "last-healthy" && isLeavingAgent(unit)) return false;
 
     // Nothing is known about a node that joins the roster, and it has never answered.
     const isOfNewNodes = decision.nodes.every((node) => added.has(node));
@@ -193,6 +208,18 @@ function decisionLine(decision: PlanDecision, item: PlannedItem | undefined, par
     default:
       return line;
   }
+}
+
+function agentRemovalLine(decision: PlanDecision, agent: ShownUnit): Line {
+  const line = { label: LABELS.removes, nodes: decision.nodes, part: mainPartOf(agent), decision };
+  return isTmuxServer(agent)
+    ? {
+        ...line,
+        subject: phrase`the agents' tmux server`,
+        unit: null,
+        why: "it stays if it has a session that no agent started",
+      }
+    : { ...line, subject: null, unit: agent.unit, why: "its session ends; its user and home directory stay" };
 }
 
 function whyRemoved({ basis, why, reasons }: PlannedItem): string {

@@ -1,6 +1,7 @@
 import type { PlannedItem, PlannedUnit, PlannedWork } from "../../../model/document/plan-document.ts";
-import { parseUnit } from "../../../model/unit.ts";
+import { ownerOf, parseUnit } from "../../../model/unit.ts";
 import { code, list, type Phrase, phrase } from "../../../output/text/phrase.ts";
+import { belongsToTmuxServer } from "../../../units/agents/unmanaged-sessions.ts";
 import type { ShownUnit } from "./shown-units.ts";
 
 /** A planned item with the nodes and the origin of its work. */
@@ -60,4 +61,20 @@ export function unitsOfEffects(effects: readonly WorkItem[]): Phrase {
 /** Returns whether a unit reaches its nodes for the first time. */
 export function isNewUnit({ version, kind, next }: PlannedUnit): boolean {
   return kind === "parcel" ? next.because !== "leaving" : version?.from === null;
+}
+
+/** Returns whether a unit is taken off every node on which it has work. */
+export function isLeavingUnit({ works, targets }: ShownUnit): boolean {
+  const affected = new Set(nodesOf(works));
+  const own = targets.filter(({ node }) => affected.has(node));
+  return own.length > 0 && own.every(({ action }) => action === "release");
+}
+
+/** Nobody has written the resources of an agent, so an overview names the agent in their place. */
+export function isLeavingAgent(unit: ShownUnit): boolean {
+  return unit.kind === "agent" && isLeavingUnit(unit);
+}
+
+export function isTmuxServer({ unit }: ShownUnit): boolean {
+  return belongsToTmuxServer({ role: ownerOf(unit) });
 }

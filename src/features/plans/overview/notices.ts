@@ -27,7 +27,7 @@ const FAILURE_POLICIES = {
   manual: "nothing moves until an operator decides",
 } as const;
 
-function groupNotices(units: readonly ShownUnit[]): readonly Notice[] {
+export function groupNotices(units: readonly ShownUnit[]): readonly Notice[] {
   const groups = units.flatMap(({ upgrade }) => upgrade?.group ?? []);
   return groupAlike(groups, ({ id }) => id).map(([{ id, order, failure_policy: policy }]) => {
     const components = joinPhrases(

@@ -9,9 +9,12 @@ import { isPurging } from "../../../plan/document/planned-item.ts";
 import { isStoppingFinding } from "../../../plan/drift/stops.ts";
 import { companionsOf } from "../../../plan/fleet/companions.ts";
 import type { FleetPlan, UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
+import { markerOf } from "../../../plan/fleet/plan-context.ts";
 import { resourceProvides } from "../../../resources/index.ts";
 import { isWithdrawal } from "../../../resources/user/withdrawal.ts";
+import { belongsToTmuxServer } from "../../../units/agents/unmanaged-sessions.ts";
 import { nodeIn } from "../../../units/assignment-in.ts";
+import { isParcel } from "../../../units/unit-predicates.ts";
 import { failureOutcome } from "../document/describe-failure-policy.ts";
 import type { PlanItems } from "../predict/plan-items.ts";
 import { changesNode, isPerformed } from "./performed-work.ts";
@@ -41,7 +44,9 @@ export function planStatements(works: readonly PlannedWork[], source: StatementS
 
     const unread = new Set(unitPlan.uncompared);
     const lasting = lastingStepOfCompanion(unitPlan, performed, source);
-    return groupVisits(own, (node) => unread.has(node) || isInDoubt(node, unit)).flatMap((visit) =>
+    const isUnsure = (node: string): boolean =>
+      unread.has(node) || isInDoubt(node, unit) || mayBeBackAlready(node, unitPlan, source);
+    return groupVisits(own, isUnsure).flatMap((visit) =>
       [
         ...visitStatements(visit, unitPlan).map((stated) => unlessRun(lasting, stated)),
         ...alternativeInterruptions(visit, source),
@@ -58,6 +63,11 @@ export function planStatements(works: readonly PlannedWork[], source: StatementS
   return [...alike.values()].flatMap((those) =>
     those.slice(0, 1).map((first) => ({ ...first, nodes: [...new Set(those.flatMap(({ nodes }) => nodes))].sort() })),
   );
+}
+
+/** A node on which a parcel has failed may have rolled it back by itself, so that a requested rollback finds nothing to do. */
+function mayBeBackAlready(node: string, { unit, rollout }: UnitPlan, source: StatementSource): boolean {
+  return isParcel(unit) && Boolean(rollout?.rolledBack) && markerOf(unit.id, node, source)?.result !== "converged";
 }
 
 /** Returns a step without undo in a later role that a failed health check can call for. Both changes stay once it has run. */
@@ -111,7 +121,9 @@ function groupVisits(works: readonly PlannedWork[], isInDoubt: (node: string) =>
 
 function visitStatements({ works, nodes, isInDoubt }: Visit, unitPlan: UnitPlan): readonly PlanStatement[] {
   const items = works.flatMap((work) => work.items);
-  const mayStop = isInDoubt || items.some(isStoppingFinding);
+  // The tmux server stays if someone has a session of their own in it by then.
+  const mayBeSpared = items.some((item) => item.reasons.includes("released") && belongsToTmuxServer(item));
+  const mayStop = isInDoubt || mayBeSpared || items.some(isStoppingFinding);
   // A run drains a node only if it finds something to change.
   const mayBeIdle = items.filter(changesNode).every((item) => isAssumed(item) || awaitsNewVerify(item));
   const stateOf = ({ part, when, unit }: PlannedWork, fact: Fact): PlanStatement => ({

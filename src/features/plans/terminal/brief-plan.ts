@@ -16,6 +16,7 @@ import { changedNodes } from "../overview/clauses.ts";
 import { checkSentences } from "../overview/course.ts";
 import { dangersOf } from "../overview/dangers.ts";
 import { distinct, effectsOf, itemLabel, itemsOfWork } from "../overview/effects.ts";
+import { groupNotices } from "../overview/notices.ts";
 import { nameRoleChanges } from "../overview/other-changes.ts";
 import { type PlanOverview, planOverview } from "../overview/plan-overview.ts";
 import { hasPlainRollback } from "../overview/plan-words.ts";
@@ -141,6 +142,7 @@ function courseLines({ nodes }: PlanDocument, { units, stages, commands, headlin
   return [
     ...(installsStack ? ["A stack that already runs is taken over, and keeps its unchanged containers."] : []),
     ...(hasOrder ? stages.map(({ when, what }) => phraseText(phrase`${when}: ${what}`)) : []),
+    ...groupNotices(units).map(({ label, text }) => `${label}: ${phraseText(text)}`),
     ...(silent.length === 0 ? [] : [`${formatNodeNames(silent)} did not answer lately, so this plan may be outdated.`]),
     ...(sentences.length === 0 ? [] : [sentences.join(" ")]),
   ];

@@ -4,7 +4,9 @@ import type { Paint } from "../../../output/text/colour.ts";
 import { alignColumns } from "../../../output/text/columns.ts";
 import { escapeUnprintable } from "../../../output/text/printable.ts";
 import type { Rollout } from "../../../plan/rollout/rollout.ts";
+import type { UpgradeSummary } from "../../../plan/upgrades/upgrade-of-unit.ts";
 import { labelStatus, statusColour } from "../../board/status-labels.ts";
+import { describeUpgrade } from "../../board/upgrade-lines.ts";
 import { formatRolloutState } from "./render-rollout.ts";
 
 /** One rollout in a list, with the field names of `rollout list --json`. */
@@ -12,6 +14,7 @@ export interface RolloutLine {
   readonly id: string;
   readonly unit: string;
   readonly digest: string;
+  readonly upgrade: UpgradeSummary | null;
   /** True if this is the version on main, or null if main could not be loaded. */
   readonly current: boolean | null;
   readonly ended: boolean;
@@ -40,7 +43,7 @@ export function renderRolloutList(
 ): string {
   const rows = alignColumns(
     lines.map((line) => [
-      line.id,
+      line.upgrade === null ? line.id : `${line.id} (${describeUpgrade(line.upgrade)})`,
       line.standing === null
         ? formatRolloutState(line, paint)
         : statusColour(line.standing, paint)(labelStatus({ standing: line.standing, isUnknown: line.isUnknown })),

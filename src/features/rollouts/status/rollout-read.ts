@@ -10,6 +10,7 @@ import { unblockAdvice } from "../../../plan/rollout/fold-rollout-signal.ts";
 import { findPausedOrCancelledRollout } from "../../../plan/rollout/holder.ts";
 import { FINAL_ROLLOUT_STATES, type Rollout } from "../../../plan/rollout/rollout.ts";
 import { describeSchedule } from "../../../plan/rounds/describe-schedule.ts";
+import { upgradeOfUnit } from "../../../plan/upgrades/upgrade-of-unit.ts";
 import { groupStatusResult } from "./group.ts";
 import { renderGroup } from "./render-group.ts";
 import { renderRolloutNodes, renderRolloutStatus, renderUnitStatus } from "./render-rollout.ts";
@@ -52,7 +53,7 @@ export async function runRolloutList(ports: RolloutPorts, { all }: { readonly al
   };
 }
 
-function lineOf(rollout: Rollout, { wanted, statuses }: RolloutView): RolloutLine {
+function lineOf(rollout: Rollout, { wanted, statuses, state: desired }: RolloutView): RolloutLine {
   const { id, unit, digest, round, state, reason, wave, waves, generation } = rollout;
   const nodes = [...rollout.nodes.values()];
   const current = isCurrentRollout(rollout, wanted);
@@ -60,6 +61,7 @@ function lineOf(rollout: Rollout, { wanted, statuses }: RolloutView): RolloutLin
     id,
     unit,
     digest,
+    upgrade: upgradeOfUnit(unit, desired),
     current,
     ended: FINAL_ROLLOUT_STATES.has(state),
     standing: current === true ? (statuses.get(unit)?.standing ?? null) : null,
@@ -157,7 +159,7 @@ function exitOf(status: UnitStatus | null): number {
   return status !== null && STOPPED.has(status.standing) ? EXIT.failed : EXIT.ok;
 }
 
-const STOPPED: ReadonlySet<string> = new Set(["paused", "failed", "canceled"]);
+const STOPPED: ReadonlySet<string> = new Set(["paused", "failed", "canceled", "rolled-back"]);
 
 /**
  * Returns a rollout's status, or null for a finished older version. The plan's status is preferred, because the log

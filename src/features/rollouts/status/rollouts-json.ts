@@ -13,6 +13,7 @@ export function rolloutSummaryJson(line: RolloutLine): JsonObject {
   return {
     ...pickJsonFields(line, "id", "unit", "digest", "current", "round", "state", "generation", "wave", "waves"),
     standing: line.standing,
+    ...(line.upgrade && { upgrade: pickJsonFields(line.upgrade, "profile", "version") }),
     reason: line.reason && pickJsonFields(line.reason, "code", "detail"),
     ...pickJsonFields(line, "targets", "applied", "failed", "waiting", "created_at", "last_at"),
   };

@@ -13,6 +13,8 @@ export interface ServiceStatus {
   readonly differs: readonly string[];
   /** The version that the running service reports, or null if it reports none. */
   readonly version: string | null;
+  /** Whether it keeps ending and being restarted. */
+  readonly isCrashing?: boolean;
   /** Notes for the operator about the service, one line each. */
   readonly notes?: readonly string[];
 }

@@ -136,7 +136,8 @@ function reportOf(upgrade: UpgradeSpec): CheckQuery {
 interface ContainerReport {
   /**
    * Docker's status, or one of: `silent` (the daemon does not respond), `none` (no such container), `swapped` (an
-   * interrupted run renamed it to `NAME.bak`) and `doubled` (`NAME.bak` is running too).
+   * interrupted run renamed it to `NAME.bak`), `doubled` (`NAME.bak` is running too) and `crashing` (it has failed, and
+   * waits for its restart).
    */
   readonly state: string;
   /** The digest of the declared image that the container runs, or `-` if it runs another image. */
@@ -163,7 +164,8 @@ function readStatus(upgrade: UpgradeSpec, facts: NodeFacts): ServiceStatus {
   if (seen.state === "none") return of("no-service");
   if (seen.state === "doubled") return of("backup-running");
   const isReplaced = expectedArtifacts(upgrade).some(({ sha256 }) => sha256 === seen.sha256);
-  const isRunning = seen.state === "running" || seen.state === "restarting";
+  const isCrashing = seen.state === "crashing";
+  const isRunning = seen.state === "running" || seen.state === "restarting" || isCrashing;
   const said = readReportedVersion(upgrade, facts);
-  return { ...serviceStatus(upgrade, { isReplaced, isRunning, said }, facts), notes: seen.notes };
+  return { ...serviceStatus(upgrade, { isReplaced, isRunning, isCrashing, said }, facts), notes: seen.notes };
 }

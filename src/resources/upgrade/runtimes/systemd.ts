@@ -5,6 +5,7 @@ import { NO_QUERIES, type UnitName } from "../../../model/node/node-query.ts";
 import { STATE_DIRECTORY } from "../../../model/node/state-directory.ts";
 import { text } from "../../../model/scalar.ts";
 import { type Artifact, unpackedSumFile } from "../../../model/upgrade-operation.ts";
+import { hasCrashed, isCrashLooping } from "../../unit-state.ts";
 import type { ArtifactProblem } from "../artifact.ts";
 import { isArchive } from "../artifact.ts";
 import {
@@ -168,7 +169,9 @@ function readStatus(upgrade: UpgradeSpec, facts: NodeFacts): ServiceStatus {
   const isReplaced = isOneOf(expectedArtifacts(upgrade));
   const isForeign =
     !isReplaced && !isOneOf(previousArtifacts(upgrade)) && (checksumBeforeUpgrade(upgrade, facts) ?? sum) !== sum;
-  const seen = { isReplaced, isForeign, isRunning: RUNNING.has(unit.activeState), said };
+  // A new version may have restarted less often than its profile allows, whereas a restored one has to be proved.
+  const isCrashing = upgrade.direction === "back" ? isCrashLooping(unit) : hasCrashed(unit);
+  const seen = { isReplaced, isForeign, isRunning: RUNNING.has(unit.activeState), isCrashing, said };
 
   const notes = isReplaced || upgrade.artifacts.length === 0 ? [] : packageOwnershipNotes(upgrade, facts);
   return { ...serviceStatus(upgrade, seen, facts), ...(notes.length === 0 ? {} : { notes }) };

@@ -28,3 +28,10 @@ it("a program's own line about a failed start is still quoted", () => {
   const output = ["Failed to start server: no certificate.", "systemd: exit-code"];
   expect(errorSummary(output, (text) => text)).toBe(output.join(LINE_SEPARATOR));
 });
+
+it("a warning that sounds like an error does not displace the cause", () => {
+  const warnings = [1, 2, 3].map((number) => `# WARNING ${number}: the backlog setting cannot be enforced`);
+  const cause = "# Fatal error loading the DB";
+  expect(errorSummary([...warnings, cause], (text) => text)).toBe(cause);
+  expect(errorSummary(warnings, (text) => text)).toBe(warnings.join(LINE_SEPARATOR));
+});

@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { boardMarkdown } from "../../../../src/features/board/board-markdown.ts";
 import { sha256Hex } from "../../../../src/kit/digest.ts";
 import { parcelFiles } from "../../../support/units/parcel-files.ts";
 import { flat } from "../../../support/units/upgrade-desk.ts";
@@ -26,6 +27,25 @@ it("the default board has a row for a group", async () => {
   for (const node of desk.nodes.values()) runsBoth(node);
   await desk.reconcile();
   expect(await briefBoard(desk)).toContain("parcel:autumn group completed: parcel:api-v1.5.0, then parcel:db-v1.5.0");
+});
+
+it("every form of the board, rollout list and ps name groups, profiles and versions", async () => {
+  const desk = new FleetDesk(NAMES, groupFiles("manual"));
+  for (const node of desk.nodes.values()) runsBoth(node);
+  await desk.reconcile();
+
+  const { document } = await desk.board();
+  const markdown = boardMarkdown({ ...document, units: [] });
+  for (const text of [markdown, (await desk.board("text")).text]) {
+    expect(text).toContain("group parcel:autumn completed");
+    expect(text).toContain("service db: v1.5.0 on n1 n2 n3");
+  }
+  expect(await briefBoard(desk)).toContain("parcel:db-v1.5.0 (db v1.5.0) n1 n2 n3 applied");
+  expect(await desk.list()).toMatchObject({
+    text: expect.stringMatching(/parcel:db-v1.5.0@\w+ \(db v1.5.0\)/),
+    document: { rollouts: [{ upgrade: { profile: "api", version: "v1.5.0" } }, { upgrade: { profile: "db" } }] },
+  });
+  expect((await desk.ps()).text).toContain("versions at the last check: api v1.5.0, db v1.5.0");
 });
 
 it("while an upgrade waits for its approval, each command says what runs where", async () => {

@@ -6,6 +6,7 @@ import { loadDesired } from "../../../../src/desired/load-desired.ts";
 import { prepareRegistration } from "../../../../src/features/parcels/prepare-registration.ts";
 import type { DesiredFiles } from "../../../../src/ports/desired-files.ts";
 import { FLEET, node, textFiles } from "../../../support/desired/text-files.ts";
+import { groupFiles } from "../../units/group-files.ts";
 
 const FILES = textFiles({ "roster/fleet.yaml": FLEET, "roster/nodes/web-01.yaml": node("web-01") });
 const WORD = { by: "octocat", at: "2026-12-01T10:00:00Z" };
@@ -25,6 +26,18 @@ describe("parcel new", () => {
       registration: { targets: ["web-01"], escapes: [] },
       warnings: [],
     });
+  });
+
+  it("drafts a group of the named upgrades in their order, and names an unknown one", () => {
+    const upgrades = Object.entries(groupFiles("manual")).filter(([path]) => !path.includes("autumn"));
+    const files = textFiles({ ...Object.fromEntries(upgrades), "roster/fleet.yaml": "version: 3\ngeneration: 2\n" });
+    const draft = (...names: string[]) => edited(files, newParcel("winter", { kind: "group", upgrades: names }));
+    const { state, diagnostics } = loadDesired(draft("db-v1.5.0", "api-v1.5.0").files);
+    expect(diagnostics.filter(({ severity }) => severity === "error")).toEqual([]);
+    expect(state?.parcels.get("winter")?.change).toMatchObject({
+      components: [{ name: "db", version: "v1.5.0", upgrade: "db-v1.5.0" }, { name: "api" }],
+    });
+    expect([draft().codes, draft("db-v1.5.0", "api").codes]).toEqual([["unknown-upgrade"], ["unknown-upgrade"]]);
   });
 
   it("a draft cannot be registered while a parcel in its after list is still a draft", () => {

@@ -57,6 +57,51 @@ describe("the plan comment of an upgrade", () => {
     expect(comment).toMatch(/\*\*After parcel `api-v1.5.0`:\*\* `n1 n2 n3`/);
     expect(comment).toContain("/v1.5.0/db");
     expect(comment).not.toContain("Not applied now");
+
+    desk.paint = { ...desk.paint, isBrief: true };
+    expect(flat((await desk.plan()).text)).toContain("If one fails, all that have started are rolled back");
+  });
+
+  it("says of each component of a group that it is rolled back, also of one that waits", async () => {
+    const desk = new FleetDesk(NAMES, groupFiles("manual"));
+    for (const node of desk.nodes.values()) runsBoth(node);
+    await desk.reconcile();
+    await desk.signal("rollback", "parcel:autumn");
+    const comment = await commentOf(desk);
+    expect(comment).toMatch(/^### Rolls back parcels `\w+-v1.5.0`, `\w+-v1.5.0`/);
+    expect(comment).not.toMatch(/upgrades `api`|\*\*New\*\*/);
+  });
+
+  it("says how the service is watched", async () => {
+    const story = await UpgradeStory.start(["n1"]);
+    story.merge("2.0.0", { strategy: { health_wait: "30s" } });
+    expect(await commentOf(story.desk)).toContain("watched for 30 s, only for crashes");
+
+    const path = "roster/profiles/api.yaml";
+    const health = { application: { command: "echo ok" } };
+    story.commit({ [path]: JSON.stringify({ ...JSON.parse(story.desk.files[path]), health }) });
+    const comment = await commentOf(story.desk);
+    expect(comment).toContain("watched for 30 s, with the health checks of its profile");
+    expect(comment).not.toContain("No health check");
+  });
+
+  it.each([
+    [{ type: "rolling", batch_size: "2" }, /production, `n2 n3 n4`, in 2 waves, probably starting with `n\d n\d`/],
+    [{ type: "waves" }, /production, `n2 n3 n4`, in 2 waves, probably starting with `n\d`/],
+    [{ type: "all_at_once" }, /production, `n2 n3 n4`, without a canary/],
+  ])("shows the waves that the strategy %j gives a stage that is still closed", async (strategy, expected) => {
+    const story = await UpgradeStory.start(["n1", "n2", "n3", "n4"]);
+    story.merge("2.0.0", { strategy });
+    story.commit(
+      {},
+      {
+        stages: [
+          { name: "staging", match: ["n1"] },
+          { name: "production", approval: "manual" },
+        ],
+      },
+    );
+    expect(await commentOf(story.desk)).toMatch(expected);
   });
 });
 

@@ -41,6 +41,7 @@ describe("rollback of a command parcel", () => {
     const desk = await applied();
     const run = await desk.rollBackParcel([UNIT]);
     expect([run.exit, inPlace(desk)], run.text).toEqual([0, ""]);
+    expect(run.text).not.toMatch(/next: *$/m);
 
     await desk.reconcile();
     expect(inPlace(desk)).toBe("");
