@@ -6,7 +6,7 @@ import { name as nodeName } from "../../model/scalar.ts";
 import { textContent } from "../../model/text-content.ts";
 import { readYaml } from "../../model/yaml/read-yaml.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
-import type { Node } from "../desired-state.ts";
+import type { LeftoverAnswer, Node } from "../desired-state.ts";
 import { readDraft } from "../draft.ts";
 import { KNOWN_HOSTS, nodeFile, nodeNamesInPaths } from "../layout.ts";
 import { fileDiagnostic, type ProblemText, problemAt } from "../problem-at.ts";
@@ -54,6 +54,19 @@ export function setNode(name: string, changes: readonly NodeChange[]): (files: D
     }
     return { writes: [{ path, text }] };
   };
+}
+
+/** Returns the edit that gives one answer about these leftovers of a node. */
+export function answerLeftovers(
+  { name, leftovers }: Pick<Node, "name" | "leftovers">,
+  resources: readonly { readonly role: string; readonly id: string }[],
+  answer: LeftoverAnswer,
+): (files: DesiredFiles) => EditRequest {
+  const changes = [...Map.groupBy(resources, ({ role }) => role)].map(([role, own]): NodeChange => {
+    const value = { ...leftovers[role], ...Object.fromEntries(own.map(({ id }) => [id, answer])) };
+    return { do: "set-entry", key: "leftovers", entry: role, value };
+  });
+  return setNode(name, changes);
 }
 
 /** Returns the edit for `node remove`, which is refused while the node is another node's jump host. */

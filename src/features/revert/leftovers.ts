@@ -1,3 +1,4 @@
+import { answerLeftovers } from "../../desired/edit/node-edits.ts";
 import { overlayWrites } from "../../desired/edit/overlay.ts";
 import { loadDesired } from "../../desired/load-desired.ts";
 import type { ResourceOnNode } from "../../model/node/owned-resource.ts";
@@ -58,15 +59,26 @@ export interface UndoneAdditions {
   readonly staying: readonly ResourceOnNode[];
 }
 
+/** Also returns the revert's writes with the answer `keep` for all that would raise a question, so that nothing holds it up. */
 export function findUndoneAdditions(
   now: DesiredFiles,
   writes: readonly FileWrite[],
   observedState: ObservedState,
-): UndoneAdditions {
-  const { state } = loadDesired(overlayWrites(now, writes));
-  const undeclared = state === null ? [] : findUndeclaredResources(state, observedState, () => true);
+): UndoneAdditions & { readonly writes: readonly FileWrite[] } {
+  const files = overlayWrites(now, writes);
+  const { state } = loadDesired(files);
+  if (state === null) return { removed: [], staying: [], writes };
+
+  const undeclared = findUndeclaredResources(state, observedState, () => true);
+  const answers = state.nodes.flatMap((node) => {
+    const asked = undeclared.filter((resource) => resource.isAsked && resource.node === node.name);
+    const edit = asked.length === 0 ? null : answerLeftovers(node, asked, "keep")(files);
+    return edit !== null && "writes" in edit ? edit.writes : [];
+  });
+
   return {
     removed: undeclared.filter(({ isExpectedToGo }) => isExpectedToGo),
     staying: undeclared.filter(({ isExpectedToGo }) => !isExpectedToGo),
+    writes: [...writes.filter(({ path }) => !answers.some((answer) => answer.path === path)), ...answers],
   };
 }

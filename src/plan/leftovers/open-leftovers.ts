@@ -91,7 +91,7 @@ export function listUnsettledEntries(report: NodeReport | undefined): readonly O
   });
 }
 
-function keepsLeftovers(role: string, { roles, deletedRole }: DesiredState): boolean {
+export function keepsLeftovers(role: string, { roles, deletedRole }: DesiredState): boolean {
   const policy = roles.get(role) ?? deletedRole?.(role);
   return policy?.mode === "observe" || policy?.onRelease === "keep";
 }

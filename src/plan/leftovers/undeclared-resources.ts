@@ -7,9 +7,9 @@ import { ownerOf, parseUnit } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { comparedAssignmentsOf } from "../../units/index.ts";
 import { isAccessFile } from "./access-files.ts";
-import { cautionOf } from "./cautions.ts";
+import { cautionOf, isInertResource } from "./cautions.ts";
 import { classifyOwnedResources } from "./classify-entries.ts";
-import { isExpectedToGo } from "./open-leftovers.ts";
+import { isExpectedToGo, keepsLeftovers } from "./open-leftovers.ts";
 
 /** A resource that was last verified on a node, and that a desired state no longer declares there. */
 export interface UndeclaredResource extends ResourceOnNode {
@@ -17,6 +17,8 @@ export interface UndeclaredResource extends ResourceOnNode {
   readonly id: string;
   /** Whether the usual rules remove it, or withdraw its access. */
   readonly isExpectedToGo: boolean;
+  /** Whether it raises a question that git does not answer. */
+  readonly isAsked: boolean;
 }
 
 /** Lists what `state` stops declaring of the roles that the nodes have, in the order in which it was applied. */
@@ -41,12 +43,14 @@ export function findUndeclaredResources(
           const needsAnswer =
             gone !== null && cautionOf(gone) !== undefined && answerOf(node, role, owned.id) === undefined;
           const goes = isPurged === true || isAccess || (isExpectedToGo(owned, unit, node, state) && !needsAnswer);
+          const isAnswered = answerOf(node, role, owned.id) !== undefined || keepsLeftovers(role, state);
           return {
             node: node.name,
             resource: resourceName(owned, owned.removal),
             role,
             id: owned.id,
             isExpectedToGo: goes,
+            isAsked: !goes && !isInertResource(owned) && !isAnswered,
           };
         },
       );

@@ -124,6 +124,8 @@ test("node import adopts a hand-built machine without drift or restarts, even on
 
 test("if sudo wants a password, the printed command creates an account with which the import works", async () => {
   const [node] = fleet.nodes;
+  // The earlier test has claimed the node for its fleet.
+  await node.exec("rm -rf /var/lib/rollcall");
   const fresh = new FleetRepository(fleet);
   onTestFinished(() => fresh.remove());
   fresh.write({ "roster/fleet.yaml": fleetFile() });

@@ -35,7 +35,7 @@ const NOTED_SYSTEMCTL = '#!/bin/sh\necho "$1" >>/run/calls\nexec /usr/bin/system
 const reloads = async (): Promise<number> =>
   Number((await node.exec("journalctl --no-pager -t systemd | grep -c 'Reloading[.]'")).stdout);
 
-test("applying 24 resources takes at most 120 processes and 7 sync calls on the node", async () => {
+test("applying 24 resources takes at most 120 processes and 9 sync calls on the node", async () => {
   const counts: number[] = [];
   const counting: Transport = {
     observe: (target, queries) => transport.observe(target, queries),
@@ -66,8 +66,8 @@ test("applying 24 resources takes at most 120 processes and 7 sync calls on the 
   });
   expect(processes).toBeGreaterThan(30);
   expect(processes).toBeLessThanOrEqual(120);
-  // The last one flushes the result, which must follow the changes.
-  expect(flushes).toBeLessThanOrEqual(7);
+  // Two store the format of a new node. The last one flushes the result, which must follow the changes.
+  expect(flushes).toBeLessThanOrEqual(9);
   const before = await reloads();
   expect(await applyFleet(works, transport)).toMatchObject({ outcomes: [{ outcome: "converged" }] });
   // Enabling a service reloads systemd, so no separate reload is needed before it.

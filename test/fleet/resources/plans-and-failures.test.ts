@@ -42,6 +42,7 @@ it("an ambiguous line match stops a role before any step, unless an earlier step
 
 it("rolling back a changed line resource also restores the old line that was removed", async () => {
   const line = (text) => ({ type: "line", path: "/srv/conf", line: text });
+  await host.applies([]);
   await host.applies([line("old")], REMOVES);
   await host.fails([line("new"), FAILING], "n1, and was rolled back", REMOVES);
   expect(await host.sh("cat /srv/conf")).toBe("port 3\nold");

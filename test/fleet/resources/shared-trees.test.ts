@@ -41,7 +41,7 @@ describe.each([
   const role = async (version: string): Promise<object[]> => [
     { type: "directory", path, owner: "deploy", mode: "0750" },
     await filler(version, path),
-    { type: "file", path: `${path}/conf/a "b"`, content: "private\n", mode: "0600" },
+    { type: "file", path: `${path}/conf/a "b"`, content: "private\n", owner: "root", mode: "0600" },
     { type: "line", path: `${path}/conf/edited`, line: "added" },
     { type: "link", path: `${path}/logs`, target: "/var/log" },
     { type: "directory", path: `${path}/examples`, state: "absent", purge: "true" },

@@ -79,7 +79,7 @@ it("only an undeclared service that was stopped is named, among timers, jobs and
       "systemd-run -q sh -c 'until test -e /run/ran; do sleep 0.1; done'",
     ].join("\n"),
   );
-  const stop = { type: "command", run: "systemctl stop wiki; touch /run/ran; sleep 1", creates: "/run/ran" };
+  const stop = { type: "command", run: "systemctl stop wiki || true; touch /run/ran; sleep 1", creates: "/run/ran" };
   const { code, text } = await change([stop]);
   expect([code, text]).toEqual([0, expect.stringMatching(/no longer running after this change: wiki\.service(?!,)/)]);
   await fleet.canary.exec("systemctl stop loop tick.timer");

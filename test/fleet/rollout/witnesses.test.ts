@@ -46,7 +46,7 @@ function service(name: string, command: string, vars: object): object[] {
 function merge(changes: Partial<typeof GOOD> = {}): void {
   const { bind, dbPort, port, backend, blocks, delay, memory, hasChecks } = { ...GOOD, ...changes };
   const [db, ...web] = addresses.slice(0, 3);
-  const redis = `/usr/bin/redis-server --bind \${BIND} --port \${PORT} --requirepass \${PW} --maxmemory \${MEMORY} --dir /tmp`;
+  const redis = `/bin/sh -c 'printenv PW | sed "s/^/requirepass /" >/run/db.conf && exec /usr/bin/redis-server /run/db.conf --bind \${BIND} --port \${PORT} --maxmemory \${MEMORY} --dir /tmp'`;
   const servers = web.map((address) => `server ${address}:${backend} max_fails=0;`).join(" ");
   const rule = blocks === "" ? "" : `ip saddr ${blocks} tcp dport ${dbPort} reject`;
   const checks = (url: string) => (hasChecks ? [{ http_ok: url }] : []);

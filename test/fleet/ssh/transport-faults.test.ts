@@ -170,7 +170,7 @@ describe("a node that fails during a change", () => {
   test("still reports each step's result when its disk fills up midway", async () => {
     await node.exec("mount -t tmpfs -o size=64k,mode=0700 none /var/lib/rollcall");
     const steps = [
-      commandStep("cat /dev/zero >/var/lib/rollcall/fill; true", "a"),
+      commandStep("cat /dev/zero >/var/lib/rollcall/fill || true", "a"),
       commandStep("exit 7", "b"),
       commandStep("echo last >>/root/out", "c"),
     ];

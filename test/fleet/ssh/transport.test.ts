@@ -181,7 +181,7 @@ describe("steps run over SSH", () => {
   test("a step that reads stdin gets EOF and does not consume later steps", async () => {
     const steps = [
       commandStep("cat >>/root/out; wc -c >>/root/out"),
-      commandStep("ssh -o BatchMode=yes localhost true; head -n 1 >>/root/out; echo second >>/root/out"),
+      commandStep("ssh -o BatchMode=yes localhost true || true; head -n 1 >>/root/out; echo second >>/root/out"),
       commandStep("echo third >>/root/out"),
     ];
     expect(statesOf(await runOn(transport, targetOf(node), "run-stdin", steps))).toEqual(["done", "done", "done"]);

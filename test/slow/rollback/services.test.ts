@@ -79,7 +79,9 @@ it("in a freeze, nginx drops a file that the release added, as the dry run says,
     expect(JSON.parse(await web.run(0, ...ROLLBACK, "--json")).units).toEqual(planned.units);
   });
   expect(answers).toEqual(["limited", "good"]);
-  expect((await web.balancer.exec("lbctl draining")).code).toBe(1);
+  const { stdout } = await web.balancer.exec("echo 'show stat' | socat stdio /run/haproxy/admin.sock");
+  expect(stdout).toMatch(/^web,.*,UP,/m);
+  expect(stdout).not.toContain(",MAINT,");
 
   await web.run(0, "unfreeze");
   await web.run(1, "reconcile");

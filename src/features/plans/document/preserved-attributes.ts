@@ -16,12 +16,15 @@ export function forgetPreservedAttributes(node: MemoryNode, before: Units, after
   );
   if (preserving.length === 0) return;
 
-  const wanted = new Map(
-    after.flatMap(({ resources }) => resources.map((resource) => [declaredPath(resource), resource.spec])),
+  const wanted = Map.groupBy(
+    after.flatMap(({ resources }) => resources),
+    declaredPath,
   );
   for (const resource of preserving) {
     const path = declaredPath(resource) ?? "";
-    const spec = wanted.get(path);
+    // An archive or a checkout may share the path of its directory.
+    const specs = wanted.get(path)?.map(({ spec }) => spec) ?? [];
+    const spec = specs.find(({ type }) => type === resource.spec.type) ?? specs.at(-1);
     if (spec === undefined) continue;
     const managed = unmanagedAttributes(resource.spec).filter((key) => !unmanagedAttributes(spec).includes(key));
     forgetAttributes(node, path, managed);

@@ -1,5 +1,5 @@
 import type { DesiredState, Node } from "../../../desired/desired-state.ts";
-import { setNode } from "../../../desired/edit/node-edits.ts";
+import { answerLeftovers } from "../../../desired/edit/node-edits.ts";
 import { loadDesired } from "../../../desired/load-desired.ts";
 import { selectorMatchesNode } from "../../../desired/selectors.ts";
 import { abbreviateList } from "../../../kit/text.ts";
@@ -71,10 +71,13 @@ export async function runNodeLeftover(ports: LeftoverPorts, request: LeftoverReq
   if (answered.length === 0) return refused(notRemovable(refusing), EXIT.refused);
 
   return runEdit(ports.editor, { generation: request.generation }, (files) => {
-    const edits = [...Map.groupBy(answered, ({ node }) => node)].map(([node, own]) => {
-      const value = { ...node.leftovers[role], ...Object.fromEntries(own.map(({ id }) => [id, answer])) };
-      return setNode(node.name, [{ do: "set-entry", key: "leftovers", entry: role, value }])(files);
-    });
+    const edits = [...Map.groupBy(answered, ({ node }) => node)].map(([node, own]) =>
+      answerLeftovers(
+        node,
+        own.map(({ id }) => ({ role, id })),
+        answer,
+      )(files),
+    );
     return (
       edits.find((edit) => "diagnostics" in edit) ?? {
         writes: edits.flatMap((edit) => ("writes" in edit ? edit.writes : [])),

@@ -133,6 +133,8 @@ it("a file that a node had before stays there, and the last comment says so", as
   const { done } = await revert(team, await release(team, cartWith(FILE)));
   expect(NODES.map((name) => team.read(name, "/etc/limit.conf"))).toEqual([undefined, "bad", undefined]);
   expect(done).toContain("`file:/etc/limit.conf` on `web-01`");
+  expect(team.git.files()["roster/nodes/web-01.yaml"]).toMatch(/leftovers: \{ cart: \{ limit: keep/);
+  expect((await team.audit()).body).toBe("");
 });
 
 it("a revert touches no node that never got the addition", async () => {
