@@ -157,6 +157,11 @@
   replace: "  ]);"
 
 # Secrecy
+- name: piece-of-a-secret-is-printed
+  search: mistyped age secrets
+  file: src/kit/masking/redact.ts
+  find: yield* secretPieces(secret);
+  replace: ""
 - name: earlier-env-value-is-printed
   search: mistyped env secrets
   file: src/engine/node/program-output.ts
