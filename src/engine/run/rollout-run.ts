@@ -103,7 +103,6 @@ export interface WitnessedWave {
   readonly changing: readonly string[];
   /** Whether an earlier run has left one of them without a result. */
   readonly isResumed: boolean;
-  readonly hasDrained: boolean;
   readonly changes: readonly AppliedVisit[];
   /** The nodes that have failed, and whether the change is known to be still there. */
   readonly failures: ReadonlyMap<string, { readonly hasStayed: boolean }>;

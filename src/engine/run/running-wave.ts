@@ -95,10 +95,6 @@ export class RunningWave implements WitnessedWave {
     return this.context.isRepair === true;
   }
 
-  get hasDrained(): boolean {
-    return this.#results.drainedNodes.size > 0;
-  }
-
   get failures(): WitnessedWave["failures"] {
     return this.#results.failures;
   }

@@ -6,6 +6,8 @@ export class WitnessPanel {
   readonly #context: () => WitnessContext;
   readonly #reader: WitnessReader;
   readonly #counting = new Set<string>();
+  /** Those of them that have passed every run of a reading. The others count only if they fail every run. */
+  readonly #steady = new Set<string>();
   readonly #failed = new Set<string>();
   /** The checks that have hung, or whose node was silent. Each further reading would wait for them again. */
   readonly #unusable = new Set<string>();
@@ -26,34 +28,40 @@ export class WitnessPanel {
     return this.list().filter((witness) => this.#counting.has(witnessKey(witness)));
   }
 
+  wasSteady(witness: Witness): boolean {
+    return this.#steady.has(witnessKey(witness));
+  }
+
   count(witnesses: readonly Witness[]): void {
     for (const witness of witnesses) {
       this.#counting.add(witnessKey(witness));
+      this.#steady.add(witnessKey(witness));
       this.#chosen.add(witness.node);
     }
   }
 
   /** The checks count again once they pass. */
   dismiss(witnesses: readonly Witness[]): void {
-    for (const witness of witnesses) this.#counting.delete(witnessKey(witness));
+    for (const witness of witnesses) {
+      this.#counting.delete(witnessKey(witness));
+      this.#steady.delete(witnessKey(witness));
+    }
   }
 
   /** Reads the witnesses, and returns the readings of all that do not pass, whether they count or not. */
-  async read(justRead: ReadonlySet<string> = new Set()): Promise<readonly Reading[]> {
-    const first = await this.#readMore(new Set(), justRead);
+  async read(): Promise<readonly Reading[]> {
+    const first = await this.#readMore(new Set());
     // A role whose chosen node has turned out to be broken is covered by another.
     const isUncovering = first.some(({ result }) => result !== "passes");
-    const second = isUncovering
-      ? await this.#readMore(new Set(first.map(({ witness }) => witness.node)), justRead)
-      : [];
+    const second = isUncovering ? await this.#readMore(new Set(first.map(({ witness }) => witness.node))) : [];
     return [...first, ...second].filter(({ result }) => result !== "passes");
   }
 
-  counts({ witness }: Reading): boolean {
-    return this.#counting.has(witnessKey(witness));
+  counts({ witness, result }: Reading): boolean {
+    return (result === "unsteady" ? this.#steady : this.#counting).has(witnessKey(witness));
   }
 
-  async #readMore(done: ReadonlySet<string>, justRead: ReadonlySet<string>): Promise<readonly Reading[]> {
+  async #readMore(done: ReadonlySet<string>): Promise<readonly Reading[]> {
     const { recorder, run } = this.#context();
     const usable = this.list().filter((witness) => {
       const key = witnessKey(witness);
@@ -64,13 +72,14 @@ export class WitnessPanel {
     for (const node of chooseWitnessNodes(promising, this.#chosen, run.parallel)) this.#chosen.add(node);
 
     const asked = usable.filter(({ node }) => this.#chosen.has(node) && !done.has(node));
-    const readings = await this.#reader.read(asked, justRead);
+    const readings = await this.#reader.read(asked);
     for (const { witness, result } of readings) this.#note(witnessKey(witness), result);
     return readings;
   }
 
   #note(key: string, result: Reading["result"]): void {
-    if (result === "passes") {
+    if (result === "passes") this.#steady.add(key);
+    if (result === "passes" || result === "unsteady") {
       this.#counting.add(key);
       this.#failed.delete(key);
       this.#unusable.delete(key);

@@ -22,7 +22,8 @@ export type WitnessContext = Omit<DrainContext, "owner">;
 
 export interface Reading {
   readonly witness: Witness;
-  readonly result: "passes" | "fails" | "hangs" | "silent";
+  /** An `unsteady` check has passed only some of its runs, as behind a load balancer with one broken backend. */
+  readonly result: "passes" | "unsteady" | "fails" | "hangs" | "silent";
   /** The output of a check that has had its time to recover, or why its node is silent. It is safe to show. */
   readonly message: string;
 }
@@ -33,6 +34,10 @@ interface KnownCheck {
 }
 
 const TIMED_OUT = 124;
+/** How many readings in a row an unsteady check must pass. Among many readings, a single one passes by chance. */
+const STEADY_READINGS = 3;
+const PAUSE_SECONDS = 1;
+const UNSTEADY = "it passes only some of its runs";
 
 /** Runs the checks of witnesses, in the versions that their nodes have. */
 export class WitnessReader {
@@ -44,19 +49,15 @@ export class WitnessReader {
     this.#context = context;
   }
 
-  /** Runs each check once, with one request for each node. The nodes in `justRead` answer from their latest check. */
-  async read(witnesses: readonly Witness[], justRead: ReadonlySet<string> = new Set()): Promise<readonly Reading[]> {
-    const { state, visits, run } = this.#context();
+  /** Runs each check several times, with one request for each node. */
+  async read(witnesses: readonly Witness[], pauseSeconds = 0): Promise<readonly Reading[]> {
+    const { state, run } = this.#context();
 
     return this.#onEachNode(witnesses, async (name, own) => {
-      const latest = justRead.has(name) ? visits.checks.observation(name) : undefined;
-      if (latest?.kind === "observed" && own.every(({ id }) => latest.observed.facts.checks.has(id)))
-        return own.map((witness) => readingOf(witness, latest.observed.facts));
-
       const node = nodeIn(state, name);
       if (node === undefined) return [];
 
-      const queries = { ...NO_QUERIES, checks: this.#queriesOf(own), areChecksConcurrent: true } as const;
+      const queries = { ...NO_QUERIES, checks: this.#queriesOf(own), sampling: { pauseSeconds } };
       const read = await run.transport.observe(nodeTarget(state, node), queries);
       const answer = validateObservation({ node, fleet: state.fleet.identity }, read);
       if (answer.kind === "failure") return own.map((witness) => silence(witness, answer.message));
@@ -64,17 +65,55 @@ export class WitnessReader {
     });
   }
 
-  /** Gives failing checks the `health_timeout` of their roles. Where `mayStart` allows it, a dead service is started once. */
+  /**
+   * Gives failing checks the `health_timeout` of their roles. Where `mayStart` allows it, a dead service is started once.
+   * A check for which `wasSteady` holds must pass every run again.
+   */
   async awaitRecovery(
     witnesses: readonly Witness[],
     mayStart: (witness: Witness) => boolean,
+    wasSteady: (witness: Witness) => boolean,
   ): Promise<readonly Reading[]> {
+    const beganMs = this.#context().run.clock.now().getTime();
     const waited = await this.#waitOnNodes(witnesses, mayStart);
 
-    // One node's wait may have ended before the service that it needs was started on another.
-    const again = await this.read(waited.filter(({ result }) => result === "fails").map(({ witness }) => witness));
-    const late = again.filter(({ result }) => result === "passes");
-    return waited.map((reading) => late.find(({ witness }) => witness === reading.witness) ?? reading);
+    // A wait ends at the first pass, or before the service that the check needs was started on another node.
+    const answering = waited.filter(({ result }) => result === "passes" || result === "fails");
+    const again = await this.read(answering.map(({ witness }) => witness));
+    const latest = waited.map((first): Reading => {
+      const { witness } = first;
+      const second = again.find((reading) => reading.witness === witness);
+      if (second === undefined || second.result === first.result) return first;
+      if (second.result === "passes" || second.result === "silent") return second;
+
+      const hasPassed = first.result === "passes" || second.result === "unsteady";
+      return hasPassed ? { witness, result: wasSteady(witness) ? "unsteady" : "passes", message: UNSTEADY } : first;
+    });
+
+    const unsteady = latest.filter(({ result }) => result === "unsteady").map(({ witness }) => witness);
+    const steady = await this.#awaitSteadiness(unsteady, beganMs);
+    return latest.map((reading) => (steady.has(reading.witness) ? { ...reading, result: "passes" } : reading));
+  }
+
+  /** Returns the checks that begin to pass every run before their time is up. */
+  async #awaitSteadiness(witnesses: readonly Witness[], beganMs: number): Promise<ReadonlySet<Witness>> {
+    const { clock } = this.#context().run;
+    const steady = new Set<Witness>();
+    const streaks = new Map(witnesses.map((witness) => [witness, 0]));
+
+    for (let round = 1; streaks.size > 0; round++) {
+      const readings = await this.read([...streaks.keys()], PAUSE_SECONDS);
+      const elapsedMs = Math.max(clock.now().getTime() - beganMs, round * PAUSE_SECONDS * 1000);
+
+      for (const [witness, before] of streaks) {
+        const hasPassed = readings.some((reading) => reading.witness === witness && reading.result === "passes");
+        const streak = hasPassed ? before + 1 : 0;
+        streaks.set(witness, streak);
+        if (streak === STEADY_READINGS) steady.add(witness);
+        if (steady.has(witness) || (!hasPassed && elapsedMs >= this.timeoutMsOf(witness))) streaks.delete(witness);
+      }
+    }
+    return steady;
   }
 
   async #waitOnNodes(
@@ -211,7 +250,7 @@ export class WitnessReader {
 }
 
 export function isFailing({ result }: Reading): boolean {
-  return result === "fails" || result === "hangs";
+  return result !== "passes" && result !== "silent";
 }
 
 function checkKey({ unit, id }: Pick<Witness, "unit" | "id">): string {
@@ -220,9 +259,10 @@ function checkKey({ unit, id }: Pick<Witness, "unit" | "id">): string {
 
 function readingOf(witness: Witness, { checks }: NodeFacts): Reading {
   const check = checks.get(witness.id);
-  const status = check?.kind === "ran" ? check.exit : null;
-  if (status === TIMED_OUT) return { witness, result: "hangs", message: "" };
-  return { witness, result: status === 0 ? "passes" : "fails", message: "" };
+  const { exit = null, passes = 0 } = check?.kind === "ran" ? check : {};
+  if (exit === 0) return { witness, result: "passes", message: "" };
+  if (passes > 0) return { witness, result: "unsteady", message: UNSTEADY };
+  return { witness, result: exit === TIMED_OUT ? "hangs" : "fails", message: "" };
 }
 
 function silence(witness: Witness, message = "it could not be read"): Reading {

@@ -34,6 +34,7 @@ export class Witnesses implements WaveWitnesses {
   #history: { readonly wave: WitnessedWave; readonly leaders: readonly Unit[] }[] = [];
   #running: readonly WitnessedWave[] = [];
   #incident: Incident | null = null;
+  readonly #wasSteady = (witness: Witness): boolean => this.#panel.wasSteady(witness);
 
   constructor(context: () => DrainContext, plans: RunPlans) {
     this.#context = context;
@@ -76,7 +77,7 @@ export class Witnesses implements WaveWitnesses {
 
     if (!this.#hasBaseline) {
       this.#panel.dismiss(this.#panel.list());
-      await this.#panel.read(new Set(waves.flatMap((wave) => (wave.isRepair ? [] : wave.changing))));
+      await this.#panel.read();
       this.#hasBaseline = true;
     }
     for (const wave of waves) this.#panel.count(this.#listOwed(wave.unit, wave.isResumed));
@@ -84,7 +85,7 @@ export class Witnesses implements WaveWitnesses {
     const counting = this.#panel.listCounting();
     this.#running = waves;
     for (const wave of waves) this.join(wave);
-    for (const { unit } of waves) this.#log(unit, counting, false);
+    for (const { unit } of waves) this.#log(unit, counting.filter(this.#wasSteady), false);
     if (counting.length > 0) this.#context().recorder.withholdSuccesses();
   }
 
@@ -171,14 +172,14 @@ export class Witnesses implements WaveWitnesses {
 
   /** Returns the checks that count and fail. */
   async #readAfter(waves: readonly WitnessedWave[]): Promise<readonly Witness[]> {
-    const changed = new Set(waves.flatMap(({ changing }) => changing));
-    // The last observation of a visit is current, unless a drain or another node came after it.
-    const isCurrent = changed.size === 1 && !waves.some(({ isRepair, hasDrained }) => isRepair || hasDrained);
     this.#panel.dismiss(this.#panel.listCounting().filter((witness) => this.#isJudgedByVisit(witness, waves)));
 
-    const readings = (await this.#panel.read(isCurrent ? changed : new Set())).filter((one) => this.#panel.counts(one));
+    const readings = (await this.#panel.read()).filter((one) => this.#panel.counts(one));
     const silent = readings.filter(({ result }) => result === "silent").map(({ witness }) => witness);
-    const final = [...readings.filter(isFailing), ...(await this.#reader.read(silent))];
+    const final = [
+      ...readings.filter(isFailing),
+      ...(await this.#reader.read(silent)).filter((one) => this.#panel.counts(one)),
+    ];
     this.#noteSilence(final, waves);
 
     const failing = final.filter(isFailing).map(({ witness }) => witness);
@@ -267,7 +268,7 @@ export class Witnesses implements WaveWitnesses {
     this.#incident = null;
 
     const { suspects, followers, failing, waves, sinceMs } = incident;
-    for (const unit of suspects.units) this.#log(unit, this.#panel.listCounting(), false);
+    for (const unit of suspects.units) this.#log(unit, this.#panel.listCounting().filter(this.#wasSteady), false);
 
     const [first] = waves;
     const [node] = first?.changing ?? [];
@@ -293,7 +294,7 @@ export class Witnesses implements WaveWitnesses {
     // A service that its own change has killed is not revived, because it would only die again.
     const isUnchanged = ({ unit, node }: Witness): boolean =>
       !waves.some((wave) => wave.unit.id === unit && wave.changing.includes(node));
-    const readings = await this.#reader.awaitRecovery(witnesses, isUnchanged);
+    const readings = await this.#reader.awaitRecovery(witnesses, isUnchanged, this.#wasSteady);
     this.#noteSilence(readings, incident.waves);
 
     const broken = readings.filter(isFailing);
@@ -328,7 +329,7 @@ export class Witnesses implements WaveWitnesses {
       failure: witnessFailure(broken, timeoutMs, unpromoted?.unit.id),
       context: this.#context,
       awaitRecovery: async () => {
-        const readings = await this.#reader.awaitRecovery(failing, () => true);
+        const readings = await this.#reader.awaitRecovery(failing, () => true, this.#wasSteady);
         return readings.filter(({ result }) => result !== "passes").map(({ witness }) => witness);
       },
     });

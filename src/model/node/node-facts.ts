@@ -65,7 +65,13 @@ export type CheckFact =
   /** The check did not run because its payload files are not on the node. */
   | { readonly kind: "payload-missing" }
   /** The check ran. `output` has its first {@link maxOutputBytes} bytes, and exit status 124 means that it timed out. */
-  | { readonly kind: "ran"; readonly exit: number; readonly output: string };
+  | {
+      readonly kind: "ran";
+      readonly exit: number;
+      readonly output: string;
+      /** How many runs of a sampled check have passed. `exit` is that of its last failure. */
+      readonly passes?: number;
+    };
 
 export const MAX_CHECK_OUTPUT_BYTES = 400;
 const MAX_CHECK_MESSAGE_BYTES = 2000;

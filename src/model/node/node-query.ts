@@ -2,6 +2,10 @@ import type { ProbeQuery } from "./probe.ts";
 import { probeKey } from "./probe.ts";
 import type { Payload, StepText } from "./step.ts";
 
+/** How often a sampled check runs, unless that would take longer than {@link SAMPLE_MS}. */
+export const SAMPLE_RUNS = 10;
+export const SAMPLE_MS = 1000;
+
 /**
  * The queries for one node. Those of all its resources are merged into one round trip, and each kind of query starts a
  * fixed number of processes however many names it has. A transport answers them with `NodeFacts`.
@@ -15,8 +19,11 @@ export interface NodeQueries {
   readonly texts: readonly string[];
   /** The commands to run for their exit status. */
   readonly checks: readonly CheckQuery[];
-  /** Set if the checks run at the same time, and only their exit status is read. Merged queries lose it. */
-  readonly areChecksConcurrent?: true;
+  /**
+   * Set if the checks run at the same time after a pause, each up to {@link SAMPLE_RUNS} times, and no output is read.
+   * Merged queries lose it.
+   */
+  readonly sampling?: { readonly pauseSeconds: number };
   /** Whether to list the sessions of the agents' tmux server. */
   readonly terminals: boolean;
   /** The payloads to upload before the checks run, because an earlier answer reported them missing. */

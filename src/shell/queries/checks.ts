@@ -1,5 +1,11 @@
 import { type CheckFact, maxOutputBytes } from "../../model/node/node-facts.ts";
-import { CHECK_TIMEOUT_SECONDS, type CheckQuery } from "../../model/node/node-query.ts";
+import {
+  CHECK_TIMEOUT_SECONDS,
+  type CheckQuery,
+  type NodeQueries,
+  SAMPLE_MS,
+  SAMPLE_RUNS,
+} from "../../model/node/node-query.ts";
 import type { Payload } from "../../model/node/step.ts";
 import { EXCERPT_FUNCTION } from "../failures/excerpt.ts";
 import { checkName, keepOutput, outputFile } from "../failures/save-logs.ts";
@@ -7,6 +13,7 @@ import { unlessKept, withOutputFile } from "../functions/check-output.ts";
 import { payloadPresentCondition, prunePayloads, shipPayload } from "../functions/payloads.ts";
 import { renderStepCall, STEP_FUNCTIONS } from "../functions/steps.ts";
 import { latin1ToText } from "../text.ts";
+import sampleCheck from "./sample-check.sh";
 
 /**
  * Renders shell that runs each check and prints `check INDEX STATUS` (or `missing`), followed by its output indented by
@@ -28,16 +35,19 @@ export function renderChecks(
   ].join("\n");
 }
 
-/** Renders checks that run at the same time. Each prints only its status, in a single write, so that no lines mix. */
-export function renderConcurrentChecks(checks: readonly CheckQuery[]): string {
+/** Renders checks that run at the same time, each several times. They print `check INDEX STATUS passed COUNT`. */
+export function renderSampledChecks(
+  checks: readonly CheckQuery[],
+  { pauseSeconds }: NonNullable<NodeQueries["sampling"]>,
+): string {
   const jobs = checks.map(
-    ({ step, timeoutSeconds = CHECK_TIMEOUT_SECONDS }, index) => `{
-{ ${renderStepCall(step, String(timeoutSeconds))}
-} >/dev/null 2>&1
-printf 'check ${index} %s\\n' "$?"
-} &`,
+    ({ step, timeoutSeconds = CHECK_TIMEOUT_SECONDS }, index) => `rc_check_${index}() {
+${renderStepCall(step, String(timeoutSeconds))}
+}
+rc_sample_check ${index} ${SAMPLE_RUNS} ${SAMPLE_MS / 10} &`,
   );
-  return [STEP_FUNCTIONS, "(", ...jobs, "wait", ")"].join("\n");
+  const pause = pauseSeconds === 0 ? [] : [`sleep ${pauseSeconds}`];
+  return [STEP_FUNCTIONS, sampleCheck, ...pause, "(", ...jobs, "wait", ")"].join("\n");
 }
 
 /** A stack trace would fill the allowance before its cause. */
@@ -72,7 +82,8 @@ fi`;
 export function parseChecks(section: string, checks: readonly CheckQuery[]): ReadonlyMap<string, CheckFact> {
   const facts = new Map<string, CheckFact>();
   for (const part of section.split(/^check /m).slice(1)) {
-    const [, index, status, printed = ""] = /^(\d{1,6}) (\d{1,3}|missing)\n?([\s\S]*)$/.exec(part) ?? [];
+    const [, index, status, passes, printed = ""] =
+      /^(\d{1,6}) (\d{1,3}|missing)(?: passed (\d{1,3}))?\n?([\s\S]*)$/.exec(part) ?? [];
     const key = index === undefined ? undefined : checks[Number(index)]?.key;
     if (key === undefined) continue;
 
@@ -81,7 +92,12 @@ export function parseChecks(section: string, checks: readonly CheckQuery[]): Rea
       key,
       status === "missing"
         ? { kind: "payload-missing" }
-        : { kind: "ran", exit: Number(status), output: latin1ToText(output) },
+        : {
+            kind: "ran",
+            exit: Number(status),
+            output: latin1ToText(output),
+            ...(passes && { passes: Number(passes) }),
+          },
     );
   }
   return facts;

@@ -2,7 +2,7 @@ import type { NodeFacts, UnitFact } from "../../model/node/node-facts.ts";
 import type { NodeQueries } from "../../model/node/node-query.ts";
 import { parseStacks, renderStackQuery } from "../compose/stack-query.ts";
 import { parseLogs, READ_LOGS } from "../services/service-logs.ts";
-import { parseChecks, renderChecks, renderConcurrentChecks } from "./checks.ts";
+import { parseChecks, renderChecks, renderSampledChecks } from "./checks.ts";
 import { parseHashedLines, renderHashedLines } from "./hashed-lines.ts";
 import { packagesQueryBlock } from "./packages.ts";
 import { pathsQueryBlock, STAT_PATHS_SHELL } from "./paths.ts";
@@ -66,7 +66,7 @@ export function renderQueries(queries: NodeQueries, keepsFailures = false): stri
   if (queries.survey === true) ask(MACHINE, MACHINE_SURVEY_SCRIPT);
 
   // User-written checks run last, because they could affect the other queries.
-  if (queries.areChecksConcurrent) ask(CHECKS, renderConcurrentChecks(queries.checks));
+  if (queries.sampling !== undefined) ask(CHECKS, renderSampledChecks(queries.checks, queries.sampling));
   else if (queries.checks.length > 0) ask(CHECKS, renderChecks(queries.checks, queries.payloads, keepsFailures));
   return parts.join("\n");
 }

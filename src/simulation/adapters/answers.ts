@@ -10,6 +10,7 @@ import {
   MAX_TEXT_BYTES,
   type NodeQueries,
   type PathQuery,
+  SAMPLE_RUNS,
   type UnitName,
   unitKey,
 } from "../../model/node/node-query.ts";
@@ -45,10 +46,10 @@ export function answerQueries(node: MemoryNode, queries: NodeQueries): NodeFacts
     units: new Map(queries.units.flatMap((name) => unitFacts(node, name))),
     texts: new Map(queries.texts.map((path) => [path, textAt(node, path)])),
     checks: new Map(
-      queries.checks.map(({ key, step, isHealth }) => [
-        key,
-        isHealth ? healthFact(node, step) : checkFact(node, key, step),
-      ]),
+      queries.checks.map(({ key, step, isHealth }) => {
+        if (queries.sampling !== undefined) return [key, sampledFact(node, step)];
+        return [key, isHealth ? healthFact(node, step) : checkFact(node, key, step)];
+      }),
     ),
     terminals: queries.terminals ? listTerminalSessions(node) : null,
     ...(queries.probes === undefined ? {} : { probes: probeAnswers(node, queries.probes) }),
@@ -66,6 +67,12 @@ export function answerQueries(node: MemoryNode, queries: NodeQueries): NodeFacts
 function healthFact(node: MemoryNode, { run }: StepText): CheckFact {
   const { exitCode, output } = node.resultOf(run);
   return { kind: "ran", exit: exitCode, output };
+}
+
+function sampledFact(node: MemoryNode, { run }: StepText): CheckFact {
+  const exits = Array.from({ length: SAMPLE_RUNS }, () => node.resultOf(run).exitCode);
+  const failures = exits.filter((exit) => exit !== 0);
+  return { kind: "ran", exit: failures.at(-1) ?? 0, output: "", passes: exits.length - failures.length };
 }
 
 function checkFact(node: MemoryNode, key: string, step: StepText): CheckFact {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { SAMPLE_RUNS } from "../../../../src/model/node/node-query.ts";
 import { debianNode } from "../../../../src/simulation/adapters/debian-node.ts";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
 import { DRAIN, installedSite, type ServedSite, WEB } from "../../../support/engine/served-site.ts";
@@ -434,5 +435,56 @@ it("each role is read on one node beyond rollout.parallel, once before the chang
   const asked: string[] = [];
   site.fails = (_, node) => asked.push(node) < 0;
   await site.release({ db: NOTE });
-  expect(asked.sort()).toEqual(["lb", "lb", "w1", "w1", "w2", "w2"]);
+  expect(asked.sort()).toEqual(["lb", "w1", "w2"].flatMap((node) => Array(2 * SAMPLE_RUNS).fill(node)));
+});
+
+describe("a check that reaches one backend after the other", () => {
+  const STAGES = [
+    { name: "early", match: ["label:ring=early"] },
+    { name: "rest", approval: "manual" },
+  ];
+  const BROKEN = { web: { settings: { page: "broken" } } };
+
+  /** Lets the site's check fail whenever it is a broken backend's turn. */
+  async function roundRobinSite(nodes = WEB): Promise<ServedSite> {
+    const site = await installedSite({ web: { nodes, keys: { drain: DRAIN } }, motd: { nodes: ["db"] } });
+    let turn = 0;
+    site.fails = (check) => {
+      const serving = nodes.filter((node) => !site.drained.has(node));
+      return check === "probe site" && site.settings("web", serving[turn++ % serving.length]).page === "broken";
+    };
+    return site;
+  }
+
+  it.each([2, 3, 8])("fails a change that breaks the first of %i", async (count) => {
+    const site = await roundRobinSite(MANY.slice(0, count));
+    site.nodeKeys = { w1: { labels: { ring: "early" } } };
+    site.fleet = { stages: STAGES };
+    const answer = await site.release(BROKEN);
+
+    expect([answer.exit, site.changes, results(answer)], answer.text).toEqual([1, ["web w1"], ["recovered"]]);
+    expect(site.values("web", "page")).not.toContain("broken");
+    expect(flat(answer.text)).toContain("it passes only some of its runs");
+  });
+
+  it("passes a change after which it is unsteady only for a while", async () => {
+    const site = await installedSite();
+    let runs = 0;
+    site.fails = (check) =>
+      check === "probe site" && "note" in site.settings("db", "db") && runs++ < 45 && runs % 2 > 0;
+    const { exit, text } = await site.release({ db: NOTE });
+    expect([exit, site.values("db", "note")], text).toEqual([0, ["new"]]);
+  });
+
+  it("blames no change for a backend that was broken before, but one after which it always fails", async () => {
+    const site = await roundRobinSite();
+    const { fails } = site;
+    let runs = 0;
+    site.fails = (check, node) => check === "probe site" && (runs++ % 3 === 0 || fails(check, node));
+    expect((await site.release({ motd: NOTE })).exit).toBe(0);
+
+    const answer = await site.release(BROKEN);
+    expect([answer.exit, results(answer)], answer.text).toEqual([1, ["recovered"]]);
+    expect(site.values("web", "page")).not.toContain("broken");
+  });
 });
