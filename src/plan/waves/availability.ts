@@ -31,6 +31,11 @@ export interface BalancedDownNode {
   readonly hasSubstitute: boolean;
 }
 
+interface Capacity {
+  readonly members: number;
+  readonly live: readonly string[];
+}
+
 /** Determines which roles a change interrupts on a node, and which nodes of those roles are out of service. */
 export class Availability {
   readonly versions: RoleVersions;
@@ -41,7 +46,7 @@ export class Availability {
   readonly #interrupts = new Map<string, boolean>();
   readonly #outdated = new Map<string, boolean>();
   readonly #hosts = new Map<string, readonly string[]>();
-  readonly #capacities = new Map<string, { readonly members: number; readonly live: readonly string[] }>();
+  readonly #capacities = new Map<string, Capacity>();
   readonly #stages = new Map<string, number>();
   #drainedNodes: readonly DrainedNode[] | undefined;
 
@@ -78,10 +83,11 @@ export class Availability {
     return this.disturbed(unit, node).filter((role) => this.#drains(role, node) && !isSpared(role));
   }
 
-  /** Returns whether a role has other nodes in this node's stage, and only this one serves. */
+  /** Returns whether a role has other nodes in this node's stage, or behind its load balancers, and only this one serves. */
   isLastLive(role: string, node: string): boolean {
-    const { members, live } = this.#capacity(role, node);
-    return members > 1 && live.length === 1 && live[0] === node;
+    return [this.#capacity(role, node), this.#balancedCapacity(role, node)].some(
+      ({ members, live }) => members > 1 && live.length === 1 && live[0] === node,
+    );
   }
 
   /** Lists the roles for which nodes that are marked down are still in their load balancers, as long as another node serves. */
@@ -100,7 +106,7 @@ export class Availability {
 
         const isOut = this.drainsOf(node).some((drain) => drain.servedRole === name && drain.isOut);
         const hosts = isOut ? [] : this.hosts(role, node.name);
-        const hasSubstitute = this.#capacity(name, node.name).live.length > 0;
+        const hasSubstitute = this.#balancedCapacity(name, node.name).live.length > 0;
         return hosts.length > 0 ? { node, role, hosts, hasSubstitute } : [];
       }),
     );
@@ -123,17 +129,32 @@ export class Availability {
     return (near === undefined ? undefined : this.versions.verified(role.name, near)) ?? role;
   }
 
-  #capacity(role: string, node: string): { readonly members: number; readonly live: readonly string[] } {
+  #capacity(role: string, node: string): Capacity {
     const stage = this.#stageOf(node);
-    return cached(this.#capacities, `${role} ${stage}`, () => {
-      const members = [...this.#nodes.values()].filter(
-        (other) => other.inactive === undefined && this.#stageOf(other.name) === stage && this.#serves(role, other),
-      );
-      const isOut = (name: string): boolean =>
-        this.drainedNodes.some((drain) => drain.node === name && drain.servedRole === role && drain.isOut);
-      const live = this.pool(role, node).filter((name) => !this.isFailing(role, name) && !isOut(name));
-      return { members: members.length, live };
-    });
+    return cached(this.#capacities, `${role} ${stage}`, () =>
+      this.#countCapacity(role, (other) => this.#stageOf(other) === stage),
+    );
+  }
+
+  /** Counts the nodes of all stages that are drained on a load balancer of this node. */
+  #balancedCapacity(name: string, node: string): Capacity {
+    const role = this.versions.running(name, node);
+    if (role === undefined || !isBalanced(role)) return { members: 0, live: [] };
+
+    const hosts = this.hosts(role, node);
+    return cached(this.#capacities, `${name} ${role.digest} ${hosts}`, () =>
+      this.#countCapacity(name, (other) => this.hosts(role, other).some((host) => hosts.includes(host))),
+    );
+  }
+
+  #countCapacity(role: string, isMember: (node: string) => boolean): Capacity {
+    const members = [...this.#nodes.values()].filter(
+      (node) => node.inactive === undefined && this.#serves(role, node) && isMember(node.name),
+    );
+    const isOut = (name: string): boolean =>
+      this.drainedNodes.some((drain) => drain.node === name && drain.servedRole === role && drain.isOut);
+    const live = members.filter((node) => !this.#isDown(node) && !this.isFailing(role, node.name) && !isOut(node.name));
+    return { members: members.length, live: live.map(({ name }) => name) };
   }
 
   /** Returns all nodes that share a `max_unavailable` budget or a load balancer with the given nodes. */

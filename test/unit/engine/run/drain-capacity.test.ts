@@ -113,6 +113,22 @@ describe("a node that is marked down", () => {
   });
 });
 
+describe("two stages with one node each behind one load balancer", () => {
+  const stages = [{ name: "early", match: ["class:s"] }, { name: "rest" }];
+
+  it.each([
+    { only: undefined, marked: ["out w1"], released: [] },
+    { only: ["class:w"], marked: [], released: [] },
+  ])("share their capacity unless only excludes one: $only", async ({ only, marked, released }) => {
+    const site = await installedSite({ web: { nodes: ["s1", "w1"], keys: { drain: { ...DRAIN, only } } } }, { stages });
+    await markDown(site, "w1");
+    expect(site.events).toEqual(marked);
+
+    await site.release({ web: NOTE });
+    expect([site.events, site.values("web", "note")]).toEqual([released, ["new", undefined]]);
+  });
+});
+
 describe("a load balancer of production that also serves staging", () => {
   const stages = [
     { name: "staging", match: ["class:s"] },
