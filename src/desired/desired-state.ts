@@ -40,7 +40,7 @@ export interface DesiredState {
   readonly holdChecks?: ReadonlyMap<string, HoldCheck>;
   /** For the roles that `after` or a freeze may hold, the nodes to which this state gives their previous release. */
   readonly reverts?: ReadonlyMap<string, ReadonlySet<string>>;
-  /** The `visitKey` of each role and node that has another digest only because a secret was encrypted again. */
+  /** The `visitKey` of each role and node that is due, although the node gets what it already has. */
   readonly unchanged?: ReadonlySet<string>;
   /** For the roles whose data may have other writers than this state declares. Commands add it with `earlierRoles`. */
   readonly codeHistories?: ReadonlyMap<string, CodeHistory>;

@@ -85,7 +85,8 @@ export class NodeChange {
     const { digest } = target;
     const { earlier, record } = attempt;
     const rotatesSecret = before.entries.some(({ item }) => isSecretChange(item));
-    const policy = { unit, digest, earlier, record, rotatesSecret, health: before.work.health };
+    const { health, node } = before.work;
+    const policy = { unit, digest, earlier, record, rotatesSecret, health, login: node.user };
 
     let withheld: string | undefined;
     const planOwnRollback: RollbackPlanner = (steps, facts) => {

@@ -120,8 +120,8 @@ export function planPassRollbacks(
         ...partial,
         ...(whole.notes === undefined ? {} : { notes: whole.notes }),
         onFailure: whole.onFailure,
-        operations: rollback.operations.map(({ operation, steps }) => ({
-          operation,
+        operations: rollback.operations.map(({ steps, ...entry }) => ({
+          ...entry,
           steps: steps.map((step) => (step < done.length ? EARLIER_PASS : step - done.length)),
         })),
         keep: [...new Set([...(previous?.keep ?? []), ...rollback.keep, ...later])],

@@ -155,6 +155,8 @@ const item = z.strictObject({
   irreversible: storedMessage.optional(),
   /** The services that a command restarts if it finds that necessary. */
   may_restart: z.array(z.string()).optional(),
+  /** The later commands that run if their `unless` fails after this item. */
+  may_run: z.array(z.strictObject({ command: z.string(), has_undo: z.boolean() })).optional(),
   /** The node whose content and params are shown. Others of its group differ at most by their own name and address. */
   example: z.strictObject({ name: label, address: z.string() }).optional(),
   /** Later resources that need no change now. They are corrected in the same apply if this item changes them. */
@@ -328,6 +330,8 @@ const plannedUnit = z.strictObject({
       stage: label,
       /** `applied` is the commit of the version that the node has, or null if it has none. */
       nodes: z.array(z.strictObject({ node: name, applied: commitId.nullable() })),
+      /** The nodes on which the earlier change has failed. */
+      failed_on: z.array(name).optional(),
     })
     .optional(),
   /**

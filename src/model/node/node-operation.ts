@@ -219,6 +219,8 @@ export interface Step {
   readonly preparationKey?: string;
   /** Whether the step could lock the controller out, so that a new connection must confirm it. */
   readonly confirm?: boolean;
+  /** The account from which the step takes a key, a group or its shell. */
+  readonly revokesFrom?: string;
   /** The timeout for each program of this step, in milliseconds. Defaults to the request's timeout. */
   readonly timeoutMs?: number;
   /** How long the step may wait for health checks, beyond its timeout and that of the visit. */
@@ -322,9 +324,13 @@ export interface UnitRollback {
   readonly afresh: boolean;
   /**
    * The rollback operations in order, each with the steps that it undoes. An operation is skipped if none of its steps
-   * started.
+   * started. A node that rolls back by itself also skips those that restore access.
    */
-  readonly operations: readonly { readonly steps: readonly number[]; readonly operation: UndoOperation }[];
+  readonly operations: readonly {
+    readonly steps: readonly number[];
+    readonly operation: UndoOperation;
+    readonly restoresAccess?: true;
+  }[];
   /** The files to back up because the steps write, replace or remove them. */
   readonly keep: readonly string[];
   /**

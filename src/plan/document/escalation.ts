@@ -6,6 +6,7 @@ import { findUnreviewedTrust } from "../trust/unreviewed-trust.ts";
 import { restartKindOf } from "./blast-radius.ts";
 import { isPurging } from "./planned-item.ts";
 import { type PlannedVisit, plannedVisits } from "./planned-visits.ts";
+import { unreviewedBaseline } from "./reviewed-plan.ts";
 
 export const ESCALATION_CODES = ["trust", "unit", "node", "destructive", "restart", "risk"] as const;
 export type EscalationCode = (typeof ESCALATION_CODES)[number];
@@ -65,6 +66,18 @@ export function findEscalations(reviewed: PlanDocument, whole: PlanDocument): re
     ...dataEscalations(reviewed, fresh),
     ...itemEscalations(reviewed, fresh),
   ];
+}
+
+/** Returns the escalations that stop a run even for a commit that nobody has reviewed. */
+export function seriousEscalations(seen: PlanDocument, fresh: PlanDocument): readonly Escalation[] {
+  return findEscalations(seen, fresh).filter(
+    ({ code }) => code === "destructive" || code === "restart" || code === "trust",
+  );
+}
+
+/** A fleet's first run has no reviewed plan to compare with, so its removals and restarts must be accepted. */
+export function firstRunEscalations(fresh: PlanDocument): readonly Escalation[] {
+  return seriousEscalations({ ...unreviewedBaseline(fresh), trust: fresh.trust }, fresh);
 }
 
 /** A return below the data is a person's decision only if the reviewed plan warned of it. A run stops the others by itself. */

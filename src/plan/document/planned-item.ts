@@ -14,6 +14,7 @@ import { appliesOnce, resourceProvides, resourceType } from "../../resources/ind
 import { omitSecretRevealingFields } from "../../resources/marked-secrets.ts";
 import { mayLockOut } from "../../resources/may-lock-out.ts";
 import { declaredPath, ownsFile } from "../../resources/paths/declared-path.ts";
+import { listAskedAgain } from "../drift/asked-again.ts";
 import type { DriftEntry } from "../drift/drift.ts";
 import { serviceForConfigFile } from "../drift/lockout.ts";
 import { whyIrreversible } from "../drift/rollback.ts";
@@ -70,8 +71,24 @@ export function plannedItem(
     ...irreversibleField(entry, context.facts),
     ...rechecks(entry, context.entries),
     ...possibleRestarts(resource, finding),
+    ...possibleCommands(entry, context.entries),
     content,
   };
+}
+
+function possibleCommands(
+  { role, resource, finding }: DriftEntry,
+  entries: readonly DriftEntry[],
+): Pick<PlannedItem, "may_run"> {
+  if (finding.verb === "noop" || role.independent === true) return {};
+
+  const isChanging = (later: DeclaredResource): boolean =>
+    entries.some((entry) => entry.resource === later && entry.finding.verb !== "noop");
+  const commands = listAskedAgain(resource, role.resources, isChanging).map((command) => ({
+    command: idField(command).id ?? shownName(command),
+    has_undo: asCommand(command.spec)?.undo !== undefined,
+  }));
+  return commands.length === 0 ? {} : { may_run: commands };
 }
 
 export function possibleRestarts(

@@ -8,6 +8,7 @@ import { declaredPath } from "../../resources/paths/declared-path.ts";
 import { defaultHome } from "../../resources/user/login.ts";
 import { asUser } from "../../resources/user/user-spec.ts";
 import type { ApplicableUnit } from "../../units/contract.ts";
+import { listAskedAgain } from "./asked-again.ts";
 import type { DriftEntry } from "./drift.ts";
 import { withOrdersLast } from "./orders-last.ts";
 import { blockedRoles } from "./requirements.ts";
@@ -36,6 +37,7 @@ export function resourcesAfterCheckpoint(
     afterSideEffects(resources, acted),
     afterPathChange(resources, acted),
     afterAttributeChange(resources, acted),
+    beforeAskingAgain(resources, acted),
     resources.findIndex((resource) => awaitingFiles.has(resource)),
     ...unsettled.map(({ resource }) => resources.indexOf(resource)),
   ].filter((at) => at !== -1);
@@ -52,6 +54,18 @@ export function resourcesAfterCheckpoint(
     ...blockedRoles(roles, passed).map(({ role }) => role),
   ]);
   return later.filter(({ role }) => !stopped.has(role));
+}
+
+/** Returns the index after the last change above the first `unless` that is asked again, or -1. Restarts come later. */
+function beforeAskingAgain(resources: readonly DeclaredResource[], acted: ReadonlySet<DeclaredResource>): number {
+  const changes = [...acted].flatMap((resource) => {
+    const [command] = listAskedAgain(resource, resources, (later) => acted.has(later));
+    return command === undefined ? [] : { at: resources.indexOf(resource), command: resources.indexOf(command) };
+  });
+  if (changes.length === 0) return -1;
+
+  const first = Math.min(...changes.map(({ command }) => command));
+  return Math.max(...changes.filter(({ command }) => command === first).map(({ at }) => at)) + 1;
 }
 
 const ANY_PATH = "*";

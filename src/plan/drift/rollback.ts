@@ -75,6 +75,8 @@ export interface UndoPolicy {
   readonly digest: string;
   /** The result of the unit's previous visit to the node. */
   readonly earlier: Marker | undefined;
+  /** The account that rollcall logs in as. */
+  readonly login?: string;
   /** What the node had before this visit, if the unit is a role. */
   readonly record?: ReleaseRecord | undefined;
   /** Whether the visit delivers a new value of a secret, which is a change although the digest stays the same. */
@@ -136,7 +138,7 @@ export function planRollback(steps: readonly Step[], facts: NodeFacts, policy: U
   const services = restartedServices(plan);
   return {
     unit: unit.id,
-    operations,
+    operations: withMarkedAccess(operations, steps, policy),
     keep,
     ...(isWhole ? { notes, commands } : {}),
     afresh: !isUnfinished || wouldCrossKeptChange,
@@ -145,6 +147,16 @@ export function planRollback(steps: readonly Step[], facts: NodeFacts, policy: U
     guard: isGuarded && (operations.length > 0 || continues) ? { until: "confirm", waitMs: unit.confirmWaitMs } : dead,
     ...(services.length > 0 && { standIn: { services, waitMs: unit.confirmWaitMs } }),
   };
+}
+
+/** Marks the operations that give an account its access back, unless that may rescue rollcall's own login. */
+function withMarkedAccess(
+  operations: UnitRollback["operations"],
+  steps: readonly Step[],
+  { login }: UndoPolicy,
+): UnitRollback["operations"] {
+  const isRevocation = (index: number): boolean => ![undefined, "root", login].includes(steps[index]?.revokesFrom);
+  return operations.map((entry) => (entry.steps.every(isRevocation) ? { ...entry, restoresAccess: true } : entry));
 }
 
 /** Returns the system services that ran before the change, and that its rollback restarts or reloads. */

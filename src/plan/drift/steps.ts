@@ -3,10 +3,11 @@ import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation, Step } from "../../model/node/node-operation.ts";
 import { MAX_TEXT_BYTES, type UnitName, unitKey } from "../../model/node/node-query.ts";
 import type { Action, DeclaredResource, RestartTrigger } from "../../resources/contract.ts";
-import { resourceType } from "../../resources/index.ts";
+import { providedName, resourceType } from "../../resources/index.ts";
 import { mayLockOut } from "../../resources/may-lock-out.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
 import type { ApplicableUnit } from "../../units/contract.ts";
+import { revokesAccess } from "../isolation/revokes-access.ts";
 import { withDaemonReloads } from "./daemon-reload.ts";
 import type { DriftEntry } from "./drift.ts";
 import { configCheckOperations, withAccessConfigReloads } from "./lockout.ts";
@@ -119,19 +120,22 @@ function turnOf({ role, resource }: DriftEntry): number {
 }
 
 function stepsOf(
-  { role, resource, finding, release }: DriftEntry,
+  entry: DriftEntry,
   roles: readonly ApplicableUnit[],
   facts: NodeFacts,
   before: readonly NodeOperation[],
 ): readonly Step[] {
+  const { role, resource, finding, release } = entry;
   const actions = resourceType(resource.spec.type).actions(resource, finding, facts);
   const { name } = role;
+  const account = providedName(resource.spec, "account");
   const ownership = release?.isWithdrawal
     ? { role: `${RELEASED_ROLE_PREFIX}${name}`, needs: [], undo: [] }
     : {
         role: name,
         needs: [...new Set([name, ...requirementsOf(role, roles)])],
         ...(mayLockOut(resource) && { confirm: true }),
+        ...(account !== undefined && revokesAccess(entry) && { revokesFrom: account }),
       };
   const firstChange = actions.findIndex(({ isPreparation, isTrial }) => !isPreparation && !isTrial);
 

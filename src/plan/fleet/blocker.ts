@@ -29,7 +29,9 @@ export function blockerNames(blockers: readonly Blocker[], ...wanted: readonly B
 }
 
 export function blockerTexts(blockers: readonly Blocker[]): string[] {
-  return blockers.map(({ text }) => text);
+  // The nodes of two stages may wait for the same unit, and only one text names its promotion.
+  const texts = blockers.map(({ text }) => text);
+  return texts.filter((text) => !texts.some((other) => other.startsWith(`${text} (`)));
 }
 
 export function namesUnit({ kind }: Blocker): boolean {

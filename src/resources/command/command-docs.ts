@@ -35,7 +35,7 @@ export const COMMAND_DOCS: ResourceDocs = {
     {
       codes: ["unless-fails"],
       severity: "drift",
-      means: "the check in `unless` fails; a check that depends on a file above needs `run_on` too",
+      means: "the check in `unless` fails; it is asked again after a resource above it has changed",
     },
     { codes: ["not-in-force"], severity: "drift", means: "the same with `explain: true`; its output follows" },
     {

@@ -35,6 +35,7 @@ flock 8
 rc_read_state
 if [ "$rc_word" = undoing ]; then
   rc_sweep
+  export ROLLCALL_UNATTENDED=1
   rc_roll_back
   rc_say "$rc_undone $rc_whose $rc_why"
 fi

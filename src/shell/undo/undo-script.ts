@@ -30,7 +30,10 @@ export function undoScript(rollback: UnitRollback, request: ChangeRequest): Undo
   const all = operations.map(({ operation }) => operation);
   const functions = operationFunctions(all.flatMap((operation) => (isOwn(operation) ? NEEDED : [operation])));
   const bodies = all.map((operation, index) => `rc_undo_${index}() {\n${renderUndo(operation)}\n}`);
-  const calls = operations.map(({ steps }, index) => `rc_back ${index} ${steps.join(" ")}`);
+  const calls = operations.map(({ steps, restoresAccess }, index) => {
+    const call = `rc_back ${index} ${steps.join(" ")}`;
+    return restoresAccess ? `[ -n "$ROLLCALL_UNATTENDED" ] || ${call}` : call;
+  });
 
   const wanted = operations.flatMap(({ operation, steps }) =>
     operation.do === "change-packages"

@@ -59,7 +59,12 @@ export function noteCommand(
  * Rolls a unit back, newest change first, and keeps only the entries that failed. It yields before each operation so
  * that a caller can interrupt it.
  */
-export function* rollBack(node: MemoryNode, unit: string, runId: string): Generator<"undo", RollbackOutcome> {
+export function* rollBack(
+  node: MemoryNode,
+  unit: string,
+  runId: string,
+  isUnattended = false,
+): Generator<"undo", RollbackOutcome> {
   if (node.undo.get(unit)?.at(-1)?.notes.includes(OPENED_NOTE)) {
     node.undone.set(unit, { state: "stays", runId, why: HAS_OPENED });
     return { result: "stays", why: HAS_OPENED };
@@ -70,7 +75,7 @@ export function* rollBack(node: MemoryNode, unit: string, runId: string): Genera
   for (const entry of (node.undo.get(unit) ?? []).toReversed()) {
     extendReleaseRecord(node, ownerOf(unit), entry.record && PARTLY_UNDONE);
     let failed: OperationResult = null;
-    for (const { operation } of dueOperations(node, entry)) {
+    for (const { operation } of dueOperations(node, entry, isUnattended)) {
       yield "undo";
       failed ??= node.undoFails ? { code: "write-failed", detail: "its disk is full" } : undo(node, operation, entry);
     }
@@ -89,9 +94,11 @@ export function* rollBack(node: MemoryNode, unit: string, runId: string): Genera
 }
 
 /** Returns the operations whose steps have started. A skipped command is not undone. */
-function dueOperations(node: MemoryNode, entry: UndoEntry): UnitRollback["operations"] {
+function dueOperations(node: MemoryNode, entry: UndoEntry, isUnattended: boolean): UnitRollback["operations"] {
   const begun = entry.steps.filter(({ state }) => state !== "skipped").map(({ index }) => index);
-  return entry.rollback.operations.filter(({ steps, operation }) => {
+  return entry.rollback.operations.filter(({ steps, operation, restoresAccess }) => {
+    if (restoresAccess && isUnattended) return false;
+
     const isCommandUndo = operation.do === "own" && operation.name === "execute-undo";
     if (isCommandUndo && steps.every((step) => entry.steps[step]?.wasNotNeeded)) return false;
     return entry.boots !== node.boots || steps.some((step) => step === EARLIER_PASS || begun.includes(step));
@@ -104,7 +111,7 @@ export function runAutomaticRollback(node: MemoryNode): void {
     const entry = node.undo.get(unit)?.at(-1);
     const waitMs = entry?.rollback.guard?.waitMs ?? 0;
     if (state !== "armed" || node.atWork !== null || node.nowMs - node.lastEndMs < waitMs) continue;
-    const going = rollBack(node, unit, runId);
+    const going = rollBack(node, unit, runId, true);
     while (going.next().done !== true);
   }
 }

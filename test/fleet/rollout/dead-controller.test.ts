@@ -25,8 +25,9 @@ ExecStart=/bin/sh -c 'sleep 1; grep -q good /etc/app.conf && exec sleep infinity
 `;
 
 let version = 0;
-function merge(content: string): void {
+function merge(content: string, accounts: readonly object[] = []): void {
   const resources = [
+    ...accounts,
     { type: "file", id: "conf", path: "/etc/app.conf", content: `${content}\n` },
     { type: "file", path: "/etc/systemd/system/app.service", content: UNIT },
     { type: "systemd_unit", name: "app.service", state: "started", restart_on: ["conf"] },
@@ -42,9 +43,9 @@ function merge(content: string): void {
 }
 
 /** Starts a run, and sends it the signal while the service restarts. */
-async function interrupt(content: string, signal: "SIGKILL" | "SIGSTOP") {
+async function interrupt(content: string, signal: "SIGKILL" | "SIGSTOP", accounts: readonly object[] = []) {
   await fleet.everywhere("rm -f /run/starting; touch /run/slow");
-  merge(content);
+  merge(content, accounts);
   const running = fleet.repository.start(`${fleet.repository.directory}/.git/pid`, "reconcile");
   await expect.poll(() => fleet.everywhere("ls /run/starting"), SOON).toEqual(["/run/starting\n"]);
   running.process.kill(signal);
@@ -77,4 +78,24 @@ it("a run that lives rolls back itself, and leaves no guard behind", async () =>
   merge("bad");
   expect(await fleet.run("reconcile")).toMatchObject({ code: 1, text: expect.stringContaining("was rolled back") });
   await expect.poll(() => fleet.everywhere(`${STATE}; ${GUARDS}`), SOON).toEqual(["good 2\nactive\n0\n0\n"]);
+});
+
+it("a node that rolls back by itself restores no access that the change took away", async () => {
+  const [kept, dropped, left] = ["kept", "dropped", "left"].map(
+    (name, index) => `ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI${"A".repeat(42)}${"BCD"[index]} ${name}`,
+  );
+  const user = (name: string, groups: string[], keys: string[]) => ({
+    type: "user",
+    name,
+    groups,
+    authorized_keys: keys,
+  });
+  merge("good 3", [user("alice", ["adm", "sudo"], [kept, dropped]), user("bob", ["sudo"], [left])]);
+  const { code, text } = await fleet.run("reconcile");
+  expect(code, text).toBe(0);
+
+  await interrupt("bad access", "SIGKILL", [user("alice", ["adm"], [kept])]);
+  await expect.poll(() => fleet.everywhere(STATE), SOON).toEqual(["good 3\nactive\n"]);
+  const access = "id -Gn alice; id -Gn bob; cat /home/alice/.ssh/authorized_keys /home/bob/.ssh/authorized_keys";
+  expect(await fleet.everywhere(access)).toEqual([`alice adm\nbob\n${kept}\n`]);
 });

@@ -1,7 +1,12 @@
 import { MergeHistory, WITHOUT_GITHUB } from "../../../engine/releases/merge-history.ts";
 import type { PlanDocument } from "../../../model/document/plan-document.ts";
 import type { UnreviewedHold } from "../../../model/observed/node-record.ts";
-import { type Escalation, findEscalations } from "../../../plan/document/escalation.ts";
+import {
+  type Escalation,
+  findEscalations,
+  firstRunEscalations,
+  seriousEscalations,
+} from "../../../plan/document/escalation.ts";
 import { mergeReviewedPlans, unreviewedBaseline } from "../../../plan/document/reviewed-plan.ts";
 import { readAdmittedWork } from "../../plans/admitted-work.ts";
 import type { PlanDifference } from "../../plans/document/plan-diff.ts";
@@ -54,7 +59,7 @@ export async function checkEscalation(ports: ReviewPorts, merge: CheckedMerge): 
 
   if (recorded === null) {
     const notes = ["this is the first run: there is no reviewed plan to compare with"];
-    const escalations = seriousEscalations({ ...unreviewedBaseline(fresh), trust: fresh.trust }, fresh);
+    const escalations = firstRunEscalations(fresh);
     return { ...NONE, kind: "first-run", escalations, notes, fresh, commits };
   }
 
@@ -137,12 +142,6 @@ async function stillUnreviewed(
   return causes
     .filter((unit) => !changed.includes(unit) && !found.some((escalation) => escalation.unit === unit))
     .map((unit) => ({ code: "unit", unit, nodes: [], subject: "", text: `${unit} still waits for a review` }));
-}
-
-function seriousEscalations(seen: PlanDocument, fresh: PlanDocument): readonly Escalation[] {
-  return findEscalations(seen, fresh).filter(
-    ({ code }) => code === "destructive" || code === "restart" || code === "trust",
-  );
 }
 
 function notesOf({ unknown, unreachable }: Reviews): readonly string[] {

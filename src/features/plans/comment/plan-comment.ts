@@ -6,6 +6,7 @@ import { freezeAlert } from "../../../output/markdown/freeze-alert.ts";
 import { markdownCode } from "../../../output/markdown/markdown-text.ts";
 import { code, joinPhrases, phrase, phraseMarkdown } from "../../../output/text/phrase.ts";
 import { truncateText } from "../../../output/text/truncate-text.ts";
+import { firstRunEscalations } from "../../../plan/document/escalation.ts";
 import type { PlanDifference, TrustDifference } from "../document/plan-diff.ts";
 import { needsReview } from "../overview/commands.ts";
 import type { Triggers } from "../overview/course.ts";
@@ -27,7 +28,7 @@ import { htmlCode, htmlText, nodeNamesCode, nodesByName, truncatedMarkdown, unit
  * DETAIL_LEVELS} that fits. The output is deterministic.
  */
 export function planComment(document: PlanDocument, frame: PlanCommentContext, limit: number): string {
-  const overview = planOverview(document, triggersOf(frame), frame.earlier);
+  const overview = planOverview(document, triggersOf(document, frame), frame.earlier);
   const render = (detail: DetailLevel, rehearsal = NO_REHEARSAL_SECTION): string =>
     withDetail(document, overview, frame, detail, rehearsal);
   const { detail, text } = mostDetailedWithin(limit, render);
@@ -58,9 +59,14 @@ function mostDetailedWithin(
   return fitting;
 }
 
-function triggersOf({ isMerged }: PlanCommentContext): Triggers {
+function triggersOf(document: PlanDocument, { isMerged }: PlanCommentContext): Triggers {
+  const accept = code("/rollcall accept");
+  const isFirstHeld = document.observed.commit === null && firstRunEscalations(document).length > 0;
+  const onMerge = isFirstHeld
+    ? phrase`After the merge and ${accept}, which a first run needs to remove or restart anything`
+    : phrase`On merge`;
   return {
-    start: isMerged ? phrase`After ${code("/rollcall accept")}` : phrase`On merge`,
+    start: isMerged ? phrase`After ${accept}` : onMerge,
     promote: "/rollcall promote",
     release: "/rollcall start",
   };
@@ -88,6 +94,7 @@ function withDetail(
     ...draftLines(document, detail),
     ...(carried === "" ? [] : ["", "> [!WARNING]", `> ${carried}`]),
     ...trust.shown,
+    ...warnings.gaps,
     ...dangerLines(overview.dangers, frame, detail),
     ...parts.changes,
     ...rehearsal.line,
@@ -132,15 +139,20 @@ function trustLines(
   return { shown, folded: fold("Addresses and host keys of the new nodes", trustSection(identities).lines) };
 }
 
-/** Warnings that main has already are no matter for this review. */
+/** The warnings which say that requests fail. */
+const GAP_CODES: readonly string[] = ["rotation-gap", "split-variable"];
+
+/** A gap comes before the changes. Warnings that main has already are no matter for this review. */
 function warningSections(
   { warnings }: PlanDocument,
   frame: PlanCommentContext,
   detail: DetailLevel,
-): { readonly shown: readonly string[]; readonly folded: readonly string[] } {
-  const own = warnings.filter(({ older }) => !older);
+): Readonly<Record<"gaps" | "shown" | "folded", readonly string[]>> {
+  const gaps = warnings.filter(({ code, older }) => !older && GAP_CODES.includes(code));
+  const own = warnings.filter((warning) => !warning.older && !gaps.includes(warning));
   const others = warnings.filter(({ older }) => older);
   return {
+    gaps: gaps.length === 0 ? [] : ["", "**Interruption**", ...warningLines(gaps, frame, detail)],
     shown: own.length === 0 ? [] : ["", `**${plural(own.length, "warning")}**`, ...warningLines(own, frame, detail)],
     folded:
       others.length === 0

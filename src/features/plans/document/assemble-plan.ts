@@ -43,6 +43,7 @@ import { dataDecisions } from "./data-decisions.ts";
 import { nodeDurations } from "./expected-duration.ts";
 import { failedBackupDecisions } from "./failed-backups.ts";
 import { leftoverBlocks } from "./leftover-blocks.ts";
+import { movedServiceDecisions } from "./moved-services.ts";
 import { exclusiveRoleWarnings } from "./neighbor-notes.ts";
 import { type LeavingNode, planDecisions } from "./plan-decisions.ts";
 import { plannedSchedules } from "./planned-schedules.ts";
@@ -121,6 +122,7 @@ export function assemblePlan(source: PlanSource): PlanDocument {
     trust: [...source.trust],
     decisions: planDecisions(decided, leavingNodes(source), [
       ...dataDecisions(decided, source),
+      ...movedServiceDecisions(state, source.baseState),
       ...failedBackupDecisions(decided, source),
     ]),
     ...(causes.length > 0 && { causes }),

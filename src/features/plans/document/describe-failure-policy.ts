@@ -41,10 +41,14 @@ export function failureOutcome(unit: Unit, next: NextUnitAction, all: readonly P
   );
   if (lasting !== null || unit.onFailure === "print") return { rollsBack: false, lasting, unless: null };
 
-  const commands = items.filter(({ irreversible }) => irreversible === RUNS_COMMAND);
-  const [first] = commands;
-  const others = new Set(commands.map(({ resource }) => resource)).size > 1 ? " or another command" : "";
-  return { rollsBack: true, lasting, unless: first === undefined ? null : `${first.id ?? first.resource}${others}` };
+  const due = items.filter(({ irreversible }) => irreversible === RUNS_COMMAND);
+  const possible = items.flatMap(({ may_run = [] }) => may_run).filter(({ has_undo }) => !has_undo);
+  const [first, ...others] = new Set([
+    ...due.map(({ id, resource }) => id ?? resource),
+    ...possible.map(({ command }) => command),
+  ]);
+  const more = others.length > 0 ? " or another command" : "";
+  return { rollsBack: true, lasting, unless: first === undefined ? null : `${first}${more}` };
 }
 
 function describeOutcome({ rollsBack, lasting, unless }: FailureOutcome): string {

@@ -34,8 +34,20 @@ export function withOrigins(units: readonly PlannedUnit[], source: OriginSource)
     const isPromoted = planned.held === undefined && predicted.change?.promotes(planned.unit) === true;
     const stage = isPromoted ? waiting?.get(planned.unit) : undefined;
     const nodes = stage === undefined ? [] : nodesLackingEarlierChange(planned, stage, source);
-    return stage === undefined || nodes.length === 0 ? planned : { ...planned, carries: { stage: stage.name, nodes } };
+    if (stage === undefined || nodes.length === 0) return planned;
+
+    const failed = listFailedNodes(planned, baseState, observedState);
+    return { ...planned, carries: { stage: stage.name, nodes, ...(failed.length > 0 && { failed_on: failed }) } };
   });
+}
+
+/** Lists the nodes on which main's version of a unit has failed. */
+function listFailedNodes({ unit, targets }: PlannedUnit, tip: DesiredState, { states }: ObservedState): string[] {
+  const hasFailed = (node: string): boolean => {
+    const marker = states.get(node)?.markers.find((candidate) => candidate.unit === unit);
+    return marker?.result === "differs" && marker.digest === assignmentIn(tip, unit, node)?.digest;
+  };
+  return targets.map(({ node }) => node).filter(hasFailed);
 }
 
 /** Adds the lines that the change itself adds or removes to a unit that a rollback holds. */

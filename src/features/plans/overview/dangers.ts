@@ -266,6 +266,13 @@ function effectLines({ unit, item, nodes, part }: Effect): readonly Line[] {
 
   for (const service of removedServices(item))
     lines.push({ ...line, label: "Removes", subject: code(`${item.resource}/${service}`), why: "its volumes stay" });
+  for (const { command } of item.may_run ?? [])
+    lines.push({
+      ...line,
+      label: "May run",
+      subject: code(command),
+      why: "if unless fails after the changes above it",
+    });
   if (verb === "upgrade" && params.downgrade === true)
     lines.push({ ...line, label: "Downgrades", why: `${String(params.from)} → ${String(params.version)}` });
   if (irreversible !== undefined && kind !== "remove" && !isPurging(item) && !lacksRollback(unit.rollback))

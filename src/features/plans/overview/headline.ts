@@ -83,6 +83,13 @@ function removedSubjects(units: readonly ShownUnit[]): readonly string[] {
   return distinct(removals.map(({ subject }) => subject));
 }
 
+function possibleCommands(units: readonly ShownUnit[]): readonly string[] {
+  const effects = units.flatMap((unit) => effectsOf(unit));
+  return distinct(
+    effects.flatMap(({ unit, item }) => item.may_run?.map(({ command }) => `${unit.unit} ${command}`) ?? []),
+  );
+}
+
 function alarmsOf({ document, units, commands, earlier }: HeadlineSource, newNodes: number): readonly Phrase[] {
   const { blocks, decisions, warnings, schedules = [] } = document;
   const { others } = separateNewNodes(document.trust);
@@ -92,6 +99,7 @@ function alarmsOf({ document, units, commands, earlier }: HeadlineSource, newNod
   // A drain runs as root like any other command, whereas a check only reads.
   const fresh = commands.filter(({ isRoutine }) => !isRoutine);
   const scripts = fresh.filter(({ step }) => step === "apply" || step.startsWith("drain"));
+  const possible = possibleCommands(units);
 
   // A revert is meant to release what remains, so that is no danger.
   const released = units
@@ -115,6 +123,7 @@ function alarmsOf({ document, units, commands, earlier }: HeadlineSource, newNod
     others.length > 0 && !others.some(isAccessChange) && plural(others.length, "trust change"),
     newNodes > 0 && `adds ${plural(newNodes, "node")}`,
     scripts.length > 0 && `runs ${plural(scripts.length, "command")}`,
+    scripts.length === 0 && possible.length > 0 && `may run ${plural(possible.length, "command")}`,
     scripts.length === 0 && fresh.length > 0 && `runs ${plural(fresh.length, "new check")}`,
     units.some(({ by_hand }) => by_hand !== undefined) && "needs a person",
   ];
@@ -131,6 +140,7 @@ function assurancesOf({ document, units, commands }: HeadlineSource): readonly s
     document.schedules === undefined &&
     document.decisions.every((decision) => decision.code !== "node-leaves") &&
     commands.every(({ isRoutine }) => isRoutine) &&
+    possibleCommands(units).length === 0 &&
     units.every(({ kind, works }) => kind !== "parcel" || works.length === 0);
   if (!isKnown) return [];
 

@@ -69,7 +69,7 @@ export function unitFacts(unit: ShownUnit): readonly Fact[] {
 
   return [
     ...(isPostponed ? [postponed] : []),
-    ...(isIdle ? [] : unit.pending.map(ofNode("Stays pending"))),
+    ...(isIdle ? [] : unit.pending.map(ofNode("Stays pending")).map((fact) => withCauseOfWait(fact, unit))),
     ...unit.left_out
       .filter(({ node }) => !unit.pending.some((pending) => pending.node === node))
       .map(ofNode("Skipped")),
@@ -81,6 +81,11 @@ export function unitFacts(unit: ShownUnit): readonly Fact[] {
     ...(isIdle ? [] : skippedStages(unit)),
     ...conflicts.map((other) => ({ label: "Conflict", text: `${other.with}: ${other.why}`, nodes: [] })),
   ];
+}
+
+function withCauseOfWait(fact: Fact, { works }: ShownUnit): Fact {
+  const held = works.find(({ when, nodes }) => when === "held" && fact.nodes.every((node) => nodes.includes(node)));
+  return { ...fact, text: held?.waits ?? fact.text };
 }
 
 /** A stage that a change passes without any node getting it does not test that change. */

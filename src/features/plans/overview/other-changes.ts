@@ -1,9 +1,9 @@
-import type { PlannedUnit } from "../../../model/document/plan-document.ts";
 import type { PlanPart } from "../../../model/document/plan-statement.ts";
 import type { RoleChange } from "../../../model/observed/rollback-events.ts";
 import { parseUnit } from "../../../model/unit.ts";
-import { code, list, type Phrase, phrase, pullRequestLink, strong } from "../../../output/text/phrase.ts";
-import { groupAlike, unitNames } from "./effects.ts";
+import { code, list, nodeNames, type Phrase, phrase, pullRequestLink, strong } from "../../../output/text/phrase.ts";
+import { distinct, groupAlike, unitNames } from "./effects.ts";
+import type { ShownUnit } from "./shown-units.ts";
 
 /** A commit of main that changed a unit. `pullRequest` is null for a direct push. */
 export interface EarlierChange {
@@ -138,7 +138,7 @@ export function describeRevertRisk(carried: readonly CarriedChange[]): readonly 
 }
 
 /** Returns the warning that promoting this change releases earlier ones, or nothing if it does not. */
-export function carriedWarning(units: readonly PlannedUnit[], earlier: EarlierChanges): readonly Phrase[] {
+export function carriedWarning(units: readonly ShownUnit[], earlier: EarlierChanges): readonly Phrase[] {
   const carried = units.flatMap(({ unit, carries }) =>
     carries === undefined
       ? []
@@ -150,6 +150,28 @@ export function carriedWarning(units: readonly PlannedUnit[], earlier: EarlierCh
   return [
     phrase`${strong("Promoting this")} ${describeCarried(carried)}.`,
     ...describeRest(carried),
+    ...describeChoice(units, carried),
+  ];
+}
+
+/** A revert is no advice for the correction of a failed change, or if the change can be promoted without the earlier work. */
+function describeChoice(units: readonly ShownUnit[], carried: readonly CarriedChange[]): readonly Phrase[] {
+  const carrying = units.filter(({ carries }) => carries !== undefined);
+  const failed = distinct(carrying.flatMap(({ carries }) => carries?.failed_on ?? []));
+  if (carrying.every(({ carries }) => carries?.failed_on !== undefined))
+    return [phrase`That work has failed on ${nodeNames(failed)}, where this merge is tried in its place.`];
+
+  const changing = units.filter(({ works }) =>
+    works.some(({ part, when, items }) => part === "this-change" && when === "later" && items.length > 0),
+  );
+  const hasOwnWork = ({ works }: ShownUnit): boolean =>
+    works.some(({ part, items }) => part === "this-change" && items.length > 0);
+  if (changing.length > 0 && !carrying.some(hasOwnWork)) {
+    const command = ["/rollcall promote", ...changing.map(({ unit }) => unit)].join(" ");
+    return [phrase`To ship this change alone, comment ${code(command)}.`];
+  }
+
+  return [
     phrase`Only if the earlier work must not ship, ${describeRevert(carried)} before you promote.`,
     ...describeRevertRisk(carried),
   ];

@@ -4,7 +4,7 @@ import type { PlanPart, WorkTime } from "../../../model/document/plan-statement.
 import type { NodeRepair } from "./node-repair.ts";
 import type { PredictedChange } from "./predict-change.ts";
 import type { ProposedChange } from "./proposed-change.ts";
-import { type SplitItems, splitItems, withDiffBase } from "./split-items.ts";
+import { isReplaced, type SplitItems, splitItems, withDiffBase } from "./split-items.ts";
 import { isRunning, isSooner, type Timing } from "./timings.ts";
 
 type Items = readonly PlannedItem[];
@@ -78,8 +78,11 @@ function placeOwnWork(
   if (!isRunning(timing)) return [{ part, when, items: proposed ?? NO_WORK }];
   if (proposed === undefined || lacked.length === 0) return [{ part, when, items: whole }];
 
-  // A repair to main's version leaves no earlier change in that version's resources. Others may come from a role that waits.
   const items = split(whole, proposed);
+  const isHotfix = change.isRolledBack(unit) && items.earlier.every((item) => isReplaced(item, proposed));
+  if (isHotfix && items.earlier.length > 0) return [{ part, when, items: whole }];
+
+  // A repair to main's version leaves no earlier change in that version's resources. Others may come from a role that waits.
   const isRestored =
     change.isTipVersion(unit, node, repair?.digest) &&
     items.earlier.every(({ resource }) => change.isDeclaredAtTip(unit, node, resource));

@@ -4,6 +4,7 @@ import { cached } from "../../../kit/cached.ts";
 import { resourceName } from "../../../model/node/resource-name.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
 import { NO_UNITS, type UnitDigests, unitDigestsOf, withLaterNames } from "../../../plan/fleet/changed-units.ts";
+import { rollbacksByUnit } from "../../../plan/rollback/rollback-log.ts";
 import { assignmentIn } from "../../../units/assignment-in.ts";
 import { declarationOf } from "../../../units/index.ts";
 import { isContinuousUnit } from "../../../units/kinds.ts";
@@ -21,6 +22,7 @@ export class ProposedChange {
   readonly #tipNodes: ReadonlySet<string>;
   readonly #observedState: ObservedState;
   readonly #lacking = new Map<string, readonly string[]>();
+  #rollbacks: ReturnType<typeof rollbacksByUnit> | undefined;
 
   /** Without a tip, the change declares everything. */
   constructor(tip: DesiredState | null, result: DesiredState, observedState: ObservedState) {
@@ -53,6 +55,12 @@ export class ProposedChange {
   promotes(unit: string): boolean {
     const isRevised = this.#before.units.get(unit)?.digest !== this.#after.units.get(unit)?.digest;
     return isRevised || [...(this.targets.get(unit) ?? [])].some((node) => this.#tipNodes.has(node));
+  }
+
+  /** Returns whether an operator's rollback holds the unit at the tip. */
+  isRolledBack(unit: string): boolean {
+    this.#rollbacks ??= rollbacksByUnit(this.#observedState);
+    return this.#rollbacks.get(unit)?.[0]?.endedBy === null;
   }
 
   /** Returns the units that the tip declares otherwise than the node has them. */

@@ -2,7 +2,7 @@ import { stableJson } from "../../../kit/stable-json.ts";
 import type { PlannedItem } from "../../../model/document/plan-document.ts";
 import { plannedContainers } from "../../../model/node/planned-container.ts";
 import { isOverwriting } from "../../../plan/document/planned-item.ts";
-import { changedLinesOf, MIXED_TITLE, withoutLines } from "../document/diff-lines.ts";
+import { changedLinesOf, linesWithSign, MIXED_TITLE, withoutLines } from "../document/diff-lines.ts";
 import { comparable } from "../document/item-groups.ts";
 
 /** The items of one node that is behind main, by their origin. */
@@ -36,6 +36,16 @@ export function splitItems(whole: readonly PlannedItem[], proposed: readonly Pla
     }
   }
   return { own, combined, earlier, inPlace: [...counterparts.values()].map(withDiffBase) };
+}
+
+/** Returns whether the change replaces each line that this earlier work has changed, so that none of it reaches the node. */
+export function isReplaced(earlier: PlannedItem, proposed: readonly PlannedItem[]): boolean {
+  const { content } = proposed.find((item) => keyOf(item) === keyOf(earlier)) ?? {};
+  if (earlier.content?.status !== "text" || content?.status !== "text") return false;
+
+  const { diff } = earlier.content;
+  const hasSameAdditions = linesWithSign(diff, "+").join("\n") === linesWithSign(content.diff, "+").join("\n");
+  return hasSameAdditions && linesWithSign(diff, "-").length <= linesWithSign(content.diff, "-").length;
 }
 
 function keyOf({ role, resource, id }: PlannedItem): string {

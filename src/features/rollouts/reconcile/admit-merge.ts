@@ -58,10 +58,15 @@ export async function admitMerge(
   if (stateMissing !== null) return stateMissing;
 
   const recorded = observedState.reconciled;
-  const { earlierRoles, holdChecks } = state;
+  const { earlierRoles, holdChecks, unchanged } = state;
   const approval = await observer?.judge({
     ...merged,
-    state: { ...merged.state, ...(earlierRoles && { earlierRoles }), ...(holdChecks && { holdChecks }) },
+    state: {
+      ...merged.state,
+      ...(earlierRoles && { earlierRoles }),
+      ...(holdChecks && { holdChecks }),
+      ...(unchanged && { unchanged }),
+    },
     observedState,
     recorded,
     lineage,

@@ -313,7 +313,7 @@ it("enforcing a role that only observed releases no earlier commit", async () =>
   expect(team.comments(number).join()).not.toContain("/rollcall revert");
 });
 
-it("one promotion is enough for a role that is renamed beside a node that is marked down", async () => {
+it("no promotion is needed for a role that is renamed beside a node that is marked down", async () => {
   const team = await shop({ files: all(role("db"), node("db-01", ["db"]), node("db-02", ["db"])) });
   await team.land(markedDown(team, "db-01", ["db"]));
   const number = await team.land({
@@ -322,6 +322,7 @@ it("one promotion is enough for a role that is renamed beside a node that is mar
     "roster/nodes/db-01.yaml": team.git.files()["roster/nodes/db-01.yaml"].replace(/\bdb\b(?!-)/, "store"),
     ...node("db-02", ["store"]),
   });
-  await team.command(number, "/rollcall promote");
+  expect(team.status(number)).toContain("| `role:store` | – | 1 of 2 |");
+  await team.reconcile();
   expect(team.status(number)).not.toContain("/rollcall promote");
 });

@@ -66,3 +66,48 @@ it("an account that only moves to another role of the same nodes changes no acce
     "Access and trust",
   );
 });
+
+it("an unless below a changed file is asked again, and the plan says that its command may run", async () => {
+  const migrate = { type: "command", id: "migrate", unless: "is-migrated", run: "migrate-now" };
+  const schema = (version: string) => ({ db: { resources: [file("/etc/wanted", version), migrate] } });
+  const site = await installedSite(schema("v1"));
+  const database = site.desk.nodes.get("db");
+  const text = await planOf(site, schema("v2"));
+  expect(text).toMatch(/May run\W+migrate/);
+  expect(text).toContain("rolled back unless migrate has run");
+
+  // The check reads the file, so it fails from the moment that the file has changed.
+  const put = database.files.put.bind(database.files);
+  database.files.put = (path, entry) => {
+    if (path === "/etc/wanted") database.passing.clear();
+    return put(path, entry);
+  };
+  const answer = await site.reconcile();
+  const steps = site.desk.sent.flatMap((request) => request.steps.map(({ resource }) => resource));
+  expect([answer.exit, steps], answer.text).toEqual([0, ["file:/etc/wanted", "migrate"]]);
+});
+
+it("the move of a service without declared data says that its data stays behind", async () => {
+  const site = await installedSite({ store: { nodes: ["db"], hasService: true } });
+  expect(await planOf(site, { store: { nodes: ["db", "lb"] } })).not.toContain("Data stays");
+
+  const moved = await installedSite({ store: { nodes: ["db"], hasService: true } });
+  expect(await planOf(moved, { store: { nodes: ["lb"] } })).toContain(
+    "whatever it has stored stays there, and it starts empty on lb",
+  );
+});
+
+it("a node that waits for a role in a later stage is named with that promotion, once", async () => {
+  const stages = [
+    { name: "early", match: ["label:ring=early"] },
+    { name: "rest", approval: "manual" },
+  ];
+  const site = await installedSite({ web: { keys: { rollout: { after: ["role:db"] } } } });
+  site.nodeKeys = { w1: { labels: { ring: "early" } } };
+  site.fleet = { stages };
+  await site.release({});
+
+  const text = await planOf(site, { db: NOTE, web: NOTE });
+  expect(text, text).toMatch(/Stays pending[^.]*w1[^.]*waits for role:db on db \(after its promotion to rest\)/);
+  expect((await site.reconcile()).text.replace(/\s+/g, " ")).not.toContain("role:db on db, role:db on db");
+});
