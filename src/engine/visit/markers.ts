@@ -176,6 +176,7 @@ function marker(
     ...(requires.length === 0 ? {} : { requires: [...requires] }),
     ...(before?.record && { record: before.record }),
     ...(before?.previous_version && { previous_version: before.previous_version }),
+    ...(before?.previous_checksum && { previous_checksum: before.previous_checksum }),
     ...(before?.drained && { drained: before.drained }),
     failures,
     proved: result === "released" ? (before?.proved ?? null) : provedBefore(before),
@@ -298,12 +299,15 @@ export function visitKind(unit: Unit, { action }: RolloutTarget, isCanary: boole
   return { undoes: action === "release" && isParcel(unit), isCanary, overwritesEdits };
 }
 
-/** Notes the version that an upgrade's first visit has found. */
+/** Notes the version and the program that an upgrade's first visit has found. */
 export function withPreviousVersion(marker: Marker, { unit, target, before }: StartedChange): Marker {
-  if (unit.kind !== "upgrade" || target.action === "release" || marker.previous_version !== undefined) return marker;
-  const from = before.entries.find(({ finding }) => finding.verb === "upgrade")?.finding.params.from;
+  if (unit.kind !== "upgrade" || target.action === "release") return marker;
+  if (marker.previous_version !== undefined || marker.previous_checksum !== undefined) return marker;
+
+  const { from, program } = before.entries.find(({ finding }) => finding.verb === "upgrade")?.finding.params ?? {};
   const version = markerSchema.shape.previous_version.safeParse(from).data;
-  return version === undefined ? marker : { ...marker, previous_version: version };
+  const checksum = typeof program === "string" ? before.facts.paths.get(program)?.found?.sha256 : undefined;
+  return { ...marker, ...(version && { previous_version: version }), ...(checksum && { previous_checksum: checksum }) };
 }
 
 interface StartedChange extends Pick<EndedVisit, "unit" | "target"> {

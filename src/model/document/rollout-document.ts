@@ -91,9 +91,12 @@ export const rolloutDocumentSchema = z.strictObject({
       skipped: z.enum(["signal"]).nullable(),
       /**
        * For an upgrade, what the node ran before, or null if that is unknown. It has artifacts only if an upgrade
-       * installed it.
+       * installed it. `checksum` is that of the program itself, once the upgrade has found it on the node.
        */
-      previous: z.strictObject(versionFields).nullable().optional(),
+      previous: z
+        .strictObject({ ...versionFields, checksum: z.string().optional() })
+        .nullable()
+        .optional(),
       at: storedTime.nullable(),
     }),
   ),

@@ -101,6 +101,8 @@ export const markerSchema = z.strictObject({
   lost: z.array(label).optional(),
   /** For an upgrade, the version that the service reported before it was first replaced. */
   previous_version: label.optional(),
+  /** The SHA-256 that its program had then. A container has none. */
+  previous_checksum: label.optional(),
   /** What a role has left on the node. Other units have no record. */
   record: recordCopySchema.optional(),
   /** The number of consecutive distinct changes that failed on this node. */

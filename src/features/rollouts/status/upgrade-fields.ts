@@ -31,10 +31,14 @@ export function withUpgradeFields(
     const version = recorded ?? (isApplied(own) ? undefined : reports.get(node)?.versions?.[change.profile]);
     return version === undefined ? null : { version, artifacts: [] };
   };
+  const withChecksum = (node: string, previous: Version | null): (Version & { checksum?: string }) | null => {
+    const sum = states.get(node)?.markers.find(({ unit }) => unit === document.unit)?.previous_checksum;
+    return previous === null || sum === undefined ? previous : { ...previous, checksum: `sha256:${sum}` };
+  };
   return {
     ...document,
     upgrade: { profile: change.profile, binary_name: change.program, ...versionOf(own, state) },
-    nodes: document.nodes.map((node) => ({ ...node, previous: previousOn(node.node) })),
+    nodes: document.nodes.map((node) => ({ ...node, previous: withChecksum(node.node, previousOn(node.node)) })),
   };
 }
 

@@ -61,6 +61,18 @@ it("while an upgrade waits for its approval, each command says what runs where",
     nodes: [{ previous: { version: "1.0.0" } }, { previous: { version: "1.0.0" } }],
   });
 
+  const { nodes } = (await desk.get("parcel:2.0.0")).document;
+  expect(nodes.find(({ node }) => node === canary).previous.checksum).toBe(`sha256:${sha256Hex("api 1.0.0")}`);
+
   const early = await desk.apply({ nodes: [other] });
   expect([early.exit, early.text]).toEqual([2, expect.stringContaining("approve-canary")]);
+});
+
+it("the only node of a stage is not called the only target", async () => {
+  const story = await UpgradeStory.start();
+  story.merge("2.0.0");
+  story.commit({}, { stages: [{ name: "staging", match: ["n1"] }, { name: "production" }] });
+  const { text } = await story.desk.board();
+  expect(text).toContain("parcel:2.0.0");
+  expect(text).not.toContain("only target");
 });
