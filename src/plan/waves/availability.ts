@@ -256,7 +256,8 @@ export class Availability {
     const isRepair = versions.markerOf(name, node.name)?.proved?.unit_digest === digest;
     if (isRepair || versions.isAssigned(name, node)) return versions.version(name, digest);
     // A node that releases a role stays drained, which must not happen to a service that keeps running.
-    return versions.isOnlyForgotten(name, node.name) ? undefined : versions.running(name, node.name);
+    const keepsServing = versions.isOnlyForgotten(name, node.name) || versions.awaitsSuccessor(name, node);
+    return keepsServing ? undefined : versions.running(name, node.name);
   }
 
   #serves(name: string, node: Node): boolean {

@@ -6,6 +6,7 @@ import { unitOfOwner } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { isServiceType } from "../../resources/declared-services.ts";
 import { nodeIn } from "../../units/assignment-in.ts";
+import { assignmentsOf } from "../../units/index.ts";
 import { isExpectedToGo } from "../leftovers/open-leftovers.ts";
 import { wholeReleaseOn } from "../record/release-on.ts";
 
@@ -109,6 +110,18 @@ export class RoleVersions {
       (out !== undefined && this.running(other, node.name)?.drain?.out === out);
     const installed = roleNamesOf(node, this.#state.roles).filter((other) => this.#isVerified(other, node.name));
     return installed.find(takesOver) ?? null;
+  }
+
+  /** Returns whether a role that the node gets before it releases this one will be its successor. */
+  awaitsSuccessor(name: string, node: Node): boolean {
+    const services = new Set(this.#servicesOf(name, node.name));
+    const out = this.running(name, node.name)?.drain?.out;
+
+    return assignmentsOf(node, this.#state).some((other) => {
+      const isDeclined = node.declines.some(({ unit }) => unit === other.unit);
+      const hasSameDrain = out !== undefined && this.#state.roles.get(other.name)?.drain?.out === out;
+      return !isDeclined && (hasSameDrain || other.resources.some(({ spec }) => services.has(spec.id)));
+    });
   }
 
   /** Returns whether main has deleted the role, and its release leaves the node as it is. */

@@ -159,7 +159,8 @@ function isDeclaredIn({ resources }: Assignment, { resource, declared, action_to
   const isDue =
     Array.isArray(params?.reasons) && params.reasons.some((reason) => TRIGGERED_REASONS.has(String(reason)));
   const isOther = params?.sha256 !== undefined && own?.content?.sha256 !== params.sha256;
-  return own !== undefined && !isDue && !isOther && stableJson(own.spec) === stableJson(declared);
+  const { derived: _derived, ...reported } = own?.spec ?? {};
+  return own !== undefined && !isDue && !isOther && stableJson(reported) === stableJson(declared);
 }
 
 /**

@@ -4,9 +4,10 @@ import type { OwnedResource } from "../../../model/node/owned-resource.ts";
 import { itemName, resourceName } from "../../../model/node/resource-name.ts";
 import { ownerOf } from "../../../model/unit.ts";
 import { EMPTY_OBSERVED_STATE } from "../../../observed/observed-state.ts";
-import { unitOfItem } from "../../../observed/recorded-items.ts";
+import { hasReason, unitOfItem } from "../../../observed/recorded-items.ts";
 import { classifyOwnedResources } from "../../../plan/leftovers/classify-entries.ts";
 import { isExpectedToGo } from "../../../plan/leftovers/open-leftovers.ts";
+import { resourceType } from "../../../resources/index.ts";
 import { comparedAssignmentsOf } from "../../../units/index.ts";
 import type { PlanItems } from "./plan-items.ts";
 import { predictNodes } from "./predict.ts";
@@ -37,8 +38,10 @@ export async function withWorstCaseItems(
       add(unit, node, reportedRemovals(node, unit, input));
       if (isInDoubt(node, unit, input)) add(unit, node, recordedRemovals(node, unit, input));
     }
-    for (const { unit } of own.filter(({ action }) => action === "converge"))
+    for (const { unit } of own.filter(({ action }) => action === "converge")) {
       add(unit, node, unfinishedRemovals(node, unit, input));
+      if (isInDoubt(node, unit, input)) add(unit, node, interruptedAdditions(node, unit, input));
+    }
   }
   return items;
 }
@@ -53,6 +56,32 @@ function unfinishedRemovals(node: string, unit: string, input: PredictionInput):
 
   const names = new Set(roles.flatMap(({ resources }) => resources.map(({ spec }) => resourceName(spec, spec))));
   return reportedRemovals(node, unit, input).filter(({ resource }) => !names.has(resource));
+}
+
+/** Lists what an interrupted change may have added, and nothing declares any more. The last report is from before that change. */
+function interruptedAdditions(
+  name: string,
+  unit: string,
+  { head, observedState }: PredictionInput,
+): readonly PlannedItem[] {
+  const node = head.nodes.get(name);
+  const roles = node === undefined ? [] : comparedAssignmentsOf(node, head.state);
+  if (roles.find((role) => role.unit === unit)?.onRelease === "keep") return [];
+
+  const declared = new Set(roles.flatMap(({ resources }) => resources.map(({ spec }) => resourceName(spec, spec))));
+  return (observedState.reports.get(name)?.items ?? [])
+    .filter((item) => unitOfItem(item) === unit && hasReason(item, "missing") && !declared.has(itemName(item)))
+    .filter(({ resource }) => resourceType(resource.type).leftover?.isInert !== true)
+    .map((item) => ({
+      ...REMOVAL,
+      role: item.role,
+      resource: itemName(item),
+      type: item.resource.type,
+      verb: "remove",
+      params: {},
+      severity: "drift",
+      basis: "unknown",
+    }));
 }
 
 const REMOVAL = {
