@@ -18,6 +18,8 @@ import {
   type Workload,
 } from "./support/workloads.ts";
 
+const NODE_FILE = "roster/nodes/n1.yaml";
+
 let fleet: ComposeFleet;
 let node: FleetNode;
 let repository: FleetRepository;
@@ -81,9 +83,20 @@ async function run(code: number, ...words: string[]): Promise<string> {
   return (stdout + stderr).replace(/\s+/g, " ");
 }
 
+/** Keeps what a workload has only found on the node, such as nginx. The answers go again, as a later workload may declare it. */
 async function removeWork(): Promise<void> {
   commit("work", {});
-  await run(0, "reconcile");
+  const { code, stdout } = await repository.rollcall("reconcile");
+  const asked = [...stdout.matchAll(/node leftover n1 work (\S+) --keep/g)].map(([, id]) => id);
+  if (asked.length === 0) return expect(code, stdout).toBe(0);
+
+  const unanswered = repository.read(NODE_FILE);
+  const answers = Object.fromEntries(asked.map((id) => [id, "keep"]));
+  for (const text of [`${unanswered}leftovers: ${JSON.stringify({ work: answers })}\n`, unanswered]) {
+    repository.write({ [NODE_FILE]: text });
+    commit("work", {});
+    await run(0, "reconcile");
+  }
 }
 
 describe.each(WORKLOADS.map((one) => [one.title, one] as const))("%s", (_title, workload) => {

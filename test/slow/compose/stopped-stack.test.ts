@@ -84,13 +84,15 @@ it("the same containers start with their data and their policies", async () => {
   await node.run(0, "audit");
 });
 
-it("without its role its containers and files go, as the plan says, and its data stays", async () => {
+it("the plan asks before a stack that was taken over leaves with its role, and the answer ends it but keeps its data", async () => {
   node.deleteRole("wiki");
   node.write();
   const { stdout } = await node.repository.rollcall("plan");
-  expect(stdout.replace(/\s+/g, " ")).toMatch(/Removes: .*compose:wiki/);
+  expect(stdout.replace(/\s+/g, " ")).toContain("rollcall node leftover n1 wiki --remove");
 
-  await node.merge(0);
+  await node.run(0, "node", "leftover", "n1", "wiki", "--remove");
+  node.repository.commit();
+  await node.run(0, "reconcile");
   expect(await node.sh(`docker ps -aq; ls -A ${STACK.path}; cat ${STACK.path}/data/page`)).toBe("data\ntext");
   await node.run(0, "audit");
 });

@@ -133,13 +133,12 @@ describe("the services in the tunnel's network", () => {
     expect(await countAnswers()).toBe(2);
   });
 
-  it("are reported after a restart by hand, and wait for an apply", async () => {
+  it("are reported after a restart by hand, and healed", async () => {
     await sh(node, "docker restart tun");
     expect((await data.repository.rollcall("audit", "--json")).stdout).toContain("cut-off");
-    await data.repository.rollcall("reconcile");
     expect(await countAnswers()).toBe(0);
 
-    await data.run(0, "apply", "n1", "--role", "web");
+    await data.run(0, "reconcile");
     expect(await countAnswers()).toBe(2);
   });
 

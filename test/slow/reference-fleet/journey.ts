@@ -203,10 +203,10 @@ export function describeJourney(id: string, options: ReferenceOptions = {}): voi
     await vi.waitFor(async () => expect(await fleet.askSite("shop")).toContain("rows=2"), SOON);
   });
 
-  it("the plan of a deleted role says that its stack keeps running, and its advice ends the stack", async () => {
+  it("the plan of a deleted role asks about its imported stack, and state: absent ends the stack", async () => {
     owner.edit("roster/nodes/n1.yaml", /, tiny1\b/, "");
-    const plan = await owner.type("git rm -q host-roles/tiny1.yaml && rollcall plan && git reset -q --hard");
-    expect(plan.replace(/\s+/g, " ")).toMatch(/keeps running.*8101.*state: absent/);
+    const plan = await owner.type("git rm -q host-roles/tiny1.yaml && { rollcall plan; git reset -q --hard; }");
+    expect(plan.replace(/\s+/g, " ")).toMatch(/compose:tiny1.*node leftover n1 tiny1 --remove/);
 
     owner.edit("host-roles/tiny1.yaml", "    name: tiny1\n", "$&    state: absent\n");
     expect(await fleet.touchedBy(deploy)).toEqual(["tiny1-app-1"]);

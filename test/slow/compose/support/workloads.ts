@@ -164,14 +164,14 @@ const PORT_WORKLOADS: readonly Workload[] = [
   ),
   listener(
     "drops its metrics port",
-    (version) => (version === 1 ? listen(9101) : ""),
+    (version) => `@kept = ${listen(9100).replace("@port = ", "")}; ${version === 1 ? listen(9101) : ""}`,
     (version) => listensIf(version === 1, 9101),
   ),
-  // Nothing waits for it, so it is still starting when its release has ended.
+  // It listens only after the health wait.
   listener(
     "starts slowly",
-    (version) => `sleep ${version === 1 ? 0 : 900}; ${listen(9101)}`,
-    (version) => listensIf(version === 1, 9101),
+    (version) => `sleep ${version === 1 ? 0 : 15}; ${listen(9101)}`,
+    () => listensIf(true, 9101),
   ),
   {
     title: "nginx that moves its port and its socket",

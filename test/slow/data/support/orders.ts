@@ -34,7 +34,7 @@ function ordersFiles(tag: string, options: OrdersOptions = {}): Record<string, s
     "host-roles/orders.yaml": `role: orders
 description: Orders.
 health: [{ http_ok: "http://127.0.0.1/cgi-bin/index.cgi" }]
-rollout: { ${options.hasDefaultWaits ? "" : "health_timeout: 3s,"} ${rollout} }
+rollout: { ${options.hasDefaultWaits ? "" : "health_timeout: 10s,"} ${rollout} }
 resources:
   - { type: compose, name: orders, source: orders, timeout: ${timeout}, modes: { app.sh: "0755" }, ensure_networks: { edge: {} }, ${keys} }
 `,
