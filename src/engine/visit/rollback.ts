@@ -1,5 +1,4 @@
 import { abbreviateList } from "../../kit/text.ts";
-import { formatCommand } from "../../model/next-step.ts";
 import { withCause } from "../../model/node/failure-cause.ts";
 import type { NodeTarget } from "../../model/node/node.ts";
 import type { UnitRollback } from "../../model/node/node-operation.ts";
@@ -307,14 +306,13 @@ export function withFailedReversal(ended: ConvergeResult, unit: Unit): ConvergeR
 
 /** Says why a failed change stays, or how to roll it back. */
 function describeKeptChange(
-  { rollbacks: [rollback], irreversible, withheld, outcome }: ConvergeResult,
-  { id, onFailure, reversal }: Undoable & Pick<Unit, "onFailure">,
+  { rollbacks: [rollback], irreversible, withheld }: ConvergeResult,
+  { onFailure, reversal }: Undoable & Pick<Unit, "onFailure">,
   run: RunContext,
 ): string {
   const why = whyNotRolledBack(irreversible, withheld);
   if (why !== null || rollback === undefined || onFailure !== "print") return why ?? "";
-  if (reversal !== "runs") return manualRollbackHint(rollback, run);
-  return `to roll back: ${formatCommand("rollback", id, outcome.node)}`;
+  return reversal === "runs" ? "not rolled back yet" : manualRollbackHint(rollback, run);
 }
 
 function whyNotRolledBack(commands: readonly string[] = [], withheld?: string): string | null {

@@ -137,12 +137,23 @@ function oneTimeRemedies(
   const undone = rollout === null ? [] : conflictingUnits(rollout);
   const forNodes = kind === "patch" ? patchRemedies(id, failed, undone.length > 0, observedState) : null;
   if (forNodes !== null) return forNodes;
-  if (undone.length === 0) return parcelRemedies(unit, isSomewhere, { do: "retry", unit: id });
+  if (undone.length === 0)
+    return [...parcelRemedies(unit, isSomewhere, { do: "retry", unit: id }), ...undoFailures(unit, failed, rollout)];
 
   // A retry would cause the same conflict on the next node, so one of the parcels must be withdrawn.
   const others = undone.flatMap((other) => units.get(other) ?? []).filter(isParcel);
   const parcels = [id, ...others.map((other) => other.id)];
   return parcels.map((parcel) => withdrawStep(parcel));
+}
+
+/** A parcel that does not roll itself back leaves its failed nodes half changed. */
+function undoFailures(unit: ParcelUnit, failed: readonly DueTarget[], rollout: Rollout | null): Advice {
+  const awaitsRequest = unit.kind === "command" && unit.reversal === "runs" && unit.onFailure === "print";
+  const nodes = failed
+    .map(({ candidate }) => candidate.node)
+    .filter((node) => rollout?.failures.get(node)?.outcome === "failed");
+  if (!awaitsRequest || isRecurring(unit) || nodes.length === 0) return [];
+  return [{ do: "rollback", unit: unit.id, nodes, effect: "undoes it only where it has failed" }];
 }
 
 function isRepair(failed: readonly DueTarget[]): boolean {

@@ -50,7 +50,11 @@ const STATES: Readonly<Record<string, State>> = {
     fleet: { signatures: "off" },
     files: PARCEL,
     run: { faults: [failsOn("stg-01")] },
-    comments: ["/rollcall retry parcel:fix", '/rollcall revert parcel:fix --reason "…"'],
+    comments: [
+      "/rollcall retry parcel:fix",
+      '/rollcall revert parcel:fix --reason "…"',
+      "/rollcall rollback parcel:fix stg-01",
+    ],
     notifies: true,
   },
   "a wait for approval": {
@@ -153,7 +157,8 @@ it.each(
     expect(exitCode, reply).toBe(0);
     if (branch !== null) trial.mergeBranch(branch);
     const last = await trial.reconcile({ ...options, isScheduled: branch === null });
-    expect(last.result.exitCode, last.text).toBe(0);
+    // A parcel that was rolled back fails each run until main withdraws it.
+    expect(last.result.exitCode, last.text).toBe(comment.includes("rollback parcel:") ? 1 : 0);
     expect(progressOf(statusOf(trial, number))).not.toBe(progressOf(before));
   },
 );

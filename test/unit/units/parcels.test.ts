@@ -130,7 +130,7 @@ describe("a parcel", () => {
     for (const node of desk.nodes.values())
       node.commands.set("timedatectl set-timezone UTC", { exitCode: 3, output: "no bus" });
     const run = await desk.reconcile();
-    const typed = "to roll back: rollcall rollback parcel:tz n1";
+    const typed = "rollcall rollback parcel:tz n1 (undoes it only where it has failed)";
     expect([run.exit, run.text.replace(/\s+/g, " ")]).toEqual([1, expect.stringContaining(typed)]);
     expect(passing(desk)).toEqual([false, false, false]);
     expect((await desk.board()).text).toContain("no bus");

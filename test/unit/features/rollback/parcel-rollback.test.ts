@@ -77,7 +77,7 @@ describe("rollback of a command parcel", () => {
   it("takes the failed node alone, and the others with a second request", async () => {
     const desk = deskWith();
     machine(desk, "n4").commands.set(APPLY, { exitCode: 3, output: "no bus" });
-    expect(flat((await desk.reconcile()).text)).toContain(`to roll back: rollcall rollback ${UNIT} n4`);
+    expect(flat((await desk.reconcile()).text)).toContain(`rollcall rollback ${UNIT} n4 (undoes it only where`);
 
     const run = await desk.rollBackParcel([UNIT, "n4"]);
     expect([run.exit, rolledBackOn(desk), inPlace(desk)], run.text).toEqual([0, "n4", "n1 n2 n3"]);
