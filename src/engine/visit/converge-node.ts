@@ -280,8 +280,12 @@ function fencedOutcome({ work, facts }: ObservedNode): NodeOutcome {
   return { node: work.node.name, outcome: "fenced", message: `${by} took over the fleet lock and this node` };
 }
 
-function ownedOf({ facts, reading, release, work }: ObservedNode, lastOf: PlannedSteps["lastOf"]): OwnedChange {
-  return ownedChange({ facts, reading, release, lastOf, roles: work.everyRole, only: work.only });
+function ownedOf(
+  { facts, reading, release, work, entries }: ObservedNode,
+  lastOf: PlannedSteps["lastOf"],
+): OwnedChange {
+  const { refused } = findStops(entries, work.roles);
+  return ownedChange({ facts, reading, release, lastOf, roles: work.everyRole, only: work.only, refused });
 }
 
 /**

@@ -47,6 +47,8 @@ export interface Stops {
   readonly final: readonly DriftEntry[];
   /** The errors with a step above them. Nothing tells what a step cures, so the node must be read again. */
   readonly unsettled: readonly DriftEntry[];
+  /** The names of the roles that end before their first step. */
+  readonly refused: ReadonlySet<string>;
 }
 
 export function findStops(entries: readonly DriftEntry[], roles: readonly ApplicableUnit[]): Stops {
@@ -84,7 +86,10 @@ export function findStops(entries: readonly DriftEntry[], roles: readonly Applic
       stopped.add(role.name);
     }
   }
-  return { actionable: entries.filter((entry) => acted.has(entry)), final, unsettled };
+
+  const actionable = entries.filter((entry) => acted.has(entry));
+  const begun = new Set(actionable.filter(({ release }) => release === undefined).map(({ role }) => role.name));
+  return { actionable, final, unsettled, refused: stopped.difference(begun) };
 }
 
 /** Returns the changes that do not run, although their roles are enforced. */

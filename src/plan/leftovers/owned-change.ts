@@ -29,6 +29,8 @@ export interface OwnershipPlan {
   readonly roles: readonly ApplicableUnit[];
   /** The names of the selected roles, or null for all. */
   readonly only: ReadonlySet<string> | null;
+  /** The names of the roles that end before their first step. They take nothing over. */
+  readonly refused: ReadonlySet<string>;
 }
 
 /**
@@ -89,6 +91,8 @@ function listDeclared(plan: OwnershipPlan, steps: StepIndex): After {
   const renewed = visited.flatMap((role) =>
     role.resources.flatMap((resource): After => {
       const earlier = [...assetsOf(resource), resource.spec.id].flatMap((identity) => stored.get(identity) ?? []);
+      if (earlier.length === 0 && plan.refused.has(role.name)) return [];
+
       const taken = earlier.filter((owned) => owned.role === role.name || isHandedOver(owned, plan));
       for (const owned of taken) replaced.add(owned);
 

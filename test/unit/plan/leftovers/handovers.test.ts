@@ -336,3 +336,24 @@ describe.each([
     expect(team.node.files.get("/etc/app").type).toBe(from);
   });
 });
+
+describe("a role that is refused before its first step", () => {
+  it.each([
+    ["declares another path", { a: role(BASE), b: role(OTHER) }],
+    ["is deleted", { a: role(BASE) }],
+  ])("has taken nothing over when it %s", async (_how, roles) => {
+    const team = await LeftoverTeam.start({ a: role(BASE) });
+    const { files, commands } = team.node;
+    commands.set("test ! -e /etc/found", { exitCode: 1, output: "" });
+    files.put("/etc/found", files.get("/etc/base"));
+    await failsWith(team, {
+      a: role(BASE),
+      b: role({ type: "assert", name: "is free", check: "test ! -e /etc/found" }, file("/etc/found")),
+    });
+
+    team.push(team.declare(roles));
+    const { exitCode, text } = await team.reconcile({ accept: "a test" });
+    expect([exitCode, text]).toEqual([0, expect.not.stringContaining("/etc/found")]);
+    expect(files.get("/etc/found")).toEqual(files.get("/etc/base"));
+  });
+});
