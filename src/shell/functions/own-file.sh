@@ -9,6 +9,7 @@ rc_has_written_content() {
 rc_packaged_paths() {
   local path
   if [ -d /var/lib/dpkg/info ]; then
+    # shellcheck disable=SC2062 # The pattern of names is for the shell. grep reads its own from standard input.
     printf '%s\n' "$@" | sed 'p; s,^/usr/,/,' | grep -hsxFf - /var/lib/dpkg/info/*.list | sed 'p; s,^,/usr,' |
       grep -xF -e "$(printf '%s\n' "$@")"
   else

@@ -8,7 +8,7 @@ import { logIn, REGISTRY } from "./support/registry.ts";
 
 const UNITS = "/etc/systemd/system";
 const SERVICE = "[Service]\nExecStart=/bin/sleep infinity\n";
-const ROLE = { role: "work", description: "Test.", vars: { key: { secret_ref: "env:KEY" } } };
+const ROLE = { role: "work", description: "Test.", on_release: "keep", vars: { key: { secret_ref: "env:KEY" } } };
 let fleet: ComposeFleet;
 let node: FleetNode;
 let repository: FleetRepository;

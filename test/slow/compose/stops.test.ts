@@ -26,6 +26,7 @@ it.each([
 
     node.writeRole("kb", [stack("kb", { path: "/opt/stacks/kb", env: { KEY: { secret_ref: "env:KEY" } } })], {
       description: end,
+      on_release: "keep",
     });
     expect(await node.merge(1, files)).toContain("readable-by-others");
     expect(await readState()).toBe(before);

@@ -16,9 +16,9 @@ async function logPauses(): Promise<void> {
 chmod +x /usr/local/bin/sleep; : >/run/pauses`);
 }
 
-/** Returns the pauses of the health waits, which alone have two decimals. */
+/** Returns the pauses of the health waits. They have two decimals, like the 0.02 s for which a step awaits its output. */
 async function takePauses(): Promise<string[]> {
-  return (await server.sh("cat /run/pauses; : >/run/pauses")).match(/^\d+\.\d\d$/gm) ?? [];
+  return (await server.sh("cat /run/pauses; : >/run/pauses")).match(/^(?!0\.02$)\d+\.\d\d$/gm) ?? [];
 }
 
 /** One call of Docker is the health check. */

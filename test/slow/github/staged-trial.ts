@@ -9,7 +9,8 @@ export const STAGES = [
 ];
 
 export const fleetFile = (generation: number, more: object = {}) => ({
-  "roster/fleet.yaml": `version: 3\ncounters: written\ngeneration: ${generation}\n${Object.entries({
+  "roster/fleet.yaml": `version: 3\ngeneration: ${generation}\n${Object.entries({
+    counters: "written",
     stages: STAGES,
     ...more,
   })
