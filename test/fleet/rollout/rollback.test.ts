@@ -17,9 +17,10 @@ afterAll(() => fleet?.stop());
 
 const KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIHk0bXBsZWtleW9ubHlmb3JkZW1vbnN0cmF0aW9uMTIz ana@laptop";
 let version = 0;
+/** Later tests rely on the service that earlier ones have declared. */
 function merge(resources: readonly object[]): void {
   version += 1;
-  const role = { role: "host", version: String(version), description: "Base.", resources };
+  const role = { role: "host", version: String(version), description: "Base.", on_release: "keep", resources };
   fleet.change({ "host-roles/host.yaml": JSON.stringify(role) });
 }
 

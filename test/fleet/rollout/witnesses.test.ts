@@ -69,6 +69,7 @@ function merge(changes: Partial<typeof GOOD> = {}): void {
       ],
     },
     web: {
+      rollout: { after: ["db"] },
       health: checks(`http://127.0.0.1:${port}/`),
       resources: [
         file("/srv/app.pl", APP),
