@@ -69,7 +69,7 @@ function merge(changes: Partial<typeof GOOD> = {}): void {
       ],
     },
     web: {
-      rollout: { after: ["db"] },
+      rollout: { after: ["role:db"] },
       health: checks(`http://127.0.0.1:${port}/`),
       resources: [
         file("/srv/app.pl", APP),
