@@ -22,6 +22,7 @@ import { addParcelCommands } from "./parcels.ts";
 import { addPlanCommand } from "./plans.ts";
 import { addRehearse } from "./rehearsal.ts";
 import { addReleaseCommand } from "./releases.ts";
+import { refuseRepeatedOptions } from "./repeated-options.ts";
 import { addRestartCommands } from "./restarts.ts";
 import { addRevertCommand } from "./revert.ts";
 import { addRollbackCommand } from "./rollback.ts";
@@ -152,6 +153,7 @@ export function commandLine(version: string, wrapper: ActionWrapper): Command {
   addManual(program, run);
   addExplain(program, run);
   addHelp(program);
+  program.commands.forEach(refuseRepeatedOptions);
   return program;
 }
 

@@ -3,6 +3,7 @@ import type { SecretType } from "../model/secret/secret-type.ts";
 import { SECRET_TYPES } from "../model/secret/secret-type.ts";
 import { GENERATION_OPTION } from "./options.ts";
 import type { ActionWrapper } from "./output.ts";
+import { REPEATED_OPTION } from "./repeated-options.ts";
 
 interface Flags {
   readonly generation?: number | null;
@@ -20,6 +21,7 @@ const QUOTES_NO_ARGUMENT: ReadonlySet<string> = new Set([
   "commander.missingArgument",
   "commander.missingMandatoryOptionValue",
   "commander.optionMissingArgument",
+  REPEATED_OPTION,
 ]);
 
 const USAGE_PROBLEMS: Readonly<Record<string, string>> = {

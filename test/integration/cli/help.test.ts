@@ -83,3 +83,13 @@ it("the short help of rollout hides its rare commands, which --all lists and whi
   expect(rare.sort()).toEqual(["approve-canary", "cancel", "force", "get", "nodes", "skip"]);
   expect(rollcall("rollout", "cancel", "--help").text).toContain("Usage: rollcall rollout cancel");
 });
+
+it.each([
+  ["--unit", "apply --unit role:web --unit role:db"],
+  ["--to", "rollback role:web --to v1 --to=v2"],
+])("a second value of %s is wrong usage", (option, line) => {
+  expect(rollcall(...line.split(" "))).toEqual({
+    status: 64,
+    text: expect.stringContaining(`${option} takes one value`),
+  });
+});
