@@ -1,4 +1,4 @@
-import { rmSync } from "node:fs";
+import { existsSync, readFileSync, rmSync } from "node:fs";
 import { expect } from "vitest";
 import { FleetRepository } from "../../../fleet/command-line.ts";
 import { type ComposeFleet, startComposeFleet } from "./compose-fleet.ts";
@@ -59,6 +59,10 @@ export class StackNode {
   /** Writes the roles and these files into the working tree and the index. */
   write(files: Files = {}, stepTimeout = "180s"): void {
     const { repository } = this;
+    // The first edit by a command gives the fleet its id.
+    const path = `${repository.directory}/roster/fleet.yaml`;
+    const id = existsSync(path) ? /\bid: "?(\w{32})/.exec(readFileSync(path, "utf8"))?.[1] : undefined;
+
     repository.writeFleet(this.#roles);
     repository.write({
       "roster/fleet.yaml": `version: 3
@@ -67,7 +71,7 @@ generation: 1
 defaults: { user: ops, connect_timeout: 30s, step_timeout: ${stepTimeout} }
 rollout: { health_wait: 300ms }
 secrets: { env: [KEY] }
-`,
+${id === undefined ? "" : `fleet: { id: "${id}" }\n`}`,
     });
     for (const [name, file] of Object.entries(files)) repository.write({ [`stacks/${name}`]: textOf(file) });
     repository.git("add", "-A");
