@@ -8,6 +8,7 @@ import { hasReason, isDrift, type RecordedItem, unitOfItem } from "../../../obse
 import { hasWriterInBetween, isBackAtVerified } from "../../../plan/record/release-on.ts";
 import { WAITING_REASONS } from "../../../resources/compose/release/stopped-stack.ts";
 import { TRIGGERED_REASONS } from "../../../resources/due-restart.ts";
+import { writtenAttributesOf } from "../../../resources/paths/omitted-attributes.ts";
 import type { Assignment } from "../../../units/contract.ts";
 import { assignmentsOf, comparedAssignmentsOf } from "../../../units/index.ts";
 import { isContinuousUnit } from "../../../units/kinds.ts";
@@ -159,8 +160,11 @@ function isDeclaredIn({ resources }: Assignment, { resource, declared, action_to
   const isDue =
     Array.isArray(params?.reasons) && params.reasons.some((reason) => TRIGGERED_REASONS.has(String(reason)));
   const isOther = params?.sha256 !== undefined && own?.content?.sha256 !== params.sha256;
-  const { derived: _derived, ...reported } = own?.spec ?? {};
-  return own !== undefined && !isDue && !isOther && stableJson(reported) === stableJson(declared);
+  if (own === undefined || isDue || isOther) return false;
+
+  // A report omits what is derived. That is a detail for a path, but the whole model of a stack, which then never matches.
+  const reported = writtenAttributesOf(own.spec) ? { ...own.spec, derived: undefined } : own.spec;
+  return stableJson(reported) === stableJson(declared);
 }
 
 /**
