@@ -108,6 +108,10 @@ describe.each(WORKLOADS.map((one) => [one.title, one] as const))("%s", (_title, 
   ])("is %s", async (_what, version) => {
     if (workload.before !== undefined) await sh(node, workload.before);
     commit("work", workload, version);
+    if (workload.replacesDatabase && version === 1) {
+      expect(await run(1, "reconcile")).toContain("waits for the data of compose:work");
+      await run(0, "restore", "role:work", "n1", "--empty", "--reason", "it is another database");
+    }
     await run(0, "reconcile");
     await sh(node, workload.proof(version));
   });

@@ -2,6 +2,8 @@ import { REGISTRY } from "./registry.ts";
 
 /** An ordinary piece of software that a cautious rule might take for broken. */
 export interface Workload {
+  /** The workload before it has left data under the same stack's name. */
+  readonly replacesDatabase?: true;
   readonly title: string;
   /** Shell that brings the node into the state that each version meets. */
   readonly before?: string;
@@ -251,6 +253,7 @@ const PASSWORD_WORKLOADS: readonly Workload[] = [
     { stack: { jobs: ["password"] } },
   ),
   database("with-command", "a command below the stack sets", (password) => clientOf("with-command", password), {
+    replacesDatabase: true,
     below: (version) => [
       {
         type: "command",
@@ -262,6 +265,7 @@ const PASSWORD_WORKLOADS: readonly Workload[] = [
     ],
   }),
   database("unused", "nothing uses", () => ({}), {
+    replacesDatabase: true,
     proof: (version) =>
       `docker exec work-unused-1 env | grep -qx POSTGRES_PASSWORD=${PASSWORDS[`PASSWORD_${version}`]}`,
   }),
