@@ -52,7 +52,7 @@ export function namesIn(shell: string): Names {
 /** The names that have no counterpart for a reason. */
 const EXCEPTIONS = [
   // These are put together at run time, from a number or from rc_pa_with.
-  /^rc_(batch|effect|step|undo)_(\d+|INSERTED\w*)$/,
+  /^rc_(batch|check|effect|step|undo)_(\d+|INSERTED\w*)$/,
   /^rc_pa_(apt|dnf)(_files|_unneeded|_inventory|_update)?$/,
   /^rc_up(_INSERTED\w*)?$/,
   // These are variables of Perl and of dnf, and a line that separates awk's input.

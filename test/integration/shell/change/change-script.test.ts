@@ -100,7 +100,7 @@ describe.each(SHELLS)("the node's change script (%s %s)", (...shell) => {
   it("gives steps no stdin and no inherited descriptors, and is not blocked by their daemons", () =>
     inDirectory(async (directory) => {
       const steps = [
-        commandStep('cat; read -r x; test -z "$x"'),
+        commandStep('cat; ! read -r x && test -z "$x"'),
         commandStep(`ls -l /proc/self/fd | grep -c ' [3-9] -> ' >${directory}/fds || true`),
         commandStep(`sleep 600 & echo $! >${directory}/daemon`),
       ];
