@@ -14,8 +14,10 @@ export async function refuseNewlyPublishedSecrets(
   { state, files }: { readonly state: DesiredState; readonly files: DesiredFiles },
   { reconciled, states }: ObservedState,
 ): Promise<Refusal | null> {
-  const publishesAny = [...comparedDeclarationsOf(state).values()].some(({ resources }) =>
-    resources.some((resource) => publishedSecretProblems(resource, resources).some(({ isErrorIfNew }) => isErrorIfNew)),
+  // This only saves a second validation, so it may ignore which roles share a node.
+  const resources = [...comparedDeclarationsOf(state).values()].flatMap((declaration) => declaration.resources);
+  const publishesAny = resources.some((resource) =>
+    publishedSecretProblems(resource, () => resources).some(({ isErrorIfNew }) => isErrorIfNew),
   );
   if (!publishesAny) return null;
 

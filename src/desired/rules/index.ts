@@ -25,6 +25,7 @@ import { checkReferencedNames } from "./known-names.ts";
 import { checkUniqueMachineIds } from "./machines.ts";
 import { checkEmptyGroups, checkGroupConflicts } from "./node-groups.ts";
 import { checkNamesMatchFiles } from "./own-names.ts";
+import { checkPublishedSecrets } from "./published-secrets.ts";
 import { checkQuotedOverrides } from "./quoted-overrides.ts";
 import { checkDuplicateNames } from "./repeated-names.ts";
 import { checkRequiresCycles, checkRoleRequirements, checkRolloutOrder } from "./requirements.ts";
@@ -87,6 +88,7 @@ const RESOURCE_RULES: readonly ResourceRule[] = [
   checkResourceIds,
   checkResourcesByType,
   checkSecretsAreListed,
+  checkPublishedSecrets,
   checkResourceConflicts,
   checkNodeStacks,
   checkUnshippedMounts,

@@ -7,7 +7,6 @@ import { resourceType } from "../../resources/index.ts";
 import type { PathWrite } from "../../resources/path-write.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
 import { skippedFileProblems } from "../../resources/paths/skipped-files.ts";
-import { publishedSecretProblems } from "../../resources/published-secrets.ts";
 import type { DraftEntry } from "../draft.ts";
 import type { ExpandedRole } from "../expansion/expanded-role.ts";
 import type { ProblemText } from "../problem-at.ts";
@@ -45,11 +44,7 @@ function problemsOf(declared: DeclaredResource, siblings: readonly DeclaredResou
   const own = resourceType(declared.spec.type).problems(declared, siblings);
   if (own.some(({ severity }) => severity === "error")) return own;
   const hasSecret = (declared.marked?.length ?? 0) > 0;
-  return [
-    ...own,
-    ...publishedSecretProblems(declared, siblings),
-    ...skippedFileProblems({ writes: writesOf(declared), hasSecret }, () => siblings.flatMap(writesOf)),
-  ];
+  return [...own, ...skippedFileProblems({ writes: writesOf(declared), hasSecret }, () => siblings.flatMap(writesOf))];
 }
 
 /** Types without a `path` choose the names of their files themselves. */

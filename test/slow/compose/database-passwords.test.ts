@@ -15,7 +15,7 @@ function rotate(): string {
   return node.secrets.KEY;
 }
 
-const SET_PASSWORD = `echo "alter user postgres password :'new'" | psql -U postgres -v new="$$DB_PASSWORD"`;
+const SET_PASSWORD = `echo "alter user postgres password :'new'" | psql -U postgres -v ON_ERROR_STOP=1 -c '\\getenv new DB_PASSWORD' -f -`;
 const postgres = (more: object = {}) => ({
   "shop/compose.yaml": {
     services: {

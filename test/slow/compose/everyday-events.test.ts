@@ -171,7 +171,10 @@ describe("the stack", () => {
     environment: [DB_PASSWORD]
     depends_on: { db: { condition: service_healthy } }
     volumes: [socket:/var/run/postgresql]
-    command: [sh, -c, 'echo "alter user postgres password :''new''" | psql -U postgres -v new="$$DB_PASSWORD"']
+    command:
+      - sh
+      - -c
+      - echo "alter user postgres password :'new'" | psql -U postgres -v ON_ERROR_STOP=1 -c '\\getenv new DB_PASSWORD' -f -
 `;
     expect(await touchedBy(node, () => shop.change(0, { services, stack: "jobs: [password]" }))).toEqual(["password"]);
     expect(await touchedBy(node, () => shop.change(0, { greeting: "again" }))).toEqual(["app"]);

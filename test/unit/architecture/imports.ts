@@ -52,7 +52,7 @@ const PURE_PACKAGES: Readonly<Record<string, readonly string[]>> = {
   "@cfworker/json-schema": ["desired"],
   croner: ["kit"],
   diff: ["plan", "features/plans", "features/revert"],
-  unbash: ["shell-analysis"],
+  unbash: ["shell-analysis", "resources"],
 };
 
 function isAdapter(file: string): boolean {

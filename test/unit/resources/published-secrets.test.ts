@@ -79,7 +79,16 @@ it.each([
   ["a variable of cron", [file("/etc/cron.d/api", "TOKEN={{ token }}\n0 * * * * root api\n")], false],
   ["another variable of a rendered file", reading("A=1\nKEY={{ token }}\n", "/bin/api ${A}"), false],
   ["a whole file whose port is an argument", reading({ secret_ref: "env:TOKEN" }, "/bin/api ${PORT}"), false],
-  ["a variable that a shell reads", starting("/bin/sh -c 'login $TOKEN && echo $${TOKEN} | api'"), false],
+  ["a shell's argument", starting("/bin/sh -c 'login $TOKEN && exec api'"), true],
+  ["an escaped argument of a shell", starting('-/bin/bash -ec "exec api --token=\\"$${TOKEN:?}\\""'), true],
+  ["an argument behind a wrapper", starting("/bin/flock /run/a sh -c 'id=$(api -t $$TOKEN) && echo $id'"), true],
+  ["an argument of an inner shell", starting(`/bin/sh -c "cd / && sh -c 'api $$TOKEN'"`), true],
+  ["a variable of cron as an argument", [file("/etc/cron.d/api", "T={{ token }}\n*/5 * * * * root api -t $T\n")], true],
+  ["a shell's builtin", starting("/bin/sh -c '[ -n $TOKEN ] && echo $${TOKEN} | api'"), false],
+  ["a shell's assignment", starting("/bin/sh -c 'export A=$TOKEN; B=$TOKEN exec api --port $PORT'"), false],
+  ["a shell's function", starting("/bin/sh -c 'send() { echo $1 | api; }; send $TOKEN'"), false],
+  ["a shell's input", starting("/bin/bash -c 'api $${TOKEN:+--login} <(echo $TOKEN) <<<$TOKEN'"), false],
+  ["text that a shell does not expand", starting(`/bin/sh -c "exec api --from '$$TOKEN'"`), false],
   ["an argument that is no secret", starting("/bin/api --port ${PORT}"), false],
   ["an environment file beside a drop-in", [file(`${UNIT}.d/token.env`, "T={{ token }}\n")], false],
   ["a WireGuard device", [file("/etc/systemd/network/wg0.netdev", "[WireGuard]\nPrivateKey={{ token }}\n")], false],
@@ -88,6 +97,29 @@ it.each([
   const { state, diagnostics } = loadDesired(textFiles(filesOf(resources)));
   expect(state, JSON.stringify(diagnostics)).not.toBeNull();
   expect(diagnostics.filter(({ code }) => code === "secret-published")).toHaveLength(isPublished ? 1 : 0);
+});
+
+it.each([
+  ["on its node", "[api, base]", 1],
+  ["on no node of the unit", "[api]", 0],
+])("an argument from the file of another role %s fails the run and the audit, or not", async (_, roles, count) => {
+  const [env, unit] = starting("/bin/api ${TOKEN}");
+  const filesWith = (resources: readonly object[], version: number) => ({
+    ...filesOf(resources, version),
+    "roster/nodes/n1.yaml": `name: n1\nclass: server\naddress: n1.example.org\nroles: ${roles}\n`,
+    "host-roles/base.yaml": JSON.stringify({ version: 1, resources: [env] }),
+  });
+  const desk = new FleetDesk(["n1"], filesWith([], 1));
+  desk.secrets = { "env:TOKEN": VALUE };
+  await desk.reconcile();
+
+  desk.merge(filesWith([unit], 2));
+  desk.earlier = filesWith([], 1);
+  expect(await desk.reconcile()).toMatchObject({ exit: 2 * count });
+
+  desk.earlier = filesWith([unit], 1);
+  await desk.reconcile();
+  expect((await desk.audit()).document.exposed_secrets).toHaveLength(count);
 });
 
 it("a new use fails the plan and the run, which name the safe form", async () => {
@@ -129,12 +161,22 @@ it.each([
 );
 
 it.each([
-  ["tunnel run --token ${TOKEN}", 1],
-  [["tunnel", "--token=${TOKEN}"], 1],
-  [["sh", "-c", "echo $$TOKEN | login"], 0],
-  ["redis-server --requirepass ${TOKEN}", 0],
-])("a container with the command %j is deployed, and the audit exits %i", async (command, exit) => {
-  const app = { image: "app:1", restart: "always", environment: ["TOKEN"], command };
+  [{ command: "tunnel run --token ${TOKEN}" }, 1],
+  [{ command: ["tunnel", "--token=${TOKEN}"] }, 1],
+  [{ command: `sh -c 'exec tunnel --token "$$TOKEN"'` }, 1],
+  [{ entrypoint: ["sh", "-c"], command: ["tunnel $$KEY"], environment: { KEY: "${TOKEN}" } }, 1],
+  [{ healthcheck: { test: ["CMD", "redis-cli", "-a", "${TOKEN}", "ping"] } }, 1],
+  [{ healthcheck: { test: ["CMD-SHELL", "mysqladmin ping -p$$TOKEN"] } }, 1],
+  [{ healthcheck: { test: "MYSQL_PWD=${TOKEN} mysqladmin ping" } }, 1],
+  [{ healthcheck: { test: "check $$TOKEN" }, environment: [], env_file: ".env" }, 1],
+  [{ command: ["sh", "-c", "echo $$TOKEN | login"] }, 0],
+  [{ command: "redis-server --requirepass ${TOKEN}" }, 0],
+  [{ command: `sh -c 'exec redis-server --requirepass "$$TOKEN"'` }, 0],
+  [{ healthcheck: { test: "MYSQL_PWD=$$TOKEN mysqladmin ping -h $$HOSTNAME" } }, 0],
+  [{ healthcheck: { test: ["CMD", "check", "$$TOKEN"] } }, 0],
+  [{ healthcheck: { test: "check ${TOKEN}", disable: true } }, 0],
+])("a container with %j is deployed, and the audit exits %i", async (keys, exit) => {
+  const app = { image: "app:1", restart: "always", environment: ["TOKEN"], ...keys };
   const desk = new FleetDesk(["n1"], {
     ...filesOf([{ type: "compose", name: "api", source: "api", env: { TOKEN: ENV.vars.TOKEN } }]),
     "host-roles/api/files/api/compose.yaml": JSON.stringify({ services: { app } }),
@@ -144,7 +186,8 @@ it.each([
   expect(await desk.reconcile()).toMatchObject({ exit: 0 });
 
   const audit = await desk.audit();
-  expect([audit.exit, flat(audit).includes("env:TOKEN from the command line of app")]).toEqual([exit, exit === 1]);
+  const finding = `env:TOKEN from the ${"healthcheck" in keys ? "healthcheck" : "command line"} of app`;
+  expect([audit.exit, flat(audit).includes(finding)]).toEqual([exit, exit === 1]);
 });
 
 it.each([

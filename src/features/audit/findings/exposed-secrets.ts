@@ -29,9 +29,11 @@ export function findExposedSecrets(
       markers.some((marker) => marker.unit === unit && marker.proved && marker.result !== "released"),
     );
 
+  const neighbors = () => work.everyRole.flatMap(({ resources }) => resources);
+
   return deployed.flatMap(({ unit, resources }) => {
     const published = resources.flatMap((resource) =>
-      publishedSecretProblems(resource, resources).map(({ message }) => `${resource.spec.id}: ${message}`),
+      publishedSecretProblems(resource, neighbors).map(({ message }) => `${resource.spec.id}: ${message}`),
     );
     const committed = plaintextVariables
       .filter(({ value }) => resources.some((resource) => hasValue(resource, value)))

@@ -35,7 +35,11 @@ function loginOf(variable: string, environment: ReadonlyMap<string, string>): Da
   return user && /^(MARIADB|MYSQL)_PASSWORD$/.test(variable) ? { client: "mysql", user } : null;
 }
 
-function readEnvironment(service: ComposeMap, { directory, files, variables }: Project): ReadonlyMap<string, string> {
+/** Returns the variables of a service's containers, with marks in place of secrets. */
+export function readEnvironment(
+  service: ComposeMap,
+  { directory, files, variables }: Pick<Project, "directory" | "files" | "variables">,
+): ReadonlyMap<string, string> {
   const readFile = (path: string): ReadonlyMap<string, string> => {
     if (path === `${directory}/.env`) return variables;
 

@@ -204,7 +204,7 @@ const PORT_WORKLOADS: readonly Workload[] = [
 /** Each version of a database's workload has its own password, so a release is a rotation. */
 export const PASSWORDS = { PASSWORD_1: "first-password", PASSWORD_2: "second-password" };
 
-const SET_PASSWORD = `echo "alter user postgres password :'new'" | psql -U postgres -v new="$DB_PASSWORD"`;
+const SET_PASSWORD = `echo "alter user postgres password :'new'" | psql -U postgres -v ON_ERROR_STOP=1 -c '\\getenv new DB_PASSWORD' -f -`;
 
 function database(
   name: string,
@@ -247,7 +247,7 @@ const PASSWORD_WORKLOADS: readonly Workload[] = [
         environment: { DB_PASSWORD: password },
         depends_on: { "with-job": { condition: "service_healthy" } },
         volumes: ["/run/with-job:/var/run/postgresql"],
-        command: ["sh", "-c", SET_PASSWORD.replace("$", "$$$$")],
+        command: ["sh", "-c", SET_PASSWORD],
       },
     }),
     { stack: { jobs: ["password"] } },
