@@ -6,6 +6,8 @@ import { REGISTRY } from "../compose/support/registry.ts";
 import { DataFleet } from "./support/data-fleet.ts";
 
 const MIB = 2 ** 20;
+const SOURCE = "host-roles/shop/files/shop";
+const RECORD = "/var/lib/rollcall/stack-shop";
 const print = (mebibytes: number): string => `yes ${"Continue?".repeat(100)} | head -c ${mebibytes * MIB}; echo`;
 
 let data: DataFleet;
@@ -13,7 +15,7 @@ let node: FleetNode;
 
 const bytesOnDisk = async (path: string): Promise<number> => Number(await sh(node, `du -B1 ${path} | cut -f 1`));
 
-function commitStack(keys: object, services: object = {}): void {
+function commitStack(keys: object, services: object = {}, files: Readonly<Record<string, string>> = {}): void {
   const app = {
     image: `${REGISTRY}/app:1`,
     restart: "always",
@@ -24,10 +26,11 @@ function commitStack(keys: object, services: object = {}): void {
   data.commit(
     {
       "host-roles/shop.yaml": JSON.stringify({ resources: [stack] }),
-      "host-roles/shop/files/shop/compose.yaml": JSON.stringify({
+      [`${SOURCE}/compose.yaml`]: JSON.stringify({
         services: { app, ...services },
         volumes: { tables: {} },
       }),
+      ...files,
     },
     { n1: ["backup", "shop"] },
   );
@@ -70,4 +73,37 @@ it("a job's log keeps its end, which the result quotes", async () => {
   const log = await sh(node, "docker inspect -f '{{.LogPath}}' shop-migrate-1");
   await expect.poll(() => bytesOnDisk(log), { timeout: 60_000 }).toBeLessThan(17 * MIB);
   await expect.poll(async () => (await node.exec("pgrep -f '[t]rimmer '")).code, { timeout: 60_000 }).toBe(1);
+});
+
+it("a reload's log keeps its end, which the result quotes", async () => {
+  const run = ["sh", "-c", `! grep -q noisy /conf/mode || { ${print(16)}; echo cannot load; exit 1; }`];
+  const proxy = { image: `${REGISTRY}/app:1`, restart: "always", volumes: ["./conf:/conf:ro"] };
+  const commitMode = (mode: string): void =>
+    commitStack({ reload_with: { proxy: { run } } }, { proxy }, { [`${SOURCE}/conf/mode`]: mode });
+  commitMode("quiet");
+  await data.run(0, "reconcile");
+
+  // The node deletes the log, so a second name keeps it.
+  await sh(node, `touch ${RECORD}.log; ln ${RECORD}.log /var/lib/reload-log`);
+  commitMode("noisy");
+  expect(await data.run(1, "reconcile")).toMatch(/the reload of proxy failed with status 1.*cannot load/);
+  expect(await sh(node, "tail -n 1 /var/lib/reload-log")).toBe("cannot load");
+  expect(await bytesOnDisk("/var/lib/reload-log")).toBeLessThan(2.1 * MIB);
+});
+
+it("a build's log keeps its end, which the result quotes", async () => {
+  // BuildKit clips the output of each instruction, and so needs several.
+  const noise = `RUN ${print(4)}\n`.repeat(3);
+  const dockerfile = `FROM ${REGISTRY}/app:1\n${noise}RUN echo cannot compile; exit 1\n`;
+  commitStack(
+    { build: ["built"] },
+    { built: { build: "built", restart: "always" } },
+    { [`${SOURCE}/built/Dockerfile`]: dockerfile },
+  );
+
+  const linked = sh(node, `until ln ${RECORD}.build/log /var/lib/build-log 2>/dev/null; do sleep 0.1; done`, 600_000);
+  expect(await data.run(1, "reconcile")).toMatch(/the build of built failed.*cannot compile/);
+  await linked;
+  expect(await sh(node, "grep -c Continue /var/lib/build-log")).not.toBe("0");
+  expect(await bytesOnDisk("/var/lib/build-log")).toBeLessThan(2.1 * MIB);
 });
