@@ -1,4 +1,5 @@
 import { isWithin } from "../../../kit/paths.ts";
+import { HOST_PATH } from "../../../model/data/unasked-storage.ts";
 import { isSystemPath } from "../../../resources/compose/data/moved-data.ts";
 import { asText, type ComposeMap, composeMap } from "../../../resources/compose/project/compose-value.ts";
 import { mountsOf, type Project } from "../../../resources/compose/project/service-inputs.ts";
@@ -8,7 +9,7 @@ import { findSecretInFile } from "../secrets/secret-in-file.ts";
 import type { NodeFiles, ReadObstacle } from "./node-files.ts";
 
 /** Why a mounted path stays the node's own. */
-export type MountObstacle = ReadObstacle | "writable" | "private" | "secret" | "certificate";
+export type MountObstacle = ReadObstacle | "writable" | "outside-data" | "private" | "secret" | "certificate";
 
 /** What keeps a mount or a build context from being copied. */
 export interface Uncopied {
@@ -22,6 +23,8 @@ export interface Uncopied {
 export type Copies = ReadonlyMap<string, string>;
 
 export interface MountsRead {
+  /** The mounted paths within the project. */
+  readonly own: readonly string[];
   readonly copied: ReadonlyMap<string, Copies>;
   readonly left: ReadonlyMap<string, Uncopied>;
   /** The project's mounts that a backup has only on request, each with some of its files. */
@@ -44,11 +47,15 @@ export function readMounts(
   const mounts = services.flatMap((service) => mountsOf(service, project)).filter(({ kind }) => kind === "path");
   const written = mounts.flatMap(({ source, isWritable }) => (isWritable && isWithin(source, directory) ? source : []));
 
+  const isData = (path: string): boolean =>
+    !HOST_PATH.test(path) && mounts.some((mount) => mount.source === path && mount.isWritable && !isRuntime(mount));
+
   const secrets = Object.values(composeMap(value.secrets)).map((secret) => asText(composeMap(secret).file));
   const read = (path: string): Copies | Uncopied => {
     // This shows whether `~` in such a name has meant another home, which no container's hash does.
     const isMissingSecret = secrets.includes(path) && node.stat(path, "/root") === "missing";
-    if (!isWithin(path, directory)) return { reason: isMissingSecret ? "missing" : "outside", path };
+    if (isMissingSecret && !isWithin(path, directory)) return { reason: "missing", path };
+    if (!isWithin(path, directory)) return { reason: isData(path) ? "outside-data" : "outside", path };
     const overlaps = (other: string): boolean => other !== "" && (isWithin(path, other) || isWithin(other, path));
     if (written.some(overlaps) || path === directory) return { reason: "writable", path };
     return secrets.some(overlaps) ? { reason: "secret", path } : readMount(path, directory, sources, node);
@@ -57,7 +64,7 @@ export function readMounts(
   const copied = new Map<string, Copies>();
   const left = new Map<string, Uncopied>();
   for (const path of new Set(mounts.map(({ source }) => source))) {
-    if (sources.has(path) || (isSystemPath(path) && !isWithin(path, directory))) continue;
+    if (sources.has(path) || path === "/" || (isSystemPath(path) && !isWithin(path, directory))) continue;
     const result = read(path);
     if ("reason" in result) left.set(path, result);
     else copied.set(path, result);
@@ -66,13 +73,17 @@ export function readMounts(
   // The project's own directory also has the role's files, which are no reason to include it.
   const sample = (path: string): readonly string[] => (path === directory ? [] : node.sampleFiles(path, directory));
   const unsaved = listUnsaved(mounts, directory).filter((path) => !sources.has(path));
-  return { copied, left, unsaved: new Map(unsaved.map((path) => [path, sample(path)])) };
+  const own = mounts.map(({ source }) => source).filter((source) => isWithin(source, directory));
+  return { own, copied, left, unsaved: new Map(unsaved.map((path) => [path, sample(path)])) };
+}
+
+function isRuntime({ target }: Mount): boolean {
+  return isWithin(target, "/run") || isWithin(target, "/var/run");
 }
 
 /** A mount without a target is the directory behind a volume. */
 function listUnsaved(mounts: readonly Mount[], directory: string): readonly string[] {
   const own = mounts.filter(({ source }) => isWithin(source, directory) && !isSystemPath(source));
-  const isRuntime = ({ target }: Mount): boolean => isWithin(target, "/run") || isWithin(target, "/var/run");
   const holdsSockets = (mount: Mount): boolean =>
     mount.isWritable && isRuntime(mount) && !isWithin(mount.target, "/run/secrets");
   const saved = own.filter((mount) => mount.isWritable && !isRuntime(mount));

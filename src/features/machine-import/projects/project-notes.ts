@@ -1,5 +1,6 @@
 import { isWithin } from "../../../kit/paths.ts";
 import { abbreviateList, plural } from "../../../kit/text.ts";
+import { MAX_UNASKED_GIB } from "../../../model/data/unasked-storage.ts";
 import type { ServiceModel } from "../../../resources/compose/project/stack-model.ts";
 import type { WorkloadNote } from "../machine/reported-workloads.ts";
 import type { BuildContext } from "./build-contexts.ts";
@@ -20,6 +21,7 @@ export function listNames(names: readonly string[]): string {
 const WHY_LEFT: Readonly<Record<MountObstacle, string>> = {
   writable: "it may be data. Give the node a backup; to manage a file of settings, add it to source",
   outside: "it is outside the project. To manage it, declare it above the stack",
+  "outside-data": `it may be data. Backups include it, but fail if it is a share or exceeds ${MAX_UNASKED_GIB} GiB. Under data, mark a disk of media as external, and anything else as include`,
   link: "it is or holds a link, which is not followed. To manage it, add the real files to source",
   missing: "it is empty or missing",
   private: "it is not world-readable, so it may hold a secret. To manage it, add it to source and templates",
@@ -34,6 +36,7 @@ const WHY_LEFT: Readonly<Record<MountObstacle, string>> = {
 const WHY_NOT_BUILT: Readonly<Record<MountObstacle, string>> = {
   writable: "holds a writable mount",
   outside: "is outside the project",
+  "outside-data": "is outside the project",
   link: "is or holds a link",
   missing: "is missing, or lacks its Dockerfile",
   private: "has a file that is not world-readable",
@@ -128,11 +131,13 @@ export function stackNotes(
     ),
     ...[...Map.groupBy(staying, ([, { reason }]) => reason)].flatMap(([reason, mounts]): WorkloadNote[] => {
       const names = mounts.map(([path, uncopied]) => shown(path) + nameCause(uncopied, path));
+      const isWritten = reason === "writable" || reason === "outside-data";
       const isLost = (path: string): boolean =>
-        !included.includes(path) && reason !== "missing" && (reason !== "writable" || stack.unsaved.has(path));
+        !included.includes(path) && reason !== "missing" && (!isWritten || stack.unsaved.has(path));
       const lost = mounts.filter(([path]) => isLost(path)).map(([path]) => shown(path));
       const stays = note(names, `Stays on the node: %, because ${WHY_LEFT[reason]}.`);
-      return stays.map((text) => (lost.length > 0 ? `${text} ${note(lost, NOT_IN_BACKUP)}` : { text, shared: null }));
+      if (lost.length > 0) return stays.map((text) => `${text} ${note(lost, NOT_IN_BACKUP)}`);
+      return reason === "outside-data" ? stays : stays.map((text) => ({ text, shared: null }));
     }),
     ...note(
       included.map(shown),
@@ -161,6 +166,10 @@ export function stackNotes(
     ...note(
       [...new Set([...stack.rewritten.values()].flat())],
       "Written out in the files, because .env does not set it: %.",
+    ),
+    ...note(
+      stack.exposed,
+      "The mode of % lets every account of the node read its secrets. Unless a container needs that, write 0600 under modes in the role.",
     ),
     ...note(guessable, "Change the password in %: it equals a name that is committed as plain text."),
   ];

@@ -69,6 +69,8 @@ export interface ProposedStack {
   readonly owners: ReadonlyMap<string, string>;
   /** The plain value of each new secret, by its name. */
   readonly secrets: ReadonlyMap<string, string>;
+  /** The files that have secrets, and a mode which lets every account read them. */
+  readonly exposed: readonly string[];
   /** The mounts that stay the node's own, by their absolute paths. */
   readonly left: ReadonlyMap<string, Uncopied>;
   readonly unsaved: MountsRead["unsaved"];
@@ -131,8 +133,15 @@ export function proposeStack(
     ".env",
     ...sources.flatMap((source) => (source.isTemplate || !names.includes(source.name) ? source.name : [])),
   ];
-  const hasOwnMode = ([path, { type, mode }]: readonly [string, FoundPath]): boolean =>
-    guarded.includes(path) || mode !== (type === "directory" ? "0755" : "0644");
+  const templates = sources.flatMap((source) => (source.isTemplate ? source.name : []));
+  const withSecrets = [...(found.variables.size > 0 ? [".env"] : []), ...templates];
+  const isMounted = (path: string): boolean =>
+    project.mounts.own.some((mount) => isWithin(`${directory}/${path}`, mount));
+  const hasOwnMode = ([path, { type, mode }]: readonly [string, FoundPath]): boolean => {
+    if (type === "directory") return mode !== "0755";
+    // A stated mode would accept that every account reads a secret which the file gets later.
+    return !isPublicText(mode) || withSecrets.includes(path) || (guarded.includes(path) && isMounted(path));
+  };
   const owners = attributes.map(([path, stat]) => [path, Object.values(portableOwner(stat, login)).join(":")] as const);
 
   const isImplied = {
@@ -153,10 +162,13 @@ export function proposeStack(
     env: new Map(env),
     source,
     outer,
-    templates: sources.flatMap((source) => (source.isTemplate ? source.name : [])),
+    templates,
     templateSecrets,
     modes: new Map(attributes.filter(hasOwnMode).map(([path, { mode }]) => [path, mode])),
     owners: new Map(owners.filter(([, owner]) => owner !== "root:root")),
+    exposed: attributes
+      .filter(([path, { mode }]) => withSecrets.includes(path) && isPublicText(mode))
+      .map(([path]) => path),
     secrets: new Map([...secretOf].map(([value, secret]) => [secret, value])),
     left,
     unsaved: project.mounts.unsaved,
@@ -168,6 +180,11 @@ export function proposeStack(
 export function listIncludedMounts({ left, unsaved, tracked, directory }: ProposedStack): readonly string[] {
   const isUntracked = (path: string): boolean => !tracked?.files.has(nameWithin(path, directory));
   return [...unsaved].filter(([path, files]) => left.has(path) && files.some(isUntracked)).map(([path]) => path);
+}
+
+/** Returns whether every account may read a file, and its owner may not run it. */
+function isPublicText(mode: string): boolean {
+  return (Number.parseInt(mode, 8) & 0o104) === 0o004;
 }
 
 /** A new machine has no other account than root and the login, so the others are written as numbers. */
@@ -196,7 +213,10 @@ function newSecretName(
   return name;
 }
 
-function withoutKnownSecrets({ copied, left }: MountsRead, values: readonly string[]): Omit<MountsRead, "unsaved"> {
+function withoutKnownSecrets(
+  { copied, left }: MountsRead,
+  values: readonly string[],
+): Pick<MountsRead, "copied" | "left"> {
   const secret = new Map(
     [...copied].flatMap(([mount, copies]) => {
       const found = findKnownSecret(copies, values);

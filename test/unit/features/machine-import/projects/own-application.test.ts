@@ -13,7 +13,7 @@ it("an application in a checkout of its own gets the commands that follow it, ea
   const { text, stack } = await importMachine({ files: FILES, modes: { Dockerfile: "0664" }, probes: checkout() });
   expect(text).toContain(ADD);
   expect(text).toContain("rollcall vendor update shop --ref main");
-  expect(stack().modes).not.toHaveProperty("Dockerfile");
+  expect(stack().modes).toBeUndefined();
 });
 
 it.each(["/srv/git/shop.git", "https://ci:hunter2@example.org/shop.git", "--upload-pack=x:y"])(

@@ -60,6 +60,22 @@ it("the second project in one directory is told to get its own", async () => {
   expect(projects[1].next).toContain("Move this one to a directory of its own");
 });
 
+it.each([
+  ["no .env", "", {}, undefined],
+  ["settings", "env_file: app.env", { ".env": "TAG=1\n", "app.env": "TZ=UTC\n" }, undefined],
+  ["a mounted .env", "volumes: [./.env:/app/.env:ro]", { ".env": "TAG=1\n" }, { ".env": "0664" }],
+  ["a password", "", { ".env": "DB_PASSWORD=opensesame\n" }, { ".env": "0664" }],
+])(
+  "a project with %s accepts no later secret in a file that all can read, unless it must",
+  async (title, keys, files, stated) => {
+    const all = { "compose.yaml": composeFile(keys), ...files };
+    const modes = Object.fromEntries(Object.keys(all).map((name) => [name, "0664"]));
+    const { stack, projects } = await importMachine({ files: all, modes });
+    expect(stack().modes).toEqual(stated);
+    expect(projects[0].notes.join().includes("The mode of .env lets every account")).toBe(title === "a password");
+  },
+);
+
 describe("a mount", () => {
   const mounting = (mount: string, files: Machine["files"], more: Partial<Machine> = {}) =>
     importMachine({ ...more, files: { "compose.yaml": composeFile(`volumes: ["${mount}"]`), ...files } });
@@ -104,6 +120,17 @@ describe("a mount", () => {
       expect(Object.keys(stack().data ?? {})).toEqual(keys);
     },
   );
+
+  it.each([
+    ["/opt/uploads:/uploads", ["Backups include it"]],
+    ["/opt/uploads:/uploads:ro", ["No backup has"]],
+    ["/opt/sockets:/run/app", ["No backup has"]],
+    ["/etc/wireguard:/config", ["No backup has"]],
+    ["/:/host:ro", []],
+  ])("outside the project, as in %s, is reported as a backup treats it", async (mount, statements) => {
+    const { projects } = await mounting(mount, {});
+    expect(projects[0].notes.join().match(/Backups include it|No backup has/g) ?? []).toEqual(statements);
+  });
 
   it("of the whole project gets a warning if it is only read", async () => {
     const { projects, stack } = await mounting(".:/app:ro", { "a.png": "\0" });

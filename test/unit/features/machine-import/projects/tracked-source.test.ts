@@ -163,7 +163,7 @@ it("the report names the tracked files whose edits will not be deployed", async 
 it("a script that is executable only on the node keeps that mode for a rebuild", async () => {
   const modes = { "conf/a.conf": "0755", "compose.yaml": "0664" };
   const { stack } = await importInto(below("shop/", FILES), { files: FILES, modes });
-  expect(stack().modes).toEqual({ ".env": "0664", "conf/a.conf": "0755" });
+  expect(stack().modes).toEqual({ "conf/a.conf": "0755" });
 });
 
 it.each(["kimdre/doco-cd:1", "moghtech/komodo-periphery:1"])("no role would start %s again", async (image) => {
