@@ -1,3 +1,4 @@
+import { MAX_INLINE_BYTES } from "../model/file-content.ts";
 import { quadletAt } from "../model/node/quadlet.ts";
 import { withoutRevision } from "../model/secret/managed-secret.ts";
 import { isSecretName } from "../model/secret/secret.ts";
@@ -142,6 +143,9 @@ function mayBeUnit(path: string): boolean {
 }
 
 function writtenText(resource: DeclaredResource): string {
+  const isStreamed = resource.marked === undefined && (resource.content?.size ?? 0) > MAX_INLINE_BYTES;
+  if (isStreamed) return "";
+
   return resourceType(resource.spec.type).writes(resource).map(textOf).join("\n");
 }
 

@@ -1,5 +1,5 @@
 import { cached } from "../../kit/cached.ts";
-import type { FileContent } from "../../model/file-content.ts";
+import { type FileContent, firstBytesOf } from "../../model/file-content.ts";
 import { positiveInteger } from "../../model/scalar.ts";
 import { readYaml } from "../../model/yaml/read-yaml.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
@@ -45,6 +45,9 @@ export function readWrittenNumber(content: FileContent | undefined, key: "genera
 /** Matches a file whose first key starts a line, so that all of its top-level keys do. */
 const BLOCK_MAP = /^(?:(?:#[^\n]*|---|)\r?\n)*\w+:/;
 
+/** A file of this size has never been valid, and must not be read whole before it is refused. */
+const MAX_READ_BYTES = 16 * 1024 * 1024;
+
 const decoder = new TextDecoder();
 
 /** Several keys of one fleet.yaml are read, for each view of its files. */
@@ -52,7 +55,9 @@ const texts = new WeakMap<FileContent, string>();
 
 /** Reads a top-level key. The usual layout needs no YAML parser, which would be too slow for a long history. */
 export function readTopLevelValue(content: FileContent, key: string): unknown {
-  const text = cached(texts, content, () => decoder.decode(content.bytes()));
+  const text = cached(texts, content, () =>
+    decoder.decode(content.size > MAX_READ_BYTES ? firstBytesOf(content, MAX_READ_BYTES) : content.bytes()),
+  );
   if (BLOCK_MAP.test(text)) {
     const plain = new RegExp(`^${key}: +(\\w+)(?: +#.*| *)$`, "m").exec(text)?.[1];
     if (plain !== undefined) return plain;

@@ -8,6 +8,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 
 const MIB = 2 ** 20;
 const FILES = "host-roles/web/files";
+const STACK = "{ type: compose, name: shop, source: shop }";
 
 let directory: string;
 
@@ -32,19 +33,28 @@ beforeEach(() => {
 afterEach(() => rmSync(directory, { recursive: true }));
 
 describe.runIf(process.platform === "linux")("under a cap on memory and time", () => {
-  it("secret set refuses an endless pipe", async () => {
+  it.each([
+    ["set", "db"],
+    ["import", "--prefix=shop"],
+  ])("secret %s refuses an endless pipe", async (...words) => {
     write("roster/secrets/recipients", `${await identityToRecipient(await generateIdentity())}\n`);
-    expect(runCapped("secret", "set", "db")).toMatchObject({ text: expect.stringContaining("too-large") });
+    expect(runCapped("secret", ...words)).toMatchObject({ text: expect.stringContaining("too-large") });
   });
 
   it.each([
-    ["a source", "{ type: file, path: /srv/dump, source: dump }", "dump", 50_000, "limit-exceeded"],
-    ["a Compose file", "{ type: compose, name: shop, source: shop }", "shop/compose.yaml", 900, "file-too-large"],
-  ])("validate refuses %s", (_, resource, name, mebibytes, code) => {
+    ["a source", "{ type: file, path: /srv/dump, source: dump }", `${FILES}/dump`, 50_000, "limit-exceeded"],
+    ["a template", "{ type: file, path: /srv/dump, source: dump.j2 }", `${FILES}/dump.j2`, 900, "limit"],
+    ["a Compose file", STACK, `${FILES}/shop/compose.yaml`, 900, "file-too-large"],
+    ["an env_file", STACK, `${FILES}/shop/vars`, 900, "file-too-large"],
+    ["a stack's .env", STACK, `${FILES}/shop/.env`, 900, "too-large"],
+    ["a role", STACK, "host-roles/web.yaml", 900, "file-too-large"],
+  ])("validate refuses %s", (_, resource, path, mebibytes, code) => {
     write("roster/nodes/n1.yaml", "name: n1\nclass: server\naddress: n1.example.org\nroles: [web]\n");
     write("host-roles/web.yaml", `resources: [${resource}]\n`);
-    write(`${FILES}/${name}`, "");
-    truncateSync(join(directory, FILES, name), mebibytes * MIB);
+    write(`${FILES}/shop/compose.yaml`, "services: { app: { image: app:1, restart: always, env_file: vars } }\n");
+    write(`${FILES}/shop/vars`, "");
+    write(path, "");
+    truncateSync(join(directory, path), mebibytes * MIB);
     expect(runCapped("validate")).toEqual({ status: 1, text: expect.stringContaining(code) });
   });
 });

@@ -12,9 +12,10 @@ beforeEach(() => {
 afterEach(() => rmSync(directory, { recursive: true }));
 
 describe.runIf(process.platform === "linux").each(["sh", "bash"])("in %s", (shell) => {
-  /** Runs a command as a step does. No file may exceed 4 MiB meanwhile, which is 8,192 blocks of at least 512 bytes. */
+  /** Runs a command as a step does. No process may use 16 MiB or a minute of CPU, and no file 4 MiB, which is 8,192 blocks. */
   function run(command: string, redirection = ">>") {
     const script = `${STEP_FUNCTIONS}
+ulimit -d 16384 && ulimit -t 60 || exit
 ${redirection === ">>" ? "ulimit -f 8192" : ""}
 said=$(rc_my_bounded sh -c "$1" ${redirection}log 2>&1; echo $?)
 echo "$said"`;

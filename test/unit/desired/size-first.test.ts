@@ -55,3 +55,8 @@ it.each([
   const resource = "{ type: compose, name: shop, source: shop }";
   expect(load(3, resource, "shop/vars", 900 * MIB, "", others)).toEqual([null, ["file-too-large"]]);
 });
+
+it("a large file whose name ends like a unit's is not searched for secrets", () => {
+  const resource = "{ type: file, path: /opt/app/image.target, source: image }";
+  expect(load(3, resource, "image", 900 * MIB)).toEqual([expect.anything(), []]);
+});
