@@ -92,8 +92,8 @@ it("a reload's log keeps its end, which the result quotes", async () => {
 });
 
 it("a build's log keeps its end, which the result quotes", async () => {
-  // BuildKit clips the output of each instruction, and so needs several.
-  const noise = `RUN ${print(4)}\n`.repeat(3);
+  // BuildKit passes on only 200 KiB a second of each instruction, so it takes many of them.
+  const noise = `RUN ${print(1)}\n`.repeat(20);
   const dockerfile = `FROM ${REGISTRY}/app:1\n${noise}RUN echo cannot compile; exit 1\n`;
   commitStack(
     { build: ["built"] },
