@@ -28,6 +28,11 @@ export function blockerNames(blockers: readonly Blocker[], ...wanted: readonly B
   return blockers.filter(({ kind }) => wanted.includes(kind)).map(({ name }) => name);
 }
 
+/** Returns whether it is a role of a later stage that waits only for its own promotion. */
+export function awaitsPromotion({ kind, advice }: Blocker): boolean {
+  return kind === "unit-elsewhere" && advice !== undefined;
+}
+
 export function blockerTexts(blockers: readonly Blocker[]): string[] {
   // The nodes of two stages may wait for the same unit, and only one text names its promotion.
   const texts = blockers.map(({ text }) => text);

@@ -107,7 +107,7 @@ export function planUnit(declared: Unit, context: UnitPlanContext, earlier: Bloc
   };
 
   const { next: alone, stages, reliedOn } = planStages(change, all, context);
-  const next = applyGroupOrder(unit, afterWaiting(unit, blockers, alone), context);
+  const next = applyGroupOrder(unit, afterWaiting(unit, blockers, alone, context), context);
 
   const isRunFutile =
     hold?.kind === "freeze" ||

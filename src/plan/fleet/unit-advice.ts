@@ -3,7 +3,7 @@ import { type Advice, discarding, RECONCILE, type RolloutCommand } from "../../m
 import type { BoardCell } from "../status/cell.ts";
 import { adviseSettingSecrets } from "../status/missing-secrets.ts";
 import type { HoldCode } from "../waves/hold-table.ts";
-import { type Blocker, blockerNames, blockerTexts, namesUnit } from "./blocker.ts";
+import { awaitsPromotion, type Blocker, blockerNames, blockerTexts, namesUnit } from "./blocker.ts";
 import type { UnitPlan, UnitStage } from "./fleet-plan.ts";
 import { unitStatus } from "./unit-status.ts";
 
@@ -76,6 +76,8 @@ function waitingAdvice({ unit, cells }: UnitPlan, on: readonly Blocker[]): UnitA
 
   const [first] = on;
   if (first === undefined) return { steps: [RECONCILE], needsPerson: null };
+  if (on.every(awaitsPromotion)) return { steps: [], needsPerson: null };
+
   const showOther = { do: "show-status", unit: first.name } as const;
   if (namesUnit(first)) return { steps: [showOther], needsPerson: null };
   if (first.kind === "rotation") {

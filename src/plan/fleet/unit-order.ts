@@ -72,11 +72,19 @@ function describeIgnoredSecret(id: string, node: string): string {
 }
 
 /** Reports the blockers of a unit for which nothing else is to be done or said. */
-export function afterWaiting({ enforced }: Unit, waiting: BlockersByNode, next: NextUnitAction): NextUnitAction {
+export function afterWaiting(
+  { enforced }: Unit,
+  waiting: BlockersByNode,
+  next: NextUnitAction,
+  { staging: { stageOf } }: PlanContext,
+): NextUnitAction {
   if (next.kind === "waiting" && next.stage?.state !== "blocked") return next;
   if (!enforced || waiting.size === 0 || next.kind === "start" || next.kind === "stopped") return next;
 
-  const on = distinctBlockers([...waiting.values()].flat()).toSorted((a, b) => compareText(a.text, b.text));
+  // What a later stage waits for is not why an earlier one does.
+  const first = [...waiting.keys()].reduce((least, node) => Math.min(least, stageOf.get(node) ?? 0), Infinity);
+  const blockers = [...waiting].flatMap(([node, own]) => ((stageOf.get(node) ?? 0) === first ? own : []));
+  const on = distinctBlockers(blockers).toSorted((a, b) => compareText(a.text, b.text));
   return { kind: "waiting", on, nodes: [...waiting.keys()] };
 }
 

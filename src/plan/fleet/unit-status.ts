@@ -10,7 +10,7 @@ import { type RepairAdvice, repairAdvice } from "../deployed/repairs.ts";
 import { describeSchedule } from "../rounds/describe-schedule.ts";
 import type { BoardCell, PendingReason } from "../status/cell.ts";
 import { adviseSettingSecrets, missingSecretsText } from "../status/missing-secrets.ts";
-import { type Blocker, blockerNames, blockerTexts, namesUnit } from "./blocker.ts";
+import { awaitsPromotion, type Blocker, blockerNames, blockerTexts, namesUnit } from "./blocker.ts";
 import type { FleetPlan, NextUnitAction, StageBlocker, UnitPlan, UnitStage } from "./fleet-plan.ts";
 import { planFleet } from "./planner.ts";
 
@@ -167,7 +167,7 @@ export function rolloutStatus({ unit, cells, next }: Pick<UnitPlan, "unit" | "ce
           cells.filter(({ node }) => !next.nodes.includes(node)),
         );
       return {
-        standing: "waiting",
+        standing: next.on.length > 0 && next.on.every(awaitsPromotion) ? "staged" : "waiting",
         detail: `${waitsFor(next.on)}${besideNote(unit, next)}`,
         advice: firstAdvice(
           adviseSettingSecrets(blockerNames(next.on, "secret")),

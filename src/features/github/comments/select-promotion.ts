@@ -58,7 +58,8 @@ export async function selectPromotion(
     };
   }
 
-  if (choices === null) return { units: current.filter(isOwn), carried };
+  const isNow = (unit: string): boolean => named.length > 0 || !promotion.asked.later.includes(unit);
+  if (choices === null) return { units: current.filter(isOwn).filter(isNow), carried };
   if (extent !== undefined && choices[extent].units.length > 0) {
     const chosen = choices[extent].units.filter((unit) => !named.some((name) => idOf(name) === unit));
     return { units: [...named, ...chosen], carried: [] };

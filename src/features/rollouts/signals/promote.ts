@@ -1,3 +1,4 @@
+import { firstAdvice } from "../../../model/combine-advice.ts";
 import { RECONCILE } from "../../../model/next-step.ts";
 import type { NewRolloutEvent } from "../../../model/observed/rollout-event.ts";
 import { rolloutId } from "../../../model/unit.ts";
@@ -82,13 +83,16 @@ export async function promoteStage(
 function notReadyRefusal(plan: UnitPlan, stage: UnitStage): Refusal {
   const unit = plan.unit.id;
   const why = stage.state === "approval" ? "follows a stage that is not applied yet" : stage.detail;
+  // The earlier stage needs no repair if it only waits for another unit.
+  const awaited = plan.next.kind === "waiting" && plan.next.stage === undefined ? rolloutStatus(plan).advice : [];
+  const unblock = firstAdvice(awaited, stageStatus(unit, stage).advice);
   return {
     code: "stage-not-ready",
     message: [`${unit}: ${stage.name} ${why}`, describeBlocker(plan, stage)].filter(Boolean).join("; "),
     // A blocked stage does not open by waiting.
     hint:
       stage.state === "blocked"
-        ? stageStatus(unit, stage).advice
+        ? unblock
         : [{ do: "promote", unit, needsReason: true, before: "wait, or override it: " }],
   };
 }

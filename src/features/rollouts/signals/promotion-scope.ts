@@ -1,6 +1,7 @@
 import type { FleetOnMain, Merge, MergeHistory } from "../../../engine/releases/merge-history.ts";
 import { cached } from "../../../kit/cached.ts";
-import type { Blocker } from "../../../plan/fleet/blocker.ts";
+import { awaitsPromotion } from "../../../plan/fleet/blocker.ts";
+import { predecessorsOf } from "../../../plan/fleet/companions.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
 import { rolledBackChanges } from "../../../plan/rollback/role-rollback.ts";
 import { isLive, verifiedProof } from "../../../plan/stages/carried-change.ts";
@@ -126,21 +127,32 @@ export class PromotionScopes {
   }
 
   #choiceOf(all: readonly WaitingUnit[]): PromotionChoice {
-    // A unit that needs another's promotion to finish an earlier stage gets its own promotion afterwards.
-    const needsOther = ({ unit }: WaitingUnit): boolean => {
-      const plan = this.#plans.get(unit);
-      const awaited = plan?.next.kind === "waiting" && staysBehind(plan) ? plan.next.on : [];
-      const isPromoted = ({ kind, name, advice }: Blocker): boolean =>
-        kind === "unit-elsewhere" && advice !== undefined && all.some((other) => other.unit === name);
-      return awaited.some(isPromoted);
-    };
-
-    const waiting = all.filter((unit) => !needsOther(unit));
+    const waiting = this.#selectFirst(all);
     const unready = waiting.filter(({ unit, stage }) => {
       const plan = this.#plans.get(unit);
       return plan === undefined || staysBehind(plan) || firstClosedStage(plan.stages)?.name !== stage;
     });
-    return { units: waiting.map(({ unit }) => unit), unready: unready.map(({ unit }) => unit) };
+    return {
+      units: waiting.map(({ unit }) => unit),
+      unready: unready.map(({ unit }) => unit),
+      later: all.filter((unit) => !waiting.includes(unit)).map(({ unit }) => unit),
+    };
+  }
+
+  /**
+   * A unit may need another's promotion to finish an earlier stage. Then only that one goes now, with what it follows,
+   * because the rest may be half of a change.
+   */
+  #selectFirst(all: readonly WaitingUnit[]): readonly WaitingUnit[] {
+    const plans = all.flatMap(({ unit }) => this.#plans.get(unit) ?? []);
+    const blockers = plans.flatMap((plan) => (plan.next.kind === "waiting" && staysBehind(plan) ? plan.next.on : []));
+    const needed = new Set(blockers.filter(awaitsPromotion).map(({ name }) => name));
+    if (!all.some(({ unit }) => needed.has(unit))) return all;
+
+    // A set is iterated up to its last addition, so this follows the whole chain.
+    for (const id of needed)
+      for (const { unit } of plans) if (unit.id === id) for (const earlier of predecessorsOf(unit)) needed.add(earlier);
+    return all.filter(({ unit }) => needed.has(unit));
   }
 
   /** Adds every unit that shares a waiting change with one of these, directly or through others. */
@@ -195,6 +207,8 @@ export interface PromotionChoice {
   readonly units: readonly string[];
   /** Those of them that cannot be promoted without a reason now, and that keep the others waiting. */
   readonly unready: readonly string[];
+  /** The units that it leaves for a further promotion, because an earlier stage needs these first. */
+  readonly later: readonly string[];
 }
 
 /** What a promotion would release. */
