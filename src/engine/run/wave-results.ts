@@ -91,7 +91,7 @@ export class WaveResults {
 
     const stopped = names.map((name) => run.secrets.redact(name));
     const ended = [describeStopped(stopped), ...closedPorts].filter(Boolean).join("; ");
-    if (ended !== "") this.append({ event: "remark", node, kind: "stopped", message: ended });
+    if (ended !== "") this.append({ event: "remark", node, kind: "stopped", spec: unit.spec, message: ended });
 
     if (isApplied) this.append({ event: "node-succeeded", node, grade: marker.proved?.grade ?? "already-true" });
     else this.append(nodeFailedEvent(outcome));

@@ -93,6 +93,8 @@ const NODE_RESULTS = [
     event: z.literal("remark"),
     node: name,
     kind: z.enum(["saved", "stopped"]),
+    /** Which values of the unit's variables have stopped it. All of them share one rollout. */
+    spec: digest.optional(),
     message: storedMessage,
   }),
   /** A visit has given the node new values of these secrets. */

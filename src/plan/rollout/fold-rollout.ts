@@ -48,7 +48,7 @@ function isInformational(event: RolloutEvent): event is InformationalEvent {
 export function applyEventToDraft(before: RolloutDraft | null, event: RolloutEvent): RolloutDraft | null {
   const draft = event.event === "created" ? withWaves(event, before) : before;
   if (draft === null) return null;
-  if (event.event === "remark" && event.kind === "stopped") draft.stopped.set(event.node, event.message);
+  if (event.event === "remark" && event.kind === "stopped") draft.stopped.set(event.node, event);
   if (isInformational(event)) return draft;
 
   if (event.event !== "created") advance(draft, event);
@@ -67,11 +67,7 @@ function withWaves(event: Created, before: RolloutDraft | null): RolloutDraft | 
   if (isOther || !isWhole || targets.length === 0 || targets.some(({ node }) => !inWaves.has(node))) return before;
 
   const digests = before?.digests ?? new Map<string, string>();
-  for (const target of targets) {
-    // New values of a role's variables arrive in the same rollout, and are another change.
-    if (digests.get(target.node) !== target.digest) before?.stopped.delete(target.node);
-    digests.set(target.node, target.digest);
-  }
+  for (const target of targets) digests.set(target.node, target.digest);
 
   return {
     id: rolloutId(unit, digest),

@@ -1,9 +1,9 @@
-import type { OpenVisit, Rollout, RolloutFailure, RolloutNode } from "./rollout.ts";
+import type { OpenVisit, Rollout, RolloutFailure, RolloutNode, StopRemark } from "./rollout.ts";
 
 /** A mutable rollout used while replaying its log, which avoids copying 10,000 nodes for each event. */
 export type RolloutDraft = { -readonly [Key in keyof Rollout]: Rollout[Key] } & {
   skipped: Set<string>;
-  stopped: Map<string, string>;
+  stopped: Map<string, StopRemark>;
   succeeded: Map<string, string | null>;
   /** The digest with which each node last succeeded. */
   succeededDigests: Map<string, string>;

@@ -98,9 +98,15 @@ export interface RolloutHistory {
   /** The signals that were not valid when they arrived. They are shown but never applied. */
   readonly ignored: readonly { readonly seq: number; readonly event: string; readonly why: string }[];
   /** For each node, a sentence about the ports, and the undeclared services and containers, that the change has stopped. */
-  readonly stopped: ReadonlyMap<string, string>;
+  readonly stopped: ReadonlyMap<string, StopRemark>;
   readonly lastSeq: number;
   readonly lastAt: string;
+}
+
+export interface StopRemark {
+  readonly message: string;
+  /** The `spec` of the unit at that visit. */
+  readonly spec?: string | undefined;
 }
 
 export interface RolloutFailure {

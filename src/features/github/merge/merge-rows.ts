@@ -23,7 +23,9 @@ export function mergeSummaryRow(plan: UnitPlan): MergeRow {
     .filter(({ node, reason }) => reason === "secret-changed" && !quotedNodes.includes(node))
     .map((cell) => cell.detail);
 
-  const stopped = [...Map.groupBy([...(plan.rollout?.stopped ?? [])], ([, text]) => text)].map(
+  // New values of a role's variables arrive in the same rollout, and are another change.
+  const remarks = [...(plan.rollout?.stopped ?? [])].filter(([, { spec }]) => spec === plan.unit.spec);
+  const stopped = [...Map.groupBy(remarks, ([, { message }]) => message)].map(
     ([text, own]) => `on ${abbreviateList(own.map(([node]) => node))}, ${text}`,
   );
   const detail = [status, ...new Set(causes), ...stopped].filter(Boolean).join("; ");

@@ -118,7 +118,7 @@ export function withMergeStatus(body: string | null, status: string, { isFinal, 
 }
 
 export function renderMergeStatus(view: MergeStatusView): string {
-  const { rows, replaced, shared = [], refusal, run } = view;
+  const { rows, refusal, run } = view;
   // A revert resumes the rollout of an earlier version, so its overrides can be older than this pull request.
   const overrides = rows.flatMap(({ unit, escapes }) =>
     escapes.map(
@@ -127,6 +127,29 @@ export function renderMergeStatus(view: MergeStatusView): string {
     ),
   );
 
+  return paragraphs(
+    [`### Rollout: ${headline(view)}`],
+    ...rollbackParagraphs(view.rollbacks ?? []).map((text) => [text]),
+    freezeAlert(
+      view.freeze,
+      rows.flatMap((row) => (isSettledStatus(row) ? [] : row.unit)),
+    ),
+    heldParagraphs(view.held ?? []),
+    carriedLines(view),
+    refusal === null ? [] : refusalLines(refusal),
+    rows.length === 0 ? [] : table(rows),
+    [...problemLines(rows), ...continuedLines(view), ...overrides.slice(-MAX_PROBLEMS)],
+    otherPartLines(view),
+    view.leftovers ?? [],
+    packageListsMarkdown(rows.flatMap(({ packageLists = [] }) => packageLists)),
+    nextLines(view),
+    run === null ? [] : [`<sub>Updated by [this run](${run}).</sub>`],
+    ["---"],
+  );
+}
+
+/** Names the units whose rollout another pull request reports. */
+function continuedLines({ replaced, shared = [] }: MergeStatusView): readonly string[] {
   const later = replaced
     .slice(0, MAX_ROWS)
     .map(
@@ -141,25 +164,13 @@ export function renderMergeStatus(view: MergeStatusView): string {
         `- ${markdownCode(unit)} has a waiting change from #${pullRequest}, and continues there.`,
     );
 
-  return paragraphs(
-    [`### Rollout: ${headline(view)}`],
-    ...rollbackParagraphs(view.rollbacks ?? []).map((text) => [text]),
-    freezeAlert(
-      view.freeze,
-      rows.flatMap((row) => (isSettledStatus(row) ? [] : row.unit)),
-    ),
-    heldParagraphs(view.held ?? []),
-    carriedLines(view),
-    refusal === null ? [] : refusalLines(refusal),
-    rows.length === 0 ? [] : table(rows),
-    [...problemLines(rows), ...later, ...earlier, ...overrides.slice(-MAX_PROBLEMS)],
-    otherPartLines(view),
-    view.leftovers ?? [],
-    packageListsMarkdown(rows.flatMap(({ packageLists = [] }) => packageLists)),
-    nextLines(view),
-    run === null ? [] : [`<sub>Updated by [this run](${run}).</sub>`],
-    ["---"],
-  );
+  return [...later, ...earlier];
+}
+
+/** A merge is not done as a whole while another one may still have to deliver a part of it. */
+function describeFinishedPart({ rows, replaced, shared = [] }: Omit<MergeStatusView, "run">): string {
+  if (replaced.length + shared.length === 0) return "";
+  return ` for ${abbreviateList(rows.map(({ unit }) => markdownCode(unit)))}`;
 }
 
 interface ActionContext {
@@ -187,15 +198,17 @@ export function renderActionComment(view: MergeStatusView, { isReminder, issueTi
 }
 
 /** Renders the comment that says that a merge has reached its last stage. */
-export function renderDoneComment({ rows, run, leftovers = [] }: MergeStatusView): string {
+export function renderDoneComment(view: MergeStatusView): string {
+  const { rows, run, leftovers = [] } = view;
   const stages = rows[0]?.stages ?? [];
   const last = stages.findLast((_, index) => rows.some((row) => (row.stages[index]?.targets ?? 0) > 0));
   const place = stages.length > 1 && last !== undefined ? ` in ${markdownText(last.name)}` : "";
   const missed = [...new Set([...downNodes(rows), ...rows.flatMap(({ failed }) => failed.map(({ node }) => node))])];
   const except = missed.length === 0 ? "" : `, except on ${markdownCode(formatNodeNames(missed))}`;
+  const done = `**Done${place}${describeFinishedPart(view)}${except}.**`;
   return paragraphs(
-    ["<!-- rollcall:done -->", `**Done${place}${except}.**${run === null ? "" : ` <sub>[Run](${run})</sub>`}`],
-    problemLines(rows),
+    ["<!-- rollcall:done -->", `${done}${run === null ? "" : ` <sub>[Run](${run})</sub>`}`],
+    [...problemLines(rows), ...continuedLines(view)],
     leftovers,
   );
 }
@@ -279,7 +292,8 @@ function headline(view: Omit<MergeStatusView, "run">): string {
   const shown = open.length > 0 ? open : rows.filter(({ standing }) => standing !== "applied");
   const labels = [...new Set(shown.map(statusLabel))];
   if (open.length > 0) return labels.join(", ");
-  return labels.length === 0 ? "applied" : `finished (${labels.join(", ")})`;
+  const part = describeFinishedPart(view);
+  return labels.length === 0 ? `applied${part}` : `finished${part} (${labels.join(", ")})`;
 }
 
 /** Says how far a failure has reached, as in "failed on stg-01 (rolled back, production untouched)". */
