@@ -140,7 +140,7 @@ function trustLines(
 }
 
 /** The warnings which say that requests fail. */
-const GAP_CODES: readonly string[] = ["rotation-gap", "split-variable"];
+const GAP_CODES: readonly string[] = ["rotation-gap", "split-variable", "reboot-gap"];
 
 /** A gap comes before the changes. Warnings that main has already are no matter for this review. */
 function warningSections(

@@ -48,6 +48,7 @@ import { exclusiveRoleWarnings } from "./neighbor-notes.ts";
 import { type LeavingNode, planDecisions } from "./plan-decisions.ts";
 import { plannedSchedules } from "./planned-schedules.ts";
 import { NO_ITEMS, plannedUnit, type UnitContext } from "./planned-unit.ts";
+import { rebootGapWarnings } from "./reboot-gaps.ts";
 import { withRoutineChecks } from "./routine-checks.ts";
 import { splitVariableWarnings } from "./split-variables.ts";
 import { stackWarnings } from "./stack-warnings.ts";
@@ -118,6 +119,7 @@ export function assemblePlan(source: PlanSource): PlanDocument {
       ...stackWarnings(source),
       ...crossNodeWarnings(source),
       ...splitVariableWarnings(causes, units),
+      ...rebootGapWarnings(statements, state),
     ],
     trust: [...source.trust],
     decisions: planDecisions(decided, leavingNodes(source), [
@@ -191,7 +193,12 @@ function drainWarnings(availability: Availability, changing: ReadonlySet<string>
     ...availability
       .listBalancedDownNodes()
       .map(({ node, role, hosts, hasSubstitute }) =>
-        takeOut(node.name, role.name, hosts, hasSubstitute ? "" : ", as soon as another node of that role serves"),
+        takeOut(
+          node.name,
+          role.name,
+          hosts,
+          hasSubstitute ? "" : ", as soon as another node of that role serves in its stage",
+        ),
       ),
     ...availability.drainedDownNodes
       .filter(({ isOut, hosts }) => isOut && hosts.some((host) => changing.has(host)))

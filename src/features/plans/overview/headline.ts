@@ -66,7 +66,7 @@ export function headlineOf(source: HeadlineSource): Headline {
     : (ofStack ?? actionOf(clauses, count, areNew ? "new node" : "node"));
   const actions =
     clauses.length > 0
-      ? [action, ...describeReturning(units)]
+      ? [action, ...describeWaiting(units, caused), ...describeReturning(units)]
       : actionWithoutChanges({ ...source, units }, values, due.length > 0);
   return {
     action: joinPhrases([...leads, ...actions, ...due], " · "),
@@ -116,7 +116,7 @@ function alarmsOf({ document, units, commands, earlier }: HeadlineSource, newNod
     units.some((unit) => unit.groups.length > 0 && isIrreversible(unit)) && "irreversible",
     decisions.some((decision) => decision.code === "overwrites") && "overwrites manual changes",
     warnings.some((warning) => warning.code === "rotation-gap") && "interrupts logins",
-    warnings.some((warning) => warning.code === "split-variable") && "may interrupt requests",
+    warnings.some((warning) => ["split-variable", "reboot-gap"].includes(warning.code)) && "may interrupt requests",
     others.some(dropsApproval) && "drops an approval",
     others.some((change) => change.code === "signatures" && change.to === "off") && "turns signatures off",
     others.some(isAccessChange) && "changes access",
@@ -226,6 +226,13 @@ function actionWithoutChanges(
   const secret = unseen.length === 1 ? phrase`the secret ${list(unseen.map(code))}` : "a secret";
   const caveat = unseen.length === 0 ? "" : phrase`, unless ${secret} has a new value`;
   return [phrase`Nothing to do on ${plural(counts.of_nodes, "node")}${caveat}`];
+}
+
+/** The count of the headline leaves out the nodes that wait for something else than their stage. */
+function describeWaiting(units: readonly ShownUnit[], caused: readonly ShownUnit[]): readonly Phrase[] {
+  const held = changedNodes(narrowUnits(units, ({ part, when }) => part === "this-change" && when === "held"));
+  const { size } = new Set(held).difference(new Set(changedNodes(caused)));
+  return size === 0 ? [] : [phrase`${size} more ${size === 1 ? "waits" : "wait"}`];
 }
 
 /** The count of the headline leaves out the nodes that are marked down. */

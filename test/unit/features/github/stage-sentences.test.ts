@@ -1,5 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { sha256Hex } from "../../../../src/kit/digest.ts";
+import { putFile } from "../../../../src/simulation/files/file-operations.ts";
+import { startUnit, stopUnit } from "../../../../src/simulation/units/unit-operations.ts";
 import { all, failsOn, node, PRODUCTION, role, STAGING, settings, shop } from "../../../support/github/team/shop.ts";
 import { Team } from "../../../support/github/team/team.ts";
 
@@ -109,4 +111,81 @@ it("a new reader of the secrets is shipped without the work that waits in a role
     "db=db1\nlimit=2\n",
     "good",
   ]);
+});
+
+it("a merge is not done while a later one still has to deliver a part of it", async () => {
+  const team = await shop();
+  const first = await team.land(all(role("api", { limit: "2" }), role("mail", { limit: "2" })));
+  await team.command(first, "/rollcall promote role:mail");
+  const second = await team.land(role("api", { db: "db2", limit: "2" }));
+
+  expect(team.read("web-01", "/etc/api")).toContain("limit=1");
+  expect(team.status(first)).toContain("### Rollout: applied for `role:mail`");
+  expect(team.comments(first).at(-1)).toContain("**Done in production for `role:mail`.**");
+  expect(team.comments(first).at(-1)).toContain(`\`role:api\` was changed again by #${second}`);
+});
+
+describe("staging waits for a role that only production has", () => {
+  const more = "rollout: { after: [role:mail, role:cart] }\n";
+  const edits = all(role("api", { limit: "2", more }), role("cart", { limit: "2" }), role("db", { limit: "2" }));
+  const merged = async () => {
+    const production = PRODUCTION.map((name) => node(name, ["api", "cart", "db", "mail"]));
+    const team = await shop({
+      files: all(role("api", { more }), role("db"), node(STAGING, ["api", "cart"]), ...production),
+    });
+    return { team, number: await team.land(all(edits, role("mail", { limit: "2" }))) };
+  };
+
+  it("the run is green, and names only that role and its promotion", async () => {
+    const { team, number } = await merged();
+    expect((await team.reconcile()).exitCode).toBe(0);
+    expect(team.status(number)).toContain("### Rollout: waiting for the next stage\n");
+    expect(team.status(number)).toContain("web-02 (after its promotion to production) must come first");
+    expect(team.status(number).match(/\*\*next:.*/g)).toEqual([
+      "**next:** someone with write access comments `/rollcall promote`",
+    ]);
+  });
+
+  it("one promotion releases that role alone, and the next one the rest", async () => {
+    const { team, number } = await merged();
+    const limitsOn = (name: string) =>
+      ["mail", "api", "cart", "db"].map((own) => /limit=(.)/.exec(team.read(name, `/etc/${own}`) ?? "")?.[1]);
+
+    const { reply } = await team.command(number, "/rollcall promote");
+    expect(limitsOn("web-01"), reply).toEqual(["2", "1", "1", "1"]);
+    expect(limitsOn(STAGING)).toEqual([undefined, "2", "2", undefined]);
+
+    await team.command(number, "/rollcall promote");
+    expect(limitsOn("web-01")).toEqual(["2", "2", "2", "2"]);
+  });
+
+  it("the early promotion of the waiting role is refused with the one that helps", async () => {
+    const { team, number } = await merged();
+    const { reply } = await team.command(number, "/rollcall promote role:api");
+    expect(reply).toContain("/rollcall promote role:mail");
+    expect(reply).not.toContain("repair");
+  });
+
+  it("the headline counts a node that waits", async () => {
+    const { team, number } = await merged();
+    await team.command(number, "/rollcall promote");
+    await team.command(number, "/rollcall promote");
+    const next = await team.open(all(role("api", { limit: "3", more }), role("mail", { limit: "3" })));
+    expect(team.plan(next)).toMatch(/^### .* on 2 nodes · 1 more waits/m);
+  });
+});
+
+it("a service that one value of a variable has stopped is not reported for the next", async () => {
+  const command = { type: "command", id: "step", run: "stop {{ old }}", creates: "/srv/{{ old }}", undo: "true" };
+  const team = await shop({ fleet: { vars: { old: "none" } }, files: roleOf("api", [command]) });
+  const wiki = { name: "wiki.service", user: null };
+  putFile(team.nodes.get(STAGING), "/etc/systemd/system/wiki.service", "[Service]\nExecStart=/bin/wiki\n");
+  startUnit(team.nodes.get(STAGING), wiki);
+  team.nodes.get(STAGING).program = (machine, run) => void (run === "stop wiki" && stopUnit(machine, wiki));
+
+  const first = await team.land(settings({ vars: { old: "wiki" } }));
+  expect(team.status(first)).toContain("no longer running after this change: wiki.service");
+
+  await team.command(first, "/rollcall pause");
+  expect(team.status(await team.land(settings({ vars: { old: "blog" } })))).not.toContain("wiki.service");
 });

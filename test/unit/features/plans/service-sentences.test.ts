@@ -111,3 +111,16 @@ it("a node that waits for a role in a later stage is named with that promotion, 
   expect(text, text).toMatch(/Stays pending[^.]*w1[^.]*waits for role:db on db \(after its promotion to rest\)/);
   expect((await site.reconcile()).text.replace(/\s+/g, " ")).not.toContain("role:db on db, role:db on db");
 });
+
+it("a reboot names the nodes that nothing stands in for", async () => {
+  const keys = { reboot: "if-needed" };
+  const site = await installedSite({
+    db: { hasService: true },
+    web: { hasService: true },
+    kernel: { nodes: ["db", "lb", "w1"], keys },
+  });
+
+  const text = await planOf(site, { kernel: NOTE });
+  expect(text).toContain("nothing stands in for role:db on db, so a reboot there interrupts the service");
+  expect(await planOf(await installedSite({ db: { hasService: true } }), { db: NOTE })).not.toContain("reboot");
+});
