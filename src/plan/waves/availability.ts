@@ -106,7 +106,9 @@ export class Availability {
 
         const isOut = this.drainsOf(node).some((drain) => drain.servedRole === name && drain.isOut);
         const hosts = isOut ? [] : this.hosts(role, node.name);
-        const hasSubstitute = this.#balancedCapacity(name, node.name).live.length > 0;
+        // A node of an earlier stage may serve another site behind the same load balancer.
+        const { live } = this.#balancedCapacity(name, node.name);
+        const hasSubstitute = live.some((other) => this.#stageOf(other) >= this.#stageOf(node.name));
         return hosts.length > 0 ? { node, role, hosts, hasSubstitute } : [];
       }),
     );

@@ -69,11 +69,11 @@ describe("the last live node", () => {
 });
 
 describe("a node that is marked down", () => {
-  it("leaves its load balancer once, and again after that has changed", async () => {
+  it("leaves its load balancer once, and again before and after the health wait of a change there", async () => {
     const site = await installedSite({ web: TWO });
     expect([(await markDown(site, "w2")).exit, site.events]).toEqual([0, ["out w2"]]);
     expect([(await site.reconcile()).exit, site.events]).toEqual([0, []]);
-    expect([(await site.release({ lb: NOTE })).exit, site.events]).toEqual([0, ["out w2"]]);
+    expect([(await site.release({ lb: NOTE })).exit, site.events]).toEqual([0, ["out w2", "out w2"]]);
   });
 
   it("stays in it if no live node would remain", async () => {
@@ -106,6 +106,23 @@ describe("a node that is marked down", () => {
     expect([exit, site.values("team", "note"), site.drained.size], text).toEqual([0, ["new", "new"], 0]);
   });
 
+  it("does not fail a good change of a load balancer that forgets it at a restart", async () => {
+    const site = await installedSite({ web: TWO, lb: { hasService: true, health: ["probe backends"] } });
+    await markDown(site, "w2");
+
+    const balancer = site.desk.nodes.get("lb");
+    const { program } = balancer;
+    let isOut = false;
+    balancer.program = (node, run) => {
+      isOut ||= run.includes("take out") && site.settings("lb", "lb").note === "new";
+      return program(node, run);
+    };
+    site.fails = (check) => check === "probe backends" && site.settings("lb", "lb").note === "new" && !isOut;
+
+    const { exit, text } = await site.release({ lb: NOTE });
+    expect([exit, site.values("lb", "note"), [...site.drained]], text).toEqual([0, ["new"], ["w2"]]);
+  });
+
   it("returns at once if it has missed nothing", async () => {
     const site = await installedSite({ web: TWO });
     await markDown(site, "w2");
@@ -116,16 +133,25 @@ describe("a node that is marked down", () => {
 describe("two stages with one node each behind one load balancer", () => {
   const stages = [{ name: "early", match: ["class:s"] }, { name: "rest" }];
 
-  it.each([
-    { only: undefined, marked: ["out w1"], released: [] },
-    { only: ["class:w"], marked: [], released: [] },
-  ])("share their capacity unless only excludes one: $only", async ({ only, marked, released }) => {
-    const site = await installedSite({ web: { nodes: ["s1", "w1"], keys: { drain: { ...DRAIN, only } } } }, { stages });
-    await markDown(site, "w1");
-    expect(site.events).toEqual(marked);
+  const siteWith = (only?: string[]) =>
+    installedSite({ web: { nodes: ["s1", "w1"], keys: { drain: { ...DRAIN, only } } } }, { stages });
 
-    await site.release({ web: NOTE });
-    expect([site.events, site.values("web", "note")]).toEqual([released, ["new", undefined]]);
+  it.each([{ only: undefined }, { only: ["class:w"] }])(
+    "keep the later one in service when it is marked down, as the earlier may serve another site: only $only",
+    async ({ only }) => {
+      const site = await siteWith(only);
+      await markDown(site, "w1");
+      expect(site.events).toEqual([]);
+
+      await site.release({ web: NOTE });
+      expect([site.events, site.values("web", "note")]).toEqual([[], ["new", undefined]]);
+    },
+  );
+
+  it("drain the earlier one when it is marked down", async () => {
+    const site = await siteWith();
+    await markDown(site, "s1");
+    expect(site.events).toEqual(["out s1"]);
   });
 });
 
