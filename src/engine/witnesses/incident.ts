@@ -50,7 +50,8 @@ export function witnessFailure(
 ): Omit<NodeOutcome, "node"> {
   const output = readings[0]?.message ? `: ${readings[0].message}` : "";
   const broken = nameWitnesses(readings.map(({ witness }) => witness));
-  const waiting = unpromoted === undefined ? "" : `; the change of ${unpromoted} may cure it, but is not promoted`;
+  const waiting =
+    unpromoted === undefined ? "" : `; the change of ${unpromoted} may cure it, but was not promoted then`;
 
   const cause: FailureCause = { kind: "witness", ...(unpromoted !== undefined && { unpromoted }) };
   const message = `it broke ${broken}, for longer than its health_timeout of ${describeSeconds(timeoutMs)}${output}`;

@@ -34,6 +34,8 @@ export class Witnesses implements WaveWitnesses {
   #history: { readonly wave: WitnessedWave; readonly leaders: readonly Unit[] }[] = [];
   #running: readonly WitnessedWave[] = [];
   #incident: Incident | null = null;
+  /** The checks that failed after the last wave without counting, so that they have guarded nothing. */
+  #uncounted: readonly Witness[] = [];
   readonly #wasSteady = (witness: Witness): boolean => this.#panel.wasSteady(witness);
 
   constructor(context: () => DrainContext, plans: RunPlans) {
@@ -133,10 +135,13 @@ export class Witnesses implements WaveWitnesses {
     this.#history = this.#history.filter(({ leaders }) => leaders.some(({ id }) => due.has(id)));
   }
 
-  /** Judges a change whose cure cannot continue, and names the checks that fail after an operator's rollback. */
+  /** Judges a change whose cure cannot continue, and names the checks that fail without a verdict. */
   async finish(): Promise<void> {
     await this.#judge();
     this.#history = [];
+    if (!this.#hasUnguardedChange) this.findings.push(...this.#uncounted.map((one) => findingOf(one, "failing", [])));
+    this.#uncounted = [];
+
     // The commands `rollback` and `restore` consist of several runs, and name them after the last.
     if (!this.#hasUnguardedChange || this.#plans.isOperatorsRecovery) return;
 
@@ -160,7 +165,7 @@ export class Witnesses implements WaveWitnesses {
 
     const { recorder } = this.#context();
     const recorded = this.#panel.list().filter((witness) => isRecordedIn(last, witness));
-    return recorded.filter((witness) => recorder.mayAnswer([witness.node]) && !isWaived(log, witness));
+    return recorded.filter((witness) => recorder.mayAnswer([witness.node]) && !isWaived(log, unit, witness));
   }
 
   #log(unit: Unit, witnesses: readonly Witness[], haveFailed: boolean): void {
@@ -174,7 +179,13 @@ export class Witnesses implements WaveWitnesses {
   async #readAfter(waves: readonly WitnessedWave[]): Promise<readonly Witness[]> {
     this.#panel.dismiss(this.#panel.listCounting().filter((witness) => this.#isJudgedByVisit(witness, waves)));
 
-    const readings = (await this.#panel.read()).filter((one) => this.#panel.counts(one));
+    const all = await this.#panel.read();
+    // The visit to a node has reported its own checks.
+    const isVisited = ({ node }: Witness): boolean => waves.some(({ changing }) => changing.includes(node));
+    const uncounted = all.filter((one) => isFailing(one) && !this.#panel.counts(one));
+    this.#uncounted = uncounted.map(({ witness }) => witness).filter((witness) => !isVisited(witness));
+
+    const readings = all.filter((one) => this.#panel.counts(one));
     const silent = readings.filter(({ result }) => result === "silent").map(({ witness }) => witness);
     const final = [
       ...readings.filter(isFailing),
@@ -204,7 +215,7 @@ export class Witnesses implements WaveWitnesses {
   #mayBreak(unit: Unit, witness: Witness): boolean {
     const declared = assignmentIn(this.#context().state, witness.unit, witness.node)?.resources ?? [];
     const isReplaced = unit.id === witness.unit && !declared.some(({ spec }) => spec.id === witness.id);
-    return isReplaced || isWaived(this.#logOf(unit), witness);
+    return isReplaced || isWaived(this.#logOf(unit), unit, witness);
   }
 
   /** The change may have cut rollcall off, but nothing shows that it is wrong. So it stays, and goes no further in this run. */
@@ -342,6 +353,7 @@ export class Witnesses implements WaveWitnesses {
 
     // Unrelated rollouts continue, and are not blamed for these checks.
     this.#hasBaseline = false;
+    this.#uncounted = [];
     this.#endRollouts(waves);
     this.#history = this.#history.filter(({ wave }) => !waves.includes(wave));
   }

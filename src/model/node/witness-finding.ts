@@ -11,7 +11,7 @@ export interface WitnessFinding {
   /** The role that declares the check. */
   readonly unit: string;
   readonly check: string;
-  /** The units that were changed just before. It is empty after an operator's rollback or restore. */
+  /** The units that were changed just before. It is empty if the check has not judged them. */
   readonly after: readonly string[];
   /** How long it is known to have failed, or null if it has not passed since. */
   readonly failedMs: number | null;

@@ -5,7 +5,7 @@ import type { Paint } from "../text/colour.ts";
 import { formatNodeNames } from "../text/node-names.ts";
 import { escapeUnprintable } from "../text/printable.ts";
 
-/** Names the checks that fail after an operator's rollback or restore. All others are in the outcome of a change. */
+/** Names the checks that failed before the run, or fail after an operator's rollback. All others are in a change's outcome. */
 export function failingCheckLines(findings: readonly WitnessFinding[] | undefined, paint: Paint): readonly string[] {
   const unjudged = (findings ?? []).filter(({ after }) => after.length === 0);
   return [...Map.groupBy(unjudged, ({ unit, check }) => `${check} of ${unit}`)].map(([name, own]) =>

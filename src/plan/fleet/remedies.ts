@@ -19,7 +19,7 @@ import { attemptsOf } from "../releases/attempts.ts";
 import { conflictingUnits } from "../rollout/conflicts.ts";
 import { acceptAlreadyTrueStep } from "../rollout/fold-rollout-signal.ts";
 import { rollBackStep } from "../rollout/rolled-back.ts";
-import type { Rollout } from "../rollout/rollout.ts";
+import type { Rollout, RolloutFailure } from "../rollout/rollout.ts";
 import type { DueTarget } from "./due-targets.ts";
 import { markerOf } from "./plan-context.ts";
 
@@ -49,8 +49,8 @@ export function suggestRemedies(
   if (failures.length === 0 && failed.some(({ isOpen }) => isOpen))
     return [...withLead("once it answers: ", [READ_RESULT]), ...withLead("if it stays cut off: ", steps)];
 
-  const witness = failures.map(({ cause }) => cause).find((cause) => cause.kind === "witness");
-  if (witness !== undefined) return adviseAfterWitness(unit.id, witness.unpromoted, steps);
+  const broken = failures.find(({ cause }) => cause.kind === "witness");
+  if (broken !== undefined) return adviseAfterWitness(unit.id, findCureToPromote(broken, surroundings), steps);
   if (failures.some(({ cause }) => cause.kind === "not-listening"))
     return [...steps, { do: "start", unit: unit.id, needsReason: true, effect: "lets it stop listening" }];
 
@@ -70,6 +70,16 @@ export function suggestRemedies(
   // The change itself may be what does not fit.
   const before = `free disk space on ${abbreviateList(full)}, then `;
   return [{ ...retry, before }, ...others];
+}
+
+/** Returns the role whose promotion might have cured a failure, unless it has been promoted since. */
+function findCureToPromote({ cause, at }: RolloutFailure, { units, observedState }: Surroundings): string | undefined {
+  const cure = cause.kind === "witness" ? units.get(cause.unpromoted ?? "") : undefined;
+  if (cure === undefined) return undefined;
+
+  const log = observedState.rollouts.get(rolloutId(cure.id, cure.digest)) ?? [];
+  const isPromoted = log.some((event) => event.event === "promoted" && Date.parse(event.at) >= Date.parse(at));
+  return isPromoted ? undefined : cure.id;
 }
 
 function adviseAfterWitness(unit: string, unpromoted: string | undefined, usual: Advice): Advice {

@@ -28,14 +28,18 @@ export function isRecordedIn({ checks }: WitnessesEvent, witness: Witness): bool
   return Object.hasOwn(checks, witness.node) && checks[witness.node]?.includes(hashOf(witness)) === true;
 }
 
-/** Returns whether `rollout start --reason` has let the rollout break this check. That lasts until it is complete. */
-export function isWaived(log: readonly RolloutEvent[], witness: Witness): boolean {
+/**
+ * Returns whether `rollout start --reason` has let the rollout break this check. That lasts until it is complete, or its
+ * nodes are given other values.
+ */
+export function isWaived(log: readonly RolloutEvent[], { spec }: Unit, witness: Witness): boolean {
   const hash = hashOf(witness);
   let hasFailed = false;
   let isAccepted = false;
 
   for (const event of log) {
-    if (event.event === "witnesses") hasFailed = event.have_failed && Object.values(event.checks).flat().includes(hash);
+    if (event.event === "witnesses")
+      hasFailed = event.spec === spec && event.have_failed && Object.values(event.checks).flat().includes(hash);
     if (event.event === "start-requested" && event.reason !== null) isAccepted ||= hasFailed;
     if (event.event === "completed") isAccepted = false;
   }

@@ -152,6 +152,10 @@ describe("a change that breaks a check elsewhere is rolled back", () => {
     expect(flat(answer.text)).toContain('rollcall rollout promote role:web --reason "…"');
 
     await site.desk.signal("promote", "role:web", { reason: "it follows the database" });
+    const status = flat((await site.desk.board()).text);
+    expect(status).toContain("rollcall rollout retry role:db");
+    expect(status).not.toMatch(/is not promoted|promote role:web/);
+
     await site.desk.signal("retry", "role:db");
     expect((await site.reconcile()).exit).toBe(0);
     expect(site.values("web", "db")).toEqual(["6432", "6432", "6432"]);
@@ -321,6 +325,25 @@ describe("a good change passes", () => {
     expect(site.values("db", "bind")).toEqual(["loopback"]);
   });
 
+  it("that reason does not cover another value of a variable, although the rollout is unfinished", async () => {
+    const db = { nodes: ["db", "lb"], resources: [{ type: "file", path: "/etc/limit", content: "{{ limit }}" }] };
+    const site = await installedSite({ db, lb: { health: [] } }, { stages: APPROVAL, vars: { limit: "good" } });
+    site.fails = () => site.text("db", "/etc/limit").startsWith("bad");
+    const setLimit = (limit: string) => {
+      site.fleet = { ...site.fleet, vars: { limit } };
+      return site.release({});
+    };
+
+    await setLimit("bad");
+    await site.desk.signal("start", "role:db", { reason: "the clients move next" });
+    await site.reconcile();
+    expect(site.text("db", "/etc/limit")).toBe("bad");
+
+    await setLimit("better");
+    const { exit, text } = await setLimit("bad again");
+    expect([exit, site.text("db", "/etc/limit")], text).toEqual([1, "better"]);
+  });
+
   it.each([
     { story: "was failing before", prepare: (site: ServedSite) => (site.fails = (check) => check === "probe db") },
     {
@@ -341,6 +364,14 @@ describe("a good change passes", () => {
     prepare(site);
     const { text } = await site.release(LOOPBACK);
     expect(site.values("db", "bind"), text).toEqual(["loopback"]);
+  });
+
+  it("a check that fails before and after a change is named, because it has guarded nothing", async () => {
+    const site = await installedSite();
+    site.fails = (check) => check === "probe site";
+    const answer = await site.release({ db: NOTE });
+    expect([answer.exit, results(answer)], answer.text).toEqual([0, ["failing"]]);
+    expect(answer.text).toContain("Failing now: health:probe site of role:lb on lb");
   });
 
   it("a rebuilt node gets its roles", async () => {
