@@ -7,6 +7,7 @@ import { Availability, type DrainedNode } from "../../plan/waves/availability.ts
 import { nodeIn } from "../../units/assignment-in.ts";
 import type { RepairQueue } from "../deployed/repair-queue.ts";
 import type { RunContext } from "../node/run-context.ts";
+import { ReturnWitnesses } from "../witnesses/return-witnesses.ts";
 import { isBehindItsStage, recordDownDrain, takeOutDownNode } from "./down-drains.ts";
 import { type PutBack, putBackNode, putBackVisit, versionsOfDrainedNodes } from "./put-back.ts";
 import type { ReconcileRequest } from "./reconcile-request.ts";
@@ -109,6 +110,7 @@ export class RunDrains implements DrainOwner {
 
   async #putBack(isDue: (node: string, drains: readonly DrainedNode[]) => boolean): Promise<boolean> {
     const { stopCheck, checkNode, plans, onNode } = this.#run;
+    const witnesses = plans.isOperatorsRecovery ? null : new ReturnWitnesses(() => this.context(), onNode);
     const attempts: PutBack[] = [];
     for (const [node, drains] of Map.groupBy(this.#availability().drainedNodes, (node) => node.node)) {
       if (!isDue(node, drains) || !(await stopCheck.mayContinue())) continue;
@@ -116,7 +118,7 @@ export class RunDrains implements DrainOwner {
       if (this.#hasChangedHost(drains)) this.#triedAfterChange.add(node);
       await checkNode(node);
 
-      const results = await putBackNode(node, this.context());
+      const results = await (witnesses?.putBack(node) ?? putBackNode(node, this.context()));
       // A failure is not final while the run is still going to change the load balancer.
       const isPremature = ({ failure, isLast, drained }: PutBack): boolean =>
         failure !== null && !isLast && this.#isVisiting(drained.hosts);

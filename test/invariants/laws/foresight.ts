@@ -17,7 +17,8 @@ export function unplanned(plan: PlanDocument, sent: readonly SentSteps[]): strin
     const node = /^drain (?:in|out) (\S+)$/.exec(steps[0]?.role ?? "")?.[1] ?? host;
     const isAnnounced = plan.warnings.some(({ code, message }) => code === "drained" && message.startsWith(`${node} `));
     const isDown = plan.warnings.some(({ message }) => message.startsWith(`${node} is marked down, so the run takes`));
-    if (isAnnounced && steps[0]?.role.startsWith(isDown ? "drain out" : "drain in")) return [];
+    // The warning about a node that returns also says that it may go out again.
+    if (isAnnounced && steps[0]?.role.startsWith(isDown ? "drain out" : "drain ")) return [];
     const items = plan.units
       .flatMap(({ groups, repairs = [], stages = [] }) => {
         // What a plan shows for a stage that waits for approval is not part of this run.

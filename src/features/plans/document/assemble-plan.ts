@@ -209,7 +209,7 @@ function drainWarnings(availability: Availability, changing: ReadonlySet<string>
     const holding = isOut ? ", and until then drains no other node of that role" : "";
     return {
       message: `${node} is out of service; the run puts it back with drain.in of role:${role} once it is healthy${wasDown ? " and has caught up" : holding}`,
-      hint: `${formatCommand("board")} shows why it was taken out.`,
+      hint: `If a health check fails then, drain.out runs again. ${formatCommand("board")} shows why it was taken out.`,
     };
   });
   return [...leaving, ...returning].map((warning) => ({ code: "drained", ...warning, file: null, line: null }));

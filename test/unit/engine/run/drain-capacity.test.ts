@@ -123,6 +123,27 @@ describe("a node that is marked down", () => {
     expect([exit, site.values("lb", "note"), [...site.drained]], text).toEqual([0, ["new"], ["w2"]]);
   });
 
+  it("goes out again if its return breaks the check of the site, and returns after its repair", async () => {
+    const site = await installedSite({ web: TWO });
+    await markDown(site, "w2");
+    site.fails = (check) => check === "probe site" && !site.drained.has("w2");
+
+    const { exit, text } = await markDown(site);
+    expect([exit, site.events], text).toEqual([1, ["in w2", "out w2"]]);
+    expect(flat(text)).toContain("its return to service broke health:probe site of role:lb on lb");
+    expect(flat((await site.desk.board()).text)).toContain("out of service since it was marked down");
+
+    site.fails = () => false;
+    expect([(await site.reconcile()).exit, site.events]).toEqual([0, ["in w2"]]);
+  });
+
+  it("returns although the check of the site has failed without it too", async () => {
+    const site = await installedSite({ web: TWO });
+    await markDown(site, "w2");
+    site.fails = (check) => check === "probe site";
+    expect([(await markDown(site)).exit, site.events]).toEqual([0, ["in w2"]]);
+  });
+
   it("returns at once if it has missed nothing", async () => {
     const site = await installedSite({ web: TWO });
     await markDown(site, "w2");

@@ -1,0 +1,74 @@
+import type { Marker } from "../../model/observed/marker.ts";
+import { unitOfOwner } from "../../model/unit.ts";
+import { Availability } from "../../plan/waves/availability.ts";
+import type { Witness } from "../../plan/witnesses/witness.ts";
+import { commandsOfNodesThatStayOut, runDrainCommand } from "../run/drains.ts";
+import { type PutBack, putBackNode } from "../run/put-back.ts";
+import type { DrainContext, FinishedVisit } from "../run/rollout-run.ts";
+import { nameWitnesses } from "./incident.ts";
+import { WitnessPanel } from "./witness-panel.ts";
+import { isFailing, type Reading, WitnessReader } from "./witness-reader.ts";
+
+const PAUSE_SECONDS = 1;
+
+/** Guards the nodes that return to service outside a wave. Their own checks may pass although they cannot serve the site. */
+export class ReturnWitnesses {
+  readonly #context: () => DrainContext;
+  readonly #onNode: (visit: FinishedVisit) => void;
+  readonly #reader: WitnessReader;
+  readonly #panel: WitnessPanel;
+  #hasBaseline = false;
+
+  constructor(context: () => DrainContext, onNode: (visit: FinishedVisit) => void) {
+    this.#context = context;
+    this.#onNode = onNode;
+    this.#reader = new WitnessReader(context);
+    this.#panel = new WitnessPanel(context, this.#reader);
+  }
+
+  /** Puts a node back, and returns those attempts. If that breaks a check, it takes the node out again and reports that. */
+  async putBack(node: string): Promise<readonly PutBack[]> {
+    if (!this.#hasBaseline) await this.#panel.read();
+    this.#hasBaseline = true;
+
+    const markers = this.#context().recorder.observedState.states.get(node)?.markers ?? [];
+    const attempts = await putBackNode(node, this.#context());
+    const returned = attempts.find(({ failure }) => failure === null);
+    const broken = returned === undefined ? [] : await this.#findBroken();
+    if (returned === undefined || broken.length === 0) return attempts;
+
+    const result = await this.#takeOutAgain(node, markers);
+    this.#panel.dismiss(broken);
+    this.#hasBaseline = false;
+
+    const message = `its return to service broke ${nameWitnesses(broken)}, ${result}`;
+    const outcome = { node, outcome: "not-converged", message, cause: { kind: "witness" } } as const;
+    this.#onNode({ unit: unitOfOwner(returned.drained.servedRole), outcome, reports: [], isRepair: true });
+    return [];
+  }
+
+  /** Nothing has restarted, so a check gets a second reading instead of its `health_timeout`. */
+  async #findBroken(): Promise<readonly Witness[]> {
+    const selectBroken = (readings: readonly Reading[]): readonly Witness[] =>
+      readings.filter((reading) => isFailing(reading) && this.#panel.counts(reading)).map(({ witness }) => witness);
+    return selectBroken(await this.#reader.read(selectBroken(await this.#panel.read()), PAUSE_SECONDS));
+  }
+
+  /** Restores the drains of the `earlier` markers, and says what has become of the node. */
+  async #takeOutAgain(name: string, earlier: readonly Marker[]): Promise<string> {
+    const context = this.#context();
+    const { state, recorder, run } = context;
+    for (const { unit, drained } of earlier) {
+      const marker = recorder.markerOn(name, unit);
+      if (marker === undefined || drained === undefined) continue;
+      recorder.mark(name, { ...marker, drained: drained.map((drain) => ({ ...drain, has_failed: false })) });
+    }
+
+    const availability = new Availability(state, recorder.observedState, run.clock.now());
+    const nodes = new Map(state.nodes.filter((node) => node.name === name).map((node) => [name, node]));
+    const commands = commandsOfNodesThatStayOut(availability, nodes);
+    const failures = await Promise.all(commands.map((command) => runDrainCommand(command, "out", context)));
+    const failure = failures.find((result) => result !== null);
+    return failure === undefined ? "so it was taken out again" : `and ${failure.message}`;
+  }
+}
