@@ -42,7 +42,7 @@ beforeAll(async () => {
   await sh(fleet.nodes[1], "cd /opt/shop; docker compose up -d");
   await Promise.all(fleet.nodes.map((node) => sh(node, PROJECTS)));
   repository = new FleetRepository(fleet, { ROLLCALL_AGE_KEY_FILE: `${keys}/key` });
-  repository.write({ "roster/fleet.yaml": `${fleetFile()}counters: derived\n` });
+  repository.write({ "roster/fleet.yaml": fleetFile().replace("counters: written", "counters: derived") });
   repository.commit();
 });
 afterAll(async () => {
