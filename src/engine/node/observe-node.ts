@@ -164,10 +164,15 @@ export function compareWithFacts(
   return { ...read, entries: compareRoles(read, watched) };
 }
 
+/** Compares again for a dry run, in which earlier visits have not yet created what these roles need. */
+export function compareAfterEarlierChanges(observed: ObservedNode): ObservedNode {
+  return { ...observed, entries: compareRoles(observed, new Set(), { earlierDrift: true }) };
+}
+
 function compareRoles(
   { work, facts, release, finishedAt }: Omit<ObservedNode, "entries">,
   watched: ReadonlySet<string>,
-  unrepaired?: ReadonlySet<string>,
+  { unrepaired, earlierDrift = false }: { unrepaired?: ReadonlySet<string>; earlierDrift?: boolean } = {},
 ): readonly DriftEntry[] {
   const compared = {
     host: work.node.name,
@@ -178,7 +183,7 @@ function compareRoles(
     knownApplied: work.knownApplied,
     unrepaired,
   };
-  const own = compareNode(work.roles, compared, changesFromReleases(release.entries));
+  const own = compareNode(work.roles, compared, { ...changesFromReleases(release.entries), earlierDrift });
   const beside = dependentRestarts(work, compared, own.changes, release.entries, watched);
   return [...release.entries, ...own.entries, ...beside];
 }
@@ -189,7 +194,7 @@ export function reportedEntries(observed: ObservedNode): readonly DriftEntry[] {
   const ignored = new Set(
     work.ignoredDrift.filter((drift) => !isExpiredIgnore(drift, finishedAt)).map((drift) => drift.resource),
   );
-  return withIgnoredCauses(entries, ignored, () => compareRoles(observed, new Set(), ignored));
+  return withIgnoredCauses(entries, ignored, () => compareRoles(observed, new Set(), { unrepaired: ignored }));
 }
 
 /** Builds the drift report of a node, with secrets masked. */

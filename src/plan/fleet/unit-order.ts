@@ -107,7 +107,9 @@ export function noteMissingNodes(
   context.order.add(plan, leftBehind(unit, due, coming, context), awaitedHosts);
   if (!context.required.has(unit.id)) return;
 
-  const served = new Set([...coming, ...repairs.map(({ node }) => node)]);
+  // A unit that the run has not selected reaches no node, so what requires it has to wait.
+  const isSelected = context.options.units?.has(unit.id) !== false;
+  const served = new Set(isSelected ? [...coming, ...repairs.map(({ node }) => node)] : []);
   context.blocked.add(
     unit.id,
     unit.enforced ? neverAppliedOn(unit, targets, served, context) : differingOn(unit, context),

@@ -64,3 +64,29 @@ it.each([
   expect([isActive("rollcall-agent@bot.service"), isActive(TERMINALS_SERVICE)]).toEqual([false, isInUse]);
   expect(await desk.reconcile()).toMatchObject({ exit: 0 });
 });
+
+it("apply --unit of a node's first agent waits for the tmux server, and needs no retry afterwards", async () => {
+  const desk = new FleetDesk(["n1"], files());
+  const repository = [repositoryPackage({ name: "tmux", version: "3.3a-3", architecture: "amd64", files: [] })];
+  const node = debianNode({ name: "n1", repository, installed: ["tmux"] });
+  desk.nodes.set("n1", node);
+
+  node.journal = [];
+  const early = await desk.apply({ unit: "agent:bot" });
+  expect([early.exit, node.journal]).toEqual([1, []]);
+  expect(early.text).toContain("agent:rollcall-holder must come first");
+
+  expect(await desk.apply({ unit: "agent:rollcall-holder" })).toMatchObject({ exit: 0 });
+  expect(await desk.apply({ unit: "agent:bot" })).toMatchObject({ exit: 0 });
+});
+
+// fleet-state/4.plan-dry-run
+it("a dry run of a node's first agent lists its session, although the tmux server's directories are missing", async () => {
+  const desk = new FleetDesk(["n1"], files());
+  const repository = [repositoryPackage({ name: "tmux", version: "3.3a-3", architecture: "amd64", files: [] })];
+  desk.nodes.set("n1", debianNode({ name: "n1", repository, installed: ["tmux"] }));
+
+  const { text } = await desk.apply({ dryRun: true });
+  expect(text).not.toContain("parent-missing");
+  expect(text).toMatch(/drift +start +session:bot/);
+});

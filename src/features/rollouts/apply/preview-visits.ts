@@ -1,4 +1,4 @@
-import type { ObservedNode } from "../../../engine/node/observe-node.ts";
+import { compareAfterEarlierChanges, type ObservedNode } from "../../../engine/node/observe-node.ts";
 import type { RunContext } from "../../../engine/node/run-context.ts";
 import type { CheckedFleet } from "../../../engine/visit/check-cache.ts";
 import { CheckCache, rolesToCheck } from "../../../engine/visit/check-cache.ts";
@@ -10,6 +10,7 @@ import { notVisited, Visits } from "../../../engine/visit/visits.ts";
 import type { RolloutTarget } from "../../../model/observed/rollout-event.ts";
 import { unitOfOwner } from "../../../model/unit.ts";
 import { unitOfItem } from "../../../observed/recorded-items.ts";
+import { isStoppingError } from "../../../plan/drift/stops.ts";
 import type { Unit } from "../../../units/contract.ts";
 import { followedBackupsOf } from "../../../units/unit-predicates.ts";
 /** What the visits of a dry run would have done, in order. */
@@ -41,8 +42,11 @@ export class PreviewVisits extends Visits {
     const { node } = target;
     const { isCanary, earlierResults = [] } = attempt;
     const [check] = await this.checks.check([node], run, rolesToCheck(unit));
-    const observed = this.checks.observedFor(unit, node, { ...visitKind(unit, target, isCanary), earlierResults });
-    if (observed === null || check?.outcome !== null) return notVisited(node, check);
+    const read = this.checks.observedFor(unit, node, { ...visitKind(unit, target, isCanary), earlierResults });
+    if (read === null || check?.outcome !== null) return notVisited(node, check);
+
+    const mayBeCreated = read.entries.some(isStoppingError) && wasChanged(this.#log, node);
+    const observed = mayBeCreated ? compareAfterEarlierChanges(read) : read;
     this.#log.visits.push({ unit: unit.id, observed });
 
     const outcome = { node, outcome: "converged", message: "" } as const;
@@ -110,4 +114,11 @@ class PreviewChecks extends CheckCache {
 
 function wasVisited({ visits }: PreviewLog, node: string, id: string): boolean {
   return visits.some(({ unit, observed }) => unit === id && observed.work.node.name === node);
+}
+
+function wasChanged({ visits }: PreviewLog, node: string): boolean {
+  return visits.some(
+    ({ observed }) =>
+      observed.work.node.name === node && observed.entries.some(({ finding }) => finding.verb !== "noop"),
+  );
 }
