@@ -1,10 +1,12 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation, Step } from "../../model/node/node-operation.ts";
 import { isInQuadletDirectory } from "../../model/node/quadlet.ts";
-import { writtenPaths } from "../../shell/operations/index.ts";
+import { forgetUnit, writtenPaths } from "../../shell/operations/index.ts";
 
 const UNIT_DIRECTORIES =
   /^(\/etc|\/run|\/usr\/local\/lib|\/usr\/lib|\/lib)\/systemd\/(system|user)\/|\/\.config\/systemd\/user\//;
+/** The file of one system unit, which is neither a template nor a drop-in. */
+const SYSTEM_UNIT_FILE = /^\/etc\/systemd\/system\/([^/]*[^/@]\.(?:service|socket|timer|path|mount|automount|swap))$/;
 const UNIT_VERBS = new Set<NodeOperation["do"]>([
   "enable-unit",
   "disable-unit",
@@ -61,8 +63,20 @@ export function withDaemonReloads(steps: readonly Step[], facts: NodeFacts): Ste
   });
   const last = result.at(-1);
   if (last !== undefined && steps.some((step) => step.operations.some(writesDefinition)))
-    result[result.length - 1] = { ...last, operations: [...last.operations, ...takeReloads()] };
+    result[result.length - 1] = {
+      ...last,
+      operations: [...last.operations, ...takeReloads(), ...forgetRemovedUnits(steps, facts)],
+    };
   return result;
+}
+
+/** A unit that had already failed is not stopped, so nothing else clears its failure when its file goes. */
+function forgetRemovedUnits(steps: readonly Step[], { units }: NodeFacts): readonly NodeOperation[] {
+  return steps
+    .flatMap(({ operations }) => operations)
+    .flatMap((operation) => (operation.do === "remove-file" ? (SYSTEM_UNIT_FILE.exec(operation.path)?.[1] ?? []) : []))
+    .filter((name) => !units.has(name) || units.get(name)?.activeState === "failed")
+    .map((name) => forgetUnit({ name }));
 }
 
 /** Returns a predicate for the paths that systemd or its generators read at a reload. */

@@ -65,6 +65,13 @@ rc_my_reset_failed() {
   rc_my_ask reset-failed -- "$unit" >/dev/null 2>&1 || :
 }
 
+# A unit that has another file, such as its package's, keeps its failure.
+rc_my_forget() {
+  local unit="$1"
+  rc_my_manager '' || return
+  case $(rc_my_ask show -p LoadState -- "$unit" 2>/dev/null) in LoadState=not-found) rc_my_reset_failed '' "$unit" ;; esac
+}
+
 # UNIT...: makes systemd read unit files that a package or a person has changed. It would otherwise run the old definition.
 rc_my_load_changes() {
   case $(rc_my_ask show -p NeedDaemonReload -- "$@" 2>/dev/null) in *=yes*) rc_my_systemctl daemon-reload ;; esac

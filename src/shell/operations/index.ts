@@ -14,6 +14,8 @@ import { PACKAGE_OPERATIONS } from "./packages.ts";
 import { UNIT_OPERATIONS } from "./units.ts";
 import { UPGRADE_OPERATIONS } from "./upgrades.ts";
 
+export { forgetUnit } from "./units.ts";
+
 /** The operations that several resource types, parcels or commands share. */
 export const SHARED_OPERATIONS: OperationDefinitions = {
   ...FILE_OPERATIONS,

@@ -14,7 +14,7 @@ import { keptOrDeclared } from "../services/kept-validations.ts";
 import proveReloadScript from "../services/prove-reload.sh";
 import { SERVER_FUNCTIONS } from "../services/servers.ts";
 import { quote, quoteWords } from "../text.ts";
-import type { OperationDefinitions, OperationRollback, RollbackStep } from "./contract.ts";
+import { defineOperation, type OperationDefinitions, type OperationRollback, type RollbackStep } from "./contract.ts";
 
 interface OnUnit {
   readonly unit: UnitName;
@@ -72,6 +72,15 @@ const enableUnit = ({ unit, reenable = false }: OnUnit & { readonly reenable?: b
 const disableUnit = ({ unit }: OnUnit): string => `rc_my_disable ${who(unit)} ${quote(unit.name)}`;
 
 const reloadDaemon = ({ user }: { readonly user: string | null }): string => `rc_my_reload ${quote(user ?? "")}`;
+
+/** Clears the failure of a system unit that no longer exists, which systemd would list until the next boot. */
+export const forgetUnit: (input: { readonly name: string }) => NodeOperation = defineOperation("forget-unit", {
+  shell: ({ name }) => `rc_my_forget ${quote(name)}`,
+  functions: [UNIT_FUNCTIONS],
+  simulate: () => null,
+  inverse: () => [],
+  flush: "itself",
+});
 
 function who(unit: UnitName): string {
   return quote(unit.user ?? "");

@@ -20,11 +20,17 @@ const MAX_SESSIONS = 1000;
  *     server <pid> (0 if the service is not running)
  *     <pid>|<fleet>|<run>|<projection>|<attached>|<name> (one line per session)
  *     end <status>
+ *
+ * If the service is not running and another server answers on its socket, the second line is `other`.
  */
 export function renderTerminals(): string {
   return `rc_server=$(systemctl show -p MainPID --value ${TERMINALS_SERVICE} 2>/dev/null)
 printf 'server %s\\n' "\${rc_server:-0}"
-case $rc_server in '' | 0 | *[!0-9]*) ;; *)
+case $rc_server in '' | *[!0-9]*) ;;
+0) [ ! -S ${TERMINALS_SOCKET} ] ||
+! rc_server=$(timeout 5 ${AS_TERMINALS_USER} tmux -N -S ${TERMINALS_SOCKET} display-message -p '#{pid}' 2>/dev/null) ||
+[ "$rc_server" = "$(systemctl show -p MainPID --value ${TERMINALS_SERVICE})" ] || echo other ;;
+*)
 timeout 5 ${AS_TERMINALS_USER} "/proc/$rc_server/exe" -u -N -S ${TERMINALS_SOCKET} list-sessions -F ${quote(FORMAT)} 2>/dev/null
 printf 'end %s\\n' "$?"
 esac`;
@@ -34,7 +40,7 @@ esac`;
 export function parseTerminals(section: string | undefined): Terminals | null {
   const [, pid, output = ""] = /^server (\d+)\n([\s\S]*)$/.exec(section ?? "") ?? [];
   if (pid === undefined) return null;
-  if (pid === "0") return { server: "off", sessions: [] };
+  if (pid === "0") return { server: output.startsWith("other") ? "foreign" : "off", sessions: [] };
   const lines = output.split("\n");
   if (!lines.includes("end 0")) return { server: "silent", sessions: [] };
   const sessions = lines.slice(0, MAX_SESSIONS).flatMap((line) => sessionOf(line, pid) ?? []);

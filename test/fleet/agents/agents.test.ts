@@ -215,6 +215,16 @@ until [ "$(systemctl show -p NRestarts -p ActiveState --value rollcall-agent@fla
     expect(await run("systemctl --failed --no-legend | grep flaky")).toBe("");
   });
 
+  it("an agent that has failed for good leaves no failed unit when it is removed", async () => {
+    await edit("add", node.name, "once", "launch.command=read -r code; exit $code", "launch.restart=never");
+    expect((await apply()).code).toBe(0);
+    await run(`${TMUX} send-keys -t =once: 7 Enter
+until systemctl is-failed -q rollcall-agent@once; do sleep 0.1; done`);
+    await edit("remove", node.name, "once");
+    expect((await apply()).code).toBe(0);
+    expect(await run("systemctl --failed --no-legend | grep once")).toBe("");
+  });
+
   it("an agent killed for lack of memory is reported as missing-session, and apply restarts only it", async () => {
     const others = () =>
       run(`for name in $(ls /etc/rollcall/agents | cut -d. -f1 | grep -v hungry); do
@@ -264,6 +274,16 @@ rm -r /run/systemd/system/rollcall-agent@edited.service.d; systemctl daemon-relo
   });
 
   // fleet-state/5.lifecycle-failure, fleet-state/4.verify-drift
+  // fleet-state/2.limit-holder
+  it("apply leaves another tmux server alone that has taken the socket while the agents' server was stopped", async () => {
+    await run(`systemctl stop rollcall-agents; install -d -o rollcall-tmux /run/rollcall-agents
+systemd-run -q -u other-tmux -p User=rollcall-tmux -p Type=forking -E SHELL=/bin/sh ${TMUX} new -d -s mine 'sleep 9999'`);
+    expect(await codes()).toMatchObject({ node: expect.stringContaining("ownership-mismatch") });
+    expect([(await apply()).code, await run(`${TMUX} ls -F '#S'`)]).toEqual([1, "mine\n"]);
+    await run("systemctl stop other-tmux");
+    expect([(await apply()).code, await codes()]).toEqual([0, {}]);
+  });
+
   it("an agent that cannot start fails the apply with the reason, and its files are kept", async () => {
     await edit("set", "n1", "taken", "launch.command=/bin/not-there --now");
     const { code, stdout } = await apply();
