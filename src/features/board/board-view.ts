@@ -174,10 +174,16 @@ function pendingWords({ next, enforced }: BoardUnit, stableOnly: boolean): (pend
 }
 
 function folded(unit: string, words: readonly NodeMessage[]): readonly BoardLine[] {
-  const groups = groupNodeMessages(words);
+  const groups = withInstructionsOnce(groupNodeMessages(words));
   const shown = groups.length > MAX_LINES ? groups.slice(0, MAX_LINES - 1) : groups;
   const rest = groups.slice(shown.length);
   return [...shown.map((group) => lineOf(group, unit)), ...(rest.length === 0 ? [] : [restLine(rest)])];
+}
+
+/** A few nodes get a line each, for their `claim` commands, but all have the same instructions. */
+function withInstructionsOnce(groups: readonly NodeGroupMessage[]): readonly NodeGroupMessage[] {
+  const first = groups.find(({ kind }) => kind === "by-hand");
+  return groups.map((group) => (group.kind === "by-hand" && group !== first ? { ...group, what: "as above" } : group));
 }
 
 function lineOf(group: NodeGroupMessage, unit: string): BoardLine {

@@ -76,3 +76,14 @@ it("the only node of a stage is not called the only target", async () => {
   expect(text).toContain("parcel:2.0.0");
   expect(text).not.toContain("only target");
 });
+
+it("the board quotes a parcel's instructions once, and has a claim command for each node", async () => {
+  const steps = { apply: "Open the console and turn on the watchdog." };
+  const desk = new FleetDesk(NAMES, { ...fleetFiles(NAMES, 1, "site\n"), ...parcelFiles({ steps }) });
+  await desk.reconcile();
+
+  for (const form of [(await desk.board()).text, await briefBoard(desk)]) {
+    expect(form.match(/must be done by hand/g), form).toHaveLength(1);
+    for (const node of NAMES) expect(form).toContain(`rollcall node claim ${node} parcel:tz`);
+  }
+});
