@@ -1,4 +1,4 @@
-import type { Artifact, ServiceWatchSettings } from "./upgrade-operation.ts";
+import type { Artifact, RecoveryChecks, ServiceWatchSettings } from "./upgrade-operation.ts";
 
 /**
  * The container to replace and its backup directory, which stores the container's settings in `container/`. An
@@ -54,4 +54,8 @@ export type ContainerOperation =
    */
   | ({ readonly do: "undo-container-start" } & ContainerReplacement)
   | ({ readonly do: "undo-container-swap" } & ContainerReplacement)
-  | ({ readonly do: "undo-container-stop"; readonly waitMs: number } & ContainerReplacement);
+  | ({
+      readonly do: "undo-container-stop";
+      readonly waitMs: number;
+      readonly health?: RecoveryChecks;
+    } & ContainerReplacement);

@@ -31,6 +31,9 @@ export interface VersionQuery {
   readonly program: string;
 }
 
+/** The health checks of a version that a rollback has started again. `waitMs` is the time that they have to pass. */
+export type RecoveryChecks = Pick<ServiceWatchSettings, "application" | "sync" | "waitMs">;
+
 /** The settings for watching a service that was just started. */
 export interface ServiceWatchSettings {
   readonly waitMs: number;
@@ -103,8 +106,14 @@ export type UpgradeOperation =
    * Each `undo-` operation reverses one part of an upgrade. They do nothing if the upgrade never stopped the service.
    */
   | { readonly do: "undo-start"; readonly unit: UnitName; readonly backup: string }
-  /** Starts the old version again, which must then stay up for `waitMs`. */
-  | { readonly do: "undo-stop"; readonly unit: UnitName; readonly backup: string; readonly waitMs: number }
+  /** Starts the old version again, which must then stay up for `waitMs`, and pass the checks that it passed before. */
+  | {
+      readonly do: "undo-stop";
+      readonly unit: UnitName;
+      readonly backup: string;
+      readonly waitMs: number;
+      readonly health?: RecoveryChecks;
+    }
   | { readonly do: "undo-files"; readonly backup: string; readonly paths: readonly string[] };
 
 /** Identifies a file by its checksum, or as a member of the archive with that checksum. */

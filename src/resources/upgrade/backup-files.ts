@@ -1,7 +1,7 @@
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
-import type { Artifact, UpgradeOperation } from "../../model/upgrade-operation.ts";
+import type { Artifact, RecoveryChecks, UpgradeOperation } from "../../model/upgrade-operation.ts";
 import { HEALTH_UNCONFIRMED_FILE } from "../../model/upgrade-operation.ts";
-import type { UpgradeSpec } from "./upgrade-spec.ts";
+import { ROLLBACK_HEALTH_WAIT_MS, type UpgradeSpec } from "./upgrade-spec.ts";
 
 /** Returns the name of an upgrade's backup directory on the node. */
 export function upgradeBackupName({ parcel, direction, isRepair }: UpgradeSpec): string {
@@ -35,6 +35,11 @@ export function backupOperation(upgrade: UpgradeSpec, paths: readonly string[]):
     keep: upgrade.keepBackups,
     ...(hasBaseline && { baseline: { application, sync } }),
   };
+}
+
+/** The old version may need as long as the new one to become healthy. */
+export function recoveryChecksOf({ health: { application, sync, waitMs } }: UpgradeSpec): RecoveryChecks {
+  return { application, sync, waitMs: Math.max(waitMs, ROLLBACK_HEALTH_WAIT_MS) };
 }
 
 /** Returns the operation that stages a backup for `rollback parcel:ID`, which may run long after the upgrade. */

@@ -18,7 +18,7 @@ rc_up_missed() {
   problem=$(tail -n 1 "$rc_log")
   [ "$status" != 124 ] || problem="not finished within the timeout of acquire_artifact, $rc_timeout s"
   case $rc_up_status in *text/html*) problem='got a web page' ;; esac
-  problem="$url: $problem${rc_up_status:+ (status $rc_up_status)}"
+  problem="$url: $problem${rc_up_status:+ (status ${rc_up_status% })}"
   case "$status ${rc_up_status%% *}" in
     *' '408 | *' '425 | *' '429 | *' '5??) rc_fail fetch-later "$problem" ;;
     3' '* | 23' '* | *' '[34]??) rc_fail fetch-failed "$problem" ;;
@@ -56,7 +56,7 @@ rc_up_fetch() {
   rc_up_kind "$rc_up_new"
   rm -f -- "$rc_up_new"
   case $rc_up_said in 'a web page' | *archive) rc_up_said="got $rc_up_said" ;; *) rc_up_said='the address gives another file than the one that was registered' ;; esac
-  rc_fail content-mismatch "$url: $rc_up_said${rc_up_status:+ (status $rc_up_status)}; its sha256 is $found, not $sha256"
+  rc_fail content-mismatch "$url: $rc_up_said${rc_up_status:+ (status ${rc_up_status% })}; its sha256 is $found, not $sha256"
 }
 
 rc_up_check() {

@@ -91,6 +91,8 @@ rc_up_stage_copy() {
     : >"$rc_up_gone"
     return
   fi
+  # What kept the upgrade from replacing a file, such as a mount or a full disk, would fail its restore too.
+  if [ ! -e "$rc_up_new" ] && rc_up_has_sum "$rc_up_real" "$wanted" 2>/dev/null; then return 0; fi
   cp -a -- "$rc_up_folder/$name" "$rc_up_new" && sync "$rc_up_new"
 }
 

@@ -1,4 +1,4 @@
-import type { ServiceWatchSettings } from "../../model/upgrade-operation.ts";
+import type { RecoveryChecks, ServiceWatchSettings } from "../../model/upgrade-operation.ts";
 import { HEALTH_UNCONFIRMED_FILE } from "../../model/upgrade-operation.ts";
 import judgeProcessScript from "../parcels/judge-process.sh";
 import { EXIT_FUNCTIONS } from "../services/judge-exits.ts";
@@ -78,4 +78,24 @@ ${words}) : >"$rc_up_folder/passed-${key}" ;;
 esac`;
   });
   return [`[ ! -e "$rc_up_folder/${HEALTH_UNCONFIRMED_FILE}" ] || return 0`, ...checks].join("\n");
+}
+
+/**
+ * Returns shell that fails unless the old version passes again what {@link recordBaseline} saw it pass. A version that
+ * cannot read the new data may well keep running.
+ */
+export function renderRecoveryChecks(health: RecoveryChecks | undefined, functionPrefix: string): string {
+  const checks = CHECKS.flatMap(({ key, words }) => {
+    const command = health?.[key] ?? null;
+    if (health === undefined || command === null) return [];
+
+    return `rc_up_left=$(($(date +%s) + ${Math.ceil(health.waitMs / 1000)}))
+while [ -e "$rc_up_folder/passed-${key}" ]; do
+rc_up_word=$(timeout -k 2 10 sh -c ${quote(command)} </dev/null 2>/dev/null | tail -n 1)
+case $rc_up_word in ${words}) break ;; esac
+[ "$(date +%s)" -le "$rc_up_left" ] || { ${functionPrefix}_sick "the version before no longer passes health.${key}, which says \${rc_up_word:-nothing}"; return 1; }
+sleep 1
+done`;
+  });
+  return checks.join("\n");
 }

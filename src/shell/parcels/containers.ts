@@ -2,7 +2,7 @@ import type { ContainerReplacement } from "../../model/container-operation.ts";
 import { HEALTH_UNCONFIRMED_FILE } from "../../model/upgrade-operation.ts";
 import type { OperationBlock } from "../block.ts";
 import { renderArtifactChoice } from "../functions/chosen-artifact.ts";
-import { PROCESS_FUNCTIONS, renderHealthWatch } from "../functions/watching.ts";
+import { PROCESS_FUNCTIONS, renderHealthWatch, renderRecoveryChecks } from "../functions/watching.ts";
 import { formatSleepSeconds, quote } from "../text.ts";
 import containerWatchFunctionsScript from "./container-watch-functions.sh";
 
@@ -152,7 +152,8 @@ rc_ct_fetch_again && rc_ct_again ${name} && echo "$rc_ct_id" >"$rc_up_folder/con
 export const renderUndoContainerStop: OperationBlock<"undo-container-stop"> = (operation) =>
   ifUpgradeBegan(
     operation,
-    `rc_ct_start "$rc_ct_own" && rc_ct_lasts ${operation.container} ${formatSleepSeconds(operation.waitMs)} &&
+    `rc_ct_start "$rc_ct_own" && rc_ct_lasts ${operation.container} ${formatSleepSeconds(operation.waitMs)} || return 1
+${renderRecoveryChecks(operation.health, "rc_ct")}
 rm -f -- "$rc_up_folder/stopped" "$rc_up_folder/${HEALTH_UNCONFIRMED_FILE}"`,
   );
 

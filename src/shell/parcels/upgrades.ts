@@ -3,7 +3,7 @@ import { HEALTH_UNCONFIRMED_FILE, unpackedSumFile } from "../../model/upgrade-op
 import type { OperationBlock } from "../block.ts";
 import { renderArtifactChoice } from "../functions/chosen-artifact.ts";
 import { runVersionCommand } from "../functions/version-command.ts";
-import { recordBaseline } from "../functions/watching.ts";
+import { recordBaseline, renderRecoveryChecks } from "../functions/watching.ts";
 import { formatSleepSeconds, quote } from "../text.ts";
 import { printContent } from "../upload.ts";
 
@@ -176,11 +176,12 @@ export const renderUndoFiles: OperationBlock<"undo-files"> = ({ backup, paths })
 ${paths.map((path) => `rc_up_place ${quote(path)} || { rc_fail write-failed; return 1; }`).join("\n")}`,
       );
 
-export const renderUndoStop: OperationBlock<"undo-stop"> = ({ unit, backup, waitMs }) =>
+export const renderUndoStop: OperationBlock<"undo-stop"> = ({ unit, backup, waitMs, health }) =>
   ifUpgradeBegan(
     backup,
     `rc_my_reload ${quote(unit.user ?? "")}
 rc_my_run ${quote(unit.user ?? "")} start ${quote(unit.name)} && rc_up_lasts ${quote(unit.name)} ${formatSleepSeconds(waitMs)} &&
-rc_up_start_dependents &&
+rc_up_start_dependents || return 1
+${renderRecoveryChecks(health, "rc_up")}
 rm -f -- "$rc_up_folder/stopped" "$rc_up_folder/${HEALTH_UNCONFIRMED_FILE}"`,
   );

@@ -3,7 +3,7 @@ import { ParcelFleet } from "./parcel-fleet.ts";
 import { bringService, layTraps, mergeUpgrade, program, trap } from "./upgrade-fleet.ts";
 
 let fleet: ParcelFleet;
-const RELEASES = Object.fromEntries(["2.0.0", "2.1.0", "2.2.0"].map((version) => [version, program(version)]));
+const RELEASES = Object.fromEntries(["2.0.0", "2.1.0", "2.1.1", "2.2.0"].map((version) => [version, program(version)]));
 const ask = async (command: string): Promise<string> => (await fleet.canary.exec(command)).stdout.trim();
 const served = () => ask("curl -s 127.0.0.1:8000");
 const merge = (version: string, more = {}) => mergeUpgrade(fleet, version, RELEASES[version], more);
@@ -46,6 +46,16 @@ it("a rollback without a backup installs the program and configs of the previous
   await rollBackWithoutBackup("2.1.0");
   expect(await served()).toBe("2.0.0 second");
   expect((await fleet.run("board")).text).toContain("rolled back");
+});
+
+it("an upgrade that cannot replace a config is rolled back without touching that config", async () => {
+  const before = await served();
+  await ask("mount --bind /etc/api.conf /etc/api.conf");
+  merge("2.1.1", { greeting: "never" });
+  const { text } = await fleet.run("reconcile");
+  await ask("umount /etc/api.conf");
+  expect(text).toMatch(/write_configs: write-failed.*rolled-back|rolled-back.*write_configs: write-failed/);
+  expect([text.includes("failed-rollback"), await served()]).toEqual([false, before]);
 });
 
 it("a profile can shorten the timeout of the download, and the plan shows it", async () => {

@@ -14,6 +14,7 @@ beforeAll(async () => {
     "2.0.0": program("2.0.0"),
     "2.1.0": program("2.1.0"),
     "3.0.0": program("3.0.0", "sleep 999;"),
+    "3.1.0": program("3.1.0", 'open(my $health, ">", "/run/health"); print $health "critical\\n"; close $health;'),
     "4.0.0": program("4.0.0"),
     "5.0.0": program("5.0.0", "$SIG{ALRM} = sub { exit 0 }; alarm 3;"),
     "6.0.0": program("6.0.0"),
@@ -97,6 +98,16 @@ dpkg-deb -b deb other.deb && dpkg -i other.deb && systemctl restart api`);
 it("an upgrade is rolled back when the new version runs but never opens its port", async () => {
   expect(await upgrade("3.0.0")).toMatchObject({ code: 1, text: expect.stringContaining("passed before the upgrade") });
   expect(await state()).toBe("1.0.0 hello active active inactive");
+});
+
+it("a rollback has failed if the old version runs, but no longer passes its health check", async () => {
+  await ask("chown daemon /run/health");
+  const { code, text } = await upgrade("3.1.0", { recovery_plan: "Restore the dump." });
+  expect([code, text]).toEqual([1, expect.stringContaining("failed-rollback")]);
+  expect(text).toContain("the version before no longer passes health.application");
+  expect(text).toContain("recovery plan: Restore the dump.");
+  expect(await state()).toBe("1.0.0 hello active active inactive");
+  await ask("echo ok >/run/health");
 });
 
 it("an upgrade is rolled back when the new version blocks SSH", async () => {

@@ -7,6 +7,7 @@ import {
   configPaths,
   expectedArtifacts,
   healthPendingPath,
+  recoveryChecksOf,
   restoreOperation,
   upgradeBackupName,
 } from "../backup-files.ts";
@@ -96,7 +97,12 @@ target_url: registry.example.org/${program}@sha256:${"0".repeat(64)}`,
   undoConfigs: (upgrade) => [{ do: "undo-files", backup: upgradeBackupName(upgrade), paths: configPaths(upgrade) }],
   undoStart: (upgrade) => [{ do: "undo-container-start", ...named(upgrade) }],
   undoStop: (upgrade) => [
-    { do: "undo-container-stop", ...named(upgrade), waitMs: Math.min(ROLLBACK_HEALTH_WAIT_MS, upgrade.health.waitMs) },
+    {
+      do: "undo-container-stop",
+      ...named(upgrade),
+      waitMs: Math.min(ROLLBACK_HEALTH_WAIT_MS, upgrade.health.waitMs),
+      health: recoveryChecksOf(upgrade),
+    },
   ],
 };
 

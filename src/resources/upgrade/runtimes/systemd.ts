@@ -13,6 +13,7 @@ import {
   configPaths,
   expectedArtifacts,
   healthPendingPath,
+  recoveryChecksOf,
   restoreOperation,
   upgradeBackupName,
 } from "../backup-files.ts";
@@ -115,6 +116,7 @@ target_checksum: "sha256:${"0".repeat(64)}"`,
       unit: unitOf(upgrade),
       backup: upgradeBackupName(upgrade),
       waitMs: Math.min(ROLLBACK_HEALTH_WAIT_MS, upgrade.health.waitMs),
+      health: recoveryChecksOf(upgrade),
     },
   ],
 };
