@@ -49,7 +49,8 @@ export function deployedVersions({ unit, cells, proofs }: UnitState, context: De
   if (isRecurring(unit)) return [];
 
   const withdrawn = new Set<string>(context.withdrawn.map(({ parcel }) => unitId("parcel", parcel)));
-  const line = new Set([unit.id, ...replacedParcelsOf(unit)].filter((id) => !withdrawn.has(id)));
+  const wholeLine = new Set([unit.id, ...replacedParcelsOf(unit)]);
+  const line = wholeLine.difference(withdrawn);
   const lastOn = (node: string) => lastVerifiedMarker(context.seen.get(node)?.state?.markers ?? [], line);
   const pinnedOn = (node: string) => pinnedVersion(context.rollback, context.seen.get(node), context.observedState);
   const versionOn = (node: string) => pinnedOn(node) ?? verifiedVersion(node, lastOn(node), context);
@@ -68,7 +69,8 @@ export function deployedVersions({ unit, cells, proofs }: UnitState, context: De
     if (cell?.state !== "pending" || cell.reason === "data-missing") return [];
     // A restore passes a freeze only with what its node has run. The stage's version would be a change there.
     if (isRestored && context.isInstallHeld) return [];
-    if ((target.action === "release" && isParcel(unit)) || target.after !== undefined) return [];
+    const isLeaving = target.action === "release" && isParcel(unit);
+    if (isLeaving || target.after !== undefined || keepsWithdrawn(seen, wholeLine, withdrawn)) return [];
 
     const last = lastOn(target.node);
     const facts = { unit, target, seen, line, context };
@@ -95,6 +97,12 @@ export function startsStoppedStack(
   const staying = proof.resources.filter(({ removal, origin }) => removal === null && origin === "added");
   const started = assignmentsOf(node, state).flatMap(startedServices);
   return started.some(({ id, stack }) => stack !== undefined && staying.some((resource) => resource.id === id));
+}
+
+/** A node keeps a withdrawn parcel. The one before is then not what it runs, and to repair that would be a downgrade. */
+function keepsWithdrawn(seen: NodeObservedSummary, line: ReadonlySet<string>, withdrawn: ReadonlySet<string>): boolean {
+  const last = lastVerifiedMarker(seen.state?.markers ?? [], line);
+  return last !== undefined && withdrawn.has(last.unit) && last.machine_id === seen.machine;
 }
 
 function isExempt(cell: BoardCell | undefined): boolean {

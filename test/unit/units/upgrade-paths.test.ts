@@ -268,3 +268,16 @@ describe("after an upgrade of rollcall alone", () => {
     expect(story.running()).toEqual(all("3.0.0 inherited"));
   });
 });
+
+it("a node that keeps a withdrawn upgrade is not downgraded as a repair while the next one waits", async () => {
+  const story = await UpgradeStory.start();
+  await story.apply("2.0.0", {}, "two");
+  await story.apply("2.1.0", {}, "three");
+  story.withdraw("2.1.0");
+  await story.apply("3.0.0", { start: "manual" }, "four");
+
+  const { text } = await story.desk.audit();
+  expect(text).not.toMatch(/was edited|apply --unit parcel:2\.0\.0/);
+  await story.desk.apply({ unit: "parcel:2.0.0" });
+  expect(story.running()).toEqual(all("2.1.0 three"));
+});
