@@ -80,6 +80,12 @@ upgrade-rollout:
       how: The source allows a fixed 60 seconds.
     - rows: [5.checkpoint, 5.total-budget, 5.heartbeat, 7.command, 7.step, 7.step-ttl, 15.long, 15.command, 15.finalize]
       how: A detached script on the node and the record in git replace the agent, Temporal and their time limits.
+    - rows: [6.reported, 12.phase, 14.validating]
+      how: Phases are in the run's progress and are sent to the webhook. The source stores them with the node.
+    - rows: [14.rolled-back]
+      how: The node is `failed`, with the outcome `rolled-back`. The source has a state for it.
+    - rows: [22.upgrade-failed, 22.rollback-failed, 22.stalled]
+      how: An incident is a webhook event and an issue. The source stores a record of it.
     - rows: [8.write-config]
       how: The source always writes mode 0644.
     - rows: [9.install]
@@ -97,7 +103,7 @@ upgrade-rollout:
     - rows: [12.running-version]
       how: The source stores the version after the upgrade.
     - rows: [13.created]
-      how: By default the merge starts a rollout. In the source it always waits for `start`.
+      how: By default the merge starts a rollout, and a manual one is `paused` until `rollout start`. In the source it is always pending until then.
     - rows: [13.pause-threshold, 16.rolling-threshold, 16.rolling-choice]
       how: It continues after a fix, `retry`, `skip` or `force`. The source also offers a plain `resume`.
     - rows: [15.maintenance, 15.syncing, 17.crash-loop-degraded, 18.cleanup]

@@ -3,6 +3,7 @@ import { rolloutId } from "../../model/unit.ts";
 import type { ReadyUnitPlan } from "../../plan/fleet/attempts.ts";
 import type { NextUnitAction, UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { foldRollout } from "../../plan/rollout/fold-rollout.ts";
+import { MANUAL_START } from "../../plan/rollout/fold-rollout-signal.ts";
 import type { Rollout } from "../../plan/rollout/rollout.ts";
 import type { StageResult } from "../../plan/stages/tested-patches.ts";
 import { visitKey } from "../../plan/waves/purpose.ts";
@@ -46,7 +47,7 @@ export async function announceWave(plan: StartingPlan, context: RolloutRun): Pro
   const isStarted = (): boolean =>
     recorder.observedState.rollouts.get(id)?.some(({ event }) => event === "start-requested") === true;
   if (isParcel(unit) && unit.startsByHand && rollout === null && !isStarted()) {
-    const signal = { event: "signal", signal: "pause", reason: "start: manual" } as const;
+    const signal = { event: "signal", signal: "pause", reason: MANUAL_START } as const;
     recorder.append(unit.id, unit.digest, { ...signal, nodes: [], accept_already_true: false });
     stopCheck.recorded(await recorder.flush(`chore(rollout): ${id}: waits for somebody to start it`));
     return null;

@@ -9,6 +9,13 @@ const ENDS: Readonly<Partial<Record<string, string>>> = {
   "failed-rollback": "FAILED_ROLLBACK",
 };
 
+/** These outcomes end an upgrade's phases only if the node has gone back. `failed` is then a failed `rollback parcel:ID`. */
+const ENDS_OF_ROLLBACK: Readonly<Partial<Record<string, string>>> = {
+  ...ENDS,
+  "not-fetched": "ROLLED_BACK",
+  failed: "FAILED_ROLLBACK",
+};
+
 interface NotifyingRun {
   readonly runId: string;
   readonly clock: Clock;
@@ -44,7 +51,11 @@ export function withPhaseNotifications(progress: Progress, { runId, clock, notif
 }
 
 function phaseOf(event: ProgressEvent, phases: ReadonlyMap<string, string>): string | null {
-  if (event.kind === "finished") return phases.has(event.node) ? (ENDS[event.outcome] ?? null) : null;
+  if (event.kind === "finished") {
+    const last = phases.get(event.node);
+    if (last === undefined) return null;
+    return (last === "ROLLBACKING" ? ENDS_OF_ROLLBACK : ENDS)[event.outcome] ?? null;
+  }
   if (event.kind !== "acting") return null;
   return event.step > event.of && phases.has(event.node) ? "ROLLBACKING" : event.phase;
 }

@@ -7,6 +7,7 @@ import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit } from "../../units/contract.ts";
 import { roundOf } from "../../units/unit-predicates.ts";
 import { type RepairAdvice, repairAdvice } from "../deployed/repairs.ts";
+import { endHoldStep } from "../rollout/fold-rollout-signal.ts";
 import { describeSchedule } from "../rounds/describe-schedule.ts";
 import type { BoardCell, PendingReason } from "../status/cell.ts";
 import { adviseSettingSecrets, missingSecretsText } from "../status/missing-secrets.ts";
@@ -102,7 +103,7 @@ function scheduleStatus(status: UnitStatus, plan: Pick<UnitPlan, "unit" | "held"
 
   if (held !== null && status.advice.length === 0) {
     const isPause = held.hold.signal === "pause";
-    const advice: Advice = [{ do: isPause ? "resume" : "start", unit: unit.id }];
+    const advice: Advice = [endHoldStep(unit.id, held.hold)];
     // An operator may hold a parcel between rounds. That stops nothing until a round is due.
     if (isDue) return { standing: isPause ? "paused" : "canceled", detail: `${held.hold.detail}; ${schedule}`, advice };
     return { standing: "scheduled", detail: `${held.hold.detail}; ${schedule}`, advice };

@@ -47,13 +47,16 @@ function statusOf({ id, policy, components }: UpgradeGroupPosition, plans: reado
   const failed = open.find(({ status }) => status?.standing === "failed");
   const cells = plans.find(({ unit }) => unit.id === failed?.unit)?.cells ?? [];
   const nodes = cells.flatMap((cell) => (cell.state === "pending" && IN_THE_WAY.has(cell.reason) ? [cell.node] : []));
-  const next =
-    failed === undefined ? continueAdvice(id, state, isGoingBack) : failureAdvice(id, failed.unit, nodes, own);
+  const next = failed === undefined ? continueAdvice(id, state, own) : failureAdvice(id, failed.unit, nodes, own);
   return { id, state, failure_policy: policy, components: all, next };
 }
 
-function continueAdvice(group: string, state: GroupStatus["state"], isGoingBack: boolean): Advice {
-  if (state === "paused") return [{ do: "resume", unit: group }];
+function continueAdvice(group: string, state: GroupStatus["state"], plans: readonly UnitPlan[]): Advice {
+  const holds = plans.flatMap(({ rollout }) => rollout?.hold ?? []);
+  const awaitsStart = holds.length > 0 && holds.every((hold) => hold.awaitsStart);
+  if (state === "paused") return [{ do: awaitsStart ? "start" : "resume", unit: group }];
+
+  const isGoingBack = plans.some(({ rollout }) => rollout?.rolledBack);
   const isHeld = state === "rolled_back" || state === "canceled" || (state === "partial" && isGoingBack);
   return isHeld ? [{ do: "start", unit: group }] : [];
 }

@@ -92,17 +92,18 @@ export function namesToRetry({ failures, openVisits }: Pick<Rollout, "failures" 
 
 type SignalEvent = Extract<RolloutEvent, { event: "signal" }>;
 
+/** The reason of the pause with which a run makes a parcel wait for `rollout start`. */
+export const MANUAL_START = "start: manual";
+
 /** Applies an accepted signal to a rollout's state. */
 export function applySignal(draft: RolloutDraft, event: SignalEvent): void {
   const { signal, nodes, reason, actor, at } = event;
   const bypassed = (gate: string) => draft.escapes.push({ gate, reason: reason ?? "", by: actor, at });
   switch (signal) {
     case "pause":
-    case "cancel": {
-      const suffix = reason === null ? "" : `: ${reason}`;
-      draft.hold = { signal, detail: `${signal === "pause" ? "paused" : "canceled"} by ${actor}${suffix}` };
+    case "cancel":
+      draft.hold = holdOf(signal, event, draft);
       return;
-    }
     case "resume":
       draft.hold = null;
       if (!event.accept_already_true) return;
@@ -131,6 +132,14 @@ export function applySignal(draft: RolloutDraft, event: SignalEvent): void {
       requestRollback(draft, event);
       return;
   }
+}
+
+function holdOf(signal: "pause" | "cancel", { reason, actor }: SignalEvent, { wave }: RolloutDraft): Rollout["hold"] {
+  if (signal === "pause" && reason === MANUAL_START && wave === 0)
+    return { signal, detail: `it has ${MANUAL_START}`, awaitsStart: true };
+
+  const suffix = reason === null ? "" : `: ${reason}`;
+  return { signal, detail: `${signal === "pause" ? "paused" : "canceled"} by ${actor}${suffix}` };
 }
 
 /** A request for further nodes adds them, and one without nodes covers all. */
@@ -172,10 +181,14 @@ function nodesHint({ unit }: Rollout): Advice {
 export function unblockAdvice({ unit, hold, state, reason }: Rollout): Advice {
   // No signal continues a restart.
   if (isActionUnit(unit)) return [];
-  if (hold !== null) return [{ do: hold.signal === "pause" ? "resume" : "start", unit }];
+  if (hold !== null) return [endHoldStep(unit, hold)];
   if (reason?.code === "inconclusive") return [acceptAlreadyTrueStep(unit)];
   if (reason?.code === "no-answer") return [READ_RESULT];
   return state === "failed" || reason?.code === "health-unknown" ? [{ do: "retry", unit }] : [];
+}
+
+export function endHoldStep(unit: string, { signal, awaitsStart }: NonNullable<Rollout["hold"]>): NextStep {
+  return { do: signal === "pause" && !awaitsStart ? "resume" : "start", unit };
 }
 
 export function acceptAlreadyTrueStep(unit: string): NextStep {

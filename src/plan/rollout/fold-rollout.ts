@@ -170,7 +170,8 @@ function advance(draft: RolloutDraft, event: Exclude<RolloutEvent, Created | Inf
       draft.supersededBy = event.by;
       return;
     case "wave-started":
-      draft.wave = Math.min(event.wave, draft.waves.length);
+      // A run learns of a hold only by pushing the start of its next wave, and then postpones all of its nodes.
+      if (draft.hold === null) draft.wave = Math.min(event.wave, draft.waves.length);
       return;
     case "node-started":
     case "node-postponed":
@@ -207,7 +208,14 @@ function moveNode(draft: RolloutDraft, event: NodeEvent): void {
     const { outcome, message, at, cause = OTHER_CAUSE } = event;
     draft.failures.set(event.node, { node: event.node, address, digest, outcome, message, cause, at });
   }
-  if (node !== undefined) draft.nodes.set(event.node, nodeAfterEvent(node, event));
+  if (node === undefined) return;
+
+  // A node that the same run starts and then postpones was not visited.
+  const isCalledOff =
+    event.event === "node-postponed" &&
+    node.state === "in_progress" &&
+    draft.begun.get(event.node)?.run === event.run_id;
+  draft.nodes.set(event.node, nodeAfterEvent(isCalledOff ? { ...node, attempts: node.attempts - 1 } : node, event));
 }
 
 function begin(draft: RolloutDraft, event: Extract<NodeEvent, { event: "node-started" }>): void {

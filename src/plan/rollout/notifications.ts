@@ -86,6 +86,8 @@ function notificationsForEvent(
   const stopped = changed === undefined || state === before ? [] : [ofRollout(changed)];
   switch (event.event) {
     case "node-started":
+      // A wave that was logged after a hold is postponed, and visits no node.
+      if (draft.hold !== null) return [];
       return [notification("rollcall.node.upgrade_started", event.node, { node: event.node })];
     case "node-succeeded":
       return [
@@ -102,7 +104,7 @@ function notificationsForEvent(
     case "created":
       return isFirst ? [ofRollout("rollcall.rollout.started")] : [];
     case "wave-started":
-      return event.wave === 1 ? [] : [ofRollout("rollcall.rollout.progress")];
+      return event.wave === 1 || draft.hold !== null ? [] : [ofRollout("rollcall.rollout.progress")];
     case "signal":
       if (event.signal === "rollback") return [ofRollout("rollcall.rollout.rollback_initiated")];
   }

@@ -26,7 +26,12 @@ export interface Rollout extends RolloutHistory {
   readonly digest: string;
 
   /** An operator's active `pause` or `cancel`, or null. It blocks every version of the unit; see `findPausedOrCancelledRollout`. */
-  readonly hold: { readonly signal: "pause" | "cancel"; readonly detail: string } | null;
+  readonly hold: {
+    readonly signal: "pause" | "cancel";
+    readonly detail: string;
+    /** Set if no operator has paused it: the parcel has `start: manual`, and waits for `rollout start`. */
+    readonly awaitsStart?: true;
+  } | null;
   /** Whether an operator sent `force`, so that waves no longer wait for verification. */
   readonly forced: boolean;
   /** Whether an operator sent `resume --accept-already-true`, so that a change already in place counts as verified. */

@@ -181,12 +181,12 @@ describe("a parcel", () => {
     expect([board.exit, board.text]).toEqual([1, expect.stringContaining("claimed")]);
   });
 
-  it("with start: manual waits until an operator resumes it", async () => {
+  it("with start: manual waits until an operator starts it", async () => {
     const desk = deskWith({ steps: { start: "manual" } });
     const run = await desk.reconcile();
-    expect([run.exit, run.next]).toEqual([1, [`rollcall rollout resume ${UNIT}`]]);
+    expect([run.exit, run.next]).toEqual([1, [`rollcall rollout start ${UNIT}`]]);
     expect(passing(desk)).toEqual([false, false, false]);
-    await desk.signal("resume", UNIT);
+    await desk.signal("start", UNIT);
     expect(await desk.reconcile()).toMatchObject({ exit: 0 });
     expect(passing(desk)).toEqual([true, true, true]);
   });

@@ -99,6 +99,7 @@ describe("an upgrade group with two components", () => {
     for (const node of desk.nodes.values()) runsBoth(node);
     await desk.reconcile();
     expect(versions(desk)).toBe("old/old old/old old/old");
+    expect((await desk.status(GROUP)).next).toEqual([`rollcall rollout start ${GROUP}`]);
     expect(await desk.signal("cancel", GROUP)).toMatchObject({ exit: 0 });
     await desk.reconcile();
     expect(versions(desk)).toBe("old/old old/old old/old");

@@ -145,14 +145,44 @@ it("the webhook is notified of upgrade phases and of a completed rollback", asyn
   expect(told("rollout.rollback_completed")).toMatchObject([{ data: { unit: UNIT, state: "rolled_back" } }]);
 });
 
+it("the phases of a node end in ROLLED_BACK when its download is unavailable", async () => {
+  const desk = deskWith();
+  const told = hooked(desk, "phase_changed");
+  desk.faults = failing(1, "n1").map((fault) => ({ ...fault, code: "fetch-later" }));
+  await desk.reconcile();
+  const own = told("node.upgrade_phase_changed").filter(({ subject }) => subject === "n1");
+  expect(own.map(({ data }) => data.phase)).toEqual(["PREPARING", "ROLLBACKING", "ROLLED_BACK"]);
+});
+
+// upgrade-rollout/15.pause upgrade-rollout/15.cancel
+it.each(["pause", "cancel"] as const)("after a %s during wave 1, nothing reports a start of wave 2", async (signal) => {
+  const desk = deskWith({ more: { strategy: { type: "rolling", health_wait: "1s" } } });
+  const told = hooked(desk, "progress");
+  desk.afterVisit = async () => {
+    // After a minute, the run would push its progress and find the signal before it forms the next wave.
+    const { nowMs } = desk;
+    await desk.signal(signal, UNIT);
+    desk.nowMs = nowMs;
+  };
+  await desk.reconcile();
+
+  expect(told("rollout.progress")).toEqual([]);
+  expect((await desk.events(null)).text.match(/"type":"rollcall\.node\.upgrade_started"/g)).toHaveLength(1);
+  const { document } = await desk.get(UNIT);
+  expect(document).toMatchObject({ wave: 1, nodes: [1, 0, 0, 0].map((attempts) => ({ attempts })) });
+});
+
 // upgrade-rollout/22.rollback-failed
 it("an upgrade rollback that fails on a node sends an incident to the webhook", async () => {
   const desk = deskWith();
-  const told = hooked(desk, "incident");
+  const told = hooked(desk, "incident", "phase_changed");
   await desk.reconcile();
   await desk.signal("rollback", UNIT, { reason: "slow" });
   desk.faults = failing(5, "n1");
   await desk.reconcile();
+  expect(told("node.upgrade_phase_changed").findLast(({ subject }) => subject === "n1")?.data.phase).toBe(
+    "FAILED_ROLLBACK",
+  );
   expect(told("incident")).toMatchObject([{ subject: "n1", data: { category: "upgrade_rollback_failed" } }]);
 });
 

@@ -69,11 +69,12 @@ describe("operator commands on an upgrade", () => {
   const rolling = { strategy: { type: "rolling", batch_size: "2", failure_threshold: "0.3" } };
 
   // upgrade-rollout/13.created upgrade-rollout/13.start
-  it("resume starts an upgrade with start: manual", async () => {
+  it.each(["start", "resume"] as const)("start: manual advises start, blames nobody, and obeys %s", async (signal) => {
     const desk = deskWith({ more: { start: "manual" } });
     const run = await desk.reconcile();
-    expect([versions(desk), run.next]).toEqual([OLD, [`rollcall rollout resume ${UNIT}`]]);
-    await desk.signal("resume", UNIT);
+    expect([versions(desk), run.next]).toEqual([OLD, [`rollcall rollout start ${UNIT}`]]);
+    expect(run.text).not.toContain("paused by");
+    await desk.signal(signal, UNIT);
     await desk.reconcile();
     expect(versions(desk)).toBe(NEW);
   });
