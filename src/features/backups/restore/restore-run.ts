@@ -26,8 +26,9 @@ import { rolloutStatus } from "../../../plan/fleet/unit-status.ts";
 import { summarizeObservedNode } from "../../../plan/status/proof-status.ts";
 import type { SecretValues } from "../../../resources/contract.ts";
 import { TRANSFER_MS } from "../../../shell/backup/backup-operations.ts";
-import type { RoleData } from "../../../units/node-data.ts";
+import { dataOf, type RoleData } from "../../../units/node-data.ts";
 import { listLateProxies } from "./late-proxies.ts";
+import { isReportedMissing } from "./plan/repeated-restore.ts";
 import { refusal } from "./restore-order.ts";
 
 export interface RestoreFleet {
@@ -107,7 +108,8 @@ export class RestoreRun {
     // A new node gets its stage's release only once it no longer waits for data.
     const observedState = withoutWaiting(recorder.observedState, this.#node);
     const plans = planFleet(state, observedState, this.#run.clock.now(), this.#options(new Set())).units;
-    const deployed = await loadDeployedFleet(state, plans, new Set([this.#node]), commits);
+    const pinning = plans.filter((plan) => !awaitsUndeployedData(plan, asMain.observed));
+    const deployed = await loadDeployedFleet(state, pinning, new Set([this.#node]), commits);
     const values = await withDeployedSecrets(secrets, deployed.loaded, deployed.state, this.#run.secrets);
     const checks = new CheckCache(this.#checked(deployed.state, values));
     checks.reuse(asMain.observed, this.#run);
@@ -260,4 +262,15 @@ export class RestoreRun {
     if (observation?.kind !== "observed") throw new Error("a successful check has no observation");
     return { result, observed: observation.observed };
   }
+}
+
+/** Returns whether a role on a running machine waits for data that only its newest version declares. */
+function awaitsUndeployedData({ unit, deployed }: UnitPlan, asMain: ObservedNode): boolean {
+  const running = deployed.find(({ node }) => node === asMain.work.node.name);
+  if (running === undefined || running.isInstall || isReturning(running)) return false;
+
+  const declared = new Set(running.proof.resources.map(({ id }) => id));
+  const own = dataOf(asMain.work.roles).filter(({ role }) => role.unit === unit.id);
+  const isNew = own.every(({ resource }) => !declared.has(resource.spec.id));
+  return isNew && own.some((data) => isReportedMissing(data, asMain));
 }

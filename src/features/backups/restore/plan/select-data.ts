@@ -13,8 +13,7 @@ export function selectNodeData({ order, run }: Restore, observed: ObservedNode):
   const { name } = order.node;
   const isEmpty = order.kind === "empty";
   const backup = backupOf(observed.work.everyRole);
-  const awaitsMove = dataOf(observed.work.roles).some(({ resource }) => resource.expectedData !== undefined);
-  if (backup === null && !(isEmpty && awaitsMove))
+  if (backup === null && !isEmpty)
     throw refusal("no-backup", `no role gives ${name} a backup`, "see: rollcall manual guides/backups");
 
   const repository = new NodeRepository(observed.work.target, run);
