@@ -265,6 +265,7 @@ const PASSWORD_WORKLOADS: readonly Workload[] = [
     ],
   }),
   database("unused", "nothing uses", () => ({}), {
+    replacesDatabase: true,
     proof: (version) =>
       `docker exec work-unused-1 env | grep -qx POSTGRES_PASSWORD=${PASSWORDS[`PASSWORD_${version}`]}`,
   }),
