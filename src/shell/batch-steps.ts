@@ -16,18 +16,20 @@ type Directory = Extract<NodeOperation, { do: "make-directory" }>;
 /**
  * Renders a run's steps in order, batching adjacent steps where possible. `single` renders one step alone, which is
  * also the fallback for a failed batch. Progress is reported once per `every` steps. `listStaging` lists the staging
- * directories of all batches in advance, so that they need no flush of their own.
+ * directories of all batches in advance, so that they need no flush of their own. `after` renders what follows a step or a batch.
  */
 export function renderSteps(
   steps: readonly Step[],
   every: number,
   single: (index: number) => string,
+  after: (steps: readonly Step[]) => string,
 ): { readonly functions: string; readonly listStaging: string; readonly calls: string } {
   const functions: string[] = [];
   const listings: string[] = [];
   const calls = inBatches(steps).map(({ kind, indexes }) => {
     const singles = indexes.map(single).join("\n");
-    if (kind === null || indexes.length === 1) return singles;
+    const following = after(indexes.flatMap((index) => steps[index] ?? []));
+    if (kind === null || indexes.length === 1) return singles + following;
 
     const name = `rc_batch_${indexes[0]}`;
     const operations = indexes.flatMap((index) => steps[index]?.operations ?? []);
@@ -36,7 +38,7 @@ export function renderSteps(
       listings.push(`${name}_staging=''; ${renderListStaging(placed)} && ${name}_staging=$rc_new`);
       functions.push(`${name}() {\nrc_new=$${name}_staging && [ -n "$rc_new" ] &&\n${renderBatch(placed)}\n}`);
     } else functions.push(`${name}() {\n${onUnits(operations)}\n}`);
-    return `rc_together ${every} ${name} ${indexes.join(" ")} || {\n${singles}\nrc_again=''\n}`;
+    return `rc_together ${every} ${name} ${indexes.join(" ")} || {\n${singles}\nrc_again=''\n}${following}`;
   });
 
   return {

@@ -6,6 +6,7 @@ import { operationLibrary } from "./library.ts";
 import { parseOutcome, READ_PROGRESS, type RunOutcome, runProgress } from "./outcome-file.ts";
 import { longestStepSeconds, renderRunner } from "./runner.ts";
 import { renderHealthWait, renderStartPatience } from "./services/health-wait.ts";
+import { renderSettleDrains } from "./services/repeat-drains.ts";
 import { quote } from "./text.ts";
 import { freeReservedSpace } from "./undo/prepare-undo.ts";
 import { renderStandIn } from "./undo/stand-in.ts";
@@ -91,6 +92,7 @@ printf '%s\\n' "$rc_results"
 case $rc_results in *'
 unflushed '*) rc_leave unflushed "\${rc_results##*unflushed }" ;; *'
 emptied '*) rc_leave emptied "\${rc_results#*emptied }" ;; esac
+${renderSettleDrains(request)}
 ${renderHealthWait(request)}
 ${standIn.after}
 rc_observe

@@ -12,6 +12,7 @@ import { ownedFunctions } from "./owned-record.ts";
 import { releaseRecordFunctions, renderWriterRecords } from "./release-record.ts";
 import runDirectoryScript from "./run-directory.sh";
 import stepScript from "./runner-step.sh";
+import { renderRepeatAfter, renderStoreDrains } from "./services/repeat-drains.ts";
 import { quote } from "./text.ts";
 import { undoFunctions, withIrreversibleCommandNotes } from "./undo/prepare-undo.ts";
 import { inWriteOrder, WRITE_ORDER_FUNCTIONS, withFlush } from "./write-order.ts";
@@ -35,7 +36,8 @@ export function renderRunner(request: ChangeRequest): string {
   const roles = [...new Set(request.steps.flatMap((step) => [step.role, ...step.needs]))];
   const every = stepsPerProgress(request);
   const single = (index: number): string => stepCall(request.steps[index] as Step, index, roles, index % every === 0);
-  const { functions, listStaging, calls } = renderSteps(request.steps, every, single);
+  const after = (steps: readonly Step[]): string => renderRepeatAfter(steps, request);
+  const { functions, listStaging, calls } = renderSteps(request.steps, every, single, after);
   const mayStopServices = request.baseline && (request.steps.length > 0 || request.rollBack !== undefined);
 
   const parts = {
@@ -73,6 +75,7 @@ rc_prune ${MAX_RUNS} ${RUNS_KEPT}
 rc_sweep
 ${listStaging}
 ${renderStoreBaseline(request.baseline)}
+${renderStoreDrains(request)}
 rc_code='' rc_detail=''
 ${mayStopServices ? "rc_note_steps began\nrc_change\nrc_note_steps ended" : "rc_change"}
 printf '' >"$rc_log"

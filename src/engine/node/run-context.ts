@@ -1,3 +1,4 @@
+import type { ChangeRequest } from "../../model/node/node-operation.ts";
 import type { Clock } from "../../ports/clock.ts";
 import type { Download } from "../../ports/download.ts";
 import type { HeldLock } from "../../ports/observed-store.ts";
@@ -24,6 +25,8 @@ export interface RunContext {
   readonly lock?: HeldLock;
   /** The webhook that receives events. If absent, no notifications are sent. */
   readonly webhook?: Webhook;
+  /** Returns the drains that a load balancer has to repeat if a request reloads it, or undefined if there are none. */
+  readonly drainsOn?: (host: string) => ChangeRequest["drains"];
   /** Whether the run refuses something that a comparison of this resource needs. Only the live plan of a pull request does. */
   readonly withholds?: (node: string, resource: DeclaredResource) => boolean;
 }

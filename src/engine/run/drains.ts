@@ -1,7 +1,9 @@
 import type { Node, Role } from "../../desired/desired-state.ts";
 import type { FailureCause } from "../../model/node/failure-cause.ts";
 import { describeDrainFailure } from "../../model/node/failure-messages.ts";
+import type { ChangeRequest } from "../../model/node/node-operation.ts";
 import { type Drain, mergeDrains } from "../../model/observed/drain.ts";
+import type { Marker } from "../../model/observed/marker.ts";
 import { Availability } from "../../plan/waves/availability.ts";
 import { quote } from "../../shell/text.ts";
 import type { Unit } from "../../units/contract.ts";
@@ -61,6 +63,22 @@ export function commandsOfNodesThatStayOut(
   });
 }
 
+/** Returns the commands that a load balancer repeats by itself for the other nodes that stay out of service. */
+export function listRepeatedDrains(
+  host: string,
+  { state, recorder: { observedState }, run }: Omit<CommandContext, "visits">,
+): ChangeRequest["drains"] {
+  // Every request asks this, and nearly none goes to a load balancer with such a node.
+  const isRecordedOnHost = ({ drained }: Marker): boolean =>
+    drained?.some(({ hosts }) => hosts.includes(host)) === true;
+  if (!observedState.states.values().some(({ markers }) => markers.some(isRecordedOnHost))) return undefined;
+
+  const availability = new Availability(state, observedState, run.clock.now());
+  const others = new Map(state.nodes.filter(({ name }) => name !== host).map((node) => [node.name, node]));
+  const commands = commandsOfNodesThatStayOut(availability, others).filter((command) => command.host === host);
+  return commands.length === 0 ? undefined : commands.map((command) => listVersions(command, "out", availability));
+}
+
 /** Takes a node out of service. If a command fails, the others are undone and the failure is returned. */
 export async function drainNode(
   commands: readonly DrainCommand[],
@@ -87,28 +105,41 @@ export async function drainNode(
   return null;
 }
 
-/** Runs the command that the load balancer's stage has approved. Only if that fails, it runs that of the node's version. */
+/** Runs the versions of a command until one succeeds, or the load balancer is not reached. */
 export async function runDrainCommand(
   command: DrainCommand,
   direction: "out" | "in",
   context: CommandContext,
 ): Promise<FailedDrain | null> {
   const { state, recorder, run } = context;
-  const { role, host, node } = command;
-  const approved = new Availability(state, recorder.observedState, run.clock.now()).approvedOn(host, role, node.name);
-  if (approved.drain !== undefined && approved.drain[direction] !== role.drain?.[direction]) {
-    const failure = await sendDrainCommand({ ...command, role: approved }, direction, context);
-    if (failure === null || !failure.wasSent) return failure;
+  const availability = new Availability(state, recorder.observedState, run.clock.now());
+
+  let failure: FailedDrain | null = null;
+  for (const text of listVersions(command, direction, availability)) {
+    failure = await sendDrainCommand({ ...command, text }, direction, context);
+    if (failure === null || !failure.wasSent) break;
   }
-  return sendDrainCommand(command, direction, context);
+  return failure;
+}
+
+/** Lists the command that the load balancer's stage has approved, and then that of the node's version if it differs. */
+function listVersions(
+  { role, host, node }: DrainCommand,
+  direction: "out" | "in",
+  availability: Availability,
+): readonly string[] {
+  const scripts = [availability.approvedOn(host, role, node.name), role].flatMap(
+    ({ drain }) => drain?.[direction] ?? [],
+  );
+  const variables = `export NODE=${quote(node.name)} NODE_ADDRESS=${quote(node.address)}`;
+  return [...new Set(scripts)].map((script) => `${variables}\n${script}`);
 }
 
 async function sendDrainCommand(
-  { role, host, node }: DrainCommand,
+  { role, host, node, text }: DrainCommand & { readonly text: string },
   direction: "out" | "in",
   { visits, run, recorder }: CommandContext,
 ): Promise<FailedDrain | null> {
-  const text = `export NODE=${quote(node.name)} NODE_ADDRESS=${quote(node.address)}\n${role.drain?.[direction]}`;
   const failure = await visits.runOn(host, `drain ${direction} ${node.name}`, text, run);
 
   // Nothing else may contact a load balancer in this run, and the board has to know whether it answers.

@@ -14,6 +14,7 @@ import { shouldShardWave, startShardedWave } from "../shards/sharded-wave.ts";
 import type { NodeCheckResult } from "../visit/node-check.ts";
 import { Witnesses } from "../witnesses/witnesses.ts";
 import { deleteAbandonedRollbacks } from "./abandoned-rollbacks.ts";
+import { listRepeatedDrains } from "./drains.ts";
 import { runPlans, selectJointPlans } from "./joint-waves.ts";
 import { logMergedTrials } from "./merged-trials.ts";
 import type { ReconcileRequest } from "./reconcile-request.ts";
@@ -47,7 +48,7 @@ class Reconciliation {
   constructor(request: ReconcileRequest, run: RunContext) {
     const { budgetMs, interrupted = () => false, done = [] } = request;
     this.#request = request;
-    this.#run = run;
+    this.#run = { ...run, drainsOn: (host) => listRepeatedDrains(host, { ...this.#request, run }) };
     this.#plans = new RunPlans(request, run.clock);
     this.#history = {
       visits: [...done],

@@ -299,7 +299,6 @@ export class RunningWave implements WitnessedWave {
     const { applyCompanion, findCompanions } = this.context;
     return {
       ...this.attemptOn(target),
-      beforeWait: this.#drains?.findEarlyRepeat(target.node),
       applyCompanion: applyCompanion && ((request) => applyCompanion(target.node, request)),
       findCompanions: findCompanions && (() => findCompanions(target.node)),
     };

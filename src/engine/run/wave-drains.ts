@@ -76,30 +76,12 @@ export class WaveDrains {
       this.plannedDrains(node).length > 0 && records.some(({ isOut, wasDown }) => isOut && !wasDown);
   }
 
-  /**
-   * Returns what a load balancer must run before its checks judge a change, which may have reloaded it. The commands run
-   * again after the visit, and a failure is reported then.
-   */
-  findEarlyRepeat(host: string): (() => Promise<void>) | undefined {
-    const commands = this.#listRepeats(host);
-    // A visit that may reboot needs its wait before that.
-    if (commands.length === 0 || this.#unit.kind !== "role" || this.#unit.reboot !== "never") return undefined;
-
-    return async () => {
-      for (const command of commands) await runDrainCommand(command, "out", this.#context);
-    };
-  }
-
-  #listRepeats(host: string): readonly DrainCommand[] {
-    const { observedState } = this.#context.recorder;
-    return (this.#stayingOut ?? []).filter(
-      (command) => command.host === host && hasDrainRecord(observedState, command.node.name),
-    );
-  }
-
+  /** The load balancer has repeated these commands by itself, but only this run of them reports a failure. */
   async #repeatDrainsOn(host: string): Promise<void> {
-    for (const command of this.#listRepeats(host)) {
+    for (const command of this.#stayingOut ?? []) {
       const { name: node } = command.node;
+      if (command.host !== host || !hasDrainRecord(this.#context.recorder.observedState, node)) continue;
+
       const failure = await runDrainCommand(command, "out", this.#context);
       if (failure === null) continue;
 

@@ -94,7 +94,7 @@ export class NodeChange {
       return [planRollback(steps, facts, policy)];
     };
     const records = new Map([[unit.id, record]]);
-    const sent = await convergeNode(withDeferredWait(this.#visit, companions), run, planOwnRollback, records);
+    const sent = await convergeNode(withDeferredWait(before, companions), run, planOwnRollback, records);
 
     // The reason may name a step below the error, which has not run.
     const hasStopped = sent.outcome.outcome === "not-converged" && sent.after?.entries.some(isStoppingError);

@@ -341,12 +341,14 @@ function sendSteps(
   const { facts, work } = current;
   const authority = authorityToRecord(work.fleet, facts.authority, run.clock.now());
   const failureLogs = planFailureLogs(current);
+  const drains = run.drainsOn?.(work.node.name);
   const request = {
     runId: run.runId,
     fence: { epoch, seen: facts.fence, lastRun: facts.lastRun, ...(authority === undefined ? {} : { authority }) },
     steps,
     owned,
     ...more,
+    ...(drains && { drains }),
     ...(work.baseline && { baseline: work.baseline }),
     ...(failureLogs && { failureLogs: { ...failureLogs, ...(savesLogs && { isDue: savesLogs }) } }),
     confidential: work.confidential,

@@ -68,13 +68,10 @@ function canBeRolledBack({ unit, target, earlier }: CompanionVisit, observed: Ob
 }
 
 /** Tells the node when to leave the health wait out. */
-export function withDeferredWait(
-  { before, attempt }: StartedVisit,
-  companions: readonly EarlyCompanion[],
-): ObservedNode {
-  const isAlways = attempt.beforeWait !== undefined || companions.some(({ sharesSecret }) => sharesSecret);
-  if (!isAlways && companions.length === 0) return before;
+export function withDeferredWait(before: ObservedNode, companions: readonly EarlyCompanion[]): ObservedNode {
+  if (companions.length === 0) return before;
 
+  const isAlways = companions.some(({ sharesSecret }) => sharesSecret);
   const deferral: HealthWait["deferral"] = isAlways ? "always" : companions.flatMap(({ checks }) => checks);
   return { ...before, work: { ...before.work, deferral } };
 }
@@ -88,8 +85,6 @@ export async function followEarly(
 ): Promise<ConvergeResult> {
   const { after, wait } = ended;
   if (after === null || wait === undefined || after.facts.isWaitDeferred !== true) return ended;
-
-  await visit.attempt.beforeWait?.();
 
   const sharing = companions.filter(({ sharesSecret }) => sharesSecret);
   const fails = (id: string): boolean => !healthCheckPasses(id, after.facts);

@@ -42,8 +42,6 @@ export interface ApplyAttemptContext {
   readonly isCanary: boolean;
   /** Whether an operator has accepted that a service of this version listens on nothing. */
   readonly acceptsSilence?: boolean;
-  /** Runs between the steps and their health wait. A load balancer is told there which nodes stay out of service. */
-  readonly beforeWait?: (() => Promise<unknown>) | undefined;
   /** Applies another due role of the node if this change breaks a health check. */
   readonly applyCompanion?: ApplyCompanion | undefined;
   /** Lists the roles that could be applied in that way. */

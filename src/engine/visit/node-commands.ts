@@ -28,10 +28,12 @@ export async function runNodeCommand(
   if (observed === null || check?.outcome)
     return { message: check?.outcome?.message ?? "it could not be read", wasSent: false };
 
+  // The command may be the `in` that ends one of those drains.
+  const { drainsOn: _drainsOn, ...withoutDrains } = run;
   const done = await applySteps(
     { ...observed, work: withSlowChecksOf(observed.work, NO_ROLES) },
     [{ role: what, resource: what, needs: [], operations: [{ do: "run-command", run: text, creates: null }] }],
-    run,
+    withoutDrains,
   );
   if (done.kind === "failure") return { message: done.message, wasSent: true };
 

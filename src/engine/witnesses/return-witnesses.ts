@@ -7,9 +7,7 @@ import { type PutBack, putBackNode } from "../run/put-back.ts";
 import type { DrainContext, FinishedVisit } from "../run/rollout-run.ts";
 import { nameWitnesses } from "./incident.ts";
 import { WitnessPanel } from "./witness-panel.ts";
-import { isFailing, type Reading, WitnessReader } from "./witness-reader.ts";
-
-const PAUSE_SECONDS = 1;
+import { isFailing, WitnessReader } from "./witness-reader.ts";
 
 /** Guards the nodes that return to service outside a wave. Their own checks may pass although they cannot serve the site. */
 export class ReturnWitnesses {
@@ -47,11 +45,18 @@ export class ReturnWitnesses {
     return [];
   }
 
-  /** Nothing has restarted, so a check gets a second reading instead of its `health_timeout`. */
+  /** A load balancer or a cold cache may need a while, so a failing check gets its `health_timeout`, as after a wave. */
   async #findBroken(): Promise<readonly Witness[]> {
-    const selectBroken = (readings: readonly Reading[]): readonly Witness[] =>
-      readings.filter((reading) => isFailing(reading) && this.#panel.counts(reading)).map(({ witness }) => witness);
-    return selectBroken(await this.#reader.read(selectBroken(await this.#panel.read()), PAUSE_SECONDS));
+    const readings = await this.#panel.read();
+    const failing = readings.filter((reading) => isFailing(reading) && this.#panel.counts(reading));
+    if (failing.length === 0) return [];
+
+    const final = await this.#reader.awaitRecovery(
+      failing.map(({ witness }) => witness),
+      () => false,
+      (witness) => this.#panel.wasSteady(witness),
+    );
+    return final.filter(isFailing).map(({ witness }) => witness);
   }
 
   /** Restores the drains of the `earlier` markers, and says what has become of the node. */

@@ -261,6 +261,11 @@ export interface ChangeRequest {
   readonly queries: NodeQueries;
   /** The timeout for each external program, in milliseconds. */
   readonly stepTimeoutMs: number;
+  /**
+   * The `out` commands of the nodes that stay out of this load balancer. It repeats them after whatever may reload it, and
+   * tries the versions of each until one succeeds.
+   */
+  readonly drains?: readonly (readonly string[])[];
   /** How long to watch services after the steps. If absent, there is no wait. */
   readonly healthWait?: HealthWait;
   /** The rollbacks to store on the node before the first step, one for each unit that has steps. */

@@ -5,6 +5,7 @@ import { READ_FENCE } from "../fence.ts";
 import { SWEEP_STAGING_FUNCTION } from "../functions/directories.ts";
 import { operationLibrary } from "../library.ts";
 import portableTools from "../portable-tools.sh";
+import { SETTLE_DRAINS } from "../services/repeat-drains.ts";
 import { quote } from "../text.ts";
 import guardLoop from "./guard.sh";
 import startGuard from "./start-guard.sh";
@@ -36,6 +37,7 @@ ${ROLL_BACK}
 ${READ_STATE}
 rc_is_booting() { ${IS_BOOTING}; }
 rc_is_needed() { ${isNeeded}; }
+rc_settle_drains() { ${SETTLE_DRAINS}; }
 ${guardLoop}
 }
 main "$@"; }`;

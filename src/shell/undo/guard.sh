@@ -38,6 +38,7 @@ if [ "$rc_word" = undoing ]; then
   export ROLLCALL_UNATTENDED=1
   rc_roll_back
   rc_say "$rc_undone $rc_whose $rc_why"
+  rc_settle_drains
 fi
 [ "$rc_word" != armed ] || exit 0
 rm -f /etc/systemd/system/"$rc_guard".service /etc/systemd/system/multi-user.target.wants/"$rc_guard".service

@@ -2,10 +2,11 @@ import type { ChangeRequest, UndoOperation, UnitRollback } from "../../model/nod
 import { ownerOf } from "../../model/unit.ts";
 import { packageShellArguments } from "../functions/packages.ts";
 import { operationLibrary } from "../library.ts";
-import { operationFunctions, renderOperation } from "../operations/index.ts";
+import { mayStartServices, operationFunctions, renderOperation } from "../operations/index.ts";
 import { restoreOwned } from "../owned-record.ts";
 import portableTools from "../portable-tools.sh";
 import { withUndoneRecord } from "../release-record.ts";
+import { REPEAT_DRAINS } from "../services/repeat-drains.ts";
 import { quote } from "../text.ts";
 import readBegunScript from "./read-begun.sh";
 import rollBackScript from "./roll-back.sh";
@@ -30,8 +31,9 @@ export function undoScript(rollback: UnitRollback, request: ChangeRequest): Undo
   const all = operations.map(({ operation }) => operation);
   const functions = operationFunctions(all.flatMap((operation) => (isOwn(operation) ? NEEDED : [operation])));
   const bodies = all.map((operation, index) => `rc_undo_${index}() {\n${renderUndo(operation)}\n}`);
-  const calls = operations.map(({ steps, restoresAccess }, index) => {
-    const call = `rc_back ${index} ${steps.join(" ")}`;
+  const calls = operations.map(({ steps, operation, restoresAccess }, index) => {
+    const repeat = !isOwn(operation) && mayStartServices(operation) ? `\n${REPEAT_DRAINS}` : "";
+    const call = `rc_back ${index} ${steps.join(" ")}${repeat}`;
     return restoresAccess ? `[ -n "$ROLLCALL_UNATTENDED" ] || ${call}` : call;
   });
 

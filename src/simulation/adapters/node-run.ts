@@ -4,6 +4,7 @@ import type { OwnedResource } from "../../model/node/owned-resource.ts";
 import type { RollbackOutcome } from "../../model/node/rollback-state.ts";
 import type { SavedCopy } from "../../model/node/saved-copy.ts";
 import { isOperationNotNeeded, simulateOperation } from "../../shell/operations/index.ts";
+import { mayForgetDrains } from "../../shell/services/repeat-drains.ts";
 import { storeBaseline } from "../baselines.ts";
 import type { MemoryNode, OperationResult, OrphanedRun } from "../memory-node.ts";
 import type { FaultBoundary, OrphanedRunFate } from "./faults.ts";
@@ -119,6 +120,7 @@ export class NodeRun {
     noteCommand(this.#node, this.#request, "ran", step);
 
     const result = yield* this.#step(step, index);
+    if (step.operations.some(mayForgetDrains)) this.#repeatDrains();
     const isSkipped = wasNotNeeded && result === null;
     if (isSkipped) noteCommand(this.#node, this.#request, "skipped", step);
     this.steps[index] = { index, ...outcomeOf(result), ...(isSkipped ? { wasNotNeeded: true } : {}) };
@@ -131,6 +133,7 @@ export class NodeRun {
     if (unit !== undefined) {
       this.#hooks.onStep(this.#request.steps.length);
       this.undo = yield* rollBack(this.#node, unit, runId);
+      this.#repeatDrains();
     } else this.#own(this.#ownedAfter());
     for (const { unit: ended, guard } of hasFailed ? [] : rollbacks)
       if (guard?.until === "finish") this.#node.undone.set(ended, { state: "confirmed", runId, why: "" });
@@ -149,6 +152,11 @@ export class NodeRun {
 
     if (step.operations.length > 0) yield { step: index, operation: step.operations.length };
     return null;
+  }
+
+  #repeatDrains(): void {
+    for (const versions of this.#request.drains ?? [])
+      versions.some((run) => simulateOperation(this.#node, { do: "run-command", run, creates: null }) === null);
   }
 
   #ownedAfter(): readonly OwnedResource[] | undefined {

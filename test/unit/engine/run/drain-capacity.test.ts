@@ -69,11 +69,11 @@ describe("the last live node", () => {
 });
 
 describe("a node that is marked down", () => {
-  it("leaves its load balancer once, and again before and after the health wait of a change there", async () => {
+  it("leaves its load balancer once, and again after a change there", async () => {
     const site = await installedSite({ web: TWO });
     expect([(await markDown(site, "w2")).exit, site.events]).toEqual([0, ["out w2"]]);
     expect([(await site.reconcile()).exit, site.events]).toEqual([0, []]);
-    expect([(await site.release({ lb: NOTE })).exit, site.events]).toEqual([0, ["out w2", "out w2"]]);
+    expect([(await site.release({ lb: NOTE })).exit, site.events]).toEqual([0, ["out w2"]]);
   });
 
   it("stays in it if no live node would remain", async () => {
@@ -137,6 +137,18 @@ describe("a node that is marked down", () => {
     expect([(await site.reconcile()).exit, site.events]).toEqual([0, ["in w2"]]);
   });
 
+  it("stays in service if the check of the site recovers within its health_timeout", async () => {
+    const site = await installedSite({ web: TWO });
+    await markDown(site, "w2");
+
+    // A reading runs the check ten times.
+    let runs = 0;
+    site.fails = (check) => check === "probe site" && !site.drained.has("w2") && ++runs <= 25;
+
+    const { exit, text } = await markDown(site);
+    expect([exit, site.events], text).toEqual([0, ["in w2"]]);
+  });
+
   it("returns although the check of the site has failed without it too", async () => {
     const site = await installedSite({ web: TWO });
     await markDown(site, "w2");
@@ -148,6 +160,50 @@ describe("a node that is marked down", () => {
     const site = await installedSite({ web: TWO });
     await markDown(site, "w2");
     expect([(await markDown(site)).exit, site.events]).toEqual([0, ["in w2"]]);
+  });
+});
+
+describe("a load balancer that forgets its drains whenever it starts", () => {
+  /** Returns the instances of the balancer that were checked before they had been told of the drain. */
+  async function listGaps(act: (site: ServedSite) => Promise<unknown>): Promise<string[]> {
+    const site = await installedSite({ web: TWO, lb: { hasService: true } });
+    await markDown(site, "w2");
+
+    const balancer = site.desk.nodes.get("lb");
+    const instance = (): string => `${balancer.boots} ${balancer.runtime.get("lb.service")?.invocation}`;
+    const first = instance();
+    const gaps: string[] = [];
+    let told = first;
+
+    const { program } = balancer;
+    balancer.program = (node, run) => {
+      if (run.includes("take out")) told = instance();
+      else if (run.includes("probe") && told !== instance()) gaps.push(instance());
+      return program(node, run);
+    };
+
+    await act(site);
+    expect([instance() === first, told]).toEqual([false, instance()]);
+    return gaps;
+  }
+
+  const failOn = (failing: string) => (site: ServedSite) => {
+    site.fails = (_, node) => node === failing && site.settings("lb", "lb").note === "new";
+    return site.release({ lb: NOTE });
+  };
+
+  it.each([
+    { event: "a change", act: (site: ServedSite) => site.release({ lb: NOTE }) },
+    {
+      event: "a change that may reboot it",
+      act: (site: ServedSite) => site.release({ lb: { ...NOTE, keys: { reboot: "if-needed" } } }),
+    },
+    { event: "a restart", act: (site: ServedSite) => site.desk.restart("role:lb", [], { reason: "leak" }) },
+    { event: "a reboot", act: (site: ServedSite) => site.desk.restart(null, ["lb"], { reason: "kernel" }) },
+    { event: "the rollback for its own check", act: failOn("lb") },
+    { event: "the rollback for a witness", act: failOn("w1") },
+  ])("has a drained node out again before any check that follows $event", async ({ act }) => {
+    expect(await listGaps(act)).toEqual([]);
   });
 });
 
