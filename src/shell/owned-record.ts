@@ -89,6 +89,11 @@ export function ownedFunctions(change: OwnedChange | undefined, fleet?: string):
     return `case $rc_done in ${only.done ? `${pattern} ${say} ;;` : `${pattern} ;; *) ${say} ;;`} esac`;
   });
 
+  // Most changes leave the list as it is, so it is sent once. Storing it again repeats a write that has failed.
+  const before = change.before.map(ownedLine).join("\n");
+  const isUnconditional = change.after.every(({ only }) => only === null);
+  const staysSame = isUnconditional && change.after.map(({ resource }) => ownedLine(resource)).join("\n") === before;
+
   const owner = fleet === undefined ? "" : `[ -z "$1" ] || set -- ${quote(`${OWNER}${fleet}\n`)}"$1"\n`;
   return `rc_own() {
 ${owner}[ -n "\${rc_owned+read}" ] || [ ! -s "$rc_state/owned" ] || rc_owned=$(cat "$rc_state/owned")
@@ -97,13 +102,12 @@ umask 077
 rc_replace_record owned "$1" && rc_owned=$1
 umask 022
 }
+rc_list_before=${quote(before)}
 rc_own_before() {
-${change.hasUnreadable ? SAVE_UNREADABLE : ""}rc_own ${quote(change.before.map(ownedLine).join("\n"))}
+${change.hasUnreadable ? SAVE_UNREADABLE : ""}rc_own "$rc_list_before"
 }
 rc_own_after() {
-rc_own "$(
-${after.join("\n")}
-)"
+rc_own ${staysSame ? '"$rc_list_before"' : `"$(\n${after.join("\n")}\n)"`}
 }`;
 }
 

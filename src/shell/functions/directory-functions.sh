@@ -110,7 +110,7 @@ $rc_my_here "*) [ ! -O . ] || return 0 ;; esac
 }
 
 rc_my_unstage() {
-  rm -f .rollcall.new
+  [ ! -e .rollcall.new ] && [ ! -L .rollcall.new ] || rm -f .rollcall.new
   rmdir "../$rc_my_new"
 }
 

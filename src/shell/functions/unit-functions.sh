@@ -78,10 +78,15 @@ rc_my_load_changes() {
 }
 
 rc_my_run() {
-  local user="$1" verb="$2" unit="$3"
+  local user="$1" verb="${rc_again:-$2}" unit="$3" shown
   rc_my_reset_failed "$user" "$unit" || return 1
-  rc_my_load_changes "$unit" || rc_fail unit-failed || return 1
-  case $unit in *.socket) rc_my_run_socket "${rc_again:-$verb}" "$unit" ;; *) rc_my_job "${rc_again:-$verb}" "$unit" ;; esac ||
+  shown=$(rc_my_ask show -p NeedDaemonReload,TimeoutStartUSec,TimeoutStopUSec -- "$unit" 2>/dev/null)
+  case $shown in *NeedDaemonReload=yes*)
+    rc_my_systemctl daemon-reload || rc_fail unit-failed || return 1
+    shown=''
+    ;;
+  esac
+  case $unit in *.socket) rc_my_run_socket "$verb" "$unit" ;; *) rc_my_job "$verb" "$unit" "$shown" ;; esac ||
     rc_my_await_restart "$unit" || rc_my_explain_unit_failure "${rc_my_culprit:-$unit}"
 }
 
@@ -128,14 +133,15 @@ rc_my_run_socket() {
   rm -f "$stopped"
 }
 
-# Runs a job of systemd, and waits as long as the unit's own timeouts allow, if that is longer than the step's.
+# VERB UNIT [PROPERTIES]: runs a job of systemd, and waits as long as the unit's own timeouts allow, if that is longer than
+# the step's. A caller that has read them passes them on.
 rc_my_job() {
-  local verb="$1" unit="$2" step_timeout timeouts status
+  local verb="$1" unit="$2" timeouts="${3-}" step_timeout status
   step_timeout=$rc_timeout
-  timeouts=$(rc_my_ask show -p TimeoutStartUSec,TimeoutStopUSec -- "$unit" 2>/dev/null)
+  [ -n "$timeouts" ] || timeouts=$(rc_my_ask show -p TimeoutStartUSec,TimeoutStopUSec -- "$unit" 2>/dev/null)
   # Most units have the defaults, for which no further process is needed.
   case $timeouts in
-    '' | *'=1min 30s'?Timeout*'=1min 30s') ;;
+    '' | *'=1min 30s'*'=1min 30s'*) ;;
     *) rc_timeout=$(printf '%s\n' "$timeouts" | rc_my_job_seconds "$verb") ;;
   esac
 
@@ -153,7 +159,7 @@ rc_my_job_seconds() {
   local verb="$1"
   awk -v verb="$verb" -v step="$rc_timeout" '
     BEGIN { size["s"] = 1; size["min"] = 60; size["h"] = 3600; size["d"] = 86400; size["w"] = 604800 }
-    (verb == "stop" && /^TimeoutStart/) || (verb == "start" && /^TimeoutStop/) { next }
+    !/^Timeout/ || (verb == "stop" && /^TimeoutStart/) || (verb == "start" && /^TimeoutStop/) { next }
     {
       sub(/.*=/, "")
       seconds = 0

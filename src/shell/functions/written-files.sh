@@ -2,12 +2,11 @@
 # content. The previous content has its modification time, which a rollback restores and a manual revert does not.
 # TIME is ? for what the file had before rollcall first wrote it. A rollback restores that too, so it is no manual edit.
 
-# PATH...: takes "SAVES SHA256 PATH" lines, and writes written.new. Prints "edit|unknown SAVES SHA256 PATH" for each
+# PATH...: reads $rc_overwrites, and writes written.new. Prints "edit|unknown SAVES SHA256 PATH" for each
 # existing file that has other content than rollcall wrote, edits first.
 rc_compare_written() {
   {
-    cat
-    echo /
+    printf '%s\n' "$rc_overwrites" /
     [ $# = 0 ] || stat -L -c '%Y %n' -- "$@"
     echo /
     [ $# = 0 ] || timeout "$rc_timeout" sha256sum -- "$@"
@@ -96,7 +95,7 @@ rc_save_overwritten() {
   done <<RC_FILES
 $rc_overwrites
 RC_FILES
-  foreign=$(umask 077 && printf '%s\n' "$rc_overwrites" | rc_compare_written "$@") || rc_fail write-failed "files could not be compared with $rc_state/written, so none was overwritten" || return
+  foreign=$(umask 077 && rc_compare_written "$@") || rc_fail write-failed "files could not be compared with $rc_state/written, so none was overwritten" || return
   while read -r origin saves sum path; do
     [ -n "$path" ] || continue
     rc_is_shipped "$saves" "$sum" "$path" && continue

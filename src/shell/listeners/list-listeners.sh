@@ -19,6 +19,7 @@ RC_ALL
       return sum
     }
     function print_once(line) { if (!printed[line]++) print line }
+    function identify(inode) { if (inode in is_unidentified) { delete is_unidentified[inode]; unidentified-- } }
     function report(network, inode, address,  count, holders, at, owner) {
       count = split(holders_of[inode], holders, "\n")
       for (at = 2; at <= count; at++) print_once("now " holders[at] " " address)
@@ -34,8 +35,10 @@ RC_ALL
       close(file)
     }
     # The kernel lists the listening TCP sockets first. Each read at the end of that list searches the connections of the
-    # whole machine, so this stops at the last socket. Docker has its resolver on 127.0.0.11, for both UDP and TCP.
+    # whole machine, so this stops at the last socket, and reads no table that cannot add anything. Docker has its resolver on
+    # 127.0.0.11, for both UDP and TCP.
     function read_ports(network, table,  file, protocol, left, line, field, local_end) {
+      if (!unidentified && !(network in has_container)) return
       file = "/proc/" member_of[network] "/net/" table
       protocol = substr(table, 1, 3)
       left = protocol == "tcp" && ((network, table) in in_use) ? in_use[network, table] + 0 : -1
@@ -43,6 +46,7 @@ RC_ALL
       getline line <file
       while (left-- != 0 && (getline line <file) > 0) {
         split(line, field, " ")
+        identify(field[10])
         if (protocol == "tcp" && field[4] != "0A") break
         if (field[2] ~ /^0B00007F:/) { has_resolver[network]; continue }
         if (protocol == "udp" && field[4] != "07") continue
@@ -55,6 +59,7 @@ RC_ALL
       file = "/proc/" member_of[network] "/net/unix"
       while ((getline line <file) > 0) {
         split(line, field, " ")
+        identify(field[7])
         if (field[4] == "00010000" && field[8] ~ /^\//) report(network, field[7], field[8])
       }
       close(file)
@@ -64,13 +69,19 @@ RC_ALL
     !has_owners { owner_of[$1] = $2 " " $3; next }
     match($0, /\/proc\/[0-9]+\//) { pid = substr($0, RSTART + 6, RLENGTH - 7) }
     $NF ~ /^net:/ { member_of[$NF] = pid; network_of[owner_of[pid]] = $NF }
-    $NF ~ /^socket:/ { inode = $NF; gsub(/[^0-9]/, "", inode); holders_of[inode] = holders_of[inode] "\n" owner_of[pid] }
+    $NF ~ /^net:/ && owner_of[pid] ~ /^compose:/ { has_container[$NF] }
+    $NF ~ /^socket:/ {
+      inode = $NF
+      gsub(/[^0-9]/, "", inode)
+      if (!(inode in holders_of)) { is_unidentified[inode]; unidentified++ }
+      holders_of[inode] = holders_of[inode] "\n" owner_of[pid]
+    }
     END {
       for (owner in network_of) print "read", owner
       for (network in member_of) {
         count_sockets(network, "sockstat"); count_sockets(network, "sockstat6")
-        read_ports(network, "udp"); read_ports(network, "udp6"); read_ports(network, "tcp"); read_ports(network, "tcp6")
         read_paths(network)
+        read_ports(network, "udp"); read_ports(network, "udp6"); read_ports(network, "tcp"); read_ports(network, "tcp6")
       }
     }' 2>/dev/null
 }

@@ -1,6 +1,6 @@
 # INDEX UNIT...: prints the properties of the units, as reported by the manager in $rc_manager.
 rc_units() {
-  local index="$1" number=0 unit_lines='' as_shown='' to_ask='' numbers='' shown line properties
+  local index="$1" number=0 unit_lines='' as_shown='' to_ask='' numbers='' shown dotted line properties
   shift
   rc_uptime='' rc_scripts='' rc_script_states=''
   shown=$($rc_manager show --no-pager -p "$rc_properties" -- "$@" 2>/dev/null)
@@ -10,7 +10,12 @@ rc_units() {
 '
   set -f
   # systemd promises no order of properties, only an empty line between units. Field splitting drops empty lines, so they get a dot.
-  for line in $(printf '%s\n\n' "$shown" | sed 's/^$/./'); do
+  dotted=$(sed 's/^$/./' <<RC_ALL
+$shown
+
+RC_ALL
+  )
+  for line in $dotted; do
     if [ "$line" != . ]; then
       unit_lines=$unit_lines$line$IFS
       continue
