@@ -5,11 +5,25 @@ import type { Paint } from "../text/colour.ts";
 import { formatNodeNames } from "../text/node-names.ts";
 import { escapeUnprintable } from "../text/printable.ts";
 
-/** Names the checks that failed before the run, or fail after an operator's rollback. All others are in a change's outcome. */
+/** A check, and the nodes on which it fails. */
+export interface FailingCheck {
+  readonly unit: string;
+  readonly check: string;
+  readonly nodes: readonly string[];
+}
+
+/** Lists the checks that failed before the run, or fail after an operator's rollback. All others are in a change's outcome. */
+export function listFailingChecks(findings: readonly WitnessFinding[]): readonly FailingCheck[] {
+  const unjudged = findings.filter(({ after }) => after.length === 0);
+  const byCheck = Map.groupBy(unjudged, ({ unit, check }) => `${check} of ${unit}`);
+  return [...byCheck.values()].flatMap((own) =>
+    own.slice(0, 1).map(({ unit, check }) => ({ unit, check, nodes: own.map(({ node }) => node) })),
+  );
+}
+
 export function failingCheckLines(findings: readonly WitnessFinding[] | undefined, paint: Paint): readonly string[] {
-  const unjudged = (findings ?? []).filter(({ after }) => after.length === 0);
-  return [...Map.groupBy(unjudged, ({ unit, check }) => `${check} of ${unit}`)].map(([name, own]) =>
-    paint.yellow(`Failing now: ${escapeUnprintable(name)} on ${formatNodeNames(own.map(({ node }) => node))}`),
+  return listFailingChecks(findings ?? []).map(({ unit, check, nodes }) =>
+    paint.yellow(`Failing now: ${escapeUnprintable(`${check} of ${unit}`)} on ${formatNodeNames(nodes)}`),
   );
 }
 

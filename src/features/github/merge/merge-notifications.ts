@@ -54,10 +54,11 @@ export class MergeNotifications {
 
   /**
    * Reports every rollout that is unfinished or that this run touched, on its pull request if it has one and otherwise
-   * in a tracking issue. Issues of rollouts that are not in `plans` are closed.
+   * in a tracking issue. Issues of rollouts that are not in `plans` are closed. `result` is absent while the run goes on.
    */
-  async rollouts(plans: readonly UnitPlan[], fleet: FleetOnMain, last: boolean): Promise<void> {
+  async rollouts(plans: readonly UnitPlan[], fleet: FleetOnMain, result?: ReconcileResult): Promise<void> {
     const { statuses } = this.#ports;
+    const last = result !== undefined;
     const runId = this.#ports.runId();
     const open = new Map(
       ((await this.#ports.issues.open()) ?? []).flatMap((mark) => {
@@ -82,7 +83,7 @@ export class MergeNotifications {
       withoutIssue.filter((plan) => isTouched(plan) || isUnsettled(plan)),
     );
 
-    await statuses.update(fleet, plans, last ? "result" : "progress");
+    await statuses.update(fleet, plans, last ? "result" : "progress", result);
     for (const plan of plans) {
       const id = rolloutId(plan.unit.id, plan.unit.digest);
       const mark = open.get(id);

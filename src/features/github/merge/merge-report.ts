@@ -244,7 +244,7 @@ export class MergeReport implements MergeHooks {
     // A run that is no longer refused can still fail, or stop at a stage.
     const words = accepted === null ? "The run is no longer refused." : `The run was accepted: "${accepted}".`;
     if (this.#holdRefusal === null) await notifications.resolved(words, this.#check?.pullRequests ?? []);
-    await this.#reportRollouts(merge, true);
+    await this.#reportRollouts(merge, result);
     await notifications.incidents(result);
     if (merge.state.fleet.github?.deployments)
       await notifications.deployments(merge.commit, this.#plans(), this.#currentObservedState(merge));
@@ -269,16 +269,16 @@ export class MergeReport implements MergeHooks {
     while (this.#observed !== null && this.#observed !== this.#reported) {
       this.#reported = this.#observed;
       await run.summary(redact(mergeSummary(this.#view({ standing: "running", todo: [] }))));
-      if (this.#merge !== null) await this.#reportRollouts(this.#merge, false);
+      if (this.#merge !== null) await this.#reportRollouts(this.#merge);
     }
   }
 
-  async #reportRollouts(merge: CheckedMerge, last: boolean): Promise<void> {
+  async #reportRollouts(merge: CheckedMerge, result?: ReconcileResult): Promise<void> {
     const { statuses, notifications } = this.#ports;
     this.#following ??= statuses.followNew(merge, this.#check?.pullRequests.map(({ number }) => number) ?? []);
     await this.#following;
     const fleet: FleetOnMain = { ...merge, observedState: this.#currentObservedState(merge) };
-    await notifications.rollouts(this.#plans(), fleet, last);
+    await notifications.rollouts(this.#plans(), fleet, result);
   }
 
   #currentObservedState({ observedState }: CheckedMerge): ObservedState {

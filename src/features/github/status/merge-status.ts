@@ -18,6 +18,7 @@ import { failureLine, type MergeRow, savedLogsLines } from "../merge/merge-summa
 import { type Notified, notifiedLines, readNotified } from "../merge/notified.ts";
 import { packageListsMarkdown } from "../merge/package-lists.ts";
 import { heldParagraphs, type RollbackHoldView, rollbackParagraphs } from "./hold-paragraphs.ts";
+import { describeUnreturned, type RunFindings, runFindingLines } from "./run-findings.ts";
 
 /** One unit of a merged pull request. */
 export interface MergeStatusRow extends MergeRow {
@@ -60,6 +61,8 @@ export interface MergeStatusView {
   /** The Markdown that names what the merge stops declaring without removing it. */
   readonly leftovers?: readonly string[];
   readonly freeze?: Freeze | null;
+  /** What the run that writes the status has found, once it has ended. */
+  readonly findings?: RunFindings | undefined;
   /** True if main was invalid after the merge, so that no run applied it on its own. */
   readonly wasInvalid?: boolean;
   /** Why the run refused to apply the merge, or null if it did not. */
@@ -78,6 +81,8 @@ export interface StatusMark {
 const START = /^<!-- rollcall:status (open|final) notified=([0-9a-f,]*)(?: follows=[0-9,]*)? -->$/m;
 const END = "<!-- rollcall:status-end -->";
 const ACTION_COMMENT_MARKER = "<!-- rollcall:action -->";
+
+const NO_CHANGE = "no node needs a change";
 
 /** These limits keep the status to a small part of a comment. The run's summary has the rest. */
 const MAX_ROWS = 30;
@@ -128,7 +133,7 @@ export function renderMergeStatus(view: MergeStatusView): string {
   );
 
   return paragraphs(
-    [`### Rollout: ${headline(view)}`],
+    [`### Rollout: ${statusHeadline(view)}`],
     ...rollbackParagraphs(view.rollbacks ?? []).map((text) => [text]),
     freezeAlert(
       view.freeze,
@@ -140,6 +145,7 @@ export function renderMergeStatus(view: MergeStatusView): string {
     rows.length === 0 ? [] : table(rows),
     [...problemLines(rows), ...continuedLines(view), ...overrides.slice(-MAX_PROBLEMS)],
     otherPartLines(view),
+    runFindingLines(view.findings),
     view.leftovers ?? [],
     packageListsMarkdown(rows.flatMap(({ packageLists = [] }) => packageLists)),
     nextLines(view),
@@ -209,6 +215,7 @@ export function renderDoneComment(view: MergeStatusView): string {
   return paragraphs(
     ["<!-- rollcall:done -->", `${done}${run === null ? "" : ` <sub>[Run](${run})</sub>`}`],
     [...problemLines(rows), ...continuedLines(view)],
+    runFindingLines(view.findings),
     leftovers,
   );
 }
@@ -276,6 +283,13 @@ function paragraphs(...blocks: readonly (readonly string[])[]): string {
   return `${blocks.flatMap((lines) => (lines.length === 0 ? [] : lines.join("\n"))).join("\n\n")}\n`;
 }
 
+function statusHeadline(view: MergeStatusView): string {
+  const own = headline(view);
+  const unreturned = describeUnreturned(view.findings);
+  if (unreturned === null) return own;
+  return own === NO_CHANGE ? unreturned : `${own}, but ${unreturned}`;
+}
+
 function headline(view: Omit<MergeStatusView, "run">): string {
   const { rows, replaced, shared = [], released = [], refusal, wasInvalid } = view;
   if (refusal !== null) return "not applied";
@@ -283,7 +297,7 @@ function headline(view: Omit<MergeStatusView, "run">): string {
   if (rows.length === 0 && shared.length > 0) return "continues with an earlier change";
   if (rows.length === 0 && replaced.length > 0) return "replaced by a later change";
   if (rows.length === 0 && view.deleted?.length) return "applied";
-  if (rows.length === 0) return released.length === 0 ? "no node needs a change" : "releases earlier work";
+  if (rows.length === 0) return released.length === 0 ? NO_CHANGE : "releases earlier work";
 
   const failed = rows.flatMap((row) => (row.standing === "failed" ? row.failed : []));
   if (failed.length > 0) return describeFailures(failed, rows);

@@ -40,6 +40,7 @@ import {
 } from "./merge-status.ts";
 import { findRevertedPullRequests } from "./reverted-merges.ts";
 import { describeRollbackHold, undoesMerge } from "./rollback-holds.ts";
+import { type RunEnd, readRunFindings } from "./run-findings.ts";
 
 export interface MergeStatusPorts extends Pick<Ports, "repository" | "forge" | "clock"> {
   readonly history: Pick<Ports["history"], "commit" | "newestChange" | "merge">;
@@ -129,7 +130,7 @@ export class MergeStatuses {
     return [...this.#followed.values()].find((merge) => merge?.units.includes(unit))?.number;
   }
 
-  async update(fleet: FleetOnMain, plans: readonly UnitPlan[], moment: Moment): Promise<void> {
+  async update(fleet: FleetOnMain, plans: readonly UnitPlan[], moment: Moment, end?: RunEnd): Promise<void> {
     const scopes = this.#history && new PromotionScopes(this.#ports, this.#history, fleet, plans);
     for (const merge of this.#followed.values()) {
       const now = this.#ports.clock.now().getTime();
@@ -183,6 +184,7 @@ export class MergeStatuses {
         wasInvalid: merge.wasInvalid,
         freeze: activeFreeze(fleet.observedState, new Date(now)),
         blockedBy: fleet.blockedBy ?? null,
+        findings: end && readRunFindings(end, plans, own),
         promotion,
         refusal: null,
         run: this.#ports.page,
