@@ -7,12 +7,14 @@ import { mergeQueries, NO_QUERIES, type NodeQueries } from "../../model/node/nod
 import type { Marker } from "../../model/observed/marker.ts";
 import type { EarlierSecrets } from "../../model/secret/earlier-secrets.ts";
 import { historyQueries } from "../../plan/drift/secret-history.ts";
+import { accessFileQueries, isAccessPath } from "../../plan/leftovers/access-files.ts";
 import type { VisitOptions } from "../../resources/capabilities/parcel.ts";
 import { listenerQueries } from "../../resources/closed-ports.ts";
 import type { DeclaredResource, ResourceBinding, SecretValues } from "../../resources/contract.ts";
 import { isServiceType } from "../../resources/declared-services.ts";
 import { resourceType } from "../../resources/index.ts";
 import { bindResource, secretRefsOf } from "../../resources/marked-secrets.ts";
+import { declaredPath } from "../../resources/paths/declared-path.ts";
 import type { ApplicableUnit, Assignment, BoundAssignment } from "../../units/contract.ts";
 import { comparedAssignmentsOf, comparedDeclarationsOf } from "../../units/index.ts";
 import { withDataContext } from "../../units/node-data.ts";
@@ -167,6 +169,7 @@ export function nodeWork(
     deletedRole: state.deletedRole,
     queries: mergeQueries([
       ...queries,
+      ...accessQueries(roles),
       secretQueries(roles, false),
       { ...NO_QUERIES, checks: versionChecks(node, state) },
       { ...NO_QUERIES, probes: roles.flatMap(({ resources }) => resources.flatMap(listenerQueries)) },
@@ -193,6 +196,13 @@ export function narrowToRoles(whole: NodeWork, only: ReadonlySet<string>): NodeW
   const others = whole.roles.filter((role) => !roles.includes(role) && !isApart(role));
   const beside = others.filter((role) => role.mode === "enforce" && hasServices(role));
   return { ...whole, roles, dependentRoles: beside, only, confidential: isConfidential(roles) };
+}
+
+/** A rollback has to know whose access a file grants. One with a secret is not read for that. */
+function accessQueries(roles: readonly Assignment[]): readonly NodeQueries[] {
+  const resources = roles.flatMap((role) => role.resources).filter((one) => isAccessPath(declaredPath(one) ?? ""));
+  const secretPaths = new Set(resources.filter((resource) => secretRefsOf(resource).length > 0).map(declaredPath));
+  return resources.filter((resource) => !secretPaths.has(declaredPath(resource))).map(accessFileQueries);
 }
 
 function isConfidential(roles: readonly Assignment[]): boolean {

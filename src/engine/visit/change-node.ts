@@ -86,7 +86,7 @@ export class NodeChange {
     const { earlier, record } = attempt;
     const rotatesSecret = before.entries.some(({ item }) => isSecretChange(item));
     const { health, node } = before.work;
-    const policy = { unit, digest, earlier, record, rotatesSecret, health, login: node.user };
+    const policy = { unit, digest, earlier, record, rotatesSecret, health, login: node };
 
     let withheld: string | undefined;
     const planOwnRollback: RollbackPlanner = (steps, facts) => {

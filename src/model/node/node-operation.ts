@@ -314,7 +314,13 @@ export interface HealthWait {
 export type UndoOperation =
   | NodeOperation
   /** Restores the file from before the visit, with the same inode if possible, or removes it if there was none. */
-  | { readonly do: "restore-file"; readonly path: string; readonly inPlace?: true }
+  | {
+      readonly do: "restore-file";
+      readonly path: string;
+      readonly inPlace?: true;
+      /** Set if the changed file stays, provided that it passes this program's syntax check. */
+      readonly onlyIfRefusedBy?: "sudo";
+    }
   /** Stops a unit that was not running before the visit, and resets its failed state. */
   | { readonly do: "quiet-unit"; readonly unit: UnitName };
 
@@ -329,12 +335,11 @@ export interface UnitRollback {
   readonly afresh: boolean;
   /**
    * The rollback operations in order, each with the steps that it undoes. An operation is skipped if none of its steps
-   * started. A node that rolls back by itself also skips those that restore access.
+   * started.
    */
   readonly operations: readonly {
     readonly steps: readonly number[];
     readonly operation: UndoOperation;
-    readonly restoresAccess?: true;
   }[];
   /** The files to back up because the steps write, replace or remove them. */
   readonly keep: readonly string[];

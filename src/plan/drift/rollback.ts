@@ -1,3 +1,4 @@
+import type { Node } from "../../desired/desired-state.ts";
 import { HAS_OPENED } from "../../model/node/failure-messages.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { Step, UnitRollback } from "../../model/node/node-operation.ts";
@@ -10,6 +11,7 @@ import { ROLLBACK_PHASES, RUNS_COMMAND } from "../../shell/operations/contract.t
 import { rollbackOfOperation } from "../../shell/operations/index.ts";
 import type { Unit } from "../../units/contract.ts";
 import { type AttemptNotes, changeNote, storedAttempts } from "./stored-attempts.ts";
+import { WithdrawnAccess } from "./withdrawn-access.ts";
 
 interface RollbackPlan extends Pick<UnitRollback, "operations" | "keep"> {
   /**
@@ -24,7 +26,7 @@ interface RollbackPlan extends Pick<UnitRollback, "operations" | "keep"> {
 }
 
 /** Computes the operations that restore the node's current state after these steps. */
-function undoOf(steps: readonly Step[], facts: NodeFacts): RollbackPlan {
+function undoOf(steps: readonly Step[], facts: NodeFacts, { login }: UndoPolicy): RollbackPlan {
   const found: (RollbackStep & { readonly step: number })[] = [];
   const lasting = new Map<string, string>();
   const commands = new Set<string>();
@@ -39,8 +41,14 @@ function undoOf(steps: readonly Step[], facts: NodeFacts): RollbackPlan {
     }
   }
 
+  const withdrawn = login && new WithdrawnAccess(steps, facts, login);
+  const allowed = found.flatMap((step) => {
+    const operation = withdrawn === undefined ? step.operation : withdrawn.limit(step.operation);
+    return operation === null ? [] : { ...step, operation };
+  });
+
   const ordered = ROLLBACK_PHASES.flatMap((phase) => {
-    const latestFirst = found.filter((step) => step.phase === phase);
+    const latestFirst = allowed.filter((step) => step.phase === phase);
     // A service may need those declared above it, so services come back in declared order.
     return phase === "service" ? latestFirst.toReversed() : latestFirst;
   });
@@ -75,8 +83,8 @@ export interface UndoPolicy {
   readonly digest: string;
   /** The result of the unit's previous visit to the node. */
   readonly earlier: Marker | undefined;
-  /** The account that rollcall logs in as. */
-  readonly login?: string;
+  /** How rollcall logs in. Only a rollback that is going to run needs it. */
+  readonly login?: Pick<Node, "user" | "become">;
   /** What the node had before this visit, if the unit is a role. */
   readonly record?: ReleaseRecord | undefined;
   /** Whether the visit delivers a new value of a secret, which is a change although the digest stays the same. */
@@ -93,7 +101,7 @@ const DEAD_RUN_MS = 5000;
 
 /** Returns why these steps are not rolled back whichever commands run, or null if they are. */
 export function whyWithheld(steps: readonly Step[], facts: NodeFacts, policy: UndoPolicy): string | null {
-  return obstacleOf(undoOf(steps, facts), facts, policy);
+  return obstacleOf(undoOf(steps, facts, policy), facts, policy);
 }
 
 /** A rollback must not restore repaired drift. */
@@ -110,7 +118,7 @@ function obstacleOf({ lasting: [lasting] }: RollbackPlan, facts: NodeFacts, poli
 /** Plans the rollback of a visit, or returns null if it cannot be rolled back. */
 export function planRollback(steps: readonly Step[], facts: NodeFacts, policy: UndoPolicy): UnitRollback | null {
   const { unit, digest, earlier, health } = policy;
-  const plan = undoOf(steps, facts);
+  const plan = undoOf(steps, facts, policy);
   const { operations, keep, commands } = plan;
   const isWhole = obstacleOf(plan, facts, policy) === null;
   const isGuarded = steps.some(({ confirm }) => confirm === true);
@@ -138,7 +146,7 @@ export function planRollback(steps: readonly Step[], facts: NodeFacts, policy: U
   const services = restartedServices(plan);
   return {
     unit: unit.id,
-    operations: withMarkedAccess(operations, steps, policy),
+    operations,
     keep,
     ...(isWhole ? { notes, commands } : {}),
     afresh: !isUnfinished || wouldCrossKeptChange,
@@ -147,16 +155,6 @@ export function planRollback(steps: readonly Step[], facts: NodeFacts, policy: U
     guard: isGuarded && (operations.length > 0 || continues) ? { until: "confirm", waitMs: unit.confirmWaitMs } : dead,
     ...(services.length > 0 && { standIn: { services, waitMs: unit.confirmWaitMs } }),
   };
-}
-
-/** Marks the operations that give an account its access back, unless that may rescue rollcall's own login. */
-function withMarkedAccess(
-  operations: UnitRollback["operations"],
-  steps: readonly Step[],
-  { login }: UndoPolicy,
-): UnitRollback["operations"] {
-  const isRevocation = (index: number): boolean => ![undefined, "root", login].includes(steps[index]?.revokesFrom);
-  return operations.map((entry) => (entry.steps.every(isRevocation) ? { ...entry, restoresAccess: true } : entry));
 }
 
 /** Returns the system services that ran before the change, and that its rollback restarts or reloads. */

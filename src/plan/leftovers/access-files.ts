@@ -27,8 +27,14 @@ export function isAccessPath(path: string): boolean {
   return KEY_FILE.test(path) || SUDOERS.test(path);
 }
 
-export function accessFileQueries(gone: DeclaredResource): NodeQueries {
-  return isAccessFile(gone) ? { ...NO_QUERIES, texts: [declaredPath(gone) ?? "", ...ACCOUNT_FILES] } : NO_QUERIES;
+export function isSudoersPath(path: string): boolean {
+  return SUDOERS.test(path);
+}
+
+/** Reads what tells whose access a removal or a rollback of this resource concerns. */
+export function accessFileQueries(resource: DeclaredResource): NodeQueries {
+  const path = declaredPath(resource) ?? "";
+  return isAccessPath(path) ? { ...NO_QUERIES, texts: [path, ...ACCOUNT_FILES] } : NO_QUERIES;
 }
 
 /** Returns whether rollcall's own login may depend on what a removal takes out of an access file. */
@@ -40,12 +46,35 @@ export function mayServeLogin(gone: DeclaredResource, login: Pick<Node, "user" |
   const lines = sudoersLines(facts.texts.get(path) ?? null);
   if (lines === null) return true;
 
-  return removedLines(gone, lines)
-    .flatMap(subjectsOf)
-    .some((subject) => {
-      const isOwnAlias = lines.some((line) => /^\s*User_Alias\s+(\w+)/.exec(line)?.[1] === subject);
-      return !isOwnAlias && mayBeLogin(subject, login.user, facts);
-    });
+  return namesLogin(removedLines(gone, lines), lines, login.user, facts);
+}
+
+/** Returns whether rollcall's own use of sudo may depend on these lines, which an edit adds to a file or removes. */
+export function mayAffectLogin(
+  changed: readonly string[],
+  file: readonly string[],
+  login: Pick<Node, "user" | "become">,
+  facts: NodeFacts,
+): boolean {
+  if (login.become === "none") return false;
+  if (changed.some((line) => /^Defaults(?!:)/.test(line))) return true;
+
+  // Any rule of the file may use an alias.
+  const changesAlias = changed.some((line) => subjectsOf(line).length === 0);
+  return namesLogin(changesAlias ? file : changed, file, login.user, facts);
+}
+
+function namesLogin(lines: readonly string[], file: readonly string[], user: string, facts: NodeFacts): boolean {
+  return lines.flatMap(subjectsOf).some((subject) => {
+    const isOwnAlias = file.some((line) => /^\s*User_Alias\s+(\w+)/.exec(line)?.[1] === subject);
+    return !isOwnAlias && mayBeLogin(subject, user, facts);
+  });
+}
+
+/** Returns the lines of a sudoers or key file that have an effect, or null if it could not be read. */
+export function accessLines(bytes: Uint8Array | null): readonly string[] | null {
+  const lines = sudoersLines(bytes)?.map((line) => line.trim().replace(/\s+/g, " "));
+  return lines?.filter((line) => !/^($|#(?!\d|include))/.test(line)) ?? null;
 }
 
 /** Returns the accounts, groups and aliases to which a line of sudoers applies. */
@@ -112,7 +141,7 @@ export function keysDeclaredInFiles(
   return declaredLines(declared, isOwn).map(hashOfKey);
 }
 
-function isKeyFileOf(account: string, path: string, facts: NodeFacts): boolean {
+export function isKeyFileOf(account: string, path: string, facts: NodeFacts): boolean {
   const home = accountOf(account, facts)?.home ?? defaultHome({ name: account });
   return isWithin(path, home) || path.split("/").includes(account);
 }

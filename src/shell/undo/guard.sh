@@ -35,7 +35,6 @@ flock 8
 rc_read_state
 if [ "$rc_word" = undoing ]; then
   rc_sweep
-  export ROLLCALL_UNATTENDED=1
   rc_roll_back
   rc_say "$rc_undone $rc_whose $rc_why"
   rc_settle_drains

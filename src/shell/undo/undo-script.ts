@@ -31,10 +31,9 @@ export function undoScript(rollback: UnitRollback, request: ChangeRequest): Undo
   const all = operations.map(({ operation }) => operation);
   const functions = operationFunctions(all.flatMap((operation) => (isOwn(operation) ? NEEDED : [operation])));
   const bodies = all.map((operation, index) => `rc_undo_${index}() {\n${renderUndo(operation)}\n}`);
-  const calls = operations.map(({ steps, operation, restoresAccess }, index) => {
+  const calls = operations.map(({ steps, operation }, index) => {
     const repeat = !isOwn(operation) && mayStartServices(operation) ? `\n${REPEAT_DRAINS}` : "";
-    const call = `rc_back ${index} ${steps.join(" ")}${repeat}`;
-    return restoresAccess ? `[ -n "$ROLLCALL_UNATTENDED" ] || ${call}` : call;
+    return `rc_back ${index} ${steps.join(" ")}${repeat}`;
   });
 
   const wanted = operations.flatMap(({ operation, steps }) =>
@@ -77,7 +76,7 @@ function isOwn(operation: UndoOperation): operation is OwnOperation {
 function renderUndo(operation: UndoOperation): string {
   switch (operation.do) {
     case "restore-file":
-      return `if rc_is_there "$rc_attempt/before"${quote(operation.path)}; then rc_my_at 1 ${operation.inPlace ? "rc_my_restore_in_place" : "rc_my_restore"} ${quote(operation.path)}; return; fi
+      return `${renderValidity(operation)}if rc_is_there "$rc_attempt/before"${quote(operation.path)}; then rc_my_at 1 ${operation.inPlace ? "rc_my_restore_in_place" : "rc_my_restore"} ${quote(operation.path)}; return; fi
 ${renderOperation({ do: "remove-file", path: operation.path })}`;
     case "quiet-unit": {
       const user = quote(operation.unit.user ?? "");
@@ -90,6 +89,12 @@ ${renderOperation({ do: "remove-file", path: operation.path })}`;
     default:
       return renderOperation(operation);
   }
+}
+
+/** Returns the line that ends the restoration of a file which may stay as it is. */
+function renderValidity({ path, onlyIfRefusedBy: program }: Extract<UndoOperation, { do: "restore-file" }>): string {
+  if (program === undefined) return "";
+  return `rc_is_valid() {\n${renderOperation({ do: "check-config", program, path })}\n}\nif (rc_is_valid); then return 0; fi\n`;
 }
 
 /**

@@ -59,12 +59,7 @@ export function noteCommand(
  * Rolls a unit back, newest change first, and keeps only the entries that failed. It yields before each operation so
  * that a caller can interrupt it.
  */
-export function* rollBack(
-  node: MemoryNode,
-  unit: string,
-  runId: string,
-  isUnattended = false,
-): Generator<"undo", RollbackOutcome> {
+export function* rollBack(node: MemoryNode, unit: string, runId: string): Generator<"undo", RollbackOutcome> {
   if (node.undo.get(unit)?.at(-1)?.notes.includes(OPENED_NOTE)) {
     node.undone.set(unit, { state: "stays", runId, why: HAS_OPENED });
     return { result: "stays", why: HAS_OPENED };
@@ -75,7 +70,7 @@ export function* rollBack(
   for (const entry of (node.undo.get(unit) ?? []).toReversed()) {
     extendReleaseRecord(node, ownerOf(unit), entry.record && PARTLY_UNDONE);
     let failed: OperationResult = null;
-    for (const { operation } of dueOperations(node, entry, isUnattended)) {
+    for (const { operation } of dueOperations(node, entry)) {
       yield "undo";
       failed ??= node.undoFails ? { code: "write-failed", detail: "its disk is full" } : undo(node, operation, entry);
     }
@@ -94,11 +89,9 @@ export function* rollBack(
 }
 
 /** Returns the operations whose steps have started. A skipped command is not undone. */
-function dueOperations(node: MemoryNode, entry: UndoEntry, isUnattended: boolean): UnitRollback["operations"] {
+function dueOperations(node: MemoryNode, entry: UndoEntry): UnitRollback["operations"] {
   const begun = entry.steps.filter(({ state }) => state !== "skipped").map(({ index }) => index);
-  return entry.rollback.operations.filter(({ steps, operation, restoresAccess }) => {
-    if (restoresAccess && isUnattended) return false;
-
+  return entry.rollback.operations.filter(({ steps, operation }) => {
     const isCommandUndo = operation.do === "own" && operation.name === "execute-undo";
     if (isCommandUndo && steps.every((step) => entry.steps[step]?.wasNotNeeded)) return false;
     return entry.boots !== node.boots || steps.some((step) => step === EARLIER_PASS || begun.includes(step));
@@ -111,13 +104,16 @@ export function runAutomaticRollback(node: MemoryNode): void {
     const entry = node.undo.get(unit)?.at(-1);
     const waitMs = entry?.rollback.guard?.waitMs ?? 0;
     if (state !== "armed" || node.atWork !== null || node.nowMs - node.lastEndMs < waitMs) continue;
-    const going = rollBack(node, unit, runId, true);
+    const going = rollBack(node, unit, runId);
     while (going.next().done !== true);
   }
 }
 
 function undo(node: MemoryNode, operation: UndoOperation, { kept }: UndoEntry): OperationResult {
   if (operation.do === "restore-file") {
+    const { path, onlyIfRefusedBy: program } = operation;
+    if (program !== undefined && simulateOperation(node, { do: "check-config", program, path }) === null) return null;
+
     const place = node.files.place(operation.path);
     const entry = kept.get(operation.path);
     if (entry === undefined) return simulateOperation(node, { do: "remove-file", path: operation.path });

@@ -80,6 +80,10 @@ it("a run that lives rolls back itself, and leaves no guard behind", async () =>
   await expect.poll(() => fleet.everywhere(`${STATE}; ${GUARDS}`), SOON).toEqual(["good 2\nactive\n0\n0\n"]);
 });
 
+const RULES = ["alice ALL=(ALL) /bin/ls\n", "bob ALL=(ALL) ALL\n"];
+const SUDOERS = "/etc/sudoers.d/team";
+const sudoers = (rules: readonly string[]) => ({ type: "file", path: SUDOERS, mode: "0440", content: rules.join("") });
+
 it("a node that rolls back by itself restores no access that the change took away", async () => {
   const [kept, dropped, left] = ["kept", "dropped", "left"].map(
     (name, index) => `ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI${"A".repeat(42)}${"BCD"[index]} ${name}`,
@@ -90,12 +94,21 @@ it("a node that rolls back by itself restores no access that the change took awa
     groups,
     authorized_keys: keys,
   });
-  merge("good 3", [user("alice", ["adm", "sudo"], [kept, dropped]), user("bob", ["sudo"], [left])]);
+  merge("good 3", [user("alice", ["adm", "sudo"], [kept, dropped]), user("bob", ["sudo"], [left]), sudoers(RULES)]);
   const { code, text } = await fleet.run("reconcile");
   expect(code, text).toBe(0);
 
-  await interrupt("bad access", "SIGKILL", [user("alice", ["adm"], [kept])]);
+  await interrupt("bad access", "SIGKILL", [user("alice", ["adm"], [kept]), sudoers(RULES.slice(0, 1))]);
   await expect.poll(() => fleet.everywhere(STATE), SOON).toEqual(["good 3\nactive\n"]);
   const access = "id -Gn alice; id -Gn bob; cat /home/alice/.ssh/authorized_keys /home/bob/.ssh/authorized_keys";
   expect(await fleet.everywhere(access)).toEqual([`alice adm\nbob\n${kept}\n`]);
+  expect(await fleet.everywhere(`cat ${SUDOERS}`)).toEqual([RULES[0]]);
+});
+
+it("a sudoers file that loses a rule is still restored if sudo refuses it", async () => {
+  merge("good 4", [sudoers(RULES)]);
+  await fleet.run("reconcile");
+  merge("good 4", [sudoers(["alice ALL=(ALL\n"])]);
+  expect(await fleet.run("reconcile")).toMatchObject({ code: 1 });
+  expect(await fleet.everywhere(`cat ${SUDOERS}`)).toEqual([RULES.join("")]);
 });

@@ -70,14 +70,10 @@ describe.each([
     expectNamed(await desk.reconcile(), "role:a", name);
   });
 
-  it("if a failed change leaves the access in place", async () => {
-    const { desk, node, merge } = await start({ a: before });
-    merge({ a: [...after, FAILS] });
-
-    const result = await desk.reconcile();
-    // A rollback brings no account back.
-    if (node.users.has("bob") || name !== "user:bob") expectNamed(result, "role:a", name);
-    else expect(result.document.revoked_access).toEqual([]);
+  it("if its change fails before it", async () => {
+    const { desk, merge } = await start({ a: before });
+    merge({ a: [FAILS, ...after] });
+    expectNamed(await desk.reconcile(), "role:a", name);
   });
 });
 
