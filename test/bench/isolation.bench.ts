@@ -1,12 +1,10 @@
 // What isolation costs the first apply of the comparison. test/bench/README.md has the method.
 
-import { execFileSync } from "node:child_process";
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { readFileSync } from "node:fs";
+import { expect, test } from "vitest";
 import { startFleet } from "../fleet/fleet.ts";
 import { serviceResources } from "../fleet/resources/two-services.ts";
+import { buildEdited } from "./edited-build.ts";
 import { BENCH_TIMEOUT_MS, median, RUNS } from "./measured-fleet.ts";
 import { rollcallWithoutWaits } from "./tools/rollcall.ts";
 
@@ -28,22 +26,6 @@ const WITHOUT_ISOLATION = [
   ["src/engine/visit/check-cache.ts", "STORED_ATTEMPTS, STORED_BASELINES", "STORED_ATTEMPTS"],
 ] as const;
 
-/** Builds an edited copy of the source, and returns its entry point. */
-function build(edits: readonly (readonly [file: string, find: string, replace: string])[]): string {
-  const copy = mkdtempSync(join(tmpdir(), "rollcall-bench-"));
-  onTestFinished(() => rmSync(copy, { recursive: true, force: true }));
-  for (const name of readdirSync(".").filter((one) => ![".git", "dist", "node_modules"].includes(one)))
-    cpSync(name, join(copy, name), { recursive: true });
-  symlinkSync(resolve("node_modules"), join(copy, "node_modules"));
-  for (const [file, find, replace] of edits) {
-    const text = readFileSync(join(copy, file), "utf8");
-    expect(text.split(find), `${file}: ${find}`).toHaveLength(2);
-    writeFileSync(join(copy, file), text.replace(find, replace));
-  }
-  execFileSync(process.execPath, ["build.mjs"], { cwd: copy });
-  return join(copy, "dist/main.js");
-}
-
 /** proc(5): the 16th and 17th field are the hundredths that finished children took. */
 function secondsOfChildren(): number {
   const fields = readFileSync("/proc/self/stat", "utf8").split(") ")[1].split(" ");
@@ -51,7 +33,7 @@ function secondsOfChildren(): number {
 }
 
 test("cost of a first apply with and without isolation", { timeout: BENCH_TIMEOUT_MS }, async () => {
-  const builds = [build(WITHOUT_ISOLATION), build([])];
+  const builds = [buildEdited(WITHOUT_ISOLATION), buildEdited([])];
   const fleet = await startFleet({ id: "isolation-bench", nodes: NODES });
   const rows = builds.map((main, index) => ({
     isIsolated: index === 1,

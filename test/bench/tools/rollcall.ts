@@ -18,7 +18,7 @@ export function rollcallWithoutWaits(fleet, main: string = MAIN) {
 }
 
 /** Runs rollcall with all nodes in one class, and a new process for each run. Every role gets `roleKeys`. */
-function rollcallTool(fleet, name: string, roleKeys: object, main: string) {
+export function rollcallTool(fleet, name: string, roleKeys: object, main: string) {
   let repository = new FleetRepository(fleet);
   const run = async (command) => {
     repository.main = main;
