@@ -123,7 +123,7 @@ export function simulateCommand(node: MemoryNode, { command, names }: BackupComm
   for (const name of names) {
     const line = `${secondsOf(node)} ${sha256Hex(name)}`;
     if (command === "save") putFile(node, dataFilePath(name, "saved"), `${line}\n`);
-    if (command === "save") forget(node, name, "failure");
+    if (command === "save") forget(node, name, "failure", "accepted");
     if (command === "drill") putFile(node, dataFilePath(name, "drilled"), `${line} drilled\n`);
     if (command === "drill") forget(node, name, "damaged", "drill-failure");
     if (command === "hand-over") putFile(node, dataFilePath(name, "handed-over"), `${sha256Hex(name)}\n`);
@@ -132,7 +132,8 @@ export function simulateCommand(node: MemoryNode, { command, names }: BackupComm
       node.engine.containers = node.engine.containers.filter(({ stack }) => `compose:${stack}` !== name);
     if (command !== "accept") continue;
     forget(node, name, "request", "finished", "saved", "handed-over");
-    putFile(node, dataFilePath(name, "accepted"), `${line}\n`);
+    const hasStarted = name.startsWith("directory:") && textOf(node, dataFilePath(name, "declared")) !== undefined;
+    if (!hasStarted) putFile(node, dataFilePath(name, "accepted"), `${line}\n`);
   }
   return null;
 }

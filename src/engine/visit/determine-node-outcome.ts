@@ -135,6 +135,9 @@ function outcomeOfFailedStep(failed: StepResult, done: AppliedStepResults, block
   const { message, quoted } = failedStep(done, failed);
   const revocations = describeStoppedRevocations(listSkippedChanges(done));
   const failure = quoting(outcome(after, code, [message, revocations].filter(Boolean).join("; "), blocked), quoted);
+  if (failed.code === "edited-since" || failed.code === "backup-missing")
+    return withCause(failure, { refusal: failed.code });
+
   const nodeFault = nodeFaultOf(failed);
   return nodeFault === undefined ? failure : withCause(failure, { nodeFault });
 }

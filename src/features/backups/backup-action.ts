@@ -2,6 +2,7 @@ import { compareWithFacts, type ObservedNode } from "../../engine/node/observe-n
 import type { RunContext } from "../../engine/node/run-context.ts";
 import { applySteps } from "../../engine/visit/converge-node.ts";
 import { abbreviateList } from "../../kit/text.ts";
+import { withCause } from "../../model/node/failure-cause.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import { unitId } from "../../model/unit.ts";
 import { describeSkippedDrill } from "../../resources/data/backup-facts.ts";
@@ -94,7 +95,8 @@ async function runScript(
     .slice(1)
     .flatMap(({ state, detail }) => (state === "failed" ? `an earlier failure remains: ${detail}` : []));
   const message = [gaps, ...unclassified, rest, ...failedAgain].filter(Boolean).join("; ");
-  return { outcome: outcome(hasFailed ? "failed" : "converged", message), after };
+  const ended = outcome(hasFailed ? "failed" : "converged", message);
+  return { outcome: unclassified.length > 0 ? withCause(ended, { kind: "unclassified-storage" }) : ended, after };
 }
 
 /** One outage fails all work of a scheduled run, and the board stays red until each part of it has succeeded. */

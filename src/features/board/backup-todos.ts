@@ -43,7 +43,13 @@ function withoutLostData({ backups = [], pending }: BoardUnit): readonly BackupF
   return backups.filter(({ node }) => !waiting.has(node));
 }
 
-function classifyGap({ state, overdue, uncovered }: BackupFact): "overdue" | "partial" | "first" | null {
+function classifyGap({
+  state,
+  overdue,
+  uncovered,
+  is_unclassified,
+}: BackupFact): "overdue" | "partial" | "first" | null {
+  if (is_unclassified) return "partial";
   if (overdue) return "overdue";
   if (uncovered.some((key) => !key.endsWith(EMPTY_MARK))) return "partial";
   return state === "not-backed-up" ? "first" : null;

@@ -22,6 +22,8 @@ export interface BackupDetails {
   readonly note: string | null;
   /** The writable storage that no backup covers. */
   readonly uncovered: readonly string[];
+  /** Set if the failure is only that the role says nothing about some of that storage. */
+  readonly is_unclassified?: true | undefined;
 }
 
 const text = z.string().max(1000);
@@ -44,6 +46,7 @@ export const backups: AgingKind<BackupDetails> = {
     failure: text.nullable(),
     note: text.nullable(),
     uncovered: z.array(text),
+    is_unclassified: z.literal(true).optional(),
   }),
   time: ({ backed_up_at }) => backed_up_at ?? new Date(0).toISOString(),
   variant: ({ state, failure, note, uncovered }) => JSON.stringify([state, failure, note, uncovered]),

@@ -6,6 +6,8 @@ const circumstances = z.object({
   nodeFault: z.enum(["disk-full", "engine-restarted"]).optional(),
   /** The reason of the error at which a role stopped, if its cure is on the node. */
   nodeError: label.optional(),
+  /** Why the rollback of a parcel has replaced nothing, if `rollout force` can change that. */
+  refusal: z.enum(["edited-since", "backup-missing"]).optional(),
   /** Set if the earlier version is no way out, such as when it has already failed after its rollback. */
   isForwardOnly: z.literal(true).optional(),
   /** Set if a release whose data goes back has failed after it opened. */
@@ -30,6 +32,8 @@ export const failureCauseSchema = z.discriminatedUnion("kind", [
   circumstances.extend({ kind: z.literal("reboot-postponed") }),
   /** Nothing ran, because the release may be older than the node's data. */
   circumstances.extend({ kind: z.literal("below-data") }),
+  /** A backup has left out storage about which its role says nothing. */
+  circumstances.extend({ kind: z.literal("unclassified-storage") }),
   circumstances.extend({ kind: z.literal("other") }),
 ]);
 /** Why a visit failed, as far as later decisions depend on it. It is set where the failure happens. */

@@ -29,6 +29,8 @@ export interface DeployedContext extends ProofContext {
   readonly withdrawn: readonly { readonly parcel: string }[];
   /** The node of a `restore`, whose own version counts even if it is the newest. */
   readonly restored?: string | undefined;
+  /** The ids of the unit's resources for whose data that node waits, according to main. */
+  readonly awaitedData?: readonly string[] | undefined;
   /** Whether a hold keeps an ordinary run from installing the unit on that node. */
   readonly isInstallHeld?: boolean | undefined;
   /** What that node has run since, if a release has failed and stayed. */
@@ -76,27 +78,32 @@ export function deployedVersions({ unit, cells, proofs }: UnitState, context: De
     const facts = { unit, target, seen, line, context };
     return stageInstallOf(last, stages, facts) ?? waitingVersionOf(last, proofs[index], facts) ?? [];
   });
+  const yieldsToMain = (version: DeployedVersion): boolean =>
+    version.node === context.restored && pinnedOn(version.node) === null && !canTakeData(version, context);
   return versions
-    .filter(
-      ({ node, proof }) =>
-        node !== context.restored || pinnedOn(node) !== null || !startsStoppedStack(node, proof, context),
-    )
+    .filter((version) => !yieldsToMain(version))
     .map((version) => withKeptPaths(version, context.rollback));
 }
 
-/** The version in which a stack is stopped takes no data, so its restore comes with the version of main that starts it. */
-export function startsStoppedStack(
-  name: string,
-  proof: NonNullable<Marker["proved"]>,
-  { state, seen }: Pick<DeployedContext, "state" | "seen">,
+/**
+ * Returns whether a node's own version has a place for the data of a restore. It has none if it stops a stack that main
+ * starts, or runs without any of the awaited data. The restore then comes with the version of main, and obeys its holds.
+ */
+export function canTakeData(
+  { node: name, proof, isInstall }: { node: string; proof: NonNullable<Marker["proved"]>; isInstall: boolean },
+  { state, seen, awaitedData = [] }: Pick<DeployedContext, "state" | "seen" | "awaitedData">,
 ): boolean {
   const node = seen.get(name)?.node;
-  if (node === undefined) return false;
+  if (node === undefined) return true;
 
   // Of all declared stacks, only a stopped one is managed and has no removal.
   const staying = proof.resources.filter(({ removal, origin }) => removal === null && origin === "added");
   const started = assignmentsOf(node, state).flatMap(startedServices);
-  return started.some(({ id, stack }) => stack !== undefined && staying.some((resource) => resource.id === id));
+  const stopsStack = started.some(({ id, stack }) => stack !== undefined && staying.some((other) => other.id === id));
+
+  // A rebuilt machine first gets what it has run.
+  const lacksData = !isInstall && awaitedData.length > 0 && !proof.resources.some(({ id }) => awaitedData.includes(id));
+  return !stopsStack && !lacksData;
 }
 
 /** A node keeps a withdrawn parcel. The one before is then not what it runs, and to repair that would be a downgrade. */

@@ -74,6 +74,8 @@ export interface PlanOptions {
     readonly node: string;
     readonly units: ReadonlySet<string>;
     readonly later: ReadonlySet<string>;
+    /** The ids of the resources of main for whose data the node has waited, by unit. */
+    readonly awaitedData: ReadonlyMap<string, readonly string[]>;
     /** The releases that have failed and stayed on the node, and that it keeps, by unit. */
     readonly unverified: ReadonlyMap<string, UnverifiedRelease>;
   };

@@ -3,7 +3,7 @@ import type { Unit } from "../../units/contract.ts";
 import { isParcel } from "../../units/unit-predicates.ts";
 import { findAwaitingItem } from "../data/awaiting-cause.ts";
 import { type DeployedVersion, isReturning } from "../deployed/deployed-version.ts";
-import { deployedVersions, startsStoppedStack } from "../deployed/find-deployed.ts";
+import { canTakeData, deployedVersions } from "../deployed/find-deployed.ts";
 import { dueRepairs, purposeOfRepair, withVersionConditions } from "../deployed/repairs.ts";
 import { applyGroupOrder } from "../groups/groups.ts";
 import { continueRollbackAdvice, nodesThatReturnFirst, withRolledBackCells } from "../rollback/rollback-status.ts";
@@ -69,6 +69,7 @@ export function planUnit(declared: Unit, context: UnitPlanContext, earlier: Bloc
       withdrawn: state.fleet.withdrawn,
       rollback,
       restored: options.restores?.node,
+      awaitedData: options.restores?.awaitedData.get(unit.id),
       isInstallHeld: options.restores && holds.find({ ...work, purpose: "repair", isInstall: true }) !== null,
       unverified: options.restores?.unverified.get(unit.id),
     },
@@ -161,7 +162,10 @@ export function planUnit(declared: Unit, context: UnitPlanContext, earlier: Bloc
 function hasOwnRelease(node: string, { id, targets }: Unit, context: PlanContext): boolean {
   const marker = markerOf(id, node, context);
   if (!marker?.proved || marker.machine_id !== context.seen.get(node)?.machine) return false;
-  if (startsStoppedStack(node, marker.proved, context)) return false;
+
+  const awaitedData = context.options.restores?.awaitedData.get(id);
+  if (!canTakeData({ node, proof: marker.proved, isInstall: false }, { ...context, awaitedData })) return false;
+
   // An unfinished visit with main's release may be an earlier attempt of this restore.
   return marker.result === "converged" || marker.digest !== targets.find((target) => target.node === node)?.digest;
 }

@@ -99,7 +99,7 @@ function usualRemedies(
   const { id, digest, rollback } = unit;
   if (rollout?.reason?.code === "inconclusive") return [acceptAlreadyTrueStep(id)];
   const retry: NextStep = { do: "retry", unit: id };
-  if (rollout?.rolledBack) return rollbackRemedies(id, failed, rollout);
+  if (rollout?.rolledBack) return rollbackRemedies(unit, failed, rollout);
   // A retry checks the health again while the service keeps running.
   if (rollout?.reason?.code === "health-unknown") return [retry];
   const causes = failed.map(({ candidate: { node } }) => rollout?.failures.get(node)?.cause);
@@ -124,11 +124,18 @@ function usualRemedies(
   return correction.do === "revert" ? [retryUnchanged(id), correction] : [correction, retry];
 }
 
-/** `force` overwrites edited files, which does not bring a service back. `skip` helps if the rollback can never succeed. */
-function rollbackRemedies(unit: string, failed: readonly DueTarget[], { failures, forced }: Rollout): Advice {
+/** `force` only overwrites edited files. `skip` helps if the rollback can never succeed. */
+function rollbackRemedies(
+  { id: unit, kind }: Unit,
+  failed: readonly DueTarget[],
+  { failures, forced }: Rollout,
+): Advice {
   const nodes = failed.map(({ candidate }) => candidate.node);
-  const isDown = nodes.some((node) => failures.get(node)?.outcome === "failed-rollback");
-  const force: Advice = isDown || forced ? [] : [{ do: "force", unit, needsReason: true }];
+  const refusals = nodes.map((node) => failures.get(node)?.cause.refusal);
+
+  // Without a backup, an upgrade installs the previous version again, unless a file was edited.
+  const mayBeEdited = refusals.includes("edited-since") || (kind === "upgrade" && refusals.includes("backup-missing"));
+  const force: Advice = mayBeEdited && !forced ? [{ do: "force", unit, needsReason: true }] : [];
   return [{ do: "retry", unit }, ...force, { do: "skip", unit, nodes, needsReason: true }];
 }
 

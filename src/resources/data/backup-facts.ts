@@ -39,9 +39,11 @@ export function backupFacts(
   const isAwaited = has("presumed") && status.uncovered === undefined;
   if (has("covered") || isAwaited || unclassified !== null || wasTried || hasUnseenVolume(set.name, status, facts)) {
     const recorded = recordedDetails(status);
+    const failure = recorded.failure ?? describeEmptyHolder(set.holders, keys);
     const details = {
       ...recorded,
-      failure: recorded.failure ?? describeEmptyHolder(set.holders, keys) ?? (unclassified && limited(unclassified)),
+      failure: failure ?? (unclassified && limited(unclassified)),
+      ...(failure === null && unclassified !== null && { is_unclassified: true as const }),
       note: describeRemarks(status, status.declared !== undefined || hasStackRecord(set.name, facts), facts),
       uncovered,
     };

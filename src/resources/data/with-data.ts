@@ -2,7 +2,7 @@ import { sha256Hex } from "../../kit/digest.ts";
 import { RESTORE } from "../../model/data/data-status.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
-import { declareData } from "../../shell/backup/backup-operations.ts";
+import { declareData, endEmptyStart } from "../../shell/backup/backup-operations.ts";
 import { DATA_STATUSES } from "../../shell/backup/backup-queries.ts";
 import type { DataCapability } from "../capabilities/data.ts";
 import type { Action, CompareContext, PlacedResource, ResourceFinding, ResourceSpec } from "../contract.ts";
@@ -39,6 +39,13 @@ export function withData<R extends ResourceSpec>(
     return set === null ? [] : updateEmptiness([set], facts);
   };
 
+  /** `restore --empty` permits one start, so the step that follows it takes the permission away. */
+  const endPermission = (resource: PlacedResource<R>, facts: NodeFacts): readonly Action[] => {
+    const name = data.nameOf(resource);
+    if (dataStatusOf(name, facts).accepted === undefined) return [];
+    return [{ name: "started", operations: [endEmptyStart({ name })], timeoutMs: null, undo: null }];
+  };
+
   /** A machine that has never run a stopped stack has none of its data, and needs none until it starts. */
   const isDeferred = (resource: PlacedResource<R>, facts: NodeFacts): boolean =>
     !data.isDeployed(resource, facts) && data.setOf(resource)?.isStopped === true;
@@ -71,7 +78,8 @@ export function withData<R extends ResourceSpec>(
       const set = data.setOf(bound);
       const probes = [
         ...(set === null || set.isStopped ? [] : data.leftDataQueries(bound)),
-        ...(mayAwaitData(bound) || set?.declaration ? [DATA_STATUSES, INSTALLED_BACKUP] : []),
+        ...(mayAwaitData(bound) || set !== null ? [DATA_STATUSES] : []),
+        ...(mayAwaitData(bound) || set?.declaration ? [INSTALLED_BACKUP] : []),
       ];
       return probes.length === 0 ? own : { ...own, probes: [...(own.probes ?? []), ...probes] };
     },
@@ -91,7 +99,8 @@ export function withData<R extends ResourceSpec>(
     },
     actions: (resource, finding, facts) => {
       const text = dueDeclaration(resource, facts);
-      const own = finding.reasons[0] === DATA_LIST ? [] : type.actions(resource, finding, facts);
+      const change = finding.reasons[0] === DATA_LIST ? [] : type.actions(resource, finding, facts);
+      const own = [...change, ...endPermission(resource, facts)];
       const operations = [
         ...(text === null ? [] : [declareData({ name: data.nameOf(resource), text })]),
         ...dueEmptiness(resource, facts),

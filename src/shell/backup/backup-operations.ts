@@ -86,6 +86,13 @@ export const declareEmptiness = defineOperation<{ readonly name: string; readonl
   },
 );
 
+/** Ends the permission of `restore --empty`. A start that is rolled back has not used it. */
+export const endEmptyStart = defineOperation<{ readonly name: string }>("end-empty-start", {
+  shell: ({ name }) => `rm -f -- ${renderDataFile(name, "accepted")}`,
+  simulate: (node, { name }) => removeFile(node, dataFilePath(name, "accepted")),
+  inverse: ({ name }) => [restoreFile(dataFilePath(name, "accepted"))],
+});
+
 /** Runs a command of the script for an operator, who also gets this version of the script. */
 export const runBackupCommand = defineOperation<simulated.BackupCommand>("run-backup-command", {
   shell: ({ command, names, units }) =>

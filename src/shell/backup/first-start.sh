@@ -20,6 +20,8 @@ accept_storage() {
   fi
   resume_writers
   rm -f -- "$own/request" "$own/restored" "$own/finished" "$own/handed-over"
+  # A declared directory has had its first start, so no step would end the permission.
+  case $data in directory:*) [ ! -f "$own/declared" ] || return 0 ;; esac
   store "$own/accepted" "$(date +%s)"
 }
 

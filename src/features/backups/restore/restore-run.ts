@@ -60,6 +60,7 @@ export class RestoreRun {
   readonly #run: RunContext;
   readonly #outcomes: ReconcileResult["outcomes"][number][] = [];
   readonly #causes = new Set<string>();
+  readonly #awaitedData = new Map<string, readonly string[]>();
   #lateProxies: readonly string[] = [];
   #isPrepared = false;
   /** The last reading, until a visit may have changed the node. */
@@ -104,12 +105,12 @@ export class RestoreRun {
     const asMain = await this.#check(first);
     recorder.recordCheck(asMain.result);
     this.#lastRead = asMain.observed;
+    this.#noteAwaitedData(asMain.observed);
 
     // A new node gets its stage's release only once it no longer waits for data.
     const observedState = withoutWaiting(recorder.observedState, this.#node);
     const plans = planFleet(state, observedState, this.#run.clock.now(), this.#options(new Set())).units;
-    const pinning = plans.filter((plan) => !awaitsUndeployedData(plan, asMain.observed));
-    const deployed = await loadDeployedFleet(state, pinning, new Set([this.#node]), commits);
+    const deployed = await loadDeployedFleet(state, plans, new Set([this.#node]), commits);
     const values = await withDeployedSecrets(secrets, deployed.loaded, deployed.state, this.#run.secrets);
     const checks = new CheckCache(this.#checked(deployed.state, values));
     checks.reuse(asMain.observed, this.#run);
@@ -217,6 +218,15 @@ export class RestoreRun {
     });
   }
 
+  /** A node no longer waits once it has the request for its data, and must still get the same release. */
+  #noteAwaitedData(asMain: ObservedNode): void {
+    const waiting = dataOf(asMain.work.roles).filter((data) => isReportedMissing(data, asMain));
+    for (const [unit, own] of Map.groupBy(waiting, ({ role }) => role.unit)) {
+      const ids = own.map(({ resource }) => resource.spec.id);
+      if (!this.#awaitedData.has(unit)) this.#awaitedData.set(unit, ids);
+    }
+  }
+
   #runsUnmergedRelease(unit: string): boolean {
     const { state, recorder } = this.#fleet;
     const node = state.nodes.find(({ name }) => name === this.#node);
@@ -232,7 +242,7 @@ export class RestoreRun {
       isExplicit: true,
       nodes,
       namedDown: nodes,
-      restores: { node: this.#node, units, later, unverified: this.unverified },
+      restores: { node: this.#node, units, later, awaitedData: this.#awaitedData, unverified: this.unverified },
     };
   }
 
@@ -262,15 +272,4 @@ export class RestoreRun {
     if (observation?.kind !== "observed") throw new Error("a successful check has no observation");
     return { result, observed: observation.observed };
   }
-}
-
-/** Returns whether a role on a running machine waits for data that only its newest version declares. */
-function awaitsUndeployedData({ unit, deployed }: UnitPlan, asMain: ObservedNode): boolean {
-  const running = deployed.find(({ node }) => node === asMain.work.node.name);
-  if (running === undefined || running.isInstall || isReturning(running)) return false;
-
-  const declared = new Set(running.proof.resources.map(({ id }) => id));
-  const own = dataOf(asMain.work.roles).filter(({ role }) => role.unit === unit.id);
-  const isNew = own.every(({ resource }) => !declared.has(resource.spec.id));
-  return isNew && own.some((data) => isReportedMissing(data, asMain));
 }

@@ -42,6 +42,8 @@ function nextCommands(
 
   const broken = nodes.find(({ state }) => state === "failed") ?? nodes.find(({ state }) => state === "unreachable");
   if (broken?.cause?.kind === "drain") return [withLead(`${correctDrainStep(broken.cause)}, then `, again)];
+  if (broken?.cause?.kind === "unclassified-storage")
+    return [withLead("classify that storage under the stack's data, merge and apply that, then ", again)];
   if (broken?.cause?.kind === "reboot-postponed")
     return [withLead(`wait until ${broken.node} has finished, then `, again)];
 

@@ -111,8 +111,6 @@ function finishChange({ stack, groups, removals, data }: StackChange): readonly 
 
   const commands = [...removed.map(({ service }) => `rc_st_set_line ${quote(service)}`), "rc_st_commit"];
   if (data === "restored") commands.push(`rc_my_backup complete-restore "$rc_run" ${quote(dataName)}`);
-  // `restore --empty` permits one start. Without a backup, nothing else would end that.
-  commands.push(`rm -f -- ${renderDataFile(dataName, "accepted")}`);
   if (data !== undefined) commands.push("rc_st_remove_closed_networks");
   return [...commands, "rc_st_rejoin_followers"];
 }

@@ -1,6 +1,8 @@
 import { expect, it } from "vitest";
+import { listBackupTodos } from "../../../../src/features/board/backup-todos.ts";
 import { dataFilePath } from "../../../../src/model/data/data-status.ts";
 import { HOST_PATH } from "../../../../src/model/data/unasked-storage.ts";
+import { formatAdvice } from "../../../../src/model/next-step.ts";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
 import { ShopFleet } from "../../../invariants/data-days/shop-fleet.ts";
 
@@ -28,6 +30,9 @@ it.each([
   expect([backup.exit, flat(backup)]).toEqual([1, expect.stringMatching(`no backup has ${key}: .* the rest is saved`)]);
   const audit = await desk.audit();
   expect([audit.exit, flat(audit)]).toEqual([1, expect.stringContaining(`no backup has ${key}`)]);
+  expect(flat(backup)).toContain("next: classify that storage under the stack's data");
+  const todos = listBackupTodos((await desk.board()).document);
+  expect(todos.map(({ advice }) => formatAdvice(advice))).toEqual([expect.stringContaining("name it under data")]);
 
   fleet.stack = { data: { [key]: "external" } };
   fleet.merge();

@@ -107,6 +107,7 @@ describe("rollback of a command parcel", () => {
       nodes: [1, 0, 0, 0].map((attempts) => ({ attempts })),
     });
     expect(await desk.status(UNIT)).toMatchObject({ exit: 1, document: { rollout: { state: "failed" } } });
+    expect(run.text).not.toContain("rollout force");
 
     for (const node of desk.nodes.values()) node.commands.clear();
     await desk.signal("retry", UNIT);
@@ -123,6 +124,7 @@ describe("rollback of a command parcel", () => {
       "n1 n2 n3 n4",
       expect.stringContaining("edited-since"),
     ]);
+    expect(run.next.join()).toContain("rollout force");
 
     await desk.signal("force", UNIT, { reason: "saved it" });
     await desk.reconcile();
