@@ -5,7 +5,7 @@ import { guessServer, provesItsReload } from "../../../model/node/servers.ts";
 import { recordedDigests, type ServiceChange, type StackChange } from "../../../model/node/stack-change.ts";
 import { encodeTarget, stackRecordHeader } from "../../../model/node/stack-facts.ts";
 import { simulateStackChange } from "../../../simulation/stacks/stack-operations.ts";
-import { BACKUP_STEPS, renderDataFile } from "../../backup/backup-operations.ts";
+import { BACKUP_STEPS } from "../../backup/backup-operations.ts";
 import { defineOperation } from "../../operations/contract.ts";
 import { quote, quoteWords } from "../../text.ts";
 import hiddenFilesScript from "../data/hidden-files.sh";
