@@ -6,7 +6,8 @@ import { forgetUnit, writtenPaths } from "../../shell/operations/index.ts";
 const UNIT_DIRECTORIES =
   /^(\/etc|\/run|\/usr\/local\/lib|\/usr\/lib|\/lib)\/systemd\/(system|user)\/|\/\.config\/systemd\/user\//;
 /** The file of one system unit, which is neither a template nor a drop-in. */
-const SYSTEM_UNIT_FILE = /^\/etc\/systemd\/system\/([^/]*[^/@]\.(?:service|socket|timer|path|mount|automount|swap))$/;
+const SYSTEM_UNIT_FILE =
+  /^\/(?:etc|run|usr\/local\/lib|usr\/lib|lib)\/systemd\/system\/([^/]*[^/@]\.(?:service|socket|timer|path|mount|automount|swap))$/;
 const UNIT_VERBS = new Set<NodeOperation["do"]>([
   "enable-unit",
   "disable-unit",

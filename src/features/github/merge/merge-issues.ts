@@ -69,9 +69,7 @@ export function rolloutIssue(view: RolloutIssueView, notified: Notified = NOT_NO
     "",
     `${view.applied} of ${view.targets} applied.`,
     "",
-    ...view.wavesOf
-      .slice(0, MAX)
-      .map((nodes, wave) => waveLine(nodes, wave, view.standing === "applied" ? null : view.wave)),
+    ...view.wavesOf.slice(0, MAX).map((nodes, wave) => waveLine(nodes, wave, view)),
     ...(view.wavesOf.length > MAX ? [`- and ${view.wavesOf.length - MAX} more waves`] : []),
     ...(view.failed.length === 0 ? [] : ["", "Failed:", "", ...view.failed.slice(0, MAX).map(failureLine)]),
     ...(view.failed.length > MAX ? [`- and ${view.failed.length - MAX} more, see the artifact`] : []),
@@ -98,9 +96,15 @@ function signalLine({ step, effect }: AllowedSignal): string {
   return `- ${markdownAdvice([step])}: ${markdownText(effect)}`;
 }
 
-function waveLine(nodes: readonly string[], index: number, wave: number | null): string {
-  const mark = wave === null || index + 1 < wave ? "done" : index + 1 === wave ? "current or next" : "later";
-  return `- wave ${index + 1}, ${mark}: ${markdownCode(abbreviateList(nodes, 8, " "))}`;
+function waveLine(nodes: readonly string[], index: number, view: RolloutIssueView): string {
+  return `- wave ${index + 1}${describeWave(index + 1, view)}: ${markdownCode(abbreviateList(nodes, 8, " "))}`;
+}
+
+/** A rollout that was ended has no next wave, and what an earlier one has done may be undone. */
+function describeWave(number: number, { standing, wave }: RolloutIssueView): string {
+  if (standing === "rolled-back" || standing === "canceled") return "";
+  if (standing === "applied" || wave === null || number < wave) return ", done";
+  return number === wave ? ", current or next" : ", later";
 }
 
 export interface Incident {

@@ -20,6 +20,8 @@ function planned(words: readonly string[], unit: object = {}): string {
 
 it.each([
   ["a quadlet", ["/etc/containers/systemd/a.container", "a", "b"], {}, "remove reload() start start"],
+  ["a unit below /usr/local", ["/usr/local/lib/systemd/system/b.service"], {}, "remove reload() own"],
+  ["a unit below /lib", ["/lib/systemd/system/b.timer"], {}, "remove reload() own"],
   ["a quadlet that no unit follows", ["/etc/containers/systemd/a.network"], {}, "remove reload()"],
   ["a unit's source", ["/etc/init.d/a", "a"], { sourcePath: "/etc/init.d/a" }, "remove reload() start"],
   ["fstab while a unit is missing", ["/etc/fstab", "a"], { loadState: "not-found" }, "remove reload() start"],
