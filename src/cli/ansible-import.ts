@@ -15,6 +15,7 @@ interface ImportFlags {
   readonly vaultPasswordFile?: readonly string[];
   readonly system?: readonly string[];
   readonly class?: readonly string[];
+  readonly become?: boolean;
   readonly bridge?: boolean;
   readonly notSecret?: readonly string[];
   readonly generation?: number | null;
@@ -46,6 +47,7 @@ export function addImportCommands(program: Command, run: ActionWrapper): void {
       "an operating system of the nodes, such as debian-12 or rocky; tasks for others are left out (repeatable)",
       collectOption,
     )
+    .option("-b, --become", "you pass --become to ansible-playbook")
     .option("--bridge", "run each role that would have a TODO with Ansible on the node, instead of translating it")
     .option(
       "--not-secret <file[:line]>",
@@ -79,7 +81,11 @@ export function addImportCommands(program: Command, run: ActionWrapper): void {
         if (unknown !== undefined) return usage(`--not-secret takes FILE or FILE:LINE, and ${unknown.path} is no file`);
 
         return runImportPlaybooks(fleet.editor, {
-          source: { ...source, readVault: vaultReader(flags.vaultPasswordFile ?? [], variableNames) },
+          source: {
+            ...source,
+            settings: withFlags(source.settings, flags),
+            readVault: vaultReader(flags.vaultPasswordFile ?? [], variableNames),
+          },
           playbooks,
           roles,
           inventory: readInventoryFiles(inventories, [...(flags.playbookDir ?? []), ...playbooks.map(dirname)]).files,
@@ -93,6 +99,11 @@ export function addImportCommands(program: Command, run: ActionWrapper): void {
         });
       }),
     );
+}
+
+/** Ansible gives `--become` the place of the setting in ansible.cfg, which plays and variables override. */
+function withFlags(settings: ReadonlyMap<string, string>, { become }: ImportFlags): ReadonlyMap<string, string> {
+  return become ? new Map(settings).set("become", "true") : settings;
 }
 
 async function problemOf(

@@ -7,10 +7,15 @@ import type { ActionWrapper } from "./output.ts";
 export function addAuditCommands(program: Command, run: ActionWrapper): void {
   addNodeSelectingCommand(program, "check", "show how nodes differ from the repository, read-only")
     .option("--diff", "also show how file content differs, except secrets", false)
+    .option(
+      "--preview",
+      "check main instead of this clone, and list the tasks that its observed Ansible roles would change",
+      false,
+    )
     .action(
       run(async (fleet, nodes: string[], options: CheckFlags) => {
         const { runCheck } = await import("../features/audit/check.ts");
-        const wanted = { ...selectionFromFlags(nodes, options), diff: options.diff };
+        const wanted = { ...selectionFromFlags(nodes, options), diff: options.diff, preview: options.preview };
         return fleet.overNodes((open) => runCheck({ ...fleet, open }, wanted));
       }),
     );
@@ -49,4 +54,5 @@ function addAsk(program: Command, run: ActionWrapper): void {
 
 interface CheckFlags extends SelectionFlags {
   readonly diff: boolean;
+  readonly preview: boolean;
 }

@@ -19,6 +19,7 @@ import type { NetworkCapability } from "./capabilities/network.ts";
 import type { OrderCapability } from "./capabilities/order.ts";
 import type { PackingCapability } from "./capabilities/packing.ts";
 import type { ParcelCapability } from "./capabilities/parcel.ts";
+import type { PreviewCapability } from "./capabilities/preview.ts";
 import type { ProvidesCapability } from "./capabilities/provides.ts";
 import type { ReportingCapability } from "./capabilities/reporting.ts";
 import type { RollbackCapability } from "./capabilities/rollback.ts";
@@ -129,6 +130,7 @@ interface Capabilities<R extends ResourceSpec> {
   readonly order?: OrderCapability;
   readonly packing?: PackingCapability<R>;
   readonly parcel?: ParcelCapability<R, DeclaredResource<R>>;
+  readonly preview?: PreviewCapability<R>;
   readonly provides?: ProvidesCapability<R>;
   readonly reporting?: ReportingCapability<R>;
   readonly rollback?: RollbackCapability<R>;

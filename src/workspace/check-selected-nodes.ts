@@ -14,10 +14,10 @@ import type { Selection } from "./selectors.ts";
 export async function checkSelectedNodes(
   fleet: SelectedFleet,
   { store }: Pick<Ports, "store">,
-  { nodes: named, diff }: Pick<Selection, "nodes"> & { readonly diff: boolean },
+  { nodes: named, diff, preview }: Pick<Selection, "nodes"> & { readonly diff: boolean; readonly preview?: boolean },
 ): Promise<CheckResult & { readonly aside: readonly ExcludedFinding[] }> {
   const { state, works, run } = await withKnownApplied(fleet, store(fleet.state.fleet.observedBranch));
-  const result = withoutExcludedFindings(await checkNodes(works, run, { diff }), state, run.clock.now());
+  const result = withoutExcludedFindings(await checkNodes(works, run, { diff, preview }), state, run.clock.now());
   const outcomes = result.outcomes.map((outcome): NodeOutcome => {
     const node = works.find((work) => work.node.name === outcome.node)?.node;
     if (node === undefined || node.down === null || OUTCOMES[outcome.outcome].observed) return outcome;

@@ -73,7 +73,7 @@ function expandRole(role: DraftEntry<RoleFile>, context: ExpansionContext): Rend
   const entries = template.expand(scope, () => false);
   const found = entries.diagnostics.filter(({ code }) => code !== NEEDS_NODE);
   const dependsOnNodes =
-    found.length < entries.diagnostics.length || template.selectsNodes || role.value.vars_schema !== undefined;
+    found.length < entries.diagnostics.length || template.differsByNode || role.value.vars_schema !== undefined;
   const common = expandedRole(role, entries, !dependsOnNodes && found.length === 0);
 
   const hasNodes = nodesByRole(draft).has(role.stem);

@@ -27,6 +27,7 @@ import {
   expansionErrorAt,
   type SourceOrigin,
 } from "./expansion-error.ts";
+import { inheritVariables } from "./inherit-variables.ts";
 import type { TemplateRenderer } from "./renderer.ts";
 import { toSchemaInput } from "./schema-input.ts";
 import { isConstantValue, type VariableScope } from "./scope.ts";
@@ -95,6 +96,10 @@ export class ResourceTemplate {
     this.loopKey = for_each === undefined ? undefined : sha256Hex(this.alias).slice(0, 12);
     const sharesId = for_each !== undefined && isConstantValue(fields.id ?? null);
     this.#fields = sharesId ? { ...fields, id: null } : fields;
+  }
+
+  get inheritsVariables(): boolean {
+    return writtenTypeOf(this.#fields)?.templating?.readVariables !== undefined;
   }
 
   /** Returns the error for a node whose resources exceed their limit with this entry. */
@@ -248,16 +253,14 @@ export class ResourceTemplate {
         : value,
     );
 
-    if (type?.templating?.typedKeys !== undefined) this.#inheritVariables(fields, scope);
     if (fields.id === null) fields.id = type?.templating?.loopId?.(fields, this.alias) ?? null;
+    this.#inheritVariables(fields, scope);
 
     const misread = type?.templating?.misreadInsertion?.(this.#fields, fields) ?? null;
     if (misread !== null) scope.noteAmbiguousUse(childOrigin(this.#origin, misread.key), "inserted", misread);
 
     const content = this.#inlineContent(scope, item);
-    const resources = cached(this.#checked, this.#identities.keyOf([...Object.values(fields), content]), () =>
-      this.#check(withContent(fields, content)),
-    );
+    const resources = this.#checkOnce(fields, content);
 
     const rendersSource = content === null && this.#rendersContent(fields);
     return resources.map((resource) => {
@@ -286,17 +289,24 @@ export class ResourceTemplate {
     });
   }
 
-  /** Adds to `vars` those variables of `inherit_vars` that the node has. */
+  /** Only its files say which variables a resource reads, so it is first loaded without them. */
   #inheritVariables(fields: Record<string, TemplateValue>, scope: VariableScope): void {
-    const { inherit_vars: names, vars } = fields;
-    const own = vars ?? {};
-    if (!isList(names) || !isMap(own)) return;
-    const inherited = names.flatMap((name) => {
-      const value = Object.hasOwn(own, String(name)) ? undefined : scope.variable(String(name));
-      if (value instanceof ExpansionError) throw value;
-      return value === undefined ? [] : [[name, value]];
-    });
-    fields.vars = this.#renderer.shared({ ...Object.fromEntries(inherited), ...own });
+    const { readVariables } = writtenTypeOf(fields)?.templating ?? {};
+    const own = fields.vars ?? {};
+    if (readVariables === undefined || !isMap(own)) return;
+
+    const defined = scope.names;
+    const [resource] = this.#checkOnce(fields, null);
+    if (resource === undefined) return;
+
+    const read = readVariables(resource.declared, fields, defined);
+    const inherited = inheritVariables(fields.inherit_vars, own, read, scope, this.#origin);
+    if (inherited !== null) fields.vars = this.#renderer.shared({ ...inherited, ...own });
+  }
+
+  #checkOnce(fields: TemplateValueMap, content: TemplateValue): readonly IndexedResource[] {
+    const key = this.#identities.keyOf([...Object.values(fields), content]);
+    return cached(this.#checked, key, () => this.#check(withContent(fields, content)));
   }
 
   #inlineContent(scope: VariableScope, item: TemplateValue | undefined): TemplateValue {

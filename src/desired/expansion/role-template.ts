@@ -37,9 +37,9 @@ export class RoleTemplate {
     );
   }
 
-  /** Whether some entry is only for the nodes that its `only` selects. */
-  get selectsNodes(): boolean {
-    return this.#templates.some(({ only }) => only !== undefined);
+  /** Whether some entry is only for the nodes that its `only` selects, or gets the variables that each node has. */
+  get differsByNode(): boolean {
+    return this.#templates.some(({ only, inheritsVariables }) => only !== undefined || inheritsVariables);
   }
 
   /** Reports the errors that need no rendering, so that they are found even if no node gets the entry. */

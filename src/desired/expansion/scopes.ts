@@ -35,9 +35,10 @@ export class VariableScopeFactory {
     return new VariableScope(node.value, layers, this.renderer, this.#layers, isPeer);
   }
 
-  /** Returns a scope in which only what is the same for every node can be rendered. */
+  /** Returns a scope in which only what is the same for every node can be rendered. It knows only the names of shared variables. */
   withoutNode(): VariableScope {
-    return new VariableScope(null, [], this.renderer, []);
+    const layers = [this.#draft.fleet, ...this.#draft.groups].filter((layer) => layer !== null);
+    return new VariableScope(null, layers, this.renderer, []);
   }
 
   #nodesOf(selectors: readonly string[]): TemplateValue {

@@ -51,6 +51,7 @@ import { checkNetworkReload } from "./unloaded-network.ts";
 import { checkUnusedFiles } from "./unused-files.ts";
 import { checkVendoredFiles } from "./vendored.ts";
 import { checkVolatilePaths } from "./volatile-paths.ts";
+import { checkWrittenGroups } from "./written-groups.ts";
 
 /** The cross-file validation rules. To add a rule, write it in its own file and list it here. */
 const RULES: readonly ValidationRule[] = [
@@ -73,6 +74,7 @@ const RULES: readonly ValidationRule[] = [
   checkDrainVariables,
   checkGroupConflicts,
   checkEmptyGroups,
+  checkWrittenGroups,
   checkPlaintextSecrets,
   checkSecretReaders,
   checkOnlyTestedParcels,

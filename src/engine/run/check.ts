@@ -1,10 +1,12 @@
 import type { ContentDiff } from "../../model/node/content-diff.ts";
 import { type DriftReport, isConverged } from "../../model/node/drift-report.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
+import type { ResourcePreview } from "../../model/node/preview.ts";
 import { contentDiffs } from "../node/content-diffs.ts";
 import type { NodeWork } from "../node/node-work.ts";
 import { observeFleet } from "../node/observe-fleet.ts";
 import { driftReport, type ObservedNode } from "../node/observe-node.ts";
+import { previewObservedRoles } from "../node/previews.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { describeNodeWarnings } from "../visit/determine-node-outcome.ts";
 
@@ -13,6 +15,8 @@ export interface CheckResult {
   readonly outcomes: readonly NodeOutcome[];
   /** The diffs of files that differ, in report order. Present only with `--diff`. */
   readonly diffs?: readonly ContentDiff[];
+  /** Present only with `--preview`. */
+  readonly previews?: readonly ResourcePreview[];
 }
 
 /**
@@ -22,13 +26,14 @@ export interface CheckResult {
 export async function checkNodes(
   works: readonly NodeWork[],
   run: RunContext,
-  options: { readonly diff?: boolean } = {},
+  options: { readonly diff?: boolean; readonly preview?: boolean | undefined } = {},
 ): Promise<CheckResult> {
   run.progress.event({ kind: "begin", task: "check", nodes: works.map((work) => work.node.name) });
   const reports: DriftReport[] = [];
   const outcomes: NodeOutcome[] = [];
   const observations = await observeFleet(works, run);
   const diffs = options.diff === true ? { diffs: await contentDiffs(observations, run) } : {};
+  const previews = options.preview === true ? { previews: await previewObservedRoles(observations, run) } : {};
 
   for (const observation of observations) {
     if (observation.kind === "left") {
@@ -40,7 +45,7 @@ export async function checkNodes(
     outcomes.push(outcome);
     reports.push(driftReport(observation.observed, run, { dryRun: true }));
   }
-  return { reports, outcomes, ...diffs };
+  return { reports, outcomes, ...diffs, ...previews };
 }
 
 export function checkOutcome(observed: ObservedNode): NodeOutcome {

@@ -66,7 +66,25 @@ const SOFT: ReadonlyMap<string, OutcomeCode> = new Map([
 ]);
 
 /** Determines a node's outcome: the first failed step if there is one, and otherwise the state that was read back. */
-export function determineNodeOutcome(given: AppliedStepResults): NodeOutcome {
+export function determineNodeOutcome(done: AppliedStepResults): NodeOutcome {
+  const judged = judgeSteps(done);
+  const changes = listReportedChanges(done);
+  return changes.length === 0
+    ? judged
+    : { ...judged, message: [judged.message, ...changes].filter(Boolean).join("; ") };
+}
+
+/** Returns what the steps that have started say about their own changes. */
+function listReportedChanges({ after, steps, results, earlier, redact }: AppliedStepResults): readonly string[] {
+  const started = results.filter(({ state }) => state !== "skipped").flatMap(({ index }) => steps[index] ?? []);
+  const keys = new Set([...(earlier?.steps ?? []), ...started].map(({ role, resource }) => `${role} ${resource}`));
+  return after.work.roles
+    .flatMap(({ name, resources }) => resources.filter(({ spec }) => keys.has(`${name} ${spec.id}`)))
+    .flatMap(({ spec }) => resourceType(spec.type).reporting?.changes?.(spec, after.facts) ?? [])
+    .map((text) => redact(text));
+}
+
+function judgeSteps(given: AppliedStepResults): NodeOutcome {
   const done = { ...given, redact: outputFilter(given.after, given.redact) };
   const { after, steps, results } = done;
   const blocked = blockedText([...notBegun(done.before), ...leftOut(steps, results)]);

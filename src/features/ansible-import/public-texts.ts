@@ -35,6 +35,13 @@ function isPublicLine(line: string): boolean {
   return commands?.every((command) => SUDO_COMMAND.test(command)) === true;
 }
 
+/** Any other image may show a secret, such as a QR code. `text` is the file's content. */
+export function isIcon(path: string, text: string): boolean {
+  const isNamed = /\.ico$|(^|\/)(favicon|apple-touch-icon)[\w-]*\.png$/.test(path);
+  return isNamed && (text.startsWith("\0\0\x01\0") || text.startsWith("PNG\r\n", 1));
+}
+
+const KEY_SETTING = /^key(_?id)?$|(^|[_-])(signing|recv)[_-]keys?(_?id)?$/;
 const OF_OPENPGP = /gpg|pgp|keyserver|keyring|fingerprint|signer|(?<![a-z])(apt|yum|rpm|pacman)[_-](key|repo|source)/i;
 const OF_SECRET = /api|auth|secret|licen[cs]e|hmac|crypt|token|pass|private|access|session/i;
 
@@ -43,6 +50,6 @@ const OF_SECRET = /api|auth|secret|licen[cs]e|hmac|crypt|token|pass|private|acce
  * around the setting, must speak of OpenPGP or of signed packages, and not of a secret.
  */
 export function isOpenPgpFingerprint(name: string, value: string, context: string): boolean {
-  if (!/^key(_?id)?$/.test(name) || OF_SECRET.test(context)) return false;
-  return /^(0x)?([0-9a-f]{16}|[0-9a-f]{40})$/i.test(value) && OF_OPENPGP.test(context);
+  if (!KEY_SETTING.test(name) || OF_SECRET.test(`${name} ${context}`)) return false;
+  return /^(0x)?([0-9a-f]{16}|[0-9a-f]{40})$/i.test(value) && OF_OPENPGP.test(`${name} ${context}`);
 }

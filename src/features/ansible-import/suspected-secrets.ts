@@ -52,11 +52,23 @@ export function findSuspectedSecretLine(text: string): number | null {
   return findSuspectedSecretLines(text)[0] ?? null;
 }
 
+const JINJA_TAG = /\{[{%](?:(?!\{[{%]).){0,4096}?[}%]\}/gs;
+const QUOTED_OR_VALUE = /("[^"\n]*"|'[^'\n]*')|(?<=[:=] ?)[a-z_][\w.]*/gi;
+
+/** In a tag of several lines, a value without quotes is code, although its line alone does not show that. */
+function withoutCodeValues(text: string): string {
+  return text.replace(JINJA_TAG, (tag) =>
+    tag.includes("\n") ? tag.replace(QUOTED_OR_VALUE, (_value, quoted?: string) => quoted ?? EXPRESSION) : tag,
+  );
+}
+
 /** The number of lines above a setting that may say what it is for. */
 const CONTEXT_LINES = 4;
 
 export function findSuspectedSecretLines(text: string): readonly number[] {
-  const lines = text.split("\n").map((line) => withoutJinja(line.slice(0, 4096)));
+  const lines = withoutCodeValues(text)
+    .split("\n")
+    .map((line) => withoutJinja(line.slice(0, 4096)));
   const members = namedMembers(lines);
   return lines.flatMap((line, index) => {
     const context = lines.slice(Math.max(0, index - CONTEXT_LINES), index + 1);

@@ -8,19 +8,23 @@ import { type CommandResult, EXIT } from "../../output/result.ts";
 import { withUpgradePaths } from "../../plan/upgrades/recorded-paths.ts";
 import { upgradesByProfile } from "../../units/earlier-upgrades.ts";
 import { checkSelectedNodes } from "../../workspace/check-selected-nodes.ts";
+import { loadMergedState } from "../../workspace/merged-state.ts";
 import type { Ports } from "../../workspace/ports.ts";
 import {
+  loadSelectedFleet,
   type NodePorts,
   refuseRecurringUnit,
-  runOverNodes,
   type SelectedFleet,
 } from "../../workspace/selected-fleet.ts";
 import type { Selection } from "../../workspace/selectors.ts";
 import { worksOnPaths } from "./findings/work-on-path.ts";
+import { renderPreviews } from "./report/render-previews.ts";
 
 export interface CheckOptions extends Selection {
   /** True to show changes to file content. */
   readonly diff: boolean;
+  /** True to ask the nodes what observed roles would change. */
+  readonly preview?: boolean;
 }
 
 /**
@@ -28,19 +32,26 @@ export interface CheckOptions extends Selection {
  * checked.
  */
 export async function runCheck(ports: NodePorts & Pick<Ports, "store">, options: CheckOptions): Promise<CommandResult> {
-  return runOverNodes(ports, options, EXIT.notObserved, async (fleet) => {
-    const recurring = refuseRecurringUnit(fleet, options);
-    if (recurring !== null) return recurring;
+  // A preview runs code of the repository on the nodes, which only merged code may do.
+  const main = options.preview ? await loadMergedState(ports.repository) : null;
+  if (main !== null && "exitCode" in main) return main;
 
-    const { view } = fleet;
-    const result = await checkSelectedNodes(await onUpgradePaths(fleet, ports), ports, options);
-    const exitCode = checkExitCode(result.outcomes);
-    return {
-      exitCode,
-      document: { ...checkJson(result, view.leftOut), ...referencedFilesJson(result.reports, fleet.files) },
-      text: (paint) => renderCheck(result, view, paint),
-    };
-  });
+  const files = main?.files ?? (await ports.repository.workingTree());
+  const fleet = await loadSelectedFleet(files, ports, options, EXIT.notObserved);
+  if ("exitCode" in fleet) return fleet;
+  const recurring = refuseRecurringUnit(fleet, options);
+  if (recurring !== null) return recurring;
+
+  const { view } = fleet;
+  const result = await checkSelectedNodes(await onUpgradePaths(fleet, ports), ports, options);
+  const isPreviewIncomplete = result.previews?.some(({ failure }) => failure !== null) === true;
+  const exitCode = isPreviewIncomplete ? EXIT.notObserved : checkExitCode(result.outcomes);
+  return {
+    exitCode,
+    document: { ...checkJson(result, view.leftOut), ...referencedFilesJson(result.reports, fleet.files) },
+    text: (paint) =>
+      renderCheck(result, view, paint) + (main === null ? "" : renderPreviews(result.previews ?? [], main, paint)),
+  };
 }
 
 /** Only observed state says which of several upgrades a node should have. During an outage, the newest is assumed. */

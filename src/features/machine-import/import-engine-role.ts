@@ -1,6 +1,6 @@
-import { toValidName } from "../../desired/edit/imported-node.ts";
 import { roleManifestPath } from "../../desired/layout.ts";
 import type { RunContext } from "../../engine/node/run-context.ts";
+import { toValidName } from "../../model/valid-name.ts";
 import type { CommandResult } from "../../output/result.ts";
 import { checkDraft, draftFiles, type ImportDraft, loadDraft, withRole, withWrites } from "./import-draft.ts";
 import { type ProposedResource, roleWrites } from "./machine/proposed-role.ts";

@@ -1,6 +1,6 @@
 import { requireMigrated } from "../../desired/current-files.ts";
 import { type EditRequest, NO_CHANGE } from "../../desired/edit/guarded-edit.ts";
-import { importedNodeYaml, toValidName } from "../../desired/edit/imported-node.ts";
+import { importedNodeYaml } from "../../desired/edit/imported-node.ts";
 import { withFacts } from "../../desired/edit/node-facts.ts";
 import { referencesOf } from "../../desired/edit/referenced-writes.ts";
 import { knownHostsText } from "../../desired/key-fingerprints.ts";
@@ -9,6 +9,7 @@ import { fileDiagnostic } from "../../desired/problem-at.ts";
 import type { RunContext } from "../../engine/node/run-context.ts";
 import { recommendCommand } from "../../model/next-step.ts";
 import type { NodeTarget } from "../../model/node/node.ts";
+import { toValidName } from "../../model/valid-name.ts";
 import { pickJsonFields } from "../../output/json/fields.ts";
 import { type CommandResult, EXIT, refused } from "../../output/result.ts";
 import { authorityStatus } from "../../plan/status/authority.ts";

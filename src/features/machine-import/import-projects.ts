@@ -1,9 +1,9 @@
-import { toValidName } from "../../desired/edit/imported-node.ts";
 import { roleFilesDirectory, roleManifestPath } from "../../desired/layout.ts";
 import type { RunContext } from "../../engine/node/run-context.ts";
 import { isWithin } from "../../kit/paths.ts";
 import { isRepositorySource } from "../../model/desired-paths.ts";
 import { formatCommand } from "../../model/next-step.ts";
+import { toValidName } from "../../model/valid-name.ts";
 import type { CommandResult } from "../../output/result.ts";
 import { type AddedStack, addStack, type RoleDraft } from "./add-stack.ts";
 import type { Candidate, ImportContext } from "./import-context.ts";

@@ -75,8 +75,16 @@ export type CheckFact =
 
 export const MAX_CHECK_OUTPUT_BYTES = 400;
 const MAX_CHECK_MESSAGE_BYTES = 2000;
+const MAX_CHECK_LISTING_BYTES = 131_072;
 
-export function maxOutputBytes({ isMessage }: { readonly isMessage?: true }): number {
+export function maxOutputBytes({
+  isMessage,
+  isListing,
+}: {
+  readonly isMessage?: true;
+  readonly isListing?: true;
+}): number {
+  if (isListing) return MAX_CHECK_LISTING_BYTES;
   return isMessage ? MAX_CHECK_MESSAGE_BYTES : MAX_CHECK_OUTPUT_BYTES;
 }
 

@@ -69,6 +69,8 @@ export interface CheckQuery {
   readonly isHealth?: true;
   /** Set if the output is a message for the operator, which reports show. */
   readonly isMessage?: true;
+  /** Set if the output is a list that must arrive whole. It is never stored. */
+  readonly isListing?: true;
   /** Set for a check that takes seconds. A run leaves it out of reads whose result only serves other roles. */
   readonly isSlow?: true;
   /** Replaces {@link CHECK_TIMEOUT_SECONDS}. */

@@ -15,6 +15,9 @@ export function checkJson(
     reports: result.reports.map(reportJson),
     outcomes: result.outcomes.map(outcomeJson),
     diffs: result.diffs?.map(diffJson),
+    previews: result.previews?.map((preview) =>
+      pickJsonFields(preview, "node", "role", "resource", "changes", "unknown", "failure"),
+    ),
     aside: result.aside.map(excludedFindingJson),
     left_out: uncheckedScopeJson(leftOut),
   };

@@ -121,6 +121,11 @@ function jinjaTags(text: string): readonly string[] {
   return text.match(/\{[{%][\s\S]*?(?:[}%]\}(?:.*[}%]\})?|$)/g) ?? [];
 }
 
+/** Removes the plain text that {@link jinjaTags} leaves between the tags of one line. */
+export function withoutPlainText(expressions: string): string {
+  return expressions.replace(/([}%]\})[^{}\n]*(?=\{[{%])/g, "$1 ");
+}
+
 /** The lookups that only read files and variables. */
 const READING_LOOKUPS: ReadonlySet<string> = new Set(
   `config csvfile dict env file fileglob first_found indexed_items ini inventory_hostnames items list nested random_choice

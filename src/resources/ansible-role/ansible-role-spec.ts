@@ -78,10 +78,10 @@ export const ansibleRoleSchema = z
         "Variables of the host, which override the role's `defaults/`. They keep their types, and may hold secrets.",
       ),
     inherit_vars: z
-      .array(z.string().regex(/^[A-Za-z_]\w*$/, "must be a variable name"))
+      .union([z.array(z.string().regex(/^[A-Za-z_]\w*$/, "must be a variable name")), z.literal("false")])
       .optional()
       .describe(
-        "Names of the node's variables to add to `vars`. One that the node lacks is left to the role's defaults.",
+        "The only variables of the node to add to `vars`, or `false` for none. Default: all that the role reads.",
       ),
     params: variables.optional().describe("Parameters of the role, which also override its `vars/`."),
     hosts: z
@@ -122,9 +122,11 @@ export const ansibleRoleSchema = z
       Object.keys(written.secret_files ?? {}).every((name) => levelsAbove(name) <= playbookPath(written).length),
     { path: ["secret_files"], message: "must not name a file outside project_dir" },
   )
-  .transform((written): AnsibleRoleSpec => {
+  .transform(({ inherit_vars, ...written }): AnsibleRoleSpec => {
     const name = baseName(written.source);
-    return { ...written, name, id: written.id ?? `ansible_role:${name}` };
+    // Digests cover a list of names, but not how a role without one got its variables.
+    const listed = Array.isArray(inherit_vars) && { inherit_vars };
+    return { ...written, ...listed, name, id: written.id ?? `ansible_role:${name}` };
   });
 
 export interface AnsibleRoleSpec extends ResourceSpec {

@@ -15,15 +15,19 @@ import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import { analyzeRole, describeTask } from "./analyze-role.ts";
 import { ANSIBLE_ROLE_DOCS } from "./ansible-role-docs.ts";
 import { type AnsibleRoleSpec, ansibleRoleSchema } from "./ansible-role-spec.ts";
+import { describeChangedTasks, parseTaskLines, readPreview } from "./changed-tasks.ts";
 import { largeFiles, packRole, sourcesOf } from "./pack-role.ts";
+import { findReadVariables } from "./read-variables.ts";
 import { reviewTasks } from "./review-tasks.ts";
 import { roleProblems } from "./role-problems.ts";
 import {
   applyTimeoutMs,
   type BoundRole,
+  changesPathOf,
   checkKeyOf,
   checkQueryOf,
-  createStateDirectory,
+  prepareStateDirectory,
+  previewQueryOf,
   runRoleOperation,
   stateDirectoryOf,
   trialListingPath,
@@ -41,7 +45,7 @@ export const ansibleRole: ResourceType<AnsibleRoleSpec> = {
     "sha256sum of the role that last ran; if that is the declared one, `ansible-playbook --check`; the exit status of each verify",
   docs: ANSIBLE_ROLE_DOCS,
   schema: ansibleRoleSchema,
-  templating: { typedKeys: ["vars", "params", "hosts", "secret_files"] },
+  templating: { typedKeys: ["vars", "params", "hosts", "secret_files"], readVariables: findReadVariables },
   packing: { sources: sourcesOf, pack: packRole, sourceKeys: ["dependencies", "playbook_dir", "project_dir"] },
   problems: roleProblems,
   assets: (spec) => [`ansible-role:${spec.directory}`],
@@ -54,6 +58,7 @@ export const ansibleRole: ResourceType<AnsibleRoleSpec> = {
   queries: (spec, _secrets, resource = { role: "", spec, content: null }) => ({
     ...NO_QUERIES,
     paths: [{ path: listingPath(spec), hash: true, entries: false }],
+    texts: [changesPathOf(spec)],
     checks: [checkQueryOf(resource), ...verifyChecks(resource).values()],
   }),
   observe: (resource, facts) => {
@@ -77,6 +82,8 @@ export const ansibleRole: ResourceType<AnsibleRoleSpec> = {
       return tasks.length === 0 ? null : `${spec.id}: ${describeUnverifiable(tasks, tasks.length)}`;
     },
   },
+  preview: { query: previewQueryOf, read: readPreview },
+  reporting: { changes: describeChangedTasks },
   sideEffects: { mayCreateAnything: true, areUnknown: true },
   content: { source: ({ source }) => source },
   sequence: { guards: true, readsEarlier: () => true },
@@ -163,10 +170,9 @@ function readCheck(spec: AnsibleRoleSpec, facts: NodeFacts): CheckReport {
   const [, status, detail = ""] = lines.map((line) => STATUS.exec(line)).find((match) => match !== null) ?? [];
   if (status === undefined || result.exit !== 0) return without("ansible-broken");
 
-  const tasks = lines.flatMap((line) => {
-    const [kind = "", task] = line.split("\t");
-    return task !== undefined && isUnverifiableKind(kind) ? { kind, task } : [];
-  });
+  const tasks = parseTaskLines(result.output).flatMap(({ kind, task }) =>
+    isUnverifiableKind(kind) ? { kind, task } : [],
+  );
   return { status, detail, tasks, count: Number(detail) || 0 };
 }
 
@@ -220,7 +226,7 @@ function copyRole({ role, spec, content, files = [] }: BoundRole, listing: strin
   const owned = { owner: "root", group: "root" };
   const large = new Map(largeFiles(files).map((file) => [`${directory}/${file.content.sha256}`, file.content]));
   return [
-    createStateDirectory({ path: directory }),
+    prepareStateDirectory({ path: directory, changes: changesPathOf(spec) }),
     ...[...large, [listing, content] as const].map(
       ([path, written]) => ({ do: "write-file", path, content: written, mode: "0600", ...owned }) as const,
     ),

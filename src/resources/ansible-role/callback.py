@@ -1,10 +1,10 @@
 """An Ansible callback that records each task whose result is not a plain "ok"."""
 
+import importlib
 import json
 import os
 import signal
 
-from ansible.executor import task_result
 from ansible.playbook.handler import Handler
 from ansible.plugins.callback import CallbackBase
 from ansible.plugins.loader import connection_loader
@@ -14,10 +14,21 @@ PACKAGE_ARGUMENTS = {"name", "pkg", "package", "deb", "upgrade", "autoremove"}
 WRITING_MODULES = {"copy", "template", "file", "lineinfile", "blockinfile", "replace", "user", "service", "systemd"}
 # These are the messages of the stand-ins for tasks that must not run.
 SKIP, STOP = "rollcall: skip", "rollcall: stop"
+ENDINGS = {"end_play", "end_host", "end_batch", "end_role"}
 PLAYBOOK_PROCESS = os.getpid()
+# The fields of a result that no_log leaves visible, before ansible-core 2.21 and since.
+VISIBLE_FIELDS = [("ansible.executor.task_result", "_PRESERVE"), ("ansible._internal._task", "PRESERVE")]
 
-# With no_log, Ansible also hides why it skipped a task. If this list is ever gone, such a task counts as unverifiable.
-task_result._PRESERVE = (*getattr(task_result, "_PRESERVE", ()), "skip_reason")
+
+def show_skip_reasons():
+    """With no_log, Ansible also hides why it skipped a task. If these lists are ever gone, such a task is unverifiable."""
+    for module_name, name in VISIBLE_FIELDS:
+        try:
+            module = importlib.import_module(module_name)
+            fields = getattr(module, name)
+        except (ImportError, AttributeError):
+            continue
+        setattr(module, name, type(fields)([*fields, "skip_reason"]))
 
 
 def append(path, value):
@@ -51,6 +62,10 @@ def only_refreshes_packages(task):
     return module_of(task) in PACKAGE_MODULES and not PACKAGE_ARGUMENTS & set(task.args)
 
 
+def ends_play(task):
+    return module_of(task) == "meta" and task.args.get("_raw_params") in ENDINGS
+
+
 def hides_changes(task, fields):
     if module_of(task) in WRITING_MODULES:
         return str(task.changed_when).strip("[']").lower() in ("false", "no")
@@ -68,6 +83,7 @@ class CallbackModule(CallbackBase):
         self.tasks = {}
         self.current = None
         self.refuse_connections()
+        show_skip_reasons()
 
     def refuse_connections(self):
         """Validation cannot see a connection that a variable chooses, or a task that the role includes from the node."""
@@ -90,17 +106,15 @@ class CallbackModule(CallbackBase):
 
     def record(self, kind, task, message=""):
         task = self.tasks.get(task._uuid, task)
-        # A handler runs only after a change, which is recorded already.
-        if kind in ("started", "failed", "unapproved", "stopped") or not isinstance(task, Handler):
-            result = {"kind": kind, "task": label_of(task), "identity": identity_of(task), "message": message}
-            append(os.environ["ROLLCALL_RESULTS"], result)
+        result = {"kind": kind, "task": label_of(task), "identity": identity_of(task), "message": message}
+        append(os.environ["ROLLCALL_RESULTS"], {**result, "is_handler": isinstance(task, Handler)})
 
     def v2_playbook_on_task_start(self, task, is_conditional=False):
         self.tasks[task._uuid] = self.current = task
         self.record("started", task)
-        # This may end the play without a result.
+        # Ansible reports a result for this module only if it skips the task.
         if module_of(task) == "meta":
-            self.record("dependent", task)
+            self.record("ended" if ends_play(task) else "dependent", task)
         # Validation finds these in the role's own files, but not in a file that the role includes from the node.
         if os.environ["ROLLCALL_STRICT"] and task.check_mode is False:
             self.end_play("unapproved", task)
@@ -127,6 +141,8 @@ class CallbackModule(CallbackBase):
 
     def v2_runner_on_skipped(self, result):
         task = self.tasks.get(result._task._uuid, result._task)
+        if ends_play(task):
+            self.record("continued", task)
         # The items of a loop are reported one by one.
         if task.loop is None and task.loop_with is None:
             self.v2_runner_item_on_skipped(result)

@@ -5,13 +5,14 @@ import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import type { StepText } from "../../model/node/step.ts";
 import { renderStepCall, STEP_FUNCTIONS } from "../../shell/functions/steps.ts";
 import { defineOperation, RUNS_COMMAND } from "../../shell/operations/contract.ts";
-import { quote } from "../../shell/text.ts";
+import { encodeBase64Lines, quote } from "../../shell/text.ts";
 import { simulateCommand } from "../../simulation/commands.ts";
 import { putDirectories } from "../../simulation/files/file-operations.ts";
 import type { BoundResource } from "../contract.ts";
 import { analyzeRole, describeTask, type PlacedTask, textOf } from "./analyze-role.ts";
 import type { AnsibleRoleSpec } from "./ansible-role-spec.ts";
 import callback from "./callback.py";
+import { largeFiles } from "./pack-role.ts";
 import { reviewTasks } from "./review-tasks.ts";
 import runner from "./runner.py";
 import { onOneLine } from "./task-entries.ts";
@@ -29,6 +30,11 @@ export function stateDirectoryOf({ directory }: AnsibleRoleSpec): string {
   return `${STATE_DIRECTORY}/ansible/${directory}`;
 }
 
+/** Returns the file in which the last run has listed the tasks and handlers that it changed. */
+export function changesPathOf(spec: AnsibleRoleSpec): string {
+  return `${stateDirectoryOf(spec)}/changed`;
+}
+
 /** The time that starting and stopping Ansible may take beyond the role's own limit. */
 const MARGIN_MS = 30_000;
 
@@ -39,6 +45,16 @@ export function checkKeyOf(spec: AnsibleRoleSpec): string {
 export function checkQueryOf(resource: BoundRole): CheckQuery {
   const timeoutSeconds = Math.ceil((resource.spec.timeout + MARGIN_MS) / 1000);
   return { key: checkKeyOf(resource.spec), step: runnerStep(resource, "check"), timeoutSeconds, isSlow: true };
+}
+
+/** Runs a role in check mode that has not run on the node. The query carries the role, so that nothing stays there. */
+export function previewQueryOf(resource: BoundRole): CheckQuery {
+  return { ...checkQueryOf(resource), step: runnerStep(resource, "preview"), isListing: true };
+}
+
+function encodeFiles({ content, files = [] }: BoundRole): Readonly<Record<string, string>> {
+  const large = largeFiles(files).map((file) => [file.content.sha256, encodeBase64Lines(file.content.bytes())]);
+  return { listing: encodeBase64Lines(content?.bytes() ?? new Uint8Array()), ...Object.fromEntries(large) };
 }
 
 /** A change runs Ansible up to three times: to find missing collections, to apply, and to see what check mode can verify. */
@@ -56,7 +72,8 @@ function identityOf({ file, line, name }: PlacedTask): object {
 }
 
 /** The program is read from standard input, so that neither it nor the checksum of its secrets is in a process list. */
-function runnerStep({ spec, content, files = [], node }: BoundRole, mode: "check" | "trial" | "apply"): StepText {
+function runnerStep(resource: BoundRole, mode: "check" | "preview" | "trial" | "apply"): StepText {
+  const { spec, content, files = [], node } = resource;
   const { copy, verified, dependent } = reviewTasks(files, spec);
   const { modules } = analyzeRole(copy);
   const replaced = copy.filter((file, index) => file !== files[index]);
@@ -72,12 +89,14 @@ function runnerStep({ spec, content, files = [], node }: BoundRole, mode: "check
     replaced_files: Object.fromEntries(replaced.map((file) => [file.name, textOf(file)])),
     covered_tasks: [...verified.values()].map((task) => ({ ...identityOf(task), kinds: coveredKinds(task) })),
     dependent_tasks: dependent.map(identityOf),
+    shipped: mode === "preview" ? encodeFiles(resource) : undefined,
   };
   const program = `CALLBACK = ${JSON.stringify(callback)}\nREQUEST = ${JSON.stringify(request)}\n${runner}`;
   const end = `RC_${sha256Hex(program).slice(0, 16)}`;
 
+  const isReading = mode === "check" || mode === "preview";
   // The first line of ansible-playbook names the Python that has Ansible's library.
-  const run = `program=$(command -v ansible-playbook) || { echo ansible-missing; exit ${mode === "check" ? 0 : 1}; }
+  const run = `program=$(command -v ansible-playbook) || { echo ansible-missing; exit ${isReading ? 0 : 1}; }
 python=$(sed -n '1s/^#! *\\([^ ]*python[0-9.]*\\).*/\\1/p' "$program")
 LC_ALL=C.UTF-8 exec "\${python:-python3}" -B - "$program" <<'${end}'
 ${program}
@@ -135,15 +154,22 @@ const runRole = defineOperation<{
   mayStartServices: true,
 });
 
-/** The directory stays in a rollback, because it may hold the handlers that are still due. */
-export const createStateDirectory = defineOperation<{ readonly path: string }>("create-ansible-directory", {
-  shell: ({ path }) => `(umask 077; mkdir -p -- ${quote(path)}) || rc_fail write-failed`,
-  simulate: (node, { path }) => {
-    putDirectories(node, path);
-    return null;
+/**
+ * The directory stays in a rollback, because it may hold the handlers that are still due. The last run's list of changes goes
+ * first, so that it is never reported for a run that has failed before Ansible started.
+ */
+export const prepareStateDirectory = defineOperation<{ readonly path: string; readonly changes: string }>(
+  "create-ansible-directory",
+  {
+    shell: ({ path, changes }) =>
+      `(umask 077; mkdir -p -- ${quote(path)} && rm -f -- ${quote(changes)}) || rc_fail write-failed`,
+    simulate: (node, { path }) => {
+      putDirectories(node, path);
+      return null;
+    },
+    inverse: () => [],
   },
-  inverse: () => [],
-});
+);
 
 export function runRoleOperation(resource: BoundRole): NodeOperation {
   const { unchecked } = reviewTasks(resource.files ?? [], resource.spec);

@@ -3,6 +3,7 @@
 The first line of output is a status, and each further line is `KIND<tab>TASK`.
 """
 
+import base64
 import contextlib
 import fcntl
 import hashlib
@@ -18,6 +19,8 @@ import tempfile
 
 STATE = REQUEST["directory"]
 MODE = REQUEST["mode"]
+# These modes leave nothing on the node, and report a problem as their answer.
+IS_READING = MODE in ("check", "preview")
 # A trial comes before any change, so it has a listing of its own.
 LISTING = f"{STATE}/trial" if MODE == "trial" else f"{STATE}/role"
 PREFIX = "rollcall-ansible-"
@@ -26,6 +29,7 @@ CACHES = ["/var/cache/apt", "/var/lib/apt", "/var/cache/dnf", "/var/cache/libdnf
 COLLECTIONS = "/root/.ansible/collections:/usr/share/ansible/collections"
 LOCALHOST = {"localhost", "127.0.0.1", "::1"}
 MAX_REPORT_BYTES = 350
+PLAYBOOK = "rollcall.json"
 # By default Ansible looks for a task's result every millisecond, which costs a tenth of a check's processor time.
 CONFIGURATION = "[defaults]\ninternal_poll_interval = 0.01\n"
 # A template can print the time of its file, which therefore must not change between runs.
@@ -89,6 +93,11 @@ def path_of(name, home):
     return f"{home}/play/{name[2:]}" if name.startswith("./") else f"{home}/play/roles/{name}"
 
 
+def read_shipped(name, path):
+    """A preview carries its files, whereas a change has copied them to the node."""
+    return base64.b64decode(REQUEST["shipped"][name]) if MODE == "preview" else read(path, b"")
+
+
 def unpack(listing, home):
     """Writes the role's files, and returns the settings."""
     parts = {}
@@ -98,7 +107,7 @@ def unpack(listing, home):
     files = {name: b"\n".join(lines) for name, lines in parts.items()}
     settings = json.loads(files.pop("settings"))
     for name, checksum in settings.get("large_files", {}).items():
-        files[name] = read(f"{STATE}/{checksum}", b"")
+        files[name] = read_shipped(checksum, f"{STATE}/{checksum}")
         if hashlib.sha256(files[name]).hexdigest() != checksum:
             raise Stop("role-changed")
     for name, text in settings.get("secret_files", {}).items():
@@ -220,6 +229,35 @@ def is_left_out_rightly(result, home):
     return result["kind"] == "dependent" and not any(is_result_of(result, task, home) for task in tasks)
 
 
+def read_results(home):
+    """The callback records an ending before Ansible has tested its condition, and then whether the play continued."""
+    results = []
+    for result in map(json.loads, read(f"{home}/results", b"").splitlines()):
+        if result["kind"] != "continued":
+            results.append(result)
+        elif results[-1]["kind"] == "ended":
+            results.pop()
+    return results
+
+
+def changes(results):
+    """Check mode skips a handler that runs a command, although a real run would call it."""
+    lines = []
+    for result in results:
+        is_called = result["is_handler"] and result["kind"] == "skipped"
+        is_of_role = os.path.basename(result["identity"][0]) != PLAYBOOK
+        if is_of_role and (result["kind"] == "changed" or is_called):
+            lines.append(f"{'handler' if result['is_handler'] else 'task'}\t{result['task']}")
+    return list(dict.fromkeys(lines))
+
+
+def is_finding(result, home):
+    # A handler runs only after a change, which is a finding already.
+    if result["is_handler"]:
+        return result["kind"] in ("failed", "unapproved")
+    return result["kind"] != "started" and not is_left_out_rightly(result, home)
+
+
 def play(settings, host, home, is_check):
     """Runs the role once, and returns what the callback recorded about each task."""
     due = [] if is_check else read(f"{STATE}/handlers", b"").decode().splitlines()
@@ -236,7 +274,7 @@ def play(settings, host, home, is_check):
         names = [json.loads(line) for line in dict.fromkeys(due)]
         content["post_tasks"] = [{"debug": {"msg": ""}, "changed_when": True, "notify": names}]
     directory = os.path.realpath(f"{home}/play")
-    write(f"{directory}/rollcall.json", [content])
+    write(f"{directory}/{PLAYBOOK}", [content])
     write(f"{home}/limit", host.encode())
     write(f"{home}/results", b"")
     env = {
@@ -247,7 +285,7 @@ def play(settings, host, home, is_check):
         "ROLLCALL_STRICT": "1" if is_check and not settings.get("allow", {}).get("tasks") else "",
         "ANSIBLE_ERROR_ON_MISSING_HANDLER": "0" if due else "1",
     }
-    command = [sys.argv[1], "-i", f"{home}/inventory.json", "-l", f"@{home}/limit", f"{directory}/rollcall.json"]
+    command = [sys.argv[1], "-i", f"{home}/inventory.json", "-l", f"@{home}/limit", f"{directory}/{PLAYBOOK}"]
     with open(f"{home}/errors", "wb") as stderr:
         child = subprocess.Popen(
             with_temporary_caches([*command, "--check"], home) if is_check else command,
@@ -266,18 +304,20 @@ def play(settings, host, home, is_check):
         if not isinstance(error, subprocess.TimeoutExpired):
             raise
         status = None
-    results = [json.loads(line) for line in read(f"{home}/results").splitlines()]
+    results = read_results(home)
+    if not is_check:
+        store("changed", "".join(f"{line}\n" for line in changes(results)).encode())
     last = results[-1]["task"] if results else "the start of the role"
     if status is None:
         raise Stop("timed-out", f"after {settings['timeout_seconds']} seconds, in {last}")
     for one in results:
         if one["kind"] == "stopped":
-            raise Stop("needs-other-machine", one["task"] + ("" if MODE == "check" else f"; {STOP_ADVICE}"))
+            raise Stop("needs-other-machine", one["task"] + ("" if IS_READING else f"; {STOP_ADVICE}"))
     errors = read(f"{home}/errors").decode(errors="replace")
     # Ansible only warns if a callback fails, and a result that was not recorded would count as verified.
     if is_check and status == 0 and (not results or re.search("Callback dispatch|Failure using method", errors)):
         raise Stop("ansible-broken")
-    results = [one for one in results if one["kind"] != "started" and not is_left_out_rightly(one, home)]
+    results = [one for one in results if is_finding(one, home)]
     if status != 0 and not any(one["kind"] in ("failed", "unapproved") for one in results):
         # What follows the first line of an error quotes the role's files or its variables.
         message = re.search(r"^\[?ERROR[!\]]:? *(.*)", errors, re.M)
@@ -333,8 +373,8 @@ def is_covered(result, home):
 
 def check(settings, host, home, unverifiable):
     results = play(settings, host, home, True)
-    # A new `verify` can make a task dependent without a run.
-    drift = [one for one in findings(results) if one not in unverifiable and one[0] != "dependent"]
+    # A new `verify` can make a task dependent without a run, and another run would end at the same task.
+    drift = [one for one in findings(results) if one not in unverifiable and one[0] not in ("dependent", "ended")]
     unchecked = findings(one for one in results if not is_covered(one, home))
     status, listed = ("drift", drift) if drift else ("claimed", unchecked) if unchecked else ("verified", [])
     lines = [f"{status} {len(listed)}"]
@@ -346,12 +386,20 @@ def check(settings, host, home, unverifiable):
     print("\n".join(lines))
 
 
+def preview(settings, host, home):
+    results = play(settings, host, home, True)
+    unknown = [f"{kind}\t{task}" for kind, task in findings(results) if kind not in ("changed", "failed")]
+    failures = [f"failed\t{describe_failure(one, settings)}" for one in results if one["kind"] == "failed"]
+    lines = [*changes(read_results(home)), *unknown, *failures]
+    print("\n".join([f"previewed {len(lines)}", *lines]))
+
+
 def main(home, variables):
     is_check = MODE == "check"
     os.environ.clear()
     os.environ.update(variables)
     write(f"{home}/ansible.cfg", CONFIGURATION.encode())
-    listing = read(LISTING, b"")
+    listing = read_shipped("listing", LISTING)
     if MODE == "trial":
         remove(LISTING)
     checksum = hashlib.sha256(listing).hexdigest()
@@ -368,6 +416,8 @@ def main(home, variables):
     write(f"{home}/callbacks/rollcall.py", CALLBACK.encode())
     if is_check:
         check(settings, host, home, applied["unverifiable"])
+    elif MODE == "preview":
+        preview(settings, host, home)
     elif MODE == "trial":
         play(settings, host, home, True)
     else:
@@ -380,7 +430,7 @@ def run():
     # Variables stay in memory. Scripts and large archives need a disk that allows programs.
     directories = [work_directory()]
     try:
-        if MODE != "check":
+        if not IS_READING:
             directories.append(temporary_directory("/var/tmp"))
         home, shared = f"{directories[0]}/private", f"{directories[-1]}/shared"
         os.mkdir(home, 0o700)
@@ -390,7 +440,7 @@ def run():
         return 0
     except Stop as stop:
         print(f"{stop.status} {stop.detail}".strip())
-        return 0 if MODE == "check" else 1
+        return 0 if IS_READING else 1
     finally:
         for directory in directories:
             shutil.rmtree(directory, ignore_errors=True)

@@ -18,9 +18,13 @@ function isWrittenToRepeat({ args }: PlacedTask): boolean {
 
 /** Returns what check mode may report about a task that has a `verify`, without making its role claimed. */
 export function coveredKinds(task: PlacedTask): readonly Unverifiable["kind"][] {
-  return isWrittenToRepeat(task)
-    ? ["skipped", "excluded", "dependent", "changed"]
-    : ["skipped", "excluded", "dependent"];
+  const kinds = ["skipped", "excluded", "dependent", "ended"] as const;
+  return isWrittenToRepeat(task) ? [...kinds, "changed"] : kinds;
+}
+
+function alwaysEndsPlay(task: PlacedTask, routes: TaskRoutes): boolean {
+  const isEnding = shortModuleName(task) === "meta" && /^end_(play|host|batch|role)$/.test(String(task.args._raw));
+  return isEnding && routes.reachOf(task) === "always";
 }
 
 function isImport(task: PlacedTask): boolean {
@@ -65,6 +69,7 @@ export function predictUnchecked(task: PlacedTask, routes: TaskRoutes): Unverifi
   const isExcluded = ({ conditions: own }: PlacedTask): boolean => own.join().includes("ansible_check_mode");
   if (isImport(task) || includers.some((one) => isExcluded(one) && !isImport(one))) return null;
   if (conditions.includes("ansible_check_mode")) return "excluded";
+  if (alwaysEndsPlay(task, routes)) return "ended";
 
   // A task under a condition on a result is taken to be guarded by it, which is the usual reason for one.
   if (/\bchanged\b/.test(conditions)) return null;

@@ -8,6 +8,7 @@ const EXPLANATIONS = {
   ],
   excluded: ["ansible_check_mode leaves out", "remove that condition, or add an entry under verify"],
   dependent: ["check mode lacks the result that decides about", "add an entry under verify"],
+  ended: ["the play ends, and leaves the rest unchecked, at", "make its condition false, or add an entry under verify"],
   hidden: ["changed_when hides the changes of", "remove changed_when"],
   failed: ["check mode fails at", "give check_mode: false to the reading task whose result it needs"],
   unapproved: ["check mode stopped before it would really run", "move it into the role, and list it under allow.tasks"],

@@ -220,3 +220,73 @@ it("an imported role runs with the parameters, variables, handlers and templates
   expect(code, text).toBe(0);
   expect(await host.sh("cat /srv/report; echo; cat /srv/told")).toBe("high hello True Linux web\ntold");
 }, 900_000);
+
+it("a play that ends early is only claimed and does not run again, until its ending no longer applies", async () => {
+  const version = (text: string) => {
+    const tasks = `
+- { stat: { path: /srv/installed }, register: marker }
+- { name: Stop if installed, meta: end_play, when: marker.stat.exists }
+- { name: Write it, copy: { dest: /srv/ending, content: ${text}, mode: "0644" } }
+`;
+    return [role("ending", { "tasks/main.yml": tasks })];
+  };
+  const readBoard = async () => JSON.parse((await host.fleet.repository.rollcall("board", "--json")).stdout);
+  await host.applies(version("one"));
+
+  await host.sh("touch /srv/installed; echo edited >/srv/ending");
+  const audit = await host.rollcall("audit");
+  expect(audit.text).toMatch(/the play ends.*"Stop if installed"/);
+  expect(audit.text).not.toContain("tasks-differ");
+
+  host.merge(version("two"));
+  expect((await host.rollcall("reconcile")).text).toMatch(/only claimed: .*the play ends.*"Stop if installed"/);
+  expect((await readBoard()).units).toMatchObject([{ applied: [], claimed: [host.node.name] }]);
+
+  await host.sh("rm /srv/installed");
+  expect((await host.rollcall("apply")).code).toBe(0);
+  expect(await host.sh("cat /srv/ending")).toBe("two");
+}, 900_000);
+
+it("a merged, observed role is previewed without a trace, and its run lists the same tasks and handlers", async () => {
+  const files = (more = "") => ({
+    "files/large": "x".repeat(70_000),
+    "tasks/main.yml": `
+- { name: Keep it, file: { path: /srv, state: directory } }
+- { name: Configure, copy: { dest: /srv/taken, content: "{{ port }} {{ token }}", mode: "0600" }, notify: Restart }
+- { name: Ship it, copy: { src: large, dest: /srv/large, mode: "0644" } }
+${more}`,
+    "handlers/main.yml": "- { name: Restart, shell: echo restarted >>/srv/restarts }\n",
+  });
+  const observed = { ...JINJA, mode: "observe" };
+  const tasks = ['"Configure" (taken/tasks/main.yml:3)', '"Ship it" (taken/tasks/main.yml:4)'];
+  const changes = [...tasks, 'the handler "Restart" (taken/handlers/main.yml:1)'];
+  const failing = "- { name: Ask, command: id }\n- { name: Refuse, fail: { msg: 'no {{ token }}' } }\n";
+
+  host.merge([role("taken", files(failing))], observed);
+  const incomplete = await host.rollcall("check", "--preview");
+  expect(incomplete.text).toMatch(/unknown: check mode skips the task "Ask".* incomplete: .*"Refuse".*no <secret>/);
+  expect(incomplete.code).toBe(4);
+
+  host.merge([role("taken", files())], observed);
+  const { repository } = host.fleet;
+  const manifest = JSON.parse(repository.read("host-roles/host.yaml"));
+  const unmerged = role("taken", files("- { name: Probe, command: touch /srv/probed, check_mode: false }\n"), {
+    allow: { tasks: ["Probe"] },
+  });
+  repository.write({ "host-roles/host.yaml": JSON.stringify({ ...manifest, resources: [unmerged] }) });
+  const before = await snapshot(host.node);
+  const preview = await host.rollcall("check", "--preview");
+  const written = compareSnapshots(before, await snapshot(host.node));
+  repository.git("reset", "-q", "--hard");
+  expect(written.filter((line) => !line.startsWith("changed /tmp:"))).toEqual([]);
+  expect(preview.text).toContain(`on ${host.node.name} ${changes.map((change) => `would change ${change}`).join(" ")}`);
+  expect(preview.code, preview.text).toBe(0);
+
+  host.merge([role("taken", files())], JINJA);
+  const run = await host.rollcall("reconcile");
+  expect(run.text).toContain(`ansible_role:taken changed ${changes.join(", ")}`);
+  expect(await host.sh("cat /srv/taken")).toBe(`8080 ${SECRET}`);
+
+  await host.sh("rm /srv/large");
+  await host.fails([role("taken", files(failing))], `ansible_role:taken changed ${tasks[1]}, "Ask"`, JINJA);
+}, 900_000);

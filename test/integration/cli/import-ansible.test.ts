@@ -58,3 +58,13 @@ it("--not-secret takes a place as the report prints it or from the working direc
   });
   expect(readFileSync(join(fleet, "roster/groups/all.yaml"), "utf8")).toContain("demo_token: demo");
 });
+
+it("--become stands for the flag of ansible-playbook, so that a play without become gets no note", () => {
+  const files = { hosts: "a\n", "site.yml": "- { hosts: all, roles: [app] }" };
+  const countNotes = (flags: string) => {
+    const { notes } = fleetBeside(files).rollcall(`import ansible ../infra/site.yml -i ../infra/hosts ${flags}`);
+    return notes.filter(({ reason }) => reason.includes("become")).length;
+  };
+  expect(countNotes("--bridge")).toBeGreaterThan(0);
+  expect(countNotes("--bridge --become")).toBe(0);
+});

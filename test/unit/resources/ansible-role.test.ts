@@ -384,3 +384,9 @@ describe("the rollout of an Ansible role", () => {
     expect(desk.nodes.get("n1").files.get("/etc/after")).toBeDefined();
   });
 });
+
+it("a plan predicts that a role which always ends its play is claimed, unless that ending has a verify", async () => {
+  const tasks = { "tasks/main.yml": `- { name: Stop, meta: end_host }\n${COPY}` };
+  expect(await planText(tasks)).toMatch(/the play ends.*"Stop"/);
+  expect(await planText(tasks, { verify: { Stop: "test -e /srv/site" } })).not.toContain("the play ends");
+});

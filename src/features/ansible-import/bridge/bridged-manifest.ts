@@ -6,10 +6,10 @@ import {
   type Consents,
   expressionsInValue,
   lookupsIn,
-  roleTasks,
   textOf,
 } from "../../../resources/ansible-role/analyze-role.ts";
 import { levelsAbove } from "../../../resources/ansible-role/ansible-role-spec.ts";
+import { listNamesReadByRole } from "../../../resources/ansible-role/read-variables.ts";
 import { inventoryReads, isRoleKeyword } from "../../../resources/ansible-role/role-problems.ts";
 import type { TemplateValueMap } from "../../../templates/jinja/value.ts";
 import type { ImportNote } from "../playbooks/findings.ts";
@@ -18,7 +18,14 @@ import { yamlText } from "../playbooks/manifest-text.ts";
 import type { AnsibleProject } from "../playbooks/project.ts";
 import { ansibleMap } from "../playbooks/values.ts";
 import { type BridgedRun, bridgedRun } from "./bridged-run.ts";
-import { type HostVariables, readableNames, unrenderedVariables, variablesOn } from "./bridged-variables.ts";
+import {
+  findSharedDefaults,
+  type HostVariables,
+  listDefinedNames,
+  unrenderedVariables,
+  variablesOn,
+  withoutDefaults,
+} from "./bridged-variables.ts";
 import { needsCollections } from "./builtin-modules.ts";
 import { neededCollections } from "./collection-roles.ts";
 import { differencesOf, numberedMaps } from "./differences.ts";
@@ -100,10 +107,12 @@ function bridgedManifest(
   found: readonly ReviewedVariant[],
   context: BridgeContext,
 ): BridgedManifest {
+  const defaults = findSharedDefaults(found.map(({ variables }) => variables));
   const variants = [
-    ...Map.groupBy(found, ({ filesKey, variables: { vars, params } }) =>
-      JSON.stringify([filesKey, vars, params]),
-    ).values(),
+    ...Map.groupBy(found, ({ filesKey, variables }) => {
+      const { vars, params } = withoutDefaults(variables, defaults);
+      return JSON.stringify([filesKey, vars, params]);
+    }).values(),
   ];
 
   const fileSets = [...new Map(found.map(({ filesKey, run }) => [filesKey, run]))];
@@ -118,8 +127,17 @@ function bridgedManifest(
       variants.length === 1
         ? {}
         : { id: `${name}-${index + 1}`, only: [...new Set(same.flatMap(({ nodes }) => nodes))] };
-    const keys = resourceKeys(first.run, { ...first.variables, inherited }, prefixOf(first.filesKey));
-    return { keys: { type: "ansible_role", ...place, ...keys }, consents: consentsOf(first), findings: first.findings };
+    const keys = resourceKeys(
+      first.run,
+      { ...withoutDefaults(first.variables, defaults), inherited },
+      defaults,
+      prefixOf(first.filesKey),
+    );
+    return {
+      keys: { type: "ansible_role", ...place, ...keys },
+      consents: consentsOf(first, defaults),
+      findings: first.findings,
+    };
   });
 
   const expressions = [
@@ -129,6 +147,10 @@ function bridgedManifest(
   const needsAll = occurrences.some(({ section }) => needsCollections(section.steps, expressions));
   const requires = context.requires.get(name) ?? [];
   const withheld = fileSets.flatMap(([, { files }]) => files.filter(({ isWithheld }) => isWithheld));
+  const roleVariables = ansibleMap([
+    unrenderedVariables(defaults) ?? {},
+    ...withheld.map(({ secrets = {} }) => secrets),
+  ]);
 
   const reboots = fileSets.some(([, run]) => run.reboots);
   const head = yamlText({
@@ -138,8 +160,9 @@ function bridgedManifest(
     mode: "observe",
     requires: requires.length === 0 ? undefined : requires,
     reboot: reboots ? "if-needed" : undefined,
-    vars: withheld.length === 0 ? undefined : ansibleMap(withheld.map(({ secrets = {} }) => secrets)),
-    resources: [{ type: "package", name: needsAll ? "ansible" : "ansible-core" }],
+    vars: Object.keys(roleVariables).length === 0 ? undefined : roleVariables,
+    // Debian's ansible-core recommends all community collections.
+    resources: [{ type: "package", name: needsAll ? "ansible" : "ansible-core", recommends: false }],
   }).replace(
     /^mode: observe$/m,
     "# Nothing runs until you change this to enforce. A plan cannot list what the Ansible role then does.\n$&",
@@ -234,9 +257,9 @@ function controllerLookups(code: string, places: SourcePlaces): readonly BridgeO
 }
 
 /** The import consents to what has run on the nodes so far. */
-function consentsOf({ run, variables: { vars, params } }: Variant): Consents {
+function consentsOf({ run, variables: { vars, params } }: Variant, defaults: TemplateValueMap): Consents {
   const { consents } = analyzeRole(run.files);
-  const lookups = new Set([...consents.lookups, ...lookupsIn(expressionsInValue([vars, params]).join("\n"))]);
+  const lookups = new Set([...consents.lookups, ...lookupsIn(expressionsInValue([defaults, vars, params]).join("\n"))]);
   return { ...consents, lookups: [...lookups].filter((name) => !CONTROLLER_LOOKUP.test(name)) };
 }
 
@@ -246,12 +269,6 @@ function variantsOfRun(
   { project, fleet, extraVariables }: BridgeContext,
 ): readonly Variant[] {
   const filesKey = sha256Hex(run.files.map(({ name, content }) => `${content.sha256} ${name}`).join("\n"));
-  const { expressions } = analyzeRole(run.files);
-  const loops = roleTasks(run.files).flatMap(({ keywords }) =>
-    Object.entries(keywords).flatMap(([key, value]) =>
-      key.startsWith("with_") && typeof value === "string" ? value : [],
-    ),
-  );
 
   const ofEntry = typeof section.source === "string" ? {} : ansibleMap(section.source.keywords.vars);
   const parameters = { ...run.parameters, ...extraVariables };
@@ -260,8 +277,7 @@ function variantsOfRun(
   const notice = project.source.settings.get("ansible_managed");
   const ofSettings: TemplateValueMap = notice === undefined ? {} : { ansible_managed: notice };
   const sources = { ...run, ofSettings, ofPlay: section.start, ofEntry, fleet, play, parameters };
-  const words = new Set(["inventory_hostname", ...readableNames([expressions, ...loops].join("\n"), sources)]);
-  if (!run.files.some((file) => textOf(file).includes("ansible_managed"))) words.delete("ansible_managed");
+  const words = listNamesReadByRole(run.files, () => listDefinedNames(sources));
 
   return (play.hosts.length === 0 ? [null] : play.hosts).map((host) => ({
     run,
@@ -286,10 +302,11 @@ function withFormattedNotice(variables: HostVariables, { source, managedNotice }
 function resourceKeys(
   { roles: [source, ...dependencies], files, playbookPath }: BridgedRun,
   { inherited, vars, params }: HostVariables,
+  defaults: TemplateValueMap,
   prefix: string,
 ) {
   const analysis = analyzeRole(files);
-  const inValues = expressionsInValue([vars, params]).join("\n");
+  const inValues = expressionsInValue([defaults, vars, params]).join("\n");
   const reads = inventoryReads(`${analysis.expressions}\n${inValues}`);
   const asVariables = Object.entries(params).filter(([name]) => isRoleKeyword(name));
   const withheld = files.filter(({ isWithheld }) => isWithheld);
@@ -302,7 +319,6 @@ function resourceKeys(
     playbook_dir: hasFilesBeside ? [prefix + PLAYBOOK_FILES, ...playbookPath].join("/") : undefined,
     secret_files:
       withheld.length === 0 ? undefined : Object.fromEntries(withheld.map((file) => [file.name, textOf(file)])),
-    inherit_vars: inherited.length === 0 ? undefined : inherited,
     vars: unrenderedVariables({ ...vars, ...Object.fromEntries(asVariables) }),
     params: unrenderedVariables(Object.fromEntries(Object.entries(params).filter(([name]) => !isRoleKeyword(name)))),
     hosts: reads.hostvars || (reads.groups && !inherited.includes("groups")) ? "{{ nodes('all') }}" : undefined,

@@ -1,12 +1,12 @@
 import { expressionsInValue } from "../../../resources/ansible-role/analyze-role.ts";
-import { inventoryReads } from "../../../resources/ansible-role/role-problems.ts";
+import { listReadableNames } from "../../../resources/ansible-role/read-variables.ts";
 import type { TemplateValue, TemplateValueMap } from "../../../templates/jinja/value.ts";
 import type { InventoryHost } from "../inventory/groups.ts";
 import type { FleetVariables } from "../playbooks/fleet-variables.ts";
 import { preserveScalarTypes } from "../playbooks/manifest-text.ts";
 import type { Play } from "../playbooks/plays.ts";
 import { type AnsibleVariableLayers, importedVariableName } from "../playbooks/task-scope.ts";
-import { containsJinja, mapAnsibleTexts } from "../playbooks/values.ts";
+import { ansibleMap, containsJinja, isSameJson, mapAnsibleTexts } from "../playbooks/values.ts";
 
 /** Where a bridged role's variables come from, in order of increasing precedence. */
 export interface VariableSources {
@@ -33,34 +33,20 @@ export interface HostVariables {
   /** The other values, still in Ansible's Jinja. */
   readonly vars: TemplateValueMap;
   readonly params: TemplateValueMap;
+  /** Those of `vars` that an inventory would override. */
+  readonly defaults: TemplateValueMap;
 }
 
-/** These describe the controller's connection, which a bridged role does not use. */
-const CONNECTION =
-  /^ansible_(connection|host|pass|password|private_key_file|(ssh_(?!user|port|host$)|become|sudo|winrm)\w*|\w+_interpreter)$/;
-
-/** The lookup `vars`, and the maps that hold a host's variables, can read a variable by a computed name. */
-const COMPUTED_NAME =
-  /["'](ansible\.builtin\.)?vars["']|\bvarnames\b|(?<![\w.])(vars|hostvars\s*\[\s*inventory_hostname\s*\])\s*(\[(?!\s*["']\w+["']\s*\])|\.(get|items|keys)\(|[|,)}])/;
-
-export function readsByComputedName(code: string): boolean {
-  return COMPUTED_NAME.test(code);
-}
-
-/** Returns the names of the variables that Jinja may read. */
-export function readableNames(
-  code: string,
-  { fleet, ofPlay, ofEntry, parameters, secretDefaults }: VariableSources,
-): readonly string[] {
-  const computed = readsByComputedName(code)
-    ? [
-        ...fleet.names,
-        ...Object.keys({ ...ofPlay.defaults, ...ofPlay.variables, ...ofEntry, ...secretDefaults, ...parameters }),
-      ]
-    : [];
-  // Ansible derives `group_names` from the inventory, which the roster keeps as the variable `groups`.
-  const words = [...(code.match(/\w+/g) ?? []), ...computed].filter((word) => word !== "groups");
-  return inventoryReads(code).groups ? [...words, "groups"] : words;
+/** Lists the variables that a computed name can reach. */
+export function listDefinedNames({
+  fleet,
+  ofPlay,
+  ofEntry,
+  parameters,
+  secretDefaults,
+}: VariableSources): readonly string[] {
+  const ofRun = { ...ofPlay.defaults, ...ofPlay.variables, ...ofEntry, ...secretDefaults, ...parameters };
+  return [...fleet.names, ...Object.keys(ofRun)];
 }
 
 /** Returns the variables that a role with these words can read on one host, including those that their values read. */
@@ -75,18 +61,24 @@ export function variablesOn(
 
   const names = new Set(words);
   for (const name of names) {
-    const [key, layer] = (CONNECTION.test(name) ? null : placeOf(name, inRoster, sources)) ?? [];
+    const [key, layer] = placeOf(name, inRoster, sources) ?? [];
     if (key === undefined) continue;
     const value = layer?.[name] ?? null;
     found.push([name, key, value]);
     if (containsJinja(value))
-      for (const word of readableNames(expressionsInValue(value).join("\n"), sources)) names.add(word);
+      for (const word of listReadableNames(expressionsInValue(value).join("\n"), () => listDefinedNames(sources)))
+        names.add(word);
   }
   found.sort(([one], [other]) => (one < other ? -1 : 1));
 
-  const under = (wanted: keyof HostVariables): TemplateValueMap =>
-    Object.fromEntries(found.flatMap(([name, key, value]) => (key === wanted ? [[name, value]] : [])));
-  return { inherited: Object.keys(under("inherited")), vars: under("vars"), params: under("params") };
+  const under = (...wanted: readonly (keyof HostVariables)[]): TemplateValueMap =>
+    Object.fromEntries(found.flatMap(([name, key, value]) => (wanted.includes(key) ? [[name, value]] : [])));
+  return {
+    inherited: Object.keys(under("inherited")),
+    vars: under("vars", "defaults"),
+    params: under("params"),
+    defaults: under("defaults"),
+  };
 }
 
 /** Returns how a variable is passed and the layer that has its value, or null if the role's own files decide. */
@@ -102,8 +94,26 @@ function placeOf(
   if (Object.hasOwn(ofSettings, name) && inRoster[name] !== ofSettings[name]) return ["vars", ofSettings];
   if (Object.hasOwn(inRoster, name))
     return [containsJinja(inRoster[name]) || importedVariableName(name) !== name ? "vars" : "inherited", inRoster];
-  if (Object.hasOwn(secretDefaults, name)) return ["vars", secretDefaults];
-  return Object.hasOwn(ofPlay.defaults, name) && !ownDefaults.has(name) ? ["vars", ofPlay.defaults] : null;
+  if (Object.hasOwn(secretDefaults, name)) return ["defaults", secretDefaults];
+  return Object.hasOwn(ofPlay.defaults, name) && !ownDefaults.has(name) ? ["defaults", ofPlay.defaults] : null;
+}
+
+/** Returns the defaults that all these hosts agree on. They become the role's `vars`, so that the roster can override them. */
+export function findSharedDefaults(hosts: readonly HostVariables[]): TemplateValueMap {
+  const agrees = ({ inherited, vars, params, defaults }: HostVariables, name: string, value: TemplateValue): boolean =>
+    Object.hasOwn(defaults, name)
+      ? isSameJson(defaults[name], value)
+      : inherited.includes(name) || Object.hasOwn(vars, name) || Object.hasOwn(params, name);
+
+  const shared = Object.entries(ansibleMap(hosts.map(({ defaults }) => defaults))).filter(
+    ([name, value]) => importedVariableName(name) === name && hosts.every((host) => agrees(host, name, value)),
+  );
+  return Object.fromEntries(shared);
+}
+
+export function withoutDefaults(host: HostVariables, shared: TemplateValueMap): HostVariables {
+  const isShared = (name: string): boolean => Object.hasOwn(shared, name) && Object.hasOwn(host.defaults, name);
+  return { ...host, vars: Object.fromEntries(Object.entries(host.vars).filter(([name]) => !isShared(name))) };
 }
 
 /** Writes variables so that rollcall passes them on with their types, and leaves their Jinja to Ansible. */

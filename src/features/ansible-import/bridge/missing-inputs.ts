@@ -1,5 +1,5 @@
 import { isSecretName, mayNameSecret } from "../../../model/secret/secret-names.ts";
-import { lookupsIn, textOf } from "../../../resources/ansible-role/analyze-role.ts";
+import { lookupsIn, textOf, withoutPlainText } from "../../../resources/ansible-role/analyze-role.ts";
 import type { ImportNote } from "../playbooks/findings.ts";
 import type { FleetVariables } from "../playbooks/fleet-variables.ts";
 import type { BridgedRun } from "./bridged-run.ts";
@@ -75,7 +75,7 @@ function undefinedSecrets(
   const isGuarded = (name: string): boolean =>
     new RegExp(String.raw`\b${name}\b[\w.[\]"']*\s*(\|\s*(default|d)\b|is\s+(not\s+)?(un)?defined)`).test(code);
 
-  return [...new Set(namesIn(code.replace(NO_VARIABLE, " ")))]
+  return [...new Set(namesIn(withoutPlainText(code).replace(NO_VARIABLE, " ")))]
     .filter((name) => (isSecretName(name) || mayNameSecret(name)) && !name.startsWith("ansible_"))
     .filter((name) => !given.has(name) && !isGuarded(name) && !files.some((file) => mayDefine(file, name)));
 }

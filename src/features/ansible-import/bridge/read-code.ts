@@ -1,6 +1,7 @@
 import { analyzeRole, expressionsInValue } from "../../../resources/ansible-role/analyze-role.ts";
+import { readsByComputedName } from "../../../resources/ansible-role/read-variables.ts";
 import { mapOrEmpty, readAnsibleDocument } from "../../../resources/ansible-role/role-tasks.ts";
-import { type HostVariables, readsByComputedName } from "./bridged-variables.ts";
+import type { HostVariables } from "./bridged-variables.ts";
 import type { CopiedFile } from "./withheld-secrets.ts";
 
 /** Jinja that Ansible may evaluate for a bridged role. */

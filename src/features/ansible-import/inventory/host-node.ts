@@ -1,9 +1,10 @@
 import type { z } from "zod";
 import type { Fleet } from "../../../desired/desired-state.ts";
-import { type ImportedNode, toValidName } from "../../../desired/edit/imported-node.ts";
+import type { ImportedNode } from "../../../desired/edit/imported-node.ts";
 import { formatVariable } from "../../../desired/edit/written-variable.ts";
 import { formatYamlString } from "../../../desired/edit/yaml-text.ts";
 import { account, hostAddress, port } from "../../../model/scalar.ts";
+import { toValidName } from "../../../model/valid-name.ts";
 import { jumpHostIn, otherSshOptions, SSH_ARGUMENT_SETTINGS } from "./connection-settings.ts";
 import type { InventoryHost } from "./groups.ts";
 import { resolveHostVariable, type UnresolvedVariableReason } from "./host-text.ts";

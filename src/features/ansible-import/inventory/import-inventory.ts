@@ -1,5 +1,6 @@
 import type { Fleet } from "../../../desired/desired-state.ts";
-import { type ImportedNode, toValidName } from "../../../desired/edit/imported-node.ts";
+import type { ImportedNode } from "../../../desired/edit/imported-node.ts";
+import { toValidName } from "../../../model/valid-name.ts";
 import { type Inventory, type InventoryHost, resolveInventory, type VariableFile } from "./groups.ts";
 import { convertHostToNode, type OmittedSetting } from "./host-node.ts";
 import { resolveHostVariable } from "./host-text.ts";

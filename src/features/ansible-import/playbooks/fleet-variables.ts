@@ -1,5 +1,5 @@
-import { toValidName } from "../../../desired/edit/imported-node.ts";
 import { cached } from "../../../kit/cached.ts";
+import { toValidName } from "../../../model/valid-name.ts";
 import type { TemplateValue, TemplateValueMap } from "../../../templates/jinja/value.ts";
 import type { InventoryHost } from "../inventory/groups.ts";
 import type { ImportedInventory } from "../inventory/import-inventory.ts";
@@ -79,10 +79,16 @@ export class FleetVariables {
       .map(({ name }) => name);
   }
 
+  get readsMembership(): boolean {
+    return this.used.has("groups") || this.used.has("group_names");
+  }
+
   isWritten(name: string): boolean {
+    // The roster computes these from its labels.
+    if (name === "groups" || name === "group_names") return false;
+    if (name === "inventory_hostname" && this.readsMembership) return true;
     return (
-      this.used.has(name) ||
-      !(CONNECTION.test(name) || /^(groups|group_names|inventory_hostname(_short)?|ansible_managed)$/.test(name))
+      this.used.has(name) || !(CONNECTION.test(name) || /^(inventory_hostname(_short)?|ansible_managed)$/.test(name))
     );
   }
 

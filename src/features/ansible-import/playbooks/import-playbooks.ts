@@ -1,7 +1,7 @@
-import { toValidName } from "../../../desired/edit/imported-node.ts";
 import { roleManifestPath } from "../../../desired/layout.ts";
 import { BASE_ROLE } from "../../../desired/roles/roles-of.ts";
 import { cached } from "../../../kit/cached.ts";
+import { toValidName } from "../../../model/valid-name.ts";
 import type { FileWrite } from "../../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import type { TemplateValueMap } from "../../../templates/jinja/value.ts";

@@ -105,8 +105,8 @@ function lastSetting(
 }
 
 /**
- * Adds a note if a play does not become root. It may rely on `ansible-playbook --become`, so its tasks are still
- * imported as root's.
+ * Adds a note if a play does not become root. Its tasks are still imported as root's, because it may rely
+ * on a flag that the import was not given.
  */
 function noteMissingBecome(project: AnsibleProject, play: Play, variables: TemplateValueMap): void {
   const become = variables.ansible_become ?? play.written.become ?? project.source.settings.get("become");
@@ -114,6 +114,7 @@ function noteMissingBecome(project: AnsibleProject, play: Play, variables: Templ
     return;
   project.note(play, {
     reason: "this play does not become root, but its resources are applied as root",
-    instead: "Set owner or user wherever a task relied on the login account, or add become: false and import again.",
+    instead:
+      "If you run Ansible with --become, import with it too. Otherwise set owner or user wherever a task relied on the login account, or add become: false and import again.",
   });
 }

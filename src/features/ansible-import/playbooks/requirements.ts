@@ -1,11 +1,11 @@
 import { isMap, isScalar, isSeq } from "yaml";
-import { toValidName } from "../../../desired/edit/imported-node.ts";
 import { overlayWrites } from "../../../desired/edit/overlay.ts";
 import { roleFilesDirectory } from "../../../desired/layout.ts";
 import { obstacleToAdding } from "../../../desired/vendor/vendor-edits.ts";
 import { editVendorFile, readVendorFile, type VendorEntry } from "../../../desired/vendor/vendor-file.ts";
 import { hashOfTarget } from "../../../desired/vendor/vendored-content.ts";
 import { directoryOf } from "../../../kit/paths.ts";
+import { toValidName } from "../../../model/valid-name.ts";
 import { refSchema, sourceSchema, treePathSchema } from "../../../model/vendor-source.ts";
 import type { FileWrite } from "../../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";

@@ -1,10 +1,12 @@
-import { type ImportedNode, importedNodeYaml, toValidName } from "../../../desired/edit/imported-node.ts";
+import { type ImportedNode, importedNodeYaml } from "../../../desired/edit/imported-node.ts";
 import { nodeFile } from "../../../desired/layout.ts";
+import { toValidName } from "../../../model/valid-name.ts";
 import type { FileWrite } from "../../../ports/desired-editor.ts";
 import type { TemplateValue, TemplateValueMap } from "../../../templates/jinja/value.ts";
 import { tryTranslate, Untranslatable, untranslatable } from "./findings.ts";
 import type { FleetVariables } from "./fleet-variables.ts";
 import { preserveScalarTypes, yamlText } from "./manifest-text.ts";
+import { membershipVariables } from "./membership-variables.ts";
 import type { ImportedResourceFields } from "./modules/module.ts";
 import type { Play } from "./plays.ts";
 import type { AnsibleProject } from "./project.ts";
@@ -23,11 +25,16 @@ export function rosterFiles(
 ): readonly FileWrite[] {
   const { nodeNames } = fleet.inventory;
   const groupNames = new Set<string>();
-  const groupFile = (wanted: string, keys: ImportedResourceFields, variables: TemplateValueMap): FileWrite => {
+  const groupFile = (
+    wanted: string,
+    keys: ImportedResourceFields,
+    variables: TemplateValueMap,
+    translated: TemplateValueMap = {},
+  ): FileWrite => {
     const name = availableName(toValidName(wanted), (candidate) => !groupNames.has(candidate));
     groupNames.add(name);
     const path = `roster/groups/${name}.yaml`;
-    return { path, text: yamlText(keys) + variablesText(project, fleet, variables, path) };
+    return { path, text: yamlText(keys) + variablesText(project, fleet, variables, path, translated) };
   };
 
   const selector = (group: string): TemplateValue => [group === "all" ? group : `label:${toValidName(group)}=yes`];
@@ -38,6 +45,7 @@ export function rosterFiles(
         name,
         { match: selector(name), priority: Object.keys(variables).length === 0 ? undefined : index || undefined },
         variables,
+        name === "all" ? membershipVariables(fleet) : {},
       ),
     );
 
@@ -82,6 +90,7 @@ function variablesText(
   fleet: FleetVariables,
   variables: TemplateValueMap,
   file: string,
+  translated: TemplateValueMap = {},
 ): string {
   const scope = new TaskScope(
     { project, fleet, play: null, directories: [], roleVariables: new Map(), reads: new Set(), missing: new Set() },
@@ -107,5 +116,6 @@ function variablesText(
       );
       return [];
     });
-  return entries.length === 0 ? "" : yamlText({ vars: preserveScalarTypes(Object.fromEntries(entries)) });
+  const vars = { ...translated, ...Object.fromEntries(entries) };
+  return Object.keys(vars).length === 0 ? "" : yamlText({ vars: preserveScalarTypes(vars) });
 }

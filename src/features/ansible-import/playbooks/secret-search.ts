@@ -3,7 +3,7 @@ import { cached } from "../../../kit/cached.ts";
 import { baseName } from "../../../kit/paths.ts";
 import { isSecretName } from "../../../model/secret/secret-names.ts";
 import { ansibleYamlValue, parseAnsibleYaml } from "../inventory/ansible-yaml.ts";
-import { isPublicText } from "../public-texts.ts";
+import { isIcon, isPublicText } from "../public-texts.ts";
 import { findSuspectedSecretLines } from "../suspected-secrets.ts";
 
 /** A line of a file, or with `line: null` the whole file. */
@@ -64,7 +64,7 @@ export class SecretSearch {
   /** Returns a file that is suspected as a whole, unless its content is public or settled. */
   asWhole(path: string): readonly FilePart[] {
     const text = this.#textOf(path);
-    if (isPublicText(text)) return [];
+    if (isPublicText(text) || isIcon(path, text)) return [];
 
     const isOneLine = !text.trimEnd().includes("\n");
     const isSettled = this.#isSettled(path, 1, isOneLine ? 1 : 0);

@@ -1,7 +1,7 @@
-import { toValidName } from "../../../desired/edit/imported-node.ts";
 import { cached } from "../../../kit/cached.ts";
 import { isWithin } from "../../../kit/paths.ts";
 import type { FileContent } from "../../../model/file-content.ts";
+import { toValidName } from "../../../model/valid-name.ts";
 import { asText, composeMap } from "../../../resources/compose/project/compose-value.ts";
 import { MAIN_FILES, OVERRIDE_FILES } from "../../../resources/compose/project/read-stack.ts";
 import { ancestorsOf } from "../machine/proposed-role.ts";

@@ -9,6 +9,7 @@ import { warnOfLiteralTemplates } from "./literal-templates.ts";
 import {
   convertDrain,
   type EarlierRole,
+  keepInheritance,
   needsLiteralMark,
   type RoleConversion,
   readText,
@@ -36,7 +37,7 @@ export function convertJinjaRole(role: EarlierRole): RoleConversion {
   const settings = convertDrain(convertVariables(withoutKeys(role.source.value, "syntax")));
   const withHealth = convertKey(settings, "health", (health) => convertTexts(health, convertValue));
   const manifest = convertKey(withHealth, "resources", (resources) =>
-    convertMaps(resources, (entry) => convertEntry(keepLiteral(entry), role)),
+    convertMaps(resources, (entry) => keepInheritance(convertEntry(keepLiteral(entry), role))),
   );
   return { manifest, texts, diagnostics: warnOfLiteralTemplates(role.source), notes: [], frozen: [] };
 }

@@ -12,6 +12,7 @@ import { parseSimpleTemplate } from "./parse-simple-template.ts";
 import {
   convertDrain,
   type EarlierRole,
+  keepInheritance,
   needsLiteralMark,
   type RoleConversion,
   readText,
@@ -51,7 +52,9 @@ export function convertPlainRole(role: EarlierRole): RoleConversion {
   const withHealth = convertKey(convertDrain(role.source.value), "health", (health) =>
     convertTexts(health, literalToJinja),
   );
-  const manifest = convertKey(withHealth, "resources", (resources) => convertMaps(resources, convertEntry));
+  const manifest = convertKey(withHealth, "resources", (resources) =>
+    convertMaps(resources, (entry) => keepInheritance(convertEntry(entry))),
+  );
   const diagnostics = [
     ...refuseJinjaKeys(role.source),
     ...refuseMalformedTags(role),

@@ -78,3 +78,8 @@ function shipsTemplateNames(entry: YamlMap, { name, files }: EarlierRole, isComp
   const rendered = listOf(entry.templates).map((template) => `${source}/${template}`);
   return files.paths.some((path) => path.startsWith(start) && isTemplateName(path) && !rendered.includes(path));
 }
+
+/** A bridged role of version 2 got only the variables that it listed. Any other variable would make it run again. */
+export function keepInheritance(entry: YamlMap): YamlMap {
+  return entry.type !== "ansible_role" || "inherit_vars" in entry ? entry : { ...entry, inherit_vars: "false" };
+}

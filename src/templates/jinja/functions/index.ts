@@ -5,6 +5,7 @@ import { isMap, pythonText, type TemplateValue, type TemplateValueMap } from "..
 import { ADDRESS_FUNCTIONS } from "./addresses.ts";
 import { COLLECTION_FUNCTIONS } from "./collections.ts";
 import { ENCODING_FUNCTIONS } from "./encodings.ts";
+import { INVENTORY_FUNCTIONS } from "./inventory.ts";
 import { NUMBER_FUNCTIONS } from "./numbers.ts";
 import { PATTERN_FUNCTIONS } from "./patterns.ts";
 import { asList, type FunctionTable, isTemplateTruthy } from "./signature.ts";
@@ -78,6 +79,7 @@ export const TEMPLATE_FUNCTIONS: FunctionTable = {
   ...ENCODING_FUNCTIONS,
   ...NUMBER_FUNCTIONS,
   ...ADDRESS_FUNCTIONS,
+  ...INVENTORY_FUNCTIONS,
 };
 
 export const TEMPLATE_TESTS = TEST_FUNCTIONS;

@@ -21,3 +21,26 @@ it("the roles that release 0.9.0 bridged keep their digests and listings, and ru
   });
   expect(Object.fromEntries(found)).toEqual(JSON.parse(readFileSync(RECORDED, "utf8")));
 });
+
+it.each(["", "syntax: jinja\n"])(
+  "a role of version 2 with %j keeps its listing although the roster has a variable that it reads",
+  (syntax) => {
+    const load = (vars: string) => {
+      const { state, diagnostics } = loadDesired(
+        textFiles({
+          "roster/fleet.yaml": "version: 2\ngeneration: 1\n",
+          "roster/nodes/n1.yaml": `{ name: n1, class: web, address: n1.example.org, roles: [app], vars: ${vars} }`,
+          "host-roles/app.yaml": `role: app\nversion: 1\ndescription: A.\n${syntax}resources: [{ type: ansible_role, source: app }]\n`,
+          "host-roles/app/files/app/defaults/main.yml": "port: 80\n",
+          "host-roles/app/files/app/tasks/main.yml": "- debug: { msg: '{{ port }}' }\n",
+        }),
+      );
+      const [{ digest, targets }] = unitsOf(state, EMPTY_OBSERVED_STATE);
+      return {
+        digests: [digest, targets[0].digest],
+        findings: diagnostics.map(({ severity, code }) => `${severity} ${code}`),
+      };
+    };
+    expect(load("{ port: 81 }")).toEqual({ digests: load("{}").digests, findings: ["warning ambiguous-value"] });
+  },
+);

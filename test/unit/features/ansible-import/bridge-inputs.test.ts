@@ -72,3 +72,36 @@ it.each(["group_vars/web.yml", "roles/app/vars/main.yml"])(
     ]);
   },
 );
+
+const FINGERPRINT = "0123456789ABCDEF0123456789ABCDEF01234567";
+const inMap = (value: string) => `set_fact:\n    a: >-\n      {{ a + [{\n        'password': ${value},\n      }] }}`;
+const copyPrivately = (name: string) => `copy: { src: ${name}, dest: /a, mode: '0640' }`;
+
+it.each([
+  [copyPrivately("favicon.ico"), { "roles/app/files/favicon.ico": "\0\0\x01\0\x01\0" }, false],
+  [copyPrivately("store.ico"), { "roles/app/files/store.ico": "\x01\0binary" }, true],
+  [`command: gpg --recv-key ${FINGERPRINT}`, {}, false],
+  [`{ command: 'x {{ pgp_signing_key }}', vars: { pgp_signing_key: ${FINGERPRINT} } }`, {}, false],
+  [`{ command: 'x {{ jwt_signing_key }}', vars: { jwt_signing_key: ${FINGERPRINT} } }`, {}, true],
+  [inMap("item.json.password"), {}, false],
+  [inMap("'hunter2'"), {}, true],
+])("%j with %j is kept off the bridge as a secret: %s", (task, more, isSecret) => {
+  const [outcome] = imported([task, "frobnicate: { level: 1 }"], more, [], true).outcomes;
+  expect(outcome.status === "left-over").toBe(isSecret);
+});
+
+it("a word between two tags of a template is not taken for a missing secret", () => {
+  const more = { "roles/app/templates/a.j2": "server {{ b.name }} cookie {{ b.name }} check\n" };
+  const { notes } = imported(["template: { src: a.j2, dest: /a }", "frobnicate: { level: 1 }"], more, [], true);
+  expect(notes.map(({ reason }) => reason).join()).not.toContain("cookie");
+});
+
+it("a bridged role installs Ansible without the collections that Debian recommends", () => {
+  const { on } = imported(
+    ["getent: { database: passwd }", "debug: { msg: '{{ getent_passwd }}' }", "frobnicate: {}"],
+    {},
+    [],
+    true,
+  );
+  expect(on("a")[0]).toMatchObject({ type: "package", recommends: false });
+});
