@@ -52,9 +52,12 @@ export const duration = z
   .meta({ pattern: "^([0-9]+(ms|s|m|h|d))+$" });
 
 /** The name of a node, role or class, at most 63 characters long. */
-export const name = z
-  .string()
-  .regex(/^[a-z0-9][a-z0-9._-]{0,62}$/, "must start with a lower-case letter or digit and hold only a-z 0-9 . _ -");
+export const name = z.string().regex(/^[a-z0-9][a-z0-9._-]{0,62}$/, {
+  error: ({ input = "" }) =>
+    input.length > 63
+      ? `has ${input.length} characters, and a name may have 63`
+      : "must start with a lower-case letter or digit and hold only a-z 0-9 . _ -",
+});
 
 /**
  * A normalized absolute path, without `.` or `..` parts and without doubled or trailing slashes. Control characters are

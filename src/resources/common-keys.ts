@@ -76,7 +76,7 @@ export const environmentName = z.string().regex(/^[A-Za-z_]\w*$/, "must be a var
 export const sourcePath = z
   .string()
   .regex(
-    /^(?!(?:.*\/)?\.{0,2}(?:\/|$))[^\\\p{Cc}]+$/u,
+    /^(?!(?:.*\/)?\.{0,2}(?:\/|$))\P{Cc}+$/u,
     "must be a path below the role's files directory, without ./, ../ or a final /",
   );
 
@@ -84,7 +84,7 @@ export const sourcePath = z
 export const sourceOrReference = z
   .string()
   .regex(
-    /^(?:\/|\/?(?!(?:.*\/)?(?:\.{0,2}\/|\.{1,2}$))[^\\\p{Cc}]+)$/u,
+    /^(?:\/|\/?(?!(?:.*\/)?(?:\.{0,2}\/|\.{1,2}$))\P{Cc}+)$/u,
     "must be a path below the role's files directory, or /PATH from the repository's root, without ./, ../ or //",
   )
   .overwrite(trimPath);

@@ -1,6 +1,7 @@
 import { readDraft } from "../desired/draft.ts";
 import { STALE_GENERATION } from "../desired/generation-fence.ts";
 import { validateDraft } from "../desired/load-desired.ts";
+import { checkMissingHostKeys } from "../desired/missing-host-keys.ts";
 import { refuseNewWarnings } from "../desired/refuse-new-warnings.ts";
 import { type Diagnostic, hasErrors, sortDiagnostics } from "../kit/diagnostic.ts";
 import { diagnosticJson } from "../output/json/diagnostics.ts";
@@ -22,7 +23,9 @@ export async function runValidate(
 ): Promise<CommandResult> {
   const tree = await repository.workingTree();
   const draft = readDraft(tree);
-  const { state, generation, diagnostics } = validateDraft(draft);
+  const { state, generation, diagnostics: loaded } = validateDraft(draft);
+  const keyless = state === null ? [] : checkMissingHostKeys({ state, files: tree });
+  const diagnostics = [...loaded, ...keyless];
 
   let asked: ReturnType<Repository["status"]> | undefined;
   const readStatus = () => {

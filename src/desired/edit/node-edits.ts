@@ -22,7 +22,7 @@ export function addNode(name: string, changes: readonly NodeChange[]): (files: D
   return (files) => {
     const path = nodeFile(name);
     if (!nodeName.safeParse(name).success) {
-      const hint = "Use a-z 0-9 . _ -and start with a letter or digit.";
+      const hint = "Use at most 63 of a-z 0-9 . _ - and start with a letter or digit.";
       return refuseEdit(path, {
         code: "invalid-name",
         message: `${JSON.stringify(name)} cannot be a node's name`,

@@ -1,6 +1,6 @@
 import { cached } from "../../kit/cached.ts";
 import { abbreviateList } from "../../kit/text.ts";
-import { spelledValue } from "../../templates/jinja/misread-text.ts";
+import { spelledValue, WHOLE_NUMBER } from "../../templates/jinja/misread-text.ts";
 import { hasJinja, type PlacedMisreading, type Template } from "../../templates/jinja/template.ts";
 import { isList, isMap, type TemplateValue } from "../../templates/jinja/value.ts";
 import type { ProblemText } from "../problem-at.ts";
@@ -50,6 +50,8 @@ export class TextTracer {
 
     const { text = "", sources = [] } = traced.find((trace) => trace.sources.length > 0) ?? {};
     const [first] = sources;
+    if (first === undefined && misreading.isCertain)
+      return { message: `the text "${texts[0]}" is not a number, and is ${use}`, hint: "Convert it with | int." };
     if (first === undefined) return null;
 
     const { source, path } = first.origin;
@@ -111,11 +113,14 @@ function nameOf({ path }: SourceOrigin): string {
 }
 
 function kindOf(text: string): string {
+  if (WHOLE_NUMBER.test(text)) return "a number";
   const value = spelledValue(text);
   return value === null ? "none" : `a ${typeof value}`;
 }
 
 function fixFor(text: string, form: TextSource["form"], isArithmetic: boolean): string {
+  if (WHOLE_NUMBER.test(text)) return `Write ${Number(text)} without quotes, or add | int where it is used.`;
+
   const value = spelledValue(text);
   const keep = isArithmetic ? "Join texts with ~." : `If you mean text, write "${text}" in quotes.`;
   if (value === null) return `Write "{{ none }}" as the value. ${keep}`;

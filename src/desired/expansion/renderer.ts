@@ -105,7 +105,8 @@ export class TemplateRenderer {
   /** Finds what a template misreads when it is rendered with `values`. */
   review(template: Template, values: TemplateGlobals): TemplateReview {
     const inputs = "nodes" in values ? [...Object.values(values), this.#nodeLists] : Object.values(values);
-    if (inputs.every((value) => ambiguousTexts(value).length === 0)) return { misreadings: [], last: [] };
+    const mayMisread = template.multiplies || inputs.some((value) => ambiguousTexts(value).length > 0);
+    if (!mayMisread) return { misreadings: [], last: [] };
     return cached(this.#reviews, this.#identities.keyOf([template, ...Object.values(values)]), () =>
       template.review({ ...values, _nodes: this.#nodeLists }),
     );

@@ -4,6 +4,7 @@ import { readDraft, type SkippedRoles } from "../../desired/draft.ts";
 import { formerNames } from "../../desired/former-names.ts";
 import { generationOf } from "../../desired/generation-fence.ts";
 import { loadDesired, validateDraft } from "../../desired/load-desired.ts";
+import { checkMissingHostKeys } from "../../desired/missing-host-keys.ts";
 import { refuseNewWarnings } from "../../desired/refuse-new-warnings.ts";
 import { checkChangedReaders } from "../../desired/secret-readers.ts";
 import type { EarlierCommits } from "../../engine/deployed/earlier-commits.ts";
@@ -20,7 +21,7 @@ import type { FleetPlan, UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { planFleet } from "../../plan/fleet/planner.ts";
 import { withDueRounds } from "../../plan/rounds/due-rounds.ts";
 import { withRecordedRounds } from "../../plan/rounds/recorded-rounds.ts";
-import { missingHostKeyWarnings, type TrustSource, trustChanges } from "../../plan/trust/trust-changes.ts";
+import { type TrustSource, trustChanges } from "../../plan/trust/trust-changes.ts";
 import { judgeUnattended } from "../../plan/unattended/unattended-verdict.ts";
 import { withUpgradePaths, withWholePaths } from "../../plan/upgrades/recorded-paths.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
@@ -178,7 +179,7 @@ async function planChange(
   const readers = checkReadersOnMain(change, state, base.side);
   const { blocks, warnings } = findingsOf([...(isExempt ? diagnostics : checked), ...readers]);
 
-  const keyless = missingHostKeyWarnings(base.side, { state, files: headFiles });
+  const keyless = findingsOf(checkMissingHostKeys({ state, files: headFiles }, base.side)).warnings;
   const source = {
     blocks,
     warnings: [

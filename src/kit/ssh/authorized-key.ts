@@ -16,6 +16,11 @@ export function parseAuthorizedKey(line: string): AuthorizedKey | null {
   return { options: options.match(/(?:[^,"]|"(?:\\.|[^"\\])*")+/g) ?? [], type, base64, comment };
 }
 
+/** Returns whether a text has a key's type and the start of its data anywhere, as a comment does that has swallowed a line. */
+export function containsKey(text: string): boolean {
+  return /(ssh|ecdsa)-[\w@.-]{1,60}\s+AAAA[A-Za-z0-9+/]{16}/.test(text);
+}
+
 export function formatAuthorizedKey({ options, type, base64, comment }: AuthorizedKey): string {
   return [options.join(","), type, base64, comment].filter((part) => part !== "").join(" ");
 }

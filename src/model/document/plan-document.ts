@@ -28,9 +28,10 @@ export type PlanItemBasis = (typeof PLAN_ITEM_BASES)[number];
 
 /**
  * The kinds of planned item. `unknown` means that the current state was never observed, `keep` that an undeclared
- * resource stays on the node, and `obstacle` that the change is impossible.
+ * resource stays on the node, and `obstacle` that the change is impossible. A `warning` is about a resource that needs no
+ * change, and is not counted.
  */
-export const ITEM_KINDS = ["create", "change", "unknown", "remove", "restart", "keep", "obstacle"] as const;
+export const ITEM_KINDS = ["create", "change", "unknown", "remove", "restart", "keep", "obstacle", "warning"] as const;
 export type ItemKind = (typeof ITEM_KINDS)[number];
 
 /** The risks that a reviewer must decide on, most serious first. */

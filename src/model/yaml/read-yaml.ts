@@ -127,12 +127,37 @@ export function readYamlUncached(file: string, content: FileContent): YamlParseR
 
   const value = compose(text, place, tokenizeYaml(text), report);
   if (left > 0) diagnostics.push(moreFindings(file, left));
-  if (value === null) return { source: null, diagnostics };
+  if (value === null) return { source: null, diagnostics: findCommonCause(file, text) ?? diagnostics };
 
   const offset = createOffsetFinder(text);
   const convert = conversions.get(content);
   const read = convert === undefined ? value : convert(value);
   return { source: { file, text, value: read, locate: (path, part) => place(offset(path, part)) }, diagnostics };
+}
+
+/** Mistakes in the whole file, of which the parser reports only the consequences. */
+const COMMON_CAUSES = [
+  {
+    pattern: /\r(?!\n)/,
+    message: "the lines end in CR without LF, which YAML does not read as a line end",
+    hint: "Save the file with LF line ends.",
+  },
+  {
+    pattern: /^(```|~~~)/m,
+    message: "this line is the fence of a Markdown code block",
+    hint: "Delete the fences, and any text outside them.",
+  },
+] as const;
+
+function findCommonCause(file: string, text: string): readonly Diagnostic[] | null {
+  for (const { pattern, message, hint } of COMMON_CAUSES) {
+    const offset = text.search(pattern);
+    if (offset !== -1)
+      return [
+        { code: "yaml-syntax", severity: "error", file, ...createPositionFinder(text)(offset), key: "", message, hint },
+      ];
+  }
+  return null;
 }
 
 function moreFindings(file: string, left: number): Diagnostic {

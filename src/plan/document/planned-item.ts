@@ -184,12 +184,30 @@ function shownParams(params: ResourceFinding["params"]): Record<string, unknown>
   );
 }
 
+/** These warnings are about a resource that has been applied as far as it can be. */
+const REMARKS: ReadonlySet<string> = new Set(["not-idempotent", "not-verifiable"]);
+
+function isRemark({ severity, reasons }: ResourceFinding): boolean {
+  return severity === "warn" && reasons.some((reason) => REMARKS.has(reason));
+}
+
+function kindWithoutAction(finding: ResourceFinding, released: boolean): ItemKind {
+  if (released && finding.severity === "warn") return "keep";
+  return isRemark(finding) ? "warning" : "obstacle";
+}
+
+export function whyNoAction(finding: ResourceFinding): string {
+  const { params } = finding;
+  if (isRemark(finding)) return `has run; ${params.reason ?? params.warning}`;
+  return isAwaiting(params) ? "waits for its data" : "cannot be applied as declared";
+}
+
 /** Classifies a finding as a kind of plan item, such as `create` or `restart`. */
 export function itemKind(finding: ResourceFinding, type: ResourceTypeName, released: boolean): ItemKind {
-  const { verb, severity, reasons, params } = finding;
+  const { verb, reasons, params } = finding;
   switch (verb) {
     case "noop":
-      return released && severity === "warn" ? "keep" : "obstacle";
+      return kindWithoutAction(finding, released);
     case "remove":
       return "remove";
     case "stop":
@@ -262,7 +280,7 @@ function whyOf(
   if (typeof params.login === "string") return params.login;
   if (release !== undefined && finding.verb !== "start") return releasedWhy(finding, release.isWithdrawal);
   if (appliesOnce(resource.spec) && typeof params.reason === "string") return params.reason;
-  if (verb === "noop") return isAwaiting(params) ? "waits for its data" : "cannot be applied as declared";
+  if (verb === "noop") return whyNoAction(finding);
 
   const triggers = describeTriggers(finding);
   if (triggers !== null) return triggers;

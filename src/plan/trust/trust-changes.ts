@@ -4,9 +4,6 @@ import { formerNames } from "../../desired/former-names.ts";
 import { ALLOWED_SIGNERS, KNOWN_HOSTS } from "../../desired/layout.ts";
 import { fleetSchema } from "../../desired/schema/fleet.ts";
 import { compareText } from "../../kit/compare-text.ts";
-import { isIdentified, lookUpHostIdentity, parseKnownHosts } from "../../kit/ssh/known-hosts.ts";
-import { abbreviateList } from "../../kit/text.ts";
-import type { PlanFinding } from "../../model/document/plan-document.ts";
 import { TRUST_CODES, type TrustChange } from "../../model/document/trust-change.ts";
 import { readRekeyedSecrets, rekeyedReference } from "../../model/secret/rekeyed-secrets.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
@@ -172,22 +169,4 @@ function mergeAcrossNodes(changes: readonly Changed[]): TrustChange[] {
 
 function weight({ code }: Pick<TrustChange, "code">): number {
   return TRUST_CODES.indexOf(code);
-}
-
-/** Warns about nodes that a change adds without a host key, because no run will connect to them. */
-export function missingHostKeyWarnings(base: TrustSource | null, head: TrustSource): readonly PlanFinding[] {
-  if (base === null || head.files.read(KNOWN_HOSTS) === undefined) return [];
-
-  const known = new Set(base.state.nodes.map(({ name }) => name));
-  const added = head.state.nodes.filter(({ name }) => !known.has(name));
-  if (added.length === 0) return [];
-
-  const hosts = parseKnownHosts(textOf(head.files, KNOWN_HOSTS));
-  const names = added.flatMap(({ name, address, port }) =>
-    isIdentified(lookUpHostIdentity(hosts, address, port)) ? [] : name,
-  );
-  if (names.length === 0) return [];
-
-  const message = `there is no host key for ${abbreviateList(names)}, so no run can connect`;
-  return [{ code: "no-host-key", message, hint: `Add the key to ${KNOWN_HOSTS}.`, file: KNOWN_HOSTS, line: null }];
 }

@@ -51,14 +51,14 @@ export function readPreview(result: CheckFact): Preview {
   if (count === undefined) return failed(result.output.split("\n").at(-1) || "ansible-broken");
 
   const lines = parseTaskLines(result.output);
-  const failure = lines.findLast(({ kind }) => kind === "failed");
+  const failure = lines.findLast(({ kind }) => kind === "failure");
   const unknown = lines.flatMap(({ kind, task }) =>
-    isUnverifiableKind(kind) && kind !== "failed" ? explainUnverifiable({ kind, task }) : [],
+    isUnverifiableKind(kind) ? explainUnverifiable({ kind, task }) : [],
   );
   const cut = Number(count) - lines.length;
   return {
     changes: listChanges(lines),
     unknown: cut > 0 ? [...unknown, `the node's answer had no room for ${plural(cut, "more task")}`] : unknown,
-    failure: failure === undefined ? null : `check mode fails at the task ${failure.task}`,
+    failure: failure?.task ?? null,
   };
 }

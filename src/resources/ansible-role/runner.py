@@ -388,8 +388,8 @@ def check(settings, host, home, unverifiable):
 
 def preview(settings, host, home):
     results = play(settings, host, home, True)
-    unknown = [f"{kind}\t{task}" for kind, task in findings(results) if kind not in ("changed", "failed")]
-    failures = [f"failed\t{describe_failure(one, settings)}" for one in results if one["kind"] == "failed"]
+    unknown = [f"{kind}\t{task}" for kind, task in findings(results) if kind != "changed"]
+    failures = [f"failure\t{describe_failure(one, settings)}" for one in results if one["kind"] == "failed"]
     lines = [*changes(read_results(home)), *unknown, *failures]
     print("\n".join([f"previewed {len(lines)}", *lines]))
 

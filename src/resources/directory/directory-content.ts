@@ -1,3 +1,4 @@
+import { abbreviateList } from "../../kit/text.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
 import type { ProbeQuery } from "../../model/node/probe.ts";
@@ -21,10 +22,12 @@ import script from "./mismatches.sh";
 const PLACEHOLDER_ENTRY = "(every undeclared entry)";
 const MAX_ENTRIES = 5000;
 
-/** Lists the names in each directory, or `/` if a name is unusable or the listing failed. */
+const PRINT_UNUSABLE_NAME = `for path; do printf "entries %s\\t/%s\\n" "\${path%/*}" "$(printf %s "\${path##*/}" | LC_ALL=C tr -c "[:print:]" "?")"; done`;
+
+/** Lists the names in each directory, or `/` if the listing failed. An unusable name follows a `/`, with `?` for its odd bytes. */
 const ENTRIES = defineProbe({
   name: "entries",
-  script: `find "$@" -mindepth 1 -maxdepth 1 -name '*[[:cntrl:]]*' -printf 'entries %H\\t/\\n' -o -printf 'entries %H\\t%f\\n' ||
+  script: `find "$@" -mindepth 1 -maxdepth 1 -name '*[[:cntrl:]]*' -exec sh -c '${PRINT_UNUSABLE_NAME}' sh {} ';' -o -printf 'entries %H\\t%f\\n' ||
 for rc_path; do [ ! -d "$rc_path" ] || find "$rc_path" -maxdepth 1 -printf %f >/dev/null || rc_answer "$rc_path" /; done`,
   simulate: (node, path) => [
     ...node.files.list(path),
@@ -54,6 +57,14 @@ export function contentQueries(spec: DirectoryContent): readonly ProbeQuery[] {
   ];
 }
 
+function describeUnusableNames(answers: readonly string[]): readonly string[] {
+  const names = answers
+    .map((name) => name.replace(/^\//, "").replaceAll("\ufffd", "?"))
+    .filter((name) => name.includes("?"));
+  if (names.length === 0) return [];
+  return [`delete or rename ${abbreviateList(names)}, where ? is a control character or not UTF-8`];
+}
+
 /** Adds the differences that `purge` and `recurse` detect to the finding about the directory itself. */
 export function withDirectoryContentDrift(
   own: ResourceFinding | null,
@@ -64,7 +75,8 @@ export function withDirectoryContentDrift(
   if (own?.severity === "error" || !(spec.purge || spec.recurse)) return own;
 
   const names = spec.purge ? probeAnswerLines({ probe: ENTRIES, key: spec.path }, facts) : [];
-  if (names.some((name) => /[/\ufffd]|^\.{0,2}$/.test(name))) return unsatisfiableFinding("unreadable");
+  const unusable = names.filter((name) => /[/\ufffd]|^\.{0,2}$/.test(name));
+  if (unusable.length > 0) return unsatisfiableFinding("unreadable", ...describeUnusableNames(unusable));
 
   const purges = undeclaredNames(spec.path, names, context);
   const found = spec.recurse

@@ -102,12 +102,14 @@ export const systemdUnit: ResourceType<UnitSpec> = {
     ...socketActions(finding),
     ...singleAction(finding.verb, operations(resource, finding, facts)),
   ],
-  describe: ({ name }, finding) =>
-    name.endsWith(".socket") && serviceInterruptionOf(finding) !== null
-      ? "also restarts its service, if that runs"
-      : partsToStart(finding)
-          .map((part) => `starts ${part}`)
-          .join(", "),
+  describe: ({ name }, finding) => {
+    const interruption = serviceInterruptionOf(finding);
+    if (name.endsWith(".socket") && interruption !== null) return "also restarts its service, if that runs";
+    if (name.endsWith(".mount") && interruption === "restart") return "unmounts it first, which empties a tmpfs";
+    return partsToStart(finding)
+      .map((part) => `starts ${part}`)
+      .join(", ");
+  },
   service: { of: unitService },
   agrees: (one, other) => haveSameValuesExcept(one, other, "restart_on", "reload_on", "validate", "must_succeed"),
   triggers: {

@@ -1,6 +1,5 @@
 import * as z from "zod";
 import { directoryOf } from "../../kit/paths.ts";
-import { isCompleteKey } from "../../kit/ssh/authorized-key.ts";
 import { ACCOUNT_FILES, type Account, accountOf, localGroupsOf } from "../../model/node/accounts.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
@@ -33,17 +32,10 @@ import {
   loginRefusalReasons,
   readSshLoginSettings,
 } from "./login.ts";
+import { keyProblems, publicKey } from "./public-key.ts";
 import { USER_DOCS } from "./user-docs.ts";
 import type { UserSpec } from "./user-spec.ts";
 import { ACCOUNT_LOGIN, describeWithdrawal, isWithdrawal, PRIMARY_GROUP, withdrawalOperations } from "./withdrawal.ts";
-
-const publicKey = z
-  .string()
-  .regex(
-    /^(?!#)([^\r\n]* )?(ssh|ecdsa|sk-ssh|sk-ecdsa)-[\w@.-]+ [A-Za-z0-9+/]{16,}={0,3}( [^\r\n]*)?\n?$/,
-    "must be a public key as ssh-keygen writes it, options before it allowed",
-  )
-  .overwrite((key) => key.replace(/\n$/, ""));
 
 const schema = z
   .strictObject({
@@ -183,13 +175,7 @@ function problems({ spec }: DeclaredResource<UserSpec>): readonly ResourceProble
     const hint = "to keep root out, declare authorized_keys: []";
     return [{ code: "not-ours", severity: "error", key: "state", message: "root cannot be removed", hint }];
   }
-  // An error would invalidate a whole fleet that an earlier release accepted. The comparison blocks this account alone.
-  return (spec.authorized_keys ?? []).flatMap((key, index): ResourceProblem[] => {
-    if (isCompleteKey(key)) return [];
-    const message = "this public key is truncated or damaged, so the account cannot be applied";
-    const hint = "copy the whole line from the .pub file again";
-    return [{ code: "invalid-key", severity: "warning", key: `authorized_keys.${index}`, message, hint }];
-  });
+  return keyProblems(spec.authorized_keys ?? []);
 }
 
 /** Returns the observed state of an account. From its key files, only lines that are public keys are reported. */

@@ -38,7 +38,9 @@ export type OperationWatcher = (operation: string, args: CallArguments, result: 
 
 /** Makes an operation report its operands before it runs, since the engine evaluates most operations itself. */
 export const reportAmbiguousOperands: OperationWatcher = (operation, { positional, named }, result) => {
-  if (!canMisread(operation)) return result;
+  // Digits that the template itself quotes are meant as text, as in `"0" * width`.
+  const repeatsLiteral = operation === "*" && positional.some(({ literal }) => literal !== undefined);
+  if (!canMisread(operation) || repeatsLiteral) return result;
   const options = `{${named.map(([key, value]) => `"${key}": ${value.code}`).join(", ")} }`;
   const operands = positional.map(({ code }) => code);
   const report = hostCall(`_observe ${operation}`, result.place, operands, options);

@@ -15,9 +15,13 @@ export interface Misreading {
    * nobody means to repeat "1.5".
    */
   readonly unquoted: "any" | "all" | "always";
+  /** Set if the use is a mistake even where no variable has the text, as with a label or a part of a longer text. */
+  readonly isCertain?: true;
 }
 
 const NUMBER = /^[-+]?((\d[\d_]*\.[\d_]*|\.\d+)([eE][-+]\d+)?|[1-9]\d*(_\d+)+)$|^\+[1-9]\d*$|^0x[\da-fA-F]+$/;
+
+export const WHOLE_NUMBER = /^\s*-?\d+\s*$/;
 
 /** Returns the value that YAML 1.1 gives to an unquoted text, or undefined if it is text there too. */
 export function spelledValue(text: TemplateValue | undefined): number | boolean | null | undefined {
@@ -83,6 +87,13 @@ const arithmetic: Rule = (values) => [
   ...misread("used in arithmetic", values, (spelled, text) => typeof spelled !== "number" && text !== ""),
 ];
 
+/** A whole number is text only by quotes or by a function. The other operators refuse it, but `*` repeats it. */
+const multiplication: Rule = (values, named) => {
+  const texts = values.filter((value) => typeof value === "string").filter((text) => WHOLE_NUMBER.test(text));
+  if (texts.length === 0) return arithmetic(values, named);
+  return [{ texts, use: "multiplied, which repeats it", unquoted: "always", isCertain: true }];
+};
+
 const ordering: Rule = (values) => {
   if (!values.every(isNumeric)) return [];
   const sorted = values.toSorted((a, b) => Number(typed(a)) - Number(typed(b)));
@@ -128,7 +139,8 @@ const FOR_OPERATIONS: readonly (readonly [string, Rule])[] = [
   ["join", ([items, , path], { attribute }) => printing(attributes(items, path ?? attribute), {})],
   ["length,count,_items", ([input = null]) => misread("used as a list", [input], isWrittenNone)],
   ["flatten", ([items]) => misread("kept by flatten", itemsOf(items), isNone)],
-  ["*,/,//,-,**,abs,round,is odd,is even,is divisibleby", arithmetic],
+  ["*", multiplication],
+  ["/,//,-,**,abs,round,is odd,is even,is divisibleby", arithmetic],
   ["_percent", (values) => (typeof typed(values[0] ?? null) === "string" ? [] : arithmetic(values, {}))],
   ["+", (values) => (values.every(isNumeric) ? arithmetic(values, {}) : [])],
   ["sum", ([items, path], { attribute }) => arithmetic(attributes(items, path ?? attribute), {})],

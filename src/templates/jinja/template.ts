@@ -62,6 +62,8 @@ export class Template {
   readonly reads: readonly (readonly string[])[];
   /** The paths of the template and of the files that it includes. */
   readonly files: readonly string[];
+  /** Whether it has a `*`, which can misread any text of digits, and not only the ambiguous ones. */
+  readonly multiplies: boolean;
   readonly #finalBreaks: number;
   readonly #program: TemplateProgram;
   readonly #compile: (kind: ProgramKind) => TemplateProgram;
@@ -70,7 +72,9 @@ export class Template {
 
   constructor(source: TemplateSource, options: TemplateOptions) {
     const reads: string[][] = [];
-    this.#program = compile(source, options, reads, "plain");
+    const operations = new Set<string>();
+    this.#program = compile(source, options, reads, "plain", operations);
+    this.multiplies = operations.has("*");
     this.#compile = (kind) => compile(source, options, [], kind);
     this.reads = [...new Map(reads.map((path) => [path.join("\0"), path])).values()];
     this.files = [...this.#program.sources.values()].map(({ file }) => file);
@@ -140,6 +144,7 @@ function compile(
   { keepsType, load }: TemplateOptions,
   reads: string[][],
   kind: ProgramKind,
+  operations?: Set<string>,
 ): TemplateProgram {
   const { text, ...settings } = withoutHeader(main);
   const parts = [{ ...main, text }];
@@ -160,7 +165,10 @@ function compile(
       reads,
       include,
       inspect: kind === "secrets" ? guardAgainstSecret : (value) => value,
-      watch: kind === "review" ? reportAmbiguousOperands : (_operation, _args, result) => result,
+      watch: (operation, args, result) => {
+        operations?.add(operation);
+        return kind === "review" ? reportAmbiguousOperands(operation, args, result) : result;
+      },
     });
     rewritten.push({ file, code });
   }

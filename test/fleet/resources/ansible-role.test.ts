@@ -130,7 +130,10 @@ it("a failed run names its task without the secret, and the next run still calls
 
 it("an undefined variable is reported without the path and the lines of the temporary copy", async () => {
   const resource = role("vague", { "tasks/main.yml": "- name: Say it\n  debug: { msg: '{{ nothing }}' }\n" });
-  await host.fails([resource], /"Say it" \(vague\/tasks\/main.yml:1\): [^/]*'nothing' is undefined; not rolled back/);
+  await host.fails(
+    [resource],
+    /"Say it" \(vague\/tasks\/main.yml:1\): [^/]*'nothing' is undefined; [^/]*not rolled back/,
+  );
 }, 900_000);
 
 it("a run that is killed while Ansible works is finished by the next, and a live plan runs no unmerged role", async () => {
@@ -213,6 +216,9 @@ it("an imported role runs with the parameters, variables, handlers and templates
     "--bridge",
   );
   expect(imported.text).toContain("1 bridged, 0 bridged and probably claimed, 0 left over");
+  const labelling = ["node", "set", host.node.name, "labels.web=yes"];
+  expect(imported.text).toContain(`rollcall ${labelling.join(" ")}`);
+  expect((await host.rollcall(...labelling)).code).toBe(0);
   host.fleet.change({
     "host-roles/app.yaml": repository.read("host-roles/app.yaml").replace("mode: observe", "mode: enforce"),
   });
@@ -264,7 +270,10 @@ ${more}`,
 
   host.merge([role("taken", files(failing))], observed);
   const incomplete = await host.rollcall("check", "--preview");
-  expect(incomplete.text).toMatch(/unknown: check mode skips the task "Ask".* incomplete: .*"Refuse".*no <secret>/);
+  expect(incomplete.text).toMatch(
+    /unknown: check mode skips the task "Ask".* fails at the task "Refuse".* incomplete: /,
+  );
+  expect(incomplete.text).not.toContain("s3cr3t");
   expect(incomplete.code).toBe(4);
 
   host.merge([role("taken", files())], observed);

@@ -23,6 +23,8 @@ export const VARIABLES = `vars:
   nothing: "{{ none }}"
   sizes: [10.25, 9.75]
   sites: [{ name: a, ssl: on, weight: 11.5 }, { name: b, ssl: off, weight: 3.5 }]
+  workers: "6"
+  padded: 08
 `;
 
 export function fleet(text, { version = 1, generation = 1, mem = 8, resource = "", nodes = ["n1"] } = {}) {

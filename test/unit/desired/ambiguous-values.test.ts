@@ -121,3 +121,19 @@ it.each([
   );
   expect(refusals.map(({ code }) => code)).toEqual(severity === "error" ? ["ambiguous-value"] : []);
 });
+
+it.each([
+  ["workers * 2", 'workers (roster/fleet.yaml:24) is the text "6", not a number, and is multiplied'],
+  ["2 * workers + 1", 'workers (roster/fleet.yaml:24) is the text "6"'],
+  ["mem * 2 * padded", 'padded (roster/fleet.yaml:25) is the text "08"'],
+  ["'a:80'.split(':')[1] * 2", 'the text "80" is not a number, and is multiplied'],
+])("{{ %s }} names the text of digits that it multiplies", (expression, message) =>
+  expect(problems(fleet(`{{ ${expression} }}`))).toMatchObject([
+    { message: expect.stringContaining(message), hint: expect.stringContaining("| int") },
+  ]),
+);
+
+it("text that a template means to repeat, and digits that it converts or joins, get no warning", () => {
+  const files = fleet("{{ '0' * 3 }} {{ '-' * mem }} {{ workers | int * 2 }} {{ workers + padded }}");
+  expect([problems(files), content(files)]).toEqual([[], "000 -------- 12 608"]);
+});

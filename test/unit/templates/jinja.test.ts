@@ -24,6 +24,9 @@ it.each([
   ["{% with (a, b) = (1, 2), c = port == 8080 %}{{ a }}{{ b }}{{ c }}{% endwith %}", "12True"],
   ["{{ ['b', 'C'] | max }}", "C"],
   ["{{ ['b', 'A', 'a'] | sort(reverse=true) | join }}", "bAa"],
+  ["{{ [1, 2, 3, 4, 5][3:0:-1] }}.", "[4, 3, 2]."],
+  ["{{ [{'n': 'a', 'p': 1}, {'n': 'b', 'p': 1}] | sort(attribute='p', reverse=true) | join(attribute='n') }}", "ab"],
+  ["{{ 'a b'.islower() }} {{ 'über'.find('e') }}", "True 2"],
 ])("%s gives %j, as in Jinja2", (text, rendered) => {
   expect(render(text)).toBe(rendered);
 });

@@ -28,7 +28,7 @@ import { type Play, PlaybookReader } from "./plays.ts";
 import { AnsibleProject } from "./project.ts";
 import type { Requirement } from "./requirements.ts";
 import { recordRequirements } from "./requirements.ts";
-import { rosterFiles } from "./roster-files.ts";
+import { noteMissingLabels, rosterFiles } from "./roster-files.ts";
 import type { FilePart } from "./secret-search.ts";
 import { PlaySteps } from "./steps.ts";
 import { FleetSystems } from "./systems.ts";
@@ -111,6 +111,7 @@ export function importPlaybooks(
   const context = { project, fleet, extraVariables, occurrences, requires: predecessors(byPlay) };
   const { writes, outcomes } = writeRoles({ ...context, isWanted, files, roles: fresh, roster });
   noteExistingFiles(project, [...existing]);
+  noteMissingLabels(project, inventory, files);
   noteUnusedSettlements(project);
 
   const referenced = new Set(

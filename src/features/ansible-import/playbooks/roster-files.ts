@@ -1,8 +1,12 @@
 import { type ImportedNode, importedNodeYaml } from "../../../desired/edit/imported-node.ts";
 import { nodeFile } from "../../../desired/layout.ts";
+import { formatCommand } from "../../../model/next-step.ts";
 import { toValidName } from "../../../model/valid-name.ts";
+import { readYaml } from "../../../model/yaml/read-yaml.ts";
 import type { FileWrite } from "../../../ports/desired-editor.ts";
+import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import type { TemplateValue, TemplateValueMap } from "../../../templates/jinja/value.ts";
+import type { ImportedInventory } from "../inventory/import-inventory.ts";
 import { tryTranslate, Untranslatable, untranslatable } from "./findings.ts";
 import type { FleetVariables } from "./fleet-variables.ts";
 import { preserveScalarTypes, yamlText } from "./manifest-text.ts";
@@ -118,4 +122,21 @@ function variablesText(
     });
   const vars = { ...translated, ...Object.fromEntries(entries) };
   return Object.keys(vars).length === 0 ? "" : yamlText({ vars: preserveScalarTypes(vars) });
+}
+
+/** A node's file that exists is left as it is, although its labels decide to which groups the node belongs. */
+export function noteMissingLabels(project: AnsibleProject, { nodes }: ImportedInventory, files: DesiredFiles): void {
+  for (const { name, labels } of nodes) {
+    const file = nodeFile(name);
+    const content = files.read(file);
+    if (content === undefined) continue;
+
+    const written = ansibleMap(readYaml(file, content).source?.value.labels);
+    const missing = [...labels.keys()].filter((label) => written[label] !== "yes");
+    if (missing.length === 0) continue;
+
+    const command = formatCommand("node set", name, ...missing.map((label) => `labels.${label}=yes`));
+    const reason = `this node exists, and lacks the labels of its groups ${missing.join(", ")}`;
+    project.note({ file, line: 1 }, { reason, instead: `Add them: ${command}` });
+  }
 }

@@ -62,7 +62,7 @@ export const FILE_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "edit-not-possible":
     "rollcall cannot edit this file without losing comments or formatting. Edit it by hand, then rollcall generation bump.",
   "inline-secret": "A value looks like a secret, and git never forgets. Rotate it, and write secret_ref instead.",
-  "invalid-name": "Names have a-z 0-9 . _ - and begin with a letter or digit.",
+  "invalid-name": "Names have at most 63 of a-z 0-9 . _ - and begin with a letter or digit.",
   "invalid-value": "The value is not one of those that the key allows; the message says which.",
   "jump-cycle": "Jump hosts lead in a cycle. Reach one of them directly.",
   "limit-exceeded": "A file, role or node is larger than rollcall supports. The message names the limit.",

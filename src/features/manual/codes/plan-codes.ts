@@ -22,7 +22,7 @@ export const PLAN_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "login-stays": "A removed account still has processes.",
   leftover:
     "A resource is no longer declared, and rollcall does not remove it without an answer: rollcall node leftover.",
-  "no-host-key": "The change adds a node whose host key is not pinned, so no run can connect to it.",
+  "no-host-key": "A node's host key is not in roster/known_hosts, so no run can connect to it.",
   decline: "A node is left out of a unit, with a reason.",
   destructive: "The merge would remove something that the reviewed plan did not remove.",
   down: "Runs skip the node until it answers its recheck.",

@@ -34,7 +34,8 @@ export const TEXT_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "unclosed-tag": "A {{ in the template is not closed.",
   undecryptable: "This run's age key cannot decrypt the file. Add it to the recipients, and encrypt the file again.",
   "yaml-directive": "Lines that begin with % are not read. Remove them.",
-  "unreadable-host-key": "A line of roster/known_hosts is ignored. Write it as ssh-keyscan prints it, in UTF-8.",
+  "unreadable-host-key":
+    "A line of roster/known_hosts is ignored, which is an error if it is new. Write it as ssh-keyscan prints it, in UTF-8.",
   "yaml-merge-key": "<< needs a map or a list of maps.",
   "yaml-warning": "The YAML reader warns of this line; what it means is not certain.",
 };

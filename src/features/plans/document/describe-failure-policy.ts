@@ -10,7 +10,9 @@ export function describeFailurePolicy(
   next: NextUnitAction,
   groups: readonly Pick<PlannedGroup, "items">[],
 ): string {
-  const items = groups.flatMap((group) => group.items).filter(({ kind }) => kind !== "keep" && kind !== "obstacle");
+  const items = groups
+    .flatMap((group) => group.items)
+    .filter(({ kind }) => !["keep", "obstacle", "warning"].includes(kind));
   const guarded = [...new Set(items.filter((item) => item.guarded).map(({ resource }) => resource))];
   const seconds = unit.confirmWaitMs / 1000;
   const wait = seconds < 120 ? `${seconds} s` : `${Math.round(seconds / 60)} min`;
@@ -33,7 +35,7 @@ export interface FailureOutcome {
 }
 
 export function failureOutcome(unit: Unit, next: NextUnitAction, all: readonly PlannedItem[]): FailureOutcome {
-  const items = all.filter(({ kind }) => kind !== "keep" && kind !== "obstacle");
+  const items = all.filter(({ kind }) => !["keep", "obstacle", "warning"].includes(kind));
   const lasting = whyNoRollback(
     unit,
     next,

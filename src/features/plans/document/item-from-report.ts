@@ -13,6 +13,7 @@ import {
   NEW_SECRET_VALUE,
   NOT_TAKEN_OVER,
   possibleRestarts,
+  whyNoAction,
 } from "../../../plan/document/planned-item.ts";
 import type { DeclaredResource, ResourceFinding } from "../../../resources/contract.ts";
 import { mayLockOut } from "../../../resources/may-lock-out.ts";
@@ -72,7 +73,7 @@ export function itemFromReport(
     severity,
     reasons,
     basis: otherCause === null ? "audit" : "desired",
-    why: finding.verb === "noop" ? "cannot be applied as declared" : (describeTriggers(finding) ?? cause),
+    why: finding.verb === "noop" ? whyNoAction(finding) : (describeTriggers(finding) ?? cause),
     guarded: mayLockOut(now),
     // The report may be about an earlier declaration, and a resource that is now absent has no content to write.
     ...(finding.verb === "run" || finding.verb === "remove"

@@ -292,7 +292,8 @@ export const NO_ITEMS: PlanCounts = { create: 0, change: 0, unknown: 0, remove: 
 /** Counts items by kind, once for each node. */
 function countItems(groups: readonly PlannedGroup[]): PlanCounts {
   const counts = { ...NO_ITEMS };
-  for (const { nodes, items } of groups) for (const { kind } of items) counts[kind] += nodes.length;
+  for (const { nodes, items } of groups)
+    for (const { kind } of items) if (kind !== "warning") counts[kind] += nodes.length;
   return counts;
 }
 

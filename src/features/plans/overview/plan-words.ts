@@ -21,7 +21,7 @@ export function itemKindWord(item: PlannedItem): PlannedItem["kind"] | "reload" 
   return item.kind === "restart" && restartKindOf(item) === "reload" ? "reload" : item.kind;
 }
 
-const COUNTED: Readonly<Record<ReturnType<typeof itemKindWord>, string>> = {
+const COUNTED: Readonly<Record<Exclude<ReturnType<typeof itemKindWord>, "warning">, string>> = {
   create: "to create",
   change: "to change",
   unknown: "unknown",
@@ -140,7 +140,7 @@ export function formatRoundedDuration(ms: number): string {
 export function formatItemAction(item: PlannedItem): string {
   const restart = restartKindOf(item);
   if (item.kind === "restart" && restart !== null) return restart;
-  if (item.kind === "keep") return "keep";
+  if (item.kind === "keep" || item.kind === "warning") return item.kind;
   if (item.kind === "obstacle") return "cannot";
   return restart === null ? item.verb : `${item.verb} (${restart})`;
 }
