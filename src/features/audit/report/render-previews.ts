@@ -1,4 +1,5 @@
 import type { Preview, ResourcePreview } from "../../../model/node/preview.ts";
+import { unitId } from "../../../model/unit.ts";
 import type { Paint } from "../../../output/text/colour.ts";
 import { escapeUnprintable } from "../../../output/text/printable.ts";
 import type { MergedState } from "../../../workspace/merged-state.ts";
@@ -16,7 +17,10 @@ export function renderPreviews(
   const lines = [...alike.values()].flatMap(([first, ...others]) => {
     if (first === undefined) return [];
     const nodes = [first, ...others].map(({ node }) => node).join(", ");
-    return [`role:${first.role} ${escapeUnprintable(first.resource)} on ${nodes}`, ...previewLines(first, paint)];
+    return [
+      `${unitId("role", first.role)} ${escapeUnprintable(first.resource)} on ${nodes}`,
+      ...previewLines(first, paint),
+    ];
   });
   return ["", `preview of ${source}, in check mode`, ...lines, ""].join("\n");
 }

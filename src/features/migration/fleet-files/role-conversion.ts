@@ -81,5 +81,6 @@ function shipsTemplateNames(entry: YamlMap, { name, files }: EarlierRole, isComp
 
 /** A bridged role of version 2 got only the variables that it listed. Any other variable would make it run again. */
 export function keepInheritance(entry: YamlMap): YamlMap {
-  return entry.type !== "ansible_role" || "inherit_vars" in entry ? entry : { ...entry, inherit_vars: "false" };
+  const inheritsByDefault = writtenTypeOf(entry)?.templating?.readVariables !== undefined && !("inherit_vars" in entry);
+  return inheritsByDefault ? { ...entry, inherit_vars: "false" } : entry;
 }
