@@ -56,8 +56,9 @@ describe("known_hosts", () => {
   });
 
   it.each([
-    ["", "", ["no-host-key"]],
-    ["", "os: windows\n", []],
+    [`b ${ONE}\n`, "", ["no-host-key"]],
+    [`b ${ONE}\n`, "os: windows\n", []],
+    ["# No keys yet.\n", "", []],
     [pinned, "", []],
   ])("validate with the keys %j and a node with %j warns of %j", async (hosts, more, codes) => {
     const status = async () => ({ head: null, mainBranch: null, isRepository: false });
