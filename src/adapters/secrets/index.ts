@@ -17,6 +17,7 @@ export interface SecretSources {
   resolve(ref: SecretRef, reach: AllowedSecretSources, committed?: Uint8Array): Promise<SourceResolution>;
   /** Returns every secret value resolved so far, so that callers can mask them in all output. */
   values(): readonly string[];
+  countValues(): number;
 }
 
 export interface SecretOptions {
@@ -55,6 +56,7 @@ export function openSecrets(options: SecretOptions): SecretSources {
       return resolution;
     },
     values: () => [...values],
+    countValues: () => values.size,
   };
 }
 

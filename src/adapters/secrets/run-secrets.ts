@@ -12,16 +12,19 @@ import { newHashKey, openSecrets, type SecretOptions } from "./index.ts";
 export function createRunSecrets(options: SecretOptions, commits: () => readonly string[] = () => ["HEAD"]): Secrets {
   const sources = openSecrets(options);
   const key = newHashKey();
-  let known: readonly string[] = [];
-  let mask = redactor(known);
+  let knownCount = 0;
+  let mask = redactor([]);
   const forms = new Set<string>();
   const restorable = (options.environment.ROLLCALL_RESTORE_SECRETS ?? "").split(/[\s,]+/);
   const names = new Set<string>();
   let earlier: Promise<readonly string[]> | undefined;
 
   const redact = (text: string, open?: ReadonlySet<string>): string => {
-    const values = [...sources.values(), ...forms];
-    if (values.length !== known.length) [known, mask] = [values, redactor(values)];
+    if (sources.countValues() + forms.size !== knownCount) {
+      const values = [...sources.values(), ...forms];
+      knownCount = values.length;
+      mask = redactor(values);
+    }
     return mask(text, open);
   };
 

@@ -1,4 +1,5 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
+import { once } from "../../kit/cached.ts";
 import { inParallel } from "../../kit/in-parallel.ts";
 import { stableJson } from "../../kit/stable-json.ts";
 import type { RepositoryAnswer } from "../../model/data/snapshot.ts";
@@ -225,12 +226,20 @@ export class CheckCache {
     const { observed } = observation;
     const { machineId } = observed.facts.identity;
     const others = this.#machines.othersOf(name, run.transport);
+
+    // Each report covers all roles of the node, and most callers read neither.
+    const newReport = once(() => buildNodeReport(observed, run.secrets));
+    const drift = once(() => driftReport(observed, run, { dryRun: false, stage: "before" }));
     return {
       node: name,
       machineId,
       outcome: others.length > 0 ? duplicateMachineOutcome(name, others) : null,
-      newReport: buildNodeReport(observed, run.secrets),
-      drift: driftReport(observed, run, { dryRun: false, stage: "before" }),
+      get newReport() {
+        return newReport();
+      },
+      get drift() {
+        return drift();
+      },
     };
   }
 

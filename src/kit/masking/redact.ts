@@ -1,3 +1,4 @@
+import { cached } from "../cached.ts";
 import { multiSearch, type Span } from "./multi-search.ts";
 import { secretForms, withoutNoise } from "./secret-forms.ts";
 import { listEncodedTexts, listWholeValues, secretPieces } from "./secret-pieces.ts";
@@ -16,7 +17,7 @@ export function redactor(secrets: Iterable<string>): Redactor {
 
   const search = multiSearch(searchedForms(known));
   const mask = maskFor(known);
-  return (text, names = NO_NAMES) => {
+  const redact = (text: string, names: ReadonlySet<string>): string => {
     const bytes = utf8Bytes(text);
     const inDecoded = DECODINGS.flatMap((decoding) => {
       const decoded = bytes.replace(decoding.pattern, decoding.replacement);
@@ -26,7 +27,18 @@ export function redactor(secrets: Iterable<string>): Redactor {
     const hidden = spans.filter((span) => names.size === 0 || !isInName(text, span, names));
     return masked(text, hidden, mask);
   };
+
+  // The reports of a run repeat the same paths, modes and digests for every node and visit.
+  const results = new Map<string, string>();
+  return (text, names = NO_NAMES) => {
+    if (names.size > 0 || text.length > MAX_CACHED_LENGTH) return redact(text, names);
+    if (results.size >= MAX_CACHED_TEXTS) results.clear();
+    return cached(results, text, () => redact(text, names));
+  };
 }
+
+const MAX_CACHED_LENGTH = 256;
+const MAX_CACHED_TEXTS = 50_000;
 
 /** Yields one form at a time, because all forms of a large secret together are a hundred times its size. */
 function* searchedForms(secrets: readonly string[]): Generator<string> {

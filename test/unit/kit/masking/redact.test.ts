@@ -209,3 +209,14 @@ it.each(["toUpperCase", "toLowerCase"] as const)("a fully escaped secret is mask
   const encoded = Buffer.from(secret).toString("hex").replace(/../g, "%$&")[toCase]();
   expect(redactor([secret])(`GET /?key=${encodeURIComponent(encoded)} 401`)).toBe("GET /?key=*** 401");
 });
+
+it("a text that was left open as a name is masked when it comes again without names, and the reverse", () => {
+  const mask = redactor(["postgres-main"]);
+  const names = new Set(["postgres-main"]);
+
+  expect([mask("postgres-main", names), mask("postgres-main"), mask("postgres-main", names)]).toEqual([
+    "postgres-main",
+    "***",
+    "postgres-main",
+  ]);
+});
