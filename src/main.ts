@@ -43,3 +43,5 @@ function printStartFailure(message: string, hint: string): void {
   if (process.argv.includes("--json")) console.log(JSON.stringify({ ok: false, error: { code, message, hint } }));
   else console.error(`error ${code}: ${message}\n  ${hint}`);
 }
+
+export {};

@@ -1,3 +1,4 @@
+import { cached } from "../kit/cached.ts";
 import { type Diagnostic, hasErrors, sortDiagnostics } from "../kit/diagnostic.ts";
 import { type DesiredFiles, findListedPaths } from "../ports/desired-files.ts";
 import type { DesiredState, Fleet, Node } from "./desired-state.ts";
@@ -26,10 +27,19 @@ export interface LoadedDesired {
 
 /**
  * Loads and validates the fleet files, and returns the desired state with all diagnostics. It is pure and runs in
- * linear time.
+ * linear time, once for each view of the files.
  */
 export function loadDesired(files: DesiredFiles): LoadedDesired {
-  return validateDraft(readDraft(files));
+  return cached(loadedFiles, files, () => validateDraft(readDraft(files)));
+}
+
+const loadedFiles = new WeakMap<DesiredFiles, LoadedDesired>();
+
+/** Validates the files without rendering any role, which is enough after an edit that no rendering depends on. */
+export function validateWithoutRendering(files: DesiredFiles): readonly Diagnostic[] {
+  const draft = readDraft(files, []);
+  const skipped = new Map([...draft.names.roles].map((role) => [role, new Map<string, string>()]));
+  return validateDraft({ ...draft, skipped }).diagnostics;
 }
 
 export function validateDraft(draft: FleetDraft, omitted: readonly ResourceRule[] = []): LoadedDesired {

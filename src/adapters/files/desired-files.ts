@@ -9,6 +9,7 @@ import { readLastVersion } from "../git/deleted-files.ts";
 import { gitDirectoryOf, repositoryPrefixOf, workTreeOf } from "../git/git-directory.ts";
 import { runGitOrThrow, tryGit } from "../git/git-process.ts";
 import { findFilesNamed, listTrackedFiles, toPathspec } from "../git/referenced-paths.ts";
+import { createCommandMap } from "../system/command-state.ts";
 import { isStagingFile } from "./atomic-write.ts";
 import { type DesiredEntry, resolveEntries, withReferencedEntries } from "./desired-entries.ts";
 import { executableInGit } from "./executable-files.ts";
@@ -18,7 +19,7 @@ import { lineEndConversion } from "./line-endings.ts";
 import { listTrackedEntries } from "./referenced-files.ts";
 
 export interface WorkingTree extends DesiredFiles {
-  /** Returns the file's content if it is already cached in memory. Later changes on disk do not affect it. */
+  /** Returns the file's content if it is small or already cached in memory. Later changes on disk do not affect it. */
   known(path: string): FileContent | undefined;
 }
 
@@ -36,15 +37,14 @@ export async function workingTreeFiles(root: string, converter?: DesiredFiles["c
   const isExecutable = executableInGit(root);
   const contents = new Map<string, LazyFile>();
   const open = (file: string, isConverted: (path: string) => boolean): LazyFile =>
-    cached(
-      contents,
-      file,
-      () =>
+    cached(contents, file, () =>
+      reuseEarlierFile(
         new LazyFile(
           join(root, file),
           () => isConverted(file),
           () => isExecutable(file),
         ),
+      ),
     );
   const isOwnConverted = lineEndConversion(root, ["--others", "--", ...DESIRED_DIRECTORIES]);
 
@@ -55,6 +55,11 @@ export async function workingTreeFiles(root: string, converter?: DesiredFiles["c
   if (referenced.size > 0) await markFilteredEntries(workTreeOf(root), referenced);
   const { files, refused, storedAs } = withReferencedEntries(own, references, referenced, prefix);
   const isReferencedConverted = lineEndConversion(root, ["--", ...roots.map(toPathspec)]);
+
+  const read = (path: string): LazyFile | undefined => {
+    const file = files.get(path);
+    return file === undefined ? undefined : open(file, entries.has(file) ? isOwnConverted : isReferencedConverted);
+  };
 
   return {
     origin: root,
@@ -69,15 +74,24 @@ export async function workingTreeFiles(root: string, converter?: DesiredFiles["c
       findNamed: (names) => (gitDirectoryOf(root) === null ? [] : findFilesNamed(root, names)),
       findIgnoreRule: (path) => findIgnoreRule(root, path),
     },
-    read(path) {
-      const file = files.get(path);
-      return file === undefined ? undefined : open(file, entries.has(file) ? isOwnConverted : isReferencedConverted);
-    },
+    read,
     known(path) {
-      const content = contents.get(files.get(path) ?? "");
-      return content?.isKept ? content : undefined;
+      const content = read(path);
+      return content?.keepIfSmall() ? content : undefined;
     },
   };
+}
+
+const openedFiles = createCommandMap<LazyFile>();
+
+/** What was parsed and rendered is cached by its content object, so an unchanged file keeps its object in the next listing. */
+function reuseEarlierFile(file: LazyFile): LazyFile {
+  const earlier = openedFiles.get(file.path);
+  const isComparable = earlier?.isKept === true && file.keepIfSmall();
+  if (isComparable && earlier.sha256 === file.sha256 && earlier.isExecutable === file.isExecutable) return earlier;
+
+  openedFiles.set(file.path, file);
+  return file;
 }
 
 /** Reads the regular files that git tracks in a directory of the repository, by their repository paths. */

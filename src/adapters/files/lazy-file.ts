@@ -37,6 +37,16 @@ export class LazyFile implements FileContent {
     return this.#kept !== undefined;
   }
 
+  /** Reads a small file now, and returns `isKept`. A file that has gone since it was listed fails only when it is needed. */
+  keepIfSmall(): boolean {
+    try {
+      this.#size ??= this.#measure();
+    } catch {
+      return false;
+    }
+    return this.isKept;
+  }
+
   get sha256(): string {
     this.#digest ??= hexDigest(createHash("sha256"), this);
     return this.#digest;

@@ -1,11 +1,12 @@
 import { type Diagnostic, hasErrors } from "../../kit/diagnostic.ts";
 import { sameBytes } from "../../kit/same-bytes.ts";
+import { SECRETS_DIRECTORY } from "../../model/secret/managed-secret.ts";
 import type { YamlSource } from "../../model/yaml/read-yaml.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DerivedCounters, DesiredFiles } from "../../ports/desired-files.ts";
 import { generationOf, STALE_GENERATION } from "../generation-fence.ts";
 import { FLEET_FILE } from "../layout.ts";
-import { loadDesired } from "../load-desired.ts";
+import { loadDesired, validateWithoutRendering } from "../load-desired.ts";
 import { problemAt } from "../problem-at.ts";
 import { ensureFleetIdentity } from "./fleet-identity.ts";
 import { overlayWrites } from "./overlay.ts";
@@ -92,10 +93,13 @@ export function guardedEdit(
   const occupied = checkOccupiedSources(files, edited, writes);
   if (occupied.length > 0) return refusal(current.generation, occupied);
 
-  const after = loadDesired(edited).diagnostics.map(
+  // Rendering leaves a placeholder for each secret, so their files cannot make a role invalid.
+  const onlySetsSecrets = changes.length > 0 && changes.every(({ path }) => path.startsWith(SECRETS_DIRECTORY));
+  const validate = onlySetsSecrets ? validateWithoutRendering : (some: DesiredFiles) => loadDesired(some).diagnostics;
+  const after = validate(edited).map(
     (diagnostic): Diagnostic => (guard.forbids?.(diagnostic) ? { ...diagnostic, severity: "error" } : diagnostic),
   );
-  const fresh = hasErrors(after) ? newErrors(loadDesired(files).diagnostics, after) : [];
+  const fresh = hasErrors(after) ? newErrors(validate(files), after) : [];
   if (fresh.some((error) => !guard.tolerates?.(error, files))) return refusal(current.generation, fresh);
   return { ok: true, generation: next, writes: toRealWrites(files, edited, writes), diagnostics: fresh };
 }

@@ -10,9 +10,22 @@ import { followReferences } from "./referenced-writes.ts";
 /** Parsed files are cached by their content object, so views with the same write share one. */
 const contents = new WeakMap<FileWrite, FileContent | undefined>();
 
+/** Loaded states are cached by their view, so the checks of one edit share the latest one. */
+const latestViews = new WeakMap<DesiredFiles, { readonly writes: readonly FileWrite[]; readonly view: DesiredFiles }>();
+
 /** Returns a view of the files as they would be after the writes. */
 export function overlayWrites(base: DesiredFiles, writes: readonly FileWrite[]): DesiredFiles {
   const files = storedFiles(base);
+  const latest = latestViews.get(files);
+  const isSame = latest?.writes.length === writes.length && writes.every((write, at) => write === latest.writes[at]);
+  if (isSame) return latest.view;
+
+  const view = createView(files, writes);
+  latestViews.set(files, { writes: [...writes], view });
+  return view;
+}
+
+function createView(files: DesiredFiles, writes: readonly FileWrite[]): DesiredFiles {
   const written = new Map(writes.map((write) => [write.path, cached(contents, write, () => contentOf(write, files))]));
   const paths = new Set([...files.paths, ...written.keys()]);
   for (const { path, text } of writes) if (text === null) paths.delete(path);

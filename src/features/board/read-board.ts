@@ -1,6 +1,7 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import type { EarlierCommits } from "../../engine/deployed/earlier-commits.ts";
 import { withHistory } from "../../engine/releases/with-history.ts";
+import { cached } from "../../kit/cached.ts";
 import type { Board } from "../../model/document/board.ts";
 import { EMPTY_OBSERVED_STATE, type ObservedState } from "../../observed/observed-state.ts";
 import { readPendingUpdates } from "../../observed/pending-updates.ts";
@@ -37,15 +38,29 @@ export interface RecordedFleet {
   readonly readFullBoard: () => Board;
 }
 
+interface StoredState {
+  readonly stored: Awaited<ReturnType<ObservedStore["read"]>> | undefined;
+  readonly recorded: ObservedState;
+}
+
+/** Loads the desired state for a board. It may consult the observed state on a branch, which is read only once. */
+export type BoardLoader = (
+  files: DesiredFiles,
+  readStored: (branch: string) => Promise<StoredState>,
+) => Promise<DesiredState | CommandResult>;
+
 /** Builds the board from the repository and the observed state, without contacting any node. */
-export async function readBoard(ports: BoardPorts): Promise<RecordedFleet | CommandResult> {
+export async function readBoard(
+  ports: BoardPorts,
+  load: BoardLoader = async (files) => loadState(files),
+): Promise<RecordedFleet | CommandResult> {
   const { desired, files, history } = await wantedState(ports.repository);
-  const loaded = loadState(files);
+  const reads = new Map<string, Promise<StoredState>>();
+  const readStored = (branch: string) => cached(reads, branch, () => readStore(history ? ports.store(branch) : null));
+  const loaded = await load(files, readStored);
   if ("exitCode" in loaded) return loaded;
 
-  const store = history ? ports.store(loaded.fleet.observedBranch) : null;
-  const stored = await store?.read();
-  const recorded = stored === undefined ? EMPTY_OBSERVED_STATE : readObservedState(stored.observed, stored.live);
+  const { stored, recorded } = await readStored(loaded.fleet.observedBranch);
   const { isOpen, begins } = stored ?? {};
   const now = ports.clock.now();
   if (begins !== undefined) return notKept(now, begins);
@@ -75,6 +90,12 @@ export async function readBoard(ports: BoardPorts): Promise<RecordedFleet | Comm
     return withStacks(withJobs, state, observedState.stackReadings?.() ?? new Map());
   };
   return { board: shown, state, observedState, commits, readUpdates, readFullBoard };
+}
+
+async function readStore(store: Pick<ObservedStore, "read"> | null): Promise<StoredState> {
+  const stored = await store?.read();
+  const recorded = stored === undefined ? EMPTY_OBSERVED_STATE : readObservedState(stored.observed, stored.live);
+  return { stored, recorded };
 }
 
 /**

@@ -1,7 +1,5 @@
 import type { FleetDraft, SkippedRoles } from "../../desired/draft.ts";
-import { parseJson } from "../../kit/parse-json.ts";
-import { RENDERED_ROLES_FILE } from "../../model/observed/observed-layout.ts";
-import { type RenderedRoles, renderedRolesSchema } from "../../model/observed/rendered-roles.ts";
+import type { RenderedRoles } from "../../model/observed/rendered-roles.ts";
 import { EMPTY_OBSERVED_STATE, type ObservedState } from "../../observed/observed-state.ts";
 import { readObservedState } from "../../observed/read-observed-state.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
@@ -9,7 +7,7 @@ import { NO_FILES } from "../../ports/no-files.ts";
 import type { ObservedFiles, ObservedStore } from "../../ports/observed-store.ts";
 import type { RepositoryStatus } from "../../ports/repository.ts";
 import type { Ports } from "../../workspace/ports.ts";
-import { findSkippedRoles } from "./document/skipped-roles.ts";
+import { findSkippedRoles, readRenderedRoles } from "./document/skipped-roles.ts";
 
 /** What a plan reads from the repository. */
 export interface PlannedChange {
@@ -59,10 +57,10 @@ export async function findUnaffectedRoles(
   const { draft } = change;
   if (draft.fleet === null) return null;
   const { observed, observedState } = await change.readStored(draft.fleet.value.observedBranch);
-  if (!observed.paths.includes(RENDERED_ROLES_FILE)) return null;
-  const stored = renderedRolesSchema.safeParse(parseJson(observed.read(RENDERED_ROLES_FILE))).data;
+  const stored = readRenderedRoles(observed);
+  if (stored === undefined) return null;
   const base = await filesOnNodes(ports, request, change, observedState);
-  if (stored === undefined || base === undefined) return null;
+  if (base === undefined) return null;
   const skipped = findSkippedRoles({ draft, base, stored, observedState, now: ports.clock.now() });
   return skipped.size === 0 ? null : { stored, skipped };
 }

@@ -1,5 +1,6 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { answerOf } from "../../desired/leftover-answers.ts";
+import { once } from "../../kit/cached.ts";
 import type { ResourceOnNode } from "../../model/node/owned-resource.ts";
 import { resourceName } from "../../model/node/resource-name.ts";
 import { entryOfProof } from "../../model/observed/marker.ts";
@@ -27,8 +28,10 @@ export function findUndeclaredResources(
   { states }: Pick<ObservedState, "states">,
   isSelected: (unit: string) => boolean,
 ): readonly UndeclaredResource[] {
-  return state.nodes.flatMap((node) =>
-    (states.get(node.name)?.markers ?? []).flatMap(({ unit, result, proved }) => {
+  return state.nodes.flatMap((node) => {
+    // The classification indexes these once for each list.
+    const assignments = once(() => comparedAssignmentsOf(node, state));
+    return (states.get(node.name)?.markers ?? []).flatMap(({ unit, result, proved }) => {
       if (parseUnit(unit)?.kind !== "role" || !isSelected(unit) || result === "released" || proved === null) return [];
 
       // What rollcall has neither created nor can remove, such as a health check, leaves nothing behind.
@@ -37,23 +40,21 @@ export function findUndeclaredResources(
         .filter(({ removal, origin }) => removal !== null || origin === "added")
         .map((resource) => entryOfProof(resource, role));
 
-      return classifyOwnedResources(listed, comparedAssignmentsOf(node, state)).released.map(
-        ({ owned, gone, isPurged }) => {
-          const isAccess = gone !== null && isAccessFile(gone);
-          const needsAnswer =
-            gone !== null && cautionOf(gone) !== undefined && answerOf(node, role, owned.id) === undefined;
-          const goes = isPurged === true || isAccess || (isExpectedToGo(owned, unit, node, state) && !needsAnswer);
-          const isAnswered = answerOf(node, role, owned.id) !== undefined || keepsLeftovers(role, state);
-          return {
-            node: node.name,
-            resource: resourceName(owned, owned.removal),
-            role,
-            id: owned.id,
-            isExpectedToGo: goes,
-            isAsked: !goes && !isInertResource(owned) && !isAnswered,
-          };
-        },
-      );
-    }),
-  );
+      return classifyOwnedResources(listed, assignments()).released.map(({ owned, gone, isPurged }) => {
+        const isAccess = gone !== null && isAccessFile(gone);
+        const needsAnswer =
+          gone !== null && cautionOf(gone) !== undefined && answerOf(node, role, owned.id) === undefined;
+        const goes = isPurged === true || isAccess || (isExpectedToGo(owned, unit, node, state) && !needsAnswer);
+        const isAnswered = answerOf(node, role, owned.id) !== undefined || keepsLeftovers(role, state);
+        return {
+          node: node.name,
+          resource: resourceName(owned, owned.removal),
+          role,
+          id: owned.id,
+          isExpectedToGo: goes,
+          isAsked: !goes && !isInertResource(owned) && !isAnswered,
+        };
+      });
+    });
+  });
 }

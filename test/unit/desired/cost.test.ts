@@ -1,7 +1,11 @@
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { guardedEdit } from "../../../src/desired/edit/guarded-edit.ts";
+import { overlayWrites } from "../../../src/desired/edit/overlay.ts";
+import { RoleTemplate } from "../../../src/desired/expansion/role-template.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
 import type { FileContent } from "../../../src/model/file-content.ts";
 import { FLEET, node, role, textFiles } from "../../support/desired/text-files.ts";
+import { expectLinearGrowth } from "../../support/linear-growth.ts";
 
 /** Returns a fleet with one role for every fifty nodes, and one source file per role. */
 function fleetOf(nodes: number) {
@@ -29,6 +33,42 @@ describe("loading the desired state", () => {
       return Math.max(...files.reads.values());
     };
     expect(often(500)).toBe(often(50));
+  });
+
+  it("loads the same files, and the same edit of them, only once", () => {
+    const files = fleetOf(50);
+    const writes = [{ path: "host-roles/r0/files/conf", text: "other\n" }];
+    const edited = loadDesired(overlayWrites(files, writes));
+
+    expect(loadDesired(files)).toBe(loadDesired(files));
+    expect(loadDesired(overlayWrites(files, [...writes]))).toBe(edited);
+    expect(loadDesired(overlayWrites(files, [{ ...writes[0], text: "third\n" }])).state).not.toBe(edited.state);
+  });
+
+  it.each([
+    ["a secret", "roster/secrets/token.age", false],
+    ["a role's file", "host-roles/r0/files/conf", true],
+  ])("for an edit of %s, renders the roles only if they can depend on it", (_what, path, rendersRoles) => {
+    const check = vi.spyOn(RoleTemplate.prototype, "check");
+    onTestFinished(() => check.mockRestore());
+    const edit = () => ({ writes: [{ path, text: "new\n" }] });
+
+    expect(guardedEdit(fleetOf(50), { generation: null, above: null }, edit, "7c1f0a3b5d7e9f10").ok).toBe(true);
+    expect(check.mock.calls.length > 0).toBe(rendersRoles);
+  });
+
+  it("validates a Compose file in linear time", () => {
+    expectLinearGrowth(3000, (size) => {
+      const services = Array.from({ length: size }, (_, index) => `  s${index}: { image: "app:1" }\n`);
+      const stack = "\n  - { type: compose, name: app, source: app, holds_data: [] }";
+      const files = textFiles({
+        "roster/fleet.yaml": FLEET,
+        "roster/nodes/a.yaml": node("a", "roles: [app]\n"),
+        "host-roles/app.yaml": role("app", "", stack),
+        "host-roles/app/files/app/compose.yaml": `services:\n${services.join("")}`,
+      });
+      return () => expect(loadDesired(files).state).not.toBeNull();
+    });
   });
 
   it("compares a file that many roles declare in linear, not quadratic, time", () => {

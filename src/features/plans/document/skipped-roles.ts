@@ -4,9 +4,11 @@ import { roleInputDigests } from "../../../desired/expansion/input-digests.ts";
 import { validateDraft } from "../../../desired/load-desired.ts";
 import { nodesByRole } from "../../../desired/rules/rule.ts";
 import type { Diagnostic } from "../../../kit/diagnostic.ts";
+import { parseJson } from "../../../kit/parse-json.ts";
 import { stableJson } from "../../../kit/stable-json.ts";
 import type { PlanDocument } from "../../../model/document/plan-document.ts";
-import type { RenderedRoles } from "../../../model/observed/rendered-roles.ts";
+import { RENDERED_ROLES_FILE } from "../../../model/observed/observed-layout.ts";
+import { type RenderedRoles, renderedRolesSchema } from "../../../model/observed/rendered-roles.ts";
 import { unitId } from "../../../model/unit.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
 import { planFleet } from "../../../plan/fleet/planner.ts";
@@ -14,6 +16,7 @@ import { resultsDigest, rosterWarningsDigest } from "../../../plan/fleet/rendere
 import { withDueRounds } from "../../../plan/rounds/due-rounds.ts";
 import { secretFacts } from "../../../plan/trust/trust-facts.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
+import type { ObservedFiles } from "../../../ports/observed-store.ts";
 
 interface SkipSource {
   readonly draft: FleetDraft;
@@ -21,6 +24,12 @@ interface SkipSource {
   readonly stored: RenderedRoles;
   readonly observedState: ObservedState;
   readonly now: Date;
+}
+
+/** Reads what the last run has recorded about the roles that it rendered. */
+export function readRenderedRoles(observed: ObservedFiles): RenderedRoles | undefined {
+  if (!observed.paths.includes(RENDERED_ROLES_FILE)) return undefined;
+  return renderedRolesSchema.safeParse(parseJson(observed.read(RENDERED_ROLES_FILE))).data;
 }
 
 /**

@@ -1,3 +1,4 @@
+import { cached } from "../../../kit/cached.ts";
 import { sha256Hex } from "../../../kit/digest.ts";
 import { stableJson } from "../../../kit/stable-json.ts";
 import { withoutRevisions } from "../../../model/secret/managed-secret.ts";
@@ -81,7 +82,8 @@ export function modelOfService(
     pullPolicy: build === null && (policy === "always" || policy === "never") ? policy : "missing",
     platform: asText(service.platform) || null,
     replicas: replicasOf(service),
-    isJob: [spec.jobs, spec.oneshots].some((listed) => listed?.includes(name)) || isAwaitedAsJob(name, project.value),
+    isJob:
+      [spec.jobs, spec.oneshots].some((listed) => listed?.includes(name)) || awaitedJobsOf(project.value).has(name),
     hasHealthCheck: hasHealthCheck(service),
     healthVerdictMs: healthVerdictMs(service),
     holdsData: spec.holds_data?.includes(name) ?? isDatabase(image, mounts),
@@ -116,9 +118,15 @@ function routingOf({ labels }: ComposeMap): string | null {
   return own.length === 0 ? null : sha256Hex(stableJson(Object.fromEntries(own))).slice(0, 16);
 }
 
-function isAwaitedAsJob(name: string, project: ComposeMap): boolean {
-  return Object.values(composeMap(project.services)).some(
-    (other) =>
-      composeMap(composeMap(composeMap(other).depends_on)[name]).condition === "service_completed_successfully",
-  );
+const awaitedJobs = new WeakMap<ComposeMap, ReadonlySet<string>>();
+
+/** Returns the services whose successful end another one waits for. */
+function awaitedJobsOf(project: ComposeMap): ReadonlySet<string> {
+  return cached(awaitedJobs, project, () => {
+    const dependencies = Object.values(composeMap(project.services)).flatMap((service) =>
+      Object.entries(composeMap(composeMap(service).depends_on)),
+    );
+    const jobs = dependencies.filter(([, how]) => composeMap(how).condition === "service_completed_successfully");
+    return new Set(jobs.map(([name]) => name));
+  });
 }

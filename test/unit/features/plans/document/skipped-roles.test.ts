@@ -85,6 +85,20 @@ it("a node with drift adds its roles", async () => {
   expect((await planned(desk)).rendered).toEqual(["agent", "app", "backup", "db"]);
 });
 
+it("node list renders only the roles of nodes that have work, and says the same as with all roles", async () => {
+  const desk = await applied();
+  desk.nodes.get("n4").files.remove("/etc/backup");
+  await desk.audit();
+  propose(desk, {});
+
+  const scopes = vi.spyOn(VariableScopeFactory.prototype, "of");
+  const { document } = await desk.nodeList();
+  const rendered = new Set(scopes.mock.calls.flatMap(([, one]) => one?.stem ?? []));
+
+  expect([...rendered].sort()).toEqual(["backup", "db"]);
+  expect(document).toEqual((await withStoredText(desk, null).nodeList()).document);
+});
+
 it.each([null, "{", '{"roles":[]}'])("every role is rendered if the stored file is %j", async (text) => {
   const desk = await applied();
   propose(desk, role("app", 2));
@@ -137,7 +151,7 @@ const FLEET_WIDE = [
   [STARTS[3], EVENTS[0], [CHANGES[0]]],
 ];
 
-it("a plan that skips roles equals the plan that renders all", async () => {
+it("a plan or a list of nodes that skips roles equals the one that renders all", async () => {
   const skips = new Set();
   const anyOf = (list) => fc.constantFrom(...list);
   await fc.assert(
@@ -149,6 +163,7 @@ it("a plan that skips roles equals the plan that renders all", async () => {
       const short = await planned(desk);
       skips.add(short.rendered.length);
       expect(short.answer).toEqual((await planned(whole)).answer);
+      expect((await desk.nodeList()).document).toEqual((await whole.nodeList()).document);
     }),
     { numRuns: Number(process.env.ROLLCALL_PROPERTY_RUNS ?? 30), examples: FLEET_WIDE },
   );
