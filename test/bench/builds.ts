@@ -9,8 +9,13 @@ export interface Build {
 
 const NAMES = (process.env.BENCH_BUILDS ?? "main").split(",");
 
+/** Returns the version of the fleet's files that a build reads without converting them. */
+export function filesVersionOf(build: string): number {
+  return build === "main" ? 3 : 2;
+}
+
 /** The version of the fleet's files that all these builds read. */
-export const SHARED_FILES_VERSION = NAMES.every((name) => name === "main") ? 3 : 2;
+export const SHARED_FILES_VERSION = Math.min(...NAMES.map(filesVersionOf));
 
 /** Lists the versions in `BENCH_BUILDS`, where `main` is this checkout. Releases are built below `directory`. */
 export function listBuilds(directory: string): Build[] {

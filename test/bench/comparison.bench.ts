@@ -11,9 +11,11 @@ import { listBuilds } from "./builds.ts";
 import { withLatency } from "./latency.ts";
 import { BENCH_TIMEOUT_MS, LOGIN, median, RUNS } from "./measured-fleet.ts";
 import { ansibleTools } from "./tools/ansible.ts";
+import { bundlewrapTools } from "./tools/bundlewrap.ts";
 import { pyinfraTools } from "./tools/pyinfra.ts";
 import { rollcallTools } from "./tools/rollcall.ts";
 import { scriptTool } from "./tools/script.ts";
+import { spotTools } from "./tools/spot.ts";
 
 const SERVICES = Array.from({ length: Number(process.env.BENCH_ROLES ?? 2) }, (_, index) => `app${index + 1}`);
 const TOOLS = new RegExp(process.env.BENCH_TOOLS ?? "");
@@ -104,18 +106,20 @@ async function measure(tool, nodes) {
 }
 
 test.each(CASES)(
-  "rollcall, pyinfra, Ansible and a shell script on $size nodes, $latencyMs ms away",
+  "rollcall and its peers on $size nodes, $latencyMs ms away",
   {
     timeout: 3 * BENCH_TIMEOUT_MS,
   },
   async ({ size, latencyMs, runs: count }) => {
-    const direct = await startFleet({ id: "bench", nodes: size, extraPackages: ["python3"] });
+    const direct = await startFleet({ id: "bench", nodes: size, extraPackages: ["python3", "file"] });
     const directory = mkdtempSync(join(tmpdir(), "rollcall-bench-"));
     const fleet = latencyMs === 0 ? direct : await withLatency(direct, latencyMs, directory);
     const tools = [
       scriptTool(fleet),
       ...rollcallTools(fleet, listBuilds(directory)),
+      ...spotTools(fleet, directory),
       ...pyinfraTools(fleet, directory),
+      ...bundlewrapTools(fleet, directory),
       ...ansibleTools(fleet, directory),
     ];
     try {

@@ -6,7 +6,7 @@ import { FleetRepository, fleetFile } from "../fleet/command-line.ts";
 import { startFleet } from "../fleet/fleet.ts";
 import { runProcess } from "../fleet/run-process.ts";
 import { median, RUNS } from "./measured-fleet.ts";
-import { sshOptions } from "./tools/script.ts";
+import { sshOptions } from "./tools/peer.ts";
 
 const NODES = Number(process.env.BENCH_NODES ?? 10);
 

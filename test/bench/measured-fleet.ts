@@ -25,11 +25,13 @@ process.on("exit", () => {
   // proc(5): the 16th and 17th field are the hundredths that git took.
   const ofChildren = fs.readFileSync("/proc/self/stat", "utf8").replace(/^.*\\) /, "").split(" ").slice(13, 15);
   const cpu = (userCPUTime + systemCPUTime) / 1e6 + (Number(ofChildren[0]) + Number(ofChildren[1])) / 100;
-  fs.writeFileSync(file, JSON.stringify({ cpu, memory: maxRSS / 1024 }));
+  fs.writeFileSync(file, JSON.stringify({ seconds: process.uptime(), cpu, memory: maxRSS / 1024 }));
 });
 `;
 
 export interface Usage {
+  /** Seconds of wall time. */
+  readonly seconds: number;
   /** Seconds of CPU, including git. */
   readonly cpu: number;
   /** The peak resident set of rollcall in MB. */
@@ -41,12 +43,13 @@ export function median(values: readonly number[]): number {
 }
 
 export function medianUsage(usages: readonly Usage[]): Usage {
-  return { cpu: median(usages.map(({ cpu }) => cpu)), memory: median(usages.map(({ memory }) => memory)) };
+  const of = (key: keyof Usage): number => median(usages.map((usage) => usage[key]));
+  return { seconds: of("seconds"), cpu: of("cpu"), memory: of("memory") };
 }
 
 /** Runs a program of rollcall in a new process, and returns what it used. */
 export async function usageOf(program: string, directory: string, words: readonly string[], more = {}): Promise<Usage> {
-  const { environment, exitCode = 0 } = more;
+  const { environment, exitCode = 0, input = "" } = more;
   const [hook, report] = ["hook.cjs", "report"].map((file) => join(directory, ".git", file));
   writeFileSync(hook, REPORT);
   const profile =
@@ -54,8 +57,8 @@ export async function usageOf(program: string, directory: string, words: readonl
   const child = spawn(process.execPath, [...profile, "--require", hook, program, ...words], {
     cwd: directory,
     env: { ...process.env, ...environment, BENCH_REPORT: report },
-    stdio: ["ignore", "pipe", "pipe"],
   });
+  child.stdin.on("error", () => {}).end(input);
   let output = "";
   for (const stream of [child.stdout, child.stderr])
     stream.on("data", (text) => (output = `${output}${text}`.slice(-2000)));

@@ -1,17 +1,15 @@
 import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect } from "vitest";
-import { runProcess } from "../../fleet/run-process.ts";
 import { LOGIN } from "../measured-fleet.ts";
-import { contentOf, sshOptions } from "./script.ts";
+import { attributesOf, contentOf, findVersion, runPeer, sshOptions } from "./peer.ts";
 
 function taskOf(resource, service) {
-  const { type, path, mode, owner = "root", group = "root" } = resource;
+  const { type, path } = resource;
   if (type === "systemd_unit")
     return { systemd: { name: service, state: "started", enabled: true }, register: service };
-  if (type === "directory") return { file: { path, owner, group, state: "directory", mode: mode ?? "0755" } };
-  const copy = { dest: path, owner, group, content: contentOf(resource), mode: mode ?? "0644" };
+  if (type === "directory") return { file: { path, state: "directory", ...attributesOf(resource) } };
+  const copy = { dest: path, content: contentOf(resource), ...attributesOf(resource) };
   return path.endsWith("/ports") ? { copy, notify: "changed", register: `${service}_config` } : { copy };
 }
 
@@ -31,13 +29,7 @@ function playbookOf(services, serial) {
 
 function ansibleTool(name, directory, env, hasCanary) {
   const playbook = join(directory, "site.json");
-  const play = async () => {
-    const { code, stdout, stderr } = await runProcess("ansible-playbook", ["-i", join(directory, "hosts"), playbook], {
-      env,
-      timeoutMs: 1_800_000,
-    });
-    expect(code, stdout.slice(-2000) + stderr).toBe(0);
-  };
+  const play = () => runPeer("ansible-playbook", ["-i", join(directory, "hosts"), playbook], directory, env);
   return {
     name: hasCanary ? `${name}, same canary and waits` : name,
     check: play,
@@ -49,14 +41,26 @@ function ansibleTool(name, directory, env, hasCanary) {
   };
 }
 
-/** Returns the tuned Ansible and Mitogen variants that are installed. */
+/** Looks for mitogen in the Python that runs Ansible. */
+function findMitogen(): { readonly version: string; readonly directory: string } | null {
+  const { stdout } = spawnSync("ansible-playbook", ["--version"], { encoding: "utf8" });
+  const python = /python version = .*\((\/[^)]+)\)$/m.exec(stdout)?.[1] ?? "python3";
+  const print = "import ansible_mitogen as a, mitogen as m; print(*m.__version__, sep='.'); print(a.__path__[0])";
+  const found = spawnSync(python, ["-c", print], { encoding: "utf8" });
+  if (found.status !== 0) return null;
+
+  const [version, directory] = found.stdout.split("\n");
+  return { version, directory };
+}
+
+/** Returns a tuned Ansible if it is on the PATH, with mitogen if that is installed. */
 export function ansibleTools(fleet, directory) {
-  if (spawnSync("ansible-playbook", ["--version"], { stdio: "ignore" }).status !== 0) return [];
+  const version = findVersion("ansible-playbook");
+  if (version === null) return [];
+
   const hosts = fleet.nodes.map(({ name, address, port }) => `${name} ansible_host=${address} ansible_port=${port}\n`);
   writeFileSync(join(directory, "hosts"), hosts.join(""));
   const tuned = {
-    ...process.env,
-    HOME: directory,
     ANSIBLE_FORKS: "50",
     ANSIBLE_PIPELINING: "1",
     ANSIBLE_PYTHON_INTERPRETER: "/usr/bin/python3",
@@ -64,14 +68,12 @@ export function ansibleTools(fleet, directory) {
     ANSIBLE_PRIVATE_KEY_FILE: fleet.keyFile,
     ANSIBLE_SSH_ARGS: `${sshOptions(fleet).join(" ")} -o ControlMaster=auto -o ControlPersist=60s`,
   };
-  const find = "import ansible_mitogen, os; print(os.path.dirname(ansible_mitogen.__file__))";
-  const mitogen = spawnSync("/usr/bin/python3", ["-c", find], { encoding: "utf8" }).stdout?.trim();
-  const strategy = { ANSIBLE_STRATEGY: "mitogen_linear", ANSIBLE_STRATEGY_PLUGINS: `${mitogen}/plugins/strategy` };
-  const variants = [
-    ...(mitogen ? [["Ansible with mitogen", { ...tuned, ...strategy }]] : []),
-    ["Tuned Ansible", tuned],
-  ];
-  return variants.flatMap(([name, env]) =>
-    [false, true].map((hasCanary) => ansibleTool(name, directory, env, hasCanary)),
-  );
+
+  const mitogen = findMitogen();
+  const name = `ansible-core ${version}${mitogen === null ? "" : `, mitogen ${mitogen.version}`}`;
+  const strategy = mitogen && {
+    ANSIBLE_STRATEGY: "mitogen_linear",
+    ANSIBLE_STRATEGY_PLUGINS: `${mitogen.directory}/plugins/strategy`,
+  };
+  return [false, true].map((hasCanary) => ansibleTool(name, directory, { ...tuned, ...strategy }, hasCanary));
 }

@@ -1,24 +1,11 @@
 import { expect } from "vitest";
 import { runProcess } from "../../fleet/run-process.ts";
 import { LOGIN } from "../measured-fleet.ts";
-
-/** OpenSSH's default key exchange costs several times the CPU of the one that rollcall uses. */
-export function sshOptions({ keyFile, knownHostsFile }) {
-  const options = { IdentityFile: keyFile, UserKnownHostsFile: knownHostsFile, KexAlgorithms: "curve25519-sha256" };
-  return ["-F", "none", ...Object.entries(options).flatMap(([name, value]) => ["-o", `${name}=${value}`])];
-}
-
-export function contentOf({ content, vars }) {
-  return (
-    content ??
-    Object.entries(vars)
-      .map(([name, value]) => `${name}=${value}\n`)
-      .join("")
-  );
-}
+import { attributesOf, contentOf, sshOptions } from "./peer.ts";
 
 function install(resource) {
-  const { type, path, mode = type === "directory" ? "0755" : "0644", owner = "root", group = "root" } = resource;
+  const { type, path } = resource;
+  const { mode, owner, group } = attributesOf(resource);
   const options = `-o ${owner} -g ${group} -m ${mode}`;
   return type === "directory"
     ? `install -d ${options} ${path}`
