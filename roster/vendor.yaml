@@ -4,12 +4,12 @@ roles:
   docker:
     source: library
     ref: 0.11.0
-    sha256: 9762543c9ec6b293c1cfb83a18a043a26c6c1dd3b115b8b95c23d80e079eb423
+    sha256: b43b260b77bb8f362687fcf04082edf7eb60e95ee5dc709a01eea6d485ade609
   firewall:
     source: library
     ref: 0.11.0
-    sha256: eb7df94f83e1f44e5db2035b107c81a66bbecefaa617b323c326dc95340cf3d9
+    sha256: 39343d6d1117db07a5907ba054776df6d00cf1769be2344b98b4dea8c09cafaa
   sshd:
     source: library
     ref: 0.11.0
-    sha256: e159dbd95aa4f71a98f22fb7795d79d218f3d44f042cb31c3cbfb88451854cbd
+    sha256: 5ba516cef048e20d66d03f53badeb3c307760bb8fdc73a6010e9b89164bdb988

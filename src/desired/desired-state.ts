@@ -18,8 +18,8 @@ import type { Profile } from "./schema/profile.ts";
 
 /** The validated contents of a fleet repository, as `loadDesired` returns them when there are no errors. */
 export interface DesiredState {
-  /** The places where templates misread a value such as `1.5` or `null`, if there are any. */
-  readonly ambiguousUses?: readonly AmbiguousVariableUse[];
+  /** The warnings that are errors unless an earlier commit has them too, if there are any. */
+  readonly errorsIfNew?: readonly Diagnostic[];
   readonly fleet: Fleet;
   /** The nodes, sorted by name. */
   readonly nodes: readonly Node[];
@@ -246,13 +246,6 @@ export interface RoleRollout extends Partial<Fleet["rollout"]> {
   readonly maxUnavailable?: number;
   /** Starts all nodes of a stage at once while none of them has the role. */
   readonly firstInstall?: "together";
-}
-
-/** A place where a template treats a variable as text, although it is written like a number, a boolean or none. */
-export interface AmbiguousVariableUse {
-  /** Identifies the use across commits. It changes with the role's version and with the operands. */
-  readonly key: string;
-  readonly warning: Diagnostic;
 }
 
 export function isRendered(role: Role): role is RenderedRole {

@@ -1,4 +1,4 @@
-import type { Diagnostic } from "../kit/diagnostic.ts";
+import { type Diagnostic, ERROR_IF_NEW } from "../kit/diagnostic.ts";
 import type { FileContent } from "../model/file-content.ts";
 import {
   LazyYamlSource,
@@ -249,8 +249,7 @@ const NEAR_MISSES = [
 ] as const;
 
 /**
- * Reports files whose names look like misspelled fleet files. These are only warnings, because earlier releases
- * accepted them.
+ * Reports files whose names look like misspelled fleet files. Nothing would read them.
  */
 function nearMisses(files: DesiredFiles): readonly Diagnostic[] {
   return NEAR_MISSES.flatMap(([pattern, meant]) =>
@@ -259,7 +258,7 @@ function nearMisses(files: DesiredFiles): readonly Diagnostic[] {
       .map(
         (path): Diagnostic => ({
           ...strayFile(path, `Rename it to ${path.replace(pattern, meant)}.`),
-          severity: "warning",
+          ...ERROR_IF_NEW,
         }),
       ),
   );

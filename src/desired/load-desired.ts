@@ -50,12 +50,13 @@ export function validateDraft(draft: FleetDraft, omitted: readonly ResourceRule[
   const excess = isOversized ? sizeErrors : checkExpandedLimits(draft, expansion);
   const findings = hasErrors(excess) ? excess : [...excess, ...checkRules(draft, expansion, omitted)];
 
-  const distinctWarnings = new Map(expansion.ambiguousUses.map(({ warning }) => [JSON.stringify(warning), warning]));
-  const unsorted = [...draft.diagnostics, ...findings, ...distinctWarnings.values()];
+  const unsorted = [...draft.diagnostics, ...findings, ...expansion.ambiguousValues];
   const diagnostics = sortDiagnostics(unsorted.map((diagnostic) => withStoredPath(diagnostic, draft.files)));
 
   const generation = draft.fleet?.value.generation ?? null;
-  return { state: hasErrors(diagnostics) ? null : assembleDesiredState(draft, expansion), generation, diagnostics };
+  const state = hasErrors(diagnostics) ? null : assembleDesiredState(draft, expansion);
+  const errorsIfNew = diagnostics.filter(({ isErrorIfNew }) => isErrorIfNew);
+  return { state: state && errorsIfNew.length > 0 ? { ...state, errorsIfNew } : state, generation, diagnostics };
 }
 
 export interface RenderedRole extends Pick<RoleExpansion, "emptySelections"> {
@@ -83,10 +84,6 @@ export function assembleDesiredState(draft: FleetDraft, expansion = expandRoles(
   if (fleet === null) return null;
 
   const defaults = JSON.stringify(fleet.value.defaults);
-  const ambiguousUses = expansion.ambiguousUses.map(({ key, warning }) => ({
-    key,
-    warning: withStoredPath(warning, files),
-  }));
 
   const plaintext = findPlaintextSecrets(draft);
   const plaintextVariables = plaintext
@@ -95,7 +92,6 @@ export function assembleDesiredState(draft: FleetDraft, expansion = expandRoles(
 
   return {
     fleet: withListedCertificates(fleet.value, files),
-    ...(ambiguousUses.length > 0 && { ambiguousUses }),
     secretFiles: secretFilesOf(files),
     exposedSecrets: listExposedSecrets(plaintext),
     ...(plaintextVariables.length > 0 && { plaintextVariables }),

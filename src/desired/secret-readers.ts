@@ -1,5 +1,5 @@
 import { cached } from "../kit/cached.ts";
-import type { Diagnostic } from "../kit/diagnostic.ts";
+import { type Diagnostic, ERROR_IF_NEW } from "../kit/diagnostic.ts";
 import { abbreviateList } from "../kit/text.ts";
 import type { FileContent } from "../model/file-content.ts";
 import { formatCommand } from "../model/next-step.ts";
@@ -39,9 +39,7 @@ export const checkSecretReaders: ValidationRule = (draft) => {
   if (names.length === 0 || !files.has(RECIPIENTS_FILE)) return [];
 
   const about = formatReaders(listReaders(files));
-  return [
-    { ...describeOtherReaders(names), severity: "warning", isErrorIfNew: true, about, occurrences: names.length },
-  ];
+  return [{ ...describeOtherReaders(names), ...ERROR_IF_NEW, about, occurrences: names.length }];
 };
 
 /** Checks what only the base shows: a file that does not name its readers, and the values that a removed key has seen. */

@@ -10,6 +10,9 @@ export interface RefusalIfNew {
   readonly occurrences?: number;
 }
 
+/** Makes a problem an error in a change that introduces it. One that is merged may be on nodes, so it only warns. */
+export const ERROR_IF_NEW = { severity: "warning", isErrorIfNew: true } as const;
+
 /**
  * A problem in a file that a user wrote. Diagnostics are collected instead of thrown, so that all are reported at once.
  */

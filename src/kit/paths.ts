@@ -17,3 +17,13 @@ export function relativePath(directory: string, path: string): string {
   if (path.startsWith(directory)) return path.slice(directory.length);
   return `../${relativePath(directory.replace(/[^/]*\/$/, ""), path)}`;
 }
+
+/** Returns an absolute path without `.`, `..` and repeated slashes. */
+export function normalizePath(path: string): string {
+  const parts: string[] = [];
+  for (const part of path.split("/")) {
+    if (part === "..") parts.pop();
+    else if (part !== "" && part !== ".") parts.push(part);
+  }
+  return `/${parts.join("/")}`;
+}

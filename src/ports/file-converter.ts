@@ -39,6 +39,8 @@ export interface ConvertedRole {
   readonly diagnostics: readonly Diagnostic[];
   /** The lists such as `restart_on` by the index of their entry, if they keep the ids that `only` excludes on a node. */
   readonly watchedIds?: ReadonlyMap<number, Readonly<Record<string, readonly string[]>>> | undefined;
+  /** The keys that the conversion has dropped, by the index of their entry. They still count in its digests. */
+  readonly droppedKeys?: ReadonlyMap<number, Readonly<Record<string, unknown>>> | undefined;
   /** Returns the `spec` of the role's unit. */
   specOf(targets: readonly ConvertedTarget[]): string;
 }

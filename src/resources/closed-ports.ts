@@ -6,11 +6,12 @@ import type { ProbeQuery } from "../model/node/probe.ts";
 import { listenersQuery, readListeners } from "../shell/listeners/listeners.ts";
 import type { DeclaredResource, ResourceFinding } from "./contract.ts";
 import { type DeclaredService, declaredService } from "./declared-services.ts";
-import { joinWarnings, warningFinding } from "./not-in-force.ts";
+import { brokenFinding, joinWarnings, warningFinding } from "./not-in-force.ts";
 
 /** The sockets of an engine come and go with its containers. */
 const ENGINE = /^(docker|containerd|podman)\.service$/;
 
+const NOT_LISTENING = "not-listening";
 const FIRST_EPHEMERAL_PORT = 32_768;
 const LOOPBACK = "127.0.0.1:";
 
@@ -78,29 +79,32 @@ export function describeSilencedParts(resource: DeclaredResource, facts: NodeFac
   return new Map(silenced);
 }
 
-/** Warns of a service that has listened before its last change and no longer does, and of a published port without a listener. */
-export function warnOfSilence(resource: DeclaredResource, facts: NodeFacts): ResourceFinding | null {
+/**
+ * Reports a service that has lost its listener, or that serves none of its published ports. A further port without a
+ * listener is only named, because projects often publish one that their configuration leaves unused.
+ */
+export function silenceFinding(resource: DeclaredResource, facts: NodeFacts): ResourceFinding | null {
   const service = listeningServiceOf(resource);
   if (service === null) return null;
 
-  const warnings = (readListeners(service.key, facts)?.parts ?? []).map((listening) => {
+  const findings = (readListeners(service.key, facts)?.parts ?? []).map((listening) => {
     const { part, was, now, open } = withoutPassing(service, listening);
     const name = nameOf(service, part);
     if (was.length > 0 && now.length === 0)
-      return warningFinding(
-        "not-listening",
+      return brokenFinding(
+        NOT_LISTENING,
         `${name} listens on nothing, and had ${was.join(", ")} before its last change`,
       );
 
-    const unserved = publishedPortsOf(service, part).filter(({ target }) => !open.includes(`${target}/tcp`));
-    const targets = [...new Set(unserved.map(({ target }) => target))];
-    if (targets.length === 0) return null;
-    return warningFinding(
-      "not-listening",
-      `${name} publishes its port ${targets.join(", ")}, on which nothing listens`,
-    );
+    const published = new Set(publishedPortsOf(service, part).map(({ target }) => target));
+    const unserved = [...published].filter((port) => !open.includes(`${port}/tcp`));
+    if (unserved.length === 0) return null;
+
+    const detail = `${name} publishes its port ${unserved.join(", ")}, on which nothing listens`;
+    const isBroken = unserved.length === published.size || unserved.some((port) => was.includes(`${port}/tcp`));
+    return isBroken ? brokenFinding(NOT_LISTENING, detail) : warningFinding(NOT_LISTENING, detail);
   });
-  return joinWarnings(warnings);
+  return joinWarnings(findings);
 }
 
 function nameOf({ key }: DeclaredService, part: string): string {

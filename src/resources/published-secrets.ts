@@ -1,3 +1,4 @@
+import { ERROR_IF_NEW } from "../kit/diagnostic.ts";
 import { MAX_INLINE_BYTES } from "../model/file-content.ts";
 import { quadletAt } from "../model/node/quadlet.ts";
 import { withoutRevision } from "../model/secret/managed-secret.ts";
@@ -208,5 +209,5 @@ function argumentProblem(name: string): ResourceProblem {
 }
 
 function problem(message: string, about: string, hint: string): ResourceProblem {
-  return { code: SECRET_PUBLISHED, severity: "warning", isErrorIfNew: true, about, key: "", message, hint };
+  return { code: SECRET_PUBLISHED, ...ERROR_IF_NEW, about, key: "", message, hint };
 }

@@ -31,6 +31,55 @@ export function listShellCalls(words: readonly string[]): readonly ShellCall[] {
   return parsed.kind === "script" ? listCalls(parsed.script) : [];
 }
 
+/** The program that a script starts first, and the directory to which it changes before that. */
+export interface FirstProgram {
+  readonly program: string;
+  readonly directory?: string | undefined;
+}
+
+/** Returns null unless the text alone says which file that is. A builtin, such as `test -x`, may guard the rest. */
+export function findFirstProgram(script: string): FirstProgram | null {
+  const parsed = parseShell(script, "bash");
+  const nodes = parsed.kind === "script" ? listNodes(parsed.script) : [];
+  if (nodes.some(({ type }) => type === "Function")) return null;
+
+  const [first, second] = nodes.filter((node) => node.type === "Command");
+  const isLiteral = (word: SyntaxNode | undefined): boolean => word !== undefined && !/[$`~*?[{]/.test(textOf(word));
+  const changesDirectory = first?.name?.value === "cd" && isLiteral(first.args[0]);
+  const directory = changesDirectory ? textOf(first.args[0]).replace(/["']/g, "") : undefined;
+  const command = changesDirectory ? second : first;
+  if (command?.name === undefined || !isLiteral(command.name) || isBuiltin(command.name.value)) return null;
+
+  const program = command.name.value;
+  const isPlaced = program.includes("/")
+    ? program.startsWith("/") || directory?.startsWith("/") === true
+    : !/\bPATH=/.test(script);
+  return isPlaced ? { program, directory: directory?.startsWith("/") ? directory : undefined } : null;
+}
+
+function textOf(node: SyntaxNode | undefined): string {
+  return node !== undefined && "text" in node ? String(node.text) : "";
+}
+
+/** Returns whether a command before a script's last one can fail unnoticed, and no `set -e` or `set +e` precedes it. */
+export function hidesFailure(script: string): boolean {
+  const parsed = /[\n;]./s.test(script.trim()) ? parseShell(script, "bash") : null;
+  const earlier = parsed?.kind === "script" ? parsed.script.commands.slice(0, -1) : [];
+
+  for (const statement of earlier) {
+    const nodes = listNodes(statement);
+    const commands = nodes.filter((node) => node.type === "Command");
+    const names = commands.flatMap(({ name }) => name?.value ?? []);
+    const options = names[0] === "set" ? (commands[0]?.args.map(textOf) ?? []) : [];
+    if (options.some((option) => /^[-+][a-z]*e|^errexit$/.test(option))) return false;
+
+    // A statement that ends the script handles its own failure.
+    const isHandled = names.includes("exit") || nodes.some(({ type }) => type === "Function");
+    if (!isHandled && names.some((name) => !["set", "export"].includes(name))) return true;
+  }
+  return false;
+}
+
 /** A builtin, a function and an assignment before a program have no command line of their own. */
 function listCalls(script: SyntaxNode): readonly ShellCall[] {
   const nodes = listNodes(script);

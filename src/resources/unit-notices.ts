@@ -1,4 +1,5 @@
-import type { ResourceSpec, RestartTrigger } from "./contract.ts";
+import type { DeclaredResource, ResourceSpec, RestartTrigger } from "./contract.ts";
+import { asDirectory } from "./directory/directory-spec.ts";
 
 /** Returns whether a resource lists a unit under `restarts` or `reloads`, or null if it does neither. */
 export function declaredTriggerFor(unit: string, { restarts, reloads }: ResourceSpec): RestartTrigger["how"] | null {
@@ -22,4 +23,19 @@ export function findTriggerAssets(
     const prefix = `${how}:${unit} `;
     return [...changing].flatMap((asset) => (asset.startsWith(prefix) ? { how, id: asset.slice(prefix.length) } : []));
   });
+}
+
+/** Returns what a resource restarts or reloads, or undefined if it has neither key. */
+export function namedServices({ restarts, reloads }: ResourceSpec): readonly string[] | undefined {
+  return (restarts ?? reloads) && [...(restarts ?? []), ...(reloads ?? [])];
+}
+
+/** Returns false for a directory, and for a resource whose `restarts: []` leaves its change to a service's next start. */
+export function impliesRestart({ spec }: Pick<DeclaredResource, "spec">): boolean {
+  return asDirectory(spec) === undefined && namedServices(spec)?.length !== 0;
+}
+
+/** Marks a leaving path in `CompareContext.changing` whose resource implied no restart. */
+export function unreadAsset(path: string): string {
+  return `unread:${path}`;
 }

@@ -2,6 +2,7 @@ import { addToGroup } from "../kit/add-to-group.ts";
 import { cached } from "../kit/cached.ts";
 import { namePattern } from "../kit/name-pattern.ts";
 import type { FileContent } from "../model/file-content.ts";
+import { splitCommandLine } from "./shell-arguments.ts";
 
 /** The settings of a unit file, keyed by `Section.Key`, with the values in order of appearance. */
 export type UnitSettings = ReadonlyMap<string, readonly string[]>;
@@ -57,6 +58,24 @@ export function environmentFiles(settings: UnitSettings, unit: string): readonly
     .map(String);
 }
 
+/** Returns the words of the commands with which a service starts, each without the prefixes of its program, such as `-`. */
+export function startCommands(settings: UnitSettings, unit: string): readonly (readonly string[])[] {
+  return ["ExecCondition", "ExecStartPre", "ExecStart"]
+    .flatMap((key) => settings.get(`Service.${key}`) ?? [])
+    .map((line) => splitCommandLine(line.replace(/^[-+!@:|]+/, "")).map((word) => resolveSpecifiers(word, unit) ?? ""));
+}
+
+export function workingDirectory(settings: UnitSettings, unit: string): string | undefined {
+  const value = settings.get("Service.WorkingDirectory")?.at(-1) ?? "";
+  const path = resolveSpecifiers(value.replace(/^-/, ""), unit);
+  return path?.startsWith("/") ? path : undefined;
+}
+
+/** Returns the units that the given settings name, such as `Unit.Wants`. */
+export function namedUnits(settings: UnitSettings, ...keys: readonly string[]): readonly string[] {
+  return keys.flatMap((key) => settings.get(key) ?? []).flatMap((value) => value.match(/\S+/g) ?? []);
+}
+
 function resolveSpecifiers(text: string, unit: string): string | undefined {
   const stem = unit.slice(0, unit.lastIndexOf("."));
   const at = stem.indexOf("@");
@@ -83,10 +102,16 @@ function resolveSpecifiers(text: string, unit: string): string | undefined {
 }
 
 /** Reverses systemd-escape(1): `-` becomes `/`, and `\x2d` becomes the byte with that code. */
-function unescapeUnitName(name: string): string {
+export function unescapeUnitName(name: string): string {
   return name
     .replaceAll("-", "/")
     .replace(/\\x([0-9a-f]{2})/g, (_all, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)));
+}
+
+/** Returns the name that `systemd-escape --path` gives an absolute path in ASCII. */
+export function escapeUnitPath(path: string): string {
+  const inner = path.slice(1).replace(/^\.|[^\w:./]/g, (sign) => `\\x${sign.charCodeAt(0).toString(16)}`);
+  return inner.replaceAll("/", "-") || "-";
 }
 
 /** Returns whether a path matches an `EnvironmentFile=` glob pattern, in which `*` and `?` do not match `/`. */

@@ -23,7 +23,7 @@ import { isGenerationIncremented } from "./incremented.ts";
 type IncrementLookup = (since: string) => Promise<boolean>;
 
 interface Merged {
-  readonly state: Pick<DesiredState, "fleet" | "ambiguousUses">;
+  readonly state: Pick<DesiredState, "fleet">;
   readonly commit: string;
 }
 
@@ -48,7 +48,7 @@ export async function checkMergeFence(
   const isSame =
     merged.files.counters === undefined ? lineage.same : merged.commit === observedState.reconciled?.commit;
   if (refusal !== null || isSame) return { refusal, lineage };
-  const [first] = await checkImmutableContent(repository, merged, observedState);
+  const [first] = await checkImmutableContent(repository, merged.files, observedState);
   return { refusal: first === undefined ? null : refusalOf(first, observedState), lineage };
 }
 
@@ -119,7 +119,7 @@ async function readDerivedEnds(
  */
 export async function checkImmutableContent(
   repository: Pick<Repository, "at">,
-  { files, state }: Pick<Merged, "state"> & { readonly files: DesiredFiles },
+  files: DesiredFiles,
   { reconciled }: { readonly reconciled: { readonly commit: string } | null },
   found: readonly Diagnostic[] = [],
 ): Promise<readonly Diagnostic[]> {
@@ -141,5 +141,5 @@ export async function checkImmutableContent(
     ...found.filter((diagnostic) => !isRestored(diagnostic)),
     ...fence.filter((diagnostic) => !isReported(diagnostic)),
   ];
-  return refuseNewWarnings(last, state, all);
+  return refuseNewWarnings(last, all);
 }

@@ -40,14 +40,14 @@ export async function runValidate(
   const stage = unmergedBase === undefined ? "merged" : "proposed";
   const against = await validateAgainstBase(repository, baseFiles, { draft, state }, signatures, stage);
   const behind = base === null ? checkBehindMain(await readStatus()) : [];
-  const own = refuseNewWarnings(baseFiles, state, diagnostics);
+  const own = refuseNewWarnings(baseFiles, diagnostics);
   const found = [...behind, ...own, ...against];
   if (state === null || base !== null || stage === "merged")
     return validationResult(generation, sortDiagnostics(found));
 
   const commit = await findEarlierReconciled(repository, await readStatus(), state.fleet.observedBranch);
   const reconciled = commit === undefined ? null : { commit };
-  const all = await checkImmutableContent(repository, { files: tree, state }, { reconciled }, found);
+  const all = await checkImmutableContent(repository, tree, { reconciled }, found);
   return validationResult(generation, sortDiagnostics(all));
 }
 

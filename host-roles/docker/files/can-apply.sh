@@ -1,4 +1,5 @@
 # Fails if the role would replace an engine, drop its settings, or hide its containers and volumes.
+set +e
 refuse() {
   printf '%s\n' "$*"
   exit 1

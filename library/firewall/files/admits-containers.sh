@@ -1,5 +1,6 @@
 # Fails if the rules have kept a container from a port on which this node listens. That includes published ports, which
 # Docker serves to its own containers through a proxy, and which may appear long after the role was applied.
+set +e
 rules=$(nft -n list set inet firewall blocked_containers 2>/dev/null | tr -d '"' | grep -oE '[^ ]+ \. [0-9]+ \. [0-9]+' |
   while read -r interface _ protocol _ port; do
     case $protocol in 6) protocol=tcp ;; *) protocol=udp ;; esac

@@ -1,5 +1,6 @@
 # Fails if the first apply would cut off a service, or if ufw blocks what $RULES open.
 # The functions print lines of "KIND PROTOCOL PORTS SOURCE INTERFACE".
+set +e
 
 ufw_rules() {
   cat /etc/ufw/user.rules /etc/ufw/user6.rules | awk '

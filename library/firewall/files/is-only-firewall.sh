@@ -1,4 +1,5 @@
 # A packet must pass every table. The rules of ufw are compared with the variables, but those of others are not.
+set +e
 others=$(nft list chains 2>/dev/null | awk '
   $1 == "table" { table = $2 " " $3 }
   $2 ~ /^ufw6?-user-input$/ { is_ufw[table] = 1 }

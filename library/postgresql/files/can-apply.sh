@@ -1,4 +1,5 @@
 # Fails if the role would miss the node's cluster, change how clients reach it, or write a setting that has no effect.
+set +e
 refuse() {
   printf '%s\n' "$*"
   exit 1

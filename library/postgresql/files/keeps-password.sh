@@ -1,4 +1,5 @@
 # Fails if the first apply would change the password with which the clients of $NAME log in.
+set +e
 [ ! -e /usr/local/bin/postgresql-ensure ] || exit 0
 stored=$(echo "select rolpassword from pg_authid where rolname = :'name'" | runuser -u postgres -- psql -XwAt -v "name=$NAME" postgres 2>/dev/null)
 [ -n "$stored" ] || exit 0

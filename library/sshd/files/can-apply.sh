@@ -1,4 +1,5 @@
 # Fails if the role would lock someone out, or open what the server has closed.
+set +e
 own=/etc/ssh/sshd_config.d/00-rollcall.conf
 login=${SUDO_USER:-root}
 

@@ -1,4 +1,5 @@
 # Fails if another file makes an exception to the role's settings: in a Match section, or by adding to a list of users.
+set +e
 own=/etc/ssh/sshd_config.d/00-rollcall.conf
 [ -e $own ] || exit 0
 exceptions=$(awk -v own=$own '

@@ -1,5 +1,6 @@
 # Fails if the mesh would replace another tunnel, or take its port or network.
 # The file beside a configuration marks it as the role's own.
+set +e
 [ ! -e "/etc/wireguard/$INTERFACE.address" ] || exit 0
 is_name_taken() { [ -e "/etc/wireguard/$1.conf" ] || ip link show "$1" >/dev/null 2>&1; }
 is_port_taken() { ss -Hlun "sport = :$1" 2>/dev/null | grep -q .; }

@@ -1,4 +1,4 @@
-import type { Diagnostic } from "../../kit/diagnostic.ts";
+import { type Diagnostic, ERROR_IF_NEW } from "../../kit/diagnostic.ts";
 import { TERMINALS_USER } from "../../model/node/terminals.ts";
 import { secretInText } from "../../model/secret/secret-in-text.ts";
 import { envProblems } from "../../resources/env/env-problems.ts";
@@ -39,8 +39,7 @@ function checkSystem(node: DraftEntry<NodeFile>, { name }: Agent, index: number)
   return [
     diagnosticAtEntry(node, ["agents", index, "name"], {
       code: "unsupported-os",
-      severity: "warning",
-      isErrorIfNew: true,
+      ...ERROR_IF_NEW,
       about: name,
       message: `the agent ${name} cannot run on ${node.value.os}, because agents need Linux with systemd`,
       hint: "Move it to a Linux node, or remove it.",
@@ -95,15 +94,21 @@ function readableSecrets(node: DraftEntry<NodeFile>, agent: Agent, index: number
   if (Object.values(agent.env).every((value) => typeof value === "string")) return [];
 
   const user = agent.user ?? shared;
-  const others = node.value.agents.filter((other) => other.name !== agent.name && (other.user ?? shared) === user);
+  const others = node.value.agents.filter((other) => (other.user ?? shared) === user && lacksSecretOf(other, agent));
   if (others.length === 0) return [];
 
   return [
     diagnosticAtEntry(node, ["agents", index, "env"], {
       code: "shared-secret",
-      severity: "warning",
+      ...ERROR_IF_NEW,
       message: `${others.map(({ name }) => name).join(", ")} can read the secrets of ${agent.name}: they run as ${user} too`,
       hint: `Give ${agent.name} a login of its own, such as user: ${agent.name.toLowerCase()}.`,
     }),
   ];
+}
+
+function lacksSecretOf(reader: Agent, owner: Agent): boolean {
+  const secretsOf = ({ env }: Agent): string[] =>
+    Object.values(env).flatMap((value) => (typeof value === "string" ? [] : JSON.stringify(value)));
+  return secretsOf(owner).some((secret) => !secretsOf(reader).includes(secret));
 }

@@ -1,8 +1,6 @@
 import { cached, ObjectIdRegistry } from "../../kit/cached.ts";
-import type { Diagnostic } from "../../kit/diagnostic.ts";
-import { hasErrors } from "../../kit/diagnostic.ts";
+import { type Diagnostic, ERROR_IF_NEW, hasErrors } from "../../kit/diagnostic.ts";
 import { versionOf } from "../counters/version-of.ts";
-import type { AmbiguousVariableUse } from "../desired-state.ts";
 import type { DraftEntry, FleetDraft } from "../draft.ts";
 import { fileKind, ROSTER_KINDS } from "../layout.ts";
 import type { RoleFile } from "../roles/read-role.ts";
@@ -13,6 +11,7 @@ import { EarlierExpansions } from "./earlier-expansions.ts";
 import type { ExpandedRole, RenderedRoleFile, RoleVariant } from "./expanded-role.ts";
 import { NodeDiagnostics } from "./expansion-error.ts";
 import { type ExpandedEntries, RoleTemplate } from "./role-template.ts";
+import type { AmbiguousVariableUse } from "./scope.ts";
 import { NEEDS_NODE, type VariableScope } from "./scope.ts";
 import { VariableScopeFactory } from "./scopes.ts";
 
@@ -20,8 +19,8 @@ export interface RoleExpansion {
   /** The rendered roles, by name. */
   readonly roles: ReadonlyMap<string, RenderedRoleFile>;
   readonly diagnostics: readonly Diagnostic[];
-  /** Their warnings are not among `diagnostics`. */
-  readonly ambiguousUses: readonly AmbiguousVariableUse[];
+  /** The places where templates misread a value such as `1.5` or `null`. They are not among `diagnostics`. */
+  readonly ambiguousValues: readonly Diagnostic[];
   /** The arguments of each call of `nodes()` that has found none. */
   readonly emptySelections: readonly (readonly string[])[];
 }
@@ -58,7 +57,7 @@ export function expandRoles(draft: FleetDraft): RoleExpansion {
   return {
     roles: new Map(roles.map((role) => [role.stem, earlier.find(role) ?? expand(role)])),
     diagnostics: problems.list(),
-    ambiguousUses: [...uses.values()],
+    ambiguousValues: describeAmbiguousUses(uses.values()),
     emptySelections: scopes.emptySelections,
   };
 }
@@ -85,6 +84,17 @@ function expandRole(role: DraftEntry<RoleFile>, context: ExpansionContext): Rend
 
   const byNode = dependsOnNodes ? expandForNodes(role, template, context) : undefined;
   return { common, ...(byNode && { byNode }), usedFiles: scopes.renderer.filesUsedBy(role.stem) };
+}
+
+/** Gives uses with the same text and place one diagnostic, which counts as new whenever their keys change. */
+function describeAmbiguousUses(uses: Iterable<AmbiguousVariableUse>): readonly Diagnostic[] {
+  return [...Map.groupBy(uses, ({ warning }) => JSON.stringify(warning)).values()].flatMap((alike) => {
+    const about = alike
+      .map(({ key }) => key)
+      .sort()
+      .join("\n");
+    return alike.slice(0, 1).map(({ warning }) => ({ ...warning, ...ERROR_IF_NEW, about }));
+  });
 }
 
 function addAmbiguousUses(role: DraftEntry<RoleFile>, scope: VariableScope, { draft, uses }: ExpansionContext): void {

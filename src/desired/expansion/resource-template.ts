@@ -15,6 +15,7 @@ import { startCpuTimer } from "../../templates/time-limit.ts";
 import type { DraftEntry } from "../draft.ts";
 import { roleFilesDirectory } from "../layout.ts";
 import { completeEntry } from "../roles/complete-composites.ts";
+import { withDroppedKeys } from "../roles/digest-form.ts";
 import { type IndexedResource, loadResources, readResource } from "../roles/read-resource.ts";
 import type { RoleFile } from "../roles/read-role.ts";
 import { withWrittenAttributes } from "../roles/written-attributes.ts";
@@ -277,10 +278,9 @@ export class ResourceTemplate {
             : { ...resource.declared, spec, content: withExecutableBit(textContent(text), isExecutable) };
         const packed = declared.files && declared.content ? new TextDecoder().decode(declared.content.bytes()) : "";
         const marked = withSecretMarks(declared, text ?? packed, (fields.mode ?? null) !== null);
-        const result = {
-          ...resource,
-          declared: withWrittenAttributes(marked, fields, this.#role.value.converted === undefined),
-        };
+        const { converted } = this.#role.value;
+        const written = withWrittenAttributes(marked, fields, converted === undefined);
+        const result = { ...resource, declared: withDroppedKeys(written, converted?.droppedKeys?.get(this.#index)) };
 
         const isRendered = rendersSource || (content !== null && content !== this.#content);
         if (isRendered) this.#renderedSizes.set(result, declared.content?.size ?? 0);

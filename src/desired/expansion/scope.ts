@@ -1,4 +1,5 @@
 import { cached } from "../../kit/cached.ts";
+import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { formatCommand } from "../../model/next-step.ts";
 import { FACT_NAMES } from "../../model/node/declared-facts.ts";
 import { secretRef, secretRefText } from "../../model/secret/secret-ref.ts";
@@ -11,7 +12,6 @@ import { hasJinja } from "../../templates/jinja/template.ts";
 import { limitError, TemplateError, type TemplatePlace, typeError } from "../../templates/jinja/template-error.ts";
 import type { TemplateValue, TemplateValueMap } from "../../templates/jinja/value.ts";
 import { isList, mapValues } from "../../templates/jinja/value.ts";
-import type { AmbiguousVariableUse } from "../desired-state.ts";
 import type { DraftEntry } from "../draft.ts";
 import type { ProblemText } from "../problem-at.ts";
 import { didYouMean } from "../schema/nearest.ts";
@@ -359,4 +359,11 @@ const sizes = new WeakMap<object, number>();
 function sizeOf(value: TemplateValue): number {
   if (typeof value !== "object" || value === null) return String(value).length + 8;
   return cached(sizes, value, () => Object.values(value).reduce((sum: number, member) => sum + sizeOf(member), 8));
+}
+
+/** A place where a template treats a variable as text, although it is written like a number, a boolean or none. */
+export interface AmbiguousVariableUse {
+  /** Identifies the use across commits. It changes with the role's version and with the operands. */
+  readonly key: string;
+  readonly warning: Diagnostic;
 }

@@ -1,4 +1,4 @@
-import type { Diagnostic } from "../../kit/diagnostic.ts";
+import { type Diagnostic, ERROR_IF_NEW } from "../../kit/diagnostic.ts";
 import { baseName } from "../../kit/paths.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import type { YamlPath } from "../../model/yaml/place.ts";
@@ -189,7 +189,7 @@ function ownershipConflict(
   if (resourceType(spec.type).edits && declaredPath({ spec }) === file) {
     const hint = `${place}, remove ${spec.id}, and put its text into the upgrade's template.`;
     const message = `${file} is edited by ${whose}, and each would undo the other`;
-    return { code: "two-owners", severity: "warning", isErrorIfNew: true, about: file, message, hint };
+    return { code: "two-owners", ...ERROR_IF_NEW, about: file, message, hint };
   }
 
   const replaced = isProgram ? { programs: [file], configs: [] } : { programs: [], configs: [file] };

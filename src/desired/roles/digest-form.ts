@@ -1,16 +1,21 @@
 import * as z from "zod";
 import { stableJson } from "../../kit/stable-json.ts";
-import type { ResourceSpec } from "../../resources/contract.ts";
+import type { DeclaredResource, ResourceSpec } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { writtenAttributesOf } from "../../resources/paths/omitted-attributes.ts";
 import { partAttributesOf } from "../../resources/paths/part-attributes.ts";
 import { withWrittenPreserve } from "../../resources/paths/preserved-attributes.ts";
 
+/** Keeps the keys that a conversion has dropped in the digest of a resource, so that its nodes stay applied. */
+export function withDroppedKeys(declared: DeclaredResource, droppedKeys: object | undefined): DeclaredResource {
+  return droppedKeys === undefined ? declared : { ...declared, spec: { ...declared.spec, derived: { droppedKeys } } };
+}
+
 /** Returns a resource's declaration in the form that is hashed into digests. */
 export function specForDigest(whole: ResourceSpec): Readonly<Record<string, unknown>> {
-  const { derived: _derived, ...spec } = withWrittenPreserve(whole);
+  const { derived, ...spec } = withWrittenPreserve(whole);
   const { alwaysHashed = [], schema } = resourceType(spec.type);
-  const fields = omitDefaultsForDigest(alwaysHashed, schema, spec);
+  const fields = { ...omitDefaultsForDigest(alwaysHashed, schema, spec), ...Object(derived).droppedKeys };
   const stated = writtenAttributesOf(whole)?.statedDefaults ?? [];
   if (stated.length > 0) return { ...fields, stated };
   return partAttributesOf(whole)?.isBitTracked ? { ...fields, executable: true } : fields;

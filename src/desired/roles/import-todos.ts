@@ -1,5 +1,5 @@
 import { CST, Lexer } from "yaml";
-import type { Diagnostic } from "../../kit/diagnostic.ts";
+import { type Diagnostic, ERROR_IF_NEW } from "../../kit/diagnostic.ts";
 import { plural } from "../../kit/text.ts";
 import type { YamlSource } from "../../model/yaml/read-yaml.ts";
 import { fileDiagnostic } from "../problem-at.ts";
@@ -38,7 +38,7 @@ export function warnOfImportTodos({ file, text }: YamlSource, role: string): rea
 
   const warning = fileDiagnostic(file, {
     code: "unresolved-todo",
-    severity: "warning",
+    ...ERROR_IF_NEW,
     message: `the role ${role} is enforced, but has ${plural(lines.length, "TODO")} from its import, so it does not do all that Ansible did`,
     hint: "Resolve each TODO and delete its comment, or set `mode: observe`.",
   });

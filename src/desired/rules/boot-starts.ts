@@ -1,3 +1,4 @@
+import { type Diagnostic, ERROR_IF_NEW } from "../../kit/diagnostic.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { asCron } from "../../resources/cron/cron-spec.ts";
 import { declaredService } from "../../resources/declared-services.ts";
@@ -25,7 +26,7 @@ export const checkBootStarts: ResourceRule = (draft) =>
   draft.roles.flatMap((entry) =>
     entry.value.resources.flatMap(({ index, declared }) => {
       const unit = unitOf(declared);
-      if (!unit?.isStarted || !/\.(service|socket|timer|path)$/.test(unit.name)) return [];
+      if (unit === null || !isMeantToRun(unit)) return [];
 
       const own = entry.value.resources.map((resource) => resource.declared);
       const targets = unit.enabled === true ? listUnknownTargets(unit.name, own) : [];
@@ -50,7 +51,7 @@ export const checkBootStarts: ResourceRule = (draft) =>
 
       return diagnosticAtEntry(entry, ["resources", index, "name"], {
         code: "not-enabled",
-        severity: "warning",
+        ...severityFor(unit.name, own),
         ...problem,
       });
     }),
@@ -68,6 +69,23 @@ function listUnknownTargets(name: string, resources: readonly DeclaredResource[]
   return wanting.some(isKnown) ? [] : wanting;
 }
 
+/** Without an [Install] section, a unit's own file says that a boot is not meant to start it. */
+function severityFor(name: string, resources: readonly DeclaredResource[]): Pick<Diagnostic, "severity" | "isErrorIfNew"> {
+  const files = resources.filter((resource) => isFileOf(name, resource));
+  const isStatic = files.length > 0 && !files.some(hasInstallSection);
+  return isStatic ? { severity: "warning" } : ERROR_IF_NEW;
+}
+
+function hasInstallSection(file: DeclaredResource): boolean {
+  const content = wholeFileContent(file);
+  return (
+    content !== null &&
+    readUnitSettings(content)
+      .keys()
+      .some((key) => key.startsWith("Install."))
+  );
+}
+
 interface Problem {
   readonly message: string;
   readonly hint: string;
@@ -77,7 +95,7 @@ function describeMissingStart(name: string, declared: Declared): Problem | null 
   if (startsAtBoot(name, declared, new Set())) return null;
   return {
     message: `${name} is started but not enabled, and nothing else starts it, so it stays down after a reboot`,
-    hint: "Write enabled: true. Its unit file then needs an [Install] section with WantedBy=.",
+    hint: "Write enabled: true. Its unit file then needs an [Install] section with WantedBy=. If it is meant to stay down, write enabled: false.",
   };
 }
 
@@ -127,6 +145,10 @@ interface DeclaredUnit {
   readonly name: string;
   readonly isStarted: boolean;
   readonly enabled: boolean | undefined;
+}
+
+function isMeantToRun({ name, isStarted, enabled }: DeclaredUnit): boolean {
+  return isStarted && enabled !== false && /\.(service|socket|timer|path)$/.test(name);
 }
 
 function unitOf({ spec }: DeclaredResource): DeclaredUnit | null {

@@ -1,4 +1,4 @@
-import type { Diagnostic } from "../../kit/diagnostic.ts";
+import { type Diagnostic, ERROR_IF_NEW } from "../../kit/diagnostic.ts";
 import type { DraftEntry, FleetDraft } from "../draft.ts";
 import type { RoleFile } from "../roles/read-role.ts";
 import { roleNamesOf } from "../roles/roles-of.ts";
@@ -38,7 +38,7 @@ function withoutWaves(role: DraftEntry<RoleFile>): Diagnostic[] {
   return [
     diagnosticAtEntry(role, ["rollout", key], {
       code: "canary-of-safe",
-      severity: "warning",
+      ...ERROR_IF_NEW,
       message: `a role with risk: safe goes to all its nodes in one wave, so ${key} has no effect`,
       hint: `Remove ${key}:, or write risk: risky.`,
     }),

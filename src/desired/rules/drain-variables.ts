@@ -1,3 +1,4 @@
+import { ERROR_IF_NEW } from "../../kit/diagnostic.ts";
 import { diagnosticAtEntry, type ValidationRule } from "./rule.ts";
 
 const PROVIDED: ReadonlySet<string> = new Set(["NODE", "NODE_ADDRESS"]);
@@ -14,7 +15,7 @@ export const checkDrainVariables: ValidationRule = (draft) =>
 
       return diagnosticAtEntry(role, ["drain", direction], {
         code: "unknown-drain-variable",
-        severity: "warning",
+        ...ERROR_IF_NEW,
         message: `drain.${direction} uses $${unknown}, which rollcall does not set`,
         hint: "Use $NODE for the node's name, or $NODE_ADDRESS for its address.",
       });

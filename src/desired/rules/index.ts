@@ -19,6 +19,7 @@ import { checkResourceConflicts } from "./conflicts.ts";
 import { checkDrainVariables } from "./drain-variables.ts";
 import { checkFirstInstall } from "./first-install.ts";
 import { validateHealthChecks } from "./health-checks.ts";
+import { checkJobPrograms } from "./job-programs.ts";
 import { checkJumpHosts } from "./jumps.ts";
 import { checkKnownHostsSyntax } from "./known-hosts.ts";
 import { checkReferencedNames } from "./known-names.ts";
@@ -103,6 +104,7 @@ const RESOURCE_RULES: readonly ResourceRule[] = [
   validateReadOnlyChecks,
   checkNetworkReload,
   checkBootStarts,
+  checkJobPrograms,
   checkVolatilePaths,
   checkBackupOrder,
   checkFirstInstall,

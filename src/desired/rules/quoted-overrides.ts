@@ -1,4 +1,4 @@
-import type { Diagnostic } from "../../kit/diagnostic.ts";
+import { type Diagnostic, ERROR_IF_NEW } from "../../kit/diagnostic.ts";
 import type { YamlPath } from "../../model/yaml/place.ts";
 import { isList, isMap, type TemplateValue } from "../../templates/jinja/value.ts";
 import type { VariableLayer } from "../expansion/scope.ts";
@@ -80,7 +80,7 @@ function warnOfOverride({ path, text }: Lookalike, { source }: VariableLayer, ty
   const type = typeAt(typed.value.vars, path);
   return problemAt(source, ["vars", ...path], "value", {
     code: "quoted-override",
-    severity: "warning",
+    ...ERROR_IF_NEW,
     message: `${path.join(".")} is the text ${JSON.stringify(text)} here, and overrides a ${type} in ${typed.source.file}`,
     hint: CURES[type] ?? "",
   });

@@ -1,4 +1,5 @@
 import { cached } from "../../kit/cached.ts";
+import { ERROR_IF_NEW } from "../../kit/diagnostic.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { declaredService, serviceNames } from "../../resources/declared-services.ts";
@@ -15,6 +16,7 @@ import { analyzeShellStep } from "../../shell-analysis/analyze-shell-step.ts";
 import { linkTarget } from "../../simulation/files/file-tree.ts";
 import type { ResourceView } from "./rule.ts";
 import { diagnosticAtEntry, nodesByRole, type ResourceRule } from "./rule.ts";
+import { describeUnstatedErrexit } from "./unstated-errexit.ts";
 
 /**
  * Checks that `restarts` and `reloads` name a systemd unit that is declared as started on every node with the resource.
@@ -62,8 +64,7 @@ export const checkEditsOfManagedFiles: ResourceRule = (draft) => {
       if (generatesFile(owner, path))
         return diagnosticAtEntry(entry, ["resources", index, "path"], {
           code: "conflicting-resources",
-          severity: "warning",
-          isErrorIfNew: true,
+          ...ERROR_IF_NEW,
           message: `${owner.spec.id} of the role ${owner.role} decides the whole content of ${path}`,
           hint: `Make the change in ${owner.spec.id}, or in another file.`,
         });
@@ -184,13 +185,11 @@ export const validateReadOnlyChecks: ResourceRule = ({ roles }) =>
           analyzeShellStep({ text, field: "verify", shell: "sh" }),
         );
         const path = key.split(/\.(.*)/s, 2);
-        return provable
-          ? []
-          : diagnosticAtEntry(entry, ["resources", index, ...path], {
-              code: "check-unprovable",
-              message: `this cannot be a check: ${reason}`,
-              hint,
-            });
+        const ambiguity = provable ? describeUnstatedErrexit(text) : null;
+        const problem = provable
+          ? ambiguity && { ...ambiguity, ...ERROR_IF_NEW }
+          : { code: "check-unprovable", message: `this cannot be a check: ${reason}`, hint };
+        return problem === null ? [] : diagnosticAtEntry(entry, ["resources", index, ...path], problem);
       }),
     ),
   );

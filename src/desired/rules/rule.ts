@@ -1,5 +1,5 @@
 import { addToGroup } from "../../kit/add-to-group.ts";
-import type { Diagnostic } from "../../kit/diagnostic.ts";
+import { type Diagnostic, ERROR_IF_NEW } from "../../kit/diagnostic.ts";
 import type { YamlPath } from "../../model/yaml/place.ts";
 import type { DraftEntry, FleetDraft } from "../draft.ts";
 import type { ExpandedRole } from "../expansion/expanded-role.ts";
@@ -34,7 +34,7 @@ export function nodesByRole(draft: FleetDraft<unknown>): ReadonlyMap<string, rea
 /** A role that was merged without a check must still load, so what that check finds is an error only if it is new. */
 export function excuseUnchecked({ converted }: RoleFile, diagnostic: Diagnostic): Diagnostic {
   const isExcused = converted?.wasPartlyChecked === true && diagnostic.severity === "error";
-  return isExcused ? { ...diagnostic, severity: "warning", isErrorIfNew: true } : diagnostic;
+  return isExcused ? { ...diagnostic, ...ERROR_IF_NEW } : diagnostic;
 }
 
 /** Creates a diagnostic located at a value in the entry's file. */

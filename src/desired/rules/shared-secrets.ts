@@ -1,4 +1,4 @@
-import type { Diagnostic } from "../../kit/diagnostic.ts";
+import { type Diagnostic, ERROR_IF_NEW } from "../../kit/diagnostic.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { withoutRevision } from "../../model/secret/managed-secret.ts";
 import { unitOfOwner } from "../../model/unit.ts";
@@ -17,11 +17,11 @@ export function checkSharedSecrets(views: readonly ResourceView[]): readonly Dia
       const others = abbreviateList(users.flatMap((user) => (user.id === id ? [] : user.id)));
       const problem = {
         code: "undeclared-sharing",
-        severity: "warning",
+        ...ERROR_IF_NEW,
         message: `${id} shares ${secret} with ${others}, and nothing says which gets a new value first`,
         hint: `Say how: ${describeSharingAnswers(secret)}.`,
       } as const;
-      return { ...diagnosticAtEntry(entry, ["resources", index], problem), isErrorIfNew: true as const };
+      return diagnosticAtEntry(entry, ["resources", index], problem);
     });
   });
 }

@@ -1,4 +1,4 @@
-import type { Diagnostic } from "../../kit/diagnostic.ts";
+import { type Diagnostic, ERROR_IF_NEW } from "../../kit/diagnostic.ts";
 import { resolveNodeSelector } from "../parcels/targets.ts";
 import { stageOf } from "../stage-of.ts";
 import { diagnosticAtEntry, nodesByRole, type ValidationRule } from "./rule.ts";
@@ -36,7 +36,7 @@ export const checkDrainSelectors: ValidationRule = (draft) =>
 
     return diagnosticAtEntry(role, ["drain", "on"], {
       code: "unknown-target",
-      severity: "warning",
+      ...ERROR_IF_NEW,
       message: "no node fits all of these selectors, so nothing is drained",
       hint: "Correct the selectors, or remove `drain`.",
     });

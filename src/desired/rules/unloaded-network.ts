@@ -1,3 +1,4 @@
+import { ERROR_IF_NEW } from "../../kit/diagnostic.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
 import { watchedLists } from "../../resources/watched-resources.ts";
 import { diagnosticAtEntry, type ResourceRule } from "./rule.ts";
@@ -17,14 +18,14 @@ export const checkNetworkReload: ResourceRule = ({ roles }) =>
       const triggers = entry.value.resources.flatMap((other) =>
         watchedLists(other.declared.spec).flatMap(([, ids]) => ids),
       );
-      const { id, restarts = [], reloads = [] } = declared.spec;
-      if (triggers.includes(id) || restarts.length > 0 || reloads.length > 0) return [];
+      const { id, restarts, reloads } = declared.spec;
+      if (triggers.includes(id) || (restarts ?? reloads) !== undefined) return [];
 
       return diagnosticAtEntry(entry, ["resources", index, "path"], {
         code: "not-loaded",
-        severity: "warning",
+        ...ERROR_IF_NEW,
         message: `nothing loads ${path}, so a mistake in it would lock rollcall out at the next boot, without a rollback`,
-        hint: "List it under reload_on or restart_on of the network service.",
+        hint: "List it under reload_on or restart_on of the network service. If it is meant for the next boot, write reloads: [].",
       });
     }),
   );

@@ -1,3 +1,4 @@
+import { ERROR_IF_NEW } from "../../kit/diagnostic.ts";
 import { contentText } from "../../model/text-content.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { declaredPath, isDeclaredPresent } from "../../resources/paths/declared-path.ts";
@@ -21,7 +22,7 @@ export const checkVolatilePaths: ResourceRule = (draft) =>
       .map(({ index, path }) =>
         diagnosticAtEntry(entry, ["resources", index, "path"], {
           code: "lost-at-boot",
-          severity: "warning",
+          ...ERROR_IF_NEW,
           message: `${path} is kept in memory, so it is gone after a reboot`,
           hint: "Write RuntimeDirectory= in the unit that uses it, or declare a file for it in /etc/tmpfiles.d.",
         }),

@@ -123,7 +123,7 @@ const fleetKeys = z.strictObject({
       alert_after: positiveInteger
         .optional()
         .describe(
-          "Number of consecutive audits that must find a difference before one reports it. By default the first does.",
+          "Number of consecutive audits that must find a difference or a failed job before one reports it. By default the first does.",
         ),
       ignore: z
         .array(

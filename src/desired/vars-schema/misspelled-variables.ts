@@ -1,4 +1,5 @@
 import { cached } from "../../kit/cached.ts";
+import { ERROR_IF_NEW } from "../../kit/diagnostic.ts";
 import { contentText } from "../../model/text-content.ts";
 import { MAX_TEMPLATE_OUTPUT } from "../../templates/jinja/functions/signature.ts";
 import type { FleetDraft } from "../draft.ts";
@@ -31,7 +32,7 @@ export const checkMisspelledVariables: ValidationRule = (draft) => {
       if (intended === null) return [];
       return problemAt(source, ["vars", name], "key", {
         code: "unused-variable",
-        severity: "warning",
+        ...ERROR_IF_NEW,
         message: `no role uses the variable ${name}`,
         hint: `Did you mean ${intended}, of the role ${owners.get(intended)}?`,
       });

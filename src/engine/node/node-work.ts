@@ -12,6 +12,7 @@ import type { VisitOptions } from "../../resources/capabilities/parcel.ts";
 import { listenerQueries } from "../../resources/closed-ports.ts";
 import type { DeclaredResource, ResourceBinding, SecretValues } from "../../resources/contract.ts";
 import { isServiceType } from "../../resources/declared-services.ts";
+import { requirementQueries } from "../../resources/in-force/find-unmet.ts";
 import { resourceType } from "../../resources/index.ts";
 import { bindResource, secretRefsOf } from "../../resources/marked-secrets.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
@@ -173,6 +174,7 @@ export function nodeWork(
       secretQueries(roles, false),
       { ...NO_QUERIES, checks: versionChecks(node, state) },
       { ...NO_QUERIES, probes: roles.flatMap(({ resources }) => resources.flatMap(listenerQueries)) },
+      { ...NO_QUERIES, probes: roles.flatMap(({ resources }) => requirementQueries(resources)) },
     ]),
     slowChecks,
     confidential: isConfidential(roles),

@@ -10,10 +10,12 @@ import {
 } from "../../output/json/checks.ts";
 import { type JsonObject, pickJsonFields, withHint } from "../../output/json/fields.ts";
 import { leftoverJson, revokedAccessJson } from "../../output/json/runs.ts";
+import { splitBrokenResources } from "../../plan/status/broken-resources.ts";
 import type { NodeFinding } from "../../plan/status/excluded-findings.ts";
 import type { AuditResult } from "./findings/audit-fleet.ts";
 
 export function auditJson(result: AuditResult, leftOut: UncheckedScope): JsonObject {
+  const { jobs, others } = splitBrokenResources(result.broken);
   return {
     reports: result.reports.map(reportJson),
     outcomes: result.outcomes.map(outcomeJson),
@@ -32,7 +34,8 @@ export function auditJson(result: AuditResult, leftOut: UncheckedScope): JsonObj
     undeclared_stacks: result.undeclaredStacks.map((stack) => pickJsonFields(stack, "node", "resource", "detail")),
     full_disks: result.fullDisks.map((disk) => pickJsonFields(disk, "node", "path", "bytes", "percent")),
     leftover_files: result.leftoverFiles.map((file) => pickJsonFields(file, "node", "resource", "detail")),
-    failed_jobs: result.failedJobs.map((job) => pickJsonFields(job, "node", "unit", "detail")),
+    failed_jobs: jobs.map((job) => pickJsonFields(job, "node", "unit", "detail")),
+    not_working: others.map((other) => pickJsonFields(other, "node", "unit", "resource", "detail")),
     exposed_secrets: result.exposedSecrets.map((secret) => pickJsonFields(secret, "node", "unit", "detail")),
     leftovers: result.leftovers.map(leftoverJson),
     revoked_access: result.revoked.map(revokedAccessJson),

@@ -27,7 +27,7 @@ import { renderAudit } from "./report/render-audit.ts";
 export type AuditPorts = NodePorts & Pick<Ports, "store" | "recheck">;
 
 /**
- * Runs `audit`, which checks nodes and compares them with the observed state. It exits with 1 for drift, revoked access, a failed job,
+ * Runs `audit`, which checks nodes and compares them with the observed state. It exits with 1 for drift, revoked access, something that does not work,
  * a role that waits for data or an overdue fact such as a certificate, 3 for drift that could not be recorded, and 4 if a node was not checked or the state is damaged.
  */
 export async function runAudit(
@@ -156,7 +156,7 @@ function auditExit({ unread, nothing }: AuditStatus, result: AuditResult): numbe
       result.drained,
       result.revoked,
       result.exposedSecrets,
-      result.failedJobs,
+      result.broken,
       result.leftovers,
       result.behind,
     ].some(({ length }) => length > 0) ||
@@ -164,8 +164,8 @@ function auditExit({ unread, nothing }: AuditStatus, result: AuditResult): numbe
   if (drift && recorded.ok === false) return EXIT.unreported;
 
   // Damaged files on `observed-live` are ignored because this audit has rewritten them.
-  const broken = damaged.some(({ path }) => !/^(reports\/|heartbeats\.json$)/.test(path));
-  if (unread.length > 0 || nothing !== null || broken || recorded.ok === false) return EXIT.notObserved;
+  const isDamaged = damaged.some(({ path }) => !/^(reports\/|heartbeats\.json$)/.test(path));
+  if (unread.length > 0 || nothing !== null || isDamaged || recorded.ok === false) return EXIT.notObserved;
   if (result.aging.some(({ overdue }) => overdue) || result.plans.some(awaitsData)) return EXIT.failed;
   return drift ? EXIT.failed : EXIT.ok;
 }

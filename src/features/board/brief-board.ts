@@ -12,7 +12,7 @@ import { formatNodeNames } from "../../output/text/node-names.ts";
 import { escapeUnprintable } from "../../output/text/printable.ts";
 import { listBackupTodos } from "./backup-todos.ts";
 import { boardBlock, boardSummary } from "./board-view.ts";
-import { listJobTodos } from "./job-todos.ts";
+import { listBrokenTodos } from "./broken-todos.ts";
 import { boardWarningLines, unreachableLines } from "./render-board.ts";
 import { stackRows } from "./stack-rows.ts";
 import { labelStatus } from "./status-labels.ts";
@@ -22,7 +22,7 @@ const HEADINGS = ["UNIT", "NODES", "STATUS", "IMAGES", "BACKUP", "LAST READ"];
 
 /** Renders the board with one row for each stack or other unit, followed by what is not simply applied. */
 export function renderBriefBoard(board: Board, exit: number, now: Date, paint: Paint): string {
-  const others = [...listJobTodos(board), ...listBackupTodos(board)].flatMap(({ subject, what, why, advice }) => [
+  const others = [...listBrokenTodos(board), ...listBackupTodos(board)].flatMap(({ subject, what, why, advice }) => [
     paint.yellow(`${subject}: ${what}`),
     ...indent([...why.map((line) => escapeUnprintable(line)), ...nextLines(advice, paint).map(paint.cyan)]),
   ]);

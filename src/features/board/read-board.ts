@@ -9,7 +9,7 @@ import { readObservedState } from "../../observed/read-observed-state.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../../output/result.ts";
 import type { NodePendingUpdates } from "../../output/text/pending-updates.ts";
 import { boardOf } from "../../plan/fleet/board.ts";
-import { findFailedJobs } from "../../plan/status/failed-jobs.ts";
+import { findBrokenResources } from "../../plan/status/broken-resources.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { ObservedStore } from "../../ports/observed-store.ts";
 import type { Repository } from "../../ports/repository.ts";
@@ -17,9 +17,10 @@ import { checkMergeFence } from "../../workspace/check-merge-fence.ts";
 import { createAncestorReader } from "../../workspace/earlier-commits.ts";
 import { loadState } from "../../workspace/load-state.ts";
 import type { Ports } from "../../workspace/ports.ts";
+import { refuseNewInput } from "../../workspace/refuse-new-input.ts";
 import { withTrustedParcels } from "../../workspace/trusted-parcels.ts";
 import { withStacks } from "./board-stacks.ts";
-import { withFailedJobs } from "./job-todos.ts";
+import { withBrokenResources } from "./broken-todos.ts";
 
 export type BoardPorts = Pick<Ports, "repository" | "clock" | "signatures"> & {
   readonly store: (branch: string) => Pick<ObservedStore, "read">;
@@ -86,7 +87,7 @@ export async function readBoard(
   const shown = ports.isPast ? asPastBoard(board, now) : board;
   const readFullBoard = (): Board => {
     if (ports.isPast) return shown;
-    const withJobs = withFailedJobs(shown, findFailedJobs(observedState.reports.values(), state, now));
+    const withJobs = withBrokenResources(shown, findBrokenResources(observedState.reports.values(), state, now));
     return withStacks(withJobs, state, observedState.stackReadings?.() ?? new Map());
   };
   return { board: shown, state, observedState, commits, readUpdates, readFullBoard };
@@ -113,7 +114,7 @@ async function refusalOf(
     { state, commit: desired.commit, files },
     observedState,
   );
-  return lineage.shallow ? null : refusal;
+  return lineage.shallow ? null : (refusal ?? refuseNewInput(repository, state, observedState));
 }
 
 function notKept(then: Date, begins: string): CommandResult {

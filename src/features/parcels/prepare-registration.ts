@@ -16,6 +16,7 @@ import { checkDraftDependencies, checkParcelReferences } from "../../desired/par
 import { listParcelFiles } from "../../desired/parcels/read-parcel.ts";
 import { runRegistrationChecks } from "../../desired/parcels/registration-checks.ts";
 import { type ProblemText, problemAt } from "../../desired/problem-at.ts";
+import { describeUnstatedErrexit } from "../../desired/rules/unstated-errexit.ts";
 import { type Diagnostic, hasErrors, sortDiagnostics } from "../../kit/diagnostic.ts";
 import { endSentence } from "../../kit/text.ts";
 import { readYaml, type YamlSource } from "../../model/yaml/read-yaml.ts";
@@ -78,7 +79,7 @@ export function prepareRegistration(
 
   const facts = gateFacts(entry.value, draft);
   const { findings, escapes } = runRegistrationChecks({ source: entry.source, facts, risk: entry.value.risk }, request);
-  const all = sortDiagnostics([...own, ...names, ...findings]);
+  const all = sortDiagnostics([...own, ...names, ...findings, ...ambiguousVerify(entry.source)]);
   if (hasErrors(all)) return { diagnostics: all };
 
   // Parcels run in the order of their generations, so each needs a higher one than those before it.
@@ -98,6 +99,13 @@ export function prepareRegistration(
     fleet: draft.fleet.value,
     warnings: [...all, ...proofWarnings(entry.source, facts.steps)],
   };
+}
+
+function ambiguousVerify(source: YamlSource): readonly Diagnostic[] {
+  const { verify, shell } = source.value;
+  const isShell = typeof verify === "string" && (shell === undefined || shell === "sh" || shell === "bash");
+  const problem = isShell ? describeUnstatedErrexit(verify) : null;
+  return problem === null ? [] : [problemAt(source, ["verify"], "value", problem)];
 }
 
 function withdrawn(id: string): ProblemText {

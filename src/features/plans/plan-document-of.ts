@@ -144,8 +144,7 @@ async function planChange(
       : await validateAgainstBase(repository, baseFiles, { draft, state: judged.state }, ports.signatures);
 
   const behind = request.base === null ? checkBehindMain(repositoryStatus) : [];
-  const own =
-    baseFiles === undefined ? judged.diagnostics : refuseNewWarnings(baseFiles, judged.state, judged.diagnostics);
+  const own = baseFiles === undefined ? judged.diagnostics : refuseNewWarnings(baseFiles, judged.diagnostics);
   const diagnostics = sortDiagnostics([...behind, ...own, ...against]);
 
   const head = {
@@ -173,7 +172,7 @@ async function planChange(
     skipped,
   );
 
-  const checked = await checkImmutableContent(repository, { files: headFiles, state }, observedState, diagnostics);
+  const checked = await checkImmutableContent(repository, headFiles, observedState, diagnostics);
   const hasNewFinding = checked.some((diagnostic) => !diagnostics.includes(diagnostic));
   const isExempt = hasNewFinding && (await isExemptFromImmutability(repository, repositoryStatus, observedState));
   const readers = checkReadersOnMain(change, state, base.side);

@@ -37,8 +37,8 @@ export function judgeValues(build: Build, before: DesiredFiles, after: DesiredFi
 /** Names the changed values without which the fleet would have fewer errors. */
 export function findInvalidValues(build: Build, before: DesiredFiles, after: DesiredFiles): readonly string[] {
   const countErrors = (files: DesiredFiles): number => {
-    const { state, diagnostics } = loadDesired(files);
-    return refuseNewWarnings(before, state, diagnostics).filter(({ severity }) => severity === "error").length;
+    const { diagnostics } = loadDesired(files);
+    return refuseNewWarnings(before, diagnostics).filter(({ severity }) => severity === "error").length;
   };
 
   const errors = countErrors(after);

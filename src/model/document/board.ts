@@ -118,8 +118,10 @@ const unitSchema = z.strictObject({
   stacks: z.array(stackSchema).optional(),
   /** Its stacks and directories that hold data on a node which declares no `backup`. */
   without_backup: z.array(z.strictObject({ node: name, name: storedMessage })).optional(),
-  /** Its jobs with `must_succeed` that had failed or stopped running when their node was last read. */
+  /** Its jobs that had failed or stopped running when their node was last read. */
   failed_jobs: z.array(z.strictObject({ node: name, detail: storedMessage })).optional(),
+  /** Its other resources that were as declared, but did not work, when their node was last read. */
+  not_working: z.array(z.strictObject({ node: name, detail: storedMessage })).optional(),
   escapes: z.array(z.strictObject({ gate: label, reason: storedMessage, by: label, at: moment })),
   /** The signals that the rollout ignored, with the reasons. */
   ignored: z.array(z.strictObject({ event: label, why: storedMessage })),

@@ -3,16 +3,17 @@ import { indexByPath, type PathIndex } from "../../kit/path-index.ts";
 import type { DriftItem } from "../../model/node/drift-item.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { OwnedResource } from "../../model/node/owned-resource.ts";
-import { warnOfSilence } from "../../resources/closed-ports.ts";
+import { silenceFinding } from "../../resources/closed-ports.ts";
 import { findWaitingParts } from "../../resources/compose/release/stopped-stack.ts";
 import type { BoundResource, CompareContext, DeclaredResource, ResourceFinding } from "../../resources/contract.ts";
+import { findUnmetRequirement } from "../../resources/in-force/find-unmet.ts";
 import { resourceType } from "../../resources/index.ts";
 import { missingSecretFinding } from "../../resources/marked-secrets.ts";
 import { joinWarnings } from "../../resources/not-in-force.ts";
 import { canonicalPath } from "../../resources/paths/canonical-path.ts";
 import { declaredPath, isDeclaredPresent } from "../../resources/paths/declared-path.ts";
 import { resourcesAt } from "../../resources/paths/resources-by-path.ts";
-import { triggerAssets } from "../../resources/unit-notices.ts";
+import { impliesRestart, triggerAssets, unreadAsset } from "../../resources/unit-notices.ts";
 import type { ApplicableUnit } from "../../units/contract.ts";
 import { withReplacedProgram } from "../data/unrecorded-code.ts";
 import { driftItem } from "./drift-item.ts";
@@ -147,7 +148,7 @@ function compareResource(
   if (missingSecret) return missingSecret;
 
   const own = resourceType(resource.spec.type).compare(resource, facts, context);
-  const compared = joinWarnings([own, warnOfSilence(resource, facts)]);
+  const compared = joinWarnings([own, silenceFinding(resource, facts), findUnmetRequirement(resource, facts, context)]);
   const finding = compared && withReplacedProgram(compared, resource, context);
   return withSecretHistory(refuseRemovalIfInUse(finding, resource, facts, context), resource, facts);
 }
@@ -159,7 +160,9 @@ function keptPathsOf({ keptPaths = [], spared = [] }: ApplicableUnit): readonly 
 /** Returns the assets that removing a resource changes. Packages are ignored, since removing one installs no units. */
 function leavingPaths({ resource, release }: DriftEntry): readonly string[] {
   if (release?.ready !== true) return [];
-  return [...pathsOf(resource).map((path) => `path:${path}`), ...triggerAssets(resource.spec)];
+  const paths = pathsOf(resource);
+  const unread = impliesRestart(resource) ? [] : paths.map(unreadAsset);
+  return [...paths.map((path) => `path:${path}`), ...unread, ...triggerAssets(resource.spec)];
 }
 
 function changedAssets(resource: DeclaredResource): readonly string[] {

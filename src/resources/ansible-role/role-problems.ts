@@ -1,3 +1,4 @@
+import { ERROR_IF_NEW } from "../../kit/diagnostic.ts";
 import { baseName } from "../../kit/paths.ts";
 import type { DeclaredResource, ResourceProblem } from "../contract.ts";
 import { resourceError } from "../paths/path-problems.ts";
@@ -152,7 +153,7 @@ const USE_A_SECRET = "pass a secret in vars instead, or give the lookup an absol
 function lostPasswordProblem(path: string): ResourceProblem {
   const message = `the password lookup stores its value at ${path}, inside a directory that is deleted after each run, so every run sets a new password`;
   const hint = `for ${path}, ${USE_A_SECRET}`;
-  return { code: "ansible-lost-password", severity: "warning", isErrorIfNew: true, key: "source", message, hint };
+  return { code: "ansible-lost-password", ...ERROR_IF_NEW, key: "source", message, hint };
 }
 
 function consentProblems(

@@ -1,3 +1,4 @@
+import { ERROR_IF_NEW } from "../../kit/diagnostic.ts";
 import type { StatedFact } from "../../model/aging/aging-facts.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { NO_QUERIES } from "../../model/node/node-query.ts";
@@ -149,7 +150,7 @@ function problems({ spec }: Backup, siblings: readonly DeclaredResource[]): read
   // A role that is already merged must still load, so it only gets a warning.
   const doubts = [...addressProblems(spec.repository), ...minuteProblems(spec)];
   return [
-    ...doubts.map((problem): ResourceProblem => ({ ...problem, severity: "warning", isErrorIfNew: true })),
+    ...doubts.map((problem): ResourceProblem => ({ ...problem, ...ERROR_IF_NEW })),
     ...temporaryPathProblems(spec.repository),
   ];
 }

@@ -1,3 +1,4 @@
+import { ERROR_IF_NEW } from "../../kit/diagnostic.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { type Probe, type ProbeQuery, probeAnswerLines } from "../../model/node/probe.ts";
 import { defineProbe } from "../../simulation/assumptions.ts";
@@ -42,7 +43,7 @@ export function temporaryPathProblems(repository: string): readonly ResourceProb
 
   const message = `the repository is in ${directory}, where the system deletes files at a boot or by their age`;
   const hint = "Use another disk, or a remote repository.";
-  return [{ code: "lost-at-boot", severity: "warning", key: "repository", message, hint }];
+  return [{ code: "lost-at-boot", ...ERROR_IF_NEW, key: "repository", message, hint }];
 }
 
 /** The key is a directory. It has an answer if it is on the root file system, or in memory. */

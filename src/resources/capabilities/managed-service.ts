@@ -67,10 +67,6 @@ export interface SystemdSettings {
   readonly enabled: boolean | undefined;
   /** The command that must pass before a restart, or null if there is none. */
   readonly validate: string | null;
-  /** Whether a fault of the service that it starts fails audits. */
-  readonly mustSucceed: boolean;
-  /** Returns those changed files that configure the unit but do not trigger its restart or reload. */
-  unread(changed: Iterable<string>): readonly string[];
 }
 
 export interface ServiceState {

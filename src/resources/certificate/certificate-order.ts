@@ -5,7 +5,7 @@ import { mergeQueries, NO_QUERIES } from "../../model/node/node-query.ts";
 import { asStack } from "../compose/find-stack.ts";
 import type { Action, CompareContext, DeclaredResource, ResourceFinding } from "../contract.ts";
 import { driftFinding } from "../drift-finding.ts";
-import { joinWarnings, warningFinding } from "../not-in-force.ts";
+import { brokenFinding, joinWarnings, warningFinding } from "../not-in-force.ts";
 import { generatedFileWrite } from "../path-write.ts";
 import { pathExistsOnNode } from "../paths/path-comparison.ts";
 import { compareRegularFile, pathQueries, putRegularFile } from "../paths/regular-file.ts";
@@ -167,7 +167,7 @@ function lineageDifferences(spec: OrderSpec, { lineage }: CertificateState, name
 function failedRenewalWarning({ failedService }: CertificateState): ResourceFinding | null {
   if (failedService === null) return null;
   const detail = `the last run of ${failedService} failed, for this or another certificate; see journalctl -u ${failedService}`;
-  return warningFinding("renewal-failed", detail);
+  return brokenFinding("renewal-failed", detail);
 }
 
 function servicesOf({ notifies }: ResourceFinding["params"]): readonly NotifiedService[] {

@@ -1,3 +1,4 @@
+import { ERROR_IF_NEW } from "../../kit/diagnostic.ts";
 import type { DeclaredResource, ResourceProblem } from "../contract.ts";
 import { exclusiveKeyProblems, requiredWhenPresent } from "../key-problems.ts";
 import { resourceError } from "../paths/path-problems.ts";
@@ -32,8 +33,7 @@ const NO_CHALLENGE = resourceError(
 
 const ROUTE53_WAIT: ResourceProblem = {
   code: "invalid-value",
-  severity: "warning",
-  isErrorIfNew: true,
+  ...ERROR_IF_NEW,
   key: "dns.wait",
   message:
     "route53 takes no wait: certbot 2.9 would order a new certificate in every run, and later versions refuse it",
@@ -42,7 +42,7 @@ const ROUTE53_WAIT: ResourceProblem = {
 
 const NO_SERVICE: ResourceProblem = {
   code: "missing-key",
-  severity: "warning",
+  ...ERROR_IF_NEW,
   key: "",
   message: "no service is reloaded after a renewal, so it would serve the old certificate until that expires",
   hint: "add reloads: [nginx.service], or reloads: [] if nothing needs that",

@@ -1,3 +1,4 @@
+import { ERROR_IF_NEW } from "../../kit/diagnostic.ts";
 import { sha256Hex } from "../../kit/digest.ts";
 import { stableJson } from "../../kit/stable-json.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
@@ -281,7 +282,7 @@ const CREATES_MISSING = resourceError(
 );
 const CREATES_PATTERN: ResourceProblem = {
   code: "invalid-value",
-  severity: "warning",
+  ...ERROR_IF_NEW,
   key: "creates",
   message: "creates is a literal path, so * is not a wildcard",
   hint: "for a pattern, write unless: ls -d PATTERN",

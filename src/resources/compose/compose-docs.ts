@@ -152,6 +152,11 @@ export const COMPOSE_DOCS: ResourceDocs = {
       means: "a published port has no listener, or a container listens on nothing and did before its last change",
     },
     {
+      codes: ["not-in-force"],
+      severity: "drift",
+      means: "a container's user cannot read a file of the stack that it mounts",
+    },
+    {
       codes: ["has-crashed"],
       severity: "warn",
       means: "a container has run since a crash, or since an exit whose status Docker no longer knows",

@@ -22,6 +22,7 @@ import { codeOfStack, whyReleaseIsIrreversible } from "./data/irreversible-relea
 import { missingMountProblems } from "./data/mounted-files.ts";
 import { dataCommandsOf, mountQueries, STACK_DATA } from "./data/stack-data.ts";
 import { isStoppedStack } from "./find-stack.ts";
+import { unreadableFileProblems } from "./private-files.ts";
 import type { ServiceModel } from "./project/stack-model.ts";
 import { neededReloads, type Surroundings, switchOf } from "./proxy/callers.ts";
 import { keptValidationsOf, reloadOf } from "./proxy/reloads.ts";
@@ -134,6 +135,7 @@ function problems(
     ...spec.derived.problems,
     ...triggerProblems(resource, siblings),
     ...missingMountProblems(resource, siblings),
+    ...unreadableFileProblems(resource, siblings),
   ];
 }
 

@@ -1,3 +1,4 @@
+import { ERROR_IF_NEW } from "../../kit/diagnostic.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { mergeQueries, NO_QUERIES } from "../../model/node/node-query.ts";
 import { type ProbeQuery, probeAnswerLines } from "../../model/node/probe.ts";
@@ -8,7 +9,7 @@ import type { TemplatingCapability } from "../capabilities/templating.ts";
 import type { CompareContext, DeclaredResource, ResourceFinding, ResourceProblem } from "../contract.ts";
 import { inlineSecretProblems, requiredWhenPresent } from "../key-problems.ts";
 import { resourceType } from "../known-types.ts";
-import { warningFinding } from "../not-in-force.ts";
+import { brokenFinding } from "../not-in-force.ts";
 import { generatedFileWrite } from "../path-write.ts";
 import { pathExistsOnNode } from "../paths/path-comparison.ts";
 import { resourceError } from "../paths/path-problems.ts";
@@ -70,7 +71,7 @@ function unexpandedVariable(name: string, value: string): readonly ResourceProbl
   if (reference === undefined) return [];
   const message = `cron does not expand ${reference}, so the job gets it literally`;
   const hint = `write the whole value, or set it in run: export ${name}=…; COMMAND`;
-  return [{ code: "invalid-value", severity: "warning", key: `env.${name}`, message, hint }];
+  return [{ code: "invalid-value", ...ERROR_IF_NEW, key: `env.${name}`, message, hint }];
 }
 
 /** Reports a variable that is too long, for which Debian's cron ignores the whole file. */
@@ -79,7 +80,7 @@ function overlongVariable(name: string, value: string): readonly ResourceProblem
   if (size <= COMMAND_BYTES) return [];
   const message = `${name} has ${size} bytes, and cron ignores a job with a line of more than ${COMMAND_BYTES}`;
   const hint = `set ${name} in a script, and run that`;
-  return [{ code: "invalid-value", severity: "warning", isErrorIfNew: true, key: `env.${name}`, message, hint }];
+  return [{ code: "invalid-value", ...ERROR_IF_NEW, key: `env.${name}`, message, hint }];
 }
 
 /** Reports `\%` in a value that a template inserted into `run`, where it means `%` as in a crontab. */
@@ -122,14 +123,14 @@ rc_answer - stopped || true`,
   },
 };
 
-function warnOfStoppedDaemon({ name, state }: CronSpec, facts: NodeFacts): ResourceFinding | null {
+function stoppedDaemonFinding({ name, state }: CronSpec, facts: NodeFacts): ResourceFinding | null {
   if (state === "absent" || probeAnswerLines(STOPPED_DAEMON, facts).length === 0) return null;
   const cure = "declare cron.service or crond.service as started and enabled";
-  return warningFinding("cron-stopped", `the job ${name} does not run, because cron is stopped; ${cure}`);
+  return brokenFinding("cron-stopped", `the job ${name} does not run, because cron is stopped; ${cure}`);
 }
 
 function compareJob(spec: CronSpec, facts: NodeFacts, context: CompareContext): ResourceFinding | null {
-  const finding = compareRegularFile(fileOf(spec), facts, context) ?? warnOfStoppedDaemon(spec, facts);
+  const finding = compareRegularFile(fileOf(spec), facts, context) ?? stoppedDaemonFinding(spec, facts);
   if (spec.state === "absent" || DAEMONS.some((path) => pathExistsOnNode(path, facts))) return finding;
   if (!mayBringDaemon(context)) return unsatisfiableFinding("no-cron");
 
@@ -167,7 +168,16 @@ export const cron: ResourceType<CronSpec> = {
         severity: "error",
         means: "no cron daemon is installed; declare the package cron or cronie above",
       },
-      { codes: ["cron-stopped"], severity: "warn", means: "the cron daemon is not running, so the job does not run" },
+      {
+        codes: ["cron-stopped"],
+        severity: "warn",
+        means: "the cron daemon is not running, so the job does not run; audits fail",
+      },
+      {
+        codes: ["not-in-force"],
+        severity: "drift",
+        means: "the job's user cannot start its first program in cron's environment",
+      },
       ...REGULAR_FILE_REASONS,
     ],
   },

@@ -1,3 +1,4 @@
+import { ERROR_IF_NEW } from "../../kit/diagnostic.ts";
 import { describeBothDays } from "../../kit/schedule-slips.ts";
 import type { ResourceProblem } from "../contract.ts";
 
@@ -27,14 +28,15 @@ export function isCronSchedule(schedule: string): boolean {
 /** Warns about valid schedules that rarely mean what they seem to. */
 export function scheduleWarnings(schedule: string): readonly ResourceProblem[] {
   const [minute, hour = "*", day = "*", , weekday = "*"] = schedule.split(/ +/);
-  const warn = (message: string, hint: string): readonly ResourceProblem[] => [
-    { code: "misleading-schedule", severity: "warning", key: "schedule", message, hint },
-  ];
-  if (minute === "*" && /^(\d+|\*\/\d+)$/.test(hour))
-    return warn("the job runs in every minute of those hours", "name the minute, or write 0-59 if that is intended");
+  const problem = { code: "misleading-schedule", key: "schedule" };
+  if (minute === "*" && /^(\d+|\*\/\d+)$/.test(hour)) {
+    const message = "the job runs in every minute of those hours";
+    return [{ ...problem, ...ERROR_IF_NEW, message, hint: "name the minute, or write 0-59 if that is intended" }];
+  }
   // cron requires both fields to match only if one of them starts with a star.
   if (day.startsWith("*") || weekday.startsWith("*")) return [];
-  return warn(describeBothDays(day, weekday), "put * in the weekday field, and test `date +%u` in the command");
+  const hint = "put * in the weekday field, and test `date +%u` in the command";
+  return [{ ...problem, severity: "warning", message: describeBothDays(day, weekday), hint }];
 }
 
 function isRange(range: string, { least, max, names = [] }: Field): boolean {

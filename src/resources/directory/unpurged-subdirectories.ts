@@ -1,4 +1,5 @@
 import { cached } from "../../kit/cached.ts";
+import { ERROR_IF_NEW } from "../../kit/diagnostic.ts";
 import { directoryOf } from "../../kit/paths.ts";
 import type { DeclaredResource, ResourceProblem } from "../contract.ts";
 import { declaredPath, isDeclaredPresent } from "../paths/declared-path.ts";
@@ -18,7 +19,7 @@ export function unpurgedSubdirectories(
   if (purge !== true || state === "absent") return [];
   return (impliedDirectories(siblings).get(path) ?? []).map((inner) => ({
     code: "purge-incomplete",
-    severity: "warning",
+    ...ERROR_IF_NEW,
     key: "purge",
     message: `purge keeps ${inner} with all its entries, because a path in it is declared`,
     hint: `declare the directory ${inner} with purge: true to remove its other entries, or without purge to keep them`,

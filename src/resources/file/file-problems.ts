@@ -1,3 +1,4 @@
+import { ERROR_IF_NEW } from "../../kit/diagnostic.ts";
 import { firstBytesOf, MAX_INLINE_BYTES } from "../../model/file-content.ts";
 import type { DeclaredResource, ResourceProblem, ResourceSpec } from "../contract.ts";
 import { removablePathProblems, resourceError } from "../paths/path-problems.ts";
@@ -53,11 +54,13 @@ function textProblems(source: string | undefined, bytes: Uint8Array | null): rea
 
   const at = bytes.indexOf(0x0d);
   if (at === -1 || bytes[at + 1] !== 0x0a) return [];
+  const isScript = new TextDecoder().decode(bytes.subarray(0, 2)) === "#!";
 
   return [
     {
       code: "carriage-return",
-      severity: "warning",
+      // Some formats want CRLF, but a script with it cannot start.
+      ...(isScript ? ERROR_IF_NEW : { severity: "warning" }),
       key: "",
       message: `${source ?? "the text"} has CRLF line ends, which are written to the node`,
       hint: "convert it to LF, and keep it so with `* text=auto eol=lf` in .gitattributes",

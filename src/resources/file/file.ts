@@ -13,7 +13,7 @@ import type {
   ResourceFinding,
   ResourceProblem,
 } from "../contract.ts";
-import { joinWarnings, warningFinding } from "../not-in-force.ts";
+import { joinWarnings, notInForceFinding } from "../not-in-force.ts";
 import { pathWrite } from "../path-write.ts";
 import { fileOperations } from "../paths/file-operations.ts";
 import { attributesToRecord, omitPreservedParams } from "../paths/omitted-attributes.ts";
@@ -201,14 +201,14 @@ function compare(
     refuseNewSecretInPart(resource, spec, comparePresent(spec, content, fact.found)) ??
     joinWarnings([
       sshdSettingFinding(resource, facts, context, ({ section }) => section === null),
-      duplicateLogFinding(spec.path, facts),
+      duplicateLogFinding(spec.path, facts, context),
     ])
   );
 }
 
-function duplicateLogFinding(path: string, facts: NodeFacts): ResourceFinding | null {
+function duplicateLogFinding(path: string, facts: NodeFacts, context: CompareContext): ResourceFinding | null {
   const text = describeDuplicateLog(path, facts);
-  return text === null ? null : warningFinding(DUPLICATE_LOG, text);
+  return text === null ? null : notInForceFinding(context, DUPLICATE_LOG, text);
 }
 
 /** Marks a write as deleting a directory's content, which plans show like any other purge. */

@@ -1,4 +1,5 @@
 import * as z from "zod";
+import { ERROR_IF_NEW } from "../../kit/diagnostic.ts";
 import type { NodeFacts, PackageFact, PackageInstance } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
 import { NO_QUERIES } from "../../model/node/node-query.ts";
@@ -127,7 +128,7 @@ export const packageType: ResourceType<PackageSpec> = {
 
 const PURGES_CERTIFICATES: ResourceProblem = {
   code: "purges-certificates",
-  severity: "warning",
+  ...ERROR_IF_NEW,
   key: "purge",
   message: "purging certbot deletes /etc/letsencrypt, with every certificate, key and account",
   hint: "remove purge to keep them",

@@ -1,3 +1,4 @@
+import { ERROR_IF_NEW } from "../../kit/diagnostic.ts";
 import { baseName } from "../../kit/paths.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import type { ResourceProblem } from "../contract.ts";
@@ -41,7 +42,7 @@ export function removablePathProblems({ path, state }: RemovablePath): readonly 
   return [
     {
       code: "wildcard-path",
-      severity: "warning",
+      ...ERROR_IF_NEW,
       key: "path",
       message: `wildcards are not expanded, so only a path that is literally named ${path} is removed`,
       hint: "declare each path separately, or set purge: true on their directory, or use a command",

@@ -21,7 +21,7 @@ export const DUPLICATE_LOG = "duplicate-log";
 
 export const DUPLICATE_LOG_REASON: ReasonDoc = {
   codes: [DUPLICATE_LOG],
-  severity: "warn",
+  severity: "drift",
   means: "another file of `/etc/logrotate.d` lists the same log, so logrotate skips one of the two files",
 };
 

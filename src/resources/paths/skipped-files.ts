@@ -1,3 +1,4 @@
+import { ERROR_IF_NEW } from "../../kit/diagnostic.ts";
 import { baseName, directoryOf } from "../../kit/paths.ts";
 import { type FileContent, MAX_INLINE_BYTES } from "../../model/file-content.ts";
 import type { ResourceProblem } from "../contract.ts";
@@ -34,7 +35,7 @@ export function skippedFileProblems(
     const unmet = [...badName, ...unmetPermissions(dropIn, write), ...(hasSecret ? [] : unmetContent(dropIn, write))];
     return unmet.map(({ key, rule, hint }) => ({
       code: "skipped-file",
-      severity: "warning",
+      ...ERROR_IF_NEW,
       key,
       message: `${dropIn.reader} will skip ${write.path}, because it reads only files ${rule}`,
       hint,

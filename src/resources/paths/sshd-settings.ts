@@ -3,20 +3,19 @@ import type { ProbeQuery } from "../../model/node/probe.ts";
 import { probeAnswerLines } from "../../model/node/probe.ts";
 import { defineProbe } from "../../simulation/assumptions.ts";
 import type { CompareContext, DeclaredResource, ResourceFinding } from "../contract.ts";
-import { notInForceFinding, warningFinding } from "../not-in-force.ts";
+import { NOT_IN_FORCE, notInForceFinding, warningFinding } from "../not-in-force.ts";
 import type { ReasonDoc } from "../resource-docs.ts";
 import { declaredPath, isDeclaredPresent } from "./declared-path.ts";
 import script from "./sshd-settings.sh";
 
 const SSHD_SETTINGS = defineProbe({ name: "sshd", script, simulate: () => [] });
 const SSHD_FILE = /^\/etc\/ssh\/sshd_config(\.d\/[\w.+-]+\.conf)?$/;
-const NOT_IN_FORCE = "not-in-force";
 
 export const SSHD_REASON: ReasonDoc = {
   codes: [NOT_IN_FORCE],
   severity: "drift",
   means:
-    "`sshd -T` shows another value, because an earlier line or file sets it, or because the line landed in a `Match` section. A role that is already applied only gets a warning until it changes. So does a file whose settings sshd cannot show",
+    "`sshd -T` shows another value, because an earlier line or file sets it, or because the line landed in a `Match` section. Or a line of `/etc/fstab` is not mounted as it says. Once the role is applied, audits fail. A file whose settings sshd cannot show gets a warning",
 };
 
 /** A line of an sshd configuration file whose value is not the global setting. Line indexes start at 0. */

@@ -15,6 +15,7 @@ import { activeTriggerQueries, describeActiveTriggers, socketActions } from "./a
 import { installLinkQueries } from "./install-links.ts";
 import { compareUnit } from "./unit-comparison.ts";
 import { UNIT_DOCS } from "./unit-docs.ts";
+import { listLooseMembers } from "./unit-members.ts";
 import { unitProblems } from "./unit-problems.ts";
 import { unitService } from "./unit-service.ts";
 import type { UnitSpec } from "./unit-spec.ts";
@@ -53,19 +54,12 @@ const schema = z
     restart_on: z
       .array(text)
       .default([])
-      .describe(
-        "Ids of resources above whose change restarts it; its own unit file or quadlet and EnvironmentFile= are implied.",
-      ),
+      .describe("Ids of resources above whose change restarts it; the files that it is started from are implied."),
     reload_on: z.array(text).default([]).describe("Ids of resources above whose change reloads it."),
     validate: shellCommandSchema
       .optional()
       .describe(
         "A command that must pass before each start, restart or reload, such as `nginx -t`. If it fails, the service is not touched.",
-      ),
-    must_succeed: boolean
-      .optional()
-      .describe(
-        "For a timer, socket or path unit: `audit` exits 1 while the last run of its service has failed, or the timer no longer starts it.",
       ),
     user: account.optional().describe("User whose systemd manager runs the unit. Default: the system manager."),
   })
@@ -106,12 +100,11 @@ export const systemdUnit: ResourceType<UnitSpec> = {
     const interruption = serviceInterruptionOf(finding);
     if (name.endsWith(".socket") && interruption !== null) return "also restarts its service, if that runs";
     if (name.endsWith(".mount") && interruption === "restart") return "unmounts it first, which empties a tmpfs";
-    return partsToStart(finding)
-      .map((part) => `starts ${part}`)
-      .join(", ");
+    const restarts = membersToRestart(finding).map((member) => `restarts ${member}`);
+    return [...restarts, ...partsToStart(finding).map((part) => `starts ${part}`)].join(", ");
   },
   service: { of: unitService },
-  agrees: (one, other) => haveSameValuesExcept(one, other, "restart_on", "reload_on", "validate", "must_succeed"),
+  agrees: (one, other) => haveSameValuesExcept(one, other, "restart_on", "reload_on", "validate"),
   triggers: {
     causedBy: (resource, other, facts, siblings) =>
       triggerOf(resource.spec, resource.role, other, unitFact(resource.spec, facts), siblings),
@@ -133,7 +126,9 @@ function compare(
   // A unit that cannot reload is restarted instead.
   if (finding?.params.restart !== true && finding?.params.reload !== true) return finding;
   const resources = context.everyResource ?? context.siblings;
-  return withServerValidations(finding, [
+  const members = finding.params.restart === true ? listLooseMembers(resource.spec, context.siblings) : [];
+  const whole = members.length === 0 ? finding : { ...finding, params: { ...finding.params, members } };
+  return withServerValidations(whole, [
     ...validationsOfOtherRoles(unit, { role: resource.role, validate: resource.spec.validate }, resources, facts),
     ...validationsOfDependents(unit, resources, facts),
   ]);
@@ -227,6 +222,7 @@ function operations(
 
   const state: NodeOperation[] = [
     stateOperation(finding, resource, facts),
+    ...membersToRestart(finding).map((name) => ({ do: "restart-unit", unit: { ...unit, name } }) as const),
     ...partsToStart(finding).map((name) => ({ do: "start-unit", unit: { ...unit, name } }) as const),
     ...(due ? [{ do: "clear-pending", unit } as const] : []),
   ];
@@ -257,6 +253,10 @@ function stateOperation(
 
 function partsToStart({ params }: Pick<ResourceFinding, "params">): readonly string[] {
   return (params.units as readonly string[] | undefined) ?? [];
+}
+
+function membersToRestart({ params }: Pick<ResourceFinding, "params">): readonly string[] {
+  return (params.members as readonly string[] | undefined) ?? [];
 }
 
 function unitName(spec: UnitSpec): UnitName {

@@ -3,7 +3,7 @@ import type { NodeFacts, UnitFact } from "../../model/node/node-facts.ts";
 import { unitKey } from "../../model/node/node-query.ts";
 import { quadletAt } from "../../model/node/quadlet.ts";
 import type { CompareContext, DeclaredResource, ResourceFinding, ResourceSpec } from "../contract.ts";
-import { joinWarnings, warningFinding } from "../not-in-force.ts";
+import { brokenFinding, joinWarnings } from "../not-in-force.ts";
 import { findUndeclaredDropIns } from "../overriding-files.ts";
 import {
   cannotBeEnabled,
@@ -24,17 +24,10 @@ import {
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import { hasStaleInstallLinks } from "./install-links.ts";
 import { findJobFault } from "./job-fault.ts";
-import {
-  changingPaths,
-  isOwnUnitFile,
-  ownUnitFiles,
-  restartCausedByThisRun,
-  type TriggeredUnit,
-  unmasksUnit,
-} from "./unit-triggers.ts";
+import { isOwnUnitFile, ownUnitFiles, unmasksUnit } from "./own-unit-files.ts";
+import { changingPaths, restartCausedByThisRun, type TriggeredUnit } from "./unit-triggers.ts";
 
-type ComparedUnit = ResourceSpec &
-  TriggeredUnit & { readonly enabled?: boolean | undefined; readonly must_succeed?: boolean | undefined };
+type ComparedUnit = ResourceSpec & TriggeredUnit & { readonly enabled?: boolean | undefined };
 
 interface Due {
   readonly how: "restart" | "reload";
@@ -64,7 +57,7 @@ export function compareUnit(
 
   return (
     withFailedParts(difference(spec, fact, { due, stale }, facts, context), failedParts(spec, fact, facts)) ??
-    joinWarnings([warnOfJob(spec, fact, facts), overridden(spec, fact, context)])
+    joinWarnings([jobFinding(spec, fact, facts), overridden(spec, fact, context)])
   );
 }
 
@@ -85,14 +78,10 @@ function withFailedParts(finding: ResourceFinding | null, units: readonly string
   return { verb: "start", severity: "drift", reasons, params: { ...finding?.params, units } };
 }
 
-function warnOfJob(spec: ComparedUnit, fact: UnitFact, facts: NodeFacts): ResourceFinding | null {
+function jobFinding(spec: ComparedUnit, fact: UnitFact, facts: NodeFacts): ResourceFinding | null {
   const fault =
     spec.state === "started" ? findJobFault({ name: spec.name, user: spec.user ?? null }, fact, facts) : null;
-  if (fault === null) return null;
-
-  const warning = warningFinding(fault.code, fault.detail);
-  // As drift, it would roll back the change that fixes the job, because the service stays failed until it runs again.
-  return spec.must_succeed ? { ...warning, params: { ...warning.params, fails_audit: true } } : warning;
+  return fault && brokenFinding(fault.code, fault.detail);
 }
 
 /**

@@ -100,18 +100,22 @@ const OBSTACLES: readonly ReasonDoc[] = [
   {
     codes: ["not-listening"],
     severity: "warn",
-    means: "the service listens on nothing, and did before its last change",
+    means: "the service listens on nothing, and did before its last change; audits fail",
   },
   {
     codes: ["service-failed"],
     severity: "warn",
-    means: "the service that this timer, socket or path starts has failed; with must_succeed, audits fail",
+    means: "the service that this timer, socket or path starts has failed; audits fail",
   },
   {
     codes: ["timer-elapsed", "job-blocked"],
     severity: "warn",
-    means:
-      "this timer has no next time, or its service has been running for two of its times; with must_succeed, audits fail",
+    means: "this timer has no next time, or its service has been running for two of its times; audits fail",
+  },
+  {
+    codes: ["not-in-force"],
+    severity: "drift",
+    means: "a container or service still uses the directory that this mount hides",
   },
   { codes: ["unit-file-missing"], severity: "error", means: "its unit_file does not exist" },
   {

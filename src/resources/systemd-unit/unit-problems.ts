@@ -1,12 +1,14 @@
+import { ERROR_IF_NEW } from "../../kit/diagnostic.ts";
 import { quadletAt } from "../../model/node/quadlet.ts";
 import type { DeclaredResource, ResourceProblem, ResourceSpec } from "../contract.ts";
 import { declaredPath, isDeclaredPresent, wholeFileContent } from "../paths/declared-path.ts";
 import { resourceError } from "../paths/path-problems.ts";
+import { declaredTriggerFor } from "../unit-notices.ts";
 import { readUnitSettings } from "../unit-settings.ts";
-import { isOwnUnitFile, type TriggeredUnit, triggerOf } from "./unit-triggers.ts";
+import { isOwnUnitFile } from "./own-unit-files.ts";
+import { type TriggeredUnit, triggerOf } from "./unit-triggers.ts";
 
-type UnitDeclaration = ResourceSpec &
-  TriggeredUnit & { readonly enabled?: boolean | undefined; readonly must_succeed?: boolean | undefined };
+type UnitDeclaration = ResourceSpec & TriggeredUnit & { readonly enabled?: boolean | undefined };
 
 /** The [Install] settings of which a unit needs at least one to be enabled. */
 const INSTALL = ["WantedBy", "RequiredBy", "UpheldBy", "Alias", "Also"].map((key) => `Install.${key}`);
@@ -40,12 +42,6 @@ function nameProblems(spec: UnitDeclaration): readonly ResourceProblem[] {
     problems.push(resourceError("nothing-declared", "", `${spec.name} declares neither state nor enabled`, hint));
   }
 
-  if (spec.must_succeed && (spec.state !== "started" || !/\.(timer|socket|path)$/.test(spec.name))) {
-    const message = "must_succeed needs a timer, socket or path unit with state: started";
-    problems.push(
-      resourceError("invalid-value", "must_succeed", message, "move it to the unit that starts the service"),
-    );
-  }
   return problems;
 }
 
@@ -79,9 +75,11 @@ function orderProblems(
       const { id } = other.spec;
       const message = `${id} comes after ${spec.name}, which needs it at start`;
       const problem = resourceError("trigger-after-unit", "name", message, `move ${spec.id} below ${id}`);
-      const withoutQuadlets = siblings.filter((resource) => !isQuadlet(resource));
-      const isAboutQuadlet = isQuadlet(other) || triggerOf(spec, role, other, undefined, withoutQuadlets) === null;
-      return isAboutQuadlet ? asErrorIfNew(problem) : problem;
+      const isNamed =
+        spec.restart_on.includes(id) ||
+        spec.reload_on.includes(id) ||
+        declaredTriggerFor(spec.name, other.spec) !== null;
+      return isNamed ? problem : { ...problem, ...ERROR_IF_NEW };
     });
 }
 
@@ -129,7 +127,7 @@ function installProblems(spec: UnitDeclaration, siblings: readonly DeclaredResou
   if (isQuadlet(fragment)) {
     const message = `${spec.name} is generated from ${fragment.spec.id}, so systemd cannot enable it`;
     const hint = "remove enabled, and give the quadlet an [Install] section with WantedBy=";
-    return [asErrorIfNew(resourceError("not-installable", "enabled", message, hint))];
+    return [{ ...resourceError("not-installable", "enabled", message, hint), ...ERROR_IF_NEW }];
   }
 
   const settings = readUnitSettings(fragment.content);
@@ -141,9 +139,4 @@ function installProblems(spec: UnitDeclaration, siblings: readonly DeclaredResou
 
 function isQuadlet(resource: DeclaredResource): boolean {
   return quadletAt(declaredPath(resource) ?? "") !== null;
-}
-
-/** Earlier releases did not know quadlets, and a fleet that they accepted must still load. */
-function asErrorIfNew(problem: ResourceProblem): ResourceProblem {
-  return { ...problem, severity: "warning", isErrorIfNew: true };
 }

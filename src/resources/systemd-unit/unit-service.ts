@@ -1,7 +1,6 @@
 import { unitValidationFile } from "../../model/node/applied-validations.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { type UnitName, unitKey } from "../../model/node/node-query.ts";
-import { isConfigurationOf } from "../../model/node/resource-name.ts";
 import type { Service, ServiceState } from "../capabilities/managed-service.ts";
 import { hasCrashed, isCrashLooping, isUnitActive } from "../unit-state.ts";
 import { findJobFault } from "./job-fault.ts";
@@ -11,11 +10,10 @@ import { dependentValidations, validationsOfDependents, validationsOfServer } fr
 interface DeclaredUnit extends TriggeredUnit {
   readonly enabled?: boolean | undefined;
   readonly validate?: string | undefined;
-  readonly must_succeed?: boolean | undefined;
 }
 
 export function unitService(spec: DeclaredUnit): Service {
-  const { name, state, enabled, validate, restart_on, reload_on } = spec;
+  const { name, state, enabled, validate } = spec;
   const unit = { name, user: spec.user ?? null };
   return {
     name: unit,
@@ -40,13 +38,6 @@ export function unitService(spec: DeclaredUnit): Service {
     unit: {
       enabled,
       validate: validate ?? null,
-      mustSucceed: spec.must_succeed === true,
-      unread: (changed) =>
-        state === "started" && name.endsWith(".service")
-          ? [...changed].filter(
-              (file) => isConfigurationOf(name, file) && ![...restart_on, ...reload_on].includes(file),
-            )
-          : [],
     },
   };
 }

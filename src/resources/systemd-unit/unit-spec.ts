@@ -11,7 +11,6 @@ export interface UnitSpec {
   readonly restart_on: readonly string[];
   readonly reload_on: readonly string[];
   readonly validate?: string | undefined;
-  readonly must_succeed?: boolean | undefined;
   /** The account whose user manager runs the unit. It is omitted for system units. */
   readonly user?: string | undefined;
 }

@@ -48,23 +48,39 @@ rc_key_file() {
   unset IFS
 }
 
+# DAY: succeeds from that day on. Days count from 1970, as in /etc/shadow.
+rc_is_past() { [ "$1" -le $((${rc_epoch_seconds:=$(date +%s)} / 86400)) ]; }
+
+# Reports a password that must be changed at the next login, or that is too old even for that.
+rc_password_age() {
+  local changed="$1" max_age="$2" inactive="$3"
+  if [ "$changed" = 0 ]; then
+    rc_answer "$rc_key" 'age due'
+  elif [ -n "$changed" ] && [ "${max_age:-99999}" -lt 99999 ] && rc_is_past $((changed + max_age + 1)); then
+    rc_answer "$rc_key" 'age due'
+    if [ -n "$inactive" ] && rc_is_past $((changed + max_age + inactive + 1)); then rc_answer "$rc_key" 'age over'; fi
+  fi
+}
+
 # Also fills in rc_uid and rc_login_home, if the key leaves them empty.
 rc_account_state() {
-  local name uid home hash expiry
-  while IFS=: read -r name _ uid _ _ home _; do
-    [ "$name" != "$rc_login" ] || rc_uid=${rc_uid:-$uid} rc_login_home=${rc_login_home:-$home}
+  local name uid home shell hash changed max_age inactive expiry
+  while IFS=: read -r name _ uid _ _ home shell; do
+    [ "$name" = "$rc_login" ] || continue
+    rc_uid=${rc_uid:-$uid} rc_login_home=${rc_login_home:-$home}
+    [ -f "${shell:=/bin/sh}" ] && [ -x "$shell" ] || rc_answer "$rc_key" 'shell missing'
   done </etc/passwd
-  while IFS=: read -r name hash _ _ _ _ _ expiry _; do
+  while IFS=: read -r name hash changed _ max_age _ inactive expiry _; do
     [ "$name" = "$rc_login" ] || continue
     case $hash in
       '!' | '!!' | '!*') rc_answer "$rc_key" 'password unset' ;;
       '!'*) rc_answer "$rc_key" 'password locked' ;;
       '$'*) rc_answer "$rc_key" 'password set' ;;
     esac
-    if [ "${expiry:-0}" -gt 0 ] && [ "$expiry" -le $((${rc_epoch_seconds:=$(date +%s)} / 86400)) ]; then
-      rc_answer "$rc_key" 'expired yes'
-    fi
+    if [ "${expiry:-0}" -gt 0 ] && rc_is_past "$expiry"; then rc_answer "$rc_key" 'expired yes'; fi
+    rc_password_age "$changed" "$max_age" "$inactive"
   done </etc/shadow
+  [ ! -e /etc/nologin ] || rc_answer "$rc_key" 'nologin yes'
   [ "$rc_login" != "${SUDO_USER-}" ] || rc_answer "$rc_key" 'controller yes'
   if read -r uid _ <"$rc_state/accounts/$rc_login" &&
     grep -qs "^Uid:[[:space:]]*${uid}[[:space:]]" /proc/[0-9]*/status; then
@@ -82,7 +98,7 @@ rc_report_settings() {
         set +f
         ;;
       authorizedkeyscommand | trustedusercakeys | usepam | strictmodes | p*authentication | permitrootlogin | \
-        allowusers | allowgroups | denyusers | denygroups) rc_answer "$rc_key" "$name $value" ;;
+        chrootdirectory | authenticationmethods | allowusers | allowgroups | denyusers | denygroups) rc_answer "$rc_key" "$name $value" ;;
     esac
   done <<RC_SETTINGS
 $settings

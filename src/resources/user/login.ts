@@ -7,6 +7,8 @@ import script from "./login.sh";
 
 const LOGIN: Probe = { name: "login", script };
 
+export const ROOT_IS_REFUSED = "PermitRootLogin is off";
+
 interface Named {
   readonly name: string;
   readonly uid?: number | undefined;
@@ -100,11 +102,19 @@ export function loginRefusalReasons(
 
   const omits = (setting: string, names: readonly string[]): boolean =>
     login.values(setting).length > 0 && !lists(setting, names);
+  const isChrooted = login.values("chrootdirectory").some((directory) => directory !== "none");
+  const mustChangePassword = login.is("age", "over") || (login.is("age", "due") && !login.is("password", "set"));
   const causes = {
+    [`its shell ${account.shell} is missing`]: login.is("shell", "missing") && !isChrooted,
+    "its password has expired, which PAM also holds against keys": login.is("usepam", "yes") && mustChangePassword,
+    "/etc/nologin exists": account.uid !== 0 && login.is("nologin", "yes"),
+    "AuthenticationMethods omits publickey": login
+      .values("authenticationmethods")
+      .some((all) => !/any|publickey/.test(all)),
     "the account has expired": login.is("expired", "yes"),
     "the account is locked": login.is("usepam", "no") && login.is("password", "locked"),
     "PubkeyAuthentication is off": login.is("pubkeyauthentication", "no"),
-    "PermitRootLogin is off": account.uid === 0 && login.is("permitrootlogin", "no"),
+    [ROOT_IS_REFUSED]: account.uid === 0 && login.is("permitrootlogin", "no"),
     "AllowUsers or AllowGroups omits it": omits("allowusers", [name]) || omits("allowgroups", groups),
     "DenyUsers or DenyGroups lists it": lists("denyusers", [name]) || lists("denygroups", groups),
     "others can write to its home directory":

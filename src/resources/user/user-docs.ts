@@ -58,8 +58,9 @@ export const USER_DOCS: ResourceDocs = {
     },
     {
       codes: ["login-refused"],
-      severity: "warn",
-      means: "the declared keys are in place, but sshd refuses the account",
+      severity: "drift",
+      means:
+        "the declared keys are in place, but sshd or PAM refuses the account. `PermitRootLogin no` is only a warning",
     },
     {
       codes: ["processes-remain"],

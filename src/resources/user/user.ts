@@ -16,6 +16,9 @@ import type {
 } from "../contract.ts";
 import { directoryFinding, directoryQuery, idInDirectory } from "../directory-accounts.ts";
 import { haveSameValuesExcept } from "../key-problems.ts";
+import { notYetInForceFinding } from "../not-in-force.ts";
+import { declaredPath } from "../paths/declared-path.ts";
+import { mayProvideProgram } from "../paths/may-provide-program.ts";
 import type { ResourceType } from "../resource-type.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
@@ -30,6 +33,7 @@ import {
   listUndeclaredCredentials,
   loginQuery,
   loginRefusalReasons,
+  ROOT_IS_REFUSED,
   readSshLoginSettings,
 } from "./login.ts";
 import { keyProblems, publicKey } from "./public-key.ts";
@@ -262,7 +266,7 @@ function compareAccount(spec: UserSpec, facts: NodeFacts, context: CompareContex
 
   return (
     difference(withSharedGroups(spec, found.groups, context), found, login, facts) ??
-    loginWarning(spec, found, login, facts)
+    loginFinding(spec, found, login, facts, context)
   );
 }
 
@@ -309,25 +313,34 @@ function difference(spec: UserSpec, found: Account, login: SshLoginSettings, fac
   return { verb: "write", severity: "drift", reasons, params };
 }
 
-/**
- * Warns if sshd refuses the declared keys or accepts other credentials. Only a change to sshd's configuration can fix
- * that.
- */
-function loginWarning(
+/** Reports declared keys that sshd refuses, and warns of other credentials that it accepts. */
+function loginFinding(
   spec: UserSpec,
   found: Account,
   login: SshLoginSettings,
   facts: NodeFacts,
+  context: CompareContext,
 ): ResourceFinding | null {
   const { name, authorized_keys: keys } = spec;
   if (keys === undefined) return null;
+
   const refused = keys.length === 0 ? [] : loginRefusalReasons(name, found, login, facts);
   const others = listUndeclaredCredentials(name, keys, login);
   const text = [
     ...(refused.length === 0 ? [] : [`sshd refuses the declared keys: ${refused.join(", ")}`]),
     ...(others.length === 0 ? [] : [`sshd also accepts ${others.join(", ")}`]),
   ].join("; ");
-  return text === "" ? null : warning(refused.length > 0 ? "login-refused" : "other-credentials", text);
+  if (refused.length === 0) return text === "" ? null : warning("other-credentials", text);
+
+  // Images often come with keys for root, which a hardened sshd then refuses on purpose.
+  if (refused.includes(ROOT_IS_REFUSED)) return warning("login-refused", text);
+
+  const maySupply = (other: DeclaredResource): boolean =>
+    declaredPath(other)?.startsWith("/etc/ssh/") === true ||
+    (login.is("shell", "missing") && mayProvideProgram(other, found.shell));
+  const detail = `sshd refuses the keys of ${name}: ${refused.join(", ")}`;
+  const finding = notYetInForceFinding(context, maySupply, { reason: "login-refused", detail });
+  return { ...finding, params: { ...finding.params, ...warning("login-refused", text).params } };
 }
 
 function warning(reason: string, login: string): ResourceFinding {

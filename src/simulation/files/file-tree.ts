@@ -1,5 +1,5 @@
 import { cached } from "../../kit/cached.ts";
-import { baseName, directoryOf } from "../../kit/paths.ts";
+import { baseName, directoryOf, normalizePath } from "../../kit/paths.ts";
 import type { FileContent } from "../../model/file-content.ts";
 
 /** An immutable description of a file, directory, link or special file in a simulated file tree. */
@@ -151,12 +151,7 @@ export class FileTree {
 
 /** Returns the absolute, normalized path that a link at `path` points to. */
 export function linkTarget(path: string, target: string): string {
-  const parts: string[] = [];
-  for (const part of (target.startsWith("/") ? target : `${directoryOf(path)}/${target}`).split("/")) {
-    if (part === "..") parts.pop();
-    else if (part !== "" && part !== ".") parts.push(part);
-  }
-  return `/${parts.join("/")}`;
+  return normalizePath(target.startsWith("/") ? target : `${directoryOf(path)}/${target}`);
 }
 
 function addName(names: Map<string, Set<string>>, path: string): void {

@@ -690,6 +690,6 @@
 - name: default-secret-in-unit-is-deployed
   test: test/unit/resources/published-secrets.test.ts
   title: first run deploys no secret in a unit
-  file: src/workspace/published-secrets.ts
-  find: if (!publishesAny) return null;
+  file: src/workspace/refuse-new-input.ts
+  find: if (errorsIfNew.length === 0) return null;
   replace: return null;

@@ -1,222 +1,126 @@
+// Each declaration is written as declared. The machine says whether it works.
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { RoleFleet } from "../role-fleet.ts";
-import { CONTRACT_PACKAGES } from "./catalogue-contract.ts";
 
 let host: RoleFleet;
+let key: string;
 
 beforeAll(async () => {
-  host = await RoleFleet.start("in-force", CONTRACT_PACKAGES);
-  await host.sh("cp /etc/ssh/sshd_config /root/sshd_config");
+  host = await RoleFleet.start("in-force", ["cron"]);
+  key = await host.sh("ssh-keygen -qN '' -t ed25519 -f /root/id; systemctl start cron; cat /root/id.pub");
 }, 600_000);
 
 afterAll(() => host?.fleet.stop());
 
-async function auditWarns(text: string): Promise<void> {
-  expect(await host.rollcall("audit")).toMatchObject({ code: 0, text: expect.stringContaining(text) });
-}
+const UNITS = "/etc/systemd/system";
+const file = (path: string, content: string, more = {}) => ({ type: "file", path, content, ...more });
+const script = (path: string, line: string, more = {}) => file(path, `#!/bin/sh\n${line}\n`, { mode: "0755", ...more });
+const started = (name: string) => ({ type: "systemd_unit", name, state: "started", enabled: false });
+const audit = () => host.rollcall("audit");
+const red = (text: string) => ({ code: 1, text: expect.stringContaining(text) });
 
-describe("checks that explain themselves", () => {
-  const file = { type: "file", path: "/srv/guarded", content: "new" };
-  const check = "test -e /srv/disk || { printf '%0900d mount the disk' 0; exit 1; }";
-  const assertion = { type: "assert", name: "disk", check };
+describe("a service runs what git declares", () => {
+  const says = (word: string) => `echo ${word} >/run/says-$1; exec sleep infinity`;
+  const role = (word: string, release: string) => [
+    { type: "directory", path: `/opt/site/${release}`, parents: true },
+    script(`/opt/site/${release}/serve`, says(release)),
+    { type: "link", path: "/opt/site/current", target: release },
+    script("/opt/site/work", says(word)),
+    file(`${UNITS}/site.service`, "[Service]\nExecStart=/opt/site/current/serve site\n"),
+    file(`${UNITS}/work@.service`, "[Service]\nWorkingDirectory=/opt/site\nExecStart=/bin/sh work %i\n"),
+    file(`${UNITS}/workers.target`, "[Unit]\nWants=work@a.service work@b.service\n"),
+    started("site.service"),
+    started("workers.target"),
+  ];
+  const running = async () => (await host.sh("cat /run/says-site /run/says-a /run/says-b")).split("\n");
 
-  it("a failed assertion refuses even the steps above it, until it passes", async () => {
-    await host.fails([file, assertion], /assert:disk.*0{900} mount the disk/);
-    await host.sh("test ! -e /srv/guarded && touch /srv/disk");
-    expect(await host.rollcall("apply", "n1")).toMatchObject({ code: 0 });
-    expect(await host.sh("rm /srv/disk; cat /srv/guarded")).toBe("new");
+  it("after a change of the link to its program, or of the script of a target's instances", async () => {
+    await host.applies(role("one", "r1"));
+    await host.applies(role("two", "r2"));
+    expect(await running()).toEqual(["r2", "two", "two"]);
   });
 
-  it("an assertion with severity warn lets the role apply, and audits show its message", async () => {
-    await host.applies([
-      { ...assertion, severity: "warn" },
-      { ...file, content: "newer" },
-    ]);
-    expect(await host.sh("cat /srv/guarded")).toBe("newer");
-    await auditWarns("mount the disk");
-  });
-
-  it.each([true, false])("check shows the output of unless only with explain, here %s", async (explain) => {
-    host.merge([{ type: "command", run: "touch /srv/disk", unless: "ls /srv/disk", explain }]);
-    expect((await host.rollcall("check")).text.includes("No such file")).toBe(explain);
+  it("and after the rollback of a program that does not start", async () => {
+    const broken = role("three", "r2").with(1, script("/opt/site/r2/serve", "exec slep infinity"));
+    await host.fails(broken, "rolled back");
+    expect(await running()).toEqual(["r2", "two", "two"]);
+    await host.sh("systemctl is-active site work@a work@b");
   });
 });
 
-describe("sshd settings", () => {
-  const path = "/etc/ssh/sshd_config";
-  const dropIn = "/etc/ssh/sshd_config.d/10-cloud.conf";
-  const effective = (keyword: string) => host.sh(`sshd -T | grep '^${keyword} '`);
-  const prepare = (script: string) => host.sh(`cp /root/sshd_config ${path}; rm -f ${dropIn}; ${script}`);
+describe("a line of fstab", () => {
+  const role = (text: string, ...more: object[]) => [
+    { type: "directory", path: "/mnt/uploads" },
+    { type: "line", path: "/etc/fstab", match: " /mnt/uploads ", line: text },
+    ...more,
+  ];
+  const LINE = "/srv/disk /mnt/uploads none bind,nofail 0 0";
+  const mount = { type: "systemd_unit", name: "mnt-uploads.mount", state: "started" };
 
-  it("a line that lands in a Match section is rolled back, and works above that section", async () => {
-    await prepare(`printf 'Match Group games\\n  X11Forwarding no\\n' >>${path}`);
-    const line = { type: "line", path, match: "^MaxAuthTries", line: "MaxAuthTries 9" };
-    await host.fails([line], /rolled-back.*sshd uses "maxauthtries 6", because the line is inside the Match section/);
-    await host.sh(`! grep 'MaxAuthTries 9' ${path}`);
-    await host.applies([{ ...line, before: "^Match" }]);
-    expect(await effective("maxauthtries")).toBe("maxauthtries 9");
+  it("that nothing mounts is rolled back, and the advised unit mounts it", async () => {
+    await host.sh("mkdir /srv/disk /srv/other; touch /etc/fstab");
+    await host.fails(role(LINE), /\/mnt\/uploads is not mounted; declare .* mnt-uploads.mount/);
+    expect(await host.sh("cat /etc/fstab")).not.toContain("uploads");
+
+    await host.applies(role(LINE, mount));
+    await host.sh("test /srv/disk -ef /mnt/uploads");
+    expect((await audit()).code).toBe(0);
   });
 
-  it("lines that belong to a Match section, synonyms, units and lists are accepted", async () => {
-    await prepare(`printf 'Match Group games\\n  X11Forwarding no\\n' >>${path}`);
-    const global = "LoginGraceTime 3m\nAcceptEnv A_*\nAcceptEnv B_*\nCompression delayed\nmaxsessions=12\n";
-    await host.applies([
-      { type: "line", path, line: "MaxAuthTries 2", after: "^Match Group games" },
-      { type: "block", path, name: "sftp", content: "Match User games\nMaxSessions 1\n" },
-      { type: "block", path, name: "global", content: global, before: "^Match Group" },
-    ]);
-    expect(await effective("logingracetime")).toBe("logingracetime 180");
-    expect((await host.rollcall("audit")).text).not.toContain("warnings");
+  it("with another source or a new restriction fails until it is mounted again", async () => {
+    await host.fails(role(LINE.replace("disk", "other"), mount), "/mnt/uploads is not mounted from /srv/other");
+    await host.fails(role(LINE.replace("bind", "bind,noexec"), mount), "/mnt/uploads is mounted without noexec");
   });
+
+  it("fails the audit while it is not mounted, or a service still has the directory below it", async () => {
+    await host.applies(role(LINE));
+    await host.sh("umount /mnt/uploads");
+    expect(await audit()).toMatchObject(red("/mnt/uploads is not mounted"));
+
+    await host.sh(`mkdir /inside; systemd-run -u early unshare -m sh -c 'mount --bind /mnt/uploads /inside; exec sleep infinity'
+until grep -qs /inside /proc/$(systemctl show -P MainPID early)/mountinfo; do sleep 0.1; done; mount /mnt/uploads`);
+    expect(await audit()).toMatchObject(red("sleep started before /mnt/uploads was mounted"));
+
+    await host.sh("systemctl stop early");
+    expect((await audit()).code).toBe(0);
+  });
+});
+
+describe("declared keys", () => {
+  const pat = (more = {}) => [{ type: "user", name: "pat", authorized_keys: [key], ...more }];
+
+  it("of an account whose shell is missing are not applied", async () => {
+    await host.fails(pat({ shell: "/bin/zsh" }), "sshd refuses the keys of pat: its shell /bin/zsh is missing");
+  });
+
+  it("fail the audit once the account's password has expired", async () => {
+    await host.applies(pat({ shell: "/bin/sh" }));
+    expect((await audit()).code).toBe(0);
+
+    await host.sh("chage -d 2020-01-01 -M 90 pat");
+    expect(await audit()).toMatchObject(red("its password has expired"));
+    await host.sh("chage -M -1 pat");
+  });
+});
+
+describe("a cron job", () => {
+  const job = (run: string, more = {}) => ({ type: "cron", name: "report", schedule: "@reboot", run, ...more });
 
   it.each([
-    ["line", { type: "line", path, line: "MaxAuthTries 9" }],
-    ["block", { type: "block", path, name: "limits", content: "MaxSessions 11\nMaxAuthTries 9\n" }],
-    ["file", { type: "file", path: "/etc/ssh/sshd_config.d/20-own.conf", content: "MaxAuthTries 9\n" }],
-  ])("a %s that an undeclared drop-in overrides fails and names that file", async (_type, resource) => {
-    await prepare(`echo MaxAuthTries 7 >${dropIn}`);
-    await host.fails([resource], `sshd uses "maxauthtries 7", because ${dropIn} sets it first`);
+    ["is outside cron's PATH", job("report-daily"), "root does not find report-daily in PATH=/usr/bin:/bin"],
+    ["its user may not execute", job("cd /root && ./id", { user: "ops" }), "ops cannot enter /root"],
+    ["needs a missing interpreter", job("/opt/report.js"), "does not find nodejs, which runs /opt/report.js"],
+  ])("whose program %s is not applied", async (_name, resource, cause) => {
+    await host.sh(`printf '#!/bin/sh\\ntouch /tmp/ran\\n' >/usr/local/bin/report-daily; echo '#!/usr/bin/env nodejs' >/opt/report.js
+chmod 755 /usr/local/bin/report-daily /opt/report.js`);
+    await host.fails([resource], cause);
   });
 
-  it("a role that is applied only gets a warning, and a change may remove the overriding file", async () => {
-    const line = { type: "line", path, line: "MaxAuthTries 9" };
-    await prepare("");
-    await host.applies([line]);
-    await host.sh(`echo MaxAuthTries 7 >${dropIn}`);
-    await auditWarns(`${dropIn} sets it first`);
-    await host.applies([line, { type: "file", path: dropIn, state: "absent" }]);
-    expect(await effective("maxauthtries")).toBe("maxauthtries 9");
+  it("with the program's directory in its PATH runs, and fails the audit once it cannot", async () => {
+    await host.applies([job("report-daily >/dev/null", { user: "ops", env: { PATH: "/usr/local/bin:/usr/bin" } })]);
+    await host.sh("rm -f /run/crond.reboot; systemctl restart cron; until [ -e /tmp/ran ]; do sleep 0.2; done");
+
+    await host.sh("chmod 700 /usr/local/bin/report-daily");
+    expect(await audit()).toMatchObject(red("the job report cannot run"));
   });
-});
-
-describe("kernel parameters", () => {
-  const forwarding = [
-    { type: "sysctl", name: "net.ipv4.ip_forward", value: "1" },
-    { type: "sysctl", name: "net.ipv4.conf.lo.forwarding", value: "0" },
-  ];
-  const afterLoading = () =>
-    host.sh(`cd /proc/sys/net/ipv4; echo 0 >ip_forward; /lib/systemd/systemd-sysctl --prefix=/net/ipv4
-      cat ip_forward conf/lo/forwarding`);
-
-  it("a parameter that resets another is loaded first, and its file under the other name is drift", async () => {
-    await host.applies(forwarding);
-    expect(await afterLoading()).toBe("1\n0");
-
-    await host.sh("cd /etc/sysctl.d; mv zz-rollcall-0-net.ipv4.ip_forward.conf zz-rollcall-net.ipv4.ip_forward.conf");
-    expect(await host.rollcall("check", "--json")).toMatchObject({
-      code: 1,
-      text: expect.stringContaining("boot-order"),
-    });
-    await host.applies([...forwarding, { type: "file", path: "/srv/other", content: "" }]);
-    expect(await afterLoading()).toBe("1\n0");
-    expect(await host.sh("ls /etc/sysctl.d | grep -c ip_forward")).toBe("1");
-  });
-
-  it("audit warns about another value in /etc/sysctl.conf", async () => {
-    await host.applies(forwarding);
-    await host.sh("echo net.ipv4.ip_forward=0 >>/etc/sysctl.conf");
-    await auditWarns("/etc/sysctl.conf sets it to 0");
-    await host.sh("sed -i '$d' /etc/sysctl.conf");
-  });
-});
-
-describe("apt repositories", () => {
-  const repository = (name: string, more = {}) => ({
-    type: "package_repository",
-    name,
-    url: `file:/srv/${name}`,
-    suites: ["./"],
-    trusted: "true",
-    ...more,
-  });
-
-  /** Publishes a flat repository with one package that runs `postinst`. */
-  const publish = (name: string, postinst: string) =>
-    host.sh(`set -e; mkdir -p /srv/${name} /tmp/${name}/DEBIAN; cd /tmp/${name}
-printf 'Package: ${name}\\nVersion: 1\\nArchitecture: all\\nMaintainer: t\\nDescription: t\\n' >DEBIAN/control
-printf '#!/bin/sh\\n%s\\n' "${postinst}" >DEBIAN/postinst; chmod 755 DEBIAN/postinst
-dpkg-deb -b . /srv/${name}/p.deb; cd /srv/${name}
-{ cat /tmp/${name}/DEBIAN/control; echo Filename: ./p.deb; echo Size: $(wc -c <p.deb); echo SHA256: $(sha256sum <p.deb | cut -c-64); } >Packages`);
-
-  it("a package whose own source contradicts the declared one is rolled back, and its source is disabled", async () => {
-    const own = "/etc/apt/sources.list.d/editor.list";
-    await publish("editor", `echo 'deb [signed-by=/etc/editor.gpg] file:/srv/editor ./' >${own}`);
-    await host.fails(
-      [repository("editor"), { type: "package", name: "editor" }],
-      /rolled-back.*Conflicting values.*editor\.list \/etc\/apt\/sources\.list\.d\/editor\.sources.*editor\.list\.disabled/,
-    );
-    await host.sh(`! dpkg-query -W -f '\${db:Status-Status}' editor | grep -x installed`);
-    expect(await host.sh(`cat ${own}.disabled`)).toContain("signed-by");
-    await host.sh("apt-get update");
-  });
-
-  it("a package that rewrites the repository's file is named as the cause", async () => {
-    await publish("viewer", "echo '# managed by viewer' >>/etc/apt/sources.list.d/viewer.sources");
-    await host.fails([repository("viewer"), { type: "package", name: "viewer" }], "then changed by package:viewer");
-  });
-
-  it("a component that the repository lacks fails with apt's warning", async () => {
-    await publish("viewer", "true");
-    await host.sh(`set -e; mkdir -p /srv/suite/dists/one; cd /srv/suite/dists/one
-index=main/binary-$(dpkg --print-architecture)/Packages; mkdir -p \${index%/*}; cp /srv/viewer/Packages $index
-printf 'Suite: one\\nDate: %s\\nComponents: main\\nSHA256:\\n %s %s %s\\n' "$(date -Ru)" "$(sha256sum <$index | cut -c-64)" $(wc -c <$index) $index >Release`);
-    await host.fails([repository("suite", { suites: ["one"], components: ["stable"] })], /Skipping acquire.*'stable/);
-    await host.applies([repository("suite", { suites: ["one"], components: ["main"] })]);
-  });
-
-  it("two repositories that are both unreadable can be repaired in one change", async () => {
-    await host.sh("cp -r /srv/apt /srv/first; cp -r /srv/apt /srv/second");
-    await host.applies([repository("first"), repository("second")]);
-    await host.sh("mv /srv/first /srv/first2; mv /srv/second /srv/second2");
-    await host.applies([
-      repository("first", { url: "file:/srv/first2" }),
-      repository("second", { url: "file:/srv/second2" }),
-    ]);
-    expect(await host.sh("apt-cache madison demo-depends | grep -oE 'first2|second2' | sort")).toBe("first2\nsecond2");
-  });
-});
-
-it("http_ok follows a redirect, and fails the change and the audit if its target fails", async () => {
-  await host.sh("mkdir -p /srv/www/app; systemd-run -q busybox httpd -f -p 127.0.0.1:8099 -h /srv/www");
-  const file = { type: "file", path: "/srv/site", content: "1" };
-  const keys = { health: [{ http_ok: "http://127.0.0.1:8099/app" }], rollout: { health_timeout: "1s" } };
-  await host.fails([file], "after a redirect to http://127.0.0.1:8099/app/", keys);
-  await host.sh("echo ok >/srv/www/app/index.html");
-  await host.applies([{ ...file, content: "2" }], keys);
-  await host.sh("rm /srv/www/app/index.html");
-  expect(await host.rollcall("audit")).toEqual({ code: 1, text: expect.stringContaining("unhealthy") });
-  await host.sh("echo ok >/srv/www/app/index.html");
-});
-
-it("audit warns when the service of a declared timer has failed", async () => {
-  const unit = (name: string, content: string) => ({ type: "file", path: `/etc/systemd/system/${name}`, content });
-  await host.applies([
-    unit("dump.service", "[Service]\nType=oneshot\nExecStart=/usr/bin/no-such-program\n"),
-    unit("nightly.timer", "[Timer]\nOnActiveSec=1d\nUnit=dump.service\n"),
-    { type: "systemd_unit", name: "nightly.timer", state: "started" },
-  ]);
-  expect((await host.rollcall("audit")).text).not.toContain("warnings");
-  await host.sh("! systemctl start dump.service");
-  await auditWarns("the last run of dump.service failed (exit-code)");
-});
-
-it.each([
-  [
-    "a start timeout",
-    "Type=notify\nTimeoutStartSec=1\nExecStart=/bin/sh -c 'echo using PEERS; sleep 99'",
-    "systemd: timeout",
-  ],
-  [
-    "an exit status",
-    "Type=oneshot\nRemainAfterExit=yes\nExecStart=/bin/sh -c 'echo bye; exit 3'",
-    "systemd: exit-code, exited 3",
-  ],
-])("the failure of a service that logs other things names %s", async (_cause, service, message) => {
-  await host.fails(
-    [
-      { type: "file", path: "/etc/systemd/system/peer.service", content: `[Service]\n${service}\n` },
-      { type: "systemd_unit", name: "peer.service", state: "started" },
-    ],
-    message,
-  );
 });

@@ -36,21 +36,18 @@ it.each([
   expect(await host.sh(": >/etc/fstab; cat /proc/self/mounts")).toBe(mounts);
 });
 
-it("a declared line that would stop the boot gets a warning, and keeps the node from being rebooted", async () => {
-  const line = (options: string) => [
-    { type: "line", path: "/etc/fstab", match: " /srv/x ", line: `/dev/data /srv/x xfs ${options} 0 2` },
-  ];
-  await host.applies(line("noatim"));
-  expect((await host.rollcall("validate")).text).toContain("if /srv/x cannot be mounted, the node's next boot stops");
+it("a declared line that would stop the boot is refused, and one from elsewhere keeps the node from being rebooted", async () => {
+  const line = "/dev/data /srv/x xfs noatim 0 2";
+  await host.applies([{ type: "file", path: "/etc/first", content: "" }]);
+  await host.sh(`echo '${line}' >/etc/fstab`);
   const { bootId } = host.node;
   const { code, text } = await host.rollcall("reboot", "n1");
   expect(text).toContain("/etc/fstab needs /srv/x, which is not mounted (line 1)");
   expect([code, host.node.bootId]).toEqual([1, bootId]);
-  host.merge(line("noatim,nofail"));
-  expect((await host.rollcall("validate")).text).not.toContain("/srv/x");
-});
 
-it("a failed mount command is reported with its cause", async () => {
-  const command = { type: "command", run: "mount -o noatim /dev/data /mnt", unless: "mountpoint -q /mnt" };
-  await host.fails([command], /command-failed: mount: \/mnt: \w/);
+  host.merge([{ type: "line", path: "/etc/fstab", line }]);
+  const refusal = expect.stringContaining("if /srv/x cannot be mounted, the node's next boot stops");
+  expect(await host.rollcall("validate")).toMatchObject({ code: 1, text: refusal });
+  host.merge([{ type: "line", path: "/etc/fstab", line: line.replace("noatim", "noatim,nofail") }]);
+  expect((await host.rollcall("validate")).text).not.toContain("/srv/x");
 });

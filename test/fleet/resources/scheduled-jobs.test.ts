@@ -14,7 +14,7 @@ function job(name: string, timer: string, service: string) {
   return [
     { type: "file", path: `${path}.service`, content: `[Unit]\nStartLimitIntervalSec=0\n[Service]\n${service}\n` },
     { type: "file", path: `${path}.timer`, content: `[Timer]\nAccuracySec=100ms\n${timer}\n` },
-    { type: "systemd_unit", name: `${name}.timer`, state: "started", must_succeed: true },
+    { type: "systemd_unit", name: `${name}.timer`, state: "started" },
   ];
 }
 
@@ -66,14 +66,14 @@ until [ $(date +%s) -gt $((started + 5)) ]; do sleep 0.2; done`);
   expect(await host.rollcall("ps")).toMatchObject({ code: 1, text: expect.stringContaining("has no next time") });
 });
 
-it("the audit warns while cron is stopped", async () => {
+it("the audit fails while cron is stopped", async () => {
   await host.sh("systemctl start cron");
   await host.applies([{ type: "cron", name: "report", schedule: "@daily", run: "true" }]);
   expect((await host.rollcall("audit")).text).not.toContain("cron is stopped");
 
   await host.sh("systemctl disable --now cron");
   const warning = "the job report does not run, because cron is stopped";
-  expect(await host.rollcall("audit")).toMatchObject({ code: 0, text: expect.stringContaining(warning) });
+  expect(await host.rollcall("audit")).toMatchObject({ code: 1, text: expect.stringContaining(warning) });
 
   await host.sh("systemctl mask cron");
   expect((await host.rollcall("audit")).text).toContain(warning);

@@ -98,7 +98,7 @@ it("a command below the stack that sets the password is not refused", async () =
   expect(await askApp()).toContain("rows=0");
 });
 
-it("a password that only another role uses is refused, and one that nothing uses gets a warning", async () => {
+it("a password that only another role uses is refused, and so is the rotation of one that nothing uses", async () => {
   declare();
   node.writeRole("worker", [{ type: "env", path: "/etc/worker.env", vars: ENV }], {
     rollout: { after: ["role:shop"] },
@@ -112,7 +112,7 @@ it("a password that only another role uses is refused, and one that nothing uses
   node.deleteRole("worker");
   await node.merge(1);
   await node.run(0, "rollout", "retry", "role:shop");
-  expect(await node.run(0, "reconcile")).toContain(WARNING);
+  expect(await node.run(1, "reconcile")).toContain("so the old one would still work");
 });
 
 it("MariaDB is asked too", async () => {

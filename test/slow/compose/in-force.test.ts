@@ -28,7 +28,9 @@ afterAll(async () => {
 
 const file = (path: string, content: string) => ({ type: "file", path, content });
 
-async function run(command: string, ...resources: object[]): Promise<string> {
+const run = (command: string, ...resources: object[]) => runWithExit(0, command, ...resources);
+
+async function runWithExit(exit: number, command: string, ...resources: object[]): Promise<string> {
   generation++;
   repository.write({
     "roster/fleet.yaml": `version: 3\ncounters: written\ngeneration: ${generation}\ndefaults: { user: ops }\nrollout: { health_wait: 1s }\nsecrets: { env: [KEY] }\n`,
@@ -37,7 +39,7 @@ async function run(command: string, ...resources: object[]): Promise<string> {
   repository.commit();
 
   const { code, stdout, stderr } = await repository.rollcall(command);
-  expect(code, stdout + stderr).toBe(0);
+  expect(code, stdout + stderr).toBe(exit);
   return (stdout + stderr).replace(/\s+/g, " ");
 }
 
@@ -87,11 +89,12 @@ it("quotes why logrotate will skip logs that do not exist yet", async () => {
 it("quotes the lines and files that logrotate ignores", async () => {
   const rotation = (name: string, line: string) =>
     file(`/etc/logrotate.d/${name}`, `/var/log/${name}.log {\n ${line}\n}\n`);
+  await sh(node, "install -m 0664 /dev/null /etc/logrotate.d/open");
   const result = await run(
     "reconcile",
     rotation("typo", "dayly"),
     rotation("size", "size 10MB"),
-    { ...rotation("open", "daily"), mode: "0664" },
+    rotation("open", "daily"),
     rotation("sound", "daily"),
   );
 
@@ -112,15 +115,35 @@ it("names the containers that lack a new limit of their logs", async () => {
   );
 });
 
-it("warns of a directory that a reboot removes, unless systemd creates it again", async () => {
+it("refuses a directory that a reboot removes, unless systemd creates it again", async () => {
   const directory = { type: "directory", path: "/var/run/carbon" };
-  expect(await run("validate", directory)).toContain("lost-at-boot");
+  expect(await runWithExit(1, "validate", directory)).toContain("lost-at-boot");
 
   const remedies = [
     file("/etc/tmpfiles.d/carbon.conf", "d /run/carbon\n"),
     file(`${UNITS}/carbon.service`, `${SERVICE}RuntimeDirectory=carbon\n`),
   ];
   for (const remedy of remedies) expect(await run("validate", directory, remedy)).not.toContain("lost-at-boot");
+});
+
+it("does not apply a stack whose container cannot read a file, which only the node can tell", async () => {
+  repository.write({
+    "host-roles/work/files/vault/token": "token\n",
+    "host-roles/work/files/vault/compose.yaml": `services:
+  app: { image: "${REGISTRY}/app:1", restart: always, user: "1000:1000", entrypoint: [sleep, "9999"], init: true, volumes: ["./token:/token:ro"] }
+`,
+  });
+  const stack = (owner: string) => ({
+    type: "compose",
+    name: "vault",
+    source: "vault",
+    modes: { token: "0640" },
+    owners: { token: owner },
+  });
+
+  expect(await runWithExit(1, "reconcile", stack("0:4"))).toContain("app runs as 1000:1000, which cannot read token");
+  await run("reconcile", stack("0:1000"));
+  expect(await sh(node, "docker exec vault-app-1 cat /token")).toBe("token");
 });
 
 // It comes last, because a node that may still hold a former secret has all output withheld.

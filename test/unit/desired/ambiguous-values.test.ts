@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
-import { checkImmutableContent } from "../../../src/workspace/check-merge-fence.ts";
+import { refuseNewInput } from "../../../src/workspace/refuse-new-input.ts";
 import { runValidate } from "../../../src/workspace/validate.ts";
 import { content, fleet, problems } from "../../support/templates/ambiguous-fleet.ts";
 
@@ -113,13 +113,9 @@ it.each([
   const { exitCode, document } = await runValidate({ repository, signatures: null }, { base: "main" });
   expect(document.diagnostics.filter(({ code }) => code === "ambiguous-value")).toMatchObject([{ severity }]);
   expect(exitCode).toBe(severity === "error" ? 1 : 0);
-  const { state } = loadDesired(files);
-  const refusals = await checkImmutableContent(
-    repository,
-    { files, state },
-    { reconciled: { commit: "a".repeat(40) } },
-  );
-  expect(refusals.map(({ code }) => code)).toEqual(severity === "error" ? ["ambiguous-value"] : []);
+  const observedState = { reconciled: { commit: "a".repeat(40) }, states: new Map() };
+  const refusal = await refuseNewInput(repository, loadDesired(files).state, observedState);
+  expect(refusal?.code).toBe(severity === "error" ? "ambiguous-value" : undefined);
 });
 
 it.each([

@@ -10,6 +10,7 @@ export const expectedDiagnostic = z.strictObject({
   column: z.number(),
   key: z.string(),
   severity: z.enum(["error", "warning"]).default("error"),
+  isErrorIfNew: z.literal(true).optional(),
   /** Text that the message or the hint must contain. */
   says: z.string().optional(),
 });

@@ -88,7 +88,7 @@ describe("published ports", () => {
   it("are an error only if their collision is new", () => {
     const colliding = fleet(publishing("80:80", "80:80"));
     const severities = (base: typeof colliding) =>
-      refuseNewWarnings(base, null, loadDesired(colliding).diagnostics).map(({ severity }) => severity);
+      refuseNewWarnings(base, loadDesired(colliding).diagnostics).map(({ severity }) => severity);
     expect(severities(fleet(publishing("80:80", "81:80")))).toEqual(["error"]);
     expect(severities(colliding)).toEqual(["warning"]);
   });

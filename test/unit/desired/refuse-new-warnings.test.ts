@@ -10,9 +10,9 @@ import { stackFiles } from "../resources/compose/stack-fleet.ts";
 type FleetWith = (names: readonly string[]) => DesiredFiles;
 
 function severitiesOf(base: DesiredFiles, head: DesiredFiles): string[] {
-  const { state, diagnostics } = loadDesired(head);
+  const { diagnostics } = loadDesired(head);
   expect(diagnostics.filter(({ severity }) => severity === "error")).toEqual([]);
-  return refuseNewWarnings(base, state, diagnostics).flatMap((one) => (one.isErrorIfNew ? one.severity : []));
+  return refuseNewWarnings(base, diagnostics).flatMap((one) => (one.isErrorIfNew ? one.severity : []));
 }
 
 const yaml = (value: object): string => JSON.stringify(value, null, 1);
@@ -38,6 +38,7 @@ const certificate = (name: string): object => ({
   name,
   domains: [`${name}.example.org`],
   dns: { plugin: "route53", wait: "60s" },
+  reloads: [],
 });
 const upgrade = (paths: readonly string[]): object =>
   upgradeFiles({

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { describeClosedPorts, describeSilencedParts, warnOfSilence } from "../../../src/resources/closed-ports.ts";
+import { describeClosedPorts, describeSilencedParts, silenceFinding } from "../../../src/resources/closed-ports.ts";
 import { service, stackFleet } from "./compose/stack-fleet.ts";
 
 const unit = (name: string) => ({
@@ -38,13 +38,13 @@ it.each([
 it("a later visit does not repeat what went, and the audit does while nothing listens", () => {
   const facts = answer("app.service", "-", { was: "80/tcp" });
   expect(describeClosedPorts(unit("app.service"), "two", facts)).toEqual([]);
-  expect(warnOfSilence(unit("app.service"), facts)).toMatchObject({ verb: "noop", severity: "warn" });
+  expect(silenceFinding(unit("app.service"), facts)).toMatchObject({ verb: "noop", severity: "warn" });
 });
 
 it("a service whose processes cannot be read is not called silent", () => {
   const facts = answer("app.service", "-", { was: "80/tcp" }, false);
   expect(describeClosedPorts(unit("app.service"), "one", facts)).toEqual([]);
-  expect(warnOfSilence(unit("app.service"), facts)).toBeNull();
+  expect(silenceFinding(unit("app.service"), facts)).toBeNull();
 });
 
 it.each([
@@ -54,7 +54,7 @@ it.each([
 ])("a container that publishes %s, in whose network %j is open, gets the warning %s", (port, open, warning) => {
   const files = { "compose.yaml": { services: { vpn: service("vpn:1", { ports: [port] }) } } };
   const stack = stackFleet({ files }).roles.get("shop").resources.at(-1);
-  expect(warnOfSilence(stack, answer("compose:shop", "vpn", { open }))?.params.warning).toBe(warning);
+  expect(silenceFinding(stack, answer("compose:shop", "vpn", { open }))?.params.warning).toBe(warning);
 });
 
 it.each([

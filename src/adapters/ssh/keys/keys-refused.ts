@@ -14,7 +14,10 @@ export function keysRejectedFailure(
       `${formatHostPort(target)} needs an SSH key for user ${target.user}; set ROLLCALL_SSH_KEY_FILE to one`,
     );
   const offered = offers.map(({ source }) => source).join(", ");
-  const advice = certificate === null ? "add the public key to its authorized_keys" : adviceOn(certificate, target);
+  const advice =
+    certificate === null
+      ? "add the public key to its authorized_keys, and check that its shell exists"
+      : adviceOn(certificate, target);
   const message = `${formatHostPort(target)} rejected every SSH key offered for user ${target.user} (${offered}); ${advice}`;
   return connectFailure("auth-failed", message);
 }

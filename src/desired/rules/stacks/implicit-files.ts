@@ -1,8 +1,8 @@
+import { ERROR_IF_NEW } from "../../../kit/diagnostic.ts";
 import { isWithin } from "../../../kit/paths.ts";
 import { boolean } from "../../../model/scalar.ts";
 import { modelOf } from "../../../resources/compose/compose-spec.ts";
 import { presentStack } from "../../../resources/compose/find-stack.ts";
-import { REFUSED_IF_NEW } from "../../../resources/compose/project/compose-value.ts";
 import { MAIN_FILES, OVERRIDE_FILES } from "../../../resources/compose/project/read-stack.ts";
 import { diagnosticAtEntry, type ResourceRule } from "../rule.ts";
 import { type PlacedResource, writtenKeysOf } from "./placed-service.ts";
@@ -37,7 +37,7 @@ export const checkImplicitFiles: ResourceRule = ({ roles, files }) => {
         message: `Compose would read ${tracked.source}, which git tracks and nodes do not get`,
         hint: `To leave it out, give the stack ${waiver}. To deploy it, ${addition}`,
         about: tracked.source,
-        ...REFUSED_IF_NEW,
+        ...ERROR_IF_NEW,
       });
     }),
   );

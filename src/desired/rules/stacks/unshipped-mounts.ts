@@ -1,4 +1,4 @@
-import type { Diagnostic } from "../../../kit/diagnostic.ts";
+import { type Diagnostic, ERROR_IF_NEW } from "../../../kit/diagnostic.ts";
 import { isWithin } from "../../../kit/paths.ts";
 import { abbreviateList } from "../../../kit/text.ts";
 import {
@@ -12,7 +12,6 @@ import { parseDockerIgnore } from "../../../resources/compose/build/docker-ignor
 import { describeMissingSources } from "../../../resources/compose/build/missing-sources.ts";
 import { type ComposeSpec, modelOf } from "../../../resources/compose/compose-spec.ts";
 import { presentStack } from "../../../resources/compose/find-stack.ts";
-import { REFUSED_IF_NEW } from "../../../resources/compose/project/compose-value.ts";
 import { declaredPath } from "../../../resources/paths/declared-path.ts";
 import { roleManifestPath } from "../../layout.ts";
 import type { IndexedResource } from "../../roles/read-resource.ts";
@@ -54,7 +53,7 @@ export const checkUnshippedMounts: ResourceRule = ({ roles, files }) =>
         "Add each file or its directory to ship. For a submodule, declare a git resource at its path, above the stack.",
       );
       const built = report(buildReaders, "a build", "Add each file to ship, or to a shipped .dockerignore.");
-      return [...mounted.map((diagnostic) => ({ ...diagnostic, ...REFUSED_IF_NEW })), ...built];
+      return [...mounted.map((diagnostic) => ({ ...diagnostic, ...ERROR_IF_NEW })), ...built];
     });
   });
 

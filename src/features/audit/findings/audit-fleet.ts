@@ -42,9 +42,9 @@ import type { OpenLeftover } from "../../../plan/leftovers/open-leftovers.ts";
 import { findOpenLeftovers } from "../../../plan/leftovers/open-leftovers.ts";
 import { type AgingStatus, agingStatuses } from "../../../plan/status/aging-status.ts";
 import { type AuditFindings, auditFindings } from "../../../plan/status/audit-findings.ts";
+import { type BrokenResource, findBrokenResources, findFailedAgents } from "../../../plan/status/broken-resources.ts";
 import type { DrainCause } from "../../../plan/status/drain-cause.ts";
 import { withoutExcludedFindings } from "../../../plan/status/excluded-findings.ts";
-import { type FailedJob, findFailedAgents, findFailedJobs } from "../../../plan/status/failed-jobs.ts";
 import { driftIgnoreMatcher } from "../../../plan/status/ignored-drift.ts";
 import {
   findReplacedSecrets,
@@ -97,7 +97,7 @@ export interface AuditResult extends AuditFindings {
   readonly updates: readonly (PendingUpdates & { readonly node: string })[];
   /** The audited nodes that a run has taken out of service and not put back. */
   readonly drained: readonly (DrainCause & { readonly unit: string })[];
-  readonly failedJobs: readonly FailedJob[];
+  readonly broken: readonly BrokenResource[];
   readonly exposedSecrets: readonly ExposedSecret[];
   readonly leftovers: readonly OpenLeftover[];
   readonly revoked: readonly RevokedAccess[];
@@ -184,8 +184,9 @@ export async function audit(all: readonly NodeWork[], run: RunContext, asked: Au
   const nodeReports = deployed.reports;
 
   const found = auditFindings(scope.state, observedState, newest, run.clock.now(), deployed);
-  const { findings, counts } = delayAlerts(
-    found,
+  const recorded = reports.map(({ items }) => ({ items: recordedItems(items) }));
+  const { findings, broken, counts } = delayAlerts(
+    { findings: found, broken: findBrokenResources(recorded, scope.state, run.clock.now()) },
     observedState,
     [...nodeReports.keys()],
     scope.state.fleet.drift.alertAfter ?? 1,
@@ -237,18 +238,8 @@ export async function audit(all: readonly NodeWork[], run: RunContext, asked: Au
         )
         .flatMap((cause) => (only?.has(ownerOf(unit.id)) === false ? [] : { ...cause, unit: unit.id })),
     ),
-    leftovers: findOpenLeftovers(
-      reports.map(({ items }) => ({ items: recordedItems(items) })),
-      scope.state,
-    ),
-    failedJobs: [
-      ...findFailedJobs(
-        reports.map(({ items }) => ({ items: recordedItems(items) })),
-        scope.state,
-        run.clock.now(),
-      ),
-      ...findFailedAgents(units, found.intentional),
-    ],
+    leftovers: findOpenLeftovers(recorded, scope.state),
+    broken: [...broken, ...findFailedAgents(units, found.intentional)],
     behind: findNodesBehind(units, newest, state).filter(({ unit }) => only?.has(ownerOf(unit)) !== false),
     differingImages: differingImages(
       observations.flatMap((observation) =>

@@ -125,10 +125,7 @@ function jobRows(service: DeclaredService, facts: NodeFacts): readonly OwnRow[] 
   const fault = service.isStarted ? service.state(facts)?.jobFault : null;
   if (!fault) return [];
 
-  const row = { name: fault.job.id, state: fault.job.activeState, ageMs: null };
-  return [
-    service.unit?.mustSucceed ? { ...row, fault: JOB_FAULTS[fault.code] } : { ...row, fault: null, exemption: "a job" },
-  ];
+  return [{ name: fault.job.id, state: fault.job.activeState, ageMs: null, fault: JOB_FAULTS[fault.code] }];
 }
 
 const JOB_FAULTS = {

@@ -19,7 +19,7 @@ import type { OpenLeftover } from "../../../plan/leftovers/open-leftovers.ts";
 import { commandsFor } from "../../../plan/leftovers/open-leftovers.ts";
 import { describeHold } from "../../../plan/rollback/role-rollback.ts";
 import { auditAdvice } from "../../../plan/status/authority.ts";
-import type { FailedJob } from "../../../plan/status/failed-jobs.ts";
+import { type BrokenResource, splitBrokenResources } from "../../../plan/status/broken-resources.ts";
 import { unmanagedLogins } from "../../../plan/trust/unmanaged-logins.ts";
 import { describeUnreachable } from "../../board/board-view.ts";
 import { STATUS_LABELS, UNKNOWN_RESULT } from "../../board/status-labels.ts";
@@ -58,7 +58,8 @@ export function auditSections(view: AuditView, suspects: readonly Suspect[] = []
 
 function problemSections(view: AuditView, suspects: readonly Suspect[], adviceOn: NodeAdvice): readonly AuditSection[] {
   const { corrective, revoked = [], behind = [], revocationSteps } = view;
-  const jobAdvice = ({ unit, node }: FailedJob): Advice => {
+  const { jobs, others } = splitBrokenResources(view.broken);
+  const jobAdvice = ({ unit, node }: BrokenResource): Advice => {
     const agent = view.plans.find((plan) => plan.unit.id === unit && plan.unit.kind === "agent");
     return agent ? rolloutStatus(agent).advice : [recommendCommand("logs", unit, node)];
   };
@@ -76,7 +77,8 @@ function problemSections(view: AuditView, suspects: readonly Suspect[], adviceOn
     "failing health checks": unhealthyCauses(corrective, suspects, adviceOn),
     "out of service": unitCauses(view.drained, ({ advice }) => advice),
     "no longer declared, and waiting for an answer": leftoverCauses(view.leftovers ?? []),
-    "failed jobs": unitCauses(view.failedJobs, jobAdvice),
+    "failed jobs": unitCauses(jobs, jobAdvice),
+    "declared, but not working": unitCauses(others, () => []),
     ...Object.fromEntries(lapses),
     "behind on upgrades": unitCauses(behind, ({ unit, node }) => adviceOn(unit, node)),
     [UNREACHABLE_TITLE]: unreachableCauses(view, adviceOn),
@@ -170,15 +172,15 @@ function holdingRollback({ next, heldBy }: UnitPlan): UnitPlan["heldBy"] {
 }
 
 function noteSections(view: AuditView): readonly AuditSection[] {
-  const { reports, failedJobs, differingImages = [], leftoverFiles = [], undeclaredStacks = [] } = view;
-  const jobs = new Set(failedJobs.map(({ node, detail }) => `${node} ${detail}`));
+  const { reports, broken, differingImages = [], leftoverFiles = [], undeclaredStacks = [] } = view;
+  const failing = new Set(broken.map(({ node, detail }) => `${node} ${detail}`));
   const warnings = [
     ...nodeWarnings(reports),
     ...differingImages,
     ...leftoverFiles,
     ...undeclaredStacks,
     ...agingRemarks(view),
-  ].filter(({ node, detail }) => !jobs.has(`${node} ${detail}`));
+  ].filter(({ node, detail }) => !failing.has(`${node} ${detail}`));
 
   const secretless = reports.flatMap(({ host: node, items }) =>
     items.flatMap((item) => {

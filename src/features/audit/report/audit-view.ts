@@ -9,8 +9,8 @@ import type { UnreachableNode } from "../../../plan/fleet/unreachable-nodes.ts";
 import type { OpenLeftover } from "../../../plan/leftovers/open-leftovers.ts";
 import type { AgingStatus } from "../../../plan/status/aging-status.ts";
 import type { AuditFindings } from "../../../plan/status/audit-findings.ts";
+import type { BrokenResource } from "../../../plan/status/broken-resources.ts";
 import type { DrainCause } from "../../../plan/status/drain-cause.ts";
-import type { FailedJob } from "../../../plan/status/failed-jobs.ts";
 import type { RevokedAccess } from "../../../plan/status/revoked-access.ts";
 import type { NodeBehind } from "../../../plan/upgrades/nodes-behind.ts";
 import type { BusyNode } from "../findings/busy-nodes.ts";
@@ -27,7 +27,7 @@ export interface AuditView extends AuditFindings {
   readonly verdicts: readonly VerdictView[];
   readonly plans: readonly UnitPlan[];
   readonly drained: readonly (DrainCause & { readonly unit: string })[];
-  readonly failedJobs: readonly FailedJob[];
+  readonly broken: readonly BrokenResource[];
   readonly exposedSecrets?: readonly ExposedSecret[];
   readonly leftovers?: readonly OpenLeftover[];
   readonly revoked?: readonly RevokedAccess[];

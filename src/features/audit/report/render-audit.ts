@@ -10,6 +10,7 @@ import { phraseText } from "../../../output/text/phrase.ts";
 import { escapeUnprintable } from "../../../output/text/printable.ts";
 import { awaitsData } from "../../../plan/data/awaiting-cause.ts";
 import { rolloutStatus } from "../../../plan/fleet/unit-status.ts";
+import { splitBrokenResources } from "../../../plan/status/broken-resources.ts";
 import { auditSections } from "./audit-sections.ts";
 import type { AuditSection, AuditView } from "./audit-view.ts";
 import { nodesOf } from "./drift-causes.ts";
@@ -77,12 +78,14 @@ function summaryLine(view: AuditView): string {
   );
 
   const awaiting = new Set<string>(view.plans.flatMap((plan) => (awaitsData(plan) ? plan.unit.id : [])));
+  const { jobs, others } = splitBrokenResources(view.broken);
   const counted = Object.entries({
     "with revoked access that still works": revoked,
     "with an exposed secret": view.exposedSecrets ?? [],
     "out of service": view.drained,
     "with a leftover that needs an answer": view.leftovers ?? [],
-    "with a failed job": view.failedJobs,
+    "with a failed job": jobs,
+    "with something that does not work": others,
     "behind on upgrades": behind,
     "changed on the node": view.corrective,
     ...Object.fromEntries(

@@ -6,7 +6,7 @@ import { groupNodeMessages, type NodeGroupMessage } from "../../../output/text/n
 import { formatNodeNames } from "../../../output/text/node-names.ts";
 import { listBackupTodos } from "../backup-todos.ts";
 import { boardBlock, describeNodesBehind, pendingReasonLabel } from "../board-view.ts";
-import { listJobTodos } from "../job-todos.ts";
+import { listBrokenTodos } from "../broken-todos.ts";
 import { STATUS_LABELS } from "../status-labels.ts";
 import type { PageView } from "./page-view.ts";
 import { formatCount } from "./words.ts";
@@ -44,7 +44,7 @@ export function pendingSymbolOf({ reason, advice }: Pick<PendingNode, "reason" |
 export function todoItemsOf({ board, silent }: Pick<PageView, "board" | "silent">): readonly TodoItem[] {
   const units = board.units.filter(({ enforced }) => enforced).flatMap(causesOfUnit);
   const byCommand = Map.groupBy(units, (cause) => formatAdvice(cause.advice) || cause);
-  const others = [...listJobTodos(board), ...listBackupTodos(board)].map((todo) => ({
+  const others = [...listBrokenTodos(board), ...listBackupTodos(board)].map((todo) => ({
     ...todo,
     units: [],
     since: null,

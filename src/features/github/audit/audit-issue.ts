@@ -8,6 +8,7 @@ import { agingLines, overdueByKind } from "../../../output/text/aging-lines.ts";
 import { nodeNames, type Phrase, phrase, phraseMarkdown } from "../../../output/text/phrase.ts";
 import type { KeepOffer } from "../../../plan/keep/keep-refusals.ts";
 import { describeManualChange, type ManualChange } from "../../../plan/keep/manual-change.ts";
+import { splitBrokenResources } from "../../../plan/status/broken-resources.ts";
 import type { NodeFinding } from "../../../plan/status/excluded-findings.ts";
 import { auditSections, DRIFT_TITLE, UNREACHABLE_TITLE } from "../../audit/report/audit-sections.ts";
 import type { AuditCause, AuditSection, AuditView } from "../../audit/report/audit-view.ts";
@@ -67,7 +68,7 @@ export function needsAuditIssue(view: AuditView): boolean {
     (view.revoked?.length ?? 0) > 0 ||
     (view.exposedSecrets?.length ?? 0) > 0 ||
     view.drained.length > 0 ||
-    view.failedJobs.length > 0 ||
+    view.broken.length > 0 ||
     leftovers.length > 0 ||
     (view.behind?.length ?? 0) > 0 ||
     view.aging.some(({ overdue }) => overdue) ||
@@ -86,13 +87,15 @@ export function auditTitle(view: AuditView, suspects: readonly Suspect[] = []): 
   const behind = new Set(view.behind?.map(({ node }) => node)).size;
   const revoked = new Set(view.revoked?.map(({ node }) => node)).size;
 
+  const { jobs, others } = splitBrokenResources(view.broken);
   const unreachable = countUnreachable(view.unreachable);
   const parts = [
     ...unhealthyTitle(view.corrective, suspects),
     ...(revoked === 0 ? [] : [`revoked access still works on ${plural(revoked, "node")}`]),
     ...(view.exposedSecrets?.length ? ["secrets are exposed"] : []),
     ...(drained === 0 ? [] : [`${plural(drained, "node")} out of service`]),
-    ...(view.failedJobs.length === 0 ? [] : [plural(view.failedJobs.length, "failed job")]),
+    ...(jobs.length === 0 ? [] : [plural(jobs.length, "failed job")]),
+    ...(others.length === 0 ? [] : [`${plural(others.length, "resource")} not working`]),
     ...(view.leftovers?.length ? [plural(view.leftovers.length, "unanswered leftover")] : []),
     ...(behind === 0 ? [] : [`${plural(behind, "node")} behind on upgrades`]),
     ...overdueByKind(view.aging).map(

@@ -136,6 +136,9 @@ export const FILE_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "lost-at-boot":
     "A path below /run or /dev/shm is gone after a reboot. Use RuntimeDirectory= or tmpfiles.d. A repository does not last in /tmp either.",
   "not-loaded": "A network setting is written, but nothing loads it, so no new connection can confirm it.",
+  "check-ambiguous":
+    "A check has several commands, and does not say whether each must succeed. Begin it with set -e or set +e.",
+  "not-executable": "A job or service starts a file whose mode does not allow that. Give the file a mode such as 0755.",
   "check-unprovable":
     "A command's unless runs in every audit, so it must be able to fail and must not change the node.",
   "unresolved-todo":

@@ -7,6 +7,8 @@ export const RESOURCE_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "canary-of-safe":
     "A safe role goes everywhere at once, so a canary has no effect. Remove it, or make the role risky.",
   "canary-recommended": "An upgrade that cannot be rolled back should try one node first.",
+  "unreadable-file":
+    "A service runs as a user that cannot read a file which it mounts. Name that user under the stack's owners.",
   "content-missing": "The file has neither content: nor source:.",
   "compose-ambiguous":
     "Merged Compose files set a variable, label or mount back to an earlier value. Compose 2 and 5 read that differently.",

@@ -1,7 +1,7 @@
 import { problemAt } from "../../../desired/problem-at.ts";
 import { contentKeysOf, typedKeysOf } from "../../../desired/roles/written-keys.ts";
 import { isInTarget, readVendorFile } from "../../../desired/vendor/vendor-file.ts";
-import type { Diagnostic } from "../../../kit/diagnostic.ts";
+import { type Diagnostic, ERROR_IF_NEW } from "../../../kit/diagnostic.ts";
 import { isWithin } from "../../../kit/paths.ts";
 import { formatCommand } from "../../../model/next-step.ts";
 import type { YamlPath } from "../../../model/yaml/place.ts";
@@ -121,8 +121,7 @@ function refuseMalformedTags(role: EarlierRole): readonly Diagnostic[] {
       // A template that no node gets was never parsed.
       const found = problemAt(role.source, ["resources", index, "template"], "key", {
         ...problem,
-        severity: "warning",
-        isErrorIfNew: true,
+        ...ERROR_IF_NEW,
       });
       if (template.path !== undefined) return { ...found, file: template.path, line, column };
       return { ...found, message: `line ${line}, column ${column} of the text: ${found.message}` };

@@ -7,6 +7,7 @@ import { readYaml, withConvertedValue } from "../../../model/yaml/read-yaml.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import type { ConvertedRole, FileConversion, FileConverter } from "../../../ports/file-converter.ts";
 import { readCounting } from "./convert-roster.ts";
+import { listDroppedKeys } from "./dropped-keys.ts";
 import { convertRole, EARLIER_VERSION, EarlierFleet, isEarlierFleetFile, isJinjaRole } from "./earlier-fleet.ts";
 import { renderRegistered } from "./render-simple-template.ts";
 import { rewriteFiles, rewriteRole } from "./rewrite-files.ts";
@@ -114,7 +115,8 @@ function convertForLoading(role: EarlierRole): LoadedRole {
   // Only a role that is loaded with its files needs its digests.
   const converted = once(() => {
     const digests = isJinjaRole(role) ? jinjaRoleDigests(role) : plainRoleDigests(role);
-    return digests && { ...digests, diagnostics, wasPartlyChecked: isJinjaRole(role) };
+    const droppedKeys = listDroppedKeys(role.source.value);
+    return digests && { ...digests, diagnostics, droppedKeys, wasPartlyChecked: isJinjaRole(role) };
   });
   return { contents, converted };
 }

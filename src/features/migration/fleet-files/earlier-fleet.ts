@@ -6,6 +6,7 @@ import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import { convertJinjaRole } from "./convert-jinja-role.ts";
 import { convertPlainRole } from "./convert-plain-role.ts";
 import { convertFleet, convertNode, convertVariables } from "./convert-roster.ts";
+import { withoutDroppedKeys } from "./dropped-keys.ts";
 import { type NodeValues, readNodeValues } from "./node-values.ts";
 import type { EarlierRole, RoleConversion } from "./role-conversion.ts";
 import { type YamlMap, yamlSourceOf } from "./yaml-values.ts";
@@ -64,5 +65,6 @@ export function isJinjaRole({ source }: Pick<EarlierRole, "source">): boolean {
 }
 
 export function convertRole(role: EarlierRole): RoleConversion {
-  return isJinjaRole(role) ? convertJinjaRole(role) : convertPlainRole(role);
+  const conversion = isJinjaRole(role) ? convertJinjaRole(role) : convertPlainRole(role);
+  return { ...conversion, manifest: withoutDroppedKeys(conversion.manifest) };
 }

@@ -1,6 +1,6 @@
 import { problemAt } from "../../../desired/problem-at.ts";
 import { contentKeysOf, isTemplateName } from "../../../desired/roles/written-keys.ts";
-import type { Diagnostic } from "../../../kit/diagnostic.ts";
+import { type Diagnostic, ERROR_IF_NEW } from "../../../kit/diagnostic.ts";
 import type { YamlSource } from "../../../model/yaml/read-yaml.ts";
 import { isYamlMap, listOf } from "./yaml-values.ts";
 
@@ -16,7 +16,7 @@ export function warnOfLiteralTemplates(source: YamlSource): readonly Diagnostic[
 
     return problemAt(source, ["resources", index, isInline ? "content" : "source"], "value", {
       code: "jinja-not-enabled",
-      severity: "warning",
+      ...ERROR_IF_NEW,
       message: "this looks like a template, but reaches the node as text",
       hint: "Add template: true to have it rendered, or template: false if the text is meant.",
     });

@@ -12,6 +12,7 @@ import type { ConvertedRole, ConvertedTarget } from "../../../ports/file-convert
 import { declaredSource } from "../../../resources/declared-content.ts";
 import { watchedLists } from "../../../resources/watched-resources.ts";
 import { simpleTemplateOf } from "./convert-plain-role.ts";
+import { listDroppedKeys, withoutDroppedKeys } from "./dropped-keys.ts";
 import { nodeScope, renderSimpleTemplate } from "./render-simple-template.ts";
 import { convertDrain, type EarlierRole } from "./role-conversion.ts";
 import { isYamlMap, listOf, withoutKeys } from "./yaml-values.ts";
@@ -43,10 +44,12 @@ export function plainRoleDigests(role: EarlierRole): StoredDigests | undefined {
     const source = declaredSource(spec);
     return content === null || source === undefined ? [] : [{ source, sha256: digestWithinLimit(content) }];
   });
+  const dropped = listDroppedKeys(role.source.value);
   const digested = {
     ...settingsForDigest(keys),
     resources: resources.map(({ index, declared }) => ({
       ...specForDigest(declared.spec),
+      ...dropped.get(index),
       only: entries[index]?.only,
     })),
     files: files.sort((a, b) => (a.source < b.source ? -1 : 1)),
@@ -75,7 +78,7 @@ function listWatchedIds(resources: readonly IndexedResource[]): ConvertedRole["w
 }
 
 function readPlainResources({ name, source, files }: EarlierRole): readonly IndexedResource[] {
-  const written = listOf(source.value.resources);
+  const written = listOf(withoutDroppedKeys(source.value).resources);
   const parsed = written.flatMap((entry, index) =>
     isYamlMap(entry) ? (readResource(source, index, withoutKeys(entry, "only")).value ?? []) : [],
   );

@@ -31,7 +31,6 @@ import { crossingDrainNotes, lastLiveNotes, withDrainItems } from "./drain-items
 import { expectedDuration } from "./expected-duration.ts";
 import { firstVersionNotes } from "./first-version-notes.ts";
 import { groupsOf } from "./item-groups.ts";
-import { missingRestartWarnings } from "./missing-restart-warnings.ts";
 import { engineRestartNotes } from "./neighbor-notes.ts";
 
 /** The predicted changes that restore one deployed version, keyed by node. */
@@ -165,7 +164,6 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
       ...crossingDrainNotes(groups, context.state),
       ...lastLiveNotes(unit, reviewedNodes(plan), context.availability),
       ...unit.notes,
-      ...missingRestartWarnings(unit.id, context.state, groups),
       ...engineRestartNotes(plan, context),
       ...routineNotes,
     ],

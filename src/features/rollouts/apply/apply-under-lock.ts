@@ -17,7 +17,7 @@ import type { SignatureVerifier } from "../../../ports/parcel-signatures.ts";
 import type { Repository } from "../../../ports/repository.ts";
 import { checkMergeFence } from "../../../workspace/check-merge-fence.ts";
 import type { RunFactory } from "../../../workspace/ports.ts";
-import { refuseNewlyPublishedSecrets } from "../../../workspace/published-secrets.ts";
+import { refuseNewInput } from "../../../workspace/refuse-new-input.ts";
 import { loadSelectedFleet, type SelectedFleet } from "../../../workspace/selected-fleet.ts";
 import type { Selection } from "../../../workspace/selectors.ts";
 import { withFleetLock } from "../../../workspace/under-lock.ts";
@@ -102,12 +102,8 @@ async function run(apply: LockedApply, { fleet, source }: Current, held: Held): 
       : (await checkMergeFence(repository, { state: fleet.state, commit, files }, recorder.observedState)).refusal;
   if (stale !== null) return refused(stale, EXIT.refused);
 
-  const published = await refuseNewlyPublishedSecrets(
-    repository,
-    { state: fleet.state, files },
-    recorder.observedState,
-  );
-  if (published !== null) return refused(published, EXIT.refused);
+  const newError = await refuseNewInput(repository, fleet.state, recorder.observedState);
+  if (newError !== null) return refused(newError, EXIT.refused);
 
   const state = withRecordedRounds(opened.state, recorder.observedState);
   const barred = refusedParcel(selection.unit, state);

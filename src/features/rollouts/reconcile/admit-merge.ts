@@ -11,7 +11,7 @@ import type { SecretValues } from "../../../resources/contract.ts";
 import { checkMergeFence } from "../../../workspace/check-merge-fence.ts";
 import type { MergedState } from "../../../workspace/merged-state.ts";
 import { howToReachMainHint } from "../../../workspace/next-step-to-main.ts";
-import { refuseNewlyPublishedSecrets } from "../../../workspace/published-secrets.ts";
+import { refuseNewInput } from "../../../workspace/refuse-new-input.ts";
 import { refuseMissingState } from "./missing-state.ts";
 import type { MergeApproval, ReconcileOptions, ReconcilePorts } from "./reconcile-options.ts";
 
@@ -48,8 +48,8 @@ export async function admitMerge(
     return withLocalAdvice(refusal, repositoryStatus, localGeneration > state.fleet.generation);
   }
 
-  const published = await refuseNewlyPublishedSecrets(repository, main, observedState);
-  if (published !== null) return published;
+  const newError = await refuseNewInput(repository, state, observedState);
+  if (newError !== null) return newError;
 
   const secrets = await secretValues(state, run.secrets);
   if ("kind" in secrets) return secrets;

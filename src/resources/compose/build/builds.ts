@@ -1,3 +1,4 @@
+import { ERROR_IF_NEW } from "../../../kit/diagnostic.ts";
 import { sha256Hex } from "../../../kit/digest.ts";
 import { isWithin, relativePath } from "../../../kit/paths.ts";
 import { stableJson } from "../../../kit/stable-json.ts";
@@ -6,14 +7,7 @@ import { contentText, textContent } from "../../../model/text-content.ts";
 import { hasSecretTraces } from "../../../templates/jinja/secret-marks.ts";
 import type { ResourceProblem } from "../../contract.ts";
 import type { ComposeSpec } from "../compose-spec.ts";
-import {
-  asText,
-  type ComposeMap,
-  composeMap,
-  isComposeMap,
-  REFUSED_IF_NEW,
-  resolvePath,
-} from "../project/compose-value.ts";
+import { asText, type ComposeMap, composeMap, isComposeMap, resolvePath } from "../project/compose-value.ts";
 import type { ProjectLoader } from "../project/load-project.ts";
 import { assignments } from "../project/normalize-service.ts";
 import type { Project } from "../project/service-inputs.ts";
@@ -68,7 +62,7 @@ export function readBuilds(
       const message = `the Dockerfile of ${name} is empty, is not UTF-8 text, or ends its lines with CR alone`;
       const hint = "Give it instructions, and save it as UTF-8 with LF line ends.";
       problems.push(
-        loader.place(["services", name, "build"], { code: "invalid-value", message, hint, ...REFUSED_IF_NEW }),
+        loader.place(["services", name, "build"], { code: "invalid-value", message, hint, ...ERROR_IF_NEW }),
       );
     }
   }

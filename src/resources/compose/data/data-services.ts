@@ -1,3 +1,4 @@
+import { ERROR_IF_NEW } from "../../../kit/diagnostic.ts";
 import { anonymousVolumesOf } from "../../../model/node/anonymous-volumes.ts";
 import type { PlannedContainer } from "../../../model/node/planned-container.ts";
 import type { ResourceProblem } from "../../contract.ts";
@@ -111,7 +112,7 @@ export function hostNameProblems(
 
     return {
       code: "hostname-changes",
-      severity: startsClosed ? "error" : "warning",
+      ...(startsClosed ? { severity: "error" } : ERROR_IF_NEW),
       key: "source",
       message: `${name} keeps its data under its host name, so it starts empty in each new container, also after a restore`,
       hint: "Set its hostname. If it already has data, use the name that its container has now.",

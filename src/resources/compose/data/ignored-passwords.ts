@@ -96,7 +96,7 @@ function planCheck(resource: Stack, database: Database, password: DatabasePasswo
 
   // A service that had no secret before may still get another password from one.
   const hadSecrets = stackOnNode(spec.name, facts).record?.services.get(service.name)?.secrets !== "-";
-  const refusal = describeRefusal(resource, service, password, facts);
+  const refusal = describeRefusal(resource, database, password, facts);
   if (!database.isRotated && (hadSecrets || refusal === null)) return null;
 
   const fill = (text: string): string =>
@@ -122,16 +122,17 @@ function planCheck(resource: Stack, database: Database, password: DatabasePasswo
   };
 }
 
-/** Returns why a rejected password must stop the change, or null if that is not certain to lock anything out. */
+/** Returns why a rejected password must stop the change, or null if it neither locks anything out nor defeats a rotation. */
 function describeRefusal(
   resource: Stack,
-  service: ServiceModel,
+  { service, isRotated }: Database,
   { value, login }: DatabasePassword,
   facts: NodeFacts,
 ): string | null {
   const references = secretReferences(value);
   const users = references.flatMap((reference) => usersOf(resource, reference));
-  if (login === null || resource.returning || users.length === 0 || users.some(({ sets }) => sets)) return null;
+  const isHarmless = users.length === 0 && !isRotated;
+  if (login === null || resource.returning || isHarmless || users.some(({ sets }) => sets)) return null;
 
   // New storage takes the new password.
   const mounted = stackOnNode(resource.spec.name, facts)
@@ -140,5 +141,6 @@ function describeRefusal(
   if (!service.storage.every(({ source }) => mounted.includes(source))) return null;
 
   const names = abbreviateList([...new Set(users.map(({ name }) => name))]);
-  return `${service.name} rejects the new value of ${references.map(withoutRevision).join(" and ")}, which would lock out ${names}; ${ADVICE}`;
+  const effect = users.length === 0 ? "so the old one would still work" : `which would lock out ${names}`;
+  return `${service.name} rejects the new value of ${references.map(withoutRevision).join(" and ")}, ${effect}; ${ADVICE}`;
 }

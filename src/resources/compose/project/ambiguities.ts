@@ -1,6 +1,7 @@
+import { ERROR_IF_NEW } from "../../../kit/diagnostic.ts";
 import type { ResourceProblem } from "../../contract.ts";
 import type { ComposeDocument } from "./compose-file.ts";
-import { type ComposeMap, composeMap, REFUSED_IF_NEW } from "./compose-value.ts";
+import { type ComposeMap, composeMap } from "./compose-value.ts";
 import { ambiguousEntries, countEntries, SPELLING } from "./named-entries.ts";
 
 /** A variable, label or mount of a service whose value depends on the version of Compose. */
@@ -19,7 +20,7 @@ export function findAmbiguities({ services }: ComposeMap, document: ComposeDocum
     ambiguousEntries(composeMap(definition)).map(({ key, name, entries }) => {
       const problem = document.place(["services", service, key], {
         code: "compose-ambiguous",
-        ...REFUSED_IF_NEW,
+        ...ERROR_IF_NEW,
         about: name,
         message: `${name} in the ${key} of ${service} is overridden and then set back, which some versions of Compose ignore`,
         hint: `Write "${key}: !override" in ${service}, and list each entry that it needs once, including the inherited ones.`,

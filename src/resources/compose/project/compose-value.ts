@@ -1,4 +1,5 @@
 import type { RefusalIfNew } from "../../../kit/diagnostic.ts";
+import { normalizePath } from "../../../kit/paths.ts";
 import type { ResourceProblem } from "../../contract.ts";
 
 /** A value of a Compose file. Scalars are text, as Compose converts them by key. */
@@ -15,9 +16,6 @@ export type KeyPath = readonly (string | number)[];
 export type FileProblem = Pick<ResourceProblem, "code" | "message" | "hint" | "missingPath" | keyof RefusalIfNew> & {
   readonly severity?: "warning";
 };
-
-/** For what a release has accepted, and so may be merged already. */
-export const REFUSED_IF_NEW = { severity: "warning", isErrorIfNew: true } as const;
 
 export function isComposeMap(value: ComposeValue | undefined): value is ComposeMap {
   return typeof value === "object" && value !== null && !Array.isArray(value);
@@ -47,10 +45,5 @@ export function resolvePath(written: string, directory: string): string {
   const whole = written.startsWith("/")
     ? written
     : written.replace(/^~(?=\/|$)|^/, (home) => (home ? "/root" : `${directory}/`));
-  const parts: string[] = [];
-  for (const part of whole.split("/")) {
-    if (part === "..") parts.pop();
-    else if (part !== "" && part !== ".") parts.push(part);
-  }
-  return `/${parts.join("/")}`;
+  return normalizePath(whole);
 }

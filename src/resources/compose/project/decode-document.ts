@@ -11,6 +11,7 @@ import {
   visit,
   type YAMLMap,
 } from "yaml";
+import { ERROR_IF_NEW } from "../../../kit/diagnostic.ts";
 import { MAX_DEPTH } from "../../../kit/yaml-text.ts";
 import {
   type ComposeMap,
@@ -20,7 +21,6 @@ import {
   type FileProblem,
   isComposeMap,
   type KeyPath,
-  REFUSED_IF_NEW,
 } from "./compose-value.ts";
 
 export interface DecodedDocument {
@@ -82,7 +82,7 @@ export function decodeDocument(document: Document): DecodedDocument {
       const about = `${tag} ${path?.join(".").replace(/\.\[\d+\]/g, "") ?? key}`;
       report(node, message, "Remove it, or quote the value.", {
         code: "compose-unsupported",
-        ...REFUSED_IF_NEW,
+        ...ERROR_IF_NEW,
         about,
       });
     }
@@ -96,7 +96,7 @@ export function decodeDocument(document: Document): DecodedDocument {
   function decodeCollection(node: Node, path: KeyPath | null): ComposeValue {
     if (open.size >= MAX_DEPTH) {
       const message = `lists and maps are nested more than ${MAX_DEPTH} deep`;
-      return report(node, message, "Flatten the file.", { code: "too-deep", ...REFUSED_IF_NEW });
+      return report(node, message, "Flatten the file.", { code: "too-deep", ...ERROR_IF_NEW });
     }
 
     open.add(node);

@@ -1,4 +1,5 @@
 import { cached } from "../../../kit/cached.ts";
+import { ERROR_IF_NEW } from "../../../kit/diagnostic.ts";
 import { sha256Hex } from "../../../kit/digest.ts";
 import { isWithin } from "../../../kit/paths.ts";
 import { stableJson } from "../../../kit/stable-json.ts";
@@ -16,7 +17,7 @@ import { readStackStorage } from "../data/stack-storage.ts";
 import { reloadProblems } from "../proxy/reloads.ts";
 import { startFirstProblems } from "../proxy/start-first-problems.ts";
 import { ensuredNetworkProblems } from "../release/ensured-networks.ts";
-import { asText, type ComposeMap, composeList, composeMap, isTrue, REFUSED_IF_NEW } from "./compose-value.ts";
+import { asText, type ComposeMap, composeList, composeMap, isTrue } from "./compose-value.ts";
 import type { VariableLookup } from "./interpolate.ts";
 import { ProjectLoader } from "./load-project.ts";
 import { normalizeProjectName } from "./project-name.ts";
@@ -213,7 +214,7 @@ function ambiguousOverrideProblems(names: readonly string[]): readonly ResourceP
   if (names.length < 2) return [];
   const message = `source has ${names.join(" and ")}, and Compose would read only one of them`;
   const hint = `Keep one of ${names.join(" and ")}, or name the Compose files under files.`;
-  return [{ ...resourceError("compose-invalid", "source", message, hint), ...REFUSED_IF_NEW }];
+  return [{ ...resourceError("compose-invalid", "source", message, hint), ...ERROR_IF_NEW }];
 }
 
 export function lookUpIn({ name }: Pick<ComposeSpec, "name">, variables: ReadonlyMap<string, string>): VariableLookup {

@@ -1,14 +1,8 @@
+import { ERROR_IF_NEW } from "../../../kit/diagnostic.ts";
 import { hasSecretTraces } from "../../../templates/jinja/secret-marks.ts";
 import type { ResourceProblem } from "../../contract.ts";
 import type { ComposeSpec } from "../compose-spec.ts";
-import {
-  asText,
-  type ComposeMap,
-  composeMap,
-  type FileProblem,
-  type KeyPath,
-  REFUSED_IF_NEW,
-} from "./compose-value.ts";
+import { asText, type ComposeMap, composeMap, type FileProblem, type KeyPath } from "./compose-value.ts";
 import { TRUST_KEYS } from "./container-privileges.ts";
 import { isImageReference } from "./image-reference.ts";
 import { outsideSource, type ProjectLoader } from "./load-project.ts";
@@ -64,7 +58,7 @@ function imageProblems({ name, image }: ServiceModel, { pull_policy, build }: Co
   const hint =
     "Write NAME:TAG, or NAME@sha256:DIGEST. A name is in lower case, and a tag has only letters, digits, _, . and -.";
   const [key, problem] = invalid("image", `${JSON.stringify(image)} is not an image`, hint);
-  return [[key, isPlausible ? { ...problem, ...REFUSED_IF_NEW } : problem]];
+  return [[key, isPlausible ? { ...problem, ...ERROR_IF_NEW } : problem]];
 }
 
 function restartPolicyOf({ restart, deploy }: ComposeMap): "always" | "on-failure" | "no" | "unstated" {

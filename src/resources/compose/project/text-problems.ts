@@ -1,9 +1,10 @@
+import { ERROR_IF_NEW } from "../../../kit/diagnostic.ts";
 import { findEnvironmentProblems } from "../../../kit/environment-file/environment-file-format.ts";
 import { decodePlainText } from "../../../kit/text.ts";
 import { codePointName, MAX_YAML_SIZE } from "../../../kit/yaml-text.ts";
 import type { ResourceProblem } from "../../contract.ts";
 import { inlineSecretProblems } from "../../key-problems.ts";
-import { type FileProblem, REFUSED_IF_NEW } from "./compose-value.ts";
+import type { FileProblem } from "./compose-value.ts";
 import type { StackFile } from "./stack-files.ts";
 
 /** Compose's YAML ends a line at each of these, and so would read keys that look like part of a comment. */
@@ -91,7 +92,7 @@ function textProblems(file: StackFile, lineBreak: RegExp): readonly ResourceProb
 }
 
 function problemAt(file: StackFile, before: string, problem: FileProblem): ResourceProblem {
-  return { ...problem, ...REFUSED_IF_NEW, key: "", place: placeAfter(file, before) };
+  return { ...problem, ...ERROR_IF_NEW, key: "", place: placeAfter(file, before) };
 }
 
 function placeAfter({ file }: StackFile, before: string): NonNullable<ResourceProblem["place"]> {

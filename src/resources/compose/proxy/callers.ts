@@ -2,7 +2,7 @@
 
 import { isWithin } from "../../../kit/paths.ts";
 import { guessServer, type RunningServer, repositoryName, serverNamed } from "../../../model/node/servers.ts";
-import type { CallerReload, Switch } from "../../../model/node/stack-change.ts";
+import type { CallerReload, ServiceReload, Switch } from "../../../model/node/stack-change.ts";
 import type { ContainerFact } from "../../../model/node/stack-facts.ts";
 import type { NodeResources } from "../../capabilities/managed-service.ts";
 import { lastBaseImage } from "../build/dockerfile-images.ts";
@@ -85,6 +85,20 @@ function remembersAddresses(neighbor: Neighbor, around: Surroundings): boolean {
   return serverNamed(proxyOf(neighbor, around)?.name)?.remembersAddresses === true;
 }
 
+/** Returns how a service learns new addresses. The image of nginx needs no `reload_with` for that, and a plan knows it too. */
+function reloadForAddresses(
+  neighbor: Neighbor,
+  around: Surroundings,
+): Pick<ServiceReload, "run" | "validate"> | undefined {
+  const { stack, service } = neighbor;
+  const image = service.build === null ? service.image : lastBaseImage(service.build);
+  const isNginx = /^nginx(-unprivileged)?$/.test(repositoryName(image)) && proxyOf(neighbor, around)?.name === "nginx";
+  return (
+    reloadOf(stack, service) ??
+    (isNginx ? { run: ["sh", "-c", "nginx -s reload"], validate: ["sh", "-c", "nginx -t"] } : undefined)
+  );
+}
+
 /** Returns whether a stack that does not run yet publishes a proxy that may look up services of other stacks at its start. */
 export function needsOtherStacksToStart(stack: ComposeSpec, resources: NodeResources): boolean {
   return modelOf(stack)
@@ -97,7 +111,7 @@ export function needsOtherStacksToStart(stack: ComposeSpec, resources: NodeResou
 function reloadsOf(own: Neighbor, around: Surroundings, areDue = false): readonly CallerReload[] {
   const { resources, isDue, changesFirst } = around;
   return neighborsOf(own, resources).flatMap((neighbor) => {
-    const { run, validate } = reloadOf(neighbor.stack, neighbor.service) ?? {};
+    const { run, validate } = reloadForAddresses(neighbor, around) ?? {};
     if (run === undefined || (isDue?.(neighbor) ?? false) !== areDue) return [];
 
     const isMounted = (path: string): boolean => neighbor.service.mounts.some(({ source }) => isWithin(path, source));
@@ -213,7 +227,7 @@ function staleProxiesOf(own: Neighbor, around: Surroundings): readonly Neighbor[
 }
 
 function isStaleProxy(neighbor: Neighbor, around: Surroundings): boolean {
-  return remembersAddresses(neighbor, around) && reloadOf(neighbor.stack, neighbor.service) === undefined;
+  return remembersAddresses(neighbor, around) && reloadForAddresses(neighbor, around) === undefined;
 }
 
 function describeStaleProxy(neighbor: Neighbor): string {

@@ -1,3 +1,4 @@
+import { ERROR_IF_NEW } from "../../../kit/diagnostic.ts";
 import { containerValidationFile } from "../../../model/node/applied-validations.ts";
 import { commandText, type PlannedContainer } from "../../../model/node/planned-container.ts";
 import type { ServiceReload } from "../../../model/node/stack-change.ts";
@@ -80,6 +81,6 @@ export function reloadProblems(
     const run = wordsOf(reload_with[name]?.run ?? []).join(" ");
     if (!/\bcaddy\b.* reload\b/.test(run) || / (--force|-f)\b/.test(run)) return [];
     const message = "caddy reload ignores new certificates and other files if the configuration is the same";
-    return { ...problem(message, "Add --force."), severity: "warning" };
+    return { ...problem(message, "Add --force."), ...ERROR_IF_NEW };
   });
 }

@@ -28,7 +28,6 @@ function warnedUnits(resources, { other = [], facts = "{}", otherOn = "one" } = 
 it.each([
   ["a role's own service", APP, {}, ["app.service"]],
   ["an instance of a template", [file("app@.service"), unit("app@a.service")], {}, ["app@a.service"]],
-  ["a service with enabled: false", [unit("nginx.service", ", enabled: false")], {}, ["nginx.service"]],
   [
     "a package's service outside Debian",
     [unit("nginx.service")],

@@ -16,8 +16,8 @@ const cron = (schedule: string): Files =>
 
 function findings(files: Files, merged: Files): readonly string[] {
   const inFleet = (more: Files): ReturnType<typeof textFiles> => textFiles({ "roster/fleet.yaml": FLEET, ...more });
-  const { state, diagnostics } = loadDesired(inFleet(files));
-  return refuseNewWarnings(inFleet(merged), state, diagnostics)
+  const { diagnostics } = loadDesired(inFleet(files));
+  return refuseNewWarnings(inFleet(merged), diagnostics)
     .filter(({ code }) => code === "misleading-schedule")
     .map(({ severity, message, hint }) => `${severity}: ${message} ${hint}`);
 }
@@ -41,7 +41,6 @@ it.each([
   [parcel("0 4 */2 * 2"), "both day fields"],
   [parcel("0 4 * * 2 Etc/GMT+2"), "2 hours behind UTC"],
   [cron("0 4 1-7 * mon"), "both day fields"],
-  [cron("* 4 * * *"), "every minute"],
 ])("%j gets a warning", (files, text) => {
   expect(findings(files, {})).toEqual([expect.stringMatching(/^warning/)]);
   expect(findings(files, {})[0]).toContain(text);

@@ -146,7 +146,7 @@ describe.each(["env", "age"])("with an %s secret", (kind) => {
       ["only presents it", {}],
       ["passes it to a command", SETTING],
     ])("although a new node has the new value in a role that %s", async (_, x) => {
-      const team = await start({ app: AFTER, others: { x } });
+      const team = await start({ app: AFTER, others: { x }, rolesOf: { ...ROLES_OF, x0: ["x"] } });
       await team.desk.signal("pause", "role:app");
       await team.rotate("new");
       team.addClient("x1", "x");
@@ -184,14 +184,16 @@ describe.each(["env", "age"])("with an %s secret", (kind) => {
       expect(contentText(team.desk.nodes.get("db").files.get("/etc/login").content)).toContain("old-value");
     });
 
-    it("although another role has started to use the new value", async () => {
+    it("although another role wants to use the new value, without saying how", async () => {
       const others = { x: { resources: [{ type: "file", path: "/etc/other", content: "x" }] } };
       const team = await start({ app: AFTER, others, rolesOf: { ...ROLES_OF, x1: ["x"] } });
       await team.desk.signal("pause", "role:app");
       await team.rotate("new");
       team.edit("x", {});
+      expect(await team.desk.reconcile()).toMatchObject({ exit: 2, text: expect.stringContaining("undeclared-sharing") });
+      team.edit("x", AFTER);
       for (const _run of [1, 2]) await team.desk.reconcile();
-      expect(team.values()).toEqual(["old", "old", "old", "new"]);
+      expect(contentText(team.desk.nodes.get("db").files.get("/etc/login").content)).toContain("old-value");
     });
 
     it("while its client is paused and taken off its nodes", async () => {

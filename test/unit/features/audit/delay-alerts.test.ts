@@ -4,7 +4,7 @@ import { delayAlerts } from "../../../../src/features/audit/findings/delay-alert
 function reported(counts: Record<string, number>): string[] {
   const corrective = ["file:/a", "file:/b"].map((id) => ({ node: "n1", unit: "role:web", item: { resource: { id } } }));
   const heartbeats = new Map([["n1", { drift_audits: counts }]]);
-  const { findings } = delayAlerts({ corrective, aside: [] }, { heartbeats }, ["n1"], 2);
+  const { findings } = delayAlerts({ findings: { corrective, aside: [] }, broken: [] }, { heartbeats }, ["n1"], 2);
   return findings.corrective.map(({ item }) => item.resource.id);
 }
 

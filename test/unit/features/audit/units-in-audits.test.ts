@@ -54,26 +54,27 @@ describe("a quadlet", () => {
 });
 
 describe("a timer whose service has failed", () => {
-  const role = (must_succeed: boolean, program: string) => [
+  const role = (program: string) => [
     {
       type: "file",
       path: "/etc/systemd/system/backup.service",
       content: `[Service]\nType=oneshot\nExecStart=${program}\n`,
     },
     { type: "file", path: "/etc/systemd/system/backup.timer", content: "[Timer]\nOnCalendar=daily\n" },
-    { type: "systemd_unit", name: "backup.timer", state: "started", must_succeed },
+    { type: "systemd_unit", name: "backup.timer", state: "started" },
   ];
   const runBackup = (node) => startUnit(node, { name: "backup.service", user: null });
   const detail = "the last run of backup.service failed (exit-code); see journalctl -u backup.service";
 
-  it("only warns without must_succeed", async () => {
-    const { desk, node } = await appliedDesk(1, role(false, "/bin/false"));
+  it("is only a warning until as many audits as drift.alert_after have found it", async () => {
+    const { desk, node } = await appliedDesk(1, role("/bin/false"), "alert_after: 2");
     runBackup(node);
     expect(await desk.audit()).toMatchObject({ exit: 0, text: expect.stringContaining(detail) });
+    expect((await desk.audit()).exit).toBe(1);
   });
 
-  it("fails audits with must_succeed until it has run well, and does not hold up its fix", async () => {
-    const { desk, node } = await appliedDesk(1, role(true, "/bin/false"));
+  it("fails audits until it has run well, and does not hold up its fix", async () => {
+    const { desk, node } = await appliedDesk(1, role("/bin/false"));
     runBackup(node);
     const { exit, document, text } = await desk.audit();
     expect([exit, document.failed_jobs]).toEqual([1, [{ node: "n1", unit: "role:host", detail }]]);
@@ -82,26 +83,23 @@ describe("a timer whose service has failed", () => {
       expect.stringContaining("1 with a failed job"),
     ]);
     expect((await desk.board()).document.units[0].failed_jobs).toEqual([{ node: "n1", detail }]);
-    desk.merge(fleetFiles(2, role(true, "/bin/true")));
+    desk.merge(fleetFiles(2, role("/bin/true")));
     expect((await desk.reconcile()).exit).toBe(0);
     expect((await desk.audit()).exit).toBe(1);
     runBackup(node);
     expect((await desk.audit()).exit).toBe(0);
   });
 
-  it.each([
-    [true, 1, /✗ +backup.service +has failed/],
-    [false, 0, /backup.service +failed +a job/],
-  ])("is shown by ps, and with must_succeed: %s it exits %i", async (mustSucceed, exit, row) => {
-    const { desk, node } = await appliedDesk(1, role(mustSucceed, "/bin/false"));
+  it("fails ps", async () => {
+    const { desk, node } = await appliedDesk(1, role("/bin/false"));
     expect((await desk.ps()).text).not.toContain("backup.service");
     runBackup(node);
-    expect(await desk.ps()).toMatchObject({ exit, text: expect.stringMatching(row) });
+    expect(await desk.ps()).toMatchObject({ exit: 1, text: expect.stringMatching(/✗ +backup.service +has failed/) });
   });
 
   it("does not fail the audit while drift.ignore names the timer", async () => {
     const ignore = 'ignore: [{ host: n1, resource: "systemd_unit:backup.timer", reason: repairs, until: 2026-12-24 }]';
-    const { desk, node } = await appliedDesk(1, role(true, "/bin/false"), ignore);
+    const { desk, node } = await appliedDesk(1, role("/bin/false"), ignore);
     runBackup(node);
     expect((await desk.audit()).exit).toBe(0);
   });

@@ -179,7 +179,7 @@ describe("the GitHub issue of ci audit", () => {
       updates: [],
       atWork: [],
       aging: [],
-      failedJobs: [],
+      broken: [],
       unchecked: [],
       drained: [],
       damaged: [],

@@ -306,8 +306,8 @@ it("restore --as-is keeps a failed release that has opened", async () => {
 
 it.each([
   [{ rollback_data: "true" }, {}, "error"],
-  [{}, {}, "warning"],
-  [{}, { environment: ["RABBITMQ_NODENAME=rabbit"] }, "warning"],
+  [{}, {}, "error"],
+  [{}, { environment: ["RABBITMQ_NODENAME=rabbit"] }, "error"],
   [{}, { environment: ["RABBITMQ_NODENAME=rabbit@localhost"] }, undefined],
   [{ rollback_data: "true" }, { hostname: "broker" }, undefined],
 ])("RabbitMQ in a stack with %j and with %j gets the verdict %s", (stack, keys, severity) => {

@@ -229,7 +229,11 @@ it.each([
       const forge = [
         { type: "directory", path: "/var/lib/forge", data: { written_by: ["forge.service"] } },
         { type: "file", path, mode, content, ...(!isVersioned && { restarts: ["forge.service"] }) },
-        { type: "file", path: "/etc/systemd/system/forge.service", content: `[Service]\nExecStart=${path}\n` },
+        {
+          type: "file",
+          path: "/etc/systemd/system/forge.service",
+          content: `[Service]\nExecStart=${mode === "0644" ? "/bin/forge " : ""}${path}\n`,
+        },
         { type: "systemd_unit", name: "forge.service", state: "started" },
       ];
       Object.assign(fleet, { others: { forge } }).merge();

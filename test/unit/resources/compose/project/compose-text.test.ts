@@ -10,8 +10,8 @@ const override = (text: string | Uint8Array): Files => ({ "compose.override.yaml
 const envFile = (text: string | Uint8Array): Files => ({ "compose.yaml": `${MAIN}    env_file: vars\n`, vars: text });
 
 function errorsOf(files: Files, merged: Files = {}): string[] {
-  const { state, diagnostics } = loadDesired(stackFiles({ files: { "compose.yaml": MAIN, ...files } }));
-  return refuseNewWarnings(stackFiles({ files: { "compose.yaml": MAIN, ...merged } }), state, diagnostics)
+  const { diagnostics } = loadDesired(stackFiles({ files: { "compose.yaml": MAIN, ...files } }));
+  return refuseNewWarnings(stackFiles({ files: { "compose.yaml": MAIN, ...merged } }), diagnostics)
     .filter(({ severity }) => severity === "error")
     .map(({ file, line, message, hint }) => `${file}:${line} ${message}. ${hint}`);
 }

@@ -176,14 +176,14 @@ it.each<[string, object, object, object, string]>([
   ["Traefik", {}, edge("traefik:3"), {}, "without interruption"],
   ["nginx that reloads", {}, edge("nginx:1"), RELOADS, "without interruption"],
   [
-    "nginx",
+    "HAProxy",
     {},
-    edge("nginx:1"),
+    edge("haproxy:3"),
     {},
     "because shop/edge may remember its address until you reload it, and has no reload_with",
   ],
-  ["nginx, beside a loopback port", { ports: ["127.0.0.1:3001:8000"] }, edge("nginx:1"), {}, "has no reload_with"],
-  ["nginx without a port", {}, edge("nginx:1", { ports: undefined }), {}, "has no reload_with"],
+  ["HAProxy, beside a loopback port", { ports: ["127.0.0.1:3001:8000"] }, edge("haproxy:3"), {}, "has no reload_with"],
+  ["HAProxy without a port", {}, edge("haproxy:3", { ports: undefined }), {}, "has no reload_with"],
   ["an image whose tag names Apache", {}, edge("wordpress:6-apache"), {}, "without interruption"],
   ["nginx on another network", {}, edge("nginx:1", { networks: ["own"] }), {}, "without interruption"],
   ["an unknown proxy", { networks: ["own"] }, {}, {}, "because no stack of the node declares its proxy"],
@@ -231,6 +231,7 @@ const RELOAD_RUN = { step: "apply", text: "nginx -s reload", as: "the container 
 
 it.each<[string, object, object, object[]]>([
   ["nginx is reloaded", edge("nginx:1"), RELOADS, [RELOAD_RUN]],
+  ["the image of nginx is reloaded without reload_with", edge("nginx:1"), {}, [RELOAD_RUN]],
   ["nginx under another name is reloaded", edge("own:1"), RELOADS, [RELOAD_RUN]],
   ["Caddy is not reloaded", edge("caddy:2"), { reload_with: { edge: { run: "caddy reload" } } }, []],
 ])("after a release without start_first, %s", async (_what, others, stack, runs) => {
@@ -277,7 +278,7 @@ it("a release reloads nginx if the stack above it has already loaded its new fil
 });
 
 it.each([
-  ["nginx:1", "app recreated with an interruption, because edge/edge may remember its address until you reload it"],
+  ["haproxy:3", "app recreated with an interruption, because edge/edge may remember its address until you reload it"],
   ["caddy:2", "app recreated;"],
 ])("the plan of a plain release warns if %s in another stack could lose it", async (image, expected) => {
   const networks = { web: { external: true } };
@@ -292,8 +293,8 @@ it.each([
 });
 
 it.each([
-  ["nginx:1", true],
-  ["nginx:1.${TAG:-1}", false],
+  ["haproxy:3", true],
+  ["haproxy:3.${TAG:-1}", false],
 ])("it also warns of %s in the same stack, unless that starts anew", async (image, warns) => {
   const shop = await installed({ services: edge(image) });
   const { plan } = await shop.planned({ env: { TAG: "2" } });
@@ -301,7 +302,8 @@ it.each([
 });
 
 it.each([
-  ["nginx:1", {}, true],
+  ["haproxy:3", {}, true],
+  ["nginx:1", {}, false],
   ["nginx:1", RELOADS, false],
   ["caddy:2", {}, false],
 ])("a first plan warns that a takeover may cut a service off from %s with %j: %s", async (image, stack, warns) => {

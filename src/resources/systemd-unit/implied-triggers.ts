@@ -1,0 +1,158 @@
+import { cached } from "../../kit/cached.ts";
+import { directoryOf, isWithin, normalizePath } from "../../kit/paths.ts";
+import type { UnitFact } from "../../model/node/node-facts.ts";
+import { isConfigurationOf } from "../../model/node/resource-name.ts";
+import type { DeclaredResource, RestartTrigger } from "../contract.ts";
+import { resourceType } from "../known-types.ts";
+import { canonicalPath } from "../paths/canonical-path.ts";
+import { declaredLinkTarget, declaredPath } from "../paths/declared-path.ts";
+import { impliesRestart, namedServices } from "../unit-notices.ts";
+import {
+  environmentFiles,
+  matchesGlob,
+  readUnitSettings,
+  startCommands,
+  type UnitSettings,
+  unescapeUnitName,
+  workingDirectory,
+} from "../unit-settings.ts";
+import { watchedLists } from "../watched-resources.ts";
+import { isOwnUnitFile, type NamedUnit, ownUnitFiles } from "./own-unit-files.ts";
+import { listMembers } from "./unit-members.ts";
+import { asSystemdUnit } from "./unit-spec.ts";
+
+/**
+ * Says what a change of a path asks of a unit. A path that is no longer declared has no `resource`, so `isUnread` says
+ * whether that implied no restart.
+ */
+type ImpliedTrigger = (
+  path: string,
+  resource: DeclaredResource | undefined,
+  isUnread?: boolean,
+) => RestartTrigger["how"] | null;
+
+/** Where systemd looks for a program that is named without a directory. */
+const PROGRAM_DIRECTORIES = ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin"];
+
+/** Links that lead into each other would otherwise be followed for ever. */
+const MAX_LINKS = 8;
+
+/** Every changed resource asks each unit, so reading the unit's files for each question would take quadratic time. */
+const STARTS = new WeakMap<readonly DeclaredResource[], Map<NamedUnit, Starts>>();
+
+interface Starts {
+  readonly members: readonly NamedUnit[];
+  readonly environment: readonly string[];
+  /** The paths that its commands name, and those to which declared links lead from them. */
+  readonly paths: readonly string[];
+}
+
+/**
+ * A unit restarts for the files that it is started from: its unit files, its environment files, and what its commands
+ * name. It reloads for its configuration under /etc. With `restarts: []`, a program or a setting waits for the next start.
+ */
+export function impliedTriggers(
+  unit: NamedUnit,
+  fact: UnitFact | undefined,
+  siblings: readonly DeclaredResource[],
+): ImpliedTrigger {
+  const { members, environment, paths } = startsOf(unit, siblings);
+  const patterns = [...environment, ...(fact?.environmentFiles ?? [])];
+
+  return (path, resource, isUnread = false) => {
+    const isUnitFile = isOwnUnitFile(path, unit, fact) || members.some((one) => isOwnUnitFile(path, one, undefined));
+    if (isUnitFile || patterns.some((pattern) => matchesGlob(path, pattern))) return "restart";
+
+    if (resource === undefined ? isUnread : !impliesRestart(resource)) return null;
+    if (isStartedFrom(canonicalPath(path), resource, paths)) return "restart";
+
+    // A name is only a guess, which yields to a file that names its service, or that another resource reacts to.
+    const isSetting = !(resource && namedServices(resource.spec)) && isConfiguration(path, unit.name, paths);
+    return isSetting && !isUsedByOther(path, resource, siblings) ? "reload" : null;
+  };
+}
+
+function isStartedFrom(path: string, resource: DeclaredResource | undefined, paths: readonly string[]): boolean {
+  const decidesTree = resource !== undefined && replacesTree(resource);
+  return paths.some((named) => named === path || (decidesTree && isWithin(named, path)));
+}
+
+function isConfiguration(path: string, unit: string, paths: readonly string[]): boolean {
+  const isInNamedDirectory = paths.some((named) => named.startsWith("/etc/") && isWithin(path, named));
+  if (isInNamedDirectory) return true;
+
+  // The instances of a template share its directory, so a file must have the instance in its name.
+  const instance = /@(.+)\.service$/.exec(unit)?.[1] ?? "";
+  const isOfInstance = path.includes(unescapeUnitName(instance)) || path.includes(instance);
+  return unit.endsWith(".service") && isOfInstance && isConfigurationOf(unit, `file:${path}`);
+}
+
+function startsOf(unit: NamedUnit, siblings: readonly DeclaredResource[]): Starts {
+  const byUnit = cached(STARTS, siblings, () => new Map<NamedUnit, Starts>());
+  return cached(byUnit, unit, () => readStarts(unit, siblings));
+}
+
+function readStarts(unit: NamedUnit, siblings: readonly DeclaredResource[]): Starts {
+  const members = listMembers(unit, siblings);
+  const files = [unit, ...members].map((one) => ({
+    name: one.name,
+    settings: ownUnitFiles(one, undefined, siblings).flatMap(({ content }) =>
+      content ? [readUnitSettings(content)] : [],
+    ),
+  }));
+
+  const environment = files.flatMap(({ name, settings }) => settings.flatMap((own) => environmentFiles(own, name)));
+  const named = files.flatMap(({ name, settings }) => listNamedPaths(settings, name));
+  return { members, environment, paths: followLinks(named, siblings) };
+}
+
+/** A path may be part of a word, as in `--config=/etc/x` or in the script of `sh -c`. */
+function listNamedPaths(settings: readonly UnitSettings[], unit: string): readonly string[] {
+  const directory = settings.flatMap((own) => workingDirectory(own, unit) ?? []).at(-1);
+  const commands = settings.flatMap((own) => startCommands(own, unit));
+
+  const words = commands.flat().flatMap((word) => [word, ...word.split(/[\s=,;:'"()<|&]+/)]);
+  const programs = commands.flatMap(([program = ""]) => PROGRAM_DIRECTORIES.map((place) => `${place}/${program}`));
+  const relative = directory === undefined ? [] : [directory, ...words.map((word) => `${directory}/${word}`)];
+  return [...words.filter((word) => word.startsWith("/")), ...programs, ...relative]
+    .map(normalizePath)
+    .map(canonicalPath);
+}
+
+function followLinks(paths: readonly string[], siblings: readonly DeclaredResource[]): readonly string[] {
+  const links = (paths.length === 0 ? [] : siblings).flatMap((resource) => {
+    const path = declaredPath(resource);
+    const target = declaredLinkTarget(resource.spec);
+    if (path === null || target === undefined) return [];
+    return { path, target: target.startsWith("/") ? target : `${directoryOf(path)}/${target}` };
+  });
+
+  const found = new Set(paths);
+  let latest = [...found];
+  for (let depth = 0; depth < MAX_LINKS; depth++) {
+    latest = latest.flatMap((path) => {
+      const link = links.find((candidate) => isWithin(path, candidate.path));
+      return link === undefined ? [] : normalizePath(link.target + path.slice(link.path.length));
+    });
+    for (const path of latest) found.add(path);
+  }
+  return [...found];
+}
+
+/** A link, a checkout and an archive also decide what is below their path. */
+function replacesTree({ spec }: DeclaredResource): boolean {
+  return declaredLinkTarget(spec) !== undefined || resourceType(spec.type).file?.isFilled?.(spec) === true;
+}
+
+function isUsedByOther(
+  path: string,
+  resource: DeclaredResource | undefined,
+  siblings: readonly DeclaredResource[],
+): boolean {
+  return siblings.some(({ role, spec }) => {
+    const isWatching = role === resource?.role && watchedLists(spec).some(([, ids]) => ids.includes(resource.spec.id));
+    const unit = asSystemdUnit(spec);
+    const { paths = [], environment = [] } = unit === undefined ? {} : startsOf(unit, siblings);
+    return isWatching || paths.includes(path) || environment.some((pattern) => matchesGlob(path, pattern));
+  });
+}
