@@ -70,7 +70,10 @@ function listUnknownTargets(name: string, resources: readonly DeclaredResource[]
 }
 
 /** Without an [Install] section, a unit's own file says that a boot is not meant to start it. */
-function severityFor(name: string, resources: readonly DeclaredResource[]): Pick<Diagnostic, "severity" | "isErrorIfNew"> {
+function severityFor(
+  name: string,
+  resources: readonly DeclaredResource[],
+): Pick<Diagnostic, "severity" | "isErrorIfNew"> {
   const files = resources.filter((resource) => isFileOf(name, resource));
   const isStatic = files.length > 0 && !files.some(hasInstallSection);
   return isStatic ? { severity: "warning" } : ERROR_IF_NEW;

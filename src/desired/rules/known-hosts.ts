@@ -1,3 +1,4 @@
+import { ERROR_IF_NEW } from "../../kit/diagnostic.ts";
 import { containsKey, isCompleteKey } from "../../kit/ssh/authorized-key.ts";
 import { knownHostsLines } from "../../kit/ssh/known-hosts-line.ts";
 import { formatPublicKey, type PublicKey } from "../../kit/ssh/public-key.ts";
@@ -7,7 +8,7 @@ import { fileDiagnostic } from "../problem-at.ts";
 import type { ValidationRule } from "./rule.ts";
 
 const MAX_SHOWN = 20;
-const UNREADABLE = { code: "unreadable-host-key", severity: "warning", isErrorIfNew: true } as const;
+const UNREADABLE = { code: "unreadable-host-key", ...ERROR_IF_NEW } as const;
 const WRITE_AGAIN = "Write ADDRESS TYPE KEY on one line, as ssh-keyscan prints it.";
 
 /** Refuses a new line in known_hosts that loses a key. One that is merged stays a warning, because the other lines still work. */

@@ -1,3 +1,4 @@
+import { ERROR_IF_NEW } from "../../kit/diagnostic.ts";
 import { buildInventoryGroups } from "../../model/inventory-groups.ts";
 import { isList, isMap } from "../../templates/jinja/value.ts";
 import { problemAt } from "../problem-at.ts";
@@ -24,8 +25,7 @@ export const checkWrittenGroups: ValidationRule = ({ groups, nodes }) => {
     return differing.map((host) =>
       problemAt(layer.source, ["vars", "groups"], "key", {
         code: "invalid-value",
-        severity: "warning",
-        isErrorIfNew: true,
+        ...ERROR_IF_NEW,
         message: `groups.${group} ${listed.has(host) ? "lists" : "lacks"} ${host}, unlike the roster`,
         hint: `Rename this map to inventory_order, and add groups: "{{ nodes('all') | inventory_groups(inventory_order) }}".`,
       }),

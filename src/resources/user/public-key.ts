@@ -1,4 +1,5 @@
 import * as z from "zod";
+import { ERROR_IF_NEW } from "../../kit/diagnostic.ts";
 import { containsKey, isCompleteKey, parseAuthorizedKey } from "../../kit/ssh/authorized-key.ts";
 import type { ResourceProblem } from "../contract.ts";
 
@@ -33,8 +34,7 @@ export const publicKey = z
 
 export function keyProblems(keys: readonly string[]): readonly ResourceProblem[] {
   return keys.flatMap((written, index): ResourceProblem[] => {
-    const problem = { code: "invalid-key", severity: "warning", key: `authorized_keys.${index}` } as const;
-    // An error would invalidate a whole fleet that an earlier release accepted. The comparison blocks this account alone.
+    const problem = { code: "invalid-key", ...ERROR_IF_NEW, key: `authorized_keys.${index}` } as const;
     if (!isCompleteKey(written)) {
       const message = "this public key is truncated or damaged, so the account cannot be applied";
       return [{ ...problem, message, hint: "copy the whole line from the .pub file again" }];
@@ -42,6 +42,6 @@ export function keyProblems(keys: readonly string[]): readonly ResourceProblem[]
     if (!containsKey(parseAuthorizedKey(written)?.comment ?? "")) return [];
 
     const message = "this item has several keys, and all but the first are its comment, which cannot log in";
-    return [{ ...problem, isErrorIfNew: true, message, hint: "write each key as an item of its own" }];
+    return [{ ...problem, message, hint: "write each key as an item of its own" }];
   });
 }

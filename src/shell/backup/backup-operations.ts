@@ -20,7 +20,7 @@ export const INSTALLING_BACKUP_STEPS: readonly string[] = [
   `rc_my_install_backup() { rc_my_store_for_backup "$rc_state/backup/backup" ${quote(BACKUP_SCRIPT)}; }`,
 ];
 
-export function renderDataFile(name: string, file: DataFile): string {
+function renderDataFile(name: string, file: DataFile): string {
   return `"$rc_state"${quote(dataFilePath(name, file).slice(STATE_DIRECTORY.length))}`;
 }
 

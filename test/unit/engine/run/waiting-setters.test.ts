@@ -190,7 +190,10 @@ describe.each(["env", "age"])("with an %s secret", (kind) => {
       await team.desk.signal("pause", "role:app");
       await team.rotate("new");
       team.edit("x", {});
-      expect(await team.desk.reconcile()).toMatchObject({ exit: 2, text: expect.stringContaining("undeclared-sharing") });
+      expect(await team.desk.reconcile()).toMatchObject({
+        exit: 2,
+        text: expect.stringContaining("undeclared-sharing"),
+      });
       team.edit("x", AFTER);
       for (const _run of [1, 2]) await team.desk.reconcile();
       expect(contentText(team.desk.nodes.get("db").files.get("/etc/login").content)).toContain("old-value");
