@@ -1,6 +1,6 @@
 name: release
-# What fleets run: the JavaScript action on its own branch, `action`, with the tags vX.Y.Z and vX, and the package of the command
-# line, which knows the commit of that action. The steps of a release are in .github/PUBLISHING.md.
+# What fleets run: the JavaScript action on its own branch, `action`, with the tags vX.Y.Z and vX, and the command line as a package and
+# as one executable, which know the commit of that action. The steps of a release are in .github/PUBLISHING.md.
 on:
   workflow_dispatch:
 
@@ -32,7 +32,7 @@ jobs:
         with:
           node-version: 26
           package-manager-cache: false
-      - name: Build the action, and the package that knows its commit
+      - name: Build the action, and the package and the executable that know its commit
         id: build
         run: |
           version=$(node -p 'require("./package.json").version')
@@ -48,6 +48,9 @@ jobs:
           commit=$(git -c user.name='github-actions[bot]' -c user.email='github-actions[bot]@users.noreply.github.com' \
             commit-tree "$(git write-tree)" ${parent:+-p "$parent"} -m "v$version, built from $GITHUB_SHA")
           ROLLCALL_ACTION="$GITHUB_REPOSITORY@$commit" npm pack
+          node build-executable.mjs rollcall-linux-x64
+          cat dist/licenses.txt "$(dirname "$(command -v node)")/../LICENSE" >licenses.txt
+          sha256sum rollcall-linux-x64 ./*rollcall-*.tgz | sed 's| \./| |' >SHA256SUMS
           echo "version=$version" >>"$GITHUB_OUTPUT"
           echo "commit=$commit" >>"$GITHUB_OUTPUT"
       - name: Attest where they were built, and from what
@@ -58,11 +61,13 @@ jobs:
           subject-path: |
             action/main.mjs
             *rollcall-*.tgz
-      - name: Publish both
+            rollcall-linux-x64
+      - name: Publish them
         env:
           GH_TOKEN: ${{ github.token }}
           VERSION: ${{ steps.build.outputs.version }}
           COMMIT: ${{ steps.build.outputs.commit }}
         run: |
           git push --atomic origin "$COMMIT:refs/heads/action" "$COMMIT:refs/tags/v$VERSION" "+$COMMIT:refs/tags/v${VERSION%%.*}"
-          gh release create "v$VERSION" ./*rollcall-*.tgz --verify-tag --title "v$VERSION" --notes "Built from $GITHUB_SHA."
+          gh release create "v$VERSION" ./*rollcall-*.tgz rollcall-linux-x64 licenses.txt SHA256SUMS \
+            --verify-tag --title "v$VERSION" --notes "Built from $GITHUB_SHA."

@@ -18,6 +18,7 @@ const SOURCES = [
   "package.json",
   "package-lock.json",
   "build.mjs",
+  "build-executable.mjs",
   "prepare.mjs",
 ];
 

@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, expect, it } from "vitest";
@@ -17,6 +17,12 @@ const NPM = `#!/bin/sh
 PATH=\${PATH#*:} exec npm "$@"
 `;
 
+/** A `gh` that keeps the files of a release. */
+const GH = `#!/bin/sh
+echo "gh $*"
+for word; do [ ! -f "$word" ] || cp "$word" '${directory}'; done
+`;
+
 /** Reads release.yml, with a command in place of its call of the deep tests. */
 function releaseWithDeepTests(command: string) {
   const text = readFileSync(".github/workflows/release.yml", "utf8");
@@ -29,7 +35,7 @@ it("release.yml publishes nothing if the deep tests fail", async () => {
   expect([jobs.deep?.conclusion, jobs.release?.conclusion]).toEqual(["failure", "skipped"]);
 });
 
-it("release.yml publishes the action and a package that installs offline and pins that action", async () => {
+it("release.yml publishes the action, a package that installs offline, and an executable, which both pin that action", async () => {
   const remote = join(directory, "remote");
   copyPackageSources(remote);
   const git = (...words: string[]) =>
@@ -43,7 +49,10 @@ it("release.yml publishes the action and a package that installs offline and pin
   const bin = join(directory, "bin");
   mkdirSync(bin);
   writeFileSync(join(bin, "npm"), NPM, { mode: 0o755 });
-  writeFileSync(join(bin, "gh"), `#!/bin/sh\necho "gh $*"; cp rollcall-*.tgz '${directory}'\n`, { mode: 0o755 });
+  writeFileSync(join(bin, "gh"), GH, { mode: 0o755 });
+  // An installation of Node.js has its license beside its programs.
+  symlinkSync(process.execPath, join(bin, "node"));
+  writeFileSync(join(directory, "LICENSE"), "The license of Node.js\n");
 
   const release = releaseWithDeepTests("true");
   const event = { ...EVENTS.workflowDispatch, sha: git("rev-parse", "HEAD") };
@@ -75,4 +84,11 @@ it("release.yml publishes the action and a package that installs offline and pin
   rollcall("-C", "fleet", "workflows", "--write");
   const written = readFileSync(join(directory, "fleet/.github/workflows/reconcile.yml"), "utf8");
   expect(written).toContain(`uses: acme/fleet@${commit} # v${version}\n`);
+
+  const checked = execFileSync("sha256sum", ["--check", "SHA256SUMS"], { cwd: directory, encoding: "utf8" });
+  expect(checked).toBe(`rollcall-linux-x64: OK\nrollcall-${version}.tgz: OK\n`);
+  expect(readFileSync(join(directory, "licenses.txt"), "utf8")).toMatch(/^zod .*The license of Node.js/ms);
+  rmSync(join(directory, "fleet/.github"), { recursive: true });
+  execFileSync(join(directory, "rollcall-linux-x64"), ["-C", "fleet", "workflows", "--write"], { cwd: directory });
+  expect(readFileSync(join(directory, "fleet/.github/workflows/reconcile.yml"), "utf8")).toBe(written);
 });
