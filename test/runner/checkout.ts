@@ -8,7 +8,12 @@ export interface Checkout {
   readonly tree: string;
   /** Returns the paths that have changed since this branch left `base`. */
   changedPaths(base: string): readonly string[];
+  /** Returns the paths that are not committed, or that one of the latest commits has changed. */
+  recentPaths(): readonly string[];
 }
+
+/** A push to main has no base to compare with, so this many commits count as its change. */
+const RECENT_COMMITS = 20;
 
 export function readCheckout(directory: string): Checkout {
   const git = (...words: string[]): string =>
@@ -32,6 +37,11 @@ export function readCheckout(directory: string): Checkout {
     tree: createHash("sha256").update(content.join("\0")).digest("hex"),
     changedPaths: (base) => [
       ...listPaths("diff", "-z", "--name-only", "--no-renames", "--merge-base", base),
+      ...untracked,
+    ],
+    recentPaths: () => [
+      ...listPaths("log", "-z", `-${RECENT_COMMITS}`, "--format=", "--name-only", "--no-renames"),
+      ...listPaths("diff", "-z", "--name-only", "--no-renames", "HEAD"),
       ...untracked,
     ],
   };

@@ -1,8 +1,12 @@
 import { tierOf } from "../tiers.ts";
 import type { Checkout } from "./checkout.ts";
+import { importingFiles, readImporters } from "./importing-files.ts";
 import { deepNameOf, readLastResult } from "./last-results.ts";
 import { divideFiles, PART_COUNT, partOfCommit } from "./parts.ts";
 import { relatedFiles } from "./related-files.ts";
+
+/** The CPU seconds that a run without an option spends on the files that import what has changed. */
+export const CHANGE_BUDGET = 400;
 
 export interface Selection {
   readonly files: readonly string[];
@@ -13,7 +17,7 @@ export interface Selection {
 /** Returns the files that `npm run test:ci` runs with an option, or without one. It throws for an unknown option. */
 export function selectFiles(option: string | undefined, allFiles: readonly string[], checkout: Checkout): Selection {
   const files = allFiles.filter((file) => tierOf(file) !== "deep");
-  if (option === undefined) return selectForCommit(files, checkout.commit);
+  if (option === undefined) return selectForCommit(files, checkout);
   if (option === "--all") return selectRemaining(files, checkout.tree);
 
   const [name, value] = option.split("=");
@@ -40,18 +44,24 @@ export function selectDeepFiles(option: string, files: readonly string[], { tree
 }
 
 /** Failed files stay selected, because another commit would otherwise pass by choosing another part. */
-function selectForCommit(files: readonly string[], commit: string): Selection {
+function selectForCommit(files: readonly string[], { commit, recentPaths }: Checkout): Selection {
   const { core, parts } = divideFiles(files);
   const number = partOfCommit(commit);
   const chosen = [...core, ...parts[number - 1]];
   const failed = files.filter((file) => !chosen.includes(file) && readLastResult(file)?.hasPassed === false);
 
+  const others = files.filter((file) => tierOf(file) === "ci" && !chosen.includes(file) && !failed.includes(file));
+  const paths = recentPaths();
+  const touched =
+    paths.length === 0 ? [] : importingFiles(paths, others, { importers: readImporters(), budget: CHANGE_BUDGET });
+
   const lines = [
     `The core, and part ${number} of ${PART_COUNT}, which commit ${commit.slice(0, 8)} chooses.`,
+    ...(touched.length === 0 ? [] : [`Also ${touched.length} files that import what the latest commits have changed.`]),
     ...failed.map((file) => `Also test/${file}, which failed when it last ran on this machine.`),
     `To repeat the part: npm run test:ci -- --part=${number}`,
   ];
-  return { files: [...chosen, ...failed], description: lines.join("\n") };
+  return { files: [...chosen, ...failed, ...touched], description: lines.join("\n") };
 }
 
 function selectRemaining(files: readonly string[], tree: string, nameOf = (file: string) => file): Selection {

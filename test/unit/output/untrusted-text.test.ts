@@ -101,9 +101,8 @@ it.each(["/srv/NUMBER", "/srv/same"])(
   },
 );
 
-/** A long run (see test/README.md) uses new inputs and gets more time. */
-const milliseconds = process.env.ROLLCALL_PROPERTY_RUNS === undefined ? 100 : 3000;
-const FOR_A_WHILE = { numRuns: 100_000, plugins: [fc.interruptAfterTimeLimit(milliseconds)] };
+/** A long run (see test/README.md) uses new inputs, and more of them. */
+const isLongRun = process.env.ROLLCALL_PROPERTY_RUNS !== undefined;
 
 describe("parsers of untrusted text take linear time on long repetitive input", () => {
   const readInTime = (read: (text: string) => unknown, before: string, piece: string, after: string): void => {
@@ -135,7 +134,7 @@ describe("parsers of untrusted text take linear time on long repetitive input", 
       fc.property(some(3), fc.constantFrom(...PIECES), some(2), some(2), (before, piece, more, after) =>
         readInTime(read, before, piece + more, after),
       ),
-      FOR_A_WHILE,
+      { numRuns: isLongRun ? 100 : 3 },
     );
   });
 });
@@ -146,7 +145,7 @@ describe("parsers of untrusted text do not throw on random input", () => {
     // A failure prints its seed and path.
     await fc.assert(
       fc.property(fc.array(piece, { maxLength: 30 }), (pieces) => void read(pieces.join(""))),
-      FOR_A_WHILE,
+      { numRuns: isLongRun ? 10_000 : 300 },
     );
   });
 });

@@ -6,10 +6,11 @@ import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { parse } from "yaml";
 import { type Checkout, readCheckout } from "../../runner/checkout.ts";
 import { costOf } from "../../runner/costs.ts";
+import { importingFiles } from "../../runner/importing-files.ts";
 import { deepNameOf, writeLastResult } from "../../runner/last-results.ts";
 import { CORE, divideFiles, splitByCost } from "../../runner/parts.ts";
 import { relatedFiles } from "../../runner/related-files.ts";
-import { selectDeepFiles, selectFiles } from "../../runner/select-files.ts";
+import { CHANGE_BUDGET, selectDeepFiles, selectFiles } from "../../runner/select-files.ts";
 import { isBelow, listTestFiles, SUITES, tierOf } from "../../tiers.ts";
 
 const files = listTestFiles();
@@ -28,7 +29,13 @@ afterEach(() => {
 });
 
 function select(option?: string, checkout: Partial<Checkout> = {}) {
-  return selectFiles(option, files, { commit: "00000000", tree: "today", changedPaths: () => [], ...checkout });
+  return selectFiles(option, files, {
+    commit: "00000000",
+    tree: "today",
+    changedPaths: () => [],
+    recentPaths: () => [],
+    ...checkout,
+  });
 }
 
 describe("the core and the parts", () => {
@@ -44,12 +51,12 @@ describe("the core and the parts", () => {
     expect(CORE.filter((path) => !always.some((file) => isBelow(file, path)))).toEqual([]);
   });
 
-  // Two cores have 5,400 CPU seconds in 45 minutes. A third is left for installs, images, the linter and idle time.
+  // Two cores have 5,400 CPU seconds in 45 minutes. A quarter is left for installs, images, the linter and idle time.
   it("have costs that fit into one run", () => {
     const totalCost = (run: readonly string[]): number => run.reduce((sum, file) => sum + costOf(file), 0);
     expect(totalCost(core), "move files out of CORE").toBeLessThan(2000);
     for (const part of parts)
-      expect(totalCost([...quick, ...core, ...part]), "increment PART_COUNT").toBeLessThan(3600);
+      expect(totalCost([...quick, ...core, ...part]) + CHANGE_BUDGET, "increment PART_COUNT").toBeLessThan(4000);
   });
 
   it("are all run by the workflow, on the action's version of Node.js and on the required one", () => {
@@ -85,6 +92,28 @@ describe("a run without an option", () => {
       expect(select(printedOption).files).toEqual(parts[index]);
     },
   );
+
+  it("has the files that import a changed source, whichever part they are in", () => {
+    const file = "integration/adapters/system/send-request.test.ts";
+    const commit = parts[0].includes(file) ? "00000001" : "00000000";
+    expect(select(undefined, { commit }).files).not.toContain(file);
+    expect(select(undefined, { commit, recentPaths: () => ["src/adapters/system/send-request.ts"] }).files).toContain(
+      file,
+    );
+  });
+
+  it("takes the nearest and then the cheapest importers that fit into its time", () => {
+    const importers = new Map([
+      ["src/a.ts", ["test/dear", "test/near", "test/huge", "src/b.ts"]],
+      ["src/b.ts", ["test/far", "test/farther", "src/a.ts"]],
+    ]);
+    const costs = { near: 2, dear: 5, huge: 99, far: 1, farther: 3, other: 1 };
+    expect(importingFiles(["src/a.ts"], Object.keys(costs), { importers, budget: 10, costs })).toEqual([
+      "near",
+      "dear",
+      "far",
+    ]);
+  });
 
   it("has a failed file of another part until it passes", () => {
     const [file] = parts[1];
@@ -175,4 +204,5 @@ it("every edit gives a checkout another tree and a changed path, whether or not 
   expect(new Set(trees).size).toBe(5);
   expect(treeAfter("new", "2")).toBe(trees.at(-1));
   expect(readCheckout(directory).changedPaths("main")).toEqual(["tracked", "new"]);
+  expect(new Set(readCheckout(directory).recentPaths())).toEqual(new Set(["tracked", "new"]));
 });
