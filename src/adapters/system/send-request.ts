@@ -1,9 +1,12 @@
+import http from "node:http";
+import { once } from "../../kit/cached.ts";
+
 type Dispatcher = NonNullable<RequestInit["dispatcher"]>;
 
 /** Node.js keeps the dispatcher of `fetch` under the first name in version 26, and under the second in version 24. */
 const DISPATCHERS = [Symbol.for("undici.globalDispatcher.2"), Symbol.for("undici.globalDispatcher.1")];
 
-/** Node's own dispatcher still sends each request, so that its settings apply, such as `NODE_USE_ENV_PROXY`. */
+/** Node's own dispatcher still sends each request, so that its settings apply, such as its proxy. */
 const HTTP_1: Pick<Dispatcher, "dispatch"> = {
   dispatch(options, handler) {
     const dispatcher: Dispatcher = DISPATCHERS.map((name) => Reflect.get(globalThis, name)).find(Boolean);
@@ -12,11 +15,15 @@ const HTTP_1: Pick<Dispatcher, "dispatch"> = {
   },
 };
 
+/** Node.js ignores `https_proxy`, `http_proxy` and `no_proxy` unless it is told to use them. */
+const useProxyOfEnvironment = once(() => http.setGlobalProxyFromEnv());
+
 /**
  * Calls `fetch` over HTTP/1.1. With HTTP/2, requests to one host share a connection, and Node.js fails some of them
  * when the server closes it gracefully, as nginx does after `keepalive_requests`.
  */
-export function sendRequest(url: string | URL, request: RequestInit): Promise<Response> {
+export async function sendRequest(url: string | URL, request: RequestInit): Promise<Response> {
+  useProxyOfEnvironment();
   // biome-ignore lint/style/noRestrictedGlobals: This is the one call that all others go through.
   return fetch(url, { ...request, dispatcher: HTTP_1 as Dispatcher });
 }

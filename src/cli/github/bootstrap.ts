@@ -24,7 +24,7 @@ const NO_ORIGIN = {
   hint: "run git remote add origin URL for an empty repository, or create one: gh repo create OWNER/NAME --private --source .",
 };
 
-const NO_TOKEN_HINT = "run export GITHUB_TOKEN=$(gh auth token), as an administrator of the repository";
+const NO_TOKEN_HINT = "begin the command with GITHUB_TOKEN=$(gh auth token), as an administrator of the repository";
 
 /** Runs `github bootstrap` with the real adapters. */
 export async function bootstrapGitHub(

@@ -79,12 +79,12 @@ async function expectLogin(home: string, key: string): Promise<void> {
   });
 }
 
-it("the three commands that open the GitHub guide take a local fleet to its first audit", LONG, async () => {
+it("the two commands that open the GitHub guide take a local fleet to its first audit", LONG, async () => {
   const reader = await startReader();
   const { run, world, remote, home } = reader;
   await applyLocalFleet(reader);
 
-  expect(OPENING.trim().split("\n")).toHaveLength(3);
+  expect(OPENING.trim().split("\n")).toHaveLength(2);
   expect(await run(`${IN_CLONE}\n${OPENING}`)).toMatch(/acme\/fleet: done.*age\.key.*ssh\.key/s);
   expect(world.dispatches).toMatchObject([{ workflow: "audit.yml", ref: "main" }]);
   expect(remote.file("main", ".github/workflows/audit.yml")).toContain("secrets.ROLLCALL_SSH_KEY");
@@ -97,8 +97,11 @@ it("the commands for the free plan store each secret, and doctor then finds no p
   world.isFreePlan = true;
   await applyLocalFleet(reader);
 
-  const commands = [...OPENING.split("\n").slice(0, 2), findExample("docs/guides/github.md", "--free-plan")];
-  const output = await run([IN_CLONE, ...commands, "rollcall doctor --repo"].join("\n"), "typed-token");
+  const commands = [...OPENING.split("\n").slice(0, 1), findExample("docs/guides/github.md", "--free-plan")];
+  const output = await run(
+    [IN_CLONE, ...commands, "GITHUB_TOKEN=$(gh auth token) rollcall doctor --repo"].join("\n"),
+    "typed-token",
+  );
   expect(output).toMatch(/everyone who can push a branch can read the keys.*\(free-plan\).*^0 problem, 0 unknown/ms);
   expect(secrets).toEqual({ API_TOKEN: "typed-token" });
   expect(Object.keys(world.repositorySecretValues)).toEqual(["ROLLCALL_SSH_KEY", "ROLLCALL_AGE_KEY"]);

@@ -67,7 +67,7 @@ const HINTS: Readonly<Record<ForgeFailureCode, string>> = {
   "rate-limited": "The hourly API rate limit is used up; run it again after the time named.",
   "secondary-limit": "Too many writes in a short time; run it again after the time named.",
   unauthorized:
-    "The token is missing, wrong or has expired (an app's token lasts one hour, a job's token as long as the job); run it again with a fresh one in GITHUB_TOKEN.",
+    "The token is missing, wrong or has expired (an app's token lasts one hour, a job's token as long as the job); run it again with a fresh one in GITHUB_TOKEN. With gh, unset that variable, and begin the command with GITHUB_TOKEN=$(gh auth token).",
   forbidden: "The token lacks a permission; check `permissions:` of the job.",
   "not-found": "It is not there, or the token may not see it.",
   gone: "It was deleted, or the feature is disabled in this repository.",

@@ -67,6 +67,13 @@ export function gitClone(
       await runGitOrThrow(directory, ["merge", "--quiet", "--ff-only", "--no-verify-signatures", commit]);
     },
 
+    async reword(from, to) {
+      if ((await tryGit(directory, "log", "-1", "--format=%s")) !== from) return;
+      const [name, email] = ((await tryGit(directory, "log", "-1", "--format=%cn%n%ce")) ?? "").split("\n");
+      const identity = ["-c", `user.name=${name}`, "-c", `user.email=${email}`];
+      await runGitOrThrow(directory, [...identity, "commit", "--quiet", "--amend", "--only", "--no-verify", "-m", to]);
+    },
+
     async push(name) {
       const branch = await currentBranch();
       const flags = ["--quiet", "--no-follow-tags", ...(name === branch ? ["--set-upstream"] : [])];

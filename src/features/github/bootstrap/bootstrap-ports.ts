@@ -87,6 +87,8 @@ export interface Clone {
     workflows: readonly WorkflowFile[],
     message: string,
   ): Promise<void>;
+  /** Changes the message of the newest commit, if its subject is `from`. */
+  reword(from: string, to: string): Promise<void>;
   /** Pushes the checked-out branch as `name`, and tracks it if that is its own name. Returns null if that has succeeded. */
   push(name: string): Promise<Refusal | null>;
 }

@@ -19,8 +19,9 @@ import { type BootstrapTarget, findOtherDefaultBranch } from "./preconditions.ts
 const WORKFLOWS = [AUDIT_WORKFLOW, "comment.yml", PULL_REQUEST_WORKFLOW, RECONCILE_WORKFLOW];
 const CI_SIGNER = { name: "rollcall-ci", namespace: "git" };
 
-/** With `[skip ci]`, no run starts before GitHub has the keys. */
-const MESSAGE = "Run the fleet on GitHub Actions [skip ci]\n";
+const SUBJECT = "Run the fleet on GitHub Actions";
+/** With this marker, no run starts before GitHub has the keys. */
+const SKIP_CI = "[skip ci]";
 
 /** The one commit that the fleet needs. */
 export interface FleetCommit {
@@ -65,7 +66,7 @@ export async function prepareCommit(
     what: `commit and push to ${target.branch}: ${contents.join("; ")}`,
     async run() {
       await generated.pushAction();
-      await ports.clone.commit(target.head, edit?.writes ?? [], generated.files, MESSAGE);
+      await ports.clone.commit(target.head, edit?.writes ?? [], generated.files, `${SUBJECT} ${SKIP_CI}\n`);
       return pushBranch(ports, target.branch);
     },
   };
@@ -129,6 +130,8 @@ async function pushBranch({ clone }: BootstrapPorts, branch: string): Promise<Re
   const refusal = await clone.push(branch);
   if (refusal?.code !== "push-protected") return refusal;
 
+  // GitHub starts no check for a pull request whose head has the marker, so a required one would never pass.
+  await clone.reword(`${SUBJECT} ${SKIP_CI}`, SUBJECT);
   const other = `rollcall/bootstrap-${(await clone.status())?.head.slice(0, 7)}`;
   return (
     (await clone.push(other)) ?? {

@@ -54,7 +54,7 @@ export function requireScope(scopes: TokenAccess["scopes"], scope: string, purpo
   refuseBootstrap({
     code: "token-scope",
     message: `the token lacks the scope ${scope}, which it needs to ${purpose}`,
-    hint: `run gh auth refresh --scopes ${scope} without GITHUB_TOKEN set, and then export GITHUB_TOKEN=$(gh auth token)`,
+    hint: `run gh auth refresh --scopes ${scope} without GITHUB_TOKEN set, and then begin this command with GITHUB_TOKEN=$(gh auth token)`,
   });
 }
 

@@ -55,13 +55,15 @@ it.each([
   expect(versions).toEqual(Array(5).fill("1.1"));
 });
 
-it("a webhook that a proxy refuses fails with a readable code", async ({ onTestFinished }) => {
+it("a webhook goes through https_proxy, and fails with a readable code if that refuses it", async ({
+  onTestFinished,
+}) => {
   const proxy = createServer().on("connect", (_request, socket) => socket.end("HTTP/1.1 502 Bad Gateway\r\n\r\n"));
   await once(proxy.listen(0, "127.0.0.1"), "listening");
   onTestFinished(() => void proxy.close());
 
-  // Node.js reads its proxy settings only when it starts.
-  const env = { NODE_USE_ENV_PROXY: "1", HTTPS_PROXY: `http://127.0.0.1:${proxy.address().port}` };
+  // A process reads its proxy settings only once.
+  const env = { https_proxy: `http://127.0.0.1:${proxy.address().port}` };
   const script = `import { postEvent } from "./src/adapters/system/webhook.ts";
     console.log(await postEvent("${url}", {}, "application/json"));`;
   const { stdout } = await promisify(execFile)(process.execPath, ["--input-type=module", "-e", script], { env });

@@ -206,6 +206,8 @@ if (isDeep)
       expect((await trial.bootstrap()).error).toEqual(error);
 
       const [branch] = /rollcall\/bootstrap-\w+/.exec(error.message);
+      // With `[skip ci]`, a required check would never start.
+      expect(remote.git("log", "-1", "--format=%B", branch)).toBe("Run the fleet on GitHub Actions");
       const author = ["-c", "user.name=Bo", "-c", "user.email=bo@example.org"];
       remote.git(
         "update-ref",
