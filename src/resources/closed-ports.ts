@@ -40,8 +40,9 @@ export function planListenerRecord(
     return { key, digest, groups: containers.map(({ service, id }) => ({ part: service, name: id })) };
   }
 
-  const { id, parts = [] } = units.get(key) ?? {};
-  return { key, digest, groups: [id || service.name.name, ...parts].map((name) => ({ part: "", name })) };
+  const { id, parts = [], activeState } = units.get(key) ?? {};
+  const groups = [id || service.name.name, ...parts].map((name) => ({ part: "", name }));
+  return { key, digest, groups, ...(activeState !== "active" && { isNew: true }) };
 }
 
 /** Names each address that a resource's service has lost since this visit began. */
@@ -91,10 +92,7 @@ export function silenceFinding(resource: DeclaredResource, facts: NodeFacts): Re
     const { part, was, now, open } = withoutPassing(service, listening);
     const name = nameOf(service, part);
     if (was.length > 0 && now.length === 0)
-      return brokenFinding(
-        NOT_LISTENING,
-        `${name} listens on nothing, and had ${was.join(", ")} before its last change`,
-      );
+      return brokenFinding(NOT_LISTENING, `${name} listens on nothing, and had ${was.join(", ")}`);
 
     const published = new Set(publishedPortsOf(service, part).map(({ target }) => target));
     const unserved = [...published].filter((port) => !open.includes(`${port}/tcp`));

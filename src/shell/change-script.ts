@@ -3,6 +3,7 @@ import type { ChangeRequest } from "../model/node/node-operation.ts";
 import DISK_SPACE from "./disk-space.sh";
 import { acquireFenceScript, parseFence, READ_FENCE } from "./fence.ts";
 import { operationLibrary } from "./library.ts";
+import { renderAddFirstListeners } from "./listeners/listeners.ts";
 import { parseOutcome, READ_PROGRESS, type RunOutcome, runProgress } from "./outcome-file.ts";
 import { longestStepSeconds, renderRunner } from "./runner.ts";
 import { renderHealthWait, renderStartPatience } from "./services/health-wait.ts";
@@ -95,6 +96,7 @@ emptied '*) rc_leave emptied "\${rc_results#*emptied }" ;; esac
 ${renderSettleDrains(request)}
 ${renderHealthWait(request)}
 ${standIn.after}
+${renderAddFirstListeners(request.baseline?.listeners)}
 rc_observe
 ${request.leaves ? `${LEAVE}\n` : ""}rc_leave ran`;
 }

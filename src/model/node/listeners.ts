@@ -1,5 +1,7 @@
 /** A service whose sockets the node records before a visit. */
 export interface ListenerRecord {
+  /** Set for a unit that does not run yet. The node records its sockets after the start, so that an audit can miss them. */
+  readonly isNew?: true;
   readonly key: string;
   /** The digest of its role. Another one replaces the record. */
   readonly digest: string;

@@ -100,7 +100,7 @@ const OBSTACLES: readonly ReasonDoc[] = [
   {
     codes: ["not-listening"],
     severity: "warn",
-    means: "the service listens on nothing, and did before its last change; audits fail",
+    means: "the service has listened, and now listens on nothing; audits fail",
   },
   {
     codes: ["service-failed"],

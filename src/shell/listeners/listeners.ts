@@ -3,6 +3,7 @@ import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { type ProbeQuery, probeAnswerLines } from "../../model/node/probe.ts";
 import { defineProbe } from "../../simulation/assumptions.ts";
 import { quoteWords } from "../text.ts";
+import addScript from "./add-first-listeners.sh";
 import compareScript from "./compare-listeners.sh";
 import listScript from "./list-listeners.sh";
 import storeScript from "./store-listeners.sh";
@@ -11,8 +12,20 @@ export const STORE_LISTENERS_FUNCTIONS = `${listScript}\n${storeScript}`;
 
 export function renderStoreListeners(visit: string, records: readonly ListenerRecord[]): string {
   const services = records.map(({ key, digest }) => `${key} ${digest}`);
-  const owners = records.flatMap(({ key, groups }) => groups.map(({ part, name }) => `${key} ${part || "-"} ${name}`));
-  return `rc_store_listeners ${quoteWords(visit, services.join("\n"), owners.join("\n"))}`;
+  return `rc_store_listeners ${quoteWords(visit, services.join("\n"), ownersOf(records))}`;
+}
+
+/** Returns shell that records the sockets of the units that a request has started for the first time, if there are any. */
+export function renderAddFirstListeners(records: readonly ListenerRecord[] = []): string {
+  const started = records.filter(({ isNew }) => isNew);
+  if (started.length === 0) return "";
+  return `${listScript}\n${addScript}\nrc_add_first_listeners ${quoteWords(ownersOf(started))} 2>/dev/null`;
+}
+
+function ownersOf(records: readonly ListenerRecord[]): string {
+  return records
+    .flatMap(({ key, groups }) => groups.map(({ part, name }) => `${key} ${part || "-"} ${name}`))
+    .join("\n");
 }
 
 const probe = defineProbe({ name: "listeners", script: `${listScript}\n${compareScript}`, simulate: () => [] });

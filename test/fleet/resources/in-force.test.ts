@@ -48,6 +48,20 @@ describe("a service runs what git declares", () => {
   });
 });
 
+it("a service that has listened since its first start fails the audit once its listener has died", async () => {
+  const listen = "perl -MIO::Socket::INET -e '$s = IO::Socket::INET->new(Listen => 1, LocalPort => 9200); sleep'";
+  const waits = "until ss -Hlnt sport = :9200 | grep -q .; do sleep 0.1; done";
+  await host.applies([
+    script("/opt/api", `${listen} &\necho $! >/run/listener; exec sleep infinity`),
+    file(`${UNITS}/api.service`, `[Service]\nExecStart=/opt/api\nExecStartPost=/bin/sh -c '${waits}'\n`),
+    started("api.service"),
+  ]);
+  expect((await audit()).code).toBe(0);
+
+  await host.sh("kill $(cat /run/listener)");
+  expect(await audit()).toMatchObject(red("api.service listens on nothing, and had 9200/tcp"));
+});
+
 describe("a line of fstab", () => {
   const role = (text: string, ...more: object[]) => [
     { type: "directory", path: "/mnt/uploads" },

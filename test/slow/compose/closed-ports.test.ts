@@ -35,17 +35,17 @@ it("every port and socket that nginx has lost is named, and a health check fails
   await node.sh("curl -fsS http://127.0.0.1/");
 });
 
-it("nginx may listen on nothing only for a reason, and the audit then warns until the role's next change", async () => {
+it("nginx may listen on nothing only for a reason, and the audit then fails until the role's next change", async () => {
   await mergeSite(0, ["80", "81"]);
   expect(await mergeSite(1, [], { rollout: { health_timeout: "1s" } })).toContain("listens on nothing, and had 80/tcp");
   await node.sh("curl -fsS http://127.0.0.1/");
 
   await node.run(0, "rollout", "start", "role:web", "--reason", "the site has closed");
   expect(await node.run(0, "reconcile")).toContain("nginx.service no longer listens on 80/tcp, 81/tcp");
-  expect(await node.run(0, "audit")).toContain("nginx.service listens on nothing, and had 80/tcp, 81/tcp");
+  expect(await node.run(1, "audit")).toContain("nginx.service listens on nothing, and had 80/tcp, 81/tcp");
 
   expect(await node.run(0, "restart", "role:web")).toContain("no longer listens on 80/tcp");
-  expect(await node.run(0, "audit")).toContain("listens on nothing");
+  expect(await node.run(1, "audit")).toContain("listens on nothing");
 
   node.writeRole("web", [
     { type: "file", path: "/etc/nginx/conf.d/site.conf", content: "# None.\n", reloads: ["nginx.service"] },
@@ -95,7 +95,7 @@ it("a container that keeps its second server is read from inside, and fails if i
   await node.run(0, "rollout", "start", "role:shop", "--reason", "only for itself");
   const result = await node.run(0, "reconcile");
   expect(result).toContain("compose:shop/app no longer listens on 8000/tcp, but on 127.0.0.1:8000/tcp");
-  expect(await node.run(0, "audit")).toContain("compose:shop/app publishes its port 8000, on which nothing listens");
+  expect(await node.run(1, "audit")).toContain("compose:shop/app publishes its port 8000, on which nothing listens");
 
   await node.sh("docker exec shop-app-1 sh -c 'kill $(pidof httpd); sleep 0.2; httpd -p 8000'");
   expect(await node.run(0, "audit")).not.toContain("nothing listens");

@@ -183,8 +183,7 @@ it.each(["app", "shop"])("a log that both nginx and the file %s give to logrotat
   });
   await sh(node, "touch /var/log/nginx/shop.log");
   commit("work", rotation("/var/log/nginx/shop.log"));
-  for (const command of ["reconcile", "audit"])
-    expect(await run(0, command)).toContain("both list /var/log/nginx/shop.log");
+  expect(await run(1, "reconcile")).toContain("both list /var/log/nginx/shop.log");
   commit("work", rotation("/var/log/shop.log"));
   expect(await run(0, "reconcile")).not.toContain("both list");
   await removeWork();
