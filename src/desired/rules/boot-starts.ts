@@ -69,14 +69,13 @@ function listUnknownTargets(name: string, resources: readonly DeclaredResource[]
   return wanting.some(isKnown) ? [] : wanting;
 }
 
-/** Without an [Install] section, a unit's own file says that a boot is not meant to start it. */
+/** Only a unit's own [Install] section shows that a boot is meant to start it. A package's unit may be static. */
 function severityFor(
   name: string,
   resources: readonly DeclaredResource[],
 ): Pick<Diagnostic, "severity" | "isErrorIfNew"> {
-  const files = resources.filter((resource) => isFileOf(name, resource));
-  const isStatic = files.length > 0 && !files.some(hasInstallSection);
-  return isStatic ? { severity: "warning" } : ERROR_IF_NEW;
+  const isInstallable = resources.some((resource) => isFileOf(name, resource) && hasInstallSection(resource));
+  return isInstallable ? ERROR_IF_NEW : { severity: "warning" };
 }
 
 function hasInstallSection(file: DeclaredResource): boolean {
