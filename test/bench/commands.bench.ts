@@ -18,7 +18,7 @@ const FLEETS = [
 const COMMANDS = [
   "validate",
   "board",
-  "board --html",
+  "board --html .git/board.html",
   "plan",
   "node list",
   "node set node-0 labels.rack=a",
