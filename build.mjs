@@ -49,31 +49,22 @@ const shared = {
     js: "import { createRequire as __createRequire } from 'node:module'; const require = __createRequire(import.meta.url); const __dirname = import.meta.dirname;",
   },
 };
-/** The program is a CommonJS file of its own, because only for such a script can V8 cache the functions that have run. */
-const asScript = {
-  format: "cjs",
-  outExtension: { ".js": ".cjs" },
-  banner: { js: '"use strict";' },
-  supported: { "dynamic-import": false },
-};
+/** `main.js` and `action.mjs` import the program from a file of its own, so that Node.js can cache its compiled code. */
 function buildCommandLine() {
-  const cachedProgram = insteadOf(/^\.\/cli\/program\.ts$/, "src/cached-program.ts");
+  const asModule = { outExtension: { ".js": ".mjs" } };
+  const launcher = { plugins: [...shared.plugins, programBeside] };
   return Promise.all([
-    buildPart({ entryPoints: ["src/cli/program.ts"], ...asScript }),
-    buildPart({ entryPoints: ["src/main.ts"], plugins: [...shared.plugins, cachedProgram] }),
-    // `workflows --write` can push action.mjs and program.cjs to a fleet's repository as its action. A job runs it once.
-    buildPart({
-      entryPoints: ["src/action.ts"],
-      plugins: [...shared.plugins, programBeside],
-      outExtension: { ".js": ".mjs" },
-    }),
+    buildPart({ entryPoints: ["src/cli/program.ts"], ...asModule }),
+    buildPart({ entryPoints: ["src/main.ts"], ...launcher }),
+    // `workflows --write` can push action.mjs and program.mjs to a fleet's repository as its action.
+    buildPart({ entryPoints: ["src/action.ts"], ...launcher, ...asModule }),
     buildPart({ entryPoints: ["test/support/embedded/demo.ts"] }),
   ]);
 }
 const programBeside = {
   name: "program beside the launcher",
   setup: ({ onResolve }) =>
-    onResolve({ filter: /^\.\/cli\/program\.ts$/ }, () => ({ path: "./program.cjs", external: true })),
+    onResolve({ filter: /^\.\/cli\/program\.ts$/ }, () => ({ path: "./program.mjs", external: true })),
 };
 /** In what is built `file` stands for the modules that `filter` finds. */
 function insteadOf(filter, file) {

@@ -1,4 +1,6 @@
 #!/usr/bin/env node
+import nodeModule from "node:module";
+import { join } from "node:path";
 
 /** The package version, which build.mjs substitutes. */
 declare const __ROLLCALL_VERSION__: string;
@@ -20,6 +22,8 @@ if (process.argv.length === 3 && process.argv[2] === "--version") {
   printStartFailure(`rollcall cannot run on Node.js ${process.versions.node}`, "Install Node.js 26.");
   process.exitCode = 70;
 } else {
+  // The cache is run as code, so it stays beside the program. Other users can write to the default place, below /tmp.
+  nodeModule.enableCompileCache(join(import.meta.dirname, "compile-cache"));
   const { runProgram } = await import("./cli/program.ts");
   await runProgram(process.argv, __ROLLCALL_VERSION__);
 }
@@ -43,5 +47,3 @@ function printStartFailure(message: string, hint: string): void {
   if (process.argv.includes("--json")) console.log(JSON.stringify({ ok: false, error: { code, message, hint } }));
   else console.error(`error ${code}: ${message}\n  ${hint}`);
 }
-
-export {};

@@ -173,7 +173,7 @@ interface Host {
 const IDLE: Host[] = [];
 
 function newHost(): Host {
-  const host = fork(new URL("program-host.mjs", import.meta.url), [join(dirname(MAIN), "program.cjs")], {
+  const host = fork(new URL("program-host.mjs", import.meta.url), [join(dirname(MAIN), "program.mjs")], {
     execArgv: [...V8_FLAGS, "--min-semi-space-size=16"],
     // With huge pages, each start of git has fewer page tables to copy. Commands do not inherit the setting.
     env: { ...process.env, GLIBC_TUNABLES: "glibc.malloc.hugetlb=1" },

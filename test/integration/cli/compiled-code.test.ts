@@ -21,7 +21,7 @@ beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), "rollcall-compiled-"));
   mkdirSync(join(directory, "tmp"));
   copyFileSync(`${DIST}main.js`, join(directory, "main.mjs"));
-  copyFileSync(`${DIST}program.cjs`, join(directory, "program.cjs"));
+  copyFileSync(`${DIST}program.mjs`, join(directory, "program.mjs"));
 });
 afterEach(() => rmSync(directory, { recursive: true }));
 
@@ -44,35 +44,9 @@ test("compiled code is cached beside the program, where only its owner can write
 test("the cache of a different build of equal size is not reused", () => {
   expect(rollcall("node")).toContain("a command is missing");
 
-  const program = join(directory, "program.cjs");
+  const program = join(directory, "program.mjs");
   writeFileSync(program, readFileSync(program, "utf8").replace("a command is missing", "a command is lacking"));
   expect(rollcall("node")).toContain("a command is lacking");
-});
-
-test("a command adds its functions to the cache once", () => {
-  const cache = join(directory, "compile-cache", "program");
-  rollcall("--help");
-  const sizeAfterHelp = statSync(cache).size;
-  rollcall("explain", "usage");
-  expect(statSync(cache).size).toBeGreaterThan(sizeAfterHelp);
-
-  // No run takes twice as long as these.
-  const stored = readFileSync(cache, "latin1").replace(/^(.*"runs":)(.*)/, (_, start, runs) =>
-    start.concat(runs.replace(/:\d+/g, ":1e12")),
-  );
-  writeFileSync(cache, stored, "latin1");
-  rollcall("explain", "usage");
-  expect(readFileSync(cache, "latin1") === stored).toBe(true);
-});
-
-test("a damaged cache is replaced, and not run", () => {
-  const cache = join(directory, "compile-cache", "program");
-  rollcall("--help");
-  const damaged = readFileSync(cache).fill(0xff, 4096);
-  writeFileSync(cache, damaged);
-
-  expect(rollcall("--help")).toMatch(/^Usage: rollcall/);
-  expect(readFileSync(cache).equals(damaged)).toBe(false);
 });
 
 test("a command works if the cache cannot be created", () => {

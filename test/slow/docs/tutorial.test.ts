@@ -56,5 +56,5 @@ it("the tutorial's commands print what it shows on real nodes, from the executab
   const inRemote = (...words: string[]) =>
     execFileSync("git", ["-C", join(home, "acme/fleet.git"), ...words], { encoding: "utf8" });
   const action = inRemote("tag", "--list", "rollcall-action/*").trim();
-  expect(inRemote("ls-tree", "--name-only", action)).toBe("action.yml\nlicenses.txt\nmain.mjs\nprogram.cjs\n");
+  expect(inRemote("ls-tree", "--name-only", action)).toBe("action.yml\nlicenses.txt\nmain.mjs\nprogram.mjs\n");
 });

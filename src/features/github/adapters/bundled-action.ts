@@ -8,7 +8,7 @@ import { ExpectedError } from "../../../kit/expected-error.ts";
 const FILES = {
   "action.yml": "action.yml",
   "main.mjs": "action.mjs",
-  "program.cjs": "program.cjs",
+  "program.mjs": "program.mjs",
   "licenses.txt": "licenses.txt",
 };
 
