@@ -49,7 +49,7 @@ beforeAll(() => {
     return { name, main: join(simulated, "main.js") };
   });
 }, BENCH_TIMEOUT_MS);
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+afterAll(() => rmSync(directory, { recursive: true, force: true }), BENCH_TIMEOUT_MS);
 
 type Measure = (command: string, usage: Usage) => void;
 
