@@ -58,8 +58,11 @@ describe("a user resource's authorized_keys", () => {
     await host.sh("cp /root/evil.pub /etc/evil; ln -sf /etc/evil /home/ana/.ssh/authorized_keys");
     await host.fails([person("ana", { authorized_keys: [] })], "link-in-the-way");
     await host.sh("rm /home/ana/.ssh/authorized_keys");
-    await host.fails([person("ana", { authorized_keys: [good.slice(0, 60)] })], "invalid-key");
-    expect((await host.rollcall("validate")).text).toContain("truncated");
+    host.merge([person("ana", { authorized_keys: [good.slice(0, 60)] })]);
+    expect(await host.rollcall("reconcile")).toMatchObject({
+      code: 2,
+      text: expect.stringMatching(/invalid-key.*truncated/),
+    });
   });
 });
 

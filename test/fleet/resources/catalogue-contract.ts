@@ -27,6 +27,8 @@ interface ContractCase {
   readonly look: string;
   readonly create: Resources;
   readonly created: string;
+  /** What `look` prints after the rollback of `change`, if withdrawn access makes that differ from `created`. */
+  readonly rolledBack?: string;
   readonly change: Resources;
   /** What leads from `change` back to `created`, if the rollback of `create` would not restore `changed`. */
   readonly changeBack?: Resources;
@@ -102,7 +104,7 @@ export function catalogueContract(
 
   step("a failed change is rolled back for every resource type", async () => {
     await rollsBack(host(), all("change"));
-    expect(await look()).toEqual(expected("created"));
+    expect(await look()).toEqual(expected("created").map((seen, at) => cases[at].rolledBack ?? seen));
   });
 
   step("every resource type is changed as planned", async () => {

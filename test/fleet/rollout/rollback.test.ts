@@ -69,7 +69,8 @@ describe("a failed role change is rolled back", () => {
     const known = await on(accounts);
     merge([
       ...["deploy", "newbie"].map((name) => ({ type: "user", name, groups: ["adm"], authorized_keys: [KEY] })),
-      ...[...app("/bin/false", "two\n"), { type: "file", path: "/etc/app/more", content: "more\n" }],
+      ...app("/bin/false", "two\n"),
+      { type: "file", path: "/etc/app/more", content: "more\n", restarts: [] },
     ]);
     expect(await reconcile()).toMatchObject(rolledBack);
     expect([await look(), await on(accounts)]).toEqual([before, known]);
