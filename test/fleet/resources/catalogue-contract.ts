@@ -104,7 +104,7 @@ export function catalogueContract(
 
   step("a failed change is rolled back for every resource type", async () => {
     await rollsBack(host(), all("change"));
-    expect(await look()).toEqual(expected("created").map((seen, at) => cases[at].rolledBack ?? seen));
+    expect(await look()).toEqual(cases.map(({ type, rolledBack, created }) => `${type}: ${rolledBack ?? created}`));
   });
 
   step("every resource type is changed as planned", async () => {
