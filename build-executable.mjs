@@ -1,6 +1,6 @@
 // Builds one file that runs rollcall without Node.js: `node build-executable.mjs [OUTPUT]`, after `npm run build`.
 // It is this Node.js with the files of the package in its virtual file system, so the program is the same as in the package.
-import { execFileSync, spawnSync } from "node:child_process";
+import { execFileSync } from "node:child_process";
 import { globSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
@@ -10,8 +10,6 @@ const output = resolve(process.argv[2] ?? `rollcall-${process.platform}-${proces
 const directory = mkdtempSync(join(tmpdir(), "rollcall-executable-"));
 
 try {
-  fillCodeCache();
-
   const main = join(directory, "start.mjs");
   writeFileSync(main, 'await import("./dist/main.js");\n');
   const settings = {
@@ -28,17 +26,8 @@ try {
   rmSync(directory, { recursive: true });
 }
 
-/** The executable cannot store compiled code, so it gets that of the everyday commands. Their results do not matter. */
-function fillCodeCache() {
-  const fleet = join(directory, "fleet");
-  const rollcall = (...words) => spawnSync(process.execPath, [join(root, "dist/main.js"), ...words]);
-
-  rollcall("init", "--example", fleet);
-  for (const command of ["validate", "plan", "board"]) rollcall("-C", fleet, command);
-}
-
 function listFiles() {
   const { files } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
-  const paths = globSync([...files, "package.json", "dist/compile-cache/program"], { cwd: root });
+  const paths = globSync([...files, "package.json"], { cwd: root });
   return paths.filter((path) => statSync(join(root, path)).isFile());
 }

@@ -106,7 +106,8 @@ async function forget(): Promise<void> {
   commit(kept);
   commit({});
   await repository.rollcall("reconcile");
-  await sh("rm -f /var/lib/rollcall/owned");
+  // A row may have stopped cron, which would fail the audit of a later job.
+  await sh("rm -f /var/lib/rollcall/owned; systemctl start cron || true");
   await repository.rollcall("audit");
 }
 
