@@ -42,13 +42,14 @@ export function declaredContainers(declared: ResourceSpec): readonly ContainerSe
   if (spec === undefined) return [];
 
   const { services, claims } = modelOf(spec);
+  const networksByService = new Map(claims.map(({ service, networks }) => [service, networks]));
   return services.map(({ name, image, build, privileges, mounts }) => {
     const images = build === null ? [image] : imagesOfDockerfile(build);
     const registries = images
       .map((pulled) => registryOf(pulled, spec))
       .map(({ host, login }) => ({ host, password: login?.password.secret_ref ?? null }));
 
-    const joined = claims.find(({ service }) => service === name)?.networks ?? [];
+    const joined = networksByService.get(name) ?? [];
     const networks = joined.map((network) => network.name);
     return { name, privileges, mounts, networks, registries };
   });

@@ -58,7 +58,7 @@ describe("loading the desired state", () => {
   });
 
   it("validates a Compose file in linear time", () => {
-    expectLinearGrowth(3000, (size) => {
+    expectLinearGrowth(12_000, (size) => {
       const services = Array.from({ length: size }, (_, index) => `  s${index}: { image: "app:1" }\n`);
       const stack = "\n  - { type: compose, name: app, source: app, holds_data: [] }";
       const files = textFiles({

@@ -4,10 +4,11 @@ import { findCreatingCommands, type NodeDeclarations, type StackProblem } from "
 
 /** Finds the external volumes that nothing on the node creates. */
 export function findMissingVolumes({ resources, services }: NodeDeclarations): readonly StackProblem[] {
-  const objects = services.flatMap(({ stack }) => modelOf(stack).objects);
+  const stacks = [...new Map(services.map((service) => [service.at, service])).values()];
+  const objects = stacks.flatMap(({ stack }) => modelOf(stack).objects);
   const defined = new Set(objects.filter(({ kind }) => kind === "volume").map(({ name }) => name));
 
-  return services.flatMap(({ at, stack }) => {
+  return stacks.flatMap(({ at, stack }) => {
     const missing = externalVolumesOf(modelOf(stack)).filter(
       (name) =>
         /^\w[\w.-]*$/.test(name) && !defined.has(name) && findCreatingCommands("volume", name, resources).length === 0,

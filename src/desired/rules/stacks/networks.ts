@@ -69,10 +69,11 @@ export function findAmbiguousNames({ services }: NodeDeclarations): readonly Sta
   const members = services.flatMap((service) =>
     service.claims.networks.map(({ name: network, aliases }) => ({ service, network, aliases })),
   );
-  return [...Map.groupBy(members, ({ network }) => network).values()].flatMap((own) => [
-    ...findRepeatedNames(own),
-    ...own.flatMap((caller) => findShadowedDependencies(caller, own)),
-  ]);
+  return [...Map.groupBy(members, ({ network }) => network).values()].flatMap((own) => {
+    const uses = own.flatMap((member) => namesOf(member).map((name) => ({ name, member })));
+    const byName = Map.groupBy(uses, ({ name }) => name);
+    return [...findRepeatedNames(byName), ...own.flatMap((caller) => findShadowedDependencies(caller, byName))];
+  });
 }
 
 interface Member {
@@ -81,14 +82,15 @@ interface Member {
   readonly aliases: readonly string[];
 }
 
+/** The members of one network that answer to each name. */
+type MembersByName = ReadonlyMap<string, readonly { readonly member: Member }[]>;
+
 function namesOf({ service, aliases }: Member): readonly string[] {
   return [...new Set([service.model.name, ...aliases])];
 }
 
 /** Many stacks call their service `app`. That is harmless if each also has a name of its own on the network. */
-function findRepeatedNames(members: readonly Member[]): readonly StackProblem[] {
-  const uses = members.flatMap((member) => namesOf(member).map((name) => ({ name, member })));
-  const byName = Map.groupBy(uses, ({ name }) => name);
+function findRepeatedNames(byName: MembersByName): readonly StackProblem[] {
   const hasOwnName = (member: Member): boolean => namesOf(member).some((name) => byName.get(name)?.length === 1);
   return [...byName].flatMap(([name, [first, ...others]]) =>
     others.flatMap(({ member: later }) => {
@@ -105,10 +107,10 @@ function findRepeatedNames(members: readonly Member[]): readonly StackProblem[] 
   );
 }
 
-function findShadowedDependencies({ service, network }: Member, members: readonly Member[]): readonly StackProblem[] {
-  const foreign = members.filter((other) => other.service.stack.name !== service.stack.name);
+function findShadowedDependencies({ service, network }: Member, byName: MembersByName): readonly StackProblem[] {
   return service.model.dependsOn.flatMap((name) => {
-    const other = foreign.find((member) => namesOf(member).includes(name))?.service;
+    const other = byName.get(name)?.find(({ member }) => member.service.stack.name !== service.stack.name)
+      ?.member.service;
     if (other === undefined) return [];
     return {
       at: service.at,

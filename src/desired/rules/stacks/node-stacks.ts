@@ -84,8 +84,9 @@ function servicesOf(at: PlacedResource): readonly PlacedService[] {
   const stack = presentStack(at.declared);
   if (stack === undefined) return [];
   const { services, claims } = modelOf(stack);
+  const models = new Map(services.map((service) => [service.name, service]));
   return claims.flatMap((own) => {
-    const model = services.find(({ name }) => name === own.service);
+    const model = models.get(own.service);
     return model === undefined ? [] : { at, stack, model, claims: own, label: `${stack.name}/${model.name}` };
   });
 }

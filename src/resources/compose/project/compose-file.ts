@@ -1,4 +1,15 @@
-import { type Document, isAlias, isCollection, isMap, isNode, LineCounter, parseAllDocuments } from "yaml";
+import {
+  type Document,
+  isAlias,
+  isCollection,
+  isMap,
+  isNode,
+  LineCounter,
+  type Pair,
+  parseAllDocuments,
+  type YAMLMap,
+} from "yaml";
+import { cached } from "../../../kit/cached.ts";
 import { falseSpaceHint } from "../../../kit/yaml-text.ts";
 import type { ResourceProblem } from "../../contract.ts";
 import { type ComposeMap, type ComposeValue, composeMap, type FileProblem, type KeyPath } from "./compose-value.ts";
@@ -66,12 +77,19 @@ function offsetOf(document: Document, path: KeyPath): number {
   for (const key of path) {
     if (isAlias(node)) node = node.resolve(document);
     if (!isCollection(node)) break;
-    const pair = isMap(node) ? node.items.find((candidate) => String(candidate.key) === String(key)) : undefined;
-    node = node.get(key, true);
+    const pair = isMap(node) ? pairsOf(node).get(String(key))?.[0] : undefined;
+    node = isMap(node) ? pair?.value : node.get(key, true);
     const written = pair?.key ?? node;
     if (isNode(written)) offset = written.range?.[0] ?? offset;
   }
   return offset;
+}
+
+const pairsByKey = new WeakMap<YAMLMap, ReadonlyMap<string, readonly Pair[]>>();
+
+/** A file may have a finding for each of its services, so a map is indexed once. */
+function pairsOf(map: YAMLMap): ReadonlyMap<string, readonly Pair[]> {
+  return cached(pairsByKey, map, () => Map.groupBy(map.items, ({ key }) => String(key)));
 }
 
 function withVariables(

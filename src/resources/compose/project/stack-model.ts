@@ -193,8 +193,8 @@ export const EMPTY_STACK: StackModel = {
 /** Returns the volumes that a stack mounts and does not define. */
 export function externalVolumesOf({ services, objects }: StackModel): readonly string[] {
   const mounted = services.flatMap(({ mounts }) => mounts).filter(({ kind }) => kind === "volume");
-  const isDefined = (volume: string): boolean => objects.some(({ kind, name }) => kind === "volume" && name === volume);
-  return [...new Set(mounted.map(({ source }) => source))].filter((volume) => !isDefined(volume));
+  const defined = new Set(objects.filter(({ kind }) => kind === "volume").map(({ name }) => name));
+  return [...new Set(mounted.map(({ source }) => source))].filter((volume) => !defined.has(volume));
 }
 
 /** Lists the mounted paths that the stack's files do not provide. */

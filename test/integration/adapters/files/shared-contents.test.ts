@@ -3,7 +3,7 @@ import { gitRepository } from "../../../../src/adapters/git/git-repository.ts";
 import { contentText } from "../../../../src/model/text-content.ts";
 import { gitFleet } from "../../../support/desired/git-fleet.ts";
 
-const KEPT = "host-roles/a.yaml";
+const KEPT = "host-roles/a/files/conf";
 const EDITED = "host-roles/b.yaml";
 
 function openFleet() {
