@@ -1,4 +1,4 @@
-import { forEachChild, type SyntaxNode } from "unbash";
+import { type Command, forEachChild, type SyntaxNode } from "unbash";
 import { isBuiltin } from "../shell-analysis/shell/builtins.ts";
 import { parseShell } from "../shell-analysis/syntax/parse-shell.ts";
 
@@ -35,6 +35,8 @@ export function listShellCalls(words: readonly string[]): readonly ShellCall[] {
 export interface FirstProgram {
   readonly program: string;
   readonly directory?: string | undefined;
+  /** The file that the shell opens for its output. If only the directory is known, it ends in a slash. */
+  readonly output?: string | undefined;
 }
 
 /** Returns null unless the text alone says which file that is. A builtin, such as `test -x`, may guard the rest. */
@@ -54,7 +56,20 @@ export function findFirstProgram(script: string): FirstProgram | null {
   const isPlaced = program.includes("/")
     ? program.startsWith("/") || directory?.startsWith("/") === true
     : !/\bPATH=/.test(script);
-  return isPlaced ? { program, directory: directory?.startsWith("/") ? directory : undefined } : null;
+  if (!isPlaced) return null;
+  return { program, directory: directory?.startsWith("/") ? directory : undefined, output: findOutput(command) };
+}
+
+/** The files below /dev and /proc depend on the process that opens them. */
+function findOutput({ redirects }: Command): string | undefined {
+  const targets = redirects.flatMap((one) =>
+    one.type === "Redirect" && /^>[>|]?$/.test(one.operator) ? (one.target ?? []) : [],
+  );
+  const path = targets.map(({ value }) => value).find((value) => /^\/(?!dev\/|proc\/)/.test(value));
+
+  // A name such as `$(date +%F).sql` varies. A path with a directory that varies is not judged.
+  const [, directory, name = ""] = /^([^$`\\]*\/)([^/]*)$/.exec(path ?? "") ?? [];
+  return /[$`\\]/.test(name) ? directory : directory && directory + name;
 }
 
 function textOf(node: SyntaxNode | undefined): string {

@@ -38,5 +38,7 @@ export function resourceName({ type, id }: ResourceKey, declared: unknown): stri
  */
 export function isConfigurationOf(unit: string, file: string): boolean {
   const stem = unit.replace(/(@.*)?\.\w+$/, "");
-  return file === `file:/etc/${stem}.conf` || file.startsWith(`file:/etc/${stem}/`);
+  // cron reads its jobs again by itself.
+  const isDropIn = stem !== "cron" && file.startsWith(`file:/etc/${stem}.d/`);
+  return isDropIn || file === `file:/etc/${stem}.conf` || file.startsWith(`file:/etc/${stem}/`);
 }

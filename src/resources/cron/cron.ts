@@ -176,7 +176,7 @@ export const cron: ResourceType<CronSpec> = {
       {
         codes: ["not-in-force"],
         severity: "drift",
-        means: "the job's user cannot start its first program in cron's environment",
+        means: "the job's user cannot start its first program in cron's environment, or write to its output file",
       },
       ...REGULAR_FILE_REASONS,
     ],

@@ -15,10 +15,11 @@ import type {
   WrittenResource,
 } from "../contract.ts";
 import { isRestoring, withData } from "../data/with-data.ts";
+import { isDeclaredMountPoint } from "../declared-mounts.ts";
 import { driftFinding } from "../drift-finding.ts";
 import { haveSameValuesExcept } from "../key-problems.ts";
 import { pathWrite } from "../path-write.ts";
-import { attributesToRecord, omitPreservedParams } from "../paths/omitted-attributes.ts";
+import { attributesToRecord, omitPreservedParams, omittedAttributes } from "../paths/omitted-attributes.ts";
 import { withKeptAttributes } from "../paths/part-attributes.ts";
 import type { OwnedPath } from "../paths/path-comparison.ts";
 import { attributeFinding, missingParentFinding, withAttributeDefaults } from "../paths/path-comparison.ts";
@@ -27,6 +28,7 @@ import { optionalOwnerKeys, pathOwnerHooks } from "../paths/path-owner.ts";
 import { removablePathProblems, resourceError } from "../paths/path-problems.ts";
 import {
   describePreserved,
+  type FileAttribute,
   preserveSchema,
   statedAndPreservedProblems,
   withPreserved,
@@ -288,6 +290,10 @@ function effective(declared: DirectorySpec, facts: NodeFacts): OwnedPath {
   );
 }
 
+function preserving(spec: DirectorySpec, keys: readonly FileAttribute[]): DirectorySpec {
+  return keys.length === 0 ? spec : { ...spec, preserve: [...new Set([...(spec.preserve ?? []), ...keys])] };
+}
+
 function observe(spec: DirectorySpec, facts: NodeFacts): ObservedResourceState | null {
   const fact = facts.paths.get(spec.path);
   if (fact === undefined) return { exists: null };
@@ -313,7 +319,11 @@ function compare(
   const fact = facts.paths.get(spec.path);
   if (fact === undefined) return unsatisfiableFinding("not-observed");
   if (spec.state === "absent") return compareAbsent(spec, fact.found, context);
-  const wanted = effective(spec, facts);
+
+  // What is mounted has attributes of its own, whereas the node has recorded those of the directory below it.
+  const isMountPoint =
+    fact.found !== null && isDeclaredMountPoint(spec.path, context.everyResource ?? context.siblings);
+  const wanted = effective(isMountPoint ? preserving(spec, omittedAttributes(spec)) : spec, facts);
   if (fact.found?.type === "file" && mayReplaceKind(spec.path, context))
     return { ...install(wanted), reasons: [WRONG_KIND], params: { ...install(wanted).params, purges: ["."] } };
   const obstacle = spec.parents ? null : missingParentFinding(spec.path, facts, context);
@@ -354,7 +364,10 @@ function operations(
   finding: ResourceFinding,
   facts: NodeFacts,
 ): readonly NodeOperation[] {
-  const { path, mode: declaredMode, owner, group } = effective(spec, facts);
+  const untouched = omittedAttributes(spec).filter(
+    (key) => finding.verb !== "install" && !finding.reasons.includes(key),
+  );
+  const { path, mode: declaredMode, owner, group } = effective(preserving(spec, untouched), facts);
   if (finding.verb === "remove") return [spec.purge ? removeTree({ path }) : { do: "remove-directory", path }];
 
   const dropsAcl = finding.reasons.includes("acl");

@@ -2,7 +2,7 @@ import { cached } from "../../kit/cached.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { type ProbeQuery, probeAnswerLines } from "../../model/node/probe.ts";
 import type { CompareContext, DeclaredResource, ResourceFinding } from "../contract.ts";
-import { joinWarnings, NOT_IN_FORCE, notYetInForceFinding } from "../not-in-force.ts";
+import { brokenFinding, joinWarnings, NOT_IN_FORCE, notYetInForceFinding } from "../not-in-force.ts";
 import { containerFileRequirements } from "./container-files.ts";
 import { jobRequirements } from "./job-programs.ts";
 import { mountRequirements } from "./mounts.ts";
@@ -16,7 +16,7 @@ const REQUIREMENTS = new WeakMap<DeclaredResource, readonly Requirement[]>();
 function requirementsOf(resource: DeclaredResource, siblings: readonly DeclaredResource[]): readonly Requirement[] {
   return cached(REQUIREMENTS, resource, () => [
     ...mountRequirements(resource),
-    ...jobRequirements(resource),
+    ...jobRequirements(resource, siblings),
     ...containerFileRequirements(resource, siblings),
   ]);
 }
@@ -32,11 +32,14 @@ export function findUnmetRequirement(
   facts: NodeFacts,
   context: CompareContext,
 ): ResourceFinding | null {
-  const findings = requirementsOf(resource, context.siblings).map(({ query, describe, maySupply }) => {
-    const [answer] = probeAnswerLines(query, facts);
-    if (answer === undefined) return null;
-    const detail = describe(answer.slice(0, MAX_ANSWER_LENGTH));
-    return notYetInForceFinding(context, maySupply, { reason: NOT_IN_FORCE, detail });
-  });
+  const findings = requirementsOf(resource, context.siblings).map(
+    ({ query, describe, maySupply, awaitsDeployment }) => {
+      const [answer] = probeAnswerLines(query, facts);
+      if (answer === undefined) return null;
+      const detail = describe(answer.slice(0, MAX_ANSWER_LENGTH));
+      if (awaitsDeployment) return brokenFinding(NOT_IN_FORCE, detail);
+      return notYetInForceFinding(context, maySupply, { reason: NOT_IN_FORCE, detail });
+    },
+  );
   return joinWarnings(findings);
 }

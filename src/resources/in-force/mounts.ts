@@ -1,10 +1,10 @@
 import type { ProbeQuery } from "../../model/node/probe.ts";
 import type { DeclaredResource } from "../contract.ts";
+import { listDeclaredMounts } from "../declared-mounts.ts";
 import { declaredService } from "../declared-services.ts";
-import { type FstabEntry, parseFstab } from "../edits/parse-fstab.ts";
+import type { FstabEntry } from "../edits/parse-fstab.ts";
 import { resourceType } from "../known-types.ts";
-import { declaredPath } from "../paths/declared-path.ts";
-import { escapeUnitPath, unescapeUnitName } from "../unit-settings.ts";
+import { escapeUnitPath } from "../unit-settings.ts";
 import script from "./check-mounts.sh";
 import type { Requirement } from "./requirement.ts";
 
@@ -15,20 +15,9 @@ const FLAGS = { ro: "rw", nosuid: "suid", nodev: "dev", noexec: "exec" };
 
 /** Returns what the node must have mounted for a resource's lines of fstab, or for a mount unit. */
 export function mountRequirements(resource: DeclaredResource): readonly Requirement[] {
-  const service = declaredService(resource.spec);
-  if (service?.isStarted && service.name.name.endsWith(".mount")) {
-    const point = `/${unescapeUnitName(service.name.name.replace(/\.mount$/, ""))}`.replace("//", "/");
-    return [requirementOf({ source: "-", point: point.replaceAll(" ", "\\040"), type: "-", options: [] })];
-  }
-
-  const entries = declaredPath(resource) === "/etc/fstab" ? parseFstab(declaredText(resource)) : [];
-  return entries.filter(({ options }) => !options.includes("noauto")).map(requirementOf);
-}
-
-function declaredText(resource: DeclaredResource): string {
-  const [{ effect } = { effect: undefined }] = resourceType(resource.spec.type).writes(resource);
-  if (effect?.kind === "lines") return effect.lines.join("\n");
-  return effect?.kind === "content" ? new TextDecoder().decode(effect.content.bytes()) : "";
+  return listDeclaredMounts(resource)
+    .filter(({ options }) => !options.includes("noauto"))
+    .map(requirementOf);
 }
 
 function requirementOf(entry: FstabEntry): Requirement {

@@ -9,4 +9,6 @@ export interface Requirement {
   describe(answer: string): string;
   /** Returns whether applying a resource of another role may meet the requirement. */
   maySupply(other: DeclaredResource): boolean;
+  /** Whether something outside git is meant to meet it once the role is applied. It then fails only the audit. */
+  readonly awaitsDeployment?: boolean;
 }

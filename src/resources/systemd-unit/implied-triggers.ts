@@ -1,11 +1,13 @@
 import { cached } from "../../kit/cached.ts";
-import { directoryOf, isWithin, normalizePath } from "../../kit/paths.ts";
+import { baseName, directoryOf, isWithin, normalizePath } from "../../kit/paths.ts";
 import type { UnitFact } from "../../model/node/node-facts.ts";
 import { isConfigurationOf } from "../../model/node/resource-name.ts";
 import type { DeclaredResource, RestartTrigger } from "../contract.ts";
+import { asCron } from "../cron/cron-spec.ts";
+import { listDeclaredMounts, mountPointOf } from "../declared-mounts.ts";
 import { resourceType } from "../known-types.ts";
 import { canonicalPath } from "../paths/canonical-path.ts";
-import { declaredLinkTarget, declaredPath } from "../paths/declared-path.ts";
+import { declaredLinkTarget, declaredPath, wholeFileContent } from "../paths/declared-path.ts";
 import { impliesRestart, namedServices } from "../unit-notices.ts";
 import {
   environmentFiles,
@@ -16,6 +18,7 @@ import {
   unescapeUnitName,
   workingDirectory,
 } from "../unit-settings.ts";
+import { asUser } from "../user/user-spec.ts";
 import { watchedLists } from "../watched-resources.ts";
 import { isOwnUnitFile, type NamedUnit, ownUnitFiles } from "./own-unit-files.ts";
 import { listMembers } from "./unit-members.ts";
@@ -40,8 +43,16 @@ const MAX_LINKS = 8;
 /** Every changed resource asks each unit, so reading the unit's files for each question would take quadratic time. */
 const STARTS = new WeakMap<readonly DeclaredResource[], Map<NamedUnit, Starts>>();
 
+const JOB_FILES = new WeakMap<readonly DeclaredResource[], ReadonlySet<string>>();
+
+/** A path may be part of a word, as in `--config=/etc/x` or in the script of `sh -c`. */
+const AROUND_PATH = /[\s=,;:'"()<|&]+/;
+
 interface Starts {
   readonly members: readonly NamedUnit[];
+  readonly accounts: readonly string[];
+  /** False only if the role declares the whole unit, and it has no way to reload. */
+  readonly mayReload: boolean;
   readonly environment: readonly string[];
   /** The paths that its commands name, and those to which declared links lead from them. */
   readonly paths: readonly string[];
@@ -56,7 +67,7 @@ export function impliedTriggers(
   fact: UnitFact | undefined,
   siblings: readonly DeclaredResource[],
 ): ImpliedTrigger {
-  const { members, environment, paths } = startsOf(unit, siblings);
+  const { members, mayReload, environment, paths } = startsOf(unit, siblings);
   const patterns = [...environment, ...(fact?.environmentFiles ?? [])];
 
   return (path, resource, isUnread = false) => {
@@ -65,11 +76,39 @@ export function impliedTriggers(
 
     if (resource === undefined ? isUnread : !impliesRestart(resource)) return null;
     if (isStartedFrom(canonicalPath(path), resource, paths)) return "restart";
+    if (resource !== undefined && isLineOfMount(resource, unit.name)) return "reload";
 
-    // A name is only a guess, which yields to a file that names its service, or that another resource reacts to.
-    const isSetting = !(resource && namedServices(resource.spec)) && isConfiguration(path, unit.name, paths);
-    return isSetting && !isUsedByOther(path, resource, siblings) ? "reload" : null;
+    if (!isReadAsSetting(path, resource, unit, siblings)) return null;
+    return mayReload ? "reload" : "restart";
   };
+}
+
+/** A name is only a guess, which yields to a file that names its service, or that another resource uses. */
+function isReadAsSetting(
+  path: string,
+  resource: DeclaredResource | undefined,
+  unit: NamedUnit,
+  siblings: readonly DeclaredResource[],
+): boolean {
+  const namesService = resource !== undefined && namedServices(resource.spec) !== undefined;
+  if (namesService || !isConfiguration(path, unit.name, startsOf(unit, siblings).paths)) return false;
+  return !isUsedByOther(path, resource, siblings) && !isFileOfJob(path, unit.name, siblings);
+}
+
+/**
+ * A process keeps the groups with which it was started. An account with keys is left out, because a new key must not
+ * restart a service.
+ */
+export function isStartedAs(unit: NamedUnit, other: DeclaredResource, siblings: readonly DeclaredResource[]): boolean {
+  const account = asUser(other.spec);
+  if (account === undefined || account.authorized_keys !== undefined || !impliesRestart(other)) return false;
+  return startsOf(unit, siblings).accounts.includes(account.name);
+}
+
+/** A reload mounts again with the new options. Not every file system can, so a change beside the line must not ask for it. */
+function isLineOfMount(resource: DeclaredResource, unit: string): boolean {
+  const mounts = unit.endsWith(".mount") ? listDeclaredMounts(resource) : [];
+  return mounts.length === 1 && mounts[0]?.point === mountPointOf(unit);
 }
 
 function isStartedFrom(path: string, resource: DeclaredResource | undefined, paths: readonly string[]): boolean {
@@ -103,15 +142,24 @@ function readStarts(unit: NamedUnit, siblings: readonly DeclaredResource[]): Sta
 
   const environment = files.flatMap(({ name, settings }) => settings.flatMap((own) => environmentFiles(own, name)));
   const named = files.flatMap(({ name, settings }) => listNamedPaths(settings, name));
-  return { members, environment, paths: followLinks(named, siblings) };
+  const accounts = files.flatMap(({ settings }) => settings.flatMap((own) => own.get("Service.User") ?? []).slice(-1));
+  return { members, accounts, mayReload: mayReload(unit, siblings), environment, paths: followLinks(named, siblings) };
 }
 
-/** A path may be part of a word, as in `--config=/etc/x` or in the script of `sh -c`. */
+function mayReload(unit: NamedUnit, siblings: readonly DeclaredResource[]): boolean {
+  const files = ownUnitFiles(unit, undefined, siblings);
+  const isWhole = files.some((file) => wholeFileContent(file) !== null && declaredPath(file)?.endsWith(".service"));
+  const settings = files.flatMap(({ content }) => (content ? [readUnitSettings(content)] : []));
+  const reloads = (own: UnitSettings): boolean =>
+    own.has("Service.ExecReload") || own.get("Service.Type")?.at(-1) === "notify-reload";
+  return !isWhole || settings.some(reloads);
+}
+
 function listNamedPaths(settings: readonly UnitSettings[], unit: string): readonly string[] {
   const directory = settings.flatMap((own) => workingDirectory(own, unit) ?? []).at(-1);
   const commands = settings.flatMap((own) => startCommands(own, unit));
 
-  const words = commands.flat().flatMap((word) => [word, ...word.split(/[\s=,;:'"()<|&]+/)]);
+  const words = commands.flat().flatMap((word) => [word, ...word.split(AROUND_PATH)]);
   const programs = commands.flatMap(([program = ""]) => PROGRAM_DIRECTORIES.map((place) => `${place}/${program}`));
   const relative = directory === undefined ? [] : [directory, ...words.map((word) => `${directory}/${word}`)];
   return [...words.filter((word) => word.startsWith("/")), ...programs, ...relative]
@@ -155,4 +203,22 @@ function isUsedByOther(
     const { paths = [], environment = [] } = unit === undefined ? {} : startsOf(unit, siblings);
     return isWatching || paths.includes(path) || environment.some((pattern) => matchesGlob(path, pattern));
   });
+}
+
+/** A job's script or password may be beside a service's configuration. A file with the service's name belongs to both. */
+function isFileOfJob(path: string, unit: string, siblings: readonly DeclaredResource[]): boolean {
+  const hasNameOfService = baseName(path).startsWith(unit.replace(/(@.*)?\.\w+$/, "."));
+  return !hasNameOfService && cached(JOB_FILES, siblings, () => new Set(siblings.flatMap(listJobFiles))).has(path);
+}
+
+/** Returns the paths that a cron job or the unit file of a oneshot service names. */
+function listJobFiles(resource: DeclaredResource): readonly string[] {
+  const run = asCron(resource.spec)?.run;
+  if (run !== undefined) return run.split(AROUND_PATH);
+
+  const path = declaredPath(resource) ?? "";
+  const content = /\/systemd\/.*\.service$/.test(path) ? wholeFileContent(resource) : null;
+  const settings = content && readUnitSettings(content);
+  if (settings?.get("Service.Type")?.at(-1) !== "oneshot") return [];
+  return [...environmentFiles(settings, baseName(path)), ...listNamedPaths([settings], baseName(path))];
 }

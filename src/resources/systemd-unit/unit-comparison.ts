@@ -79,8 +79,15 @@ function withFailedParts(finding: ResourceFinding | null, units: readonly string
 }
 
 function jobFinding(spec: ComparedUnit, fact: UnitFact, facts: NodeFacts): ResourceFinding | null {
-  const fault =
-    spec.state === "started" ? findJobFault({ name: spec.name, user: spec.user ?? null }, fact, facts) : null;
+  const isEnabledTimer = spec.state === undefined && spec.enabled === true && spec.name.endsWith(".timer");
+  if (spec.state !== "started" && !isEnabledTimer) return null;
+
+  if (isEnabledTimer && fact.activeState === "inactive" && !fact.skipped) {
+    const detail = `${spec.name} is enabled but not started, so its job waits for the next boot; add state: started`;
+    return brokenFinding("timer-elapsed", detail);
+  }
+
+  const fault = findJobFault({ name: spec.name, user: spec.user ?? null }, fact, facts);
   return fault && brokenFinding(fault.code, fault.detail);
 }
 

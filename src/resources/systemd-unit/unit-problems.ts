@@ -6,7 +6,7 @@ import { resourceError } from "../paths/path-problems.ts";
 import { declaredTriggerFor } from "../unit-notices.ts";
 import { readUnitSettings } from "../unit-settings.ts";
 import { isOwnUnitFile } from "./own-unit-files.ts";
-import { type TriggeredUnit, triggerOf } from "./unit-triggers.ts";
+import { type TriggeredUnit, triggerInAnyOrder } from "./unit-triggers.ts";
 
 type UnitDeclaration = ResourceSpec & TriggeredUnit & { readonly enabled?: boolean | undefined };
 
@@ -70,7 +70,7 @@ function orderProblems(
 ): readonly ResourceProblem[] {
   const { spec, role } = resource;
   return later
-    .filter((other) => triggerOf(spec, role, other, undefined, siblings) !== null)
+    .filter((other) => triggerInAnyOrder(spec, role, other, undefined, siblings) !== null)
     .map((other) => {
       const { id } = other.spec;
       const message = `${id} comes after ${spec.name}, which needs it at start`;

@@ -4,7 +4,7 @@ import type { CompareContext, DeclaredResource, RestartTrigger } from "../contra
 import { declaredPath } from "../paths/declared-path.ts";
 import { resourcesAt } from "../paths/resources-by-path.ts";
 import { declaredTriggerFor, findTriggerAssets, unreadAsset } from "../unit-notices.ts";
-import { impliedTriggers } from "./implied-triggers.ts";
+import { impliedTriggers, isStartedAs } from "./implied-triggers.ts";
 import { ownUnitFiles } from "./own-unit-files.ts";
 import { asSystemdUnit } from "./unit-spec.ts";
 
@@ -19,10 +19,34 @@ export interface TriggeredUnit {
 }
 
 /**
- * Returns the restart or reload that a change to `other` causes, or null. Explicit triggers come first, then those
- * that the unit's files imply. Only units declared as started are triggered.
+ * Returns the restart or reload that a change to `other` causes, or null. A program or a setting below its unit implies
+ * none, because the unit's turn is over by then and the role would never converge. Validation reports that order.
  */
 export function triggerOf(
+  unit: TriggeredUnit,
+  role: string,
+  other: DeclaredResource,
+  fact: UnitFact | undefined,
+  siblings: readonly DeclaredResource[],
+): RestartTrigger | null {
+  const trigger = triggerInAnyOrder(unit, role, other, fact, siblings);
+  if (trigger === null || other.role !== role || !isDeclaredAfter(other, unit, siblings)) return trigger;
+
+  const { restarts = [] } = other.spec;
+  const implyingNothing = { ...other, spec: { ...other.spec, restarts } };
+  return triggerInAnyOrder(unit, role, implyingNothing, fact, siblings);
+}
+
+function isDeclaredAfter(other: DeclaredResource, unit: TriggeredUnit, siblings: readonly DeclaredResource[]): boolean {
+  const place = siblings.findIndex(({ spec }) => {
+    const declared = asSystemdUnit(spec);
+    return declared?.name === unit.name && declared.user === unit.user;
+  });
+  return place !== -1 && siblings.findIndex(({ spec }) => spec.id === other.spec.id) > place;
+}
+
+/** Explicit triggers come first, then those that the unit's files imply. Only units declared as started are triggered. */
+export function triggerInAnyOrder(
   unit: TriggeredUnit,
   role: string,
   other: DeclaredResource,
@@ -38,6 +62,7 @@ export function triggerOf(
   const noticed = declaredTriggerFor(unit.name, other.spec);
   if (noticed !== null) return { unit: named, how: noticed };
   if (sameRole && unit.reload_on.includes(other.spec.id)) return { unit: named, how: "reload" };
+  if (sameRole && isStartedAs(unit, other, siblings)) return { unit: named, how: "restart" };
 
   const path = declaredPath(other);
   if (path === null) return null;

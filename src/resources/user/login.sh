@@ -108,6 +108,13 @@ RC_SETTINGS
 # Without Match blocks, one evaluation of the configuration serves all accounts.
 rc_varies=$(grep -hiE '^[[:space:]]*(match|include)' /etc/ssh/sshd_config /etc/ssh/sshd_config.d/*.conf)
 [ "$rc_varies" != 'Include /etc/ssh/sshd_config.d/*.conf' ] || rc_varies=''
+
+# The settings of a Match block for certain connections, which differ from one client to the next.
+rc_by_client=$([ -z "$rc_varies" ] || cat /etc/ssh/sshd_config /etc/ssh/sshd_config.d/*.conf | awk '
+  { $0 = tolower($0) }
+  $1 == "match" { is_by_client = /[ \t](address|host|localaddress|localport)[ \t=]/; next }
+  is_by_client && $1 ~ /^[a-z]+$/ && !seen[$1]++ { print $1 }')
+
 rc_settings=''
 for rc_key; do
   rc_login=${rc_key%%:*} rc_uid=${rc_key#*:}
@@ -119,4 +126,5 @@ for rc_key; do
     rc_answer "$rc_key" 'unreadable /etc/ssh/sshd_config'
   fi
   rc_report_settings "$rc_settings"
+  for rc_name in $rc_by_client; do rc_answer "$rc_key" "by-client $rc_name"; done
 done

@@ -93,27 +93,30 @@ export function loginRefusalReasons(
   facts: NodeFacts,
 ): readonly string[] {
   const groups = [account.group, ...account.groups];
+  // A setting that depends on the client's address may admit the keys from where they are used.
+  const forAllClients = (setting: string): readonly string[] =>
+    login.is("by-client", setting) ? [] : login.values(setting);
   const lists = (setting: string, names: readonly string[]): boolean =>
-    login.values(setting).some((entry) => {
+    forAllClients(setting).some((entry) => {
       // USER@HOST admits the user from somewhere, but does not deny the user everywhere.
       const pattern = setting === "allowusers" ? entry.replace(/@.*/, "") : entry;
       return names.some((name) => namePattern(pattern)(name));
     });
 
   const omits = (setting: string, names: readonly string[]): boolean =>
-    login.values(setting).length > 0 && !lists(setting, names);
+    forAllClients(setting).length > 0 && !lists(setting, names);
   const isChrooted = login.values("chrootdirectory").some((directory) => directory !== "none");
   const mustChangePassword = login.is("age", "over") || (login.is("age", "due") && !login.is("password", "set"));
   const causes = {
     [`its shell ${account.shell} is missing`]: login.is("shell", "missing") && !isChrooted,
     "its password has expired, which PAM also holds against keys": login.is("usepam", "yes") && mustChangePassword,
     "/etc/nologin exists": account.uid !== 0 && login.is("nologin", "yes"),
-    "AuthenticationMethods omits publickey": login
-      .values("authenticationmethods")
-      .some((all) => !/any|publickey/.test(all)),
+    "AuthenticationMethods omits publickey": forAllClients("authenticationmethods").some(
+      (all) => !/any|publickey/.test(all),
+    ),
     "the account has expired": login.is("expired", "yes"),
     "the account is locked": login.is("usepam", "no") && login.is("password", "locked"),
-    "PubkeyAuthentication is off": login.is("pubkeyauthentication", "no"),
+    "PubkeyAuthentication is off": forAllClients("pubkeyauthentication").includes("no"),
     [ROOT_IS_REFUSED]: account.uid === 0 && login.is("permitrootlogin", "no"),
     "AllowUsers or AllowGroups omits it": omits("allowusers", [name]) || omits("allowgroups", groups),
     "DenyUsers or DenyGroups lists it": lists("denyusers", [name]) || lists("denygroups", groups),

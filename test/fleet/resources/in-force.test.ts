@@ -83,7 +83,7 @@ describe("a line of fstab", () => {
 
   it("with another source or a new restriction fails until it is mounted again", async () => {
     await host.fails(role(LINE.replace("disk", "other"), mount), "/mnt/uploads is not mounted from /srv/other");
-    await host.fails(role(LINE.replace("bind", "bind,noexec"), mount), "/mnt/uploads is mounted without noexec");
+    await host.fails(role(LINE.replace("bind", "bind,noexec")), "/mnt/uploads is mounted without noexec");
   });
 
   it("fails the audit while it is not mounted, or a service still has the directory below it", async () => {
@@ -98,6 +98,37 @@ until grep -qs /inside /proc/$(systemctl show -P MainPID early)/mountinfo; do sl
     await host.sh("systemctl stop early");
     expect((await audit()).code).toBe(0);
   });
+});
+
+it("a mount gets the new options of its line, and its directory keeps the mode of what is mounted", async () => {
+  const role = (size: string) => [
+    { type: "directory", path: "/mnt/scratch" },
+    {
+      type: "line",
+      path: "/etc/fstab",
+      match: " /mnt/scratch ",
+      line: `tmpfs /mnt/scratch tmpfs size=${size},nofail 0 0`,
+    },
+    { type: "systemd_unit", name: "mnt-scratch.mount", state: "started" },
+  ];
+  await host.applies(role("1m"));
+  await host.sh("touch /mnt/scratch/work");
+
+  await host.applies(role("2m"));
+  expect(await host.sh("findmnt -no OPTIONS /mnt/scratch")).toContain("size=2048k");
+  expect(await host.sh("stat -c %a /mnt/scratch; ls /mnt/scratch")).toBe("1777\nwork");
+});
+
+it("a timer that is only enabled fails the audit until it runs", async () => {
+  await host.applies([
+    file(`${UNITS}/dump.service`, "[Service]\nType=oneshot\nExecStart=/bin/true\n"),
+    file(`${UNITS}/dump.timer`, "[Timer]\nOnCalendar=daily\n[Install]\nWantedBy=timers.target\n"),
+    { type: "systemd_unit", name: "dump.timer", enabled: true },
+  ]);
+  expect(await audit()).toMatchObject(red("dump.timer is enabled but not started"));
+
+  await host.sh("systemctl start dump.timer");
+  expect((await audit()).code).toBe(0);
 });
 
 describe("declared keys", () => {
@@ -115,6 +146,18 @@ describe("declared keys", () => {
     expect(await audit()).toMatchObject(red("its password has expired"));
     await host.sh("chage -M -1 pat");
   });
+
+  it("are applied if sshd admits the account only from some addresses", async () => {
+    await host.sh("printf 'Match Address *,!10.0.0.0/8\\n  DenyUsers pat\\n' >/etc/ssh/sshd_config.d/lan.conf");
+    await host.applies(pat({ comment: "Pat" }));
+    expect((await audit()).code).toBe(0);
+
+    await host.sh(
+      "printf 'DenyUsers pat\\nMatch Address 10.0.0.0/8\\n  X11Forwarding no\\n' >/etc/ssh/sshd_config.d/lan.conf",
+    );
+    expect(await audit()).toMatchObject(red("DenyUsers or DenyGroups lists it"));
+    await host.sh("rm /etc/ssh/sshd_config.d/lan.conf");
+  });
 });
 
 describe("a cron job", () => {
@@ -124,10 +167,18 @@ describe("a cron job", () => {
     ["is outside cron's PATH", job("report-daily"), "root does not find report-daily in PATH=/usr/bin:/bin"],
     ["its user may not execute", job("cd /root && ./id", { user: "ops" }), "ops cannot enter /root"],
     ["needs a missing interpreter", job("/opt/report.js"), "does not find nodejs, which runs /opt/report.js"],
+    ["cannot open its log", job("date >>/var/log/r.log 2>&1", { user: "ops" }), "ops cannot write /var/log/r.log"],
+    ["writes to a missing directory", job("date >/var/dumps/$(date +%F)"), "root cannot write /var/dumps/"],
   ])("whose program %s is not applied", async (_name, resource, cause) => {
     await host.sh(`printf '#!/bin/sh\\ntouch /tmp/ran\\n' >/usr/local/bin/report-daily; echo '#!/usr/bin/env nodejs' >/opt/report.js
 chmod 755 /usr/local/bin/report-daily /opt/report.js`);
     await host.fails([resource], cause);
+  });
+
+  it("whose program an account deploys later is applied, and fails the audit until then", async () => {
+    const directory = { type: "directory", path: "/srv/shop", owner: "deploy" };
+    await host.applies([directory, job("cd /srv/shop/current && bin/report >>report.log")]);
+    expect(await audit()).toMatchObject(red("root cannot enter /srv/shop/current"));
   });
 
   it("with the program's directory in its PATH runs, and fails the audit once it cannot", async () => {

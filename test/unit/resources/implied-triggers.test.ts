@@ -6,6 +6,10 @@ const file = (path, more = {}) => ({ type: "file", path, content: "x", ...more }
 const link = (path, target) => ({ type: "link", path, target });
 const unitFile = (name, text) => file(`/etc/systemd/system/${name}`, { content: text });
 const starts = (line, more = "") => unitFile("app.service", `[Service]\n${more}ExecStart=${line}\n`);
+const cron = (run) => ({ type: "cron", name: "job", schedule: "@daily", run });
+const user = (name, more = {}) => ({ type: "user", name, ...more });
+const fstab = (line) => ({ type: "line", path: "/etc/fstab", line });
+const RELOADS = "ExecReload=/bin/kill -HUP $MAINPID\n";
 const PART = unitFile("w@.service", "[Unit]\nPartOf=app.target\n[Service]\nExecStart=/opt/w %i\n");
 
 it.each([
@@ -20,7 +24,47 @@ it.each([
   ["the target of such a link", [starts("/opt/now/serve"), link("/opt/now", "r2")], file("/opt/r2/serve"), "restart"],
   ["a file beside links in a circle", [starts("/a/x"), link("/a", "/a/b")], file("/opt/x"), undefined],
   ["its configuration", [], file("/etc/app/app.ini"), "reload"],
-  ["a file in a directory of /etc that it names", [starts("/opt/a -d /etc/x.d")], file("/etc/x.d/a"), "reload"],
+  [
+    "a file in a directory of /etc that it names",
+    [starts("/opt/a -d /etc/x.d", RELOADS)],
+    file("/etc/x.d/a"),
+    "reload",
+  ],
+  ["a file in its .d directory", [], file("/etc/app.d/a.conf"), "reload"],
+  ["the configuration of a unit that cannot reload", [starts("/opt/a")], file("/etc/app/a"), "restart"],
+  [
+    "the configuration of a unit that reloads by signal",
+    [starts("/a", "Type=notify-reload\n")],
+    file("/etc/app/a"),
+    "reload",
+  ],
+  [
+    "a cron job's file in its directory of /etc",
+    [cron("dump --defaults-file=/etc/app/b")],
+    file("/etc/app/b"),
+    undefined,
+  ],
+  [
+    "the file of a timer's service in its directory of /etc",
+    [unitFile("dump.service", "[Service]\nType=oneshot\nEnvironmentFile=/etc/app/b\n")],
+    file("/etc/app/b"),
+    undefined,
+  ],
+  ["a script in its directory of /etc", [cron("/etc/app/b")], file("/etc/app/b", { mode: "0755" }), undefined],
+  [
+    "its main configuration, which a cron job reads too",
+    [cron("appctl -c /etc/app/app.ini")],
+    file("/etc/app/app.ini"),
+    "reload",
+  ],
+  ["its account", [starts("/opt/a", "User=app\n")], user("app", { groups: ["adm"] }), "restart"],
+  ["another account", [starts("/opt/a", "User=app\n")], user("pat"), undefined],
+  [
+    "its account, which also logs in",
+    [starts("/opt/a", "User=app\n")],
+    user("app", { authorized_keys: [] }),
+    undefined,
+  ],
   [
     "the file of another service in its directory of /etc",
     [
@@ -46,6 +90,9 @@ it.each([
 
 it.each([
   ["app.socket", "the program of its service", [starts("/opt/serve")], file("/opt/serve"), "restart"],
+  ["cron.service", "a job", [], file("/etc/cron.d/a"), undefined],
+  ["mnt-a.mount", "its line of fstab", [], fstab("tmpfs /mnt/a tmpfs size=1m 0 0"), "reload"],
+  ["mnt-a.mount", "another line of fstab", [], fstab("tmpfs /mnt/b tmpfs size=1m 0 0"), undefined],
   ["app.timer", "the program of its job", [starts("/opt/serve")], file("/opt/serve"), undefined],
   ["app.target", "the template of its parts", [], PART, "restart"],
   ["app.target", "the program of its parts", [PART], file("/opt/w"), "restart"],
@@ -58,6 +105,17 @@ it.each([
   ],
 ])("%s reacts to %s only if that would otherwise keep running", (unit, _name, others, changed, how) => {
   expect(triggerFor(unit, others, changed)).toBe(how);
+});
+
+it.each([
+  ["its program", file("/opt/serve"), undefined],
+  ["its configuration", file("/etc/app/a"), undefined],
+  ["its account", user("app"), undefined],
+  ["a file that names it", file("/etc/app/a", { restarts: ["app.service"] }), "restart"],
+])("a service whose turn is over is left with no implied restart for %s below it", (_name, below, how) => {
+  const service = { type: "systemd_unit", name: "app.service", state: "started" };
+  const siblings = [starts("/opt/serve", "User=app\n"), service, below].map((one) => declare(one));
+  expect(triggerOf(siblings[1].spec, siblings[1].role, siblings[2], undefined, siblings)?.how).toBe(how);
 });
 
 function triggerFor(name, others, changed) {
