@@ -37,12 +37,18 @@ export function triggerOf(
   return triggerInAnyOrder(unit, role, implyingNothing, fact, siblings);
 }
 
+const DECLARED_AFTER = new WeakMap<readonly DeclaredResource[], Map<string, ReadonlySet<string>>>();
+
 function isDeclaredAfter(other: DeclaredResource, unit: TriggeredUnit, siblings: readonly DeclaredResource[]): boolean {
-  const place = siblings.findIndex(({ spec }) => {
-    const declared = asSystemdUnit(spec);
-    return declared?.name === unit.name && declared.user === unit.user;
+  const byUnit = cached(DECLARED_AFTER, siblings, () => new Map<string, ReadonlySet<string>>());
+  const ids = cached(byUnit, `${unit.name} ${unit.user}`, () => {
+    const place = siblings.findIndex(({ spec }) => {
+      const declared = asSystemdUnit(spec);
+      return declared?.name === unit.name && declared.user === unit.user;
+    });
+    return new Set(place === -1 ? [] : siblings.slice(place + 1).map(({ spec }) => spec.id));
   });
-  return place !== -1 && siblings.findIndex(({ spec }) => spec.id === other.spec.id) > place;
+  return ids.has(other.spec.id);
 }
 
 /** Explicit triggers come first, then those that the unit's files imply. Only units declared as started are triggered. */
