@@ -1,7 +1,12 @@
 import * as real from "../../../../src/desired/load-desired.ts";
 import type { DesiredFiles } from "../../../../src/ports/desired-files.ts";
 
-export { assembleDesiredState, renderRole, validateDraft } from "../../../../src/desired/load-desired.ts";
+export {
+  assembleDesiredState,
+  renderRole,
+  validateDraft,
+  validateWithoutRendering,
+} from "../../../../src/desired/load-desired.ts";
 
 const known = new WeakMap<DesiredFiles, real.LoadedDesired>();
 
