@@ -88,7 +88,12 @@ export function silenceFinding(resource: DeclaredResource, facts: NodeFacts): Re
   const service = listeningServiceOf(resource);
   if (service === null) return null;
 
-  const findings = (readListeners(service.key, facts)?.parts ?? []).map((listening) => {
+  const { parts = [], withoutProcess = [] } = readListeners(service.key, facts) ?? {};
+  // The unit of an init script stays active when its daemon dies.
+  if (withoutProcess.length > 0 && service.state(facts)?.lacksDaemon)
+    return brokenFinding(NOT_LISTENING, `${service.key} has no process left, and had ${withoutProcess.join(", ")}`);
+
+  const findings = parts.map((listening) => {
     const { part, was, now, open } = withoutPassing(service, listening);
     const name = nameOf(service, part);
     if (was.length > 0 && now.length === 0)

@@ -10,6 +10,8 @@ export interface ListenerRecord {
 }
 
 export interface Listeners {
+  /** What a unit has listened on, if it no longer has a process that can be read. */
+  readonly withoutProcess: readonly string[];
   /** The id of the baseline of the visit that wrote the record. */
   readonly visit: string;
   readonly parts: readonly PartListeners[];

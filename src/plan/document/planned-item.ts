@@ -93,9 +93,9 @@ function possibleCommands(
 
 export function possibleRestarts(
   { spec }: DeclaredResource,
-  { verb }: Pick<ResourceFinding, "verb">,
+  { verb, params }: Pick<ResourceFinding, "verb" | "params">,
 ): Pick<PlannedItem, "may_restart"> {
-  const services = verb === "noop" ? [] : (resourceType(spec.type).disruption?.mayRestart?.(spec) ?? []);
+  const services = verb === "noop" ? [] : (resourceType(spec.type).disruption?.mayRestart?.(spec, params) ?? []);
   return services.length === 0 ? {} : { may_restart: services.map((name) => name.replace(/^compose:/, "")) };
 }
 

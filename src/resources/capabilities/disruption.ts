@@ -8,7 +8,7 @@ export interface DisruptionCapability<Spec> {
   /** Returns how a change interrupts a service, or null if it does not. */
   interrupts?(change: Pick<ResourceFinding, "verb" | "reasons" | "params">): Interruption | null;
   /** Returns the services that a change may restart in a way that rollcall cannot see. */
-  mayRestart?(spec: Spec): readonly string[];
+  mayRestart?(spec: Spec, params?: ResourceFinding["params"]): readonly string[];
   /** Returns whether a change could break SSH access. */
   mayLockOut?(spec: Spec): boolean;
 }

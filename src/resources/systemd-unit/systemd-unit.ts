@@ -2,6 +2,7 @@ import * as z from "zod";
 import type { NodeFacts, UnitFact } from "../../model/node/node-facts.ts";
 import type { NodeOperation, UnitValidation } from "../../model/node/node-operation.ts";
 import { NO_QUERIES, type UnitName, unitKey } from "../../model/node/node-query.ts";
+import { guessServer } from "../../model/node/servers.ts";
 import { absolutePath, account, boolean, text } from "../../model/scalar.ts";
 import { commonKeys } from "../common-keys.ts";
 import type { Action, CompareContext, DeclaredResource, ObservedResourceState, ResourceFinding } from "../contract.ts";
@@ -9,10 +10,12 @@ import { serviceInterruptionOf } from "../due-restart.ts";
 import { haveSameValuesExcept } from "../key-problems.ts";
 import type { ResourceType } from "../resource-type.ts";
 import { singleAction } from "../single-action.ts";
+import { findTriggerAssets } from "../unit-notices.ts";
 import { isCrashLooping, isMasked, isUnitActive, unitExists } from "../unit-state.ts";
 import { shellCommandSchema, validationRuns } from "../validate-key.ts";
 import { activeTriggerQueries, describeActiveTriggers, socketActions } from "./active-triggers.ts";
 import { installLinkQueries } from "./install-links.ts";
+import { ownUnitFiles } from "./own-unit-files.ts";
 import { compareUnit } from "./unit-comparison.ts";
 import { UNIT_DOCS } from "./unit-docs.ts";
 import { listLooseMembers } from "./unit-members.ts";
@@ -113,7 +116,10 @@ export const systemdUnit: ResourceType<UnitSpec> = {
   accounts: { user: ({ user }) => user },
   reporting: { remarks: ({ spec }, facts) => describeActiveTriggers(spec, facts) },
   scripts: { runs: validationRuns },
-  disruption: { interrupts: (change) => (change.verb === "stop" ? "stop" : serviceInterruptionOf(change)) },
+  disruption: {
+    interrupts: (change) => (change.verb === "stop" ? "stop" : serviceInterruptionOf(change)),
+    mayRestart: ({ name }, params) => (params?.may_restart === true ? [name] : []),
+  },
 };
 
 function compare(
@@ -127,11 +133,24 @@ function compare(
   if (finding?.params.restart !== true && finding?.params.reload !== true) return finding;
   const resources = context.everyResource ?? context.siblings;
   const members = finding.params.restart === true ? listLooseMembers(resource.spec, context.siblings) : [];
-  const whole = members.length === 0 ? finding : { ...finding, params: { ...finding.params, members } };
-  return withServerValidations(whole, [
+  const params = {
+    ...finding.params,
+    ...(members.length > 0 && { members }),
+    ...(isUncertainReload(resource.spec, finding, context) && { may_restart: true }),
+  };
+  return withServerValidations({ ...finding, params }, [
     ...validationsOfOtherRoles(unit, { role: resource.role, validate: resource.spec.validate }, resources, facts),
     ...validationsOfDependents(unit, resources, facts),
   ]);
+}
+
+/** Nobody has asked for an implied reload, and git cannot say whether the unit of a package has one. */
+function isUncertainReload(spec: UnitSpec, { params }: ResourceFinding, context: CompareContext): boolean {
+  const causes = params.because as readonly string[];
+  const isAskedFor =
+    causes.some((id) => spec.reload_on.includes(id)) || findTriggerAssets(context.changing, spec.name).length > 0;
+  const isKnown = guessServer(spec.name) !== null || ownUnitFiles(spec, undefined, context.siblings).length > 0;
+  return params.reload === true && spec.name.endsWith(".service") && !isAskedFor && !isKnown;
 }
 
 /**

@@ -4,6 +4,7 @@ import type { ReasonDoc, ResourceDocs } from "../resource-docs.ts";
 const DUE = {
   restart: "true: it is restarted, or started if it is stopped",
   reload: "true: it is reloaded",
+  may_restart: "true: the reload is implied, and the unit is restarted if it cannot reload",
   because: "ids of the changed resources that cause it",
   daemon_reload: "true: the manager reads its files again first",
 } as const;

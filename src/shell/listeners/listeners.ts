@@ -57,5 +57,5 @@ export function readListeners(key: string, facts: Pick<NodeFacts, "probes">): Li
       now: addressesOf("now", part),
       open: addressesOf("open", part),
     }));
-  return { visit, parts };
+  return { visit, parts, withoutProcess: parts.length === 0 ? addressesOf("was", "-") : [] };
 }

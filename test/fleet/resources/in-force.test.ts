@@ -62,6 +62,19 @@ it("a service that has listened since its first start fails the audit once its l
   expect(await audit()).toMatchObject(red("api.service listens on nothing, and had 9200/tcp"));
 });
 
+it("the unit of an init script fails the audit once its daemon has died", async () => {
+  const daemon =
+    "perl -MIO::Socket::INET -e '$s = IO::Socket::INET->new(Listen => 1, LocalPort => 9201); fork or sleep'";
+  await host.applies([
+    script("/etc/init.d/legacy", `[ "$1" != start ] || ${daemon} >/dev/null 2>&1`),
+    { type: "systemd_unit", name: "legacy.service", state: "started" },
+  ]);
+  expect((await audit()).code).toBe(0);
+
+  await host.sh("systemctl kill legacy; until [ $(systemctl show -P SubState legacy) = exited ]; do sleep 0.1; done");
+  expect(await audit()).toMatchObject(red("legacy.service has no process left, and had 9201/tcp"));
+});
+
 describe("a line of fstab", () => {
   const role = (text: string, ...more: object[]) => [
     { type: "directory", path: "/mnt/uploads" },
