@@ -3,7 +3,7 @@ import { unitOfOwner } from "../../model/unit.ts";
 import { attemptedWaves } from "../../plan/fleet/attempts.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import type { BalancedDownNode } from "../../plan/waves/availability.ts";
-import { drainsOfCommands, runDrainCommand } from "./drains.ts";
+import { drainsOfCommands, runDrainCommand, undoDrain } from "./drains.ts";
 import type { DrainContext, FinishedVisit } from "./rollout-run.ts";
 
 /** Records a node that is marked down as drained. That has to be pushed before its commands run. */
@@ -31,6 +31,27 @@ export async function takeOutDownNode(
       ? "it is marked down, and was taken out of service"
       : `${failure.message}; it is marked down, and may get requests as soon as it returns`;
   return { unit: unitOfOwner(role.name), outcome: { node: node.name, outcome: "skipped", message }, reports: [] };
+}
+
+/** Puts it back, because the service has failed without it. The next run tries again. */
+export async function undoDownDrain(
+  { node, role, hosts }: BalancedDownNode,
+  reason: string,
+  context: DrainContext,
+): Promise<FinishedVisit> {
+  const unit = unitOfOwner(role.name);
+  const commands = hosts.map((host) => ({ role, host, node }));
+  const { message, isUndone } = await undoDrain(commands, reason, context);
+
+  const marker = context.recorder.markerOn(node.name, unit);
+  if (isUndone && marker !== undefined) {
+    const { drained = [], ...undrained } = marker;
+    const others = drained.filter((drain) => drain.role !== role.name);
+    context.recorder.mark(node.name, others.length === 0 ? undrained : { ...undrained, drained: others });
+  }
+
+  const outcome = { node: node.name, outcome: "not-converged", message, cause: { kind: "witness" } } as const;
+  return { unit, outcome, reports: [], isRepair: true };
 }
 
 /** Returns whether a node lacks a change that another node of its stage has got, such as a password or a leaver's removal. */

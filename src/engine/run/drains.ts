@@ -23,6 +23,11 @@ export interface FailedDrain extends CommandFailure {
   readonly cause: FailureCause;
 }
 
+export interface UndoneDrain {
+  readonly message: string;
+  readonly isUndone: boolean;
+}
+
 /** Returns the commands that take a node out of service before this unit changes it. */
 export function drainCommands(unit: Unit, node: Node, availability: Availability): readonly DrainCommand[] {
   return availability
@@ -83,7 +88,7 @@ export function listRepeatedDrains(
 export async function drainNode(
   commands: readonly DrainCommand[],
   context: CommandContext,
-): Promise<(FailedDrain & { readonly isUndone: boolean }) | null> {
+): Promise<(FailedDrain & UndoneDrain) | null> {
   const sent: DrainCommand[] = [];
 
   for (const command of commands) {
@@ -92,17 +97,24 @@ export async function drainNode(
     if (failure?.wasSent !== false) sent.push(command);
     if (failure === null) continue;
 
-    const undoFailures = await Promise.all(sent.map((command) => runDrainCommand(command, "in", context)));
-    const left = sent.filter((_, index) => undoFailures[index] !== null).map(({ host }) => host);
-    const undoFailure = undoFailures.find((result) => result !== null);
-
-    const hosts = [...new Set(left)].join(", ");
-    const rest = undoFailure
-      ? `, but ${command.node.name} may still be drained on ${hosts}: ${undoFailure.message}`
-      : "";
-    return { ...failure, message: `${failure.message}; nothing was changed${rest}`, isUndone: left.length === 0 };
+    return { ...failure, ...(await undoDrain(sent, failure.message, context)) };
   }
   return null;
+}
+
+/** Puts a node back before anything has changed on it, and adds the result to the `reason`. */
+export async function undoDrain(
+  sent: readonly DrainCommand[],
+  reason: string,
+  context: CommandContext,
+): Promise<UndoneDrain> {
+  const failures = await Promise.all(sent.map((command) => runDrainCommand(command, "in", context)));
+  const left = sent.filter((_, index) => failures[index] !== null);
+  const failure = failures.find((result) => result !== null);
+
+  const hosts = [...new Set(left.map(({ host }) => host))].join(", ");
+  const rest = failure ? `, but ${left[0]?.node.name} may still be drained on ${hosts}: ${failure.message}` : "";
+  return { message: `${reason}; nothing was changed${rest}`, isUndone: left.length === 0 };
 }
 
 /** Runs the versions of a command until one succeeds, or the load balancer is not reached. */

@@ -87,8 +87,17 @@ export interface WaveWitnesses {
   beforeWaves(waves: readonly WitnessedWave[]): Promise<void>;
   /** Adds a companion to the change of the running waves. */
   join(wave: WitnessedWave): void;
+  /** Call it once a node is out of service, and before its first step. Returns null if no check has begun to fail. */
+  afterDrain(wave: WitnessedWave): Promise<DrainVerdict | null>;
   /** Call it once the nodes are back in service. */
   afterWaves(): Promise<void>;
+}
+
+/** The checks that fail while a node is drained. */
+export interface DrainVerdict {
+  readonly message: string;
+  /** Whether the node has to return unchanged. Otherwise the failure is expected, and only reported. */
+  readonly stops: boolean;
 }
 
 /** What `Witnesses` needs of a wave. */
@@ -106,6 +115,7 @@ export interface WitnessedWave {
   readonly changes: readonly AppliedVisit[];
   /** The nodes that have failed, and whether the change is known to be still there. */
   readonly failures: ReadonlyMap<string, { readonly hasStayed: boolean }>;
+  drains(node: string): boolean;
   recordResult(node: string, result: VisitResult): void;
   /** Records a rollback that is no failure of the unit. */
   recordPostponed(node: string, result: VisitResult): void;

@@ -7,7 +7,7 @@ import { Availability, type DrainedNode } from "../../plan/waves/availability.ts
 import { nodeIn } from "../../units/assignment-in.ts";
 import type { RepairQueue } from "../deployed/repair-queue.ts";
 import type { RunContext } from "../node/run-context.ts";
-import { ReturnWitnesses } from "../witnesses/return-witnesses.ts";
+import { MembershipWitnesses } from "../witnesses/membership-witnesses.ts";
 import { isBehindItsStage, recordDownDrain, takeOutDownNode } from "./down-drains.ts";
 import { type PutBack, putBackNode, putBackVisit, versionsOfDrainedNodes } from "./put-back.ts";
 import type { ReconcileRequest } from "./reconcile-request.ts";
@@ -69,7 +69,7 @@ export class RunDrains implements DrainOwner {
 
   /** Takes the nodes that are marked down out of their load balancers, so that none returns with outdated settings. */
   async takeOutDownNodes(): Promise<void> {
-    const { stopCheck, checkNode, onNode } = this.#run;
+    const { stopCheck, checkNode, plans, onNode } = this.#run;
     const { recorder } = this.#run.request();
     const hosts = new Set(
       this.#availability()
@@ -85,7 +85,9 @@ export class RunDrains implements DrainOwner {
 
     for (const down of due) recordDownDrain(down, this.context());
     if (!stopCheck.recorded(await recorder.flush("chore(reconcile): nodes that are marked down leave service"))) return;
-    for (const down of due) onNode(await takeOutDownNode(down, this.context()));
+
+    const witnesses = plans.isOperatorsRecovery ? null : new MembershipWitnesses(() => this.context(), onNode);
+    for (const down of due) onNode(await (witnesses?.takeOut(down) ?? takeOutDownNode(down, this.context())));
   }
 
   /** Puts back the healthy nodes that are out of service, except those that the run changes again. */
@@ -110,7 +112,7 @@ export class RunDrains implements DrainOwner {
 
   async #putBack(isDue: (node: string, drains: readonly DrainedNode[]) => boolean): Promise<boolean> {
     const { stopCheck, checkNode, plans, onNode } = this.#run;
-    const witnesses = plans.isOperatorsRecovery ? null : new ReturnWitnesses(() => this.context(), onNode);
+    const witnesses = plans.isOperatorsRecovery ? null : new MembershipWitnesses(() => this.context(), onNode);
     const attempts: PutBack[] = [];
     for (const [node, drains] of Map.groupBy(this.#availability().drainedNodes, (node) => node.node)) {
       if (!isDue(node, drains) || !(await stopCheck.mayContinue())) continue;

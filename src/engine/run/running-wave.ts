@@ -1,3 +1,4 @@
+import type { FailureCause } from "../../model/node/failure-cause.ts";
 import { mergeDrains } from "../../model/observed/drain.ts";
 import type { RolloutTarget } from "../../model/observed/rollout-event.ts";
 import { rolloutId } from "../../model/unit.ts";
@@ -21,6 +22,7 @@ import {
 } from "../visit/markers.ts";
 import type { NodeCheckResult } from "../visit/node-check.ts";
 import type { AnnouncedWave, WavePlan } from "./announce-wave.ts";
+import type { UndoneDrain } from "./drains.ts";
 import type { WaveContext, WitnessedWave } from "./rollout-run.ts";
 import { WaveDrains } from "./wave-drains.ts";
 import { WaveMoves } from "./wave-moves.ts";
@@ -45,6 +47,7 @@ export class RunningWave implements WitnessedWave {
   readonly #neighborsOn: ReturnType<typeof neighborsOfWave>;
   readonly #drains: WaveDrains | undefined;
   readonly #applied: AppliedVisit[] = [];
+  readonly #drainWarnings = new Map<string, string>();
   /** The push in progress. Only one runs at a time. */
   #push: Promise<boolean> | null = null;
   /** Whether an operator has sent a signal, or the time window has closed, since the wave was planned. */
@@ -287,7 +290,7 @@ export class RunningWave implements WitnessedWave {
 
   async #apply(target: RolloutTarget, attempt: ApplyAttemptContext): Promise<VisitResult> {
     const { visits, run } = this.context;
-    const warnings = this.#moves.listWarnings(target);
+    const warnings = this.#moves.listWarnings(target).concat(this.#drainWarnings.get(target.node) ?? []);
     const done = await visits.apply(this.unit, target, attempt, run);
     if (warnings.length === 0 || done.outcome.outcome !== "converged") return done;
 
@@ -312,7 +315,7 @@ export class RunningWave implements WitnessedWave {
     if (unprepared !== null) return unprepared;
     if (!this.#drains || marker === undefined || !this.drains(node)) return null;
 
-    const failure = await this.#drains.takeOut(node);
+    const failure = (await this.#drains.takeOut(node)) ?? (await this.#judgeDrain(node, this.#drains));
     if (failure === null) {
       this.#results.drainedNodes.add(node);
       return null;
@@ -321,6 +324,22 @@ export class RunningWave implements WitnessedWave {
     const outcome = { node, outcome: "failed", message: failure.message, cause: failure.cause } as const;
     run.progress.event({ kind: "finished", node, outcome: outcome.outcome });
     return { outcome, marker: failure.isUndone ? null : { ...marker, result: "differs" }, newReport: null, drift: [] };
+  }
+
+  /** Puts a drained node back if the service does not survive without it, and returns that failure. */
+  async #judgeDrain(node: string, drains: WaveDrains): Promise<(UndoneDrain & { cause: FailureCause }) | null> {
+    // The plan states the interruption of a wave that has all nodes of a role.
+    if (!drains.hasSubstitute(node, this.changing)) return null;
+
+    const verdict = await this.context.witnesses?.afterDrain(this);
+    if (!verdict) return null;
+    if (!verdict.stops) {
+      this.#drainWarnings.set(node, verdict.message);
+      return null;
+    }
+
+    const reason = `${verdict.message}, so the other nodes do not serve without it`;
+    return { ...(await drains.undo(node, reason)), cause: { kind: "witness" } };
   }
 
   /**

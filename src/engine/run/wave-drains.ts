@@ -12,6 +12,8 @@ import {
   drainNode,
   drainsOfCommands,
   runDrainCommand,
+  type UndoneDrain,
+  undoDrain,
 } from "./drains.ts";
 import { putBackNode, putBackReturnedNode, putBackVisit } from "./put-back.ts";
 import type { DrainContext, FinishedVisit } from "./rollout-run.ts";
@@ -54,6 +56,18 @@ export class WaveDrains {
 
   takeOut(node: string): ReturnType<typeof drainNode> {
     return drainNode(this.#commands.get(node) ?? [], this.#context);
+  }
+
+  undo(node: string, reason: string): Promise<UndoneDrain> {
+    return undoDrain(this.#commands.get(node) ?? [], reason, this.#context);
+  }
+
+  /** Returns whether each role that the node is drained for has a node in its stage that is not `changing`. */
+  hasSubstitute(node: string, changing: readonly string[]): boolean {
+    const { state, recorder, run } = this.#context;
+    const availability = new Availability(state, recorder.observedState, run.clock.now());
+    const commands = this.#commands.get(node) ?? [];
+    return commands.every(({ role }) => availability.pool(role.name, node).some((other) => !changing.includes(other)));
   }
 
   /** Puts the node back after its visit. `wasVisited` is false if its preparation or its drain has failed. */

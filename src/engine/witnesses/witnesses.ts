@@ -6,14 +6,21 @@ import { rolloutId } from "../../model/unit.ts";
 import type { ReadyUnitPlan } from "../../plan/fleet/attempts.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { visitKey } from "../../plan/waves/purpose.ts";
-import { findDueCures, findUnpromotedCure, mayCure, selectBeforeVerdict } from "../../plan/witnesses/cures.ts";
+import {
+  findDueCures,
+  findUnpromotedCure,
+  isCureComing,
+  mayCure,
+  selectBeforeVerdict,
+} from "../../plan/witnesses/cures.ts";
 import { type Witness, witnessKey } from "../../plan/witnesses/witness.ts";
 import { isRecordedIn, isWaived, lastWitnessesEvent, witnessesEvent } from "../../plan/witnesses/witness-log.ts";
 import { assignmentIn, nodeIn } from "../../units/assignment-in.ts";
 import type { Unit } from "../../units/contract.ts";
 import { healthCheckPasses } from "../node/health-expectation.ts";
-import type { DrainContext, WaveWitnesses, WitnessedWave } from "../run/rollout-run.ts";
+import type { DrainContext, DrainVerdict, WaveWitnesses, WitnessedWave } from "../run/rollout-run.ts";
 import type { RunPlans } from "../run/run-plans.ts";
+import { DrainWitnesses } from "./drain-witnesses.ts";
 import { findFailingWitnesses } from "./failing-witnesses.ts";
 import { describeSeconds, findingOf, type Incident, nameWitnesses, witnessFailure } from "./incident.ts";
 import { failChange } from "./verdict.ts";
@@ -27,6 +34,7 @@ export class Witnesses implements WaveWitnesses {
   readonly #plans: RunPlans;
   readonly #reader: WitnessReader;
   readonly #panel: WitnessPanel;
+  readonly #drained: DrainWitnesses;
   /** Whether the checks have been read since the last change that they did not guard. */
   #hasBaseline = false;
   #hasUnguardedChange = false;
@@ -43,6 +51,7 @@ export class Witnesses implements WaveWitnesses {
     this.#plans = plans;
     this.#reader = new WitnessReader(context);
     this.#panel = new WitnessPanel(context, this.#reader);
+    this.#drained = new DrainWitnesses(this.#panel, this.#reader);
   }
 
   get hasIncident(): boolean {
@@ -93,6 +102,27 @@ export class Witnesses implements WaveWitnesses {
 
   join(wave: WitnessedWave): void {
     if (this.#running.length > 0) this.#history.push({ wave, leaders: this.#running.map(({ unit }) => unit) });
+  }
+
+  async afterDrain(wave: WitnessedWave): Promise<DrainVerdict | null> {
+    const waves = this.#running;
+    const mayHaveFailedBefore = this.#incident !== null || waves.some(({ isResumed }) => isResumed);
+    if (!waves.includes(wave) || mayHaveFailedBefore) return null;
+
+    const broken = await this.#drained.findBroken(waves.flatMap(({ changing }) => changing));
+    if (broken.length === 0) return null;
+
+    const suspects = this.#suspectsOf(waves);
+    const { units } = this.#plans.current();
+    const unexpected = broken.filter(
+      (witness) => !this.#mayBreak(wave.unit, witness) && !isCureComing(witness, suspects, units),
+    );
+    const stops = unexpected.length > 0 && !waves.some(interruptsUndrainedNode);
+    if (stops) {
+      this.#log(wave.unit, unexpected, true);
+      this.#endRollouts([wave]);
+    }
+    return { message: `${nameWitnesses(broken)} failed while it was drained`, stops };
   }
 
   async afterWaves(): Promise<void> {
@@ -357,6 +387,11 @@ export class Witnesses implements WaveWitnesses {
     this.#endRollouts(waves);
     this.#history = this.#history.filter(({ wave }) => !waves.includes(wave));
   }
+}
+
+/** Such a change, like the restart of a database, may be why a check fails at the same time. */
+function interruptsUndrainedNode(wave: WitnessedWave): boolean {
+  return wave.unit.pace.interrupts && wave.changing.some((node) => !wave.drains(node));
 }
 
 /** A run that has lost its lock or cannot push changes nothing more. The next one finds the wave unfinished. */

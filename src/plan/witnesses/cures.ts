@@ -35,6 +35,14 @@ export function findDueCures(witness: Witness, suspects: Suspects, plans: readon
   });
 }
 
+/** Returns whether a cure follows the wave that is running. Until that has a result, a role with `after` waits for it. */
+export function isCureComing(witness: Witness, suspects: Suspects, plans: readonly UnitPlan[]): boolean {
+  const isSuspect = ({ name }: { readonly name: string }): boolean => suspects.units.some(({ id }) => id === name);
+  const waitsForSuspects = ({ unit, next }: UnitPlan): boolean =>
+    next.kind === "waiting" && next.on.some(isSuspect) && mayCure(unit, witness, suspects);
+  return findDueCures(witness, suspects, plans).length > 0 || plans.some(waitsForSuspects);
+}
+
 /** Selects the next wave while checks wait for these cures: the suspects finish their stage, and `after` keeps its order. */
 export function selectBeforeVerdict(
   cures: readonly ReadyUnitPlan[],

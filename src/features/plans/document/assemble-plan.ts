@@ -186,7 +186,7 @@ function actionWarnings({ observedState, now }: PlanSource): readonly PlanFindin
 function drainWarnings(availability: Availability, changing: ReadonlySet<string>): readonly PlanFinding[] {
   const takeOut = (node: string, role: string, hosts: readonly string[], when: string) => ({
     message: `${node} is marked down, so the run takes it out of service with drain.out of role:${role} on ${abbreviateList(hosts)}${when}`,
-    hint: "It is put back once the mark has ended and it has caught up.",
+    hint: "It is put back once the mark has ended and it has caught up, or at once if a health check fails without it.",
   });
 
   const leaving = [

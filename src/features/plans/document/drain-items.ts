@@ -75,8 +75,16 @@ export function crossingDrainNotes(groups: readonly PlannedGroup[], state: Desir
 }
 
 /** Names the nodes that are changed in service, because a drain would leave their role without any. */
-export function lastLiveNotes(unit: Unit, nodes: readonly string[], availability: Availability): readonly string[] {
-  return nodes.flatMap((node) => {
+export function lastLiveNotes(
+  unit: Unit,
+  nodes: readonly string[],
+  groups: readonly PlannedGroup[],
+  availability: Availability,
+): readonly string[] {
+  const changed = new Set(groups.filter(({ items }) => items.length > 0).flatMap((group) => group.nodes));
+  const changing = nodes.filter((node) => changed.has(node));
+
+  return changing.flatMap((node) => {
     const drained = availability.drained(unit, node);
     return availability
       .disturbed(unit, node)

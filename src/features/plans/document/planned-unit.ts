@@ -162,7 +162,7 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
       ...changedRulesNotes(plan, context),
       ...firstVersionNotes(plan, context),
       ...crossingDrainNotes(groups, context.state),
-      ...lastLiveNotes(unit, reviewedNodes(plan), context.availability),
+      ...lastLiveNotes(unit, reviewedNodes(plan), groups, context.availability),
       ...unit.notes,
       ...engineRestartNotes(plan, context),
       ...routineNotes,

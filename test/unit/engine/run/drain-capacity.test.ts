@@ -41,6 +41,15 @@ describe("the last live node", () => {
     expect([site.events, site.values("web", "note")]).toEqual([[], ["new", undefined]]);
   });
 
+  it("is not said to be changed by the revert of a release that it has rolled back", async () => {
+    const site = await installedSite({ web: TWO });
+    await site.release({ web: { settings: { db: "1" } } });
+
+    site.nodeKeys = { w2: DOWN };
+    site.change({ web: { settings: { db: "5432" } } });
+    expect(flat((await site.desk.plan()).text)).not.toContain("changed without a drain");
+  });
+
   it("is still drained if the role has no other node in its stage", async () => {
     const site = await installedSite({ web: { ...TWO, nodes: ["w1"] } });
     await site.release({ web: NOTE });
@@ -65,6 +74,85 @@ describe("the last live node", () => {
     const { boots } = site.desk.nodes.get("w1");
     await site.desk.restart(null, ["w1"], { reason: "kernel" });
     expect(site.desk.nodes.get("w1").boots).toBe(boots + 1);
+  });
+});
+
+describe("a drain that breaks the check of the site", () => {
+  /** The load balancer cannot use w1, and hides that for as long as w2 serves. */
+  async function siteServedByW2(): Promise<ServedSite> {
+    const site = await installedSite({ web: { ...TWO, hasService: true } });
+    site.fails = (check) => check === "probe site" && site.drained.has("w2");
+    return site;
+  }
+
+  it("is undone, and the release stops before it changes that node", async () => {
+    const site = await siteServedByW2();
+    const { exit, text } = await site.release({ web: NOTE });
+
+    expect([exit, site.values("web", "note"), site.drained.size], text).toEqual([1, ["new", undefined], 0]);
+    expect(flat(text)).toContain("health:probe site of role:lb on lb failed while it was drained");
+
+    expect([(await site.reconcile()).exit, site.events]).toEqual([1, []]);
+  });
+
+  it("stops a reboot", async () => {
+    const site = await siteServedByW2();
+    const { boots } = site.desk.nodes.get("w2");
+    const { exit } = await site.desk.restart(null, ["w2"], { reason: "kernel" });
+    expect([exit, site.desk.nodes.get("w2").boots, site.drained.size]).toEqual([1, boots, 0]);
+  });
+
+  it("passes at a retry once the other node serves again", async () => {
+    const site = await siteServedByW2();
+    await site.release({ web: NOTE });
+
+    site.fails = () => false;
+    await site.desk.signal("retry", "role:web");
+    const { exit, text } = await site.reconcile();
+    expect([exit, site.values("web", "note")], text).toEqual([0, ["new", "new"]]);
+  });
+
+  it("passes at a retry after a merge that corrects only the other node", async () => {
+    const resources = [{ type: "file", path: "/etc/bind", content: "{{ bind | default('all') }}" }];
+    const site = await installedSite({ web: { ...TWO, resources } });
+    site.fails = (check) => check === "probe site" && site.drained.has("w2") && site.text("w1", "/etc/bind") !== "all";
+    site.nodeKeys = { w1: { vars: { bind: "loopback" } } };
+    expect((await site.release({ web: NOTE })).exit).toBe(1);
+
+    site.nodeKeys = {};
+    await site.release({});
+    await site.desk.signal("retry", "role:web");
+    const { exit, text } = await site.reconcile();
+    expect([exit, site.values("web", "note")], text).toEqual([0, ["new", "new"]]);
+  });
+
+  it("passes once an operator has given a reason", async () => {
+    const site = await siteServedByW2();
+    await site.release({ web: NOTE });
+
+    await site.desk.signal("start", "role:web", { reason: "hotfix" });
+    const { exit, text } = await site.reconcile();
+    expect([exit, site.values("web", "note")], text).toEqual([0, ["new", "new"]]);
+  });
+
+  it("is only reported while a port moves in both roles", async () => {
+    const site = await installedSite({ web: TWO });
+    const lb = { settings: { backend: "8090" }, keys: { rollout: { after: ["role:web"] } } };
+    const { exit, text } = await site.release({ web: { settings: { port: "8090" } }, lb });
+
+    expect([exit, site.values("web", "port")], text).toEqual([0, ["8090", "8090"]]);
+    expect(flat(text)).toContain("failed while it was drained");
+  });
+
+  it("is undone for a node that is marked down, until the other node serves", async () => {
+    const site = await siteServedByW2();
+    site.nodeKeys = { w2: DOWN };
+    const { exit, text } = await site.release({});
+    expect([exit, site.events], text).toEqual([1, ["out w2", "in w2"]]);
+    expect(flat(text)).toContain("its drain broke health:probe site of role:lb");
+
+    site.fails = () => false;
+    expect([(await site.reconcile()).exit, site.events]).toEqual([0, ["out w2"]]);
   });
 });
 

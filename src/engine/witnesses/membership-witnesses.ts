@@ -1,16 +1,18 @@
 import type { Marker } from "../../model/observed/marker.ts";
 import { unitOfOwner } from "../../model/unit.ts";
-import { Availability } from "../../plan/waves/availability.ts";
+import { Availability, type BalancedDownNode } from "../../plan/waves/availability.ts";
 import type { Witness } from "../../plan/witnesses/witness.ts";
+import { takeOutDownNode, undoDownDrain } from "../run/down-drains.ts";
 import { commandsOfNodesThatStayOut, runDrainCommand } from "../run/drains.ts";
 import { type PutBack, putBackNode } from "../run/put-back.ts";
 import type { DrainContext, FinishedVisit } from "../run/rollout-run.ts";
+import { DrainWitnesses } from "./drain-witnesses.ts";
 import { nameWitnesses } from "./incident.ts";
 import { WitnessPanel } from "./witness-panel.ts";
 import { isFailing, WitnessReader } from "./witness-reader.ts";
 
-/** Guards the nodes that return to service outside a wave. Their own checks may pass although they cannot serve the site. */
-export class ReturnWitnesses {
+/** Guards the nodes that leave service or return outside a wave. A node's own checks may pass although it cannot serve the site. */
+export class MembershipWitnesses {
   readonly #context: () => DrainContext;
   readonly #onNode: (visit: FinishedVisit) => void;
   readonly #reader: WitnessReader;
@@ -22,6 +24,19 @@ export class ReturnWitnesses {
     this.#onNode = onNode;
     this.#reader = new WitnessReader(context);
     this.#panel = new WitnessPanel(context, this.#reader);
+  }
+
+  /** Takes out a node that is marked down. If that breaks a check, it puts the node back. */
+  async takeOut(down: BalancedDownNode): Promise<FinishedVisit> {
+    if (!this.#hasBaseline) await this.#panel.read();
+    this.#hasBaseline = true;
+
+    const visit = await takeOutDownNode(down, this.#context());
+    const broken = await new DrainWitnesses(this.#panel, this.#reader).findBroken([]);
+    if (broken.length === 0) return visit;
+
+    const reason = `it is marked down, but has to stay in service: its drain broke ${nameWitnesses(broken)}`;
+    return undoDownDrain(down, reason, this.#context());
   }
 
   /** Puts a node back, and returns those attempts. If that breaks a check, it takes the node out again and reports that. */
