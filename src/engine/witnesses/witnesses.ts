@@ -42,6 +42,8 @@ export class Witnesses implements WaveWitnesses {
   #history: { readonly wave: WitnessedWave; readonly leaders: readonly Unit[] }[] = [];
   #running: readonly WitnessedWave[] = [];
   #incident: Incident | null = null;
+  /** The running waves that a drain has stopped, with the checks that it broke. */
+  readonly #stoppedByDrain = new Map<WitnessedWave, readonly Witness[]>();
   /** The checks that failed after the last wave without counting, so that they have guarded nothing. */
   #uncounted: readonly Witness[] = [];
   readonly #wasSteady = (witness: Witness): boolean => this.#panel.wasSteady(witness);
@@ -121,6 +123,7 @@ export class Witnesses implements WaveWitnesses {
     if (stops) {
       this.#log(wave.unit, unexpected, true);
       this.#endRollouts([wave]);
+      this.#stoppedByDrain.set(wave, unexpected);
     }
     return { message: `${nameWitnesses(broken)} failed while it was drained`, stops };
   }
@@ -135,6 +138,11 @@ export class Witnesses implements WaveWitnesses {
     recorder.releaseSuccesses(failing.length === 0);
     if (failing.length > 0 || this.#incident !== null) this.#noteWaves(waves, failing);
     if (failing.length === 0) this.#closeAsCured();
+
+    // Checks that still fail get the usual verdict.
+    const stopped = failing.length === 0 && !hasLostControl(waves) ? [...this.#stoppedByDrain] : [];
+    this.#stoppedByDrain.clear();
+    for (const [wave, broken] of stopped) await this.#undoBeforeDrain(wave, broken);
 
     // The rollbacks of a repair are deleted after its wave, so it cannot wait for a cure.
     if (!waves.some(({ isRepair }) => isRepair)) return;
@@ -345,6 +353,21 @@ export class Witnesses implements WaveWitnesses {
     if (failing.length === 0) this.#closeAsCured();
     else if (broken.length === 0) this.#incident = { ...incident, failing };
     else await this.#fail({ ...incident, failing }, waves, broken);
+  }
+
+  /** Rolls back the nodes that this run has changed in the stage, because the load balancer may have hidden their failure. */
+  async #undoBeforeDrain(wave: WitnessedWave, failing: readonly Witness[]): Promise<void> {
+    const suspects = this.#suspectsOf([wave]);
+    const sinceMs = this.#context().run.clock.now().getTime();
+    const incident = { suspects, waves: [], followers: new Set<string>(), failing, sinceMs };
+    const waves = this.#listWavesOf(incident);
+
+    const message = `it broke ${nameWitnesses(failing)} once another node was drained, unless that fault is older`;
+    const failure = { outcome: "not-converged", message, cause: { kind: "witness" } } as const;
+    await failChange({ incident, waves, failure, context: this.#context, awaitRecovery: async () => [] });
+
+    this.findings.push(...failing.map((witness) => findingOf(witness, "recovered", suspects.units, 0)));
+    this.#history = this.#history.filter((entry) => !waves.includes(entry.wave));
   }
 
   #listWavesOf({ suspects, followers, waves }: Incident): readonly WitnessedWave[] {

@@ -85,11 +85,11 @@ describe("a drain that breaks the check of the site", () => {
     return site;
   }
 
-  it("is undone, and the release stops before it changes that node", async () => {
+  it("is undone before that node is changed, and the earlier waves are rolled back", async () => {
     const site = await siteServedByW2();
     const { exit, text } = await site.release({ web: NOTE });
 
-    expect([exit, site.values("web", "note"), site.drained.size], text).toEqual([1, ["new", undefined], 0]);
+    expect([exit, site.values("web", "note"), site.drained.size], text).toEqual([1, [undefined, undefined], 0]);
     expect(flat(text)).toContain("health:probe site of role:lb on lb failed while it was drained");
 
     expect([(await site.reconcile()).exit, site.events]).toEqual([1, []]);

@@ -67,7 +67,7 @@ describe("a change that breaks a check elsewhere is rolled back", () => {
       story: "a port moves, and the balancer is forgotten",
       site: { web: { keys: DRAINED } },
       change: { web: { settings: { port: "8090" } } },
-      changes: ["web w1", "web w2", "web w3"],
+      changes: ["web w1", "web w2"],
     },
     {
       story: "a firewall cuts off one of eight clients",
@@ -98,7 +98,8 @@ describe("a change that breaks a check elsewhere is rolled back", () => {
     expect(site.changes).toEqual(changes);
     expect(snapshot()).toEqual(before);
     expect([isWhole(site), site.drained.size, results(answer)]).toEqual([true, 0, ["recovered"]]);
-    expect(flat(answer.text)).toMatch(/it broke health:probe \w+ of role:\w+ on .*: connection refused/);
+    const cause = /it broke health:probe \w+ of role:\w+ on .*(: connection refused| once another node was drained)/;
+    expect(flat(answer.text)).toMatch(cause);
 
     expect((await site.reconcile()).exit).toBe(1);
     expect(site.changes.filter((entry) => entry.startsWith(Object.keys(change)[0]))).toEqual([]);
@@ -107,7 +108,7 @@ describe("a change that breaks a check elsewhere is rolled back", () => {
   it("newest wave first, and each node is drained for it", async () => {
     const site = await installedSite({ web: { keys: DRAINED } });
     await site.release({ web: { settings: { port: "8090" } } });
-    expect(site.events.slice(6).join(", ")).toBe("out w3, in w3, out w2, in w2, out w1, in w1");
+    expect(site.events.slice(6).join(", ")).toBe("out w2, in w2, out w1, in w1");
   });
 
   it("the result names health_timeout if the clients only need longer", async () => {
