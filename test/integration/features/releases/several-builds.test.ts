@@ -139,7 +139,7 @@ describe("a rollback in staging", () => {
   it("does not end with a build of another service whose variable has the same name", async () => {
     const ci = await start();
     await ci.team.land({
-      "host-roles/blog.yaml": SHOP.replaceAll("shop", "blog"),
+      "host-roles/blog.yaml": SHOP.replaceAll("shop", "blog").replace(/KEY: .*/, "KEY: none"),
       "host-roles/blog/files/blog/compose.yaml": COMPOSE.replace("shop", "blog"),
       ...node("web-01", ["api", "shop", "blog"]),
     });
