@@ -367,6 +367,10 @@ export class Witnesses implements WaveWitnesses {
     await failChange({ incident, waves, failure, context: this.#context, awaitRecovery: async () => [] });
 
     this.findings.push(...failing.map((witness) => findingOf(witness, "recovered", suspects.units, 0)));
+
+    // The last reading was taken before the rollback.
+    this.#hasBaseline = false;
+    this.#uncounted = [];
     this.#history = this.#history.filter((entry) => !waves.includes(entry.wave));
   }
 
