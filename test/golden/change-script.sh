@@ -691,6 +691,7 @@ rc_prune 12 4
 rc_sweep
 
 
+[ ! -e "$rc_state/drains" ] || rm -f -- "$rc_state/drains" /etc/systemd/system/rollcall-drains.service /etc/systemd/system/multi-user.target.wants/rollcall-drains.service
 rc_code='' rc_detail=''
 rc_change
 printf '' >"$rc_log"
@@ -849,6 +850,8 @@ printf '%s\n' "$rc_results"
 case $rc_results in *'
 unflushed '*) rc_leave unflushed "${rc_results##*unflushed }" ;; *'
 emptied '*) rc_leave emptied "${rc_results#*emptied }" ;; esac
+
+
 
 
 rc_observe
