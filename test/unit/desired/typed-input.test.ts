@@ -15,8 +15,8 @@ const withResource = (resource: object) => ({ "host-roles/a.yaml": role("a", "",
 
 /** Returns what a pull request that adds these files is told. */
 function findings(files, base = {}) {
-  const { state, diagnostics } = loadDesired(fleet(files));
-  return refuseNewWarnings(fleet(base), state, diagnostics).map(({ severity, message }) => `${severity}: ${message}`);
+  const { diagnostics } = loadDesired(fleet(files));
+  return refuseNewWarnings(fleet(base), diagnostics).map(({ severity, message }) => `${severity}: ${message}`);
 }
 const errorWith = (words: string) => [expect.stringMatching(new RegExp(`^error: .*${RegExp.escape(words)}`, "s"))];
 

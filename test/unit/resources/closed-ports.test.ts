@@ -13,6 +13,7 @@ function answer(key: string, part: string, lists: Record<string, string>, isRead
     addresses.split(" ").flatMap((address) => (address === "" ? [] : `${kind} ${part} ${address}`)),
   );
   return {
+    units: new Map(),
     probes: new Map([[`listeners ${key}`, ["visit one digest", ...(isRead ? [`read ${part}`] : []), ...lines]]]),
   };
 }

@@ -35,8 +35,8 @@ const printedOn = (files, node: string) => contentText(contentOn(files, node));
 const variablesOn = (files, node: string) => readSettings(contentOn(files, node)).vars;
 
 function findingsOfChange(base, files) {
-  const { state, diagnostics } = loadDesired(files);
-  return refuseNewWarnings(base, state, diagnostics).map(({ severity, message }) => `${severity}: ${message}`);
+  const { diagnostics } = loadDesired(files);
+  return refuseNewWarnings(base, diagnostics).map(({ severity, message }) => `${severity}: ${message}`);
 }
 
 describe("the groups of an import", () => {
