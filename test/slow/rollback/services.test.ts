@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { sshOptions } from "../../bench/tools/script.ts";
+import { sshOptions } from "../../bench/tools/peer.ts";
 import { type Fleet, startFleet } from "../../fleet/fleet.ts";
 import { runProcess } from "../../fleet/run-process.ts";
 import { isDeep } from "../../tiers.ts";
