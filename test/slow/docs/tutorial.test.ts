@@ -23,6 +23,7 @@ const AFTERWARDS = `if command -v node; then exit 1; fi
 rollcall manual tutorial | grep -c 'rollcall init'
 git init -q --bare ~/acme/fleet.git; git remote add origin https://github.com/acme/fleet.git
 git config url.$HOME/.insteadOf https://github.com/
+git push -q -u origin HEAD; git -C ~/acme/fleet.git symbolic-ref HEAD "$(git symbolic-ref HEAD)"
 rollcall workflows --write`;
 
 it("the tutorial's commands print what it shows on real nodes, from the executable on a machine without Node.js", async () => {
