@@ -64,7 +64,8 @@ describe("a failed role change is rolled back", () => {
     expect(await on("ls /var/lib/rollcall/undo")).toEqual("");
     const accounts =
       "stat -c '%n %i %a %U' /home/deploy/.ssh /home/deploy/.ssh/*; getent passwd deploy newbie; id deploy";
-    await on("install -d -m 750 -o deploy /home/deploy/.ssh; echo mine >/home/deploy/.ssh/authorized_keys");
+    // A key that the change takes away would stay withdrawn, so the file only gains one.
+    await on("install -d -m 750 -o deploy /home/deploy/.ssh; echo '# mine' >/home/deploy/.ssh/authorized_keys");
     before = await look();
     const known = await on(accounts);
     merge([
