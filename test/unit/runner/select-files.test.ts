@@ -51,12 +51,12 @@ describe("the core and the parts", () => {
     expect(CORE.filter((path) => !always.some((file) => isBelow(file, path)))).toEqual([]);
   });
 
-  // Two cores have 5,400 CPU seconds in 45 minutes. A quarter is left for installs, images, the linter and idle time.
+  // Two cores have 5,400 CPU seconds in 45 minutes. A third is left for installs, images, the linter and idle time.
   it("have costs that fit into one run", () => {
     const totalCost = (run: readonly string[]): number => run.reduce((sum, file) => sum + costOf(file), 0);
     expect(totalCost(core), "move files out of CORE").toBeLessThan(2000);
     for (const part of parts)
-      expect(totalCost([...quick, ...core, ...part]) + CHANGE_BUDGET, "increment PART_COUNT").toBeLessThan(4000);
+      expect(totalCost([...quick, ...core, ...part]) + CHANGE_BUDGET, "increment PART_COUNT").toBeLessThan(3600);
   });
 
   it("are all run by the workflow, on the action's version of Node.js and on the required one", () => {
