@@ -1,7 +1,7 @@
 import { mkdir, realpath, writeFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import { basename, dirname, join, resolve, sep } from "node:path";
-import { armor, Encrypter, generateIdentity, identityToRecipient, Stanza } from "age-encryption";
+import { armor, Encrypter, generateX25519Identity, identityToRecipient, type Recipient, Stanza } from "age-encryption";
 import { RefusedError } from "../../kit/expected-error.ts";
 import { RECIPIENTS_FILE } from "../../model/secret/managed-secret.ts";
 import { formatReaders, READERS_STANZA } from "../../model/secret/secret-readers.ts";
@@ -12,10 +12,13 @@ import { ageSource } from "./age.ts";
 import { readAgeKeys } from "./age-keys.ts";
 import { generateValue } from "./generate-value.ts";
 
+const POST_QUANTUM = /^age1(tag)?pq1/;
+
 export function ageCipher(options: AgeSourceOptions): SecretCipher {
   return {
     async generateKey(named) {
-      const identity = await generateIdentity();
+      // A post-quantum key could not join the readers that a fleet has.
+      const identity = await generateX25519Identity();
       const recipient = await identityToRecipient(identity);
       const file = resolve(named ?? join(homedir(), ".config", "rollcall", `${basename(options.root)}.agekey`));
       // Errors repeat no argument, because a misplaced secret could be one.
@@ -52,8 +55,15 @@ export function ageCipher(options: AgeSourceOptions): SecretCipher {
           hint: "each line is a comment or begins with age1",
         });
 
-      const readers = new Stanza([READERS_STANZA], new TextEncoder().encode(formatReaders(recipients)));
-      encrypter.addRecipient({ wrapFileKey: () => [readers] });
+      const classic = recipients.filter((recipient) => !POST_QUANTUM.test(recipient));
+      if (classic.length > 0 && classic.length < recipients.length)
+        throw new RefusedError({
+          code: "no-key",
+          message: `${RECIPIENTS_FILE} has both post-quantum and classic keys, which age does not mix`,
+          hint: "replace the keys of one kind",
+        });
+
+      appendStanza(encrypter, new Stanza([READERS_STANZA], new TextEncoder().encode(formatReaders(recipients))));
 
       // A newline is appended because reading a secret strips one.
       return armor.encode(await encrypter.encrypt(`${value}\n`));
@@ -87,4 +97,11 @@ function added(encrypter: Encrypter, recipient: string): boolean {
   } catch {
     return false;
   }
+}
+
+/** The library would take a stanza that comes alone for a post-quantum key, so the last key brings it along. */
+function appendStanza(encrypter: Encrypter, stanza: Stanza): void {
+  const last = (encrypter as unknown as { readonly recipients: Recipient[] }).recipients.pop();
+  if (last !== undefined)
+    encrypter.addRecipient({ wrapFileKey: async (key) => [...(await last.wrapFileKey(key)), stanza] });
 }

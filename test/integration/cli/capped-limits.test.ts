@@ -3,7 +3,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
-import { generateIdentity, identityToRecipient } from "age-encryption";
+import { generateX25519Identity, identityToRecipient } from "age-encryption";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 
 const MIB = 2 ** 20;
@@ -37,7 +37,7 @@ describe.runIf(process.platform === "linux")("under a cap on memory and time", (
     ["set", "db"],
     ["import", "--prefix=shop"],
   ])("secret %s refuses an endless pipe", async (...words) => {
-    write("roster/secrets/recipients", `${await identityToRecipient(await generateIdentity())}\n`);
+    write("roster/secrets/recipients", `${await identityToRecipient(await generateX25519Identity())}\n`);
     expect(runCapped("secret", ...words)).toMatchObject({ text: expect.stringContaining("too-large") });
   });
 

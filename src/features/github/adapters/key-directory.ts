@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { link, mkdir, open, readdir, readFile, realpath, rm, writeFile } from "node:fs/promises";
 import { basename, dirname, join, sep } from "node:path";
-import { generateIdentity, identityToRecipient } from "age-encryption";
+import { generateX25519Identity, identityToRecipient } from "age-encryption";
 import { workTreeOf } from "../../../adapters/git/git-directory.ts";
 import { tryGit } from "../../../adapters/git/git-process.ts";
 import { readAgeKeyFile } from "../../../adapters/secrets/age-cipher.ts";
@@ -66,7 +66,7 @@ async function resolveLinks(path: string): Promise<string> {
 
 async function createPair(kind: KeyKind): Promise<KeyPair> {
   if (kind === "age") {
-    const identity = await generateIdentity();
+    const identity = await generateX25519Identity();
     return { private: `${identity}\n`, public: await identityToRecipient(identity) };
   }
   const pair = newKeyPair("rollcall-ci");

@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { createPrivateKey, createPublicKey } from "node:crypto";
 import { writeFileSync } from "node:fs";
-import { armor, Decrypter, generateIdentity, identityToRecipient } from "age-encryption";
+import { armor, Decrypter, generateX25519Identity, identityToRecipient } from "age-encryption";
 import { expect, it } from "vitest";
 import { parse } from "yaml";
 import { ageCipher } from "../../../../src/adapters/secrets/age-cipher.ts";
@@ -12,7 +12,7 @@ import { temporaryDirectory } from "../../../support/desired/git-fleet.ts";
 import { FLEET, node, role } from "../../../support/desired/text-files.ts";
 import { MemoryTree, shown } from "../../../support/workspace/memory-editor.ts";
 
-const identity = await generateIdentity();
+const identity = await generateX25519Identity();
 const FILES = {
   "roster/fleet.yaml": FLEET,
   "roster/secrets/recipients": `${await identityToRecipient(identity)}\n`,

@@ -1,4 +1,11 @@
-import { armor, Decrypter, Encrypter, generateIdentity, identityToRecipient } from "age-encryption";
+import {
+  armor,
+  Decrypter,
+  Encrypter,
+  generateHybridIdentity,
+  generateX25519Identity,
+  identityToRecipient,
+} from "age-encryption";
 import { describe, expect, it } from "vitest";
 import { ageCipher } from "../../../../src/adapters/secrets/age-cipher.ts";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
@@ -9,10 +16,10 @@ import { trustChanges } from "../../../../src/plan/trust/trust-changes.ts";
 import { textFiles } from "../../../support/desired/text-files.ts";
 import { FleetDesk } from "../../../support/workspace/fleet-desk.ts";
 
-const identity = await generateIdentity();
+const identity = await generateX25519Identity();
 const own = await identityToRecipient(identity);
-const leaver = await identityToRecipient(await generateIdentity());
-const joiner = await identityToRecipient(await generateIdentity());
+const leaver = await identityToRecipient(await generateX25519Identity());
+const joiner = await identityToRecipient(await generateX25519Identity());
 const cipher = ageCipher({ root: "/none", environment: { ROLLCALL_AGE_KEY: identity } });
 
 const VALUE = "the-first-password";
@@ -51,6 +58,15 @@ it("any implementation of age decrypts a file that names its readers", async () 
   const decrypter = new Decrypter();
   decrypter.addIdentity(identity);
   expect(await decrypter.decrypt(armor.decode(await cipher.encrypt(VALUE, [leaver, own])), "text")).toBe(`${VALUE}\n`);
+});
+
+it("post-quantum keys can be the readers, but not beside classic ones", async () => {
+  const hybrid = await generateHybridIdentity();
+  const recipient = await identityToRecipient(hybrid);
+  const decrypter = new Decrypter();
+  decrypter.addIdentity(hybrid);
+  expect(await decrypter.decrypt(armor.decode(await cipher.encrypt(VALUE, [recipient])), "text")).toBe(`${VALUE}\n`);
+  await expect(cipher.encrypt(VALUE, [own, recipient])).rejects.toThrow("both post-quantum and classic keys");
 });
 
 describe.each([

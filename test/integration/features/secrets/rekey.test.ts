@@ -1,4 +1,4 @@
-import { generateIdentity, identityToRecipient } from "age-encryption";
+import { generateX25519Identity, identityToRecipient } from "age-encryption";
 import { expect, it } from "vitest";
 import { ageCipher } from "../../../../src/adapters/secrets/age-cipher.ts";
 import { createRunSecrets } from "../../../../src/adapters/secrets/run-secrets.ts";
@@ -11,7 +11,7 @@ import { textFiles } from "../../../support/desired/text-files.ts";
 import { FleetDesk } from "../../../support/workspace/fleet-desk.ts";
 import { MemoryTree } from "../../../support/workspace/memory-editor.ts";
 
-const identity = await generateIdentity();
+const identity = await generateX25519Identity();
 const recipient = await identityToRecipient(identity);
 const environment = { ROLLCALL_AGE_KEY: identity };
 const cipher = ageCipher({ root: "/none", environment });

@@ -177,14 +177,15 @@ describe("an age: secret reference", () => {
   };
   beforeAll(async () => {
     identities.push(await generateX25519Identity(), await generateX25519Identity(), await generateHybridIdentity());
-    put("secrets/db.age", await encrypt("s3cr3t\n", identities[0] ?? "", identities[2] ?? ""));
+    put("secrets/db.age", await encrypt("s3cr3t\n", identities[0] ?? ""));
+    put("secrets/hybrid.age", await encrypt("s3cr3t\n", identities[2] ?? ""));
     put("secrets/armored.age", armor.encode(await encrypt("armored", identities[0] ?? "")));
   });
 
   it("decrypts the file with any of the configured identities", async () => {
     const [first = "", second = "", hybrid = ""] = identities;
     expect(await resolve("age:secrets/db.age", { ROLLCALL_AGE_KEY: first })).toEqual(value("s3cr3t"));
-    expect(await resolve("age:secrets/db.age", { ROLLCALL_AGE_KEY: hybrid })).toEqual(value("s3cr3t"));
+    expect(await resolve("age:secrets/hybrid.age", { ROLLCALL_AGE_KEY: hybrid })).toEqual(value("s3cr3t"));
     expect(await resolve("age:secrets/armored.age", { ROLLCALL_AGE_KEY: first })).toEqual(value("armored"));
     const file = join(base, "identities.txt");
     writeFileSync(file, `# created: today\r\n${second}\r\n\r\n${first.toLowerCase()}\r\n`);
