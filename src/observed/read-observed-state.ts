@@ -168,14 +168,40 @@ function readEach<Value extends { readonly node: string }>(
   for (const path of files.paths) {
     const [, node] = kind.path.exec(path) ?? [];
     if (node === undefined || known.has(node)) continue;
-    const read = parseCached(reading.before, path, files.read(path), (text) => {
-      const value = text === undefined ? null : kind.readShared?.(text, reading.shared);
-      return ofNode(node, path, kind, value ? { value } : readBy(text, kind.schema));
-    });
+    const read = readNodeFile(files, { node, path, kind }, reading);
     if ("value" in read) values.set(node, read.value);
     else reading.damaged.push({ path, ...read });
   }
   return values;
+}
+
+export function readStoredReport(files: ObservedFiles, node: string): NodeReport | undefined {
+  return readStored(files, node, REPORT);
+}
+
+export function readStoredNodeState(files: ObservedFiles, node: string): NodeState | undefined {
+  return readStored(files, node, STATE);
+}
+
+/** Reads the file of one node. A damaged file counts as absent. */
+function readStored<Value extends { readonly node: string }>(
+  files: ObservedFiles,
+  node: string,
+  kind: NodeFileKind<Value>,
+): Value | undefined {
+  const read = readNodeFile(files, { node, path: kind.pathOf(node), kind }, { before: PARSED, shared: new Map() });
+  return "value" in read ? read.value : undefined;
+}
+
+function readNodeFile<Value extends { readonly node: string }>(
+  files: ObservedFiles,
+  { node, path, kind }: { readonly node: string; readonly path: string; readonly kind: NodeFileKind<Value> },
+  { before, shared }: Omit<Reading, "damaged">,
+): Read<Value> {
+  return parseCached(before, path, files.read(path), (text) => {
+    const value = text === undefined ? null : kind.readShared?.(text, shared);
+    return ofNode(node, path, kind, value ? { value } : readBy(text, kind.schema));
+  });
 }
 
 /** Rejects a file whose content or path does not belong to the given node. */

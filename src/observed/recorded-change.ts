@@ -1,13 +1,6 @@
 import type { DataLedgerEntry } from "../model/observed/data-ledger.ts";
 import { type Marker, markerId } from "../model/observed/marker.ts";
-import {
-  type Heartbeat,
-  type NodeReport,
-  type NodeState,
-  nodeReportSchema,
-  nodeStateSchema,
-  type ReconciledRevision,
-} from "../model/observed/node-record.ts";
+import type { Heartbeat, NodeReport, NodeState, ReconciledRevision } from "../model/observed/node-record.ts";
 import {
   DATA_LEDGER_FILE,
   FLEET_STATE_FILE,
@@ -20,6 +13,7 @@ import { isActionUnit } from "../model/operator-action.ts";
 import type { ObservedFiles } from "../ports/observed-store.ts";
 import { mergedReport, type NewReport } from "./merge-report.ts";
 import { moveRenamedNodeData, type ObservedState, type RenamedNode } from "./observed-state.ts";
+import { readStoredNodeState, readStoredReport } from "./read-observed-state.ts";
 import { dataLedgerText, nodeReportText, nodeStateText, reconciledText } from "./stored-files.ts";
 
 /** A pending change to observed state, other than a rollout event. It is replayed on top of concurrent writes. */
@@ -121,14 +115,6 @@ function readInto(
   if (state !== undefined) observedState.states.set(node, state);
 }
 
-export function readStoredReport(files: ObservedFiles, node: string): NodeReport | undefined {
-  return nodeReportSchema.safeParse(jsonIn(files, nodeReportPath(node))).data;
-}
-
-export function readStoredNodeState(files: ObservedFiles, node: string): NodeState | undefined {
-  return nodeStateSchema.safeParse(jsonIn(files, nodeStatePath(node))).data;
-}
-
 /** Serializes the changed state to file contents, keyed by path. */
 export function changedFiles({ states, reports, reconciled, dataLedger }: MutableObservedParts): Map<string, string> {
   return new Map([
@@ -188,12 +174,4 @@ export function markerInvalidationWrites(
   const affected = loadAffectedState(files, stillCurrent);
   for (const doubt of stillCurrent) applyChange(affected, doubt);
   return changedFiles(affected);
-}
-
-function jsonIn(files: ObservedFiles, path: string): unknown {
-  try {
-    return JSON.parse(files.read(path) ?? "null");
-  } catch {
-    return null;
-  }
 }

@@ -1,3 +1,4 @@
+import { once } from "../../kit/cached.ts";
 import { parseJson } from "../../kit/parse-json.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { type ProbeQuery, probeAnswerLines } from "../../model/node/probe.ts";
@@ -36,21 +37,19 @@ done`,
 
 /**
  * Parses a node's secret histories. Each file is named after a hash of its subject, so the subject is recovered by
- * trying `subjects` and parts of the resource id.
+ * trying parts of the resource id, and then `subjects`.
  */
 export function secretHistories(facts: NodeFacts, subjects: () => readonly string[]): readonly SecretHistory[] {
-  const lines = probeAnswerLines(SECRET_HISTORIES, facts);
-  if (lines.length === 0) return [];
+  const byFile = once(() => new Map(subjects().map((subject) => [secretHistoryPath(subject), subject])));
 
-  const byFile = new Map(subjects().map((subject) => [secretHistoryPath(subject), subject]));
-  return lines.flatMap((line) => {
+  return probeAnswerLines(SECRET_HISTORIES, facts).flatMap((line) => {
     const [, file = "", json = ""] = /^([\w/-]{1,100}) (.*)$/s.exec(line) ?? [];
     const { values } = Object(parseJson(json)) as { readonly values?: unknown };
     return Object.entries(Object(values)).flatMap(([key, hashes]) => {
       const [, resource, reference] = /^(.+) ((?:env|file|age):.+)$/s.exec(key.slice(0, 5000)) ?? [];
       if (resource === undefined || reference === undefined || !Array.isArray(hashes)) return [];
       const subject =
-        byFile.get(file) ?? subjectsIn(resource).find((candidate) => secretHistoryPath(candidate) === file) ?? null;
+        subjectsIn(resource).find((candidate) => secretHistoryPath(candidate) === file) ?? byFile().get(file) ?? null;
       return { file, resource, reference, subject, hashes: hashes.map(String) };
     });
   });

@@ -14,7 +14,7 @@ import {
   wasComparedWithMarker,
 } from "../../../observed/found-drift.ts";
 import { mergedReport } from "../../../observed/merge-report.ts";
-import { readStoredNodeState, readStoredReport } from "../../../observed/recorded-change.ts";
+import { readStoredNodeState, readStoredReport } from "../../../observed/read-observed-state.ts";
 import { isDrift, unitOfItem } from "../../../observed/recorded-items.ts";
 import { nodeReportText } from "../../../observed/stored-files.ts";
 import { unitModeOf } from "../../../plan/status/excluded-findings.ts";

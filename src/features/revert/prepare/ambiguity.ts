@@ -63,14 +63,13 @@ export async function findChangeOutsideRoleFiles(
 
   const nodesIn = (state: DesiredState | null) => state?.nodes.filter((node) => renderingOf(state, unit, node)) ?? [];
   for await (const { commit, before, after } of changesOf({ units: [unit] }, ports)) {
-    const had = loadDesired(before).state;
-    const has = loadDesired(after).state;
-    if (isGiven && nodesIn(had).length === 0 && nodesIn(has).length > 0)
+    if (isGiven && nodesIn(loadDesired(before).state).length === 0 && nodesIn(loadDesired(after).state).length > 0)
       return { why: `a group gave ${unit} to its nodes`, commits: [commit] };
     if (earlier.content(name, before) !== earlier.content(name, after)) return null;
 
     // A new peer or a rotated secret is no release.
-    const states = [loadWithPeers(before, after, name)?.state ?? had, has] as const;
+    const has = loadDesired(after).state;
+    const states = [loadWithPeers(before, after, name)?.state ?? loadDesired(before).state, has] as const;
     const isAssignedInBoth = states.every((state) => nodesIn(state).length > 0);
     if (isAssignedInBoth && !renderAlike(states, unit, nodesIn(has)))
       return { why: `the last change of ${unit} is a value outside the role`, commits: [commit] };
