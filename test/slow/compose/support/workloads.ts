@@ -206,6 +206,14 @@ export const PASSWORDS = { PASSWORD_1: "first-password", PASSWORD_2: "second-pas
 
 const SET_PASSWORD = `echo "alter user postgres password :'new'" | psql -U postgres -v ON_ERROR_STOP=1 -c '\\getenv new DB_PASSWORD' -f -`;
 
+const postgres = (name: string, password: number): object => ({
+  image: `${REGISTRY}/postgres:17`,
+  restart: "unless-stopped",
+  environment: { POSTGRES_PASSWORD: `$PASSWORD_${password}` },
+  volumes: [`/srv/${name}:/var/lib/postgresql/data`, `/run/${name}:/var/run/postgresql`],
+  healthcheck: { test: "pg_isready -h 127.0.0.1", interval: "1s", start_period: "60s" },
+});
+
 function database(
   name: string,
   title: string,
@@ -216,17 +224,10 @@ function database(
   const env = Object.fromEntries(
     Object.keys(PASSWORDS).map((variable) => [variable, { secret_ref: `env:${variable}` }]),
   );
-  const db = (version: number): object => ({
-    image: `${REGISTRY}/postgres:17`,
-    restart: "unless-stopped",
-    environment: { POSTGRES_PASSWORD: `$PASSWORD_${version}` },
-    volumes: [`/srv/${name}:/var/lib/postgresql/data`, `/run/${name}:/var/run/postgresql`],
-    healthcheck: { test: "pg_isready -h 127.0.0.1", interval: "1s", start_period: "60s" },
-  });
   return {
     title: `a database whose password ${title}`,
     stack: { env, ...stack },
-    services: (version) => ({ [name]: db(version), ...others(`$PASSWORD_${version}`) }),
+    services: (version) => ({ [name]: postgres(name, version), ...others(`$PASSWORD_${version}`) }),
     proof: () => "docker exec work-app-1 wget -qO- 127.0.0.1:8000/cgi-bin/index.cgi | grep -q rows=0",
     ...rest,
   };
@@ -264,10 +265,11 @@ const PASSWORD_WORKLOADS: readonly Workload[] = [
       },
     ],
   }),
+  // A new value of that password is refused, which database-passwords.test.ts covers.
   database("unused", "nothing uses", () => ({}), {
     replacesDatabase: true,
-    proof: (version) =>
-      `docker exec work-unused-1 env | grep -qx POSTGRES_PASSWORD=${PASSWORDS[`PASSWORD_${version}`]}`,
+    services: (version) => ({ unused: { ...postgres("unused", 1), labels: { release: `${version}` } } }),
+    proof: (version) => `docker inspect -f '{{.Config.Labels.release}}' work-unused-1 | grep -qx ${version}`,
   }),
 ];
 
