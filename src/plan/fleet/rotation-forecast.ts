@@ -66,7 +66,10 @@ function forecastSecret(shared: SharedSecret, input: ForecastInput, context: Pla
   const { secret } = shared;
   const holders = listHolders(shared, context);
   const isNew = (holder: Holder): boolean => hadOtherValue(holder, secret, input);
-  const lacking = holders.filter((holder) => holder.isLeaving || isNew(holder) || lacksValue(holder, secret, context));
+  const lacking = holders.filter(
+    (holder) =>
+      holder.isLeaving || (!hasRevertedValue(holder, input) && (isNew(holder) || lacksValue(holder, secret, context))),
+  );
 
   const candidates = Map.groupBy(
     lacking.filter(({ part }) => part === "setter"),
@@ -99,6 +102,15 @@ function forecastSecret(shared: SharedSecret, input: ForecastInput, context: Pla
       }),
     );
   });
+}
+
+/** Returns whether a node still has the version that a revert brings back, and has not been compared with it since. */
+function hasRevertedValue({ plan, node }: Holder, { state, observedState }: ForecastInput): boolean {
+  const { id } = plan.unit;
+  const digest = assignmentIn(state, id, node)?.digest;
+  const marker = observedState.states.get(node)?.markers.find(({ unit }) => unit === id);
+  const isVerified = marker?.result === "converged" && marker.proved?.digest === digest;
+  return isVerified && observedState.reports.get(node)?.digests[id] !== digest;
 }
 
 function hadOtherValue({ plan, node }: Holder, secret: string, { baseState: base, state }: ForecastInput): boolean {

@@ -90,6 +90,12 @@ export class Availability {
     );
   }
 
+  /** Returns whether a role is drained on other nodes, behind which it has only this one. */
+  isOnlyBackend(role: Role, node: string): boolean {
+    const isBalancedElsewhere = this.hosts(role, node).some((host) => host !== node);
+    return isBalancedElsewhere && this.#balancedCapacity(role.name, node).members === 1;
+  }
+
   /** Lists the roles for which nodes that are marked down are still in their load balancers, as long as another node serves. */
   listUndrainedDownNodes(): readonly BalancedDownNode[] {
     return this.listBalancedDownNodes().filter(({ hasSubstitute }) => hasSubstitute);

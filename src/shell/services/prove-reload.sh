@@ -34,7 +34,7 @@ rc_my_guard_server() {
   case $? in 0 | 126 | 127) return 0 ;; esac
   refusal=$(printf '%s\n' "${refusal:-its validate has failed}" | tail -n 3 | rc_tail 1500 | rc_my_join_lines)
   [ "$guarded" = "$unit" ] || who="$guarded would restart with it, and"
-  rc_fail config-refused "$unit keeps running with the change, because $who refuses its earlier files: $refusal"
+  rc_fail config-refused "$unit keeps running as it is, because $who refuses its earlier files: $refusal"
 }
 
 rc_my_join_lines() {

@@ -77,7 +77,7 @@ describe("nginx", () => {
     await host.applies(restarted("good"));
     await host.sh("echo 'nonsense;' >>/etc/nginx/conf.d/shop.conf");
     const health = ["curl -s 127.0.0.1:8081 | grep -q good"];
-    const message = /nginx.service keeps running with the change.*unknown directive "nonsense"/;
+    const message = /nginx.service keeps running as it is.*unknown directive "nonsense"/;
     await host.fails(restarted("bad"), message, { health, rollout: { health_timeout: "2s" } });
     expect(await served(8081)).toBe("bad");
   });

@@ -223,7 +223,7 @@ class Days {
 
     expect(this.#model.stack.mode, "a role that only observes closes a port").toBe("enforce");
     for (const { node } of this.#team.sent.filter(({ steps }) => steps.some(({ role }) => role === "stack"))) {
-      const getsEarlierVersion = new RegExp(`of role:stack \\(commit \\w+\\) is restored on ${node}:`).test(text);
+      const getsEarlierVersion = new RegExp(`of role:stack \\(commit \\w+\\) is applied on ${node}:`).test(text);
       const isUnapproved = getsEarlierVersion && when === "now" && this.#model.stages === "approval";
 
       const { containers, configurations } = this.#team.nodes.get(node).engine;

@@ -16,6 +16,7 @@ export const PLAN_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "rotation-waits": "The role that sets a password will wait, because a role that needs the new value cannot get it.",
   "split-variable":
     "One variable changes two roles on different nodes. If they must agree on it, requests fail in between.",
+  "no-live-node": "A role with a service loses nodes in the last stage, and all its other nodes there are marked down.",
   "reboot-gap": "A node may reboot that is the only one of a role with a service in the last stage.",
   "rotation-gap": "Nodes get a new password one after the other, so some logins fail in between.",
   "drain-renamed": "Drain commands get a node's new name at once, and fail until the load balancer knows it.",

@@ -22,7 +22,9 @@ export function blockLines(
   return [
     "",
     "> [!CAUTION]",
-    "> A merge will be refused, and no node is changed.",
+    blocks.every(({ code }) => code === "behind-main")
+      ? "> This plan is out of date, and a merge would do something else."
+      : "> A merge will be refused, and no node is changed.",
     "",
     ...truncatedLines(blocks, detail, (finding) => findingLine(finding, frame, detail), pluralizer("problem")),
     ...(blocks.some(({ code }) => BUMP_FIXABLE_CODES.includes(code)) ? [BUMP] : []),

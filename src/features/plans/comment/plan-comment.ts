@@ -8,6 +8,7 @@ import { code, joinPhrases, phrase, phraseMarkdown } from "../../../output/text/
 import { truncateText } from "../../../output/text/truncate-text.ts";
 import { firstRunEscalations } from "../../../plan/document/escalation.ts";
 import type { PlanDifference, TrustDifference } from "../document/plan-diff.ts";
+import { GAP_CODES } from "../document/service-gaps.ts";
 import { needsReview } from "../overview/commands.ts";
 import type { Triggers } from "../overview/course.ts";
 import { type PlanOverview, planOverview } from "../overview/plan-overview.ts";
@@ -138,9 +139,6 @@ function trustLines(
     return { shown: [...shown, "- … and **their addresses and host keys, which nobody can review here**"], folded: [] };
   return { shown, folded: fold("Addresses and host keys of the new nodes", trustSection(identities).lines) };
 }
-
-/** The warnings which say that requests fail. */
-const GAP_CODES: readonly string[] = ["rotation-gap", "split-variable", "reboot-gap"];
 
 /** A gap comes before the changes. Warnings that main has already are no matter for this review. */
 function warningSections(

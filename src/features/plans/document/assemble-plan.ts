@@ -48,8 +48,8 @@ import { exclusiveRoleWarnings } from "./neighbor-notes.ts";
 import { type LeavingNode, planDecisions } from "./plan-decisions.ts";
 import { plannedSchedules } from "./planned-schedules.ts";
 import { NO_ITEMS, plannedUnit, type UnitContext } from "./planned-unit.ts";
-import { rebootGapWarnings } from "./reboot-gaps.ts";
 import { withRoutineChecks } from "./routine-checks.ts";
+import { noLiveNodeWarnings, rebootGapWarnings } from "./service-gaps.ts";
 import { splitVariableWarnings } from "./split-variables.ts";
 import { stackWarnings } from "./stack-warnings.ts";
 import { undeclaredDataBlocks } from "./undeclared-data.ts";
@@ -120,6 +120,7 @@ export function assemblePlan(source: PlanSource): PlanDocument {
       ...crossNodeWarnings(source),
       ...splitVariableWarnings(causes, units),
       ...rebootGapWarnings(statements, state),
+      ...noLiveNodeWarnings(source),
     ],
     trust: [...source.trust],
     decisions: planDecisions(decided, leavingNodes(source), [
@@ -307,9 +308,7 @@ function unitsOf(
     items: source.items,
     repairs: source.repairs,
     availability: source.availability,
-    witnesses: [
-      ...new Set(listWitnesses(source.state, source.observedState, source.now).map(({ unit }) => unit)),
-    ].sort(),
+    witnesses: listGuardingRoles(source),
     nodeDurations: nodeDurations(source.observedState),
     scheduleMs: source.scheduleMs,
   };
@@ -321,6 +320,14 @@ function unitsOf(
     for (const node of new Set(attemptedWaves(plan).flat())) addToGroup(before, node, plan.unit.id);
   }
   return plans.flatMap(({ unit }) => planned.get(unit.id) ?? []);
+}
+
+/** Lists the roles whose health checks a run can read. Those of a node that did not answer last time guard nothing. */
+function listGuardingRoles({ state, observedState, now, asked }: PlanSource): readonly string[] {
+  const answers = (node: string): boolean =>
+    asked?.has(node) === true || (observedState.heartbeats.get(node)?.failing_since ?? null) === null;
+  const readable = listWitnesses(state, observedState, now).filter(({ node }) => answers(node));
+  return [...new Set(readable.map(({ unit }) => unit))].sort();
 }
 
 /**

@@ -74,7 +74,7 @@ export function crossingDrainNotes(groups: readonly PlannedGroup[], state: Desir
   });
 }
 
-/** Names the nodes that are changed in service, because a drain would leave their role without any. */
+/** Names the nodes for which no other one serves: the last live node is changed in service, and an only one is drained. */
 export function lastLiveNotes(
   unit: Unit,
   nodes: readonly string[],
@@ -86,13 +86,18 @@ export function lastLiveNotes(
 
   return changing.flatMap((node) => {
     const drained = availability.drained(unit, node);
-    return availability
+    const outages = drained
+      .filter((role) => availability.isOnlyBackend(role, node))
+      .map(({ name }) => `${node} is the only backend of ${unitOfOwner(name)}, so requests fail while it is drained`);
+
+    const spared = availability
       .disturbed(unit, node)
       .filter((role) => availability.isLastLive(role.name, node) && !drained.includes(role))
       .filter((role) => availability.hosts(role, node).some((host) => host !== node))
       .map(({ name }) => {
         const caveat = availability.pool(name, node).length > 1 ? ", unless another is back by then" : "";
-        return `${node} is the last live node of ${unitOfOwner(name)}, so it is changed without a drain${caveat}`;
+        return `${node} is the last live node of ${unitOfOwner(name)}, so it is changed without a drain and requests may fail${caveat}`;
       });
+    return [...outages, ...spared];
   });
 }

@@ -236,7 +236,7 @@ function downgradeNotes(
 
 function repairNote(version: VerifiedVersion, { nodes, items }: PlannedGroup): string {
   const changed = items.flatMap(({ resource, verb }) => (verb === "noop" ? [] : resource));
-  return `while this change waits, ${describeVersion(version)} is restored on ${abbreviateList(nodes)}: ${abbreviateList(changed, MAX_REPAIRED)}`;
+  return `while this change waits, ${describeVersion(version)} is applied on ${abbreviateList(nodes)}: ${abbreviateList(changed, MAX_REPAIRED)}`;
 }
 
 const MAX_REPAIRED = 10;

@@ -7,6 +7,7 @@ import { dropsApproval } from "../../../plan/trust/trust-facts.ts";
 import { resourceType } from "../../../resources/index.ts";
 import { isWithdrawal } from "../../../resources/user/withdrawal.ts";
 import { NODE_NAME } from "../document/plan-causes.ts";
+import { GAP_CODES } from "../document/service-gaps.ts";
 import { changesNode, isUnderway } from "../parts/performed-work.ts";
 import type { Causes } from "./causes.ts";
 import { type ChangedValues, type Clause, changedNodes, clausesOf } from "./clauses.ts";
@@ -116,8 +117,7 @@ function alarmsOf({ document, units, commands, earlier }: HeadlineSource, newNod
     schedules.length > 0 && "recurs without further review",
     units.some((unit) => unit.groups.length > 0 && isIrreversible(unit)) && "irreversible",
     decisions.some((decision) => decision.code === "overwrites") && "overwrites manual changes",
-    warnings.some((warning) => warning.code === "rotation-gap") && "interrupts logins",
-    warnings.some((warning) => ["split-variable", "reboot-gap"].includes(warning.code)) && "may interrupt requests",
+    warnings.some(({ code }) => GAP_CODES.includes(code)) && "may interrupt requests",
     others.some(dropsApproval) && "drops an approval",
     others.some((change) => change.code === "signatures" && change.to === "off") && "turns signatures off",
     others.some(isAccessChange) && "changes access",

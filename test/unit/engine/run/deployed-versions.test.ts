@@ -96,7 +96,7 @@ describe("while a change of a role waits for approval", () => {
     expect(flat((await staged.desk.board()).text)).toContain("p1 differs from version 1 of role:web");
     const { plan, run } = await staged.reconcileAsPlanned();
     expect(flat(plan.text)).toMatch(
-      /version 1 of role:web \(commit \w+\) is restored on p1: file:\/etc\/a, file:\/etc\/b/,
+      /version 1 of role:web \(commit \w+\) is applied on p1: file:\/etc\/a, file:\/etc\/b/,
     );
     expect([run.exit, staged.text("p1", "/etc/a"), staged.text("p1", "/etc/b")]).toEqual([0, "one", "b"]);
     expect([(await staged.desk.audit()).exit, run.next]).toEqual([0, ["rollcall rollout promote role:web"]]);

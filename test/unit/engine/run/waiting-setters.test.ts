@@ -533,6 +533,20 @@ describe.each(["env", "age"])("with an %s secret", (kind) => {
         expect(await team.findings()).toEqual([expect.stringMatching(GAP)]);
       });
 
+      it("states no gap for the revert of a value that the clients never got", async () => {
+        const stages = [STAGES[0], { name: "production", approval: "manual" }];
+        const team = await start({ fleet: { stages }, rolesOf: { sdb: ["db"], sw: ["app"], ...ROLES_OF } });
+        for (const role of ["role:db", "role:app"]) await team.desk.signal("promote", role);
+        await team.desk.reconcile();
+        const before = Object.entries(team.desk.files).filter(([path]) => path.endsWith(".age"));
+        await team.rotate("new");
+        expect(team.values()).toEqual(["new", "new", "old", "old", "old"]);
+
+        team.desk.earlier = team.desk.files;
+        team.merge(Object.fromEntries(before));
+        expect(await team.findings()).toEqual([expect.stringContaining("role:app on sw has the old value")]);
+      });
+
       it("predicts no wait for clients that only await the same approval", async () => {
         const team = await start({ fleet: { stages: [{ name: "production", approval: "manual" }] } });
         for (const unit of ["role:db", "role:app"]) await team.desk.signal("promote", unit);

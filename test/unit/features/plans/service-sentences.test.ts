@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { installedSite, type ServedSite } from "../../../support/engine/served-site.ts";
+import { DRAIN, installedSite, type ServedSite } from "../../../support/engine/served-site.ts";
 
 const CERTIFICATE = `-----BEGIN CERTIFICATE-----
 MIIBozCCAUigAwIBAgIUYzDk8JytWOWaknIpz9FrsZXdZ8QwCgYIKoZIzj0EAwIw
@@ -33,6 +33,25 @@ it("the plan names the roles whose checks guard a change, or says that none does
   expect(await planOf(unchecked, { db: NOTE })).toContain("No health check guards it.");
 });
 
+it("the checks of a node that does not answer are not promised", async () => {
+  const site = await installedSite();
+  site.desk.faults = [{ node: "lb", fault: "unreachable" }];
+  await site.desk.audit();
+  expect(await planOf(site, { db: NOTE })).toContain("Checked by the health checks of role web after each wave.");
+});
+
+it.each([
+  { nodes: ["w1"], fails: true },
+  { nodes: ["w1", "w2"], fails: false },
+])("the plan says that requests fail while $nodes are drained in turn: $fails", async ({ nodes, fails }) => {
+  const site = await installedSite({ web: { nodes, keys: { drain: DRAIN } } });
+  const outage = "w1 is the only backend of role:web, so requests fail while it is drained";
+  expect((await planOf(site, { web: NOTE })).includes(outage)).toBe(fails);
+
+  await site.reconcile();
+  expect(site.events).toContain("out w1");
+});
+
 it.each([
   { place: "different nodes", nodes: ["lb"], warns: true },
   { place: "the same nodes", nodes: ["w1", "w2", "w3"], warns: false },
@@ -42,6 +61,18 @@ it.each([
   const site = await installedSite(roles, { vars: { port: 8080 } });
   site.fleet = { vars: { port: 8090 } };
   expect((await planOf(site, {})).includes("if they must agree on it, requests fail in between")).toBe(warns);
+});
+
+it.each([
+  { nodes: ["w2"], warns: true },
+  { nodes: ["w2", "w3"], warns: false },
+])("a role that keeps $nodes, of which w2 is marked down, gets a warning: $warns", async ({ nodes, warns }) => {
+  const site = await installedSite({ web: { hasService: true } });
+  site.nodeKeys = { w2: { down: { reason: "disk", by: "ann", since: "2026-11-30T00:00:00Z", recheck: "never" } } };
+  expect(await planOf(site, {})).not.toContain("no-live-node");
+
+  const text = await planOf(site, { web: { nodes } });
+  expect(text.includes("without w1, w3, role:web is left only on nodes that are marked down: w2")).toBe(warns);
 });
 
 it("a certificate is shown as its names and its expiry", async () => {
