@@ -41,6 +41,8 @@ export interface IsolatedVisit {
   /** The node with all of its units. */
   readonly whole: NodeWork;
   readonly ignores: DriftIgnoreMatcher;
+  /** The ids of the health checks that only the witnesses judge. */
+  readonly awaitingCure?: ReadonlySet<string> | undefined;
   /**
    * Whether the run has started something that services may be waiting for. It is missing if no crash may end the visit's
    * waits, as when several roles share them.
@@ -161,7 +163,8 @@ export class Isolation {
 
   /** The visit of a role does not run the slow checks of others until it is confirmed. */
   #isJudged({ resource, item }: DriftEntry): boolean {
-    const { whole, ignores } = this.#visit;
+    const { whole, ignores, awaitingCure } = this.#visit;
+    if (awaitingCure?.has(resource.spec.id)) return false;
     if (this.#policy.appliesRole && resourceType(resource.spec.type).sideEffects?.areUnknown) return false;
     return ignores(whole.node.name, item) === undefined;
   }

@@ -43,6 +43,16 @@ export function withSharedHealthExpectation(
   return { ...observed, work: { ...work, health: { passed, tolerated, running } } };
 }
 
+/** Treats these checks as having failed before the change, although the last reading may have passed by chance. */
+export function withToleratedChecks(observed: ObservedNode, ids: ReadonlySet<string> = new Set()): ObservedNode {
+  const { work } = observed;
+  if (ids.size === 0) return observed;
+
+  const passed = new Set(work.health?.passed).difference(ids);
+  const tolerated = ids.union(new Set(work.health?.tolerated));
+  return { ...observed, work: { ...work, health: { ...work.health, passed, tolerated } } };
+}
+
 export function isSteady({ isUp, lacksDaemon, isCrashLooping, crashed }: ServiceState): boolean {
   return isUp && !lacksDaemon && !isCrashLooping && crashed === null;
 }

@@ -63,6 +63,8 @@ export class CheckCache {
   readonly #observedState: CheckedFleet["observedState"];
   readonly #statesBefore: ObservedState["states"];
   readonly now: Date;
+  /** The ids of each node's health checks that are expected to fail until another role has followed. Only witnesses judge them. */
+  awaitingCure: ReadonlyMap<string, ReadonlySet<string>> = new Map();
   /** The nodes that have answered a check in this run. */
   readonly #answered = new Set<string>();
   readonly #checks = new Map<string, { readonly observation: NodeObservation; readonly at: number }>();

@@ -9,6 +9,7 @@ import type { Unit } from "../../units/contract.ts";
 import { confirmDamage } from "../isolation/confirm-damage.ts";
 import { withDamage } from "../isolation/describe-damage.ts";
 import type { Isolation } from "../isolation/isolation.ts";
+import { withToleratedChecks } from "../node/health-expectation.ts";
 import { buildNodeReport } from "../node/node-report.ts";
 import { compareWithFacts, driftReport, type ObservedNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
@@ -140,7 +141,7 @@ async function findFailures(visits: readonly AppliedVisit[], { unit, cache, run 
   const failures = await inParallel(answered, run.parallel, async (visit) => {
     const observed = cache.observedFor(unit, visit.target.node);
     if (observed === null) return [];
-    const found = withRestartsSince(observed, visit);
+    const found = withToleratedChecks(withRestartsSince(observed, visit), cache.awaitingCure.get(visit.target.node));
     const judged = await judgeOtherRoles({ visit, found, outcome: outcomeWithoutSteps(found, run) }, run);
     const { outcome } = judged;
     if (outcome.outcome === "converged") return [];

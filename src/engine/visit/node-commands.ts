@@ -68,7 +68,7 @@ export async function isServing(
   if (marker !== undefined && marker.machine_id !== observed.facts.identity.machineId) return false;
 
   // After a rollback the node lacks what only the new version has, checks included.
-  const applied = marker?.proved?.resources ?? [];
+  const applied = (marker?.proved?.resources ?? []).filter(({ id }) => !cache.awaitingCure.get(name)?.has(id));
   return !observed.entries.some(
     ({ resource: { spec }, item }) =>
       applied.some(({ id }) => id === spec.id) &&

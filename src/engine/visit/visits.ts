@@ -10,7 +10,7 @@ import { isHealthCheck } from "../../resources/health-check.ts";
 import type { Unit } from "../../units/contract.ts";
 import { isIndependentAgent, isParcel } from "../../units/unit-predicates.ts";
 import { withMissingBackup } from "../node/ask-repository.ts";
-import { withHealthExpectation } from "../node/health-expectation.ts";
+import { withHealthExpectation, withToleratedChecks } from "../node/health-expectation.ts";
 import { buildNodeReport } from "../node/node-report.ts";
 import { isTakeover, type NodeObservation, type ObservedNode } from "../node/observe-node.ts";
 import { withWayToOutput } from "../node/program-output.ts";
@@ -151,7 +151,8 @@ export class Visits {
     const { digest } = target;
     const change = { unit, digest, earlier };
     const expected = withHealthBeforeInterruption(withHealthExpectation(found, earlier, digest), change);
-    const checked = asCompanion(expected, attempt.asCompanion);
+    const awaitingCure = this.checks.awaitingCure.get(target.node);
+    const checked = asCompanion(withToleratedChecks(expected, awaitingCure), attempt.asCompanion);
 
     // An earlier attempt may have broken another role, even if no step is left for this one.
     const hasChanges = checked.entries.some(({ finding }) => finding.verb !== "noop");
@@ -159,6 +160,7 @@ export class Visits {
     const isolated = {
       ...change,
       neighbors,
+      awaitingCure,
       ...(!isParcel(unit) && { followsStart: this.#started.precede(unit, target.node) }),
     };
     const isolation = mayBreak ? await this.checks.isolate(checked, isolated, run) : null;
@@ -207,7 +209,11 @@ export class Visits {
 
     const last = this.checks.forAllUnits(after);
     if (!isUnreachable) this.checks.store(first.node, last, run);
-    return buildNodeReport(last.observed, run.secrets);
+
+    // A node that waits for a cure must not count against `max_unavailable`, or the cure could not continue.
+    const awaitingCure = this.checks.awaitingCure.get(first.node);
+    const entries = last.observed.entries.filter(({ resource }) => !awaitingCure?.has(resource.spec.id));
+    return buildNodeReport(awaitingCure ? { ...last.observed, entries } : last.observed, run.secrets);
   }
 
   /** Notes what the rest of the run must know about a finished visit. */
@@ -311,6 +317,13 @@ export class Visits {
     const result = previous.then(() => runNodeCommand(name, { what, text }, this.checks, run));
     this.#commands.set(name, result);
     return result;
+  }
+
+  /** Leaves the rollback script of a visit on its node for a later run. */
+  keepRollback(node: string, unit: string): void {
+    const others = new Set(this.#rollbacks.get(node)).difference(new Set([unit]));
+    if (others.size === 0) this.#rollbacks.delete(node);
+    else this.#rollbacks.set(node, others);
   }
 
   /** Deletes the rollback scripts of successful visits at the end of a run, when nothing can use them any more. */

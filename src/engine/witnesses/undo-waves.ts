@@ -6,7 +6,7 @@ import type { Marker } from "../../model/observed/marker.ts";
 import { rolloutId } from "../../model/unit.ts";
 import { hasDrainRecord } from "../../plan/waves/drain-record.ts";
 import { waveConcurrency } from "../../plan/waves/wave-concurrency.ts";
-import { putBackNode, putBackVisit } from "../run/put-back.ts";
+import { putBackNode, putBackReturnedNode, putBackVisit } from "../run/put-back.ts";
 import type { DrainContext, WitnessedWave } from "../run/rollout-run.ts";
 import { WaveDrains } from "../run/wave-drains.ts";
 import type { AppliedVisit } from "../visit/late-failures.ts";
@@ -68,6 +68,12 @@ export async function undoChanges(
 ): Promise<readonly UndoneChange[]> {
   const undone: UndoneChange[] = [];
 
+  // If the run dies while it undoes a cure, the next one must still find the cause unfinished.
+  for (const change of changes) {
+    const marker = unfinishedMarker(change, "begun");
+    if (marker !== null) drainContext().recorder.mark(change.visit.target.node, marker);
+  }
+
   for (const [wave, own] of Map.groupBy(changes.toReversed(), (change) => change.wave)) {
     const { unit, context } = wave;
     const { visits, recorder, run, onNode } = context;
@@ -87,6 +93,10 @@ export async function undoChanges(
       if (result.newReport !== null) recorder.report(node, result.newReport);
       undone.push({ wave, visit, result });
       await drains.finish(node, undefined, true);
+
+      // A node that releases a role is left out of service, without a record of that.
+      const hasRoleAgain = visit.target.action === "release" && result.outcome.outcome === "rolled-back";
+      if (hasRoleAgain) for (const failed of await putBackReturnedNode(unit.id, node, drainContext())) onNode(failed);
     });
   }
   return undone;
@@ -143,5 +153,19 @@ export async function settleUndoneNodes(waves: readonly WitnessedWave[], context
   for (const name of names.filter((node) => hasDrainRecord(recorder.observedState, node))) {
     const failed = (await putBackNode(name, context)).filter(({ failure }) => failure !== null);
     for (const attempt of failed) waves[0]?.context.onNode(putBackVisit(attempt, ([unit]) => unit));
+  }
+}
+
+/** Leaves changes as a killed run does, so that the next one judges them by the same checks, and can roll them back. */
+export function leaveUnjudged(waves: readonly WitnessedWave[], { recorder, visits }: DrainContext): void {
+  for (const change of listMadeChanges(waves.filter(({ isRepair }) => !isRepair))) {
+    const { node } = change.visit.target;
+    const { id, digest } = change.wave.unit;
+    const marker = unfinishedMarker(change, "begun");
+    if (marker === null) continue;
+
+    recorder.mark(node, marker);
+    recorder.append(id, digest, nodeStartedEvent(node, marker));
+    visits.keepRollback(node, id);
   }
 }

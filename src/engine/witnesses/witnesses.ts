@@ -1,26 +1,17 @@
 import { stageOf } from "../../desired/stage-of.ts";
-import { stableJson } from "../../kit/stable-json.ts";
 import type { WitnessFinding } from "../../model/node/witness-finding.ts";
-import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
-import { rolloutId } from "../../model/unit.ts";
 import type { ReadyUnitPlan } from "../../plan/fleet/attempts.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { visitKey } from "../../plan/waves/purpose.ts";
 import {
   findDueCures,
   findUnpromotedCure,
+  hasOnlyRemoteCures,
   isCureComing,
   mayCure,
   selectBeforeVerdict,
 } from "../../plan/witnesses/cures.ts";
 import { type Witness, witnessKey } from "../../plan/witnesses/witness.ts";
-import {
-  isRecordedIn,
-  isWaived,
-  lastWitnessesEvent,
-  listWitnessesEventsOfRun,
-  witnessesEvent,
-} from "../../plan/witnesses/witness-log.ts";
 import { assignmentIn, nodeIn } from "../../units/assignment-in.ts";
 import type { Unit } from "../../units/contract.ts";
 import { healthCheckPasses } from "../node/health-expectation.ts";
@@ -29,7 +20,9 @@ import type { RunPlans } from "../run/run-plans.ts";
 import { DrainWitnesses } from "./drain-witnesses.ts";
 import { findFailingWitnesses } from "./failing-witnesses.ts";
 import { describeSeconds, findingOf, type Incident, nameWitnesses, witnessFailure } from "./incident.ts";
+import { leaveUnjudged, whyWavesStay } from "./undo-waves.ts";
 import { failChange } from "./verdict.ts";
+import { WitnessLedger } from "./witness-ledger.ts";
 import { WitnessPanel } from "./witness-panel.ts";
 import { isFailing, type Reading, WitnessReader } from "./witness-reader.ts";
 
@@ -40,6 +33,7 @@ export class Witnesses implements WaveWitnesses {
   readonly #plans: RunPlans;
   readonly #reader: WitnessReader;
   readonly #panel: WitnessPanel;
+  readonly #ledger: WitnessLedger;
   readonly #drained: DrainWitnesses;
   /** Whether the checks have been read since the last change that they did not guard. */
   #hasBaseline = false;
@@ -50,6 +44,7 @@ export class Witnesses implements WaveWitnesses {
   #incident: Incident | null = null;
   /** The running waves that a drain has stopped, with the checks that it broke. */
   readonly #stoppedByDrain = new Map<WitnessedWave, readonly Witness[]>();
+  #awaitingCure: readonly Witness[] = [];
   /** The checks that failed after the last wave without counting, so that they have guarded nothing. */
   #uncounted: readonly Witness[] = [];
   /** The checks whose nodes were silent before the change, until that has been reported. */
@@ -61,6 +56,7 @@ export class Witnesses implements WaveWitnesses {
     this.#plans = plans;
     this.#reader = new WitnessReader(context);
     this.#panel = new WitnessPanel(context, this.#reader);
+    this.#ledger = new WitnessLedger(context, this.#panel);
     this.#drained = new DrainWitnesses(this.#panel, this.#reader);
   }
 
@@ -69,7 +65,11 @@ export class Witnesses implements WaveWitnesses {
   }
 
   async admit(wave: WitnessedWave): Promise<boolean> {
-    const owed = this.#isGuarded(wave) && this.#incident === null ? this.#listOwed(wave.unit, []) : [];
+    // A wave that a killed run has left must go on, so that it can be rolled back.
+    const { recorder } = this.#context();
+    const isUnfinished = wave.nodes.some((node) => recorder.markerOn(node, wave.unit.id)?.result === "begun");
+    const mayBeRefused = this.#isGuarded(wave) && this.#incident === null && !isUnfinished;
+    const owed = mayBeRefused ? this.#ledger.listOwed(wave.unit, []) : [];
     if (owed.length === 0) return true;
 
     const suspects = this.#suspectsOf([wave]);
@@ -107,14 +107,21 @@ export class Witnesses implements WaveWitnesses {
       this.#unread = (await this.#panel.read()).filter(({ result }) => result === "silent");
       this.#hasBaseline = true;
     }
-    for (const wave of waves) this.#panel.count(this.#listOwed(wave.unit, [...wave.interruptedRuns]));
+    for (const wave of waves)
+      this.#panel.count(this.#ledger.listOwed(wave.unit, this.#ledger.listInheritedEvents(wave)));
     this.#reportUnread(waves);
 
     const counting = this.#panel.listCounting();
     this.#running = waves;
     for (const wave of waves) this.join(wave);
-    for (const { unit } of waves) this.#log(unit, counting.filter(this.#wasSteady), false);
-    if (counting.length > 0) this.#context().recorder.withholdSuccesses();
+    for (const { unit } of waves) this.#ledger.record(unit, counting.filter(this.#wasSteady), false);
+    if (counting.length === 0) return;
+
+    this.#context().recorder.withholdSuccesses();
+    const suspects = this.#suspectsOf(waves);
+    const visited = counting.filter(({ node }) => waves.some(({ changing }) => changing.includes(node)));
+    const curable = visited.filter((witness) => hasOnlyRemoteCures(witness, suspects, this.#plans.current().units));
+    this.#awaitCure([...(this.#incident?.failing ?? []), ...curable]);
   }
 
   join(wave: WitnessedWave): void {
@@ -137,10 +144,13 @@ export class Witnesses implements WaveWitnesses {
     );
     const stops = unexpected.length > 0 && !waves.some(interruptsUndrainedNode);
     if (stops) {
-      this.#log(wave.unit, unexpected, true);
+      this.#ledger.record(wave.unit, unexpected, true);
       this.#endRollouts([wave]);
       this.#stoppedByDrain.set(wave, unexpected);
     }
+
+    const curable = broken.filter((witness) => isCureComing(witness, suspects, units));
+    this.#awaitCure([...this.#awaitingCure, ...curable]);
     return { message: `${nameWitnesses(broken)} failed while it was drained`, stops };
   }
 
@@ -150,10 +160,15 @@ export class Witnesses implements WaveWitnesses {
     if (waves.length === 0) return;
     this.#running = [];
 
-    const failing = hasLostControl(waves) ? [] : await this.#readAfter(waves);
-    recorder.releaseSuccesses(failing.length === 0);
+    const readings = hasLostControl(waves) ? [] : await this.#readAfter(waves);
+    const failing = readings.filter(isFailing).map(({ witness }) => witness);
+    // While checks fail, the nodes stay unfinished in git, so that the run after a killed one judges the cause.
+    if (failing.length === 0) recorder.releaseSuccesses(readings.length === 0);
+    this.#awaitCure(failing);
+    this.#noteSilence(readings, waves);
     if (failing.length > 0 || this.#incident !== null) this.#noteWaves(waves, failing);
-    if (failing.length === 0) this.#closeAsCured();
+    if (readings.length === 0) this.#closeAsCured();
+    else if (failing.length === 0) this.#incident = null;
 
     // Checks that still fail get the usual verdict.
     const stopped = failing.length === 0 && !hasLostControl(waves) ? [...this.#stoppedByDrain] : [];
@@ -173,13 +188,13 @@ export class Witnesses implements WaveWitnesses {
   async selectDuringIncident(plans: readonly UnitPlan[]): Promise<ReadyUnitPlan | null> {
     if (this.#incident === null) return null;
 
-    const { failing, suspects } = this.#incident;
-    const cures = new Map(failing.map((witness) => [witness, findDueCures(witness, suspects, plans)]));
-    const incurable = failing.filter((witness) => cures.get(witness)?.length === 0);
-    const next = incurable.length === 0 ? selectBeforeVerdict([...cures.values()].flat(), suspects, plans) : undefined;
+    // One cure may repair several checks, as that of a database's clients repairs the site.
+    const { failing, suspects, followers } = this.#incident;
+    const cures = failing.flatMap((witness) => findDueCures(witness, { ...suspects, followers }, plans));
+    const next = cures.length > 0 ? selectBeforeVerdict(cures, suspects, plans) : undefined;
     if (next !== undefined) return next;
 
-    await this.#judge(incurable.length > 0 ? incurable : failing);
+    await this.#judge();
     return null;
   }
 
@@ -203,49 +218,38 @@ export class Witnesses implements WaveWitnesses {
     this.findings.push(...(await findFailingWitnesses(this.#context())));
   }
 
+  /** Keeps visits from judging these checks, on any node of their roles. */
+  #awaitCure(failing: readonly Witness[]): void {
+    this.#awaitingCure = failing;
+    const isAlike = (one: Witness): boolean => failing.some(({ unit, id }) => unit === one.unit && id === one.id);
+    const byNode = Map.groupBy(failing.length === 0 ? [] : this.#panel.list().filter(isAlike), ({ node }) => node);
+    const ids = [...byNode].map(([node, own]) => [node, new Set(own.map(({ id }) => id))] as const);
+    this.#context().visits.checks.awaitingCure = new Map(ids);
+  }
+
+  #isInIncident(witness: Witness): boolean {
+    return this.#incident?.failing.some((other) => witnessKey(other) === witnessKey(witness)) === true;
+  }
+
   #isGuarded({ guard }: WitnessedWave): boolean {
     return guard === "judged" && !this.#plans.isOperatorsRecovery;
   }
 
-  #logOf({ id, digest }: Unit): readonly RolloutEvent[] {
-    return this.#context().recorder.observedState.rollouts.get(rolloutId(id, digest)) ?? [];
-  }
-
-  /** Lists the checks that count although they may fail already: those that the rollout has broken, or has not read since. */
-  #listOwed(unit: Unit, interruptedRuns: readonly string[]): readonly Witness[] {
-    const { rollouts } = this.#context().recorder.observedState;
-    const log = this.#logOf(unit);
-    const last = lastWitnessesEvent(log, unit);
-    const unjudged = interruptedRuns.flatMap((run) => listWitnessesEventsOfRun(rollouts, unit, run));
-    const events = last?.have_failed ? [last, ...unjudged] : unjudged;
-    if (events.length === 0) return [];
-
-    const recorded = this.#panel.list().filter((witness) => events.some((event) => isRecordedIn(event, witness)));
-    return recorded.filter((witness) => !isWaived(log, unit, witness));
-  }
-
-  /** Reports the silent nodes that leave a role without a witness in the waves' stage, so that the run is not green. */
+  /** Reports the silent nodes that leave a role without a witness in the waves' stage or a later one, so that the run is not green. */
   #reportUnread(waves: readonly WitnessedWave[]): void {
     const [first] = waves;
     if (first === undefined || this.#unread.length === 0) return;
 
     const { stage } = this.#suspectsOf(waves);
-    const covered = this.#panel.listCounting().filter((witness) => witness.stage === stage);
-    const roles = new Set(covered.map(({ unit }) => unit));
-    const missed = this.#unread.filter(({ witness }) => witness.stage === stage && !roles.has(witness.unit));
+    const placeOf = (witness: Witness): string => `${witness.unit} ${witness.stage}`;
+    const covered = new Set(this.#panel.listCounting().map(placeOf));
+    const missed = this.#unread.filter(({ witness }) => witness.stage >= stage && !covered.has(placeOf(witness)));
     this.#unread = this.#unread.filter((reading) => !missed.includes(reading));
     this.#reportSilentNodes(missed, first, `its health checks cannot guard the change of ${first.unit.id}`);
   }
 
-  #log(unit: Unit, witnesses: readonly Witness[], haveFailed: boolean): void {
-    const event = witnessesEvent(unit, witnesses, haveFailed);
-    const { checks = {}, have_failed = false } = lastWitnessesEvent(this.#logOf(unit), unit) ?? {};
-    const isLogged = have_failed === haveFailed && stableJson(checks) === stableJson(event.checks);
-    if (!isLogged) this.#context().recorder.append(unit.id, unit.digest, event);
-  }
-
-  /** Returns the checks that count and fail. */
-  async #readAfter(waves: readonly WitnessedWave[]): Promise<readonly Witness[]> {
+  /** Returns the readings of the checks that count, and fail or cannot be read. */
+  async #readAfter(waves: readonly WitnessedWave[]): Promise<readonly Reading[]> {
     this.#panel.dismiss(this.#panel.listCounting().filter((witness) => this.#isJudgedByVisit(witness, waves)));
 
     const all = await this.#panel.read();
@@ -258,14 +262,15 @@ export class Witnesses implements WaveWitnesses {
     const silent = readings.filter(({ result }) => result === "silent").map(({ witness }) => witness);
     const final = [
       ...readings.filter(isFailing),
-      ...(await this.#reader.read(silent)).filter((one) => this.#panel.counts(one)),
+      ...(await this.#reader.read(silent)).filter((one) => one.result !== "passes" && this.#panel.counts(one)),
     ];
-    this.#noteSilence(final, waves);
 
-    const failing = final.filter(isFailing).map(({ witness }) => witness);
-    const exempt = failing.filter((witness) => waves.some(({ unit }) => this.#mayBreak(unit, witness)));
-    this.#panel.dismiss(exempt);
-    return failing.filter((witness) => !exempt.includes(witness));
+    // A cure that replaces a check has repaired only the nodes that it has reached.
+    const isExempt = ({ witness }: Reading): boolean =>
+      !this.#isInIncident(witness) && waves.some(({ unit }) => this.#mayBreak(unit, witness));
+    const exempt = final.filter((one) => isFailing(one) && isExempt(one));
+    this.#panel.dismiss(exempt.map(({ witness }) => witness));
+    return final.filter((one) => !exempt.includes(one));
   }
 
   /**
@@ -274,12 +279,13 @@ export class Witnesses implements WaveWitnesses {
    */
   #isJudgedByVisit(witness: Witness, waves: readonly WitnessedWave[]): boolean {
     const { node, id } = witness;
-    if (this.#incident?.failing.some((other) => witnessKey(other) === witnessKey(witness))) return false;
+    if (this.#isInIncident(witness)) return false;
 
     return waves.some((wave) => {
       const { changing, failures, context } = wave;
-      const wasVisitedInService = changing.includes(node) && !wave.drains(node);
-      const last = wasVisitedInService ? context.visits.checks.observation(node) : undefined;
+      const isLeftToWitnesses = context.visits.checks.awaitingCure.get(node)?.has(id) === true;
+      const wasJudgedInService = changing.includes(node) && !wave.drains(node) && !isLeftToWitnesses;
+      const last = wasJudgedInService ? context.visits.checks.observation(node) : undefined;
       const hasFailedThere = last?.kind === "observed" && !healthCheckPasses(id, last.observed.facts);
       return failures.has(node) || hasFailedThere;
     });
@@ -289,7 +295,7 @@ export class Witnesses implements WaveWitnesses {
   #mayBreak(unit: Unit, witness: Witness): boolean {
     const declared = assignmentIn(this.#context().state, witness.unit, witness.node)?.resources ?? [];
     const isReplaced = unit.id === witness.unit && !declared.some(({ spec }) => spec.id === witness.id);
-    return isReplaced || isWaived(this.#logOf(unit), unit, witness);
+    return isReplaced || this.#ledger.isWaived(unit, witness);
   }
 
   /** The change may have cut rollcall off, but nothing shows that it is wrong. So it stays, and goes no further in this run. */
@@ -302,6 +308,7 @@ export class Witnesses implements WaveWitnesses {
     this.#panel.dismiss(silent.map(({ witness }) => witness));
     this.findings.push(...silent.map(({ witness }) => findingOf(witness, "silent", units)));
     this.#endRollouts(waves);
+    leaveUnjudged(waves, this.#context());
     const finding = `it has not answered since the change of ${first.unit.id}, which its health checks guard`;
     this.#reportSilentNodes(silent, first, finding);
   }
@@ -328,7 +335,10 @@ export class Witnesses implements WaveWitnesses {
       const node = nodeIn(state, name);
       return node === undefined ? 0 : stageOf(node, state.fleet.stages, state.roles);
     };
-    return { units: waves.map(({ unit }) => unit), stage: stageOfNode(waves[0]?.nodes[0] ?? ""), stageOf: stageOfNode };
+    const units = waves.map(({ unit }) => unit);
+    const own = this.#history.map(({ wave }) => wave).filter(({ unit }) => units.some(({ id }) => id === unit.id));
+    const stage = stageOfNode(waves[0]?.nodes[0] ?? "");
+    return { units, stage, stageOf: stageOfNode, isIrreversible: whyWavesStay(own) !== null };
   }
 
   #noteWaves(waves: readonly WitnessedWave[], failing: readonly Witness[]): void {
@@ -338,14 +348,15 @@ export class Witnesses implements WaveWitnesses {
 
     const known = new Set(before.failing.map(witnessKey));
     const hasBrokenMore = failing.some((witness) => !known.has(witnessKey(witness)));
-    const isCure = (unit: Unit): boolean => before.failing.some((witness) => mayCure(unit, witness, before.suspects));
+    const causes = { ...before.suspects, followers: before.followers };
+    const isCure = (unit: Unit): boolean => before.failing.some((witness) => mayCure(unit, witness, causes));
     const joining = waves.filter(({ unit }) => hasBrokenMore || isCure(unit)).map(({ unit }) => unit.id);
     const followers = new Set([...before.followers, ...joining]);
     this.#incident = { ...before, followers, waves: [...before.waves, ...waves] };
     if (failing.length === 0) return;
 
     this.#incident = { ...this.#incident, failing };
-    for (const unit of before.suspects.units) this.#log(unit, failing, true);
+    for (const unit of before.suspects.units) this.#ledger.record(unit, failing, true);
     // A cure must not be held to the health that its node had before the incident.
     visits.checks.forget(state.nodes.map(({ name }) => name));
   }
@@ -356,7 +367,8 @@ export class Witnesses implements WaveWitnesses {
     this.#incident = null;
 
     const { suspects, followers, failing, waves, sinceMs } = incident;
-    for (const unit of suspects.units) this.#log(unit, this.#panel.listCounting().filter(this.#wasSteady), false);
+    for (const unit of suspects.units)
+      this.#ledger.record(unit, this.#panel.listCounting().filter(this.#wasSteady), false);
 
     const [first] = waves;
     const [node] = first?.changing ?? [];
@@ -364,13 +376,13 @@ export class Witnesses implements WaveWitnesses {
 
     const failedMs = this.#context().run.clock.now().getTime() - sinceMs;
     this.findings.push(...failing.map((witness) => findingOf(witness, "cured", suspects.units, failedMs)));
-    const duration = `at least ${describeSeconds(failedMs)}`;
+    const duration = `about ${describeSeconds(failedMs)}`;
     const message = `${nameWitnesses(failing)} failed for ${duration}, until the change of ${[...followers].join(", ")}`;
     first.context.onNode({ unit: first.unit.id, outcome: { node, outcome: "converged", message }, reports: [] });
   }
 
-  /** Gives these failing checks their time. If one does not recover, the change has failed. */
-  async #judge(witnesses = this.#incident?.failing ?? []): Promise<void> {
+  /** Gives the failing checks their time. If one does not recover, the change has failed. */
+  async #judge(): Promise<void> {
     const incident = this.#incident;
     if (incident === null) return;
     if (hasLostControl(incident.waves)) {
@@ -382,16 +394,16 @@ export class Witnesses implements WaveWitnesses {
     // A service that its own change has killed is not revived, because it would only die again.
     const isUnchanged = ({ unit, node }: Witness): boolean =>
       !waves.some((wave) => wave.unit.id === unit && wave.changing.includes(node));
-    const readings = await this.#reader.awaitRecovery(witnesses, isUnchanged, this.#wasSteady);
+    const readings = await this.#reader.awaitRecovery(incident.failing, isUnchanged, this.#wasSteady);
+    this.#context().recorder.releaseSuccesses(false);
     this.#noteSilence(readings, incident.waves);
 
     const broken = readings.filter(isFailing);
-    const failing = incident.failing.filter(
-      (witness) => !witnesses.includes(witness) || broken.some((reading) => reading.witness === witness),
-    );
-    if (failing.length === 0) this.#closeAsCured();
-    else if (broken.length === 0) this.#incident = { ...incident, failing };
-    else await this.#fail({ ...incident, failing }, waves, broken);
+    const failing = broken.map(({ witness }) => witness);
+    if (broken.length > 0) await this.#fail({ ...incident, failing }, waves, broken);
+    else if (readings.some(({ result }) => result === "silent")) this.#incident = null;
+    else this.#closeAsCured();
+    this.#awaitCure([]);
   }
 
   /** Rolls back the nodes that this run has changed in the stage, because the load balancer may have hidden their failure. */

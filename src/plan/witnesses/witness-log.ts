@@ -6,7 +6,7 @@ import type { Witness } from "./witness.ts";
 // A check that fails before a change does not count. So the rollout records those that do, because its own change may be
 // why they fail at the start of the next run.
 
-type WitnessesEvent = Extract<RolloutEventBody, { event: "witnesses" }>;
+export type WitnessesEvent = Extract<RolloutEventBody, { event: "witnesses" }>;
 
 function hashOf({ unit, id }: Witness): string {
   return sha256Hex(`${unit} ${id}`).slice(0, 8);

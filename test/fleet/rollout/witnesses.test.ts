@@ -191,7 +191,7 @@ describe("a good change passes", () => {
   });
 
   it("a port that one commit moves in both roles", async () => {
-    expect(await releaseWell({ dbPort: 7001 })).toMatch(/failed for at least \d+s, until the change of role:web/);
+    expect(await releaseWell({ dbPort: 7001 })).toMatch(/failed for about \d+s, until the change of role:web/);
     expect(await statuses()).toBe("200 200 200");
     await releaseWell();
   });

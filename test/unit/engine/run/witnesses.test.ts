@@ -304,7 +304,7 @@ describe("a good change passes", () => {
 
     expect([answer.exit, results(answer)], answer.text).toEqual([0, ["cured"]]);
     expect(site.changes).toEqual(["db db", "web w1", "web w2", "web w3", "motd lb"]);
-    expect(flat(answer.text)).toMatch(/failed for at least \d+s, until the change of role:web/);
+    expect(flat(answer.text)).toMatch(/failed for about \d+s, until the change of role:web/);
   });
 
   it("a port moves together with its balancer", async () => {
@@ -522,6 +522,49 @@ describe("a run that cannot read its witnesses", () => {
     expect([answer.exit, results(answer), ...site.values("vpn", "note")]).toEqual([1, ["silent"], "new", undefined]);
     expect(flat(answer.text)).toContain("it has not answered since the change of role:vpn");
   });
+
+  it.each([
+    { role: "db", settings: { bind: "loopback" } },
+    { role: "web", settings: { port: "8090" } },
+  ])("leaves the change of $role to the next one, which rolls it back", async ({ role, settings }) => {
+    const site = await installedSite({ web: { health: [] }, lb: { health: ["probe backends"] } });
+    const faults = [];
+    site.desk.faults = faults;
+    site.desk.afterVisit = () => faults.push({ node: "lb", fault: "unreachable" });
+    expect((await site.release({ [role]: { settings } })).exit).toBe(1);
+
+    site.desk.faults = [];
+    const { exit, text } = await site.reconcile();
+    expect([exit, isWhole(site)], text).toEqual([1, true]);
+  });
+
+  it("is not green without the only witness of a later stage", async () => {
+    const site = await installedSite({ web: { health: [] } }, { stages: APPROVAL });
+    site.desk.faults = [{ node: "lb", fault: "unreachable" }];
+    expect((await site.release(LOOPBACK)).exit).toBe(4);
+  });
+});
+
+describe("the next version after a change that has stayed", () => {
+  it.each([
+    { settings: { note: "new" }, exit: 1, ports: ["8090", "8080", "8080"] },
+    { settings: { port: "8080" }, exit: 0, ports: ["8080", "8080", "8080"] },
+  ])("is judged by the check that it broke: $settings", async ({ settings, exit, ports }) => {
+    const site = await installedSite({ web: { health: [] }, lb: { health: ["probe backends"] } });
+    await site.release({ web: { settings: { port: "8090" }, resources: [MIGRATION] } });
+    const answer = await site.release({ web: { settings } });
+    expect([answer.exit, site.values("web", "port")], answer.text).toEqual([exit, ports]);
+  });
+});
+
+it("nodes whose release of a role is rolled back return to service", async () => {
+  const site = await installedSite({ web: { hasService: true, keys: DRAINED }, spare: { nodes: ["w4"] } });
+  site.fails = (check) => check === "probe site" && WEB.every((node) => site.drained.has(node));
+  site.roles.web = { ...site.roles.web, nodes: ["w4"] };
+
+  const { exit, text } = await site.release({});
+  expect(site.events, text).toContain("out w1");
+  expect([exit, [...site.drained]], text).toEqual([1, []]);
 });
 
 it("an operator's rollback is neither delayed nor undone, and names the checks that fail", async () => {
