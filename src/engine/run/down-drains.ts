@@ -2,7 +2,8 @@ import { mergeDrains } from "../../model/observed/drain.ts";
 import { unitOfOwner } from "../../model/unit.ts";
 import { attemptedWaves } from "../../plan/fleet/attempts.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
-import type { BalancedDownNode } from "../../plan/waves/availability.ts";
+import type { Availability, BalancedDownNode } from "../../plan/waves/availability.ts";
+import { nodeIn } from "../../units/assignment-in.ts";
 import { drainsOfCommands, runDrainCommand, undoDrain } from "./drains.ts";
 import type { DrainContext, FinishedVisit } from "./rollout-run.ts";
 
@@ -14,9 +15,27 @@ export function recordDownDrain({ node, role, hosts }: BalancedDownNode, { recor
   const added = drainsOfCommands(hosts.map((host) => ({ role, host, node })));
   const drained = mergeDrains([
     ...(marker.drained ?? []),
-    ...added.map((drain) => ({ ...drain, was_down: true as const })),
+    ...added.map((drain) => ({ ...drain, was_down: true as const, is_unjudged: true as const })),
   ]);
   recorder.mark(node.name, { ...marker, drained });
+}
+
+/** Records that nothing remains to be judged about that drain. */
+export function settleDownDrain({ node, role }: BalancedDownNode, { recorder }: DrainContext): void {
+  const marker = recorder.markerOn(node.name, unitOfOwner(role.name));
+  if (marker?.drained === undefined) return;
+  recorder.mark(node.name, { ...marker, drained: marker.drained.map(({ is_unjudged: _, ...drain }) => drain) });
+}
+
+/** Puts back the nodes whose drain a killed run has not judged, so that the checks are compared with the time before it. */
+export async function undoUnjudgedDownDrains(availability: Availability, context: DrainContext): Promise<void> {
+  for (const { node: name, role: drainedRole, markers, hosts } of availability.drainedDownNodes) {
+    const drains = markers.flatMap(({ drained = [] }) => drained);
+    const node = nodeIn(context.state, name);
+    const role = availability.versions.running(drainedRole, name);
+    if (node && role && drains.some((drain) => drain.role === drainedRole && drain.is_unjudged))
+      await undoDownDrain({ node, role, hosts }, "", context);
+  }
 }
 
 /** Takes it out of its load balancers. A failure is only reported, because the node was in them anyway. */
@@ -35,7 +54,7 @@ export async function takeOutDownNode(
 
 /** Puts it back, because the service has failed without it. The next run tries again. */
 export async function undoDownDrain(
-  { node, role, hosts }: BalancedDownNode,
+  { node, role, hosts }: Omit<BalancedDownNode, "hasSubstitute">,
   reason: string,
   context: DrainContext,
 ): Promise<FinishedVisit> {

@@ -8,7 +8,13 @@ import { nodeIn } from "../../units/assignment-in.ts";
 import type { RepairQueue } from "../deployed/repair-queue.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { MembershipWitnesses } from "../witnesses/membership-witnesses.ts";
-import { isBehindItsStage, recordDownDrain, takeOutDownNode } from "./down-drains.ts";
+import {
+  isBehindItsStage,
+  recordDownDrain,
+  settleDownDrain,
+  takeOutDownNode,
+  undoUnjudgedDownDrains,
+} from "./down-drains.ts";
 import { type PutBack, putBackNode, putBackVisit, versionsOfDrainedNodes } from "./put-back.ts";
 import type { ReconcileRequest } from "./reconcile-request.ts";
 import type { DrainContext, DrainOwner, FinishedVisit } from "./rollout-run.ts";
@@ -71,6 +77,8 @@ export class RunDrains implements DrainOwner {
   async takeOutDownNodes(): Promise<void> {
     const { stopCheck, checkNode, plans, onNode } = this.#run;
     const { recorder } = this.#run.request();
+    if (!plans.isOperatorsRecovery) await undoUnjudgedDownDrains(this.#availability(), this.context());
+
     const hosts = new Set(
       this.#availability()
         .listUndrainedDownNodes()
@@ -87,7 +95,10 @@ export class RunDrains implements DrainOwner {
     if (!stopCheck.recorded(await recorder.flush("chore(reconcile): nodes that are marked down leave service"))) return;
 
     const witnesses = plans.isOperatorsRecovery ? null : new MembershipWitnesses(() => this.context(), onNode);
-    for (const down of due) onNode(await (witnesses?.takeOut(down) ?? takeOutDownNode(down, this.context())));
+    for (const down of due) {
+      onNode(await (witnesses?.takeOut(down) ?? takeOutDownNode(down, this.context())));
+      settleDownDrain(down, this.context());
+    }
   }
 
   /** Puts back the healthy nodes that are out of service, except those that the run changes again. */

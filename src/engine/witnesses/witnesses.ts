@@ -275,16 +275,17 @@ export class Witnesses implements WaveWitnesses {
 
   /**
    * A visit has failed for a check of its own node, or has found it exempt, as after somebody stopped the service. It
-   * cannot judge a check that fails because the node is drained.
+   * cannot judge a check that fails because the node is drained, or that it did not expect to pass.
    */
   #isJudgedByVisit(witness: Witness, waves: readonly WitnessedWave[]): boolean {
     const { node, id } = witness;
     if (this.#isInIncident(witness)) return false;
 
     return waves.some((wave) => {
-      const { changing, failures, context } = wave;
-      const isLeftToWitnesses = context.visits.checks.awaitingCure.get(node)?.has(id) === true;
-      const wasJudgedInService = changing.includes(node) && !wave.drains(node) && !isLeftToWitnesses;
+      const { changing, changes, failures, context } = wave;
+      const expected = changes.find(({ target }) => target.node === node)?.isolation?.before.work.health;
+      const wasTolerated = expected?.passed.has(id) === false;
+      const wasJudgedInService = changing.includes(node) && !wave.drains(node) && !wasTolerated;
       const last = wasJudgedInService ? context.visits.checks.observation(node) : undefined;
       const hasFailedThere = last?.kind === "observed" && !healthCheckPasses(id, last.observed.facts);
       return failures.has(node) || hasFailedThere;

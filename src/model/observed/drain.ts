@@ -14,6 +14,8 @@ export const drainSchema = z.strictObject({
   former_names: z.array(label),
   /** Set if the node was taken out because it was marked down. It then has to catch up first, and holds no other node. */
   was_down: z.literal(true).optional(),
+  /** Set until the witnesses have been read after that. */
+  is_unjudged: z.literal(true).optional(),
 });
 export type Drain = z.output<typeof drainSchema>;
 
@@ -26,6 +28,7 @@ export function mergeDrains(drains: readonly Drain[]): Drain[] {
     has_failed: own.some((drain) => drain.has_failed),
     former_names: [...new Set(own.flatMap((drain) => drain.former_names))],
     ...(own.some((drain) => drain.was_down) && { was_down: true as const }),
+    ...(own.some((drain) => drain.is_unjudged) && { is_unjudged: true as const }),
   }));
 }
 

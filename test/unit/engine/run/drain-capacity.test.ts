@@ -142,6 +142,26 @@ describe("a drain that breaks the check of the site", () => {
     expect(flat(text)).toContain("failed while it was drained");
   });
 
+  it("is judged by the next run, if that of a node that is marked down was killed before its reading", async () => {
+    const site = await installedSite({ web: TWO });
+    const death = new Error("killed");
+    site.fails = () => {
+      if (site.drained.has("w2")) throw death;
+      return false;
+    };
+    await expect(markDown(site, "w2")).rejects.toBe(death);
+
+    site.fails = (check) => check === "probe site" && site.drained.has("w2");
+    site.desk.nowMs += 3_600_000;
+    const { exit, text } = await site.reconcile();
+    expect([exit, [...site.drained]], text).toEqual([1, []]);
+
+    site.fails = () => false;
+    await site.reconcile();
+    await site.reconcile();
+    expect([site.events, [...site.drained]]).toEqual([[], ["w2"]]);
+  });
+
   it("is undone for a node that is marked down, until the other node serves", async () => {
     const site = await siteServedByW2();
     site.nodeKeys = { w2: DOWN };

@@ -114,6 +114,14 @@ describe("a change that breaks a check elsewhere is rolled back", () => {
     expect([exit, ...site.values("web", "port"), isWhole(site)]).toEqual([1, "8080", true]);
   });
 
+  it("although it failed once just before the visit to its node", async () => {
+    const site = await installedSite({ firewall: { nodes: ["lb"] } });
+    let runs = 0;
+    site.fails = (check) => check === "probe site" && (runs++ === 0 || "blocks" in site.settings("firewall", "lb"));
+    const { exit, text } = await site.release({ firewall: { settings: { blocks: "all" } } });
+    expect([exit, isWhole(site)], text).toEqual([1, true]);
+  });
+
   it("newest wave first, and each node is drained for it", async () => {
     const site = await installedSite({ web: { keys: DRAINED } });
     await site.release({ web: { settings: { port: "8090" } } });
