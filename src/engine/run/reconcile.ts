@@ -12,6 +12,7 @@ import { runRepairWaves } from "../deployed/repair-wave.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { shouldShardWave, startShardedWave } from "../shards/sharded-wave.ts";
 import type { NodeCheckResult } from "../visit/node-check.ts";
+import { updateRecordedHealth } from "../witnesses/recorded-health.ts";
 import { Witnesses } from "../witnesses/witnesses.ts";
 import { deleteAbandonedRollbacks } from "./abandoned-rollbacks.ts";
 import { listRepeatedDrains } from "./drains.ts";
@@ -113,6 +114,8 @@ class Reconciliation {
       await drains.putBackFinished();
       const isFinished = await this.#runRollouts(repairs, drains, witnesses);
       await witnesses.finish();
+      if (this.#stopCheck.stop === null)
+        await updateRecordedHealth(witnesses.findings, drains.context(), this.#request.marksReconciled);
       await this.#request.visits.selfChecks.record(this.#run);
       this.#history.witnesses = witnesses.findings;
 

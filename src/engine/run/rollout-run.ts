@@ -112,8 +112,6 @@ export interface WitnessedWave {
   readonly changing: readonly string[];
   /** The earlier runs that have left one of them without a result, whichever version they applied. */
   readonly interruptedRuns: ReadonlySet<string>;
-  /** The runs whose failed change has stayed on one of the nodes. */
-  readonly failedRuns: ReadonlySet<string>;
   readonly changes: readonly AppliedVisit[];
   /** The nodes that have failed, and whether the change is known to be still there. */
   readonly failures: ReadonlyMap<string, { readonly hasStayed: boolean }>;

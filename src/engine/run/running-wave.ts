@@ -40,7 +40,6 @@ export class RunningWave implements WitnessedWave {
   readonly changing: string[] = [];
   readonly changes: AppliedVisit[] = [];
   readonly interruptedRuns = new Set<string>();
-  readonly failedRuns = new Set<string>();
   readonly #plan: WavePlan;
   readonly #announced: AnnouncedWave;
   readonly #results: WaveResults;
@@ -189,7 +188,6 @@ export class RunningWave implements WitnessedWave {
     const earlier = this.context.recorder.markerOn(node, this.unit.id);
     if (hasSteps || isUnfinishedAttempt(earlier, digest)) this.changing.push(node);
     if (earlier?.result === "begun") this.interruptedRuns.add(earlier.run_id);
-    if (earlier?.result === "differs") this.failedRuns.add(earlier.run_id);
   }
 
   #targets(): readonly RolloutTarget[] {

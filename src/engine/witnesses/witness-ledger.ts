@@ -1,8 +1,10 @@
 import { stableJson } from "../../kit/stable-json.ts";
-import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
+import type { RolloutEvent, RolloutTarget } from "../../model/observed/rollout-event.ts";
 import { rolloutId } from "../../model/unit.ts";
+import { isMarkedDown } from "../../plan/status/down-verdict.ts";
 import type { Witness } from "../../plan/witnesses/witness.ts";
 import {
+  findLeftBroken,
   isRecordedIn,
   isWaived,
   lastWitnessesEvent,
@@ -12,6 +14,7 @@ import {
 } from "../../plan/witnesses/witness-log.ts";
 import type { Unit } from "../../units/contract.ts";
 import type { DrainContext, WitnessedWave } from "../run/rollout-run.ts";
+import { rolesToCheck } from "../visit/check-cache.ts";
 import type { WitnessPanel } from "./witness-panel.ts";
 
 /** Records in a rollout's log which checks count or have failed, and reads what earlier runs have recorded. */
@@ -35,6 +38,13 @@ export class WitnessLedger {
     if (!isLogged) this.#context().recorder.append(unit.id, unit.digest, event);
   }
 
+  /** Records that checks pass again which an earlier version of the unit has left broken. */
+  noteRecovered(unit: Unit): void {
+    const passing = this.#panel.listCounting().filter((witness) => this.#panel.wasSteady(witness));
+    const { rollouts } = this.#context().recorder.observedState;
+    if (findLeftBroken(rollouts, unit, passing).checks.length > 0) this.record(unit, passing, false);
+  }
+
   #logOf({ id, digest }: Unit): readonly RolloutEvent[] {
     return this.#context().recorder.observedState.rollouts.get(rolloutId(id, digest)) ?? [];
   }
@@ -50,21 +60,34 @@ export class WitnessLedger {
     return recorded.filter((witness) => !isWaived(log, unit, witness));
   }
 
-  /**
-   * Returns what earlier runs have recorded for the changes that a wave replaces. The checks that a change has broken cannot
-   * pass while another node still has it.
-   */
-  listInheritedEvents({ unit, interruptedRuns, failedRuns }: WitnessedWave): readonly WitnessesEvent[] {
-    const { recorder } = this.#context();
-    const eventsOf = (run: string): readonly WitnessesEvent[] =>
-      listWitnessesEventsOfRun(recorder.observedState.rollouts, unit, run);
-    const staysElsewhere = (run: string): boolean =>
-      unit.targets.some(({ node }) => {
-        const marker = recorder.markerOn(node, unit.id);
-        return marker?.result === "differs" && marker.run_id === run;
-      });
+  /** Returns the checks that counted in the killed waves which this one finishes. They cannot pass before its last node. */
+  listInheritedEvents({ unit, nodes, interruptedRuns }: WitnessedWave): readonly WitnessesEvent[] {
+    if (interruptedRuns.size === 0) return [];
 
-    const failures = [...failedRuns].filter((run) => !staysElsewhere(run)).flatMap(eventsOf);
-    return [...[...interruptedRuns].flatMap(eventsOf), ...failures.filter(({ have_failed }) => have_failed)];
+    const { recorder } = this.#context();
+    const others = this.#listLiveTargets(unit).filter(({ node }) => !nodes.includes(node));
+    const markers = others.flatMap(({ node }) => recorder.markerOn(node, unit.id) ?? []);
+    const goesOn = (run: string): boolean => markers.some(({ result, run_id }) => result === "begun" && run_id === run);
+    const finished = [...interruptedRuns].filter((run) => !goesOn(run));
+    return finished.flatMap((run) => listWitnessesEventsOfRun(recorder.observedState.rollouts, unit, run));
+  }
+
+  /** Lists the checks that an earlier version has left broken, unless this one has yet to change a node that got it. */
+  async listLeftBroken(unit: Unit): Promise<readonly Witness[]> {
+    const { recorder, visits, run } = this.#context();
+    const { checks, nodes } = findLeftBroken(recorder.observedState.rollouts, unit, this.#panel.list());
+    const broken = checks.filter((witness) => !this.isWaived(unit, witness));
+    if (broken.length === 0) return [];
+
+    const targets = this.#listLiveTargets(unit).filter(({ node }) => nodes.has(node));
+    const names = targets.map(({ node }) => node);
+    await visits.checks.check(names, run, rolesToCheck(unit));
+    return targets.some((target) => visits.hasSteps(unit, target, undefined)) ? [] : broken;
+  }
+
+  #listLiveTargets({ targets }: Unit): readonly RolloutTarget[] {
+    const { state, recorder, run } = this.#context();
+    const down = state.nodes.filter((node) => isMarkedDown(node, recorder.observedState, run.clock.now()));
+    return targets.filter(({ node }) => !down.some(({ name }) => name === node));
   }
 }

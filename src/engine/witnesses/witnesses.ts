@@ -7,9 +7,8 @@ import {
   findDueCures,
   findUnpromotedCure,
   hasOnlyRemoteCures,
-  isCureComing,
+  listComingCures,
   mayCure,
-  selectBeforeVerdict,
 } from "../../plan/witnesses/cures.ts";
 import { type Witness, witnessKey } from "../../plan/witnesses/witness.ts";
 import { assignmentIn, nodeIn } from "../../units/assignment-in.ts";
@@ -19,6 +18,7 @@ import type { DrainContext, DrainVerdict, WaveWitnesses, WitnessedWave } from ".
 import type { RunPlans } from "../run/run-plans.ts";
 import { DrainWitnesses } from "./drain-witnesses.ts";
 import { findFailingWitnesses } from "./failing-witnesses.ts";
+import { Guesses } from "./guesses.ts";
 import { describeSeconds, findingOf, type Incident, nameWitnesses, witnessFailure } from "./incident.ts";
 import { leaveUnjudged, whyWavesStay } from "./undo-waves.ts";
 import { failChange } from "./verdict.ts";
@@ -69,17 +69,25 @@ export class Witnesses implements WaveWitnesses {
     const { recorder } = this.#context();
     const isUnfinished = wave.nodes.some((node) => recorder.markerOn(node, wave.unit.id)?.result === "begun");
     const mayBeRefused = this.#isGuarded(wave) && this.#incident === null && !isUnfinished;
-    const owed = mayBeRefused ? this.#ledger.listOwed(wave.unit, []) : [];
-    if (owed.length === 0) return true;
+    if (!mayBeRefused) return true;
+
+    const owed = this.#ledger.listOwed(wave.unit, []);
+    const broken = owed.length > 0 ? [] : await this.#ledger.listLeftBroken(wave.unit);
+    if (owed.length + broken.length === 0) return true;
 
     const suspects = this.#suspectsOf([wave]);
     const { units } = this.#plans.current();
-    const incurable = owed.filter((witness) => findDueCures(witness, suspects, units).length === 0);
-    const open = (await this.#reader.read(incurable)).filter(({ result }) => result !== "passes");
+    const cures = owed.flatMap((witness) => listComingCures(witness, suspects, units));
+    if (cures.length > 0 && (await new Guesses(suspects, false, this.#context()).maySpread(units, cures))) return true;
+
+    const open = (await this.#reader.read([...owed, ...broken])).filter(({ result }) => result !== "passes");
     const [node] = wave.nodes;
     if (open.length === 0 || node === undefined) return true;
 
-    const names = nameWitnesses(open.map(({ witness }) => witness));
+    const unproved = open.map(({ witness }) => witness);
+    if (owed.length === 0) this.#ledger.record(wave.unit, unproved, true);
+
+    const names = nameWitnesses(unproved);
     const state = open.some(isFailing)
       ? "still fails since the last attempt"
       : "failed in the last attempt, and cannot be read now";
@@ -139,9 +147,13 @@ export class Witnesses implements WaveWitnesses {
 
     const suspects = this.#suspectsOf(waves);
     const { units } = this.#plans.current();
-    const unexpected = broken.filter(
-      (witness) => !this.#mayBreak(wave.unit, witness) && !isCureComing(witness, suspects, units),
-    );
+    const coming = broken.flatMap((witness) => listComingCures(witness, suspects, units));
+    const own = this.#history
+      .map((entry) => entry.wave)
+      .filter(({ unit }) => suspects.units.some(({ id }) => id === unit.id));
+    const guesses = new Guesses(suspects, whyWavesStay(own) !== null, this.#context());
+    const isCurable = await guesses.maySpread(units, coming);
+    const unexpected = isCurable ? [] : broken.filter((witness) => !this.#mayBreak(wave.unit, witness));
     const stops = unexpected.length > 0 && !waves.some(interruptsUndrainedNode);
     if (stops) {
       this.#ledger.record(wave.unit, unexpected, true);
@@ -149,8 +161,7 @@ export class Witnesses implements WaveWitnesses {
       this.#stoppedByDrain.set(wave, unexpected);
     }
 
-    const curable = broken.filter((witness) => isCureComing(witness, suspects, units));
-    this.#awaitCure([...this.#awaitingCure, ...curable]);
+    if (isCurable) this.#awaitCure([...this.#awaitingCure, ...broken]);
     return { message: `${nameWitnesses(broken)} failed while it was drained`, stops };
   }
 
@@ -165,7 +176,7 @@ export class Witnesses implements WaveWitnesses {
     // While checks fail, the nodes stay unfinished in git, so that the run after a killed one judges the cause.
     if (failing.length === 0) recorder.releaseSuccesses(readings.length === 0);
     this.#awaitCure(failing);
-    this.#noteSilence(readings, waves);
+    this.#noteSilence(readings, failing.length === 0 ? [...(this.#incident?.waves ?? []), ...waves] : waves);
     if (failing.length > 0 || this.#incident !== null) this.#noteWaves(waves, failing);
     if (readings.length === 0) this.#closeAsCured();
     else if (failing.length === 0) this.#incident = null;
@@ -174,6 +185,7 @@ export class Witnesses implements WaveWitnesses {
     const stopped = failing.length === 0 && !hasLostControl(waves) ? [...this.#stoppedByDrain] : [];
     this.#stoppedByDrain.clear();
     for (const [wave, broken] of stopped) await this.#undoBeforeDrain(wave, broken);
+    if (readings.length + stopped.length === 0) for (const { unit } of waves) this.#ledger.noteRecovered(unit);
 
     // The rollbacks of a repair are deleted after its wave, so it cannot wait for a cure.
     if (!waves.some(({ isRepair }) => isRepair)) return;
@@ -191,7 +203,8 @@ export class Witnesses implements WaveWitnesses {
     // One cure may repair several checks, as that of a database's clients repairs the site.
     const { failing, suspects, followers } = this.#incident;
     const cures = failing.flatMap((witness) => findDueCures(witness, { ...suspects, followers }, plans));
-    const next = cures.length > 0 ? selectBeforeVerdict(cures, suspects, plans) : undefined;
+    const guesses = new Guesses(suspects, whyWavesStay(this.#listWavesOf(this.#incident)) !== null, this.#context());
+    const next = await guesses.selectNext(plans, cures);
     if (next !== undefined) return next;
 
     await this.#judge();
@@ -306,10 +319,14 @@ export class Witnesses implements WaveWitnesses {
     if (silent.length === 0 || first === undefined) return;
 
     const units = waves.map(({ unit }) => unit);
-    this.#panel.dismiss(silent.map(({ witness }) => witness));
+    const unread = silent.map(({ witness }) => witness);
+    this.#panel.dismiss(unread);
     this.findings.push(...silent.map(({ witness }) => findingOf(witness, "silent", units)));
     this.#endRollouts(waves);
     leaveUnjudged(waves, this.#context());
+    // A restart or reboot leaves no marker, so only its log can make the repetition wait for these checks.
+    for (const unit of units) if (unit.kind === "action") this.#ledger.record(unit, unread, true);
+
     const finding = `it has not answered since the change of ${first.unit.id}, which its health checks guard`;
     this.#reportSilentNodes(silent, first, finding);
   }
@@ -337,9 +354,8 @@ export class Witnesses implements WaveWitnesses {
       return node === undefined ? 0 : stageOf(node, state.fleet.stages, state.roles);
     };
     const units = waves.map(({ unit }) => unit);
-    const own = this.#history.map(({ wave }) => wave).filter(({ unit }) => units.some(({ id }) => id === unit.id));
     const stage = stageOfNode(waves[0]?.nodes[0] ?? "");
-    return { units, stage, stageOf: stageOfNode, isIrreversible: whyWavesStay(own) !== null };
+    return { units, stage, stageOf: stageOfNode };
   }
 
   #noteWaves(waves: readonly WitnessedWave[], failing: readonly Witness[]): void {

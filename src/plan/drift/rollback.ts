@@ -104,6 +104,13 @@ export function whyWithheld(steps: readonly Step[], facts: NodeFacts, policy: Un
   return obstacleOf(undoOf(steps, facts, policy), facts, policy);
 }
 
+/** Returns whether these steps are rolled back after a failure, even if all of their commands run. */
+export function isSurelyReversible(steps: readonly Step[], facts: NodeFacts, policy: UndoPolicy): boolean {
+  if (steps.length === 0) return true;
+  const plan = undoOf(steps, facts, policy);
+  return policy.unit.onFailure === "rollback" && plan.commands.length === 0 && obstacleOf(plan, facts, policy) === null;
+}
+
 /** A rollback must not restore repaired drift. */
 function obstacleOf({ lasting: [lasting] }: RollbackPlan, facts: NodeFacts, policy: UndoPolicy): string | null {
   const { unit, earlier, digest, rotatesSecret } = policy;

@@ -9,8 +9,6 @@ export interface Suspects {
   readonly units: readonly Unit[];
   /** The units that have been applied as cures. Each may need a cure of its own. */
   readonly followers?: ReadonlySet<string>;
-  /** Whether their change cannot be rolled back. */
-  readonly isIrreversible: boolean;
   readonly stage: number;
   readonly stageOf: (node: string) => number;
 }
@@ -44,11 +42,6 @@ export function findDueCures(witness: Witness, suspects: Suspects, plans: readon
   });
 }
 
-/** Returns whether a cure follows the wave that is running. Until that has a result, a role with `after` waits for it. */
-export function isCureComing(witness: Witness, suspects: Suspects, plans: readonly UnitPlan[]): boolean {
-  return maySpread(suspects, listComingCures(witness, suspects, plans));
-}
-
 /** Returns whether the cures of another role's check are all on other nodes, so that none can join the visit to its node. */
 export function hasOnlyRemoteCures(witness: Witness, suspects: Suspects, plans: readonly UnitPlan[]): boolean {
   if (suspects.units.some(({ id }) => id === witness.unit)) return false;
@@ -57,21 +50,17 @@ export function hasOnlyRemoteCures(witness: Witness, suspects: Suspects, plans: 
   return cures.length > 0 && !cures.some(({ unit }) => unit.targets.some(({ node }) => node === witness.node));
 }
 
-function listComingCures(witness: Witness, suspects: Suspects, plans: readonly UnitPlan[]): readonly UnitPlan[] {
+/** Lists the cures that follow the running wave. Until that has a result, a role with `after` waits for it. */
+export function listComingCures(witness: Witness, suspects: Suspects, plans: readonly UnitPlan[]): readonly UnitPlan[] {
   const isSuspect = ({ name }: { readonly name: string }): boolean => suspects.units.some(({ id }) => id === name);
   const waitsForSuspects = ({ unit, next }: UnitPlan): boolean =>
     next.kind === "waiting" && next.on.some(isSuspect) && mayCure(unit, witness, suspects);
   return [...findDueCures(witness, suspects, plans), ...plans.filter(waitsForSuspects)];
 }
 
-/** A change that cannot be rolled back goes to further nodes only for a cure that is more than a guess. */
-function maySpread({ units, isIrreversible }: Suspects, cures: readonly UnitPlan[]): boolean {
-  return cures.some((cure) => !isIrreversible || units.some((unit) => shareSecret(unit, cure.unit)));
-}
-
 /** Selects the next wave while checks wait for these cures: the suspects finish their stage, and `after` keeps its order. */
 export function selectBeforeVerdict(
-  cures: readonly ReadyUnitPlan[],
+  cures: readonly UnitPlan[],
   suspects: Suspects,
   plans: readonly UnitPlan[],
 ): ReadyUnitPlan | undefined {
@@ -80,7 +69,7 @@ export function selectBeforeVerdict(
     (plan) =>
       suspects.units.some(({ id }) => id === plan.unit.id) && stageOfNextWave(plan, suspects) === suspects.stage,
   );
-  if (unfinished !== undefined) return maySpread(suspects, cures) ? unfinished : undefined;
+  if (unfinished !== undefined) return unfinished;
 
   // A set is iterated up to its last addition, so this follows the whole chain.
   const needed = new Set(cures.map(({ unit }) => unit.id));

@@ -1,3 +1,4 @@
+import { compareText } from "../../kit/compare-text.ts";
 import { sha256Hex } from "../../kit/digest.ts";
 import type { RolloutEvent, RolloutEventBody } from "../../model/observed/rollout-event.ts";
 import type { Unit } from "../../units/contract.ts";
@@ -60,4 +61,32 @@ export function isWaived(log: readonly RolloutEvent[], { spec }: Unit, witness: 
     if (event.event === "completed") isAccepted = false;
   }
   return isAccepted;
+}
+
+/** What the changes of a unit have left behind that broke a check and stayed, in any of its versions. */
+export interface LeftBroken {
+  /** The checks that no later wave has seen passing. */
+  readonly checks: readonly Witness[];
+  /** The nodes that those runs have changed. */
+  readonly nodes: ReadonlySet<string>;
+}
+
+export function findLeftBroken(
+  rollouts: ReadonlyMap<string, readonly RolloutEvent[]>,
+  { id }: Unit,
+  witnesses: readonly Witness[],
+): LeftBroken {
+  const events = [...rollouts].flatMap(([rollout, log]) => (rollout.startsWith(`${id}@`) ? log : []));
+  const hasStayed = (event: RolloutEvent): boolean =>
+    event.event === "node-failed" && event.outcome === "not-converged" && event.cause?.kind === "witness";
+  const runs = new Set(events.filter(hasStayed).map(({ run_id }) => run_id));
+  if (runs.size === 0) return { checks: [], nodes: new Set() };
+
+  const lists = events.filter((event) => event.event === "witnesses").toSorted((a, b) => compareText(a.at, b.at));
+  const checks = witnesses.filter((witness) => {
+    const last = lists.findLast((event) => isRecordedIn(event, witness));
+    return last?.have_failed === true && runs.has(last.run_id);
+  });
+  const started = events.filter((event) => event.event === "node-started").filter(({ run_id }) => runs.has(run_id));
+  return { checks, nodes: new Set(started.map(({ node }) => node)) };
 }

@@ -116,6 +116,42 @@ it.each([["probe backends"], SITE])("a cure that may be unrelated spreads no mig
   expect([exit, site.passes("probe site", "lb")], text).toEqual([1, true]);
 });
 
+describe("a guess at a cure makes no damage harder to undo", () => {
+  const WRONG_PORT = move("8080").web;
+  const BALANCED = {
+    web: { hasService: true, hasPassword: true, health: [], keys: { drain: DRAIN, ...AFTER_DB } },
+    db: { hasPassword: true },
+    lb: { health: ["probe backends"], keys: AFTER_WEB },
+    worker: { nodes: ["x1"], hasPassword: true, keys: AFTER_DB },
+  };
+
+  it.each([
+    { story: "the cure has a migration", web: WRONG_PORT, lb: { resources: [MIGRATION] } },
+    {
+      story: "a later node has one",
+      web: { ...WRONG_PORT, resources: [{ ...MIGRATION, when: "node.name == 'w3'" }] },
+      lb: NOTE,
+    },
+  ])("$story, so the canary is rolled back", async ({ web, lb }) => {
+    const site = await installedSite(BALANCED);
+    await expectRelease(site, { web, lb }, 1);
+    expect(site.changes).toEqual(["web w1"]);
+  });
+
+  it("a role that shares an unchanged password spreads no migration", async () => {
+    const site = await installedSite(BALANCED);
+    await site.release({ web: { ...WRONG_PORT, resources: [MIGRATION] }, worker: NOTE });
+    expect(site.values("web", "port")).toEqual(["8090", "8080", "8080"]);
+  });
+
+  it("a rotation is no guess, and passes two databases with a command", async () => {
+    const site = await installedSite({ ...BALANCED, db: { nodes: ["db", "db2"], hasPassword: true } });
+    site.desk.secrets = { "env:PW": "second-password" };
+    await site.desk.audit();
+    await expectRelease(site, { db: { resources: [MIGRATION] } });
+  });
+});
+
 it("a check that waits for its cure does not excuse the same command in another role", async () => {
   const health = ["probe local"];
   const site = await installedSite({ web: { hasService: true, health }, lb: { health, keys: AFTER_WEB } });

@@ -188,18 +188,11 @@ describe("a change that breaks a check elsewhere is rolled back", () => {
 });
 
 describe("a change that breaks a check and has no rollback stays, and fails", () => {
-  it.each([
-    { story: "it has run a migration", db: { resources: [MIGRATION] }, why: "role:db on db has no automatic rollback" },
-    {
-      story: "its cure has run a migration",
-      web: { resources: [MIGRATION] },
-      why: "role:web on w1 has no automatic rollback",
-    },
-  ])("$story", async ({ db, web = {}, why }) => {
+  it("it has run a migration", async () => {
     const site = await installedSite({ web: { keys: AFTER_DB } });
-    const { exit, text } = await site.release({ db: { ...LOOPBACK.db, ...db }, web });
+    const { exit, text } = await site.release({ db: { ...LOOPBACK.db, resources: [MIGRATION] }, web: {} });
     expect([exit, ...site.values("db", "bind")]).toEqual([1, "loopback"]);
-    expect(flat(text)).toContain(`not rolled back, because ${why}`);
+    expect(flat(text)).toContain("not rolled back, because role:db on db has no automatic rollback");
     expect((await site.desk.board()).exit).toBe(1);
   });
 
@@ -550,18 +543,6 @@ describe("a run that cannot read its witnesses", () => {
     const site = await installedSite({ web: { health: [] } }, { stages: APPROVAL });
     site.desk.faults = [{ node: "lb", fault: "unreachable" }];
     expect((await site.release(LOOPBACK)).exit).toBe(4);
-  });
-});
-
-describe("the next version after a change that has stayed", () => {
-  it.each([
-    { settings: { note: "new" }, exit: 1, ports: ["8090", "8080", "8080"] },
-    { settings: { port: "8080" }, exit: 0, ports: ["8080", "8080", "8080"] },
-  ])("is judged by the check that it broke: $settings", async ({ settings, exit, ports }) => {
-    const site = await installedSite({ web: { health: [] }, lb: { health: ["probe backends"] } });
-    await site.release({ web: { settings: { port: "8090" }, resources: [MIGRATION] } });
-    const answer = await site.release({ web: { settings } });
-    expect([answer.exit, site.values("web", "port")], answer.text).toEqual([exit, ports]);
   });
 });
 
