@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import { expect } from "vitest";
 import type { FleetNode } from "../fleet-node.ts";
 import type { ParcelFleet } from "../parcels/parcel-fleet.ts";
@@ -83,6 +84,8 @@ function startCounting(node: FleetNode, holdAt: number): Promise<unknown> {
 /** One change of a node, which `merge` can declare again and again. */
 export interface Change {
   readonly name: string;
+  /** What `look` returns after a rollback, if the change has got far enough to withdraw access. */
+  readonly withdrawn?: unknown;
   /** Merges the change. Returns the id of its unit, and what `look` returns once it is applied. */
   merge(): Promise<{ readonly unit: string; readonly state: unknown }>;
 }
@@ -128,7 +131,8 @@ export class PowerCuts {
     const context = `${change.name}, cut at ${share}${afterCommit ? " after a commit" : ""} before ${held}: ${text}`;
     if (code !== 0) {
       expect(text, context).toContain("was rolled back");
-      expect(await this.#look(), context).toEqual(old);
+      const found = await this.#look();
+      expect(found, context).toEqual(isDeepStrictEqual(found, change.withdrawn) ? change.withdrawn : old);
       await this.#succeeds("rollout", "retry", unit);
       await this.#succeeds("reconcile");
     }

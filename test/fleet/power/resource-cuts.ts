@@ -19,6 +19,8 @@ export async function prepareResourceCuts(host: RoleFleet, written: readonly Cas
     },
   });
   const expected = (key: "created" | "changed") => cases.map((one) => `${one.type}: ${one[key]}`);
+  const undone = (key: "rolledBack" | "returnRolledBack", before: "created" | "changed") =>
+    cases.map((one) => `${one.type}: ${one[key] ?? one[before]}`);
   // The value of a removed sysctl stays until the next boot, so it would depend on the time of the cut.
   const stays = (one: Case) => one.type === "sysctl";
   const removed = cases.map((one, at) => {
@@ -28,10 +30,15 @@ export async function prepareResourceCuts(host: RoleFleet, written: readonly Cas
   // A case says what its removal leaves after `create`, or after `change` if it has no rollback.
   const cycle = [
     change("create", (one) => one.create, expected("created")),
-    change("change", (one) => one.change, expected("changed")),
+    { ...change("change", (one) => one.change, expected("changed")), withdrawn: undone("rolledBack", "created") },
     ...(cases.some(({ isFinal }) => isFinal)
       ? []
-      : [change("change back", (one) => one.changeBack ?? one.create, expected("created"))]),
+      : [
+          {
+            ...change("change back", (one) => one.changeBack ?? one.create, expected("created")),
+            withdrawn: undone("returnRolledBack", "changed"),
+          },
+        ]),
     change("remove", (one) => (stays(one) ? one.create : removal(one)), removed),
   ];
   return { cuts: new PowerCuts(host.fleet, look), cycle: isDeep ? cycle : cycle.slice(0, 2) };

@@ -29,6 +29,8 @@ interface ContractCase {
   readonly created: string;
   /** What `look` prints after the rollback of `change`, if withdrawn access makes that differ from `created`. */
   readonly rolledBack?: string;
+  /** The same for the return from `change` to `create`. */
+  readonly returnRolledBack?: string;
   readonly change: Resources;
   /** What leads from `change` back to `created`, if the rollback of `create` would not restore `changed`. */
   readonly changeBack?: Resources;
