@@ -74,10 +74,25 @@ function hasOtherUse(
 }
 
 /** Returns whether a resource declares the account as which a unit runs. */
-export function isStartedAs(unit: NamedUnit, other: DeclaredResource, siblings: readonly DeclaredResource[]): boolean {
+export function isStartedAs(
+  unit: NamedUnit,
+  other: DeclaredResource,
+  fact: UnitFact | undefined,
+  siblings: readonly DeclaredResource[],
+): boolean {
   const account = asUser(other.spec);
   if (account === undefined || account.state === "absent" || !impliesRestart(other)) return false;
-  return startsOf(unit, siblings).accounts.includes(account.name);
+  return listAccountsOf(unit, fact, siblings).includes(account.name);
+}
+
+/** A unit whose file is below /etc is no package's, even if another role declares that file. */
+export function listAccountsOf(
+  unit: NamedUnit,
+  fact: UnitFact | undefined,
+  siblings: readonly DeclaredResource[],
+): readonly string[] {
+  const { accounts, packageAccounts } = startsOf(unit, siblings);
+  return fact?.fragmentPath.startsWith("/etc/") ? accounts : [...accounts, ...packageAccounts];
 }
 
 /** A reload mounts again with the new options. Not every file system can, so a change beside the line must not ask for it. */

@@ -19,6 +19,8 @@ import { listMembers } from "./unit-members.ts";
 export interface UnitStarts {
   readonly members: readonly NamedUnit[];
   readonly accounts: readonly string[];
+  /** The same for the services whose file the role lacks, if a package has brought them. */
+  readonly packageAccounts: readonly string[];
   /** False only if the role declares the whole unit, and it has no way to reload. */
   readonly mayReload: boolean;
   readonly environment: readonly string[];
@@ -56,6 +58,7 @@ function readStarts(unit: NamedUnit, siblings: readonly DeclaredResource[]): Uni
   return {
     members,
     accounts: all.flatMap(listAccounts),
+    packageAccounts: all.flatMap(guessAccount),
     mayReload: !own.isWhole || own.settings.some(hasReload),
     environment: all.flatMap(({ name, settings }) => settings.flatMap((file) => environmentFiles(file, name))),
     paths: followLinks(paths, siblings),
@@ -79,11 +82,15 @@ function readFiles(unit: NamedUnit, siblings: readonly DeclaredResource[]): Unit
   };
 }
 
+function listAccounts({ settings }: UnitFiles): readonly string[] {
+  return settings.flatMap((file) => file.get("Service.User") ?? []).slice(-1);
+}
+
 /** Git does not have the `User=` of a package's service, which is usually the service's name. */
-function listAccounts({ name, settings, isWhole }: UnitFiles): readonly string[] {
-  const declared = settings.flatMap((file) => file.get("Service.User") ?? []).slice(-1);
-  const isPackaged = !isWhole && name.endsWith(".service");
-  return declared.length === 0 && isPackaged ? [name.replace(/(@.*)?\.service$/, "")] : declared;
+function guessAccount(files: UnitFiles): readonly string[] {
+  const { name, isWhole } = files;
+  const mayBePackaged = !isWhole && name.endsWith(".service") && listAccounts(files).length === 0;
+  return mayBePackaged ? [name.replace(/(@.*)?\.service$/, "")] : [];
 }
 
 function hasReload(settings: UnitSettings): boolean {

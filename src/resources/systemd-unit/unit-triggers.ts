@@ -11,10 +11,9 @@ import {
   unreadAsset,
   withoutImpliedRestarts,
 } from "../unit-notices.ts";
-import { impliedTriggers, isStartedAs } from "./implied-triggers.ts";
+import { impliedTriggers, isStartedAs, listAccountsOf } from "./implied-triggers.ts";
 import { ownUnitFiles } from "./own-unit-files.ts";
 import { asSystemdUnit } from "./unit-spec.ts";
-import { startsOf } from "./unit-starts.ts";
 
 /** The keys of a systemd unit's declaration that decide when it is restarted. */
 export interface TriggeredUnit {
@@ -74,7 +73,7 @@ export function triggerInAnyOrder(
   const noticed = declaredTriggerFor(unit.name, other.spec);
   if (noticed !== null) return { unit: named, how: noticed };
   if (sameRole && unit.reload_on.includes(other.spec.id)) return { unit: named, how: "reload" };
-  if (isStartedAs(unit, other, siblings)) return { unit: named, how: "restart", onlyFor: IDENTITY_REASONS };
+  if (isStartedAs(unit, other, fact, siblings)) return { unit: named, how: "restart", onlyFor: IDENTITY_REASONS };
 
   const path = declaredPath(other);
   if (path === null) return null;
@@ -109,7 +108,7 @@ export function restartCausedByThisRun(
     return how === null ? [] : { how, id: `file:${path}` };
   });
 
-  const accounts = listChangingAccounts(unit, context).map(({ spec }) => ({ how: "restart", id: spec.id }));
+  const accounts = listChangingAccounts(unit, fact, context).map(({ spec }) => ({ how: "restart", id: spec.id }));
 
   // A resource of another role may have the id of a sibling, and may ask for more than that sibling does.
   const all = [...due, ...findTriggerAssets(context.changing, unit.name), ...elsewhere, ...accounts];
@@ -119,11 +118,15 @@ export function restartCausedByThisRun(
 }
 
 /** Returns the declarations, in any role, of a unit's accounts that get another identity. */
-function listChangingAccounts(unit: TriggeredUnit, context: CompareContext): readonly DeclaredResource[] {
+function listChangingAccounts(
+  unit: TriggeredUnit,
+  fact: UnitFact | undefined,
+  context: CompareContext,
+): readonly DeclaredResource[] {
   const { changing, siblings, everyResource = siblings } = context;
   const isChanging = (account: string): boolean => changing.has(identityAsset(account));
-  if (!startsOf(unit, siblings).accounts.some(isChanging)) return [];
-  return everyResource.filter((other) => isStartedAs(unit, other, siblings));
+  if (!listAccountsOf(unit, fact, siblings).some(isChanging)) return [];
+  return everyResource.filter((other) => isStartedAs(unit, other, fact, siblings));
 }
 
 /**

@@ -156,6 +156,20 @@ it.each([
   expect(triggerOf(siblings[1].spec, siblings[1].role, siblings[2], undefined, siblings)?.how).toBe(how);
 });
 
+it.each([
+  ["/lib/systemd/system/app.service", "restart"],
+  ["/etc/systemd/system/app.service", undefined],
+])(
+  "an account with the name of a service from %s, which the role does not declare, implies: %s",
+  (fragmentPath, how) => {
+    const siblings = [user("app"), { type: "systemd_unit", name: "app.service", state: "started" }].map((one) =>
+      declare(one),
+    );
+    const [account, unit] = siblings;
+    expect(triggerOf(unit.spec, unit.role, account, { fragmentPath }, siblings)?.how).toBe(how);
+  },
+);
+
 function triggerFor(name, others, changed) {
   const siblings = [changed, ...others, { type: "systemd_unit", name, state: "started" }].map((one) => declare(one));
   const unit = siblings.at(-1);
