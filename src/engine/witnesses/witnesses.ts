@@ -288,7 +288,7 @@ export class Witnesses implements WaveWitnesses {
 
   /**
    * A visit has failed for a check of its own node, or has found it exempt, as after somebody stopped the service. It
-   * cannot judge a check that fails because the node is drained, or that it did not expect to pass.
+   * cannot judge a check that fails because the node is drained, that awaits a cure, or that failed by chance just before it.
    */
   #isJudgedByVisit(witness: Witness, waves: readonly WitnessedWave[]): boolean {
     const { node, id } = witness;
@@ -297,8 +297,9 @@ export class Witnesses implements WaveWitnesses {
     return waves.some((wave) => {
       const { changing, changes, failures, context } = wave;
       const expected = changes.find(({ target }) => target.node === node)?.isolation?.before.work.health;
-      const wasTolerated = expected?.passed.has(id) === false;
-      const wasJudgedInService = changing.includes(node) && !wave.drains(node) && !wasTolerated;
+      const awaitsCure = context.visits.checks.awaitingCure.get(node)?.has(id) === true;
+      const hasFailedByChance = expected?.passed.has(id) === false && !this.#panel.hasFailed(witness);
+      const wasJudgedInService = changing.includes(node) && !wave.drains(node) && !awaitsCure && !hasFailedByChance;
       const last = wasJudgedInService ? context.visits.checks.observation(node) : undefined;
       const hasFailedThere = last?.kind === "observed" && !healthCheckPasses(id, last.observed.facts);
       return failures.has(node) || hasFailedThere;
