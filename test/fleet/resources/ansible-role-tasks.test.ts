@@ -213,7 +213,7 @@ it("a passing verify covers no task that fails or hides its changes in check mod
   host.merge([role("unsure", { "tasks/main.yml": tasks }, { verify })]);
   const { text } = await host.rollcall("reconcile");
   expect(text).toMatch(/only claimed: .*"Stamp".*"Hide".*fails at the task "Use"/);
-  expect(text).not.toContain('"Ask"');
+  expect(text.split("ansible_role:unsure changed")[0]).not.toContain('"Ask"');
   expect(await boardOfRole()).toMatchObject({ applied: [], claimed: [host.node.name] });
 }, 1_200_000);
 

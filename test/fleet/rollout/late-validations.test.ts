@@ -24,7 +24,8 @@ beforeAll(async () => {
 afterAll(() => fleet?.stop());
 
 function merge(role: string, resources: readonly object[], health: readonly string[] = []): void {
-  const manifest = { role, version: String(fleet.generation), description: "Test.", resources, health };
+  // The proxy requires the app's service, which later versions no longer declare.
+  const manifest = { role, version: String(fleet.generation), on_release: "keep", resources, health };
   fleet.change({ [`host-roles/${role}.yaml`]: JSON.stringify(manifest) });
 }
 
@@ -97,7 +98,7 @@ it("two roles that declare the proxy move the script of their validate together"
       "host-roles/app.yaml": JSON.stringify({
         role: "app",
         version: String(fleet.generation),
-        description: "Test.",
+        on_release: "keep",
         requires: ["edge"],
         resources: [restarting("/etc/site"), unit],
       }),

@@ -117,7 +117,7 @@ it("a stack that has only a job runs it once for each image, and passes the audi
   await onNode(`docker pull -q ${REGISTRY}/app:1; docker pull -q ${REGISTRY}/app:2`);
   for (const TAG of ["1", "1", "2"]) {
     const stack = { type: "compose", name: "schema", source: "schema", jobs: ["migrate"], env: { TAG } };
-    const result = await rollOut([stack]);
+    const result = await rollOut([...quadlet("2"), stack]);
     expect(result, result.stdout + result.stderr).toMatchObject({ code: 0 });
   }
   expect(await repository.rollcall("audit")).toMatchObject({ code: 0 });

@@ -68,6 +68,8 @@ it("fails the audit for storage that has become empty, and keeps the last backup
   expect(await newest()).toBe(before);
   await data.run(0, "restore", "role:notes", "n1", "--snapshot", before, "--reason", "a test");
   expect(await sh(node, "cat /etc/media/film /srv/notes/cache/page")).toBe("film\nwarm");
+  expect(await data.run(1, "audit")).not.toContain("has become empty");
+  expect(await data.night(node)).toBe("success");
   await data.run(0, "audit");
 });
 

@@ -62,7 +62,7 @@ resources: [{ type: compose, name: gitea, source: gitea, rollback_data: true }]
 let data: DataFleet;
 let node: FleetNode;
 let token: string;
-/** The number and title of each acknowledged issue. */
+/** The title of each acknowledged issue. */
 const acknowledged: string[] = [];
 let attempts = 0;
 
@@ -78,8 +78,10 @@ async function askGitea(path: string, body?: object) {
 }
 
 async function createIssue(): Promise<void> {
-  const { number, title } = await askGitea("repos/ann/notes/issues", { title: `Attempt ${++attempts}` });
-  acknowledged.push(`#${number} ${title}`);
+  // While it stops, Gitea may acknowledge an issue with an answer whose fields are empty.
+  const title = `Attempt ${++attempts}`;
+  await askGitea("repos/ann/notes/issues", { title });
+  acknowledged.push(title);
 }
 
 async function runWhileWriting(code: number, ...words: string[]): Promise<string> {
@@ -102,8 +104,7 @@ async function expectRunning(version: string): Promise<void> {
   await createIssue();
   const stored: string[] = [];
   for (let page = 1; stored.length === (page - 1) * 50; page++)
-    for (const { number, title } of await askGitea(`repos/ann/notes/issues?limit=50&page=${page}`))
-      stored.push(`#${number} ${title}`);
+    for (const { title } of await askGitea(`repos/ann/notes/issues?limit=50&page=${page}`)) stored.push(title);
   expect(acknowledged.filter((issue) => !stored.includes(issue))).toEqual([]);
   const check = "pragma integrity_check; select name from pragma_table_info('issue') where name = 'triage'";
   expect(await sh(node, `docker exec -u git gitea-server-1 sqlite3 /data/gitea.db "${check}"`)).toBe("ok");

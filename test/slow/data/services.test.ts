@@ -108,6 +108,8 @@ rm -r /run/systemd/system/site.service.d; systemctl daemon-reload; umount /srv/s
   await sh(node, `printf '[Service]\\nExecStart=/bin/sleep 600\\n' >/run/systemd/system/cron-like.service`);
   await sh(node, handOver.replace("''", "shared.service"));
   expect(await sh(node, "systemctl is-active cron-like")).toBe("active");
+  // No role declares the socket, which the hand-over has stopped.
+  await sh(node, "systemctl start site.socket");
   await data.run(0, "restore", "role:site", "n1", "--as-is", "--reason", "r");
 });
 

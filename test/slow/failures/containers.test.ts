@@ -123,7 +123,7 @@ test("a rebuilt node shows why its stack fails, also at the second attempt", asy
   await release(0, "shop", { ...PORT, environment: { DB_PASSWORD: "$PASSWORD" } }, { ...CHECKED, keys });
   await host.sh(`docker rm -f $(docker ps -aq); docker rmi -f $(docker images -q)
 rm -rf /srv/shop /srv/wiki /var/lib/rollcall /root/.docker /etc/machine-id; systemd-id128 new >/etc/machine-id`);
-  await host.run(0, "audit");
+  expect(await host.run(1, "audit")).toContain("waits for the data of compose:store");
   for (const command of [["reconcile"], ["apply", "n1", "--role", "shop"]])
     expect(await host.run(1, ...command)).toContain("no basic auth credentials");
 });

@@ -47,6 +47,7 @@ echo built`;
 
 /** Starts a proxy that only logs, and a mail relay that demands TLS and a login. Both listen on the node's loopback. */
 const SERVERS = `set -e; cd /srv
+ln -s /bin/true /usr/local/bin/shop-report
 systemd-run -qu proxy -p StandardError=file:/srv/proxy.log python3 -m http.server -b 127.0.0.1 3128
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=localhost -keyout key -out cert
 cat cert >>/etc/ssl/certs/ca-certificates.crt
