@@ -81,9 +81,13 @@ function* slices(text: string, length: number): Generator<string> {
   const readings = [...listUnescaped(text), text.replaceAll(" ", "+")];
   const stripped = readings.flatMap((reading) => NOISES.map((noise) => reading.replace(noise, "")));
   for (const reading of new Set([...readings, ...stripped])) {
-    const characters = Array.from(reading, utf8Bytes);
-    for (let start = 0; start + length <= characters.length; start++)
-      yield characters.slice(start, start + length).join("");
+    const bytes = utf8Bytes(reading);
+    // The offsets of the last characters. A byte of the form 10xxxxxx continues a character.
+    const starts: number[] = [];
+    for (let offset = 0; offset <= bytes.length; offset++) {
+      if ((bytes.charCodeAt(offset) & 0xc0) === 0x80) continue;
+      if (starts.push(offset) > length) yield bytes.slice(starts.shift(), offset);
+    }
   }
 }
 

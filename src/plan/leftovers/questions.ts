@@ -8,7 +8,7 @@ export const AWAITS_ANSWER = "awaits-answer";
 /** Why rollcall asks before it removes a resource, as a clause about that resource. */
 export const QUESTIONS = {
   found: "rollcall did not add it",
-  "unknown-origin": "an earlier version may have created it, but that is not recorded",
+  "unknown-origin": "an earlier version may have created it without recording that",
   changed: "it was changed on the node",
   "package-file": "it belongs to a package",
   "replaced-line": "it took the place of another line",

@@ -1,27 +1,25 @@
 # INDEX UNIT...: prints the properties of the units, as reported by the manager in $rc_manager.
 rc_units() {
-  local index="$1" number=0 unit_lines='' as_shown='' to_ask='' numbers='' shown dotted line properties
+  local index="$1" number=0 unit_lines='' as_shown='' to_ask='' numbers='' shown newline field properties
   shift
   rc_uptime='' rc_scripts='' rc_script_states=''
   shown=$($rc_manager show --no-pager -p "$rc_properties" -- "$@" 2>/dev/null)
   { read -r rc_uptime _ </proc/uptime; } 2>/dev/null
   printf 'manager %s %s\n%s\n' "$index" "$rc_uptime" "$shown"
-  IFS='
+  # systemd promises no order of properties, only an empty line between units. Splitting at line ends would drop that line, so
+  # the text is split at equals signs, and joined again.
+  IFS='=' newline='
 '
+  shown=$shown$newline$newline
   set -f
-  # systemd promises no order of properties, only an empty line between units. Field splitting drops empty lines, so they get a dot.
-  dotted=$(sed 's/^$/./' <<RC_ALL
-$shown
-
-RC_ALL
-  )
-  for line in $dotted; do
-    if [ "$line" != . ]; then
-      unit_lines=$unit_lines$line$IFS
-      continue
-    fi
-    rc_read_unit $unit_lines
-    properties=$unit_lines unit_lines='' number=$((number + 1))
+  for field in $shown; do
+    IFS=$newline
+    case $field in
+      *"$newline$newline"*) properties=$unit_lines${field%%"$newline$newline"*} unit_lines=${field#*"$newline$newline"}= ;;
+      *) unit_lines=$unit_lines$field= && continue ;;
+    esac
+    rc_read_unit $properties
+    number=$((number + 1))
     rc_note_if_failed "$rc_invocation"
     case "${rc_restarts:-0} $rc_active" in
       *auto-restart* | [1-9]*) echo "exit $number $(unset IFS; rc_judge_unit_exit "$rc_manager" "$rc_id")" ;;

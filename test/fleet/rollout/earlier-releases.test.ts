@@ -91,6 +91,12 @@ describe.each(EARLY_RELEASES)("a fleet last managed by release %s", (release) =>
     await succeeds("node", "set", "n3", "roles-=app", "roles-=extra");
     rmSync(`${repository.directory}/host-roles/extra.yaml`);
     repository.commit();
+    // These releases did not record what they wrote, so their files need an answer.
+    const { stdout } = await repository.rollcall("reconcile");
+    expect(await on(3, "ls /srv/extra")).toBe("/srv/extra");
+    for (const [, answer] of stdout.matchAll(/rollcall (node leftover .* --remove)/g))
+      await succeeds(...answer.split(" "));
+    repository.commit();
     await repository.rollcall("reconcile");
     expect(await on(3, "ls -d /srv/app /srv/extra /etc/systemd/system/app.service; systemctl is-active app")).toBe(
       "inactive",

@@ -7,6 +7,7 @@ import type { Transport } from "../../../src/ports/transport.ts";
 import { type Fleet, startFleet } from "../fleet.ts";
 import type { FleetNode } from "../fleet-node.ts";
 import { commandStep, factsOf, openTransport, requestFor, runOn, targetOf } from "../ssh-trial.ts";
+import { beginListingProcesses, endListingProcesses } from "../started-processes.ts";
 
 /** The node is light, because processes can be counted only where nothing else starts any. */
 let fleet: Fleet;
@@ -68,7 +69,7 @@ test("reading a node's basic facts starts only one process besides the session's
   expect(await processesOf(() => factsOf(transport, target))).toBe(2);
 });
 
-test("a change takes one SSH round trip, a fixed number of processes and eight more per command", async () => {
+test("a change takes one SSH round trip, a fixed number of processes and twelve more per command", async () => {
   const exec = vi.spyOn(ssh2.Client.prototype, "exec");
   const target = targetOf(node);
   const change = async (steps: number, asked: number): Promise<number> => {
@@ -80,18 +81,19 @@ test("a change takes one SSH round trip, a fixed number of processes and eight m
       facts,
       Array.from({ length: steps }, () => commandStep("true")),
     );
-    return processesOf(async () => {
-      const result = await transport.change(target, { ...request, queries: queries(asked) }, () => {});
-      expect(result.kind).toBe("changed");
-    });
+    await beginListingProcesses(node);
+    const result = await transport.change(target, { ...request, queries: queries(asked) }, () => {});
+    expect(result.kind).toBe("changed");
+    // How often a step waits for the copier of its output depends on the machine's load.
+    return (await endListingProcesses(node)).filter((program) => program !== "sleep").length;
   };
   const one = await change(1, 1);
   expect(await change(1, 200)).toBe(one);
   const perStep = (await change(2, 1)) - one;
   expect(await change(21, 1)).toBe(one + 20 * perStep);
   // They are the step's subshell, timeout, the shell that runs the command, and the reader of its descriptor. One more
-  // flushes the record of its start, and timeout, a shell and sync flush what it wrote.
-  expect(perStep).toBe(8);
+  // flushes the record of its start, and timeout, a shell and sync flush what it wrote. mkfifo, rm, a shell and dd bound its output.
+  expect(perStep).toBe(12);
   expect(exec).toHaveBeenCalledTimes(8);
 });
 

@@ -68,9 +68,10 @@ it("it outlasts a stop of its stack", async () => {
 
 it("it outlasts a new name, and a failure of the release that declares it", async () => {
   expect(await release(1, { service: "web" })).toContain("image-replaced");
-  expect(await release(1, { tag: "2.0", keys: { health: ["test -e /etc/missing"] } })).toContain("started by hand");
+  const declared = { tag: "2.0", stack: { holds_data: ["app"] } };
+  expect(await release(1, { ...declared, keys: { health: ["test -e /etc/missing"] } })).toContain("started by hand");
   expect(await served()).toBe("2.0 note");
-  await release(0, { tag: "2.0" });
+  await release(0, declared);
 });
 
 it("with rollback_data, the release that follows such an image saves the data first", async () => {

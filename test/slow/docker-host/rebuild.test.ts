@@ -118,6 +118,8 @@ it("with its data and what the report named, a new machine serves every site aft
   const [user, password] = Buffer.from(auth, "base64").toString().split(":");
   host.repository.pipe(password, "secret", "set", "registry");
   const registries = { [REGISTRY]: { user, password: { secret_ref: "age:registry" } } };
+  const settings = host.repository.read("roster/fleet.yaml");
+  host.repository.write({ "roster/fleet.yaml": `${settings}secrets: { independent: [age:registry] }\n` });
   for (const name of ["edge", "shop", "wiki"])
     editRole(name, (role) => Object.assign(role.resources[0], { registries }));
 
