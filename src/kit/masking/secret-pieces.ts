@@ -100,5 +100,6 @@ function listUnescaped(field: string): string[] {
 }
 
 function decodeUtf8(bytes: string): string {
-  return new TextDecoder().decode(Uint8Array.from(bytes, (byte) => byte.charCodeAt(0)));
+  // `Uint8Array.from` would first make an array of all characters.
+  return new TextDecoder().decode(new Uint8Array(bytes.length).map((_, index) => bytes.charCodeAt(index)));
 }

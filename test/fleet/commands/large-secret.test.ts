@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, it } from "vitest";
+import { afterEach, beforeEach, expect, it } from "vitest";
 import { RoleFleet } from "../role-fleet.ts";
 
 const MAX_SECRET_BYTES = 128 * 1024;
@@ -12,7 +12,7 @@ const KEYSTORE = createHash("shake256", { outputLength: MAX_SECRET_BYTES }).dige
 let host: RoleFleet;
 let usualMegabytes: number;
 
-const directory = mkdtempSync(join(tmpdir(), "rollcall-large-secret-"));
+let directory: string;
 const scratch = (name: string): string => join(directory, name);
 
 /** Rolls out a file with a new secret, and returns the peak memory of that run. */
@@ -28,7 +28,9 @@ async function megabytesToApply(name: string, value: string): Promise<number> {
   return Number(readFileSync(scratch("peak"), "utf8")) / 1024;
 }
 
-beforeAll(async () => {
+// A run also masks the secrets of earlier commits, so each test has a fleet of its own.
+beforeEach(async () => {
+  directory = mkdtempSync(join(tmpdir(), "rollcall-large-secret-"));
   host = await RoleFleet.start("large-secret");
   const probe = `process.on("exit", () => require("fs").writeFileSync(${JSON.stringify(scratch("peak"))}, String(process.resourceUsage().maxRSS)));`;
   writeFileSync(scratch("probe.cjs"), probe);
@@ -38,7 +40,7 @@ beforeAll(async () => {
   usualMegabytes = await megabytesToApply("small", "a short password");
 }, 600_000);
 
-afterAll(async () => {
+afterEach(async () => {
   rmSync(directory, { recursive: true });
   await host?.fleet.stop();
 });

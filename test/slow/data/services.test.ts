@@ -192,7 +192,7 @@ it("what another role declares in a directory does not hide that its data is gon
   expect(await data.run(1, "backup", "role:site")).toContain("/srv/index is missing or has become empty");
   await sh(node, "echo written >>/srv/index/seed");
   await data.run(0, "backup", "role:site");
-  await sh(node, "mv /run/state /srv/index/state");
+  await sh(node, "mv /run/state /srv/index/state; rm /srv/index/seed");
   data.commit({}, { n1: ["backup", "site"] });
   await data.run(0, "reconcile");
 });
