@@ -9,6 +9,8 @@ let web: BalancedFleet;
 
 const STACK = { type: "compose", name: "shop", source: "shop", env: { TOKEN: { secret_ref: "age:token" } } };
 const SERVER = { ports: ["80:8000"], environment: { GREETING: "$TOKEN" } };
+const HOLDS_DATA = { holds_data: ["db"] };
+
 const service = (tag: string, more: object) => ({ image: `${REGISTRY}/app:${tag}`, restart: "always", ...more });
 const page = (version: string, token: string) => `version=${version} greeting=${token} file=`;
 const stopRegistry = () => sh(fleet.registryNode, "systemctl stop docker-registry");
@@ -134,14 +136,14 @@ it("a database keeps running while its application goes back, and gets its earli
   const query = (sql: string) => web.onServers(`docker exec shop-db-1 psql -U postgres -Atqc '${sql}'`);
   const databases = () => web.onServers("docker inspect -f '{{.Image}} {{.State.StartedAt}}' shop-db-1");
   web.repository.pipe("zq-second", "secret", "set", "token");
-  await releaseAfterHold(version("3", "17.1"));
-  await release(version("4", "17.1"));
+  await releaseAfterHold(version("3", "17.1"), HOLDS_DATA);
+  await release(version("4", "17.1"), HOLDS_DATA);
   await query("create table invoices as select 7 as id");
   const running = await databases();
   await web.run(0, ...ROLLBACK);
   expect([await web.pages(), await databases()]).toEqual([Array(2).fill(page("3", "zq-second")), running]);
 
-  await releaseAfterHold(version("5", "17.2"));
+  await releaseAfterHold(version("5", "17.2"), HOLDS_DATA);
   const upgraded = await databases();
   expect(upgraded[0]).toContain(later.id);
   const refused = await web.repository.rollcall(...ROLLBACK);
