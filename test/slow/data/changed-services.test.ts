@@ -69,7 +69,9 @@ it("it outlasts a stop of its stack", async () => {
 it("it outlasts a new name, and a failure of the release that declares it", async () => {
   expect(await release(1, { service: "web" })).toContain("image-replaced");
   const declared = { tag: "2.0", stack: { holds_data: ["app"] } };
-  expect(await release(1, { ...declared, keys: { health: ["test -e /etc/missing"] } })).toContain("started by hand");
+  expect(await release(1, { ...declared, keys: { health: ["test -e /etc/missing"] } })).toMatch(
+    /not rolled back.*may convert its data/,
+  );
   expect(await served()).toBe("2.0 note");
   await release(0, declared);
 });
