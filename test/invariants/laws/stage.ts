@@ -114,7 +114,13 @@ export const SEARCHES: readonly NamedSearch[] = [
   search("a migration", "n1 n2 d1 | a | earlier", "runs versions file-migrations signals", 4, 50),
   after(
     "edit a, reconcile",
-    search("going back across a migration", "n1 n2 | a | earlier regretted", "runs rollbacks file-migrations", 4, 10),
+    search(
+      "going back across a migration",
+      "n1 n2 | a | earlier regretted",
+      "runs rollbacks file-migrations signals",
+      4,
+      10,
+    ),
   ),
   search("rounds and a moved clock", "n1 n2 | a | recurring", "runs clock rounds", 4, 20),
   after(
