@@ -8,7 +8,7 @@ export class WitnessPanel {
   readonly #counting = new Set<string>();
   /** Those of them that have passed every run of a reading. The others count only if they fail every run. */
   readonly #steady = new Set<string>();
-  /** Those whose last reading has not passed. */
+  /** The checks that have failed a reading without hanging, and have not passed since. */
   readonly #failed = new Set<string>();
   /** The checks that have hung, or whose node was silent. Each further reading would wait for them again. */
   readonly #unusable = new Set<string>();
