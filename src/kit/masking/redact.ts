@@ -1,8 +1,8 @@
 import { cached } from "../cached.ts";
 import { multiSearch, type Span } from "./multi-search.ts";
-import { secretForms, withoutNoise } from "./secret-forms.ts";
+import { secretForms } from "./secret-forms.ts";
 import { listEncodedTexts, listWholeValues, secretPieces } from "./secret-pieces.ts";
-import { DECODINGS, NOISES, spansBeforeDecoding, UTF8, utf8Bytes } from "./secret-readings.ts";
+import { DECODINGS, spansBeforeDecoding, UTF8, utf8Bytes } from "./secret-readings.ts";
 
 /** Masks secrets in a text in linear time. Words in `names` are left intact even if they contain a secret. */
 export type Redactor = (text: string, names?: ReadonlySet<string>) => string;
@@ -40,13 +40,10 @@ export function redactor(secrets: Iterable<string>): Redactor {
 const MAX_CACHED_LENGTH = 256;
 const MAX_CACHED_TEXTS = 50_000;
 
-/** Yields one form at a time, because all forms of a large secret together are a hundred times its size. */
 function* searchedForms(secrets: readonly string[]): Generator<string> {
   for (const secret of secrets) {
     yield* secretPieces(secret);
-    for (const value of listWholeValues(secret)) {
-      for (const form of secretForms(value)) yield* new Set([form, ...withoutNoise(form, NOISES)]);
-    }
+    for (const value of listWholeValues(secret)) yield* secretForms(value);
   }
 }
 

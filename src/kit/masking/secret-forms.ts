@@ -1,42 +1,51 @@
-import { utf8Bytes } from "./secret-readings.ts";
+import { NOISES, utf8Bytes } from "./secret-readings.ts";
 
 /** The minimum length of a masked secret. Shorter strings would match unrelated text everywhere. */
 const SHORTEST_MASKED = 4;
 
 const HEX_DIGITS = "0123456789ABCDEF";
 
-/** Lists the encodings of a whole value as byte strings. They find it even if it is short, or consists of quotes. */
+/**
+ * Yields the encodings of a whole value as byte strings. They find it even if it is short, or consists of quotes.
+ * Each is made when it is asked for, because all forms of a large secret together are a hundred times its size.
+ */
 export function* secretForms(value: string): Generator<string> {
   // A character has at most two units, so the start of a value decides.
   if ([...value.slice(0, 2 * SHORTEST_MASKED)].length < SHORTEST_MASKED) return;
-  for (const spelling of new Set(spellings(value))) yield utf8Bytes(spelling);
-  yield* new Set(base64Forms(utf8Bytes(value)));
+
+  yield* withoutNoise(utf8Bytes(value));
+  for (const spelling of spellings(value)) if (spelling !== value) yield* withoutNoise(utf8Bytes(spelling));
+  yield* base64Forms(utf8Bytes(value));
 }
 
-/** Strips each kind of quoting and whitespace from a form, and drops results that are too short to search for. */
-export function withoutNoise(form: string, noises: readonly RegExp[]): string[] {
-  return noises.map((noise) => form.replace(noise, "")).filter((rest) => rest.length >= SHORTEST_MASKED);
+/** Yields a form, and what remains of it without each kind of quoting and whitespace, unless that is too short. */
+function* withoutNoise(form: string): Generator<string> {
+  yield form;
+  for (const noise of NOISES) {
+    const rest = form.replace(noise, "");
+    if (rest !== form && rest.length >= SHORTEST_MASKED) yield rest;
+  }
 }
 
-function spellings(text: string): string[] {
-  const json = jsonString(text);
-  return [
-    text,
-    // A secret in a Compose file is written with `$$`, and reaches its container with `$`.
-    text.replaceAll("$$", "$"),
-    text.replaceAll("'", "'\\''"),
-    text.replaceAll("'", `'"'"'`),
-    text.replace(/["\\$`]/g, "\\$&"),
-    text.replace(/[^A-Za-z0-9\n]/gu, "\\$&"),
-    json,
-    jsonString(json),
-    escapedUnits(json, /[^ -~]/g),
-    escapedUnits(json, /[^ -~]/g).replace(/\\u[0-9a-f]{4}/g, (unit) => `\\u${unit.slice(2).toUpperCase()}`),
-    escapedUnits(json, /[<>&\u2028\u2029]/g),
-    escapedBytes(text),
-    pythonBytes(text),
-    ...urlSpellings(text),
-  ];
+function* spellings(text: string): Generator<string> {
+  // A secret in a Compose file is written with `$$`, and reaches its container with `$`.
+  yield text.replaceAll("$$", "$");
+  yield text.replaceAll("'", "'\\''");
+  yield text.replaceAll("'", `'"'"'`);
+  yield text.replace(/["\\$`]/g, "\\$&");
+  yield text.replace(/[^A-Za-z0-9\n]/gu, "\\$&");
+  yield* jsonSpellings(jsonString(text));
+  yield escapedBytes(text);
+  yield pythonBytes(text);
+  yield* urlSpellings(text);
+}
+
+function* jsonSpellings(json: string): Generator<string> {
+  yield json;
+  yield jsonString(json);
+  yield escapedUnits(json, /[^ -~]/g);
+  yield escapedUnits(json, /[^ -~]/g).replace(/\\u[0-9a-f]{4}/g, (unit) => `\\u${unit.slice(2).toUpperCase()}`);
+  yield escapedUnits(json, /[<>&\u2028\u2029]/g);
 }
 
 function jsonString(text: string): string {
@@ -64,14 +73,15 @@ function pythonBytes(text: string): string {
   });
 }
 
-function urlSpellings(text: string): string[] {
+function* urlSpellings(text: string): Generator<string> {
   // A lone surrogate cannot be URL-encoded, so it becomes the replacement character, as in any UTF-8 encoder.
-  const component = encodeURIComponent(new TextDecoder().decode(new TextEncoder().encode(text)));
+  const component = encodeURIComponent(text.toWellFormed());
   const strict = component.replace(/[!'()*]/g, (character) => `%${hex(character)}`);
-  const whole = escapeEveryByte(text);
   const form = strict.replaceAll("%20", "+").replaceAll("%2A", "*").replaceAll("~", "%7E");
-  const capital = [...new Set([component, strict, form, text.replaceAll(" ", "+")])];
-  return [...capital, ...capital.map(smallHex), whole, whole.toLowerCase()];
+  for (const url of new Set([component, strict, form, text.replaceAll(" ", "+")])) yield* [url, smallHex(url)];
+
+  const whole = escapeEveryByte(text);
+  yield* [whole, whole.toLowerCase()];
 }
 
 /** Fills a buffer, because a replacement for each byte of a large secret leaves many megabytes of garbage. */
@@ -95,17 +105,22 @@ function hex(byte: string): string {
 }
 
 /**
- * Lists the base64 forms of the bytes, both alone and at each of the three alignments inside a longer value such as
+ * Yields the base64 forms of the bytes, both alone and at each of the three alignments inside a longer value such as
  * `user:password`.
  */
-function base64Forms(bytes: string): string[] {
-  const inside = [0, 1, 2].map((before) => {
-    const digits = btoa("\0".repeat(before) + bytes);
-    return digits.slice(Math.ceil((before * 8) / 6), Math.floor(((before + bytes.length) * 8) / 6));
-  });
+function* base64Forms(bytes: string): Generator<string> {
   const whole = btoa(bytes);
-  const standard = [whole, whole.replace(/=+$/, ""), ...inside];
-  const forUrls = standard.map((form) => form.replaceAll("+", "-").replaceAll("/", "_"));
-  const capital = standard.map((form) => encodeURIComponent(form));
-  return [...standard, ...forUrls, ...capital, ...capital.map(smallHex)];
+  for (const form of new Set([whole, whole.replace(/=+$/, "")])) yield* withUrlForms(form);
+
+  for (const before of [0, 1, 2]) {
+    const digits = btoa("\0".repeat(before) + bytes);
+    yield* withUrlForms(digits.slice(Math.ceil((before * 8) / 6), Math.floor(((before + bytes.length) * 8) / 6)));
+  }
+}
+
+function withUrlForms(base64: string): string[] {
+  const escaped = encodeURIComponent(base64);
+  return escaped === base64
+    ? [base64]
+    : [base64, base64.replaceAll("+", "-").replaceAll("/", "_"), escaped, smallHex(escaped)];
 }
