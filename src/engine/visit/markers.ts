@@ -254,13 +254,17 @@ interface EndedVisit {
 }
 
 export function finishedVisitMarker(visit: EndedVisit): Marker {
-  const { unit, attempt, after, outcome, acted } = visit;
+  const { unit, target, attempt, after, outcome, acted } = visit;
   const finished = markerOfOutcome(visit);
   if (attempt.record === undefined) return finished;
 
   const failure = acted ? "failed" : "untouched";
   const end = outcome.outcome === "converged" ? "verified" : failure;
-  return { ...finished, record: finishRecord(attempt.record, unit.id, end, after.facts) };
+  const record = finishRecord(attempt.record, unit.id, end, after.facts);
+
+  // The record does not show what an earlier attempt at a release has removed.
+  const isUntouched = end === "untouched" && target.action === "converge";
+  return { ...finished, record, ...(isUntouched && { is_untouched: true }) };
 }
 
 function markerOfOutcome({ unit, target, attempt, grade, after, outcome, lost, run }: EndedVisit): Marker {

@@ -105,6 +105,8 @@ export const markerSchema = z.strictObject({
   previous_checksum: label.optional(),
   /** What a role has left on the node. Other units have no record. */
   record: recordCopySchema.optional(),
+  /** Set if a role's change has failed before its first step, so that the node has what it had before. */
+  is_untouched: z.literal(true).optional(),
   /** The number of consecutive distinct changes that failed on this node. */
   failures: count,
   /** The last verified state, or null if the unit was never verified on this node. */

@@ -80,10 +80,12 @@ export function wholeReleaseOn(node: string, marker: Marker, recorded: RecordedS
   return hasStayed ? record.present : proved;
 }
 
-/** Returns whether a marker's failed visit was rolled back, and nothing shows that this ended short of the verified release. */
+/** Returns whether a marker's failed change was rolled back or ran no step, and nothing shows that another release is left. */
 export function isBackAtVerified(node: string, marker: Marker, recorded: RecordedState): boolean {
-  if (!wasRolledBack(namesOf(node, recorded), marker, recorded)) return false;
-  return !hasOtherRelease(releaseOn(node, marker.unit, recorded), marker.proved?.digest);
+  const { unit, digest, proved, record, is_untouched } = marker;
+  const wasRefused = is_untouched === true && record?.extent === "whole" && digest !== proved?.digest;
+  if (!wasRefused && !wasRolledBack(namesOf(node, recorded), marker, recorded)) return false;
+  return !hasOtherRelease(releaseOn(node, unit, recorded), proved?.digest);
 }
 
 /** Returns whether code has reached the data after a marker's verified release, and before its own change. */

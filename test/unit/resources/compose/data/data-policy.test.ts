@@ -157,6 +157,19 @@ describe.each([
     expect(contentText(desk.nodes.get("n1").files.get("/srv/shop/compose.yaml").content)).toContain("app:1");
   });
 
+  it("is still compared with its verified release after a refused image", async () => {
+    const { desk, release } = await started(shape);
+    await release(2);
+    const node = desk.nodes.get("n1");
+    const path = "/srv/shop/compose.yaml";
+    const verified = contentText(node.files.get(path).content);
+    removeFile(node, path);
+
+    await desk.audit();
+    await desk.reconcile(true);
+    expect(contentText(node.files.get(path).content)).toBe(verified);
+  });
+
   it("gets other changes", async () => {
     const { release } = await started(shape);
     expect(await release(1, { environment: ["A=1"] })).toMatchObject({ exit: 0 });
@@ -337,4 +350,28 @@ it.each([
 
   Object.assign(fleet, { others: { forge: [{ type: "package", name: "curl", version }, ...forge("2")] } }).merge();
   expect(flat(await fleet.desk.plan()).includes("would downgrade forge.service")).toBe(warns);
+});
+
+it("a drained node returns to service after the refusal of a change that removes a job", async () => {
+  const fleet = Object.assign(new ShopFleet(), {
+    storage: "a named volume",
+    keys: { drain: { out: "out", in: "in" } },
+  });
+  const { desk } = fleet;
+  for (const name of ["n1", "n2"]) fleet.add(name, true);
+  const release = (image: string, jobs: object) => {
+    fleet.stack = { jobs: Object.keys(jobs) };
+    fleet.merge();
+    const compose = { services: { app: { image, restart: "always", volumes }, ...jobs }, volumes: { data: {} } };
+    desk.files = { ...desk.files, "host-roles/shop/files/shop/compose.yaml": JSON.stringify(compose) };
+    return desk.reconcile();
+  };
+  const first = await release("app:1", { migrate: { image: "app:1", restart: "no" } });
+  expect(first.exit, first.text).toBe(0);
+
+  const node = Object.assign(desk.nodes.get("n1"), { journal: [] });
+  const refused = await release("app:2", {});
+  const commands = node.journal.flatMap(({ operation }) => operation.run?.match(/\n(in|out)$/)?.[1] ?? []);
+  expect(flat(refused)).toContain("data-undeclared");
+  expect(commands, refused.text).toEqual(["out", "in"]);
 });
