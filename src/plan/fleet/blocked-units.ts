@@ -85,13 +85,15 @@ function missingReplacements(
 }
 
 function replacementsByNode(
-  { unit, next }: UnitPlan,
+  { unit, next, stages }: UnitPlan,
   pending: ReadonlyMap<string, readonly PendingUnit[]>,
   fleet: Fleet,
 ): ReadonlyMap<string, readonly string[]> {
-  const targets = next.kind === "start" ? next.targets : [];
-  const found = targets.map(
-    ({ node }) => [node, findReplacements(unit, node, pending.get(node) ?? [], fleet)] as const,
+  const due = next.kind === "start" ? next.targets.map(({ node }) => node) : [];
+  // A plan has to say what a later stage will wait for.
+  const later = stages.flatMap(({ state, nodes }) => (state === "open" ? [] : nodes));
+  const found = [...due, ...later].map(
+    (node) => [node, findReplacements(unit, node, pending.get(node) ?? [], fleet)] as const,
   );
   return new Map(found.filter(([, units]) => units.length > 0));
 }

@@ -40,7 +40,12 @@ export function findReplacements(
 
   const assignments = comparedAssignmentsOf(node, state);
   const assignmentOf = (id: string) => assignments.find((assignment) => assignment.unit === id) ?? { resources: [] };
+  const declaredIds = new Set(assignments.flatMap(({ resources }) => resources.map(({ spec }) => spec.id)));
+  // A service that moves to another role with all its files goes on running, whichever role comes first.
+  const removesAny = (id: string): boolean =>
+    provedOf(id).some((resource) => !declaredIds.has(resource.id) && isExpectedToGo(resource, id, node, state));
   const givesUp = (id: string): boolean =>
+    removesAny(id) &&
     stoppableOf(id).some(
       (service) => !declaredServices(assignmentOf(id)).some((declared) => declared.id === service.id),
     );

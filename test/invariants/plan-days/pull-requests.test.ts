@@ -264,9 +264,10 @@ const SEEDS = process.env.PLAN_SEEDS?.split(",").map(Number);
 
 /**
  * These have a node that needs no change beside one that is drained, an unknown machine in a later stage, a new host
- * key on a machine that needs no drain, and the removal of an account that a failed installation never created.
+ * key on a machine that needs no drain, a rotation in a role whose split waits, and the removal of an account that a
+ * failed installation never created.
  */
-const RARE_SEEDS = [18, 25, 74, 111];
+const RARE_SEEDS = [18, 25, 74, 75, 111];
 
 async function tell(days: Days, playing: Promise<void>): Promise<void> {
   await playing.catch((error) => {
