@@ -211,7 +211,7 @@ cat ~/line >>roster/known_hosts; ${COMMIT}; rollcall reconcile; rollcall freeze 
       expect(await trial.bootstrap()).toMatchObject({ code: 0, changes: [] });
     });
 
-    it("refuses a stage that waits, but not the one that its own commit waits for", async () => {
+    it("refuses a stage that waits, and needs no approval for secrets that it only encrypts again", async () => {
       const trial = await startLocalFleet({
         settings:
           'stages:\n  - { name: staging, match: ["label:env=staging"] }\n  - { name: production, approval: manual }\n',
@@ -223,7 +223,8 @@ cat ~/line >>roster/known_hosts; ${COMMIT}; rollcall reconcile; rollcall freeze 
       await trial.shell("git push -qu origin HEAD; rollcall rollout promote role:app; rollcall reconcile");
       const result = await trial.bootstrap();
       expect(result).toMatchObject({ code: 0, missed: [] });
-      expect(result.warnings.join("\n")).toContain("role:app (staged)");
+      expect(result.warnings.join("\n")).not.toContain("rollout is not finished");
+      expect((await auditAsWorkflow(trial)).code).toBe(0);
       expect([await countCiKeys(0), await countCiKeys(1)]).toEqual([1, 1]);
       expect(await trial.bootstrap()).toMatchObject({ code: 0, changes: [] });
     });

@@ -30,7 +30,7 @@ const SUBJECTS: ((version: number) => object[])[] = [
       : [{ type: "command", id: "migrate", run: `touch /srv/done-${version}`, creates: `/srv/done-${version}` }],
   (version) => [
     version < 3
-      ? { type: "compose", name: "shop", source: `shop${version}` }
+      ? { type: "compose", name: "shop", source: `shop${version}`, holds_data: ["db"] }
       : absent({ type: "compose", name: "shop" }),
   ],
 ];

@@ -76,6 +76,10 @@ if (isDeep)
   it("a failed release is rolled back to the tag of the earlier build if the recorded image is gone", async () => {
     const path = `${SOURCE}/app/Dockerfile`;
     const earlier = repository.read(path);
+    // The import lists every service with a volume as one that may convert its data.
+    const role = parse(repository.read("host-roles/notes.yaml"));
+    role.resources[0].holds_data = [];
+    repository.write({ "host-roles/notes.yaml": JSON.stringify(role) });
 
     const text = await release({ Dockerfile: `FROM ${REGISTRY}/app:1\nCMD ["false"]\n` }, 1);
     repository.write({ [path]: earlier });
