@@ -112,28 +112,39 @@ rc_own ${staysSame ? '"$rc_list_before"' : `"$(\n${after.join("\n")}\n)"`}
 }
 
 /**
- * Returns rollback shell that restores one role's owned resources from `$rc_attempt/owned` and keeps those of other
- * roles. Another fleet's list is left unchanged.
+ * Returns rollback shell that restores one role's owned resources from `$rc_attempt/owned`, and gives other roles back the
+ * entries that it has taken over. Their other entries stay, and another fleet's list is left unchanged.
  */
 export function restoreOwned(role: string, fleet: string | undefined): string {
   const own = quote(`${WORD}{"role":${JSON.stringify(role)},`);
   const owner = quote(`${OWNER}${fleet ?? ""}`);
-  return `rc_lines='' rc_owner=${owner}
-rc_pick() {
-[ -e "$2" ] || return 0
-while IFS= read -r rc_line; do
-case $rc_line in
-'${OWNER}'*) rc_owner=$rc_line; continue ;;
-${own}*) [ "$1" = own ] || continue ;;
-*) [ "$1" = others ] || continue ;;
-esac
+  return `rc_lines='' rc_own_ids='' rc_id_end=',"removal":' rc_owner=${owner}
+rc_add_line() {
 rc_lines="$rc_lines
 $rc_line"
-done <"$2"
 }
-rc_pick others "$rc_state/owned"
+rc_read_id() {
+rc_id=\${rc_line#*,}
+rc_id="{\${rc_id%%"$rc_id_end"*}}"
+}
+[ ! -e "$rc_state/owned" ] || while IFS= read -r rc_line; do
+case $rc_line in
+'${OWNER}'*) rc_owner=$rc_line ;;
+${own}*) rc_read_id; rc_own_ids=$rc_own_ids$rc_id ;;
+*) rc_add_line ;;
+esac
+done <"$rc_state/owned"
 if [ "$rc_owner" = ${owner} ]; then
-rc_pick own "$rc_attempt/owned"
+[ ! -e "$rc_attempt/owned" ] || while IFS= read -r rc_line; do
+case $rc_line in
+'${OWNER}'*) ;;
+${own}*) rc_add_line ;;
+*) rc_read_id
+case $rc_own_ids in *"$rc_id"*)
+case $rc_lines in *"\${rc_line%%"$rc_id_end"*},"*) ;; *) rc_add_line ;; esac
+esac ;;
+esac
+done <"$rc_attempt/owned"
 if [ -z "$rc_lines" ]; then rm -f -- "$rc_state/owned"
 else (umask 077; rc_store owned ${fleet === undefined ? `"\${rc_lines#?}"` : `${owner}"$rc_lines"`})
 fi

@@ -134,11 +134,17 @@ function undo(node: MemoryNode, operation: UndoOperation, { kept }: UndoEntry): 
   return operation.do === "remove-directory" && result?.code === "not-removable" ? null : result;
 }
 
-/** Restores the owned resources of this unit only, because other runs may have changed those of other units since. */
+/** Restores only the entries of this unit and those that it has taken over, because other runs may have changed the rest since. */
 function restoreOwned(node: MemoryNode, unit: string, before: readonly OwnedResource[]): void {
   if (node.owner !== null && node.owner !== node.authority?.fleet) return;
   const isOwn = ({ role }: OwnedResource) => role === ownerOf(unit);
-  node.owned = [...node.owned.filter((resource) => !isOwn(resource)), ...before.filter(isOwn)];
+  const others = node.owned.filter((resource) => !isOwn(resource));
+  const wasTakenOver = ({ role, type, id }: OwnedResource): boolean => {
+    const roles = node.owned.filter((entry) => entry.type === type && entry.id === id).map((entry) => entry.role);
+    return roles.includes(ownerOf(unit)) && !roles.includes(role);
+  };
+
+  node.owned = [...others, ...before.filter((resource) => isOwn(resource) || wasTakenOver(resource))];
   node.owner = node.owned.length === 0 ? null : (node.authority?.fleet ?? null);
 }
 

@@ -1,9 +1,9 @@
 import { mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import type { OwnedResource } from "../../../../src/model/node/owned-resource.ts";
-import { ownedLine, parseOwned } from "../../../../src/shell/owned-record.ts";
+import { ownedLine, parseOwned, restoreOwned } from "../../../../src/shell/owned-record.ts";
 import { commandStep, tryChange, tryObserve } from "../../../support/shell/change-trial.ts";
-import { inDirectory, SHELLS } from "../../../support/shell/real-shells.ts";
+import { inDirectory, pipeInto, SHELLS } from "../../../support/shell/real-shells.ts";
 
 const file = (path: string, role = "web"): OwnedResource => ({
   role,
@@ -69,6 +69,26 @@ describe.each(SHELLS)("a node's file of managed resources (%s %s)", (...shell) =
       const third = { runId: "run-3", epoch: 3, seen: { epoch: 2, runId: "run-2" }, steps: [] };
       const { facts } = await tryChange(shell, directory, { ...third, owned: { before: [a], after: [] } });
       expect(facts.owned).toEqual({ resources: [], rejected: 0 });
+    }));
+
+  it("gets back in a rollback the role's entries and those that it took over, and keeps later ones of other roles", () =>
+    inDirectory(async (directory) => {
+      const old = (resource: OwnedResource) => ({ ...resource, role: "old" });
+      const [removed, later] = [file("/etc/removed", "db"), file("/etc/later", "db")];
+      const write = (path: string, resources: OwnedResource[]) =>
+        writeFileSync(`${directory}/${path}`, ["owner f", ...resources.map(ownedLine), ""].join("\n"));
+      mkdirSync(`${directory}/attempt`);
+      write("attempt/owned", [old(a), old(b), old(command), c, removed]);
+      write("owned", [old(b), later, a, b, command, file("/etc/new")]);
+
+      const start = `rc_state=${directory} rc_attempt=${directory}/attempt; rc_store() { echo "$1"; printf '%s\\n' "$2"; }`;
+      const { stdout } = await pipeInto(shell, `${start}\n${restoreOwned("web", "f")}`);
+      expect(stdout.split("\n")).toEqual([
+        "owned",
+        "owner f",
+        ...[old(b), later, old(a), old(command), c].map(ownedLine),
+        "",
+      ]);
     }));
 
   it("is left unchanged by a change that does not include it", () =>
