@@ -281,3 +281,8 @@
   do: [break or mend the way back of n1, dying a, reconcile, edit a, reconcile]
   says: { a: applied }
   ends: alone
+- name: a plan is not certain to stop a service that a failed rollback left dead
+  fleet: n1 n2 d1 lb | a | served healthy staged balanced
+  do: [break or mend the way back of d1, dying a, reconcile, edit a]
+  says: { a: "d1 unfinished, n1 other-digest, n2 other-digest" }
+  ends: alone

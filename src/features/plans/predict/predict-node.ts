@@ -242,6 +242,12 @@ function enforced(work: NodeWork): NodeWork {
   return { ...work, roles: inForce(work.roles), everyRole: inForce(work.everyRole) };
 }
 
+/** The simulation cannot take away all that a check has found gone, such as an account or a running service. */
+function wasFoundGone({ finding: { verb } }: DriftEntry, seen: RecordedItem): boolean {
+  if (verb === "stop") return asReportedFields(seen.observed).active === false;
+  return verb === "remove" && hasReason(seen, "missing");
+}
+
 function itemsOf(
   { entries, work, facts }: ObservedNode,
   role: string,
@@ -264,8 +270,7 @@ function itemsOf(
       const hasNewSecret = seen !== undefined && isCausedBySecretChange(seen, found.drift);
       const isManual = seen !== undefined && whyNotManual(seen, found) === null;
       const isOther = entry.role.name !== role;
-      // The simulation cannot take away every resource that was found missing, such as an account.
-      const isLikelyGone = entry.finding.verb === "remove" && seen !== undefined && hasReason(seen, "missing");
+      const isLikelyGone = seen !== undefined && wasFoundGone(entry, seen);
       const isAssumed = isLikelyGone || (baseline === undefined && !isOther);
       const basis = isAssumed ? "unknown" : isManual ? "audit" : "desired";
       const declaredBefore = identitiesOf(entry.resource).some((identity) => known.managed.has(identity));
