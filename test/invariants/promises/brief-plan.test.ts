@@ -74,6 +74,12 @@ async function planBriefly({ names, versions, on_release, edited }) {
   return { text, document: document as PlanDocument };
 }
 
+/** Lists the edited files that the change stops declaring. The plan must ask about these, and about nothing else. */
+function listDroppedEdits({ versions, on_release, edited }): string[] {
+  const isDropped = ([before, after]) => before === 1 && after === 0 && on_release === "remove";
+  return ["/etc/site", MANY.at(-1)].filter((path, index) => edited.includes(path) && isDropped(versions[index]));
+}
+
 /** Lists what the JSON document obliges the text to say, as a kind, the start of a line, and words on that line. */
 function listObligations({ units, decisions, trust }: PlanDocument): [string, RegExp, string][] {
   const items = units.flatMap(({ groups }) => groups.flatMap((group) => group.items));
@@ -100,7 +106,8 @@ it("the short plan names every removal, trust change, overwritten edit, command 
   await fc.assert(
     fc.property(change, async (chosen) => {
       const { text, document } = await planBriefly(chosen);
-      expect(document.blocks).toEqual([]);
+      const questions = listDroppedEdits(chosen).map((path) => expect.stringContaining(`no longer declares file:${path} `));
+      expect(document.blocks.map(({ message }) => message).sort().reverse()).toEqual(questions);
 
       const lines = text.split("\n").map((line) => line.trim());
       for (const [kind, start, words] of listObligations(document)) {
