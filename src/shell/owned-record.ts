@@ -114,23 +114,24 @@ rc_own ${staysSame ? '"$rc_list_before"' : `"$(\n${after.join("\n")}\n)"`}
 /**
  * Returns rollback shell that restores one role's owned resources from `$rc_attempt/owned`, and gives other roles back the
  * entries that it has taken over. Their other entries stay, and another fleet's list is left unchanged.
+ * A resource may get another id or type when it moves, so its subject is the first field of its removal: a path or a name.
  */
 export function restoreOwned(role: string, fleet: string | undefined): string {
   const own = quote(`${WORD}{"role":${JSON.stringify(role)},`);
   const owner = quote(`${OWNER}${fleet ?? ""}`);
-  return `rc_lines='' rc_own_ids='' rc_id_end=',"removal":' rc_owner=${owner}
+  return `rc_lines='' rc_subjects='' rc_removal=',"removal":' rc_owner=${owner}
 rc_add_line() {
 rc_lines="$rc_lines
 $rc_line"
 }
-rc_read_id() {
-rc_id=\${rc_line#*,}
-rc_id="{\${rc_id%%"$rc_id_end"*}}"
+rc_read_subject() {
+rc_subject=\${rc_line#*"$rc_removal"}
+rc_subject="<\${rc_subject%%,*}>"
 }
 [ ! -e "$rc_state/owned" ] || while IFS= read -r rc_line; do
 case $rc_line in
 '${OWNER}'*) rc_owner=$rc_line ;;
-${own}*) rc_read_id; rc_own_ids=$rc_own_ids$rc_id ;;
+${own}*) rc_read_subject; rc_subjects=$rc_subjects$rc_subject ;;
 *) rc_add_line ;;
 esac
 done <"$rc_state/owned"
@@ -139,9 +140,9 @@ if [ "$rc_owner" = ${owner} ]; then
 case $rc_line in
 '${OWNER}'*) ;;
 ${own}*) rc_add_line ;;
-*) rc_read_id
-case $rc_own_ids in *"$rc_id"*)
-case $rc_lines in *"\${rc_line%%"$rc_id_end"*},"*) ;; *) rc_add_line ;; esac
+*) rc_read_subject
+case $rc_subjects in *"$rc_subject"*)
+case $rc_lines in *"\${rc_line%%"$rc_removal"*},"*) ;; *) rc_add_line ;; esac
 esac ;;
 esac
 done <"$rc_attempt/owned"

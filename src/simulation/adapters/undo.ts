@@ -139,10 +139,10 @@ function restoreOwned(node: MemoryNode, unit: string, before: readonly OwnedReso
   if (node.owner !== null && node.owner !== node.authority?.fleet) return;
   const isOwn = ({ role }: OwnedResource) => role === ownerOf(unit);
   const others = node.owned.filter((resource) => !isOwn(resource));
-  const wasTakenOver = ({ role, type, id }: OwnedResource): boolean => {
-    const roles = node.owned.filter((entry) => entry.type === type && entry.id === id).map((entry) => entry.role);
-    return roles.includes(ownerOf(unit)) && !roles.includes(role);
-  };
+  const subjectOf = ({ removal }: OwnedResource) => Object.values(removal ?? {})[0];
+  const subjects = new Set(node.owned.filter(isOwn).map(subjectOf));
+  const wasTakenOver = (resource: OwnedResource): boolean =>
+    subjects.has(subjectOf(resource)) && !others.some(({ role, id }) => role === resource.role && id === resource.id);
 
   node.owned = [...others, ...before.filter((resource) => isOwn(resource) || wasTakenOver(resource))];
   node.owner = node.owned.length === 0 ? null : (node.authority?.fleet ?? null);

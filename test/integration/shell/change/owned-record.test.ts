@@ -79,7 +79,7 @@ describe.each(SHELLS)("a node's file of managed resources (%s %s)", (...shell) =
         writeFileSync(`${directory}/${path}`, ["owner f", ...resources.map(ownedLine), ""].join("\n"));
       mkdirSync(`${directory}/attempt`);
       write("attempt/owned", [old(a), old(b), old(command), c, removed]);
-      write("owned", [old(b), later, a, b, command, file("/etc/new")]);
+      write("owned", [old(b), later, { ...a, id: "renamed" }, b, command, file("/etc/new")]);
 
       const start = `rc_state=${directory} rc_attempt=${directory}/attempt; rc_store() { echo "$1"; printf '%s\\n' "$2"; }`;
       const { stdout } = await pipeInto(shell, `${start}\n${restoreOwned("web", "f")}`);

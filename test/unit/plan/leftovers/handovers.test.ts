@@ -166,16 +166,19 @@ it("a service that moves to a failing role keeps its former settings", async () 
   team.expectMachine({ has: ["/etc/api.conf"], runs: ["api.service"] });
 });
 
-it("an admin who is deleted after the failed rename of her role loses her access, and its file goes", async () => {
-  const rule = file(SUDOERS, `${RULE}\n`, { mode: "0440" });
-  const team = await LeftoverTeam.start({ old: role(BASE, OTHER, ADMIN, rule) });
-  await failsWith(team, { new: role(BASE, OTHER, ADMIN, rule, FAILS) });
-  team.push(team.declare({ new: role(BASE) }));
-  await team.applies();
+it.each([{}, { id: "rule" }])(
+  "an admin who is deleted after the failed rename of her role loses her sudoers file %j",
+  async (keys) => {
+    const rule = file(SUDOERS, `${RULE}\n`, { mode: "0440" });
+    const team = await LeftoverTeam.start({ old: role(BASE, OTHER, ADMIN, rule) });
+    await failsWith(team, { new: role(BASE, OTHER, ADMIN, { ...rule, ...keys }, FAILS) });
+    team.push(team.declare({ new: role(BASE) }));
+    await team.applies();
 
-  team.expectMachine({ has: [BASE.path], lacks: [OTHER.path, SUDOERS] });
-  expect(team.read("n1", KEYS) ?? "").not.toContain("ada@");
-});
+    team.expectMachine({ has: [BASE.path], lacks: [OTHER.path, SUDOERS] });
+    expect(team.read("n1", KEYS) ?? "").not.toContain("ada@");
+  },
+);
 
 it("a rollback gives a path back the attributes that the release was the first to state", async () => {
   const team = await LeftoverTeam.start({ web: role(BASE) });
