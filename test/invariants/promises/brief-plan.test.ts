@@ -106,8 +106,8 @@ it("the short plan names every removal, trust change, overwritten edit, command 
   await fc.assert(
     fc.property(change, async (chosen) => {
       const { text, document } = await planBriefly(chosen);
-      const questions = listDroppedEdits(chosen).map((path) => expect.stringContaining(`no longer declares file:${path} `));
-      expect(document.blocks.map(({ message }) => message).sort().reverse()).toEqual(questions);
+      const asked = document.blocks.map(({ message }) => /no longer declares file:(\S+)/.exec(message)?.[1] ?? message);
+      expect(asked.sort()).toEqual(listDroppedEdits(chosen).sort());
 
       const lines = text.split("\n").map((line) => line.trim());
       for (const [kind, start, words] of listObligations(document)) {
