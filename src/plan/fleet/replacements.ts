@@ -1,6 +1,7 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { declaredServices, isServiceType, startedServices } from "../../resources/declared-services.ts";
+import { isDeclaredPresent } from "../../resources/paths/declared-path.ts";
 import { nodeIn } from "../../units/assignment-in.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
 import { comparedAssignmentsOf } from "../../units/index.ts";
@@ -40,10 +41,10 @@ export function findReplacements(
 
   const assignments = comparedAssignmentsOf(node, state);
   const assignmentOf = (id: string) => assignments.find((assignment) => assignment.unit === id) ?? { resources: [] };
-  const declaredIds = new Set(assignments.flatMap(({ resources }) => resources.map(({ spec }) => spec.id)));
+  const staying = assignments.flatMap(({ resources }) => resources.filter(isDeclaredPresent));
+  const stayingIds = new Set(staying.map(({ spec }) => spec.id));
   // A service that moves to another role with all its files goes on running, whichever role comes first.
-  const removesAny = (id: string): boolean =>
-    provedOf(id).some((resource) => !declaredIds.has(resource.id) && isExpectedToGo(resource, id, node, state));
+  const removesAny = (id: string): boolean => provedOf(id).some((resource) => !stayingIds.has(resource.id));
   const givesUp = (id: string): boolean =>
     removesAny(id) &&
     stoppableOf(id).some(

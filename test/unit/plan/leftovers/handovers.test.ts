@@ -166,6 +166,14 @@ it("a service that moves to a failing role keeps its former settings", async () 
   team.expectMachine({ has: ["/etc/api.conf"], runs: ["api.service"] });
 });
 
+it("a service that moves to a failing role keeps the settings that its old role declares absent", async () => {
+  const team = await LeftoverTeam.start({ a: role(BASE, file("/etc/api.conf"), ...service("api")), b: role(OTHER) });
+  const absent = { type: "file", path: "/etc/api.conf", state: "absent" };
+  await failsWith(team, { a: role(BASE, absent), b: role(OTHER, FAILS, file("/etc/api2.conf"), ...service("api")) });
+
+  team.expectMachine({ has: ["/etc/api.conf"], runs: ["api.service"] });
+});
+
 it.each([{}, { id: "rule" }])(
   "an admin who is deleted after the failed rename of her role loses her sudoers file %j",
   async (keys) => {
