@@ -191,7 +191,7 @@ export const DAYS: readonly Days[] = [
   { fleet: "n1 n2 d1 | a b | healthy secret paired", without: ["roles"], length: 10, seeds: 20 },
   { fleet: "n1 n2 | a | healthy looping secret age", length: 10, seeds: 10 },
   {
-    fleet: "n1 n2 d1 | a | earlier named secret healthy staged gated heal",
+    fleet: "n1 n2 d1 | a | earlier named secret healthy staged gated",
     without: ["roster", "addresses", "unmerged"],
     length: 14,
     seeds: 20,

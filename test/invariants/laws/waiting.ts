@@ -28,9 +28,15 @@ export async function hiddenByWaiting(world: World): Promise<string[]> {
   const after = world.clone();
   const audit = await after.audit();
   await after.reconcile();
+
+  // Without `drift.heal`, a run installs a new machine, but must leave an edit alone.
+  const heals = world.declared.options.includes("heal");
+  const due = damaged.filter((node) => heals || !world.text(node, role));
+  const edited = damaged.filter((node) => !due.includes(node));
   return [
     ...(audit.exitCode === 0 ? ["the audit passes although a waiting node has changed"] : []),
-    ...damaged.flatMap((node) => (isDamaged(after, node) ? `${node} was not repaired while a change waits` : [])),
+    ...due.flatMap((node) => (isDamaged(after, node) ? `${node} was not repaired while a change waits` : [])),
+    ...edited.flatMap((node) => (isDamaged(after, node) ? [] : `${node} lost its edit although nothing heals`)),
     ...early(after),
   ];
 }
