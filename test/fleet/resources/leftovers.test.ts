@@ -150,3 +150,21 @@ describe.each([
     600_000,
   );
 });
+
+it("a sudoers file that is deleted after the failed rename of its role leaves the node", async () => {
+  const base = { type: "file", path: "/etc/renamed-base", content: "x\n" };
+  const rule = { type: "file", path: "/etc/sudoers.d/renamed", mode: "0440", content: "deploy ALL=(ALL) ALL\n" };
+  const fails = { type: "file", path: "/etc/renamed-new", content: "x\n", owner: "nosuch" };
+  try {
+    commit({ before: { resources: [base, rule] } });
+    await rollcall(0, "reconcile");
+    commit({ after: { resources: [base, rule, fails] } });
+    expect(await rollcall(1, "reconcile")).toContain("rolled-back");
+
+    commit({ after: { resources: [base] } });
+    await rollcall(0, "reconcile");
+    await expectMachine({ has: [base.path], lacks: [rule.path] });
+  } finally {
+    await forget();
+  }
+});

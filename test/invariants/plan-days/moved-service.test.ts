@@ -19,23 +19,24 @@ it.each([
     const cache = files["host-roles/cache.yaml"].replace("/var/cache/size", path);
     const number = await team.open({ ...files, "host-roles/cache.yaml": cache });
     await team.check(number);
+    const plan = team.plan(number);
     team.merge(number);
     expect(await team.reconcile()).toMatchObject({ exitCode: 0 });
-    return number;
+    return { number, plan };
   };
   model.api.isSplit = true;
   const split = await merge();
   model.api.first++;
   const edit = await merge();
-  await team.command(edit, "/rollcall promote --partial");
+  await team.command(edit.number, "/rollcall promote --partial");
 
   const sentence = "role `api` cannot reach `web-01 web-02` before role `cache`";
-  expect(team.plan(split)).not.toContain("Held:");
-  expect(team.plan(edit).includes(sentence), team.plan(edit)).toBe(isHeld);
+  expect(split.plan).not.toContain("Held:");
+  expect(edit.plan.includes(sentence), edit.plan).toBe(isHeld);
   expect(team.read("web-01", "/etc/api")).toContain(`first=${isHeld ? 1 : 2}`);
   expect(team.read("web-01", "/var/cache/size")).toBe("size=1\n");
 
-  await team.command(split, "/rollcall promote --all");
+  await team.command(split.number, "/rollcall promote --all");
   expect([team.read("web-02", "/etc/api"), team.read("web-02", path)]).toEqual([
     expect.stringContaining("first=2"),
     "size=1\n",
